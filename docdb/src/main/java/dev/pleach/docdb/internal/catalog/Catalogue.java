@@ -51,23 +51,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The collections of a database: which there are, and which of them are on this device.
+ * Tracks which collections a database has, and decides which of them are stored on this device.
  *
- * <p>A collection is listed by a document of the scope with the empty name, whose {@code _id} is
- * the collection's name. It is <em>here</em> while its scope is joined, and stays until it is
- * dropped or struck out. It comes when it is asked for; or by itself if it is kept, unless it was
- * dropped or there is no room. Of all others there is nothing but their documents in the list. A
- * limited reader cannot read the list: for it those collections are listed that were shared with
- * it.
+ * <p>A collection is listed by a document in the scope with the empty name. The {@code _id} of that
+ * document is the name of the collection. A collection is <em>local</em> while its scope is joined,
+ * and stays local until it is evicted or removed from the list. A collection becomes local when the
+ * application requests it. A collection that is selected for sync becomes local automatically,
+ * unless it was evicted or the collection limit is reached. For all other collections, this device
+ * has only their documents in the list. A limited reader cannot read the list, and treats the
+ * collections that were shared with it as listed.
  *
- * <p>The list is anybody's to write, so a name is checked and their number is bounded before a
- * scope is joined. The limit holds for new collections alone: what this node has joined it joins
- * again, whatever else is listed by now. For any thread; all is decided on the engine's lane.
+ * <p>Any writer can change the list, so names are validated and their number is limited before a
+ * scope is joined. The limit applies only to new collections: this node always rejoins the
+ * collections that it has joined before, regardless of what else is listed.
+ *
+ * <p>Thread-safe. All decisions are made on the engine thread.
  */
 public final class Catalogue {
   private static final Logger LOG = LoggerFactory.getLogger(Catalogue.class);
 
-  /** The name of the list's own scope. */
+  /** The name of the scope that contains the list. */
   private static final String LISTING = "";
 
   private final Replica replica;
@@ -80,21 +83,28 @@ public final class Catalogue {
   private final KnownSecrets known;
   private final JoinedCollections joined;
 
-  /** Of the list; made when it is first needed. */
+  /** Maps collection names to the documents of the list. Created on first use. */
   private volatile Optional<Naming> naming = Optional.empty();
 
-  /** There once it is open, on a device that can read it. */
+  /**
+   * The collection that contains the list. Present once it is open, on a device that can read it.
+   */
   private volatile Optional<LocalCollection> listing = Optional.empty();
 
   private volatile boolean isLeft;
 
-  /** Listed and kept, and not joined for want of room. */
+  /** The collections that are listed and selected for sync, but not joined because of the limit. */
   private final NavigableSet<String> leftOut = new ConcurrentSkipListSet<>();
 
-  /** True until all collections are joined again that were before. For the lane. */
+  /**
+   * True until all previously joined collections are joined again. Must be used only on the engine
+   * thread.
+   */
   private boolean isResuming;
 
-  /** Calls that wait for a name to be listed, each with the name. */
+  /**
+   * The futures of calls that wait for a collection to be listed, each with the collection's name.
+   */
   private final Map<CompletableFuture<Boolean>, String> awaited = new ConcurrentHashMap<>();
 
   Catalogue(
@@ -121,7 +131,7 @@ public final class Catalogue {
     return known.hasAll() ? replica.erasures().timesErased(entry(name)) : 0;
   }
 
-  /** Returns the first name of the document that lists a collection. */
+  /** Returns the original name, before any erasure, of the document that lists a collection. */
   private DocumentName entry(String name) {
     if (naming.isEmpty()) {
       naming = Optional.of(new Naming(secrets.documents(LISTING), scope(), replica.erasures()));
@@ -150,11 +160,11 @@ public final class Catalogue {
     return lane.call(work).thenCompose(stage -> stage);
   }
 
-  // ---- the start
+  // ---- Startup
 
   /**
-   * Joins the catalogue and what is to be here of it; completes when all of that is joined. Names
-   * that no pattern can match are not read.
+   * Joins the catalogue and all collections that should be local, and completes when they are
+   * joined. Does not read names that no pattern can match.
    */
   CompletionStage<Catalogue> open() {
     return onLane(this::begin)
@@ -179,7 +189,10 @@ public final class Catalogue {
         .thenAccept(following -> {});
   }
 
-  /** Takes up what this device may read, which changes where readers can be limited. */
+  /**
+   * Applies the current read access of this device. The read access can change only in a database
+   * that supports limited readers.
+   */
   void follow(MembersHandle members) {
     if (known.hasKeyPerCollection()) {
       Supplier<CompletionStage<Void>> work =
@@ -206,9 +219,10 @@ public final class Catalogue {
   }
 
   /**
-   * Considers all names in some ranges of the list.
+   * Calls {@link #consider} for each name in the given ranges of the list.
    *
-   * @param isArriving which of those that come were known by name so far
+   * @param isArriving returns true for a newly joined collection that this device has known only by
+   *     name so far
    */
   private CompletionStage<Void> walk(List<KeyRange> ranges, Predicate<String> isArriving) {
     known.shared().keySet().forEach(name -> consider(name, isArriving.test(name)));
@@ -226,7 +240,10 @@ public final class Catalogue {
         .thenAccept(listing().observers()::end);
   }
 
-  /** A crash may have left the record of one that was asked for without its scope. */
+  /**
+   * Deletes the record of a requested collection whose scope is not joined. A crash can leave such
+   * a record.
+   */
   private CompletionStage<Void> forgetIfStale(String name) {
     return wasJoined(name) ? CompletableFuture.completedFuture(null) : choices.went(name);
   }
@@ -235,7 +252,7 @@ public final class Catalogue {
     return known.has(name) && isResuming && replica.hasJoined(secrets.membership(name).scopeId());
   }
 
-  /** Joins what came into the catalogue since, as far as there is room. */
+  /** Joins the collections that were listed since the last run, up to the collection limit. */
   private CompletionStage<Void> joinOthers() {
     isResuming = false;
     Set<String> others = new TreeSet<>(leftOut);
@@ -244,9 +261,9 @@ public final class Catalogue {
     return joined.settled();
   }
 
-  // ---- what there is
+  // ---- Queries
 
-  /** Returns those that can be asked for; reads the whole list. */
+  /** Returns the names of the collections that can be opened. Reads the entire list. */
   public List<String> names() {
     Stream<String> listed =
         listing
@@ -297,9 +314,12 @@ public final class Catalogue {
     return choices.isArriving(name) ? CollectionState.ARRIVING : CollectionState.HERE;
   }
 
-  // ---- what comes and goes by itself
+  // ---- Automatic joining and leaving
 
-  /** On the lane: somebody, here or elsewhere, listed a collection or struck it out. */
+  /**
+   * Handles a local or remote change that added a collection to the list or removed one. Called on
+   * the engine thread.
+   */
   private void changed(
       Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
     CollectionName.of(id)
@@ -313,23 +333,25 @@ public final class Catalogue {
             });
   }
 
-  /** On the lane. */
+  /** Handles the erasure of a document of the list. Called on the engine thread. */
   private void erased(DocumentChange change) {
     if (change.cause() == ChangeCause.ERASED && !isLeft) {
       Naming.ofErased(change.before()).flatMap(CollectionName::of).ifPresent(this::renew);
     }
   }
 
-  /** Lets an erased collection go. If the name is listed again by now, that is another one. */
+  /**
+   * Leaves an erased collection. If the name is listed again, the name denotes a new collection.
+   */
   private void renew(String name) {
     part(name);
-    JoinedCollections.report("forget", choices.undrop(name));
+    JoinedCollections.report("reset", choices.undrop(name));
     if (isInList(name)) {
       consider(name, false);
     }
   }
 
-  /** Joins a listed collection if it is to be here; again does no harm. */
+  /** Joins a listed collection if the collection should be local. Idempotent. */
   private void consider(String name, boolean isArriving) {
     if (isHere(name)) {
       return;
@@ -370,8 +392,9 @@ public final class Catalogue {
   private void leaveOut(String name) {
     if (leftOut.isEmpty() && !isResuming) {
       LOG.warn(
-          "collection '{}' of a database is left out, and so are further ones: this node has {},"
-              + " its limit; its status names all",
+          "collection '{}' of a database is not synced, and neither are further"
+              + " collections: this node has reached its limit of {}; the node's status lists"
+              + " all affected collections",
           name,
           collectionsMax);
     }
@@ -385,9 +408,9 @@ public final class Catalogue {
     }
   }
 
-  // ---- what is asked for
+  // ---- Requests from the application
 
-  /** Sets the patterns, and completes when all that they bring is joined. */
+  /** Sets the sync patterns, and completes when all collections that they add are joined. */
   CompletionStage<Void> keep(CollectionPatterns patterns) {
     return onLane(() -> joined.inTurn(LISTING, () -> keepNow(patterns)))
         .thenCompose(walked -> joined.settled());
@@ -401,7 +424,7 @@ public final class Catalogue {
         .thenCompose(noted -> walk(patterns.ranges(), name -> !former.matches(name)));
   }
 
-  /** Opens a collection, which is here from now on. */
+  /** Opens a collection, and makes the collection local if necessary. */
   public CompletionStage<LocalCollection> open(String name) {
     return joined.opened(name).orElseGet(() -> onLane(() -> ask(name)));
   }
@@ -418,14 +441,17 @@ public final class Catalogue {
               + joined.names().size()
               + " collections of the database, and its limit is "
               + collectionsMax
-              + ": drop one to make room for '"
+              + ": remove a collection from this node before adding '"
               + name
               + "'");
     }
     return admit(name, isArriving);
   }
 
-  /** Opens a collection; completes with false if it is still arriving after the time. */
+  /**
+   * Opens a collection and waits for its initial sync. Completes with false if the initial sync has
+   * not finished within the timeout.
+   */
   public CompletionStage<Boolean> awaitHere(String name, Duration timeout) {
     return open(name)
         .thenCompose(
@@ -444,8 +470,8 @@ public final class Catalogue {
   }
 
   /**
-   * Joins before anything is written into the catalogue, so that a call for which there is no room
-   * leaves nothing behind.
+   * Joins a collection and then lists it. Joining comes first, so that a call that exceeds the
+   * collection limit writes nothing to the catalogue.
    */
   private CompletionStage<Void> createNew(String name) {
     if (!known.has(name)) {
@@ -461,7 +487,10 @@ public final class Catalogue {
             });
   }
 
-  /** Another may have listed it meanwhile, which nobody would tell a second time. */
+  /**
+   * Leaves a collection unless it is listed. Another writer may have listed the collection in the
+   * meantime, and that change would not be reported a second time.
+   */
   private void partUnlessListed(String name) {
     if (!isInList(name)) {
       part(name);
@@ -469,7 +498,7 @@ public final class Catalogue {
   }
 
   private CompletionStage<Void> list(String name) {
-    if (isInList(name)) { // also for who may not write
+    if (isInList(name)) { // This also succeeds for a member without write access.
       return CompletableFuture.completedFuture(null);
     }
     return listing()
@@ -478,7 +507,10 @@ public final class Catalogue {
         .thenAccept(done -> {});
   }
 
-  /** Fails with an {@link UnknownCollectionException} if nobody lists it in time. */
+  /**
+   * Completes when a collection is listed. Fails with an {@link UnknownCollectionException} if the
+   * collection is not listed within the timeout.
+   */
   public CompletionStage<Void> awaitListed(String name, Duration timeout) {
     CompletableFuture<Boolean> listed = new CompletableFuture<>();
     awaited.put(listed, name);
@@ -494,7 +526,10 @@ public final class Catalogue {
             });
   }
 
-  /** The names go along, or the peer would not know that the collections are there. */
+  /**
+   * Adds a replicator for the given collections. The catalogue is replicated too, because otherwise
+   * the peer would not learn that the collections exist.
+   */
   public CompletionStage<Void> replicate(
       PeerAddress peer, List<String> names, Optional<Direction> direction) {
     Set<ScopeId> scopes = new HashSet<>();
@@ -532,7 +567,10 @@ public final class Catalogue {
         .thenCompose(done -> onLane(joined::settled));
   }
 
-  /** One that was struck out of the list is still in the stores, and can be erased. */
+  /**
+   * Erases a collection. A collection that was removed from the list can also be erased, because
+   * its data is still in the stores.
+   */
   public CompletionStage<Void> erase(String name) {
     DocumentName entry = entry(name);
     return replica
@@ -549,19 +587,28 @@ public final class Catalogue {
         .thenCompose(done -> onLane(joined::settled));
   }
 
-  /** True if nothing is under way, awaited or left out. For the lane. */
+  /**
+   * Returns true if no work is running, no call is waiting, and no collection is over the limit.
+   * Must be called on the engine thread.
+   */
   boolean isSettled() {
     return awaited.isEmpty() && leftOut.isEmpty() && joined.isSettled();
   }
 
-  /** Follows nothing any more; the scopes stay joined. For the lane. */
+  /**
+   * Stops observing the list and the collections. The scopes stay joined. Must be called on the
+   * engine thread.
+   */
   void unload() {
     isLeft = true;
     listing.ifPresent(LocalCollection::unload);
     joined.unload();
   }
 
-  /** Leaves every scope of the database; the list first, or it might bring more. */
+  /**
+   * Leaves every scope of the database. The list is left first, because it could otherwise cause
+   * more collections to be joined.
+   */
   public CompletionStage<Void> leave() {
     isLeft = true;
     return onLane(() -> joined.inTurn(LISTING, this::leaveListing))

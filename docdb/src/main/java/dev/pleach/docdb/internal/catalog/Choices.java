@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What this device has chosen about the collections of a database, in memory and in {@link
- * Records}: which it keeps, which it has dropped, which it has asked for. Changed on the engine's
- * lane, which writes in the order of the changes; read by any thread.
+ * Stores which collections of a database this device syncs automatically, has evicted, and has
+ * requested. The selection is in memory and in {@link Records}. Changes happen on the engine
+ * thread, which writes them in order. Any thread may read.
  */
 final class Choices {
   private static final Logger LOG = LoggerFactory.getLogger(Choices.class);
@@ -32,15 +32,18 @@ final class Choices {
   private final Predicate<String> program;
   private final Set<String> dropped = ConcurrentHashMap.newKeySet();
 
-  /** Those that a start finds without the patterns, each with whether it has arrived. */
+  /**
+   * The collections that startup joins regardless of the patterns. The value is true if the initial
+   * sync has finished.
+   */
   private final Map<String, Boolean> asked = new ConcurrentHashMap<>();
 
   private volatile CollectionPatterns patterns;
 
   /**
-   * Reads what was chosen before.
+   * Loads the stored selection.
    *
-   * @param program which collections the program keeps
+   * @param program returns true for the collections that the application wants to sync
    */
   Choices(Replica replica, StateStore states, DatabaseId database, Predicate<String> program) {
     this.replica = replica;
@@ -58,8 +61,14 @@ final class Choices {
   boolean isKept(String name) {
     try {
       return patterns.matches(name) && program.test(name);
-    } catch (RuntimeException e) { // names are anybody's to write, and must not stop a start
-      LOG.error("the program does not say whether it keeps '{}', so it does not", name, e);
+    } catch (
+        RuntimeException
+            e) { // Any writer can list a name, and a name must not be able to prevent startup.
+      LOG.error(
+          "the application's collection filter failed for '{}', so that collection is not"
+              + " synced automatically",
+          name,
+          e);
       return false;
     }
   }
@@ -77,9 +86,9 @@ final class Choices {
   }
 
   /**
-   * Sets the patterns.
+   * Sets the sync patterns.
    *
-   * @param here those that stay, whether they match or not
+   * @param here the local collections, which stay local even if they match no pattern
    */
   CompletionStage<Void> keep(CollectionPatterns wanted, Collection<String> here) {
     patterns = wanted;
@@ -89,7 +98,9 @@ final class Choices {
         .thenCompose(noted -> replica.putState(Records.kept(database, patterns)));
   }
 
-  /** Notes, before its scope is joined, that a collection is here from now on. */
+  /**
+   * Records that a collection is local from now on. Call this method before the scope is joined.
+   */
   CompletionStage<Void> comes(String name, boolean isArriving) {
     boolean isFound = patterns.matches(name) || asked.containsKey(name);
     CompletionStage<Void> noted = isArriving || !isFound ? ask(name, !isArriving) : done();
@@ -110,19 +121,22 @@ final class Choices {
     return replica.putState(Records.asked(database, name, hasArrived));
   }
 
-  /** Notes, before its scope is left, that a collection is not to come back by itself. */
+  /**
+   * Records that a collection must not be rejoined automatically. Call this method before the scope
+   * is left.
+   */
   CompletionStage<Void> drop(String name) {
     return isKept(name) && dropped.add(name)
         ? replica.putState(Records.dropped(database, name))
         : done();
   }
 
-  /** Notes, after its scope is left, that a collection is not here any more. */
+  /** Records that a collection is no longer local. Call this method after the scope is left. */
   CompletionStage<Void> went(String name) {
     return asked.remove(name) == null ? done() : replica.putState(Records.notAsked(database, name));
   }
 
-  /** Deletes what is noted of single collections. */
+  /** Deletes all records about individual collections. */
   CompletionStage<Void> forget() {
     List<StateRecord> gone = new ArrayList<>();
     dropped.forEach(name -> gone.add(Records.notDropped(database, name)));

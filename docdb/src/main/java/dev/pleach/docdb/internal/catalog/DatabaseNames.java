@@ -15,15 +15,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * What this device calls its databases. A name outlasts leaving its database, whose documents stay
- * in the store and would be out of reach without it. For many threads, none of them the engine's.
+ * Stores the names that this device uses for its databases. A name is retained after its database
+ * is left, because the documents stay in the store and would be unreachable without the name.
+ * Thread-safe, but must not be called on the engine thread.
  */
 public final class DatabaseNames {
   private final Replica replica;
   private final EngineLane lane;
   private final StateStore states;
 
-  /** Counts what is written: what was read before the last write holds no longer. */
+  /** Counts the writes. The cached names are stale if they were read before the last write. */
   private final AtomicLong writes = new AtomicLong();
 
   private volatile Read read = new Read(-1, Map.of());
@@ -36,7 +37,10 @@ public final class DatabaseNames {
     this.states = states;
   }
 
-  /** Returns the database of a name, which is given to a new id first if it has none. */
+  /**
+   * Returns the database with the given name. If no database has the name, first assigns the name
+   * to a new id.
+   */
   public DatabaseId findOrGive(String name, Supplier<DatabaseId> fresh) {
     lane.requireOutside();
     synchronized (this) {
@@ -60,10 +64,16 @@ public final class DatabaseNames {
           Records.named(states, require(name)).filter(named -> !named.equals(database));
       if (other.filter(named -> Records.isJoined(states, named)).isPresent()) {
         throw new IllegalArgumentException(
-            "another database is called '" + name + "' here: rename or leave that one first");
+            "another database is named '"
+                + name
+                + "' on this device: rename or leave that database first");
       }
       List<String> former = all(database);
-      put(Records.named(name, database)); // first, so that no crash leaves it without a name
+      put(
+          Records.named(
+              name,
+              database)); // Written first, so that a crash cannot leave the database without a
+      // name.
       former.stream().filter(one -> !one.equals(name)).map(Records::notNamed).forEach(this::put);
     }
   }
@@ -76,7 +86,10 @@ public final class DatabaseNames {
     }
   }
 
-  /** One scan serves a list of very many databases. */
+  /**
+   * Returns the names of a database from a cache, so that listing very many databases needs only
+   * one scan.
+   */
   private List<String> all(DatabaseId database) {
     long now = writes.get();
     Read known = read;
@@ -91,7 +104,7 @@ public final class DatabaseNames {
     String start = name.strip().toLowerCase(Locale.ROOT);
     if (start.startsWith("pleach:") || (start.startsWith("pleach1") && start.length() > 40)) {
       throw new IllegalArgumentException(
-          "this is a link or an address, not the name of a database: give it to join");
+          "this is a link or an address, not the name of a database: pass it to join");
     }
     return CollectionName.require("database", name);
   }

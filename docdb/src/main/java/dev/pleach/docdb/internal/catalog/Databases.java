@@ -31,20 +31,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The databases of a node. Of few, all are loaded. Of many, only those are that a call holds or
- * that have moved lately; the others go on syncing in the replica, and are loaded when a commit or
- * a call comes (docs/design/0020-many-databases.md). For any thread.
+ * Loads and unloads the databases of a node. A node with few databases has all of them loaded. A
+ * node with many databases keeps only those loaded that a call has leased or that have changed
+ * recently. The other databases continue to sync in the replica, and are loaded at the next commit
+ * or call (docs/design/0020-many-databases.md). Thread-safe.
  */
 public final class Databases {
   private static final Logger LOG = LoggerFactory.getLogger(Databases.class);
 
-  /** Databases in all up to which none is unloaded. */
+  /** No database is unloaded while the node has at most this many databases. */
   public static final int FEW = 64;
 
-  /** A database is unloaded when it has not moved from one look to the next. */
+  /**
+   * The interval between idle checks. A database is unloaded if it has not changed between two
+   * checks.
+   */
   private static final Duration LOOK_EVERY = Duration.ofMinutes(2);
 
-  /** Databases that are unloaded in one task, and share a disk sync. */
+  /** The maximum number of databases that are unloaded in one task and share one disk sync. */
   private static final int PER_TASK = 256;
 
   private final Replica replica;
@@ -55,13 +59,16 @@ public final class Databases {
   private final Set<DatabaseId> all = ConcurrentHashMap.newKeySet();
   private final Map<DatabaseId, Loaded> loaded = new ConcurrentHashMap<>();
 
-  /** Of the scopes of open databases; those of closed ones say it themselves. */
+  /**
+   * The database of each scope, for public databases only. The scope of a private database
+   * identifies its database directly.
+   */
   private final Map<ScopeId, DatabaseId> owners = new ConcurrentHashMap<>();
 
   private final AtomicBoolean isLooking = new AtomicBoolean();
   private volatile boolean isClosed;
 
-  /** A database in memory; the fields are guarded by the lock of all. */
+  /** A loaded database. The fields are guarded by the lock of the registry. */
   private static final class Loaded {
     private final DatabaseId id;
     private final Holdings holdings;
@@ -75,7 +82,7 @@ public final class Databases {
     }
   }
 
-  /** Keeps a database loaded until it is released. */
+  /** A lease that keeps a database loaded until the lease is released. */
   public record Hold(CompletionStage<JoinedDatabase> joined, Runnable release) {}
 
   public Databases(
@@ -91,7 +98,10 @@ public final class Databases {
     this.options = options;
   }
 
-  /** Takes up those of the store, and loads all that are not as they were left. */
+  /**
+   * Registers the stored databases, and loads every database that does not match its unload
+   * checkpoint.
+   */
   public List<DatabaseId> resume() {
     List<DatabaseId> stored = Records.databases(options.store().states());
     all.addAll(stored);
@@ -103,8 +113,9 @@ public final class Databases {
       Hold hold = hold(due.get(i));
       lane.await(hold::joined);
       hold.release().run();
-      if (i % PER_TASK == PER_TASK - 1 && mayUnload()) { // all at once might not fit
-        LOG.info("{} of {} databases are looked at, which is done once", i + 1, due.size());
+      if (i % PER_TASK == PER_TASK - 1
+          && mayUnload()) { // All databases together might not fit into memory.
+        LOG.info("checked {} of {} databases; this check runs only once", i + 1, due.size());
         lane.await(() -> lane.call(() -> unload(List.copyOf(loaded.values()))));
       }
     }
@@ -125,7 +136,10 @@ public final class Databases {
     return found;
   }
 
-  /** A rule has to be in place before anything of its database is merged. */
+  /**
+   * Returns true if databases may be unloaded. Unloading is disabled if there is a write rule,
+   * because the rule must be installed before any block of its database is merged.
+   */
   private boolean mayUnload() {
     return all.size() > FEW && options.rule().isEmpty();
   }
@@ -136,7 +150,10 @@ public final class Databases {
     }
   }
 
-  /** Returns the database of a scope, if it is of one that is here. */
+  /**
+   * Returns the database that a scope belongs to, or empty if this node has not joined that
+   * database.
+   */
   public Optional<DatabaseId> of(ScopeMembership scope) {
     return scope
         .closedDatabase()
@@ -161,7 +178,7 @@ public final class Databases {
     return loaded.keySet().stream().sorted().toList();
   }
 
-  /** Takes part in a database, durably, and holds it. */
+  /** Joins a database durably, and returns a lease on the database. */
   public CompletionStage<Hold> join(DatabaseId id) {
     return replica
         .putState(Records.database(id))
@@ -181,9 +198,9 @@ public final class Databases {
   }
 
   /**
-   * Loads a database if need be, and keeps it so.
+   * Loads a database if necessary, and returns a lease that keeps the database loaded.
    *
-   * @throws UnknownDatabaseException if it is not here
+   * @throws UnknownDatabaseException if this node has not joined the database
    */
   public synchronized Hold hold(DatabaseId id) {
     if (!all.contains(id)) {
@@ -199,7 +216,10 @@ public final class Databases {
     one.holds--;
   }
 
-  /** On the lane, in the middle of a commit: a new collection or attachment may have come. */
+  /**
+   * Loads a database because a commit may have added a collection or an attachment. Called on the
+   * engine thread, during the commit.
+   */
   private void wake(DatabaseId id) {
     if (!loaded.containsKey(id) && !isClosed) {
       Hold hold = hold(id);
@@ -223,7 +243,7 @@ public final class Databases {
                     one.joined.complete(joined);
                   } else {
                     one.holdings.close();
-                    loaded.remove(id, one); // so that the next one tries again
+                    loaded.remove(id, one); // Lets the next call try again.
                     one.joined.completeExceptionally(failure);
                   }
                 });
@@ -247,7 +267,10 @@ public final class Databases {
         .open();
   }
 
-  /** Takes a database out; what is returned completes with it, to be left. */
+  /**
+   * Removes a database from the registry. The result completes with the database, which the caller
+   * must then leave.
+   */
   public synchronized CompletionStage<JoinedDatabase> remove(DatabaseId id) {
     Hold hold = hold(id);
     all.remove(id);
@@ -256,7 +279,7 @@ public final class Databases {
     return hold.joined();
   }
 
-  // ---- unloading, on the lane
+  // ---- Unloading, on the engine thread
 
   private void look() {
     if (!isClosed) {
@@ -317,11 +340,17 @@ public final class Databases {
         options.store().commit(Batch.ofStates(records));
       }
     } catch (StoreException e) {
-      LOG.debug("the next start loads {} databases", records.size(), e);
+      LOG.debug(
+          "could not write the unload checkpoints, so the next start loads {} databases",
+          records.size(),
+          e);
     }
   }
 
-  /** Writes down, before the replica closes, which databases the next start need not load. */
+  /**
+   * Records which databases the next startup does not need to load. Call this method before the
+   * replica closes.
+   */
   public void close() {
     isClosed = true;
     if (mayUnload()) {

@@ -10,7 +10,10 @@ import java.util.Iterator;
 import java.util.Optional;
 import java.util.ServiceLoader;
 
-/** What one {@link Pleach} takes from the {@link Starter}, and has to close. For one thread. */
+/**
+ * Gets the default adapters of one {@link Pleach} instance from the {@link Starter}, and closes
+ * them. Not thread-safe.
+ */
 public final class Defaults implements AutoCloseable {
   private final Starter starter = starter();
   private final Path folder;
@@ -25,9 +28,9 @@ public final class Defaults implements AutoCloseable {
         ServiceLoader.load(Starter.class, Starter.class.getClassLoader()).iterator();
     if (!found.hasNext()) {
       throw new IllegalStateException(
-          "store, keys and transport come with the dependency dev.pleach:pleach: add it, or give"
-              + " your own to PleachOptions.builder(store, keys); a jar of all dependencies"
-              + " needs their META-INF/services");
+          "the default store, keys and transport need the dependency dev.pleach:pleach:"
+              + " add the dependency, or pass your own to PleachOptions.builder(store, keys); a"
+              + " jar with all dependencies must include their META-INF/services");
     }
     return found.next();
   }

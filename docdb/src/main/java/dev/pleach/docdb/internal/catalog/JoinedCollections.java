@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The collections of a database that are on this device: joins, opens and leaves their scopes as
- * the {@link Catalogue} decides. What is done to one name is done in the order of the calls, so one
- * that is made again waits until the former is gone. For the engine's lane, unless said otherwise.
+ * Joins, opens and leaves the scopes of a database's local collections, as the {@link Catalogue}
+ * decides. Operations on the same name run in the order of the calls, so recreating a collection
+ * waits until the previous collection is removed. Must be used only on the engine thread, unless a
+ * method states otherwise.
  */
 final class JoinedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(JoinedCollections.class);
@@ -38,13 +39,19 @@ final class JoinedCollections {
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Map<String, CompletableFuture<LocalCollection>> opened = new ConcurrentHashMap<>();
 
-  /** How often each name had been erased when it was joined: that is the scope to be left. */
+  /**
+   * The number of times each name had been erased when the collection was joined. This number
+   * identifies the scope to leave.
+   */
   private final Map<String, Integer> lives = new ConcurrentHashMap<>();
 
-  /** Of those that are arriving: completes once they have. */
+  /**
+   * A future for each collection that awaits its initial sync. The future completes when that sync
+   * has finished.
+   */
   private final Map<String, CompletableFuture<Void>> arrivals = new HashMap<>();
 
-  /** The last work on each name that is not done; it never fails. */
+  /** The last unfinished operation on each name. These futures never fail. */
   private final Map<String, CompletableFuture<Void>> turns = new ConcurrentHashMap<>();
 
   JoinedCollections(
@@ -62,17 +69,17 @@ final class JoinedCollections {
     this.choices = choices;
   }
 
-  /** Returns the names as they change; for any thread. */
+  /** Returns a live view of the names of the local collections. Thread-safe. */
   Set<String> names() {
     return names;
   }
 
-  /** Returns a collection that was opened before; for any thread. */
+  /** Returns a collection if it was opened before. Thread-safe. */
   Optional<CompletionStage<LocalCollection>> opened(String name) {
     return Optional.ofNullable(opened.get(name));
   }
 
-  /** Runs work once all that was begun for the name before has ended, well or not. */
+  /** Runs an operation after all earlier operations on the same name have succeeded or failed. */
   <T> CompletionStage<T> inTurn(String name, Supplier<CompletionStage<T>> work) {
     CompletableFuture<Void> over = new CompletableFuture<>();
     CompletableFuture<Void> before = turns.put(name, over);
@@ -85,12 +92,15 @@ final class JoinedCollections {
             });
   }
 
-  /** Completes when all that was begun for collections has ended. */
+  /** Completes when all operations that were started on collections have ended. */
   CompletionStage<Void> settled() {
     return Sequentially.run(List.copyOf(turns.values()), turn -> turn);
   }
 
-  /** True if nothing is under way, awaited or watched. */
+  /**
+   * Returns true if no operation is running, no initial sync is pending, and no collection is
+   * watched.
+   */
   boolean isSettled() {
     return turns.isEmpty()
         && arrivals.isEmpty()
@@ -108,9 +118,10 @@ final class JoinedCollections {
   }
 
   /**
-   * Joins a collection, durably.
+   * Joins a collection durably.
    *
-   * @param isArriving whether queries miss something until it was compared with a peer
+   * @param isArriving whether query results are incomplete until the collection has synced with a
+   *     peer
    */
   CompletionStage<Void> join(String name, boolean isArriving) {
     names.add(name);
@@ -123,7 +134,7 @@ final class JoinedCollections {
                 .whenComplete(
                     (joined, failure) -> {
                       if (failure != null) {
-                        names.remove(name); // so that the next one tries again
+                        names.remove(name); // Lets the next call try again.
                       }
                     }));
   }
@@ -151,12 +162,18 @@ final class JoinedCollections {
         .toCompletableFuture();
   }
 
-  /** Completes once an open collection is not arriving any more; fails if it is left before. */
+  /**
+   * Completes when the initial sync of an open collection has finished. Fails if the collection is
+   * left before then.
+   */
   CompletionStage<Void> arrival(String name) {
     return arrivals.getOrDefault(name, done());
   }
 
-  /** Indexes are kept up, and go on being made, also while nobody asks for the collection. */
+  /**
+   * Opens a collection if it has indexes, so that the indexes are built and maintained even while
+   * the application does not use the collection.
+   */
   private CompletionStage<Void> openIfIndexed(LocalCollection collection) {
     CollectionScope scope = collection.scope();
     return holdings.during(
@@ -171,7 +188,7 @@ final class JoinedCollections {
                 }));
   }
 
-  /** Opens a collection that is here. */
+  /** Opens a local collection. */
   CompletionStage<LocalCollection> open(String name) {
     CompletableFuture<LocalCollection> known = opened.get(name);
     if (known != null) {
@@ -182,7 +199,7 @@ final class JoinedCollections {
     opened.put(name, open);
     return open.whenComplete(
         (collection, failure) -> {
-          if (failure != null && opened.remove(name, open)) { // so that the next one tries again
+          if (failure != null && opened.remove(name, open)) { // Lets the next call try again.
             LOG.error("could not open a collection", failure);
           }
         });
@@ -195,7 +212,10 @@ final class JoinedCollections {
     return factory.create(holdings, secrets, name).open();
   }
 
-  /** Leaves a collection and deletes what follows from its documents, which stay in the store. */
+  /**
+   * Leaves a collection and deletes the data that is derived from its documents. The documents stay
+   * in the store.
+   */
   CompletionStage<Void> leave(String name) {
     Supplier<CompletionStage<LocalCollection>> going = take(name);
     return inTurn(
@@ -213,8 +233,8 @@ final class JoinedCollections {
   }
 
   /**
-   * Leaves a collection and deletes all of it. The documents go last: after a crash it is here with
-   * all of them, or they go.
+   * Leaves a collection and deletes all its local data. The documents are deleted last, so after a
+   * crash either the collection is still local with all its documents, or the deletion continues.
    */
   CompletionStage<Void> drop(String name) {
     Supplier<CompletionStage<LocalCollection>> going = take(name);
@@ -233,8 +253,9 @@ final class JoinedCollections {
   }
 
   /**
-   * Takes a name out; what is returned gives its scope once it is its turn. That begins a moment
-   * before an opening in the turn before completes, so the lane must not wait for it.
+   * Removes a name from the local collections, and returns a supplier of the collection for the
+   * next operation on that name. That operation starts just before the future of a preceding open
+   * operation completes, so the engine thread must not block on the future.
    */
   private Supplier<CompletionStage<LocalCollection>> take(String name) {
     names.remove(name);

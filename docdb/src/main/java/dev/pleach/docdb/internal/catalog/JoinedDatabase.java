@@ -23,8 +23,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * A database that this node takes part in. The catalogue of a closed one is there once this device
- * is a member that may read. For any number of threads.
+ * A database that this node has joined. The catalogue of a private database becomes available when
+ * this device is a member with read access. Thread-safe.
  */
 public final class JoinedDatabase {
   private final DatabaseId id;
@@ -35,7 +35,7 @@ public final class JoinedDatabase {
 
   private final List<MembersBroadcaster> broadcasters = new ArrayList<>();
 
-  /** On the engine's lane alone: whether the catalogue is being opened. */
+  /** True once opening the catalogue has started. Must be used only on the engine thread. */
   private boolean isOpening;
 
   private boolean isUnloaded;
@@ -50,8 +50,8 @@ public final class JoinedDatabase {
   }
 
   /**
-   * Completes once the member log of a closed database is there, and the collections if this device
-   * can read them.
+   * Loads a database. Completes when the member log of a private database is loaded, and when the
+   * catalogue is open if this device has read access.
    */
   static CompletionStage<JoinedDatabase> load(
       DatabaseId id,
@@ -118,7 +118,7 @@ public final class JoinedDatabase {
         .thenApply(known -> this);
   }
 
-  /** Returns what carries messages among those who may read a closed database. */
+  /** Returns the broadcasters that carry messages between the readers of a private database. */
   public synchronized List<MembersBroadcaster> broadcasters(TopicFactory topics) {
     if (broadcasters.isEmpty()) {
       hasTopics = true;
@@ -131,7 +131,9 @@ public final class JoinedDatabase {
     return List.copyOf(broadcasters);
   }
 
-  /** Sets which collections are kept, also before they can be read here. */
+  /**
+   * Sets which collections are synced automatically. Also works before this device has read access.
+   */
   public CompletionStage<Void> keep(CollectionPatterns patterns) {
     return lane.call(
             () ->
@@ -141,12 +143,12 @@ public final class JoinedDatabase {
         .thenCompose(stage -> stage);
   }
 
-  /** True if it may be unloaded. For the lane. */
+  /** Returns true if the database may be unloaded. Must be called on the engine thread. */
   boolean isSettled() {
     return !hasTopics && (!isOpening || readable().filter(Catalogue::isSettled).isPresent());
   }
 
-  /** Follows nothing any more. For the lane. */
+  /** Stops observing the database. Must be called on the engine thread. */
   void unload() {
     isUnloaded = true;
     readable().ifPresent(Catalogue::unload);
@@ -156,38 +158,39 @@ public final class JoinedDatabase {
     return id;
   }
 
-  /** Returns the members of a closed database. */
+  /** Returns the members of a private database, or empty for a public database. */
   public Optional<MembersHandle> members() {
     return members;
   }
 
-  /** Completes with the collections, once they can be read here. */
+  /** Returns a future that completes with the catalogue when this device has read access. */
   public CompletableFuture<Catalogue> catalogue() {
     return catalogue;
   }
 
-  /** Returns the scope that all who take part in the database have joined. */
+  /** Returns the scope that every peer of the database has joined. */
   public ScopeId commonScope() {
     return members.isPresent() ? ScopeMembership.memberLog(id).scopeId() : require().scope();
   }
 
-  /** Returns the collections, if they can be read here. */
+  /** Returns the catalogue, or empty if this device cannot read the database. */
   public Optional<Catalogue> readable() {
     return Optional.ofNullable(catalogue.getNow(null));
   }
 
   /**
-   * Returns the collections.
+   * Returns the catalogue.
    *
-   * @throws NotAMemberException if they cannot be read here
+   * @throws NotAMemberException if this device cannot read the database
    */
   public Catalogue require() {
     return readable()
         .orElseThrow(
             () ->
                 ApiBridge.newNotAMemberException(
-                    "this device cannot read the database: it is no member yet, or a relay. One"
-                        + " that is invited becomes a member when it reaches another: wait for that"
-                        + " (awaitCollection), or ask what keeps it (trouble, or the status of a node)"));
+                    "this device cannot read the database: it is not a member yet, or it is a"
+                        + " relay. An invited device becomes a member when it connects to another member:"
+                        + " wait for that (awaitCollection), or check why joining fails (Members.trouble,"
+                        + " or the status of a node)"));
   }
 }

@@ -16,13 +16,17 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * How a database stood when nothing was left to do for it. A start loads only databases that stand
- * otherwise, so it does no harm if this is old or missing. The state record {@code docdb/left/} and
- * SHA-256 of the database id in hex holds digest(16) attachments(1) and the scopes (32 each).
+ * The digest of a database at the time when it was unloaded with no work pending. Startup loads
+ * only the databases that differ from their checkpoint, so a stale or missing checkpoint is
+ * harmless.
  *
- * @param scopes those that were looked after
- * @param digest the sum of their digests
- * @param hasAttachments whether all attachments were brought here
+ * <p>The name of the state record is {@code docdb/left/} followed by the SHA-256 of the database id
+ * in hex. The value contains the digest (16 bytes), the attachments flag (1 byte), and the scope
+ * ids (32 bytes each).
+ *
+ * @param scopes the scopes that the database was tracking
+ * @param digest the sum of the digests of these scopes
+ * @param hasAttachments whether all attachments were fetched to this device
  */
 public record LeftAs(List<ScopeId> scopes, Sum128 digest, boolean hasAttachments) {
   private static final String RECORD = StoreSchema.UNLOAD_CHECKPOINTS;
@@ -48,7 +52,10 @@ public record LeftAs(List<ScopeId> scopes, Sum128 digest, boolean hasAttachments
     return RECORD + Records.hash(database);
   }
 
-  /** Visits those of some databases that have one, in one scan. */
+  /**
+   * Visits the checkpoints of the given databases in one scan. Skips databases that have no
+   * checkpoint.
+   */
   static void forEach(
       StateStore states, List<DatabaseId> databases, BiConsumer<DatabaseId, LeftAs> visitor) {
     Map<String, DatabaseId> byName = new HashMap<>();

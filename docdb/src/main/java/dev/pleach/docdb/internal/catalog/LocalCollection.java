@@ -145,7 +145,7 @@ public final class LocalCollection {
             () -> {
               if (!opening.isDone() && !scope.isClosed()) {
                 LOG.info(
-                    "a collection is being laid out, which is done once: {} documents so far",
+                    "building the view of a collection, which happens only once: {} documents so far",
                     scope.derivedCount());
                 logProgress(opening);
               }
