@@ -29,7 +29,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 
-/** Writes and restores backups of a node that runs. For any thread but the engine's. */
+/**
+ * Writes and restores backups of a running node. Thread-safe, but must not be called on the engine
+ * thread.
+ */
 public final class Backups {
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -42,7 +45,7 @@ public final class Backups {
     lane.requireOutside();
   }
 
-  /** Writes all that the store has, also of databases that were left. */
+  /** Writes a backup of the entire store, including databases that were left. */
   public BackupResult ofAll(List<Database> databases, OutputStream out, BackupOptions options)
       throws IOException {
     List<String> warnings = new ArrayList<>();
@@ -71,7 +74,10 @@ public final class Backups {
     return options.hasAttachments() ? wanted : Optional.of(bytes -> List.of());
   }
 
-  /** Whoever restores the backup goes on as a device of this one's member. */
+  /**
+   * Returns an invite for each private database. The device that restores the backup joins as
+   * another device of this device's member.
+   */
   private static Map<DatabaseId, InviteSecret> invites(
       List<Database> databases, List<String> warnings) {
     Map<DatabaseId, InviteSecret> invites = new HashMap<>();
@@ -80,9 +86,9 @@ public final class Backups {
         invites.put(database.id(), database.members().archiveSecret());
       } catch (NotAllowedException e) {
         warnings.add(
-            "of the closed database "
+            "the archive has no invite for the private database "
                 + database.address()
-                + " the archive has the data, which only its members can read, and no invite for it: "
+                + "; it contains the data, which only members can read: "
                 + e.getMessage());
       }
     }
@@ -99,7 +105,7 @@ public final class Backups {
   }
 
   /**
-   * Takes an archive in.
+   * Imports an archive.
    *
    * @param join joins a database, with the secret of an invite if there is one
    */
@@ -112,16 +118,17 @@ public final class Backups {
         new Archives(replica).take(new BufferedInputStream(in, BUFFER_BYTES), progress);
     if (taken.refusal().isPresent()) {
       throw ApiBridge.newInvalidArchiveException(
-          "the archive is refused: "
+          "the archive was rejected: "
               + taken.refusal().get()
-              + "; take a whole copy of a backup, which goes on where this one has ended");
+              + "; restore an intact copy of the backup, which continues where this attempt has"
+              + " stopped");
     }
     StoreImport.Report report = taken.orThrow();
     List<Database> databases = new ArrayList<>();
     for (DatabaseId id : report.databases()) {
       databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
     }
-    lane.await(replica.erasures()::obeyed); // it may bring some of what is here
+    lane.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
     return new RestoreResult(databases, report.documents(), report.blocks(), report.added());
   }
 }

@@ -18,8 +18,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Cursors in one text of a document. They are asked of an editor, which changes nothing: letters
- * have names only where documents are merged.
+ * Converts between positions and cursors in one text field of a document. Each conversion runs as
+ * an edit that changes nothing, because characters have ids only in the merged state that an editor
+ * sees.
  */
 public final class Cursors {
   private final Replica replica;
@@ -39,10 +40,15 @@ public final class Cursors {
         (editor, found) -> {
           String text =
               found.orElseThrow(
-                  () -> new InvalidQueryException("at '" + field + "' there is no text"));
+                  () -> new InvalidQueryException("the field '" + field + "' contains no text"));
           if (index < 0 || index > text.length()) {
             throw new InvalidQueryException(
-                "a cursor at " + index + " of '" + field + "', which has " + text.length());
+                "cannot create a cursor at index "
+                    + index
+                    + " of '"
+                    + field
+                    + "', whose length is "
+                    + text.length());
           }
           return editor.cursor(path, text.codePointCount(0, index)).toString();
         });

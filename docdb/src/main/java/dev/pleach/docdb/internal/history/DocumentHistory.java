@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The commits of one document and what it was at them. */
+/** Reads the commits of one document, and the state of the document at any of these commits. */
 public final class DocumentHistory {
   private final Replica replica;
   private final CollectionScope scope;
@@ -53,7 +53,7 @@ public final class DocumentHistory {
     return read().thenApply(Past::revisions);
   }
 
-  /** Returns all that questions about the past need, which any thread can then answer. */
+  /** Loads all data that history queries need. The result can be queried on any thread. */
   public CompletionStage<Past> read() {
     return replica
         .history(document)
@@ -72,7 +72,8 @@ public final class DocumentHistory {
   }
 
   private CompletionStage<Map<AuthorId, String>> names(List<Block> blocks) {
-    scope.requireOpen(); // asking for the members of a database that was left would join it again
+    scope.requireOpen(); // Requesting the members of a database that was left would join the
+    // database again.
     Optional<DatabaseId> closed = scope.membership().closedDatabase();
     return closed.isEmpty()
         ? CompletableFuture.completedFuture(Map.of())
@@ -81,7 +82,7 @@ public final class DocumentHistory {
             .thenCompose(members -> MemberNames.ofAuthors(members, blocks));
   }
 
-  /** The history as it was read. */
+  /** The history of the document at the time when it was read. */
   public final class Past {
     private final List<Block> blocks;
     private final Set<Cid> hidden;
@@ -105,7 +106,10 @@ public final class DocumentHistory {
           replay(below(blocks, to), hidden).orElse(Document.EMPTY));
     }
 
-    /** One state takes the blocks in, one after the other. */
+    /**
+     * Returns the revisions that changed a field. Applies the blocks one at a time to a single
+     * state.
+     */
     public List<FieldRevision> of(FieldPath field) {
       Path path = new Path(field.parts());
       List<Revision> revisions = revisions();
@@ -136,7 +140,10 @@ public final class DocumentHistory {
         .thenApply(state -> state.map(s -> s.conflicts(new Path(path.parts()))).orElse(List.of()));
   }
 
-  /** Returns all conflicts of the document; its {@code _id} has none that matters. */
+  /**
+   * Returns all conflicts of the document, except for conflicts of the {@code _id}, which are
+   * irrelevant.
+   */
   public CompletionStage<List<Conflict>> conflicts() {
     return replica
         .read(document)
@@ -165,7 +172,7 @@ public final class DocumentHistory {
             replica.hidden(document), (blocks, hidden) -> replay(below(blocks, heads), hidden));
   }
 
-  /** Returns what a document showed before it was deleted. */
+  /** Returns the last visible state of a document before the document was deleted. */
   CompletionStage<Optional<Document>> last() {
     return replica.history(document).thenCombine(replica.hidden(document), this::last);
   }
@@ -178,7 +185,7 @@ public final class DocumentHistory {
     return shown;
   }
 
-  /** Returns the heads and all they stand on, still in topological order. */
+  /** Returns the heads and all their ancestors, in the original topological order. */
   private static List<Block> below(List<Block> blocks, Frontier heads) {
     Set<Cid> wanted = new HashSet<>(heads.heads());
     List<Block> kept = new ArrayList<>();
@@ -190,7 +197,8 @@ public final class DocumentHistory {
       }
     }
     if (!wanted.isEmpty()) {
-      throw new IllegalArgumentException("no commit of this document here: " + wanted);
+      throw new IllegalArgumentException(
+          "these commits are not in the local history of this document: " + wanted);
     }
     Collections.reverse(kept);
     return kept;
@@ -203,7 +211,7 @@ public final class DocumentHistory {
     return then.exists() ? Optional.of(Naming.shown(id, then)) : Optional.empty();
   }
 
-  /** The commits of a document's blocks, which come in topological order. */
+  /** Converts the blocks of a document, which must be in topological order, to revisions. */
   private static List<Revision> toRevisions(
       List<Block> blocks, Set<Cid> uncounted, Map<AuthorId, String> names) {
     Map<Cid, Long> times = new HashMap<>();

@@ -26,7 +26,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Finds the documents of a collection that are to be erased. For any thread but the engine's. */
+/**
+ * Finds documents of a collection, and erases them or purges their history. Thread-safe, but must
+ * not be called on the engine thread.
+ */
 public final class Erasing {
   private static final Path ID_PATH = Path.of(Document.ID);
   private static final FieldPath ID_FIELD = FieldPath.parse(Document.ID);
@@ -51,7 +54,10 @@ public final class Erasing {
     this.lane = lane;
   }
 
-  /** Returns how many of the documents were here. */
+  /**
+   * Erases the documents with the given ids, and returns how many of them were stored on this
+   * device.
+   */
   public long erase(List<Value> ids) {
     List<DocumentName> names = ids.stream().map(Ids::require).map(scope.naming()::first).toList();
     return lane.await(
@@ -64,7 +70,10 @@ public final class Erasing {
     return erase(ids);
   }
 
-  /** Returns the {@code _id}s of the documents that matched before they were deleted. */
+  /**
+   * Returns the {@code _id}s of the deleted documents that matched a filter before they were
+   * deleted.
+   */
   public List<Value> deleted(Filter filter) {
     Value only = ApiBridge.condition(filter).equalities().get(ID_FIELD);
     Stream<Value> deleted =
@@ -80,7 +89,10 @@ public final class Erasing {
         .toList();
   }
 
-  /** Documents that have a row are not merged. */
+  /**
+   * Returns the {@code _id}s of all deleted documents. A document that has a row in the view is not
+   * deleted, and is skipped without being merged.
+   */
   private List<Value> deleted() {
     Set<Long> shown = new HashSet<>();
     scope
@@ -122,7 +134,10 @@ public final class Erasing {
         () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
   }
 
-  /** The {@code _id} may stand in the history alone. */
+  /**
+   * Returns an edit that restores the {@code _id} field if necessary, because the {@code _id} may
+   * exist only in the history.
+   */
   private DocumentEdit named(Value id) {
     return access.newEdit(
         id,

@@ -11,11 +11,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What members are called; the empty text where this device cannot read it. */
+/**
+ * Looks up the names of members. A name that this device cannot read is returned as the empty
+ * string.
+ */
 public final class MemberNames {
   private MemberNames() {}
 
-  /** The name by who invited it, or else that of its first device. */
+  /**
+   * Returns the name that the inviter gave a member, or otherwise the name of the member's first
+   * device.
+   */
   public static CompletionStage<String> of(MembersHandle members, Member member) {
     return members
         .nameOf(member)
@@ -27,7 +33,7 @@ public final class MemberNames {
         .thenApply(name -> name.orElse(""));
   }
 
-  /** The names of the members whose devices have written these blocks. */
+  /** Returns the names of the members whose devices wrote the given blocks. */
   static CompletionStage<Map<AuthorId, String>> ofAuthors(
       MembersHandle members, List<Block> blocks) {
     Map<AuthorId, String> names = new ConcurrentHashMap<>();

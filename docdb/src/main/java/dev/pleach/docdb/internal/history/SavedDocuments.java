@@ -19,9 +19,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Documents of a collection as bytes: an archive of one document, with what another device needs to
- * judge and show it. That is the member log of a closed database, and the erasure list if the
- * document has another name than at first. For any thread but the engine's.
+ * Exports and imports single documents of a collection as archives. An archive also contains the
+ * data that another device needs to validate and read the document: the member log of a private
+ * database, and the erasure list if the document no longer has its original name. Thread-safe, but
+ * must not be called on the engine thread.
  */
 public final class SavedDocuments {
   private final CollectionScope scope;
@@ -55,7 +56,7 @@ public final class SavedDocuments {
               + scope.name()
               + "' has no document "
               + Document.of(Document.ID, id).toJson()
-              + " to save");
+              + " to export");
     }
     List<DocumentName> names = new ArrayList<>(List.of(name));
     memberLog().ifPresent(names::add);
@@ -72,11 +73,11 @@ public final class SavedDocuments {
     names.remove(erasureList());
     if (names.isEmpty() || !names.stream().allMatch(name -> name.scope().equals(scope.id()))) {
       throw ApiBridge.newInvalidArchiveException(
-          "the bytes are no document of '"
+          "the bytes are not a document of '"
               + scope.name()
-              + "' in this database: merge them into the collection that saved them, on a device"
-              + " that has joined its database (the same name in another database is another"
-              + " collection); a backup is for Pleach.restore");
+              + "' in this database: import them into the collection that exported them, on a"
+              + " device that has joined its database (a collection with the same name in"
+              + " another database is a different collection); for a backup, use Pleach.restore");
     }
     try {
       StoreImport.Report report =
@@ -91,9 +92,10 @@ public final class SavedDocuments {
   private static <T> T accepted(Decoded<T> decoded) {
     if (decoded.refusal().isPresent()) {
       throw ApiBridge.newInvalidArchiveException(
-          "the bytes are damaged, or no saved document ("
+          "the bytes are corrupt, or are not an exported document ("
               + decoded.refusal().get()
-              + "): save it again, and pass the bytes on unchanged, as Base64 where text is needed");
+              + "): export the document again, and transfer the bytes unchanged, as Base64"
+              + " where a string is required");
     }
     return decoded.orThrow();
   }
