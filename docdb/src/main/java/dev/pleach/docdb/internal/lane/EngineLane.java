@@ -8,8 +8,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 
 /**
- * Runs tasks on the engine's lane, and lets callers wait for them. Waiting on the lane itself would
- * never end, so it is refused. Any thread may call.
+ * Runs tasks on the engine thread, and lets callers wait for the results. Waiting on the engine
+ * thread itself would deadlock, and is therefore rejected. Thread-safe.
  */
 public final class EngineLane {
   private final Scheduler scheduler;
@@ -17,17 +17,18 @@ public final class EngineLane {
   private volatile boolean closed;
 
   /**
-   * Creates a lane.
+   * Creates an executor.
    *
    * @param scheduler the replica's scheduler, whose tasks may read from the replica directly
-   * @param tracker the scheduler below the replica, which sees the tasks of both
+   * @param tracker the scheduler that underlies the replica's scheduler, and that therefore sees
+   *     the tasks of both the replica and this executor
    */
   public EngineLane(Scheduler scheduler, TrackingScheduler tracker) {
     this.scheduler = scheduler;
     this.tracker = tracker;
   }
 
-  /** Runs a task on the lane; what it throws fails the result. */
+  /** Runs a task on the engine thread. If the task throws, the result fails with that exception. */
   public <T> CompletionStage<T> call(Supplier<T> task) {
     CompletableFuture<T> result = new CompletableFuture<>();
     if (closed) {
@@ -46,11 +47,11 @@ public final class EngineLane {
   }
 
   /**
-   * Starts something and waits for it.
+   * Starts asynchronous work, and blocks until the work has completed.
    *
-   * @throws IllegalStateException if called on the lane, before anything is started, or if the
-   *     scheduler does not run tasks
-   * @throws RuntimeException what the work failed with
+   * @throws IllegalStateException if called on the engine thread, in which case the work is not
+   *     started, or if the scheduler does not run tasks
+   * @throws RuntimeException if the work fails with that exception
    */
   public <T> T await(Supplier<? extends CompletionStage<T>> work) {
     requireOutside();
@@ -63,7 +64,7 @@ public final class EngineLane {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException(
-          "interrupted while waiting; the work goes on and may still be done", e);
+          "interrupted while waiting; the operation continues and may still complete", e);
     }
   }
 
@@ -80,16 +81,19 @@ public final class EngineLane {
     }
   }
 
-  /** Refuses the lane itself. */
+  /** Throws an {@link IllegalStateException} if called on the engine thread. */
   public void requireOutside() {
     if (isCurrent()) {
       throw new IllegalStateException(
-          "a blocking call on the engine's thread would wait for itself; use its Async twin, or"
-              + " make the call on another thread");
+          "a blocking call on the engine's thread would deadlock; use the Async variant"
+              + " of the method, or make the call on another thread");
     }
   }
 
-  /** Ends the wait for a task that was handed to a lane that has ended: it is dropped. */
+  /**
+   * Throws if this executor is closed and the result is incomplete, because a scheduler that has
+   * shut down discards its tasks.
+   */
   private void requireOpen(CompletableFuture<?> result) {
     if (closed && !result.isDone()) {
       throw new ReplicaClosedException();

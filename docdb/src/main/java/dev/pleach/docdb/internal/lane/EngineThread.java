@@ -14,9 +14,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the engine's tasks and timers on one thread, and the work of {@link #beside} on a second.
- * Both are daemon threads, so a program that does not close its databases can still exit.
- * Thread-safe.
+ * Runs the engine's tasks and timers on one thread, and the work passed to {@link #beside} on a
+ * worker thread. Both are daemon threads, so a program that does not close its databases can still
+ * exit. Thread-safe.
  */
 public final class EngineThread implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(EngineThread.class);
@@ -87,7 +87,9 @@ public final class EngineThread implements Scheduler, AutoCloseable {
     }
   }
 
-  /** Ends the thread after the tasks that are due, and drops the timers that are not. */
+  /**
+   * Stops the thread after the tasks that are due, and discards the timers that are not due yet.
+   */
   @Override
   public void close() {
     executor.shutdown();

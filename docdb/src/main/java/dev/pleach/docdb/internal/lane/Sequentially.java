@@ -6,7 +6,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Work on one thing after the other, however many there are; the first failure ends it. */
+/**
+ * Runs an asynchronous operation on any number of items, one item at a time, and stops at the first
+ * failure.
+ */
 public final class Sequentially<T> {
   private final Iterator<T> things;
   private final Function<T, CompletionStage<Void>> work;
@@ -24,7 +27,10 @@ public final class Sequentially<T> {
     return turns.result;
   }
 
-  /** What is done at once is followed here and not from within, so that the stack does not grow. */
+  /**
+   * Processes the remaining items. A step that completes immediately is followed in a loop instead
+   * of in a callback, so that the stack does not grow.
+   */
   private void goOn() {
     try {
       while (things.hasNext()) {

@@ -4,7 +4,8 @@ import java.time.Duration;
 
 /**
  * Detects a scheduler that runs no tasks while one blocking call waits. The detector counts checks
- * instead of reading a clock, so a pause of the whole process is no stall. Not thread-safe.
+ * instead of reading a clock, so a pause of the entire process is not reported as a stall. Not
+ * thread-safe.
  */
 final class StallDetector {
   /** The time that the caller waits between two checks. */

@@ -33,7 +33,10 @@ public final class Tasks {
     LOG.error("a task failed", failure);
   }
 
-  /** Starts asynchronous work, and returns an exception of the start as a failed stage. */
+  /**
+   * Starts asynchronous work. If starting throws an exception, returns a stage that has failed with
+   * that exception.
+   */
   public static <T> CompletionStage<T> start(Supplier<CompletionStage<T>> work) {
     try {
       return work.get();
@@ -42,7 +45,7 @@ public final class Tasks {
     }
   }
 
-  /** Returns the failure behind the wrappers of futures. */
+  /** Returns the cause of a failure without the wrapper exceptions that futures add. */
   public static RuntimeException unwrapped(Throwable failure) {
     Throwable cause = failure;
     while ((cause instanceof CompletionException || cause instanceof ExecutionException)

@@ -1,2 +1,2 @@
-/** The thread of the engine, and how others hand it work and wait for what comes of it. */
+/** Provides the engine thread, and lets other threads submit tasks and wait for the results. */
 package dev.pleach.docdb.internal.lane;
