@@ -16,12 +16,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Messages among those who read a closed database now: the secret changes with the key of its
- * contents. Whoever has not heard of the new one is heard for some seconds more. For any number of
- * threads.
+ * Encrypts broadcast messages so that only the current readers of a private database can read them.
+ * The secret changes together with the content key. Messages from a peer that has not yet received
+ * the new secret are accepted for a few more seconds. Thread-safe.
  */
 public final class MembersBroadcaster implements Broadcaster {
-  /** How long the former secret holds. */
+  /** The time during which the previous secret is still accepted. */
   private static final Duration CHANGING = Duration.ofSeconds(10);
 
   private final Scheduler scheduler;
@@ -42,7 +42,7 @@ public final class MembersBroadcaster implements Broadcaster {
     this.self = self;
   }
 
-  /** One subscription of the application. */
+  /** One subscription of the application, which is renewed whenever the secret changes. */
   private final class Listening implements Subscription {
     private final Topic topic;
     private final Listener listener;
@@ -91,8 +91,9 @@ public final class MembersBroadcaster implements Broadcaster {
   }
 
   /**
-   * Nobody hears it while this device cannot read the database, and nobody whom a call has taken
-   * out that returned before.
+   * Publishes a message under the current secret. No peer receives the message while this device
+   * cannot read the database. A member does not receive the message if the call that removed the
+   * member has already returned.
    */
   @Override
   public void publish(Topic topic, byte[] message) {
@@ -103,7 +104,10 @@ public final class MembersBroadcaster implements Broadcaster {
     sealed.ifPresent(one -> one.publish(topic, message));
   }
 
-  /** Takes up the secret that readers have now. */
+  /**
+   * Switches to the current secret of the readers. Completes with false if this device does not
+   * have the secret.
+   */
   public CompletionStage<Boolean> update() {
     return members
         .messages()

@@ -35,7 +35,7 @@ public final class TopicFactory {
     return over(wrap((broadcaster, self) -> broadcaster), name);
   }
 
-  /** Returns a topic of an open database, whose id is the key that encrypts the messages. */
+  /** Returns a topic of a public database, whose id is the key that encrypts the messages. */
   public MessageTopic sealed(DatabaseId database, String name) {
     return over(
         wrap(
