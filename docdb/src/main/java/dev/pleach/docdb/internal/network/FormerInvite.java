@@ -13,8 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The links that {@code pleach demo --web} printed earlier: {@code
- * pleach://join?database=…&topic=…&signal=…&peer=…}, the last two any number of times.
+ * Parses the legacy invite links that earlier releases of {@code pleach demo --web} printed: {@code
+ * pleach://join?database=…&topic=…&signal=…&peer=…}. The last two parameters may occur any number
+ * of times.
  */
 public final class FormerInvite {
   private static final String START = "pleach://join?";
@@ -51,7 +52,9 @@ public final class FormerInvite {
     List<String> values = fields.getOrDefault(name, List.of());
     if (values.size() != 1) {
       throw new IllegalArgumentException(
-          "an invite names one " + name + "; is the link whole? A shell wants quotes around it");
+          "an invite must have exactly one "
+              + name
+              + "; check that the link is complete, and put it in quotes in a shell");
     }
     return values.get(0);
   }

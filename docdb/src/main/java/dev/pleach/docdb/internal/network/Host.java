@@ -36,9 +36,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes in the databases of those who ask, and counts what each user has. The state record {@code
- * docdb/hosted/} and SHA-256 of a database's id in hex is the DAG-CBOR list of its address, its
- * user, and its bytes; a crash loses what was counted in the last seconds. For the engine's lane.
+ * Hosts databases at the request of users, and tracks the storage that each user consumes.
+ *
+ * <p>The name of the state record is {@code docdb/hosted/} followed by the SHA-256 of the database
+ * id in hex. The value is a DAG-CBOR list of the database address, the user, and the size in bytes.
+ * A crash loses the size changes of the last few seconds. Must be used only on the engine thread.
  */
 public final class Host {
   private static final Logger LOG = LoggerFactory.getLogger(Host.class);
@@ -46,10 +48,13 @@ public final class Host {
   private static final Duration WRITE_AFTER = Duration.ofSeconds(5);
   private static final int NAME_BYTES_MAX = 255;
 
-  /** What a block takes beside its payload, about, once it is packed. */
+  /** The approximate size of a packed block without its payload, in bytes. */
   private static final int BLOCK_BYTES = 32;
 
-  /** Room beyond the limit for what makes room, or says who may write. */
+  /**
+   * The number of bytes by which erasures and member log entries may exceed the quota. Erasures
+   * free disk space, and the member log controls write access.
+   */
   private static final long SPARE_BYTES = 16 << 20;
 
   private final Replica replica;
@@ -87,7 +92,10 @@ public final class Host {
         .thenCompose(limited -> replica.requests().answerBy(this::answer));
   }
 
-  /** A database that was left is nobody's any more. */
+  /**
+   * Restores a hosted database from its record. A database that was left no longer belongs to a
+   * user, and is skipped.
+   */
   private void resume(String record, byte[] value) {
     List<Value> items = Records.items(record, value);
     DatabaseId id = DatabaseId.parse(((Value.Text) items.get(0)).value());
@@ -104,7 +112,7 @@ public final class Host {
     return one;
   }
 
-  /** Gives a database's user back what it has taken. */
+  /** Stops hosting a database that was left, and returns its share of the quota to its user. */
   public void left(DatabaseId id) {
     Hosted one = hosted.remove(id);
     if (one != null) {
@@ -129,7 +137,7 @@ public final class Host {
     return new HostedUser(user.name, user.databases, user.bytes, terms.bytesMax(), user.isFull);
   }
 
-  // ---- requests
+  // ---- Requests
 
   private CompletionStage<byte[]> answer(PeerId peer, byte[] bytes) {
     Optional<HostRequest> request = HostRequest.read(bytes);
@@ -163,10 +171,17 @@ public final class Host {
               + asking.databases
               + " databases there, which is the limit; its operator can raise that");
     }
-    if (mayHaveMore && !hosted.containsKey(id)) { // it may be here, as after an import
-      write(List.of(record(id, asking.name, 0))); // first, or a crash would leave it without limit
+    if (mayHaveMore
+        && !hosted.containsKey(
+            id)) { // The database may already be joined, for example after an import.
+      write(
+          List.of(
+              record(
+                  id,
+                  asking.name,
+                  0))); // Written first, so that a crash cannot leave the database without a quota.
       asking = add(id, asking.name).user;
-      LOG.info("hosting a further database for '{}'", asking.name);
+      LOG.info("hosting another database for '{}'", asking.name);
     }
     User paying = hosted.containsKey(id) ? hosted.get(id).user : asking;
     return join(invite).thenCompose(done -> lane.call(() -> HostRequest.answer(shown(paying))));
@@ -185,7 +200,7 @@ public final class Host {
             .thenCompose(members -> members.accept(invite.secret().orElseThrow().bytes(), ""));
   }
 
-  // ---- counting
+  // ---- Usage accounting
 
   private static long bytes(List<Block> blocks) {
     long sum = 0;
@@ -193,7 +208,10 @@ public final class Host {
       byte[] payload = block.payload();
       sum += BLOCK_BYTES + payload.length;
       for (ChunkSet attachment : new AttachmentFinder().in(payload)) {
-        sum += Math.min(attachment.length(), 1L << 40); // so that no stranger's sum overflows
+        sum +=
+            Math.min(
+                attachment.length(),
+                1L << 40); // The cap prevents an untrusted peer from overflowing the sum.
       }
     }
     return sum;
@@ -230,8 +248,8 @@ public final class Host {
       if (!hasRoom && !user.isFull) {
         user.isFull = true;
         LOG.warn(
-            "user '{}' has {} of {} bytes, so {} more stay on the device; raise the limit, or"
-                + " have the user erase something",
+            "user '{}' uses {} of {} bytes, so {} more bytes were rejected and stay on the"
+                + " user's device; raise the limit, or ask the user to erase data",
             user.name,
             user.bytes,
             terms.bytesMax(),
@@ -266,7 +284,10 @@ public final class Host {
     return StateRecord.put(RECORD + Records.hash(id), DagCbor.encode(value));
   }
 
-  /** Writes down what was counted; what fails is written with the next change. */
+  /**
+   * Writes the changed sizes to the store. If the write fails, the size of a database is written
+   * after its next change.
+   */
   public void flush() {
     List<StateRecord> records =
         unwritten.stream().map(one -> record(one.id, one.user.name, one.bytes)).toList();
@@ -274,7 +295,7 @@ public final class Host {
     try {
       write(records);
     } catch (StoreException e) {
-      LOG.debug("what users have is not written down", e);
+      LOG.debug("could not write the storage usage of hosted users", e);
     }
   }
 

@@ -23,16 +23,20 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Asks a node to host a database. In DAG-CBOR it is the list of {@code "host"}, the token and the
- * link of an invite; the answer is the list of the reason of a refusal alone, or of the user's
- * name, databases, bytes, limit of bytes, and whether the user is full.
+ * A request that asks a node to host a database. The request is a DAG-CBOR list of {@code "host"},
+ * the token, and an invite link. If the node refuses, the response is a list that contains only the
+ * reason. Otherwise, the response is a list of the user's name, number of databases, bytes used,
+ * byte limit, and whether the user's quota is exhausted.
  */
 public record HostRequest(String token, Invite invite) {
   private static final Value KIND = Value.of("host");
   private static final int TOKEN_BYTES_MAX = 700;
   private static final int FIELDS = 5;
 
-  /** Asks the node at an address, and keeps it up to date from then on. */
+  /**
+   * Sends a request to the node at an address, and adds a replicator that keeps the node up to date
+   * from then on.
+   */
   public static HostedUser send(
       Replica replica,
       EngineLane lane,
@@ -55,9 +59,9 @@ public record HostRequest(String token, Invite invite) {
                 () ->
                     ApiBridge.newNotHostedException(
                         node
-                            + " has not answered in "
+                            + " did not respond within "
                             + timeout.toSeconds()
-                            + " s: it hosts for nobody (--host-for), or the connection has ended"));
+                            + " s: the node does not host databases (--host-for), or the connection was closed"));
     lane.await(() -> replica.addReplicator(node));
     Set<PeerAddress> hosts = new HashSet<>(hosts(replica, lane, database.id()));
     if (hosts.add(node)) {
@@ -66,13 +70,16 @@ public record HostRequest(String token, Invite invite) {
     return user;
   }
 
-  /** Returns the nodes that have agreed to host a database, when this device asked them. */
+  /** Returns the nodes that have accepted this device's request to host a database. */
   public static Set<PeerAddress> hosts(Replica replica, EngineLane lane, DatabaseId database) {
     String record = Records.hosts(database);
     return Records.hosts(record, lane.await(() -> replica.state(record)));
   }
 
-  /** Of a closed database the node becomes a relay, unless it is a member. */
+  /**
+   * Returns the invite to send. For a private database, the invite makes the node a relay, unless
+   * the node is already a member.
+   */
   private static Invite invite(Database database, PeerId node) {
     Invite plain = new Invite(database.id(), List.of());
     boolean needsNone =
@@ -95,7 +102,9 @@ public record HostRequest(String token, Invite invite) {
     return DagCbor.encode(Value.of(List.of(KIND, Value.of(token), Value.of(invite.link()))));
   }
 
-  /** Reads a stranger's bytes. */
+  /**
+   * Decodes a request from an untrusted peer. Returns empty if the bytes are not a valid request.
+   */
   static Optional<HostRequest> read(byte[] bytes) {
     List<Value> items = items(bytes);
     try {
@@ -151,7 +160,7 @@ public record HostRequest(String token, Invite invite) {
     throw ApiBridge.newNotHostedException(node + " refuses: " + text.replaceAll("\\p{Cntrl}", " "));
   }
 
-  /** Says nothing of the token. */
+  /** Returns a constant string, so that the token is never revealed. */
   @Override
   public String toString() {
     return "HostRequest";

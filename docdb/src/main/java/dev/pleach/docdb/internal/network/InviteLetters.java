@@ -21,15 +21,20 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 
-/** The letters of an {@link Invite}, laid out in docs/spec/invites.md. */
+/**
+ * Encodes an {@link Invite} as a link and decodes such links, as specified in docs/spec/invites.md.
+ */
 public final class InviteLetters {
   private static final String PREFIX = "pleach";
   private static final String ADDRESS = "1";
 
-  /** Longest text that is looked at, line breaks and all. */
+  /** The maximum length of the input string, including line breaks and other ignored characters. */
   private static final int CHARS_MAX = 4_096;
 
-  /** Formats: of an open database, of a closed one, and of one with the secret behind its id. */
+  /**
+   * The format byte of a public database. The next two formats are for a private database, and for
+   * a private database with the invite secret after the id.
+   */
   private static final int OPEN = 1;
 
   private static final int CLOSED = 2;
@@ -37,12 +42,12 @@ public final class InviteLetters {
   private static final int HEAD_BYTES = 1 + 32;
   private static final int SUM_BYTES = 4;
 
-  // What begins an entry.
+  // The type byte that starts each entry.
   private static final char PEER = 1;
   private static final char SIGNAL = 2;
   private static final char TOPIC = 3;
 
-  // What stands for more than itself inside one.
+  // The bytes that abbreviate a peer id or a common substring inside an entry.
   private static final int NEW_ID = 4;
   private static final int KNOWN_ID = 5;
   private static final int FIRST_WORD = 0x10;
@@ -71,16 +76,19 @@ public final class InviteLetters {
 
   private static final Pattern ENTRY = Pattern.compile("([\1-\3])([^\1-\3]+)");
 
-  /** What programs put into a link on its way: escapes, line breaks, brackets, quote marks. */
+  /**
+   * Matches the characters that programs add to a link in transit: escapes, line breaks, brackets
+   * and quotation marks.
+   */
   private static final Pattern NOISE = Pattern.compile("%[0-9A-Fa-f]{2}|[^A-Za-z0-9]");
 
-  /** What stands before a link, such as the JSON in which the shell prints it. */
+  /** Matches the characters before a link, such as the JSON in which the shell prints the link. */
   private static final Pattern LEAD =
       Pattern.compile("^.*?(?=" + PREFIX + "[:1])", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
   private InviteLetters() {}
 
-  // ---- writing
+  // ---- Encoding
 
   public static String write(Invite invite) {
     StringBuilder entries = new StringBuilder();
@@ -96,14 +104,15 @@ public final class InviteLetters {
     String letters = Multibase.base32(bytes.array());
     if (letters.length() > Multibase.TEXT_CHARS_MAX) {
       throw new IllegalArgumentException(
-          "the addresses are too long for an invite: name fewer than " + invite.peers().size());
+          "the addresses are too long for an invite: specify fewer than " + invite.peers().size());
     }
     return PREFIX + ":" + letters;
   }
 
   private static String plain(String text) {
     if (text.isEmpty() || text.chars().anyMatch(c -> c < ' ')) {
-      throw new IllegalArgumentException("an invite holds no empty text and no control characters");
+      throw new IllegalArgumentException(
+          "an invite must not contain empty strings or control characters");
     }
     return text;
   }
@@ -139,7 +148,7 @@ public final class InviteLetters {
     try {
       return Optional.of(PeerId.parse(id));
     } catch (IllegalArgumentException e) {
-      return Optional.empty(); // only looks like one, and goes as text
+      return Optional.empty(); // The string only resembles a peer id, and is encoded literally.
     }
   }
 
@@ -148,8 +157,9 @@ public final class InviteLetters {
   }
 
   /**
-   * The CRC-32 of all but the last four bytes. Written there with its low byte first it tells every
-   * change within four neighbouring bytes, so any one letter, and any two that have changed places.
+   * Returns the CRC-32 of all bytes except the last four. Stored in those four bytes with the low
+   * byte first, the checksum detects every change within four adjacent bytes. It therefore detects
+   * any single wrong character, and any two transposed characters.
    */
   private static int sum(byte[] bytes) {
     CRC32 crc = new CRC32();
@@ -157,7 +167,7 @@ public final class InviteLetters {
     return Integer.reverseBytes((int) crc.getValue());
   }
 
-  // ---- reading
+  // ---- Decoding
 
   public static Invite read(String text) {
     if (text.length() > CHARS_MAX) {
@@ -203,9 +213,10 @@ public final class InviteLetters {
 
   private static IllegalArgumentException damaged() {
     return new IllegalArgumentException(
-        "this is no whole invite (pleach:…): a letter is changed or missing. Copy the link again, to"
-            + " its last letter, or let the other device make a new one: pleach client database"
-            + " share, or invite if the database is closed");
+        "this is not a valid invite (pleach:…): a character is changed or missing. Copy"
+            + " the link again, including its last character, or create a new link on the"
+            + " other device: pleach client database share, or invite if the database is"
+            + " private");
   }
 
   private static Invite entries(DatabaseId database, String text) {

@@ -10,9 +10,15 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Keeps a node near the peers of its databases, one topic for each. For many threads. */
+/**
+ * Discovers the peers of a node's databases and stays connected to them, using one topic for each
+ * database. Thread-safe.
+ */
 public final class Neighbours {
-  /** Databases whose peers are looked for; of further ones those are synced that are connected. */
+  /**
+   * The maximum number of databases whose peers are discovered. Further databases sync only with
+   * peers that are already connected.
+   */
   static final int DATABASES_MAX = 64;
 
   private final Replica replica;
@@ -35,7 +41,7 @@ public final class Neighbours {
     }
   }
 
-  /** Returns what only those can name who know the database. */
+  /** Returns a topic that only peers who know the database can compute. */
   private static Topic topic(DatabaseId database) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     bytes.writeBytes("pleach peers 1".getBytes(StandardCharsets.US_ASCII));

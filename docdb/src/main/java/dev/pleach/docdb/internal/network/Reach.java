@@ -13,9 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Where others can reach a database. */
+/** Selects the addresses at which other peers can reach a database, for use in invites. */
 public final class Reach {
-  /** More help nobody, and make a QR code that phones cannot read. */
+  /**
+   * The maximum number of addresses. More addresses are not useful, and produce a QR code that
+   * phones cannot read.
+   */
   private static final int ADDRESSES_MAX = 6;
 
   private static final Pattern THIS_MACHINE =
@@ -31,9 +34,9 @@ public final class Reach {
   }
 
   /**
-   * Returns our own addresses. If nobody else can reach those, the addresses of members that we
-   * keep up to date will do, since what is written here comes there. What only this machine can
-   * reach is named if there is nothing else.
+   * Returns the addresses of this node. If other machines cannot reach these addresses, returns the
+   * addresses of the members that this node replicates to, because those members receive all local
+   * writes. Returns loopback addresses only if there are no other addresses.
    */
   public static List<PeerAddress> of(
       ScopeId catalogue, List<PeerAddress> own, ReplicaStatus status) {
@@ -43,15 +46,15 @@ public final class Reach {
         .findFirst()
         .orElse(List.of())
         .stream()
-        // Relays first: they are reached from everywhere.
+        // Relayed addresses come first, because they are reachable from everywhere.
         .sorted(Comparator.comparing(address -> !address.text().contains(RELAYED)))
         .limit(ADDRESSES_MAX)
         .toList();
   }
 
   /**
-   * As {@link #of}, and members that we keep up to date in any case: this device may be lost when
-   * somebody follows them.
+   * Returns addresses from {@link #of}, and always adds the members that this node replicates to.
+   * This device may be lost by the time the addresses are used.
    */
   public static List<PeerAddress> alsoWithoutUs(
       ScopeId catalogue, List<PeerAddress> own, ReplicaStatus status) {
@@ -63,7 +66,10 @@ public final class Reach {
         .toList();
   }
 
-  /** Puts the nodes first that host a database, as long as they have a replicator here. */
+  /**
+   * Prepends the addresses of the nodes that host a database, if this node still has a replicator
+   * for them.
+   */
   public static List<PeerAddress> withHosts(
       List<PeerAddress> others, Set<PeerAddress> hosts, ReplicaStatus status) {
     Stream<PeerAddress> first =
@@ -89,7 +95,10 @@ public final class Reach {
         .toList();
   }
 
-  /** Who answers there is known by now, and nobody else is to be spoken to. */
+  /**
+   * Returns the address of a replicator with the peer id appended. The peer at that address is
+   * known, and a client must not accept any other peer there.
+   */
   private static PeerAddress named(Replicator duty) {
     String text = duty.address().text();
     String id = ID + duty.peer().map(PeerId::toString).orElse("");

@@ -6,24 +6,27 @@ import dev.pleach.docdb.Pleach;
 import java.nio.charset.StandardCharsets;
 import java.text.Normalizer;
 
-/** Leads from a secret that people share to the database of {@link Pleach#room(String)}. */
+/** Derives the database id for {@link Pleach#room(String)} from a secret that the users share. */
 public final class RoomSecret {
   static final int CHARS_MIN = 20;
 
   private RoomSecret() {}
 
-  /** Keyboards write an accent in two ways, and what is pasted brings line breaks along. */
+  /**
+   * Returns the database id for a secret. The secret is normalized and stripped first, because
+   * keyboards encode accents in two ways, and pasted strings often include line breaks.
+   */
   public static DatabaseId database(String secret) {
     String text = Normalizer.normalize(secret.strip(), Normalizer.Form.NFC);
     int length = text.codePointCount(0, text.length());
     if (length < CHARS_MIN) {
       throw new IllegalArgumentException(
-          "the secret of a room has at least "
+          "the secret of a room must have at least "
               + CHARS_MIN
               + " characters, got "
               + length
-              + ": whoever guesses it may read and write, so take a random one, such as"
-              + " UUID.randomUUID().toString()");
+              + ": anyone who guesses the secret can read and write, so use a random one, such"
+              + " as UUID.randomUUID().toString()");
     }
     byte[] bytes = ("pleach room 1\n" + text).getBytes(StandardCharsets.UTF_8);
     return DatabaseId.of(Digest.sha256(bytes).bytes());

@@ -1,2 +1,2 @@
-/** Invites, peer discovery, and hosting of the databases of other users. */
+/** Implements invites, peer discovery, and the hosting of other users' databases. */
 package dev.pleach.docdb.internal.network;
