@@ -20,15 +20,17 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One way to the documents that a filter may match: through the rows of an index, or through all
+ * One way to find the documents that may match a filter: a scan of an index, or a scan of the
  * documents in the order of their {@code _id}.
  *
- * @param index whose rows they are; empty for those of the documents themselves
- * @param rows the rows
- * @param ranges where rows are of documents that the filter may match, ascending
- * @param others the same for rows that stand outside the order: of documents with lists
- * @param fixed how many of the paths have one value in all these rows
- * @param isNarrow false if the ranges leave nothing out
+ * @param index the index to scan; empty for a scan of the documents themselves
+ * @param rows the rows to scan
+ * @param ranges the key ranges, in ascending order, that contain the rows of documents that may
+ *     match
+ * @param others the key ranges that contain the rows of documents with lists that may match; these
+ *     rows are outside the sort order of the index
+ * @param fixed the number of leading field paths that have the same value in all these rows
+ * @param isNarrow false if the ranges exclude no row
  */
 record AccessPath(
     Optional<Index> index,
@@ -40,15 +42,15 @@ record AccessPath(
   private static final List<FieldPath> ID = List.of(FieldPath.parse(Document.ID));
   private static final List<KeyRange> ANY = List.of(OrderedKey.ANY);
 
-  /** Returns the way through the documents themselves. */
+  /** Returns the access path that scans the documents themselves. */
   static AccessPath direct(RowCursor.Rows rows, Map<FieldPath, List<List<KeyRange>>> wanted) {
     return of(Optional.empty(), rows, new byte[0], ID, wanted, List.of());
   }
 
   /**
-   * Returns the way through an index.
+   * Returns the access path that scans an index.
    *
-   * @param hasLists whether there may be rows of documents with lists
+   * @param hasLists whether the index may contain rows of documents with lists
    */
   static AccessPath by(
       Index index,
@@ -107,7 +109,10 @@ record AccessPath(
     return ranges.stream().map(range -> range.behind(prefix)).toList();
   }
 
-  /** Joins conditions that one value has to fulfil; nothing if there are none. */
+  /**
+   * Combines the conditions that one value must satisfy into key ranges. Returns an empty list if
+   * there are no conditions.
+   */
   private static List<KeyRange> all(List<List<KeyRange>> conditions) {
     List<KeyRange> joined = List.of();
     for (List<KeyRange> condition : conditions) {
@@ -116,15 +121,15 @@ record AccessPath(
       } else if (joined.size() == 1 && condition.size() == 1) {
         joined = List.of(joined.get(0).and(condition.get(0)));
       } else if (condition.size() < joined.size() || joined.size() == 1) {
-        joined = condition; // the other holds too, and is asked of each document
+        joined = condition; // The other condition still applies, and is checked on each document.
       }
     }
     return joined;
   }
 
   /**
-   * Returns the paths that order the rows within the ranges: those that are not fixed, then the
-   * {@code _id}.
+   * Returns the field paths that order the rows within the ranges: the paths that are not fixed,
+   * followed by the {@code _id}.
    */
   private List<FieldPath> order() {
     List<FieldPath> all = paths();
@@ -137,14 +142,16 @@ record AccessPath(
     return all;
   }
 
-  /** Returns what is left of the paths of a sort once those that are fixed are left out. */
+  /** Returns the field paths of a sort, without the paths that are fixed. */
   private List<FieldPath> open(Sort sort) {
     List<FieldPath> open = new ArrayList<>(ApiBridge.order(sort).pathsTo(ID.get(0)));
     open.removeAll(paths().subList(0, fixed));
     return open;
   }
 
-  /** Returns true if the rows come in an order of documents, upwards or downwards. */
+  /**
+   * Returns true if an ascending or descending scan returns the documents in the given sort order.
+   */
   boolean isIn(Sort sort) {
     List<FieldPath> full = open(sort);
     boolean isOneWay =
@@ -159,9 +166,9 @@ record AccessPath(
   }
 
   /**
-   * Returns the documents in an order that {@link #isIn the rows are in}.
+   * Returns the documents in a sort order for which {@link #isIn} returns true.
    *
-   * @param wanted how many will do
+   * @param wanted the number of documents that the caller needs
    */
   Iterator<Document> inOrder(Sort sort, long wanted) {
     List<FieldPath> open = open(sort);
@@ -172,7 +179,7 @@ record AccessPath(
     return walk.expecting(wanted);
   }
 
-  /** Returns the documents in some order. */
+  /** Returns the documents in an unspecified order. */
   Iterator<Document> inAnyOrder() {
     if (others.isEmpty()) {
       return walkUp(ranges, Sort.BY_ID);
@@ -185,7 +192,7 @@ record AccessPath(
         .iterator();
   }
 
-  /** Returns how many rows there are, or {@code max} if there are more. */
+  /** Returns the number of rows in the ranges, or {@code max} if there are more. */
   long rowCount(long max) {
     long[] count = {0};
     for (KeyRange range : Stream.concat(ranges.stream(), others.stream()).toList()) {

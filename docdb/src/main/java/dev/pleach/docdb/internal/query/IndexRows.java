@@ -25,21 +25,21 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
 /**
- * The rows of an index. Their values are {@link RowValue}s: short documents lie in the index
- * themselves, since looking up each would take most of the time of a query. Their keys, after a
- * byte:
+ * Derives the rows of an index from documents. The values are {@link RowValue}s. Small documents
+ * are stored in the index itself, because looking up each document would take most of the time of a
+ * query. Each key starts with one of these bytes:
  *
  * <ul>
- *   <li>{@link #SINGLE}: the {@link OrderedKey} parts of the values at the paths, then that of the
- *       {@code _id}. One row for each document that has one value at each path; nothing counts as
- *       null.
- *   <li>{@link #SEVERAL}: the part of one value at the first path, then the {@code _id}. For
- *       documents with lists, a row for each different element.
- *   <li>{@link #MANY}: the part of the {@code _id} alone, for documents with more elements than
- *       {@value #ELEMENTS_MAX}: every query looks at these.
+ *   <li>{@link #SINGLE}: followed by the {@link OrderedKey} parts of the values at the indexed
+ *       paths, and then the part of the {@code _id}. There is one row for each document that has
+ *       one value at each path. A missing value is treated as null.
+ *   <li>{@link #SEVERAL}: followed by the part of one value at the first path, and then the {@code
+ *       _id}. A document with lists has one row for each distinct element.
+ *   <li>{@link #MANY}: followed only by the part of the {@code _id}. Used for documents with more
+ *       than {@value #ELEMENTS_MAX} elements. Every query checks these documents.
  * </ul>
  *
- * <p>Those of a text index are as {@link WordIndex} says.
+ * <p>{@link WordIndex} describes the rows of a text index.
  */
 final class IndexRows implements ViewOfView {
   static final byte SINGLE = 1;
@@ -60,17 +60,23 @@ final class IndexRows implements ViewOfView {
     this.index = index;
   }
 
-  /** Returns how many documents were taken in. */
+  /** Returns the number of documents that were indexed. */
   long derived() {
     return derived.get();
   }
 
-  /** Returns true if there may be rows of documents with lists: so no query looks in vain. */
+  /**
+   * Returns true if the index may contain rows of documents with lists. Otherwise, queries skip the
+   * scan for such rows.
+   */
   boolean hasLists() {
     return hasLists;
   }
 
-  /** Looks whether there were any before this start; where nobody can tell there may be. */
+  /**
+   * Checks whether rows of documents with lists were stored before this startup. If the view is
+   * corrupt, assumes that such rows exist.
+   */
   void look(CollectionView view) {
     try {
       view.scan(
@@ -150,7 +156,10 @@ final class IndexRows implements ViewOfView {
     return found.values().isEmpty() ? Value.NULL : found.values().get(0);
   }
 
-  /** What stands behind a part that is cut would not be in order, and is left out. */
+  /**
+   * Builds a key from parts. The parts after a truncated part are omitted, because they would not
+   * sort correctly.
+   */
   private static byte[] key(byte kind, List<byte[]> parts) {
     ByteArrayOutputStream key = new ByteArrayOutputStream();
     key.write(kind);

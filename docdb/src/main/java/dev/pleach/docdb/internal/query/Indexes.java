@@ -28,8 +28,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The indexes of a collection on this node, each a view of its own. They are made in the
- * background; queries use those that are ready. For any thread.
+ * Creates, opens and drops the indexes of a collection on this node. Each index is a separate view
+ * that is built in the background. Queries use only the indexes that are ready. Thread-safe.
  */
 public final class Indexes {
   private static final Logger LOG = LoggerFactory.getLogger(Indexes.class);
@@ -53,7 +53,10 @@ public final class Indexes {
     }
   }
 
-  /** Takes up what was created before this start; it catches up in the background. */
+  /**
+   * Opens the indexes that were created before this startup. The indexes catch up in the
+   * background.
+   */
   public CompletionStage<Void> open() {
     return stored().thenAccept(known -> known.forEach(this::begin));
   }
@@ -72,7 +75,7 @@ public final class Indexes {
         .thenApply(value -> value.map(bytes -> Records.indexes(record, bytes)).orElse(List.of()));
   }
 
-  /** Returns whether there are any, also where they are not open. */
+  /** Completes with true if the collection has any index, even if the indexes are not open. */
   public CompletionStage<Boolean> areThere() {
     return stored().thenApply(indexes -> !indexes.isEmpty());
   }
@@ -81,7 +84,9 @@ public final class Indexes {
     return isText ? Records.words(scope.id()) : Records.indexes(scope.id());
   }
 
-  /** The one text index has a name that no path has. */
+  /**
+   * Returns the map key of an index. The single text index has a key that no field path can have.
+   */
   private static String name(Index index) {
     return index.isText() ? TEXT : index.toString();
   }
@@ -104,7 +109,7 @@ public final class Indexes {
               view.whenComplete(
                   (done, failure) -> {
                     if (failure != null) {
-                      LOG.debug("the index on {} is not made", index, failure);
+                      LOG.debug("could not build the index on {}", index, failure);
                     }
                   });
           return new Own(index, rows, view);
@@ -116,20 +121,20 @@ public final class Indexes {
     return (index.isText() ? "words/" : "index/") + Digest.sha256(DagCbor.encode(paths)).hex();
   }
 
-  /** Creates an index, durably; completes once it is ready. */
+  /** Creates an index durably, and completes when the index is ready. */
   public CompletionStage<Void> create(Index index) {
     scope.requireOpen();
     Own own = begin(index);
     if (index.isText() && !own.index().equals(index)) {
       throw new InvalidQueryException(
-          "a collection has one text index, and there is that on "
+          "a collection can have only one text index, and this collection has one on "
               + own.index()
-              + "; drop it first");
+              + "; drop that index first");
     }
     return store(index.isText()).thenCompose(done -> own.view()).thenAccept(ready -> {});
   }
 
-  /** Deletes an index; completes with false if there is none. */
+  /** Deletes an index. Completes with false if the index does not exist. */
   public CompletionStage<Boolean> drop(Index index) {
     scope.requireOpen();
     Own own = all.get(name(index));
@@ -148,7 +153,7 @@ public final class Indexes {
     return replica.putState(Records.indexes(record(isText), now));
   }
 
-  /** Deletes all, also those that were never opened since the start. */
+  /** Deletes all indexes, including those that were not opened since startup. */
   public CompletionStage<Void> forget() {
     return stored()
         .thenCompose(
@@ -180,20 +185,23 @@ public final class Indexes {
                     .toList());
   }
 
-  /** Returns a filter whose searches for words look where the text index does, ready or not. */
+  /**
+   * Returns a filter whose text searches apply to the field paths of the text index, whether or not
+   * the index is ready.
+   */
   public Filter bound(Filter filter) {
     Own text = all.get(TEXT);
     return text == null ? filter : ApiBridge.searching(filter, ApiBridge.fieldPaths(text.index()));
   }
 
-  /** Returns the text index, if it is ready and of these paths. */
+  /** Returns the text index, if the index is ready and covers exactly the given paths. */
   Optional<WordIndex> words(List<FieldPath> paths) {
     return Optional.ofNullable(all.get(TEXT))
         .filter(own -> ApiBridge.fieldPaths(own.index()).equals(paths))
         .flatMap(own -> own.ready().map(view -> new WordIndex(own.index(), view)));
   }
 
-  /** Returns the ways by those that are ready. */
+  /** Returns an access path for each index that is ready, except for the text index. */
   List<AccessPath> ways(Map<FieldPath, List<List<KeyRange>>> wanted) {
     List<AccessPath> ways = new ArrayList<>();
     for (Own own : all.values()) {

@@ -12,19 +12,23 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Makes ids that sort in the order in which they were made: {@code t-}, a hybrid logical clock as
- * 16 hexadecimal digits, {@code -}, and 16 random ones. The clock counts 4,096 to the millisecond
- * since 1970, and is moved beyond the greatest such id of the collection. For any thread.
+ * Generates ids that sort in the order of their creation. An id consists of {@code t-}, a hybrid
+ * logical clock as 16 hexadecimal digits, {@code -}, and 16 random hexadecimal digits. The clock
+ * has 4,096 ticks per millisecond since 1970, and is advanced past the greatest such id in the
+ * collection. Thread-safe.
  */
 public final class OrderedIds {
   private static final String PREFIX = "t-";
   private static final int DIGITS = 2 * Long.BYTES;
   private static final int COUNTER_BITS = 12;
 
-  /** The year 10889. Ids beyond it move no clock, so that none can be made to overflow. */
+  /**
+   * A time in the year 10889. Ids after this time do not advance the clock, so that no writer can
+   * make the clock overflow.
+   */
   private static final long MILLIS_MAX = (1L << 48) - 1;
 
-  /** The clock of the last one: it may not be inserted yet. */
+  /** The clock value of the last generated id, which may not be inserted yet. */
   private final AtomicLong last = new AtomicLong();
 
   private final CollectionScope scope;

@@ -26,14 +26,21 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * How a query finds its documents: by the {@link AccessPath} that leaves most out, or, if a few are
- * wanted in an order, by the one that is in this order. For any thread.
+ * Chooses an {@link AccessPath} for a query, and runs the query. The most selective access path is
+ * preferred. If only a few documents are requested in a sort order, an access path that provides
+ * this order is used instead. Thread-safe.
  */
 public final class Query {
-  /** An index that leaves so few rows is the best way, whatever order they are in. */
+  /**
+   * An index that selects fewer rows than this is the best access path, regardless of the order of
+   * the rows.
+   */
   private static final int FEW = 1_000;
 
-  /** So many results are picked while documents pass; for more all of them are sorted. */
+  /**
+   * Up to this many results are selected with a heap during the scan. For more results, all
+   * matching documents are sorted.
+   */
   private static final int PICKED_MAX = 10_000;
 
   private final Filter filter;
@@ -43,7 +50,10 @@ public final class Query {
   private final boolean isInOrder;
   private final Optional<ByWords> byWords;
 
-  /** What a text index leaves, in the order of the {@code _id}; it is taken instead of the way. */
+  /**
+   * The candidates that a text index has found, in the order of their {@code _id}. If present, the
+   * candidates replace the access path.
+   */
   private record ByWords(Index index, List<Value> ids, CollectionScope scope) {
     Stream<Document> documents() {
       return ids.stream().map(scope::get).filter(Optional::isPresent).map(Optional::get);
@@ -60,9 +70,9 @@ public final class Query {
   }
 
   /**
-   * Chooses a way.
+   * Chooses the access path for a query.
    *
-   * @param wanted how many documents are wanted at most, in the order of the sort
+   * @param wanted the maximum number of documents that the caller needs, in sort order
    */
   public static Query in(
       CollectionScope scope, Indexes indexes, Filter filter, Sort sort, long wanted) {
@@ -84,7 +94,10 @@ public final class Query {
     return new Query(filter, sort, wanted, best, byWords(scope, indexes, filter, best));
   }
 
-  /** The text index is taken unless the way has few rows, and each word has many. */
+  /**
+   * Returns the candidates from the text index. The text index is not used if the access path
+   * selects few rows and every word has many rows.
+   */
   private static Optional<ByWords> byWords(
       CollectionScope scope, Indexes indexes, Filter filter, AccessPath way) {
     List<WordSearch> searches = ApiBridge.condition(filter).wordSearches();
@@ -115,7 +128,7 @@ public final class Query {
         isInOrder);
   }
 
-  /** Returns what matches, in the order of the sort. */
+  /** Returns the matching documents in sort order. */
   public Stream<Document> run() {
     if (isInOrder) {
       return byWords.isPresent()
@@ -128,7 +141,7 @@ public final class Query {
         : found.sorted(ApiBridge.order(sort).comparator());
   }
 
-  /** Returns what matches, as it is found. */
+  /** Returns the matching documents in the order in which they are found. */
   public Stream<Document> inAnyOrder() {
     return byWords
         .map(ByWords::documents)
@@ -136,7 +149,10 @@ public final class Query {
         .filter(filter::matches);
   }
 
-  /** Returns how many documents match; if all do, without reading them. */
+  /**
+   * Returns the number of matching documents. The filter that matches all documents is counted
+   * without reading the documents.
+   */
   public static long count(CollectionScope scope, Indexes indexes, Filter filter) {
     if (filter == Filter.all()) {
       return AccessPath.direct(scope.rows(), Map.of()).rowCount(Long.MAX_VALUE);

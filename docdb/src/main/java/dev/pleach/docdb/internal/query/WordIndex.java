@@ -18,24 +18,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The rows of a text index, and how they are searched. A document has a row for each different word
- * in it, whose value is the {@link RowValue} with its {@code _id}. The key is the word in UTF-8 and
- * 01; of a long word the first {@value #WORD_BYTES_MAX} bytes. A character of a script without
- * spaces has the next one behind it, since alone it would be in most documents. A document with
- * more than {@value #WORDS_MAX} has one row instead, of the key 01, at which every search looks.
+ * Derives and searches the rows of a text index.
  *
- * @param index a text index
- * @param view its rows
+ * <p>A document has one row for each distinct word. The value of the row is a {@link RowValue} that
+ * contains the {@code _id}. The key is the word in UTF-8, followed by the byte 01. A long word is
+ * truncated to its first {@value #WORD_BYTES_MAX} bytes. A character of a script without spaces is
+ * indexed together with the next character, because a single character would occur in most
+ * documents. A document with more than {@value #WORDS_MAX} distinct words instead has a single row
+ * with the key 01, which every search checks.
+ *
+ * @param index the definition of the text index
+ * @param view the rows of the index
  */
 public record WordIndex(Index index, CollectionView view) {
   public static final int WORDS_MAX = 10_000;
   private static final int WORD_BYTES_MAX = 64;
   private static final byte END = 1;
 
-  /** So many rows of each word are read in the first round. */
+  /** The number of rows that are read for each word in the first round. */
   private static final int FIRST_ROWS = 2_048;
 
-  /** Returns the keys of a document. */
+  /** Returns the index keys of a document. */
   static List<byte[]> keys(Index index, Value document) {
     Set<String> entries = new HashSet<>();
     for (List<String> text : WordSearch.texts(document, ApiBridge.fieldPaths(index))) {
@@ -66,11 +69,11 @@ public record WordIndex(Index index, CollectionView view) {
   }
 
   /**
-   * Returns the {@code _id}s of the documents that may hold all terms, in their order. Rows are
-   * read in rounds of more and more, until those of some word are at an end: so the rarest word
-   * decides what a search costs.
+   * Returns the sorted {@code _id}s of the documents that may contain all terms. Rows are read in
+   * rounds of increasing size until the rows of some word are exhausted, so the rarest word
+   * determines the cost of a search.
    *
-   * @return empty if each word has more than so many rows
+   * @return empty if every word has more than {@code rowsMax} rows
    */
   Optional<List<Value>> candidates(List<WordSearch.Term> terms, long rowsMax) {
     List<byte[]> prefixes = prefixes(terms);
@@ -93,7 +96,7 @@ public record WordIndex(Index index, CollectionView view) {
     }
   }
 
-  /** Returns what keys begin with: a document that matches has a row for each. */
+  /** Returns the key prefixes for the terms. A matching document has a row for each prefix. */
   private static List<byte[]> prefixes(List<WordSearch.Term> terms) {
     List<byte[]> prefixes = new ArrayList<>();
     for (WordSearch.Term term : terms) {
@@ -119,7 +122,10 @@ public record WordIndex(Index index, CollectionView view) {
     return sorted;
   }
 
-  /** Returns empty if there are more rows. */
+  /**
+   * Returns the ids in the rows with a key prefix, or empty if there are more than {@code rowsMax}
+   * such rows.
+   */
   private Optional<Set<Value>> ids(byte[] prefix, long rowsMax) {
     KeyRange range = KeyRange.of(prefix);
     List<byte[]> values = new ArrayList<>();
