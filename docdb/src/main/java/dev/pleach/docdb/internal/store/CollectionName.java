@@ -4,9 +4,10 @@ import dev.pleach.dag.Value;
 import java.util.Optional;
 
 /**
- * Names of collections: 1 to {@value #CHARS_MAX} characters, no control characters, no unpaired
- * surrogates. Nothing is derived from a name but a keyed hash, so separators, dots, reserved names
- * and case twins are harmless. The empty name is the catalogue's.
+ * Validates collection names. A name has 1 to {@value #CHARS_MAX} characters, and contains no
+ * control characters and no unpaired surrogates. Only a keyed hash is derived from a name, so
+ * separators, dots, reserved names, and names that differ only in case are harmless. The empty name
+ * belongs to the catalogue.
  */
 public final class CollectionName {
   static final int CHARS_MAX = 255;
@@ -42,7 +43,10 @@ public final class CollectionName {
         || (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE);
   }
 
-  /** Reads the _id of a catalogue document, which anybody may have written. */
+  /**
+   * Returns the name in the {@code _id} of a catalogue document, or empty if the name is invalid.
+   * Any writer may have written the {@code _id}.
+   */
   public static Optional<String> of(Value id) {
     return id instanceof Value.Text text && isValid(text.value())
         ? Optional.of(text.value())

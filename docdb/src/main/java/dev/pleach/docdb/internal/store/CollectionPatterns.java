@@ -7,25 +7,28 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Patterns for names of collections: {@code *} stands for any characters, also none, and every
- * other character for itself.
+ * A list of wildcard patterns for collection names. A {@code *} matches any sequence of characters,
+ * including the empty sequence. Every other character matches itself.
  *
- * @param texts each as long as a name may be
+ * @param texts the patterns, each with the same length limit as a name
  */
 public record CollectionPatterns(List<String> texts) {
-  /** Most patterns of a database. */
+  /** The maximum number of patterns for one database. */
   static final int PATTERNS_MAX = 256;
 
   public static final CollectionPatterns ALL = new CollectionPatterns(List.of("*"));
 
-  /** So many characters are never cut in a key. */
+  /** A prefix of at most this many characters is never truncated in a key. */
   private static final int PREFIX_CHARS_MAX = 64;
 
   public CollectionPatterns {
     texts = texts.stream().distinct().toList();
     if (texts.size() > PATTERNS_MAX) {
       throw new IllegalArgumentException(
-          texts.size() + " patterns, at most " + PATTERNS_MAX + " are kept: join some by a *");
+          texts.size()
+              + " patterns, at most "
+              + PATTERNS_MAX
+              + " are allowed: combine some of them with a *");
     }
     texts.forEach(CollectionName::require);
   }
@@ -39,7 +42,10 @@ public record CollectionPatterns(List<String> texts) {
     return false;
   }
 
-  /** After a mismatch only the last star takes more: the earlier ones can do no better. */
+  /**
+   * Matches one pattern. After a mismatch, only the last star consumes another character, because
+   * backtracking to an earlier star cannot produce a match that the last star misses.
+   */
   private static boolean matches(String pattern, String name) {
     int at = 0;
     int star = -1;
@@ -64,13 +70,16 @@ public record CollectionPatterns(List<String> texts) {
     return at == pattern.length();
   }
 
-  /** Returns ranges of the catalogue that hold all names that match; they may overlap. */
+  /**
+   * Returns key ranges of the catalogue that contain all matching names. The ranges may overlap.
+   */
   public List<KeyRange> ranges() {
     return texts.stream()
         .map(CollectionPatterns::prefix)
         .distinct()
         .map(prefix -> OrderedKey.of(Value.of(prefix)))
-        .map(whole -> KeyRange.of(Arrays.copyOf(whole, whole.length - 1))) // without its end
+        .map(
+            whole -> KeyRange.of(Arrays.copyOf(whole, whole.length - 1))) // Removes the terminator.
         .toList();
   }
 

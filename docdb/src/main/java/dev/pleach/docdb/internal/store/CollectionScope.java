@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scope of one collection, or of the catalogue: its membership and the view of its documents.
+ * Joins the scope of one collection, or of the catalogue, and provides the view of its documents.
  */
 public final class CollectionScope {
 
@@ -69,17 +69,20 @@ public final class CollectionScope {
     return membership.scopeId();
   }
 
-  /** Returns the scope in whose list erasures are written: the catalogue's, which all have. */
+  /**
+   * Returns the scope whose erasure list records this collection's erasures. This is the scope of
+   * the catalogue, which all peers have.
+   */
   public ScopeId erasureList() {
     return list;
   }
 
-  /** Returns the documents in the order of their {@code _id}, for reading by any thread. */
+  /** Returns the document rows in the order of their {@code _id}. Any thread may read the rows. */
   public RowCursor.Rows rows() {
     return documents.rows(requireOpen());
   }
 
-  /** Returns the document with an {@code _id}; for any thread. */
+  /** Returns the document with an {@code _id}. Thread-safe. */
   public Optional<Document> get(Value id) {
     return documents.get(requireOpen(), id);
   }
@@ -87,7 +90,7 @@ public final class CollectionScope {
   /**
    * Returns the view of the documents.
    *
-   * @throws UnknownCollectionException if the collection was dropped
+   * @throws UnknownCollectionException if the collection was evicted or dropped
    */
   public CollectionView requireOpen() {
     CollectionView opened = view;
@@ -97,19 +100,19 @@ public final class CollectionScope {
     return opened;
   }
 
-  /** Returns true once the collection is dropped. */
+  /** Returns true after {@link #close}, for example when the collection was evicted or dropped. */
   public boolean isClosed() {
     return closed;
   }
 
-  /** Opens a view of the documents; completes once it has caught up. */
+  /** Opens a view of the documents, and completes when the view is up to date. */
   public CompletionStage<CollectionView> openView(String view, int version, ViewFunction function) {
     return holdings
         .openView(id(), view, rules.viewVersion(membership, version), function)
         .thenApply(opened -> new CollectionView(lane, opened));
   }
 
-  /** Joins the scope, so that its documents are synced; the view is not needed for that. */
+  /** Joins the scope, so that its documents are synced. Syncing does not require the view. */
   public CompletionStage<ScopeId> join() {
     CompletionStage<ScopeId> joined = holdings.join(membership);
     return rules
@@ -134,7 +137,7 @@ public final class CollectionScope {
             });
   }
 
-  /** Returns how many documents were added to the view since the start. */
+  /** Returns the number of documents that were added to the view since startup. */
   public long derivedCount() {
     return documents.derived();
   }

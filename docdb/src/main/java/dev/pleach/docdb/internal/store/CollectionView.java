@@ -14,8 +14,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rows that follow from the documents of a collection, for any thread. Where the disk has damaged
- * some, readers wait until all are made anew; on the engine's lane, which makes them, they fail.
+ * Reads rows that are derived from the documents of a collection, and waits for a rebuild if the
+ * rows are corrupt. The engine thread performs the rebuild and cannot wait for it, so a read of
+ * corrupt rows on that thread fails. Thread-safe.
  */
 public final class CollectionView {
   private final EngineLane lane;
@@ -26,27 +27,27 @@ public final class CollectionView {
     this.view = view;
   }
 
-  /** Completes once the rows can be read, after a read on the lane has failed. */
+  /** Completes when the rows are readable again, after a read on the engine thread has failed. */
   public CompletionStage<Void> whole() {
     return view.whole();
   }
 
-  /** Returns the value that a document has under a key. */
+  /** Returns the value of a document's row with the given key. */
   Optional<byte[]> get(byte[] key, DocumentId document) {
     return patiently(() -> view.get(key, document));
   }
 
-  /** Returns the rows of a key. */
+  /** Returns the rows with the given key. */
   List<ViewRow> get(byte[] key) {
     return patiently(() -> view.get(key));
   }
 
-  /** Returns the last row whose key is less than another. */
+  /** Returns the last row whose key is less than the given key. */
   Optional<ViewRow> last(byte[] before) {
     return patiently(() -> view.last(before));
   }
 
-  /** Visits rows in ascending order, from a key on, until the visitor returns false. */
+  /** Visits rows in ascending order, starting at a key, until the visitor returns false. */
   public void scan(byte[] from, Predicate<ViewRow> visitor) {
     Scan scan = new Scan(from, visitor);
     patiently(
@@ -56,7 +57,7 @@ public final class CollectionView {
         });
   }
 
-  /** Goes on behind the last row that was visited. */
+  /** The position of a scan, which lets a retry resume after the last visited row. */
   private static final class Scan {
     private final byte[] begin;
     private final Predicate<ViewRow> visitor;

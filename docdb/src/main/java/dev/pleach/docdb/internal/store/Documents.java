@@ -17,10 +17,10 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * What the documents of a collection show, as rows of a view: in the order of their {@code _id}, so
- * that reading one costs no merge. The key is the {@link OrderedKey} of the {@code _id}, the value
- * a {@link RowValue}. A document that is too long for a row is read from the engine, so typing in
- * it does not write all of it each time.
+ * Stores the materialized documents of a collection as the rows of a view, in the order of their
+ * {@code _id}, so that reading a document requires no merge. The key is the {@link OrderedKey} of
+ * the {@code _id}, and the value is a {@link RowValue}. A document that is too large for a row is
+ * read from the engine instead, so that each small edit does not rewrite the entire document.
  */
 public final class Documents implements ViewFunction {
   public static final String VIEW = "documents";
@@ -54,12 +54,12 @@ public final class Documents implements ViewFunction {
                 rows.put(OrderedKey.of(found.id()), found.value().upTo(IndexRow.VALUE_BYTES_MAX)));
   }
 
-  /** Returns how many documents were taken in since the start. */
+  /** Returns the number of documents that were indexed since startup. */
   long derived() {
     return derived.get();
   }
 
-  /** Returns how a view of these rows is walked through. */
+  /** Returns the description that a {@link RowCursor} needs to scan a view of these rows. */
   RowCursor.Rows rows(CollectionView view) {
     return new RowCursor.Rows(view, 0, row -> read(row.document(), row.value()));
   }
@@ -73,7 +73,8 @@ public final class Documents implements ViewFunction {
     byte[] key = OrderedKey.of(id);
     DocumentId document = first.documentId();
     Optional<Document> found = view.get(key, document).flatMap(value -> read(document, value));
-    // The name may change at any moment, and the rows of a key are read at one.
+    // The name of the document may change at any time, so all rows of the key are read in one
+    // atomic call.
     return found.isPresent() || naming.current(first).equals(first)
         ? found
         : view.get(key).stream().findFirst().flatMap(row -> read(row.document(), row.value()));

@@ -42,7 +42,7 @@ public final class EditHooks {
     return around(edit, NOTHING, after);
   }
 
-  /** Returns the edits, of which the last one runs a task after its hooks. */
+  /** Returns the same edits, except that the last edit runs a task after its hooks. */
   public static List<DocumentEdit> afterAll(List<DocumentEdit> edits, Runnable task) {
     List<DocumentEdit> result = new ArrayList<>(edits);
     int last = result.size() - 1;

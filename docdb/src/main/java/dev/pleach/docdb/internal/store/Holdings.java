@@ -19,8 +19,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /**
- * What a loaded database has open in the replica, and whether it has work under way. For any
- * thread.
+ * Tracks the views and subscriptions that a loaded database has open in the replica, and whether
+ * the database has work in progress. Thread-safe.
  */
 public final class Holdings {
   private final Replica replica;
@@ -60,12 +60,15 @@ public final class Holdings {
     return keep(scope, replica.subscribe(scope, listener));
   }
 
-  /** Ends a subscription when its scope is forgotten or the database unloaded. */
+  /**
+   * Registers a subscription, which is closed when its scope is released or the database is
+   * unloaded.
+   */
   public CompletionStage<Void> keep(ScopeId scope, CompletionStage<Subscription> subscription) {
     return during(subscription.thenAccept(begun -> of(scope).subscriptions().add(begun)));
   }
 
-  /** Keeps the database loaded until some work has ended, well or not. */
+  /** Keeps the database loaded until the given work has succeeded or failed. */
   public <T> CompletionStage<T> during(CompletionStage<T> work) {
     works.incrementAndGet();
     var unused = work.whenComplete((result, failure) -> works.decrementAndGet());
@@ -76,13 +79,19 @@ public final class Holdings {
     return works.get() > 0;
   }
 
-  /** Ends the subscriptions of a scope that is left; its views are dropped by their makers. */
+  /**
+   * Closes the subscriptions of a scope that is being left. The views of the scope are dropped by
+   * the objects that created them.
+   */
   public void forget(ScopeId scope) {
     Optional.ofNullable(byScope.remove(scope))
         .ifPresent(held -> held.subscriptions().forEach(Subscription::close));
   }
 
-  /** Closes all, before anything that is asked of the replica after this call. */
+  /**
+   * Closes all views and subscriptions. The replica closes them before it handles any request that
+   * is made after this call.
+   */
   public void close() {
     byScope.forEach((scope, held) -> held.views().forEach(name -> replica.closeView(scope, name)));
     scopes().forEach(this::forget);

@@ -10,13 +10,17 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The secrets that this device has of a database: the one below which all names are, or as a
- * limited reader those of single collections. Changed on the engine's lane; read by any thread.
+ * The secrets that this device has for a database. A full reader has the root secret, from which
+ * the secrets of all collection names are derived. A limited reader has only the secrets of
+ * individual collections. Changes happen on the engine thread. Any thread may read.
  */
 public final class KnownSecrets {
   private final boolean hasKeyPerCollection;
 
-  /** With those that are shared no more: leaving a collection takes its secrets. */
+  /**
+   * All secrets that were ever shared, including those that are no longer shared, because leaving a
+   * collection requires its secrets.
+   */
   private final Map<String, CollectionSecret> everShared = new ConcurrentHashMap<>();
 
   private volatile Map<String, CollectionSecret> shared = Map.of();
@@ -39,7 +43,7 @@ public final class KnownSecrets {
     return hasKeyPerCollection;
   }
 
-  /** Returns true if this device has the secrets of all names, the catalogue's among them. */
+  /** Returns true if this device has the secrets of all collections and of the catalogue. */
   public boolean hasAll() {
     return names.isPresent();
   }
@@ -48,24 +52,32 @@ public final class KnownSecrets {
     return hasAll() || shared.containsKey(collection);
   }
 
-  /** Returns the collections that this device was given as a limited reader; never changed. */
+  /**
+   * Returns the collections that are shared with this device as a limited reader. The returned map
+   * is never modified.
+   */
   public Map<String, CollectionSecret> shared() {
     return shared;
   }
 
-  /** Returns the secret of a collection, unless it is to follow from {@link #names}. */
+  /**
+   * Returns the shared secret of a collection, or empty if the secret must be derived from {@link
+   * #names}.
+   */
   Optional<CollectionSecret> given(String collection) {
     return Optional.ofNullable((hasAll() ? shared : everShared).get(collection));
   }
 
-  /** Returns the secret below which names are: of an open database itself. */
+  /**
+   * Returns the root secret, from which the secrets of all collection names are derived. For a
+   * public database, the root secret is the database id.
+   */
   DatabaseId names() {
     return names.orElseThrow(KnownSecrets::limited);
   }
 
   public static NotAllowedException limited() {
     return new NotAllowedException(
-        "this device may read some collections of the database, and nothing else; an admin can"
-            + " change that");
+        "this device may read only some collections of the database; an admin can change that");
   }
 }

@@ -24,11 +24,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * The two directions between a document's {@code _id} and its id on the wire, which is a keyed hash
- * of it. Backwards there is only one test: does the hash agree? So the {@code _id} of a document is
- * not what its field says, which anybody may have written, but the one value ever written there
- * whose hash is the document's. After an erasure the {@code _id} has another name, and documents
- * under all others show nothing. For any thread.
+ * Maps between the {@code _id} of a document and its document id on the wire, which is a keyed hash
+ * of the {@code _id}.
+ *
+ * <p>The hash cannot be inverted, so the reverse mapping tests whether a candidate value has the
+ * right hash. Any writer can overwrite the {@code _id} field, so the current value of the field is
+ * not trusted. The true {@code _id} is the one value ever written to the field whose hash matches
+ * the document id. After an erasure, the {@code _id} maps to a new document name, and the documents
+ * under all other names are not visible. Thread-safe.
  */
 public final class Naming {
   private static final Path ID_PATH = Path.of(Document.ID);
@@ -47,7 +50,7 @@ public final class Naming {
     this.scope = scope;
   }
 
-  /** Returns the name that holds the document now. */
+  /** Returns the name under which the document is currently stored. */
   public DocumentName name(Value id) {
     return current(first(id));
   }
@@ -56,12 +59,15 @@ public final class Naming {
     return erasures.current(first);
   }
 
-  /** Returns the name before any erasure, which edits are given: the engine follows from there. */
+  /**
+   * Returns the original name of the document, before any erasure. Edits use this name, and the
+   * engine resolves it to the current name.
+   */
   public DocumentName first(Value id) {
     return new DocumentName(scope, ContainerType.MAP.number(), secret.idHash(DagCbor.encode(id)));
   }
 
-  /** Finds the {@code _id} in what is merged. */
+  /** Finds the {@code _id} in the merged state, including its conflicts. */
   Optional<Value> inState(DocumentId document, DocumentSnapshot state) {
     Optional<Value> shown = state.get(ID_PATH);
     return shown.isPresent() && isOf(document, shown.get())
@@ -76,12 +82,15 @@ public final class Naming {
         : Optional.empty();
   }
 
-  /** Returns the {@code _id} that a document had, whose name has passed to another one. */
+  /**
+   * Returns the former {@code _id} of an erased document, whose {@code _id} now maps to another
+   * document name.
+   */
   public static Optional<Value> ofErased(DocumentSnapshot state) {
     return state.get(ID_PATH).filter(Ids::isValid);
   }
 
-  /** Finds the {@code _id} in what was ever written. */
+  /** Finds the {@code _id} among all values that were ever written to the field. */
   public Optional<Value> inHistory(DocumentId document, Collection<Block> blocks) {
     return find(
         document,
@@ -103,7 +112,7 @@ public final class Naming {
     return Ids.isValid(id) && name(id).documentId().equals(document);
   }
 
-  /** Returns a document as it is shown: what is merged, under its true {@code _id}. */
+  /** Returns the document that the application sees: the merged state with its true {@code _id}. */
   public static Document shown(Value id, DocumentSnapshot state) {
     Document merged = ApiBridge.mergedDocument((Value.MapValue) state.toValue());
     return merged.id().equals(Optional.of(id)) ? merged : merged.with(Document.ID, id);

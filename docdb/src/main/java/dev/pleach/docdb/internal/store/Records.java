@@ -27,27 +27,35 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * The state records by which a node remembers its databases, all values DAG-CBOR:
+ * Encodes and decodes the state records in which a node stores the metadata of its databases. All
+ * values are DAG-CBOR. All hashes are SHA-256 in hex.
  *
  * <ul>
- *   <li>{@code docdb/database/} and SHA-256 of the database id in hex → list of the id (32 bytes);
- *   <li>{@code docdb/closed/}, the same, for closed databases;
- *   <li>{@code docdb/named/} and SHA-256 of a name in hex → list of the name and the address of the
- *       database that it stands for here (both text);
- *   <li>{@code docdb/archived/} and SHA-256 of the database id in hex → the secret by which devices
- *       join from an archive of it (32 bytes, no list);
- *   <li>{@code docdb/hosts/}, the same → list of the addresses (text) of the nodes that host it;
- *   <li>{@code docdb/indexes/} and the id of a collection's scope in hex → list of the indexes of
- *       the collection, each a list of its paths (text);
- *   <li>{@code docdb/words/}, the same → the same of its text index; apart, since releases that
- *       know none would take it for another kind;
- *   <li>{@code docdb/schema/}, the same → the schema that this node asks of the collection (a map);
- *   <li>{@code docdb/dropped/}, the same, {@code /} and SHA-256 of a collection's name in hex →
- *       list of the name (text): dropped here, though the catalogue lists it;
- *   <li>{@code docdb/kept/} and SHA-256 of the database id in hex → list of the patterns (text) of
- *       the collections that are kept; without it all are;
- *   <li>{@code docdb/asked/}, the same, {@code /} and SHA-256 of a collection's name in hex → list
- *       of the name (text) and whether it has arrived (bool): here, whatever the patterns say.
+ *   <li>{@code docdb/database/} and the hash of the database id → a list that contains the id (32
+ *       bytes) of a public database.
+ *   <li>{@code docdb/closed/} and the hash of the database id → the same list for a private
+ *       database.
+ *   <li>{@code docdb/named/} and the hash of a name → a list of the name and the address of the
+ *       database that has this name on this device (both strings).
+ *   <li>{@code docdb/archived/} and the hash of the database id → the secret with which devices
+ *       join from an archive of the database (32 bytes, not a list).
+ *   <li>{@code docdb/hosts/} and the hash of the database id → a list of the addresses (strings) of
+ *       the nodes that host the database.
+ *   <li>{@code docdb/indexes/} and the id of a collection's scope in hex → a list of the indexes of
+ *       the collection, each a list of its paths (strings).
+ *   <li>{@code docdb/words/} and the scope id in hex → the same list for the text index. This
+ *       record is separate, because releases without text indexes would mistake a text index for an
+ *       ordinary index.
+ *   <li>{@code docdb/schema/} and the scope id in hex → the schema (a map) that this node enforces
+ *       in the collection.
+ *   <li>{@code docdb/dropped/}, the hash of the database id, {@code /}, and the hash of a
+ *       collection's name → a list that contains the name (string). The collection is evicted from
+ *       this device, although the catalogue lists it.
+ *   <li>{@code docdb/kept/} and the hash of the database id → a list of the patterns (strings) of
+ *       the collections that sync automatically. Without this record, all collections sync.
+ *   <li>{@code docdb/asked/}, the hash of the database id, {@code /}, and the hash of a
+ *       collection's name → a list of the name (string) and whether the initial sync has finished
+ *       (boolean). The collection is local regardless of the patterns.
  * </ul>
  */
 public final class Records {
@@ -99,7 +107,10 @@ public final class Records {
     return states.get(record).map(value -> DatabaseId.parse(text(record, value, 1)));
   }
 
-  /** Returns the names by address: one each, unless a crash came while a database was renamed. */
+  /**
+   * Returns the names of the databases by address. Each database has one name, unless the process
+   * crashed while the database was being renamed.
+   */
   public static Map<String, List<String>> names(StateStore states) {
     Map<String, List<String>> found = new HashMap<>();
     states.forEach(
@@ -115,12 +126,14 @@ public final class Records {
     return ((Value.Text) items(record, value).get(item)).value();
   }
 
-  /** Returns the name of the record that keeps the secret of a closed database's archives. */
+  /**
+   * Returns the name of the record that stores the secret for the archives of a private database.
+   */
   public static String archived(DatabaseId database) {
     return ARCHIVED + hash(database);
   }
 
-  /** Returns the name of the record that says which nodes host a database. */
+  /** Returns the name of the record that lists the nodes that host a database. */
   public static String hosts(DatabaseId database) {
     return HOSTS + hash(database);
   }
@@ -155,7 +168,10 @@ public final class Records {
     return StateRecord.delete(about(ASKED, database, collection));
   }
 
-  /** Returns the collections that were asked for, each with whether it has arrived. */
+  /**
+   * Returns the requested collections, each with a flag that is true if the initial sync has
+   * finished.
+   */
   public static Map<String, Boolean> asked(StateStore states, DatabaseId database) {
     Map<String, Boolean> found = new HashMap<>();
     states.forEach(
@@ -174,7 +190,10 @@ public final class Records {
         : StateRecord.put(kept(database), DagCbor.encode(all));
   }
 
-  /** Returns the name of the record that says which collections are kept. */
+  /**
+   * Returns the name of the record that stores the patterns of the collections that sync
+   * automatically.
+   */
   public static String kept(DatabaseId database) {
     return KEPT + hash(database);
   }
@@ -194,12 +213,12 @@ public final class Records {
         .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
   }
 
-  /** Returns the name of the record that keeps the indexes of a collection. */
+  /** Returns the name of the record that stores the index definitions of a collection. */
   public static String indexes(ScopeId collection) {
     return INDEXES + collection.hex();
   }
 
-  /** Returns the name of the record that keeps the text index of a collection. */
+  /** Returns the name of the record that stores the text index definition of a collection. */
   public static String words(ScopeId collection) {
     return WORDS + collection.hex();
   }
@@ -226,7 +245,7 @@ public final class Records {
     return isText ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
   }
 
-  /** Returns the name of the record that keeps the schema of a collection. */
+  /** Returns the name of the record that stores the schema of a collection. */
   public static String schema(ScopeId collection) {
     return SCHEMA + collection.hex();
   }
@@ -239,7 +258,7 @@ public final class Records {
               + value.length
               + " bytes as DAG-CBOR, at most "
               + StateRecord.VALUE_BYTES_MAX
-              + " are kept");
+              + " are allowed");
     }
     return schema.isEmpty() ? StateRecord.delete(name) : StateRecord.put(name, value);
   }

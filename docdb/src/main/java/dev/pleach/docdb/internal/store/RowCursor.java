@@ -17,26 +17,29 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Documents in the order of a view's keys, upwards or downwards, read page by page as they are
- * asked for. Those that are equal by the parts that matter come in the order of their {@code _id}
- * either way. For one thread.
+ * Iterates over documents in the ascending or descending key order of a view, and reads the rows
+ * lazily in pages. In both directions, documents that are equal in the sorted key parts are
+ * returned in ascending order of their {@code _id}. Not thread-safe.
  */
 public final class RowCursor implements Iterator<Document> {
   private static final int FIRST_PAGE = 32;
   private static final int LAST_PAGE = 1_024;
 
   /**
-   * How a view is walked through.
+   * A view, and the information that a cursor needs to scan it.
    *
-   * @param view its keys are made of parts of {@link OrderedKey}, the last one that of the {@code
-   *     _id}, behind so many bytes
-   * @param bytesBefore what stands before the first part
-   * @param document returns the document of a row, unless it is gone
+   * @param view a view whose keys consist of a fixed-length prefix and {@link OrderedKey} parts, of
+   *     which the last part is the {@code _id}
+   * @param bytesBefore the length of the prefix before the first part, in bytes
+   * @param document returns the document of a row, or empty if the document no longer exists
    */
   public record Rows(
       CollectionView view, int bytesBefore, Function<ViewRow, Optional<Document>> document) {}
 
-  /** What is left to do: a range upwards, or downwards from before a key. */
+  /**
+   * A range that remains to be read: in descending order below the key {@code before} if that key
+   * is present, and otherwise in ascending order.
+   */
   private record Step(KeyRange range, Optional<byte[]> before) {}
 
   private final Rows rows;
@@ -53,9 +56,9 @@ public final class RowCursor implements Iterator<Document> {
   }
 
   /**
-   * Returns the documents of ranges that ascend.
+   * Returns a cursor that reads the given ranges, which must be sorted, in ascending order.
    *
-   * @param order how documents are ordered whose keys are equal and cut
+   * @param order orders the documents whose keys are equal because they are truncated
    */
   public static RowCursor up(Rows rows, List<KeyRange> ranges, Comparator<Document> order) {
     RowCursor walk = new RowCursor(rows, 0, order);
@@ -64,10 +67,10 @@ public final class RowCursor implements Iterator<Document> {
   }
 
   /**
-   * Returns the documents of ranges that ascend, the last first.
+   * Returns a cursor that reads the given ranges, which must be sorted, in descending order.
    *
-   * @param parts by how many parts the greatest come first
-   * @param order how documents are ordered whose keys are equal and cut
+   * @param parts the number of leading key parts that are sorted in descending order
+   * @param order orders the documents whose keys are equal because they are truncated
    */
   public static RowCursor down(
       Rows rows, List<KeyRange> ranges, int parts, Comparator<Document> order) {
@@ -85,7 +88,7 @@ public final class RowCursor implements Iterator<Document> {
         next.before()
             .ifPresentOrElse(key -> readDown(next.range(), key), () -> readUp(next.range()));
       } catch (CorruptDataException e) {
-        steps.addFirst(next); // to be read again once the rows are whole
+        steps.addFirst(next); // The range is read again after the view is rebuilt.
         throw e;
       }
     }
@@ -100,25 +103,25 @@ public final class RowCursor implements Iterator<Document> {
     return ready.remove();
   }
 
-  /** Says how many documents will do, so that no more are read at first. */
+  /** Limits the first page to the number of documents that the caller expects to need. */
   public RowCursor expecting(long count) {
     page = (int) Math.max(1, Math.min(page, count));
     return this;
   }
 
-  /** Returns the documents that are read at once; none at the end. */
+  /** Returns the next page of documents, or an empty list at the end. */
   public List<Document> nextPage() {
     List<Document> all = hasNext() ? List.copyOf(ready) : List.of();
     ready.clear();
     return all;
   }
 
-  /** True once nothing more will be read, whatever is written from now on. */
+  /** Returns true if the cursor will read nothing more, regardless of later writes. */
   public boolean isOver() {
     return ready.isEmpty() && steps.isEmpty();
   }
 
-  /** Reads a page; what is left of the range comes next. */
+  /** Reads one page in ascending order, and queues the rest of the range as the next step. */
   private void readUp(KeyRange range) {
     List<ViewRow> found = new ArrayList<>();
     rows.view()
@@ -136,7 +139,10 @@ public final class RowCursor implements Iterator<Document> {
     take(found);
   }
 
-  /** Finds the greatest rows that are equal by the parts that matter; they come upwards. */
+  /**
+   * Finds the greatest group of rows that are equal in the sorted key parts. The rows of the group
+   * are then read in ascending order.
+   */
   private void readDown(KeyRange range, byte[] before) {
     Optional<ViewRow> last = rows.view().last(before);
     if (last.isEmpty() || Arrays.compareUnsigned(last.get().key(), range.from()) < 0) {
@@ -152,7 +158,10 @@ public final class RowCursor implements Iterator<Document> {
     }
   }
 
-  /** Rows with one key stay together, since they may have to be sorted. */
+  /**
+   * Returns true if a row has the same key as the previous row. Such rows stay in one page, because
+   * they may have to be sorted.
+   */
   private static boolean isNext(List<ViewRow> found, ViewRow row) {
     return Arrays.equals(found.get(found.size() - 1).key(), row.key());
   }

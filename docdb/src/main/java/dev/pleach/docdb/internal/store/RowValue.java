@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The value of a row in a view: 00 and a document as DAG-CBOR, or, where that is too long for the
- * row, 01 and its {@code _id}. For the lane alone, but for {@link #read}.
+ * Encodes and decodes the value of a row in a view. The value is the byte 00 followed by the
+ * document as DAG-CBOR. If that is too large for the row, the value is the byte 01 followed by the
+ * document's {@code _id}. Must be used only on the engine thread, except for {@link #read}.
  */
 public final class RowValue {
   private static final byte WHOLE = 0;
@@ -19,13 +20,13 @@ public final class RowValue {
   private final Value id;
   private final Optional<byte[]> whole;
 
-  /** Encodes a document once for all rows that it gets. */
+  /** Encodes a document once for all of its rows. */
   public RowValue(Document document) {
     id = document.id().orElseThrow();
     whole = whole(document);
   }
 
-  /** Takes the value that a document was read from. */
+  /** Reuses the row value from which the document was decoded. */
   RowValue(Document document, byte[] value) {
     id = document.id().orElseThrow();
     whole = Optional.of(value);
@@ -34,7 +35,9 @@ public final class RowValue {
   private static Optional<byte[]> whole(Document document) {
     try {
       return Optional.of(value(WHOLE, DagCbor.encode(document.toValue())));
-    } catch (IllegalArgumentException e) { // others may nest deeper than this can say
+    } catch (
+        IllegalArgumentException
+            e) { // Other writers may nest values more deeply than this encoding supports.
       return Optional.empty();
     }
   }
@@ -46,7 +49,7 @@ public final class RowValue {
     return value;
   }
 
-  /** Returns the value for a row that takes so many bytes. */
+  /** Returns the value for a row that can store at most {@code bytesMax} bytes. */
   public byte[] upTo(int bytesMax) {
     return whole
         .filter(value -> value.length <= bytesMax)
@@ -54,9 +57,10 @@ public final class RowValue {
   }
 
   /**
-   * Reads a value.
+   * Decodes the document of a row value.
    *
-   * @param named returns the document with an {@code _id}, unless it is gone
+   * @param named returns the document with an {@code _id}, or empty if the document no longer
+   *     exists
    */
   public static Optional<Document> read(byte[] value, Function<Value, Optional<Document>> named) {
     Value read = content(value);
@@ -65,10 +69,10 @@ public final class RowValue {
         : named.apply(read);
   }
 
-  /** Returns what a value holds: the document, or its {@code _id}. */
+  /** Returns the content of a row value, which is either the document or its {@code _id}. */
   public static Value content(byte[] value) {
     return DagCbor.decodeValueLenient(value, 1, DagCbor.NESTING_MAX)
         .value()
-        .orElseThrow(() -> new CorruptDataException("a row of a collection is damaged"));
+        .orElseThrow(() -> new CorruptDataException("a row of a collection is corrupt"));
   }
 }

@@ -10,13 +10,14 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /**
- * What the names of a database's collections and documents are hidden by. In a closed one that is
- * something that only its readers know, and documents have a secret of their own: relays are told
- * the scopes of collections, and must not be able to try names.
+ * Derives the secrets that hide the names of a database's collections and documents. In a private
+ * database, only the readers know these secrets, and the documents of a collection use a separate
+ * secret. Relays learn the scopes of collections, and must not be able to test guessed names.
  *
  * @param database the database
- * @param known the secrets that all others follow from
- * @param timesErased of a collection's name, which has other secrets each time
+ * @param known the secrets from which all other secrets are derived
+ * @param timesErased returns how often a collection name was erased; each erasure gives the name
+ *     new secrets
  */
 public record Secrets(DatabaseId database, KnownSecrets known, ToIntFunction<String> timesErased) {
   public Secrets(DatabaseId database, ReadAccess access) {
@@ -27,7 +28,10 @@ public record Secrets(DatabaseId database, KnownSecrets known, ToIntFunction<Str
     return new Secrets(database, known, times);
   }
 
-  /** No name has a control character. The catalogue's own is never erased. */
+  /**
+   * Returns the collection name combined with its erasure count. The result is unambiguous, because
+   * no name contains a control character. The catalogue itself is never erased.
+   */
   private String life(String collection) {
     int times = collection.isEmpty() ? 0 : timesErased.applyAsInt(collection);
     return times == 0 ? collection : collection + "\0" + times;
@@ -47,7 +51,7 @@ public record Secrets(DatabaseId database, KnownSecrets known, ToIntFunction<Str
     return collection.isEmpty() ? CollectionSecret.catalogue(database) : of(collection).scope();
   }
 
-  /** Returns the secret of the ids of a collection's documents. */
+  /** Returns the secret from which the ids of a collection's documents are derived. */
   public ScopeSecret documents(String collection) {
     return known
         .given(collection)
@@ -56,12 +60,15 @@ public record Secrets(DatabaseId database, KnownSecrets known, ToIntFunction<Str
             () -> known.names().scopeSecret((database.isClosed() ? "\0" : "") + life(collection)));
   }
 
-  /** Returns what a limited reader is told of a collection. */
+  /** Returns the secret that is shared with a limited reader of a collection. */
   public CollectionSecret of(String collection) {
     return new CollectionSecret(collection, documents(collection));
   }
 
-  /** Takes up what this device has now; returns the names that have lost what they stood for. */
+  /**
+   * Applies the current read access of this device. Returns the names of the shared collections
+   * whose secret was removed or replaced.
+   */
   public List<String> take(ReadAccess access) {
     Map<String, CollectionSecret> before = known.shared();
     known.take(access);

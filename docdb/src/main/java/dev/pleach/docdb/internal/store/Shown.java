@@ -12,15 +12,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Says what a merged state shows, under its true {@code _id}. All views of a collection ask for the
- * same one after the other, so the last answer is kept. For the engine's lane alone.
+ * Converts a merged state into the visible document, with its true {@code _id}. All views of a
+ * collection request the same document in succession, so the last result is cached. Must be used
+ * only on the engine thread.
  */
 public final class Shown {
   /**
-   * A document as it is shown.
+   * A materialized document.
    *
    * @param document the document
-   * @param value what rows say of it
+   * @param value the encoding of the document for the rows of views
    */
   public record One(Document document, RowValue value) {
     public Value id() {
@@ -37,10 +38,11 @@ public final class Shown {
   }
 
   /**
-   * Returns the document, or empty if nothing is there or nobody ever gave it its {@code _id}.
+   * Returns the document, or empty if the document does not exist or its true {@code _id} was never
+   * written.
    *
-   * @param history all blocks it comes of: whoever goes round the database may have written
-   *     something else into the field {@code _id}
+   * @param history supplies all blocks of the document, because a writer that bypasses the database
+   *     API may have overwritten the {@code _id} field
    */
   public Optional<One> of(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history) {
@@ -51,13 +53,19 @@ public final class Shown {
     return answer;
   }
 
-  /** Returns the document of a row of {@link Documents}, or empty if it is too long to be there. */
+  /**
+   * Returns the document in a row of {@link Documents}, or empty if the document is too large to be
+   * stored in the row.
+   */
   public static Optional<One> inRow(byte[] value) {
     return RowValue.read(value, id -> Optional.empty())
         .map(found -> new One(found, new RowValue(found, value)));
   }
 
-  /** As {@link #of}, for those who write no rows. */
+  /**
+   * Returns the same document as {@link #of}, without the row encoding, for callers that write no
+   * rows.
+   */
   public Optional<Document> find(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history) {
     if (!state.exists() || state.rootType() != ContainerType.MAP) {

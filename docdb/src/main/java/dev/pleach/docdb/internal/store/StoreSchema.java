@@ -13,7 +13,7 @@ public final class StoreSchema {
   /** The private databases that this device has joined. */
   public static final String PRIVATE_DATABASES = "docdb/closed/";
 
-  /** The database that each local name stands for. */
+  /** The database that each local name refers to. */
   public static final String DATABASE_NAMES = "docdb/named/";
 
   /** The secret with which devices join from an archive of a database. */

@@ -77,7 +77,10 @@ public final class WriteRules {
     return new WriteRule.Write(member, role, collection, fields, isDelete);
   }
 
-  /** A field is removed by an op of the document itself, and written by one of its own. */
+  /**
+   * Returns the top-level field that an op changes. An op on the root container removes a field,
+   * and an op on the field's container or one of its descendants writes the field.
+   */
   private static Optional<String> field(Op op) {
     ContainerRef at = op.container();
     if (at.parent().isEmpty()) {
