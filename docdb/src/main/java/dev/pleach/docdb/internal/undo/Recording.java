@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Notes what the edits of one commit do, so that it can be undone. It is filled on the lane, and
- * read once the commit is durable.
+ * Records the changes that the edits of one commit make, so that the commit can be undone. The
+ * recording is filled on the engine thread, and is read after the commit is durable.
  */
 public final class Recording {
   private final List<UndoStep.Part> parts = new ArrayList<>();
@@ -51,7 +51,10 @@ public final class Recording {
                 new UndoStep.Part(scope, schema, first, scope.naming().current(first), made)));
   }
 
-  /** Forgets what a transaction has tried: its commit makes all edits anew. */
+  /**
+   * Discards the changes from the provisional edits of a transaction, because the commit applies
+   * all edits again.
+   */
   public void clear() {
     parts.clear();
   }

@@ -6,11 +6,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 
-/** The open undo managers of a node, which are told what it writes. For any thread. */
+/** Notifies the open undo managers of a node about local writes. Thread-safe. */
 public final class UndoManagers {
   private final List<Listener> open = new CopyOnWriteArrayList<>();
 
-  /** The part of an undo manager that follows writes. Any thread may call. */
+  /** The part of an undo manager that receives writes. Implementations are thread-safe. */
   public interface Listener {
     /** Returns true if a collection belongs to the database of the manager. */
     boolean isOfDatabase(CollectionScope scope);
@@ -37,7 +37,9 @@ public final class UndoManagers {
   }
 
   /**
-   * True if a write is to be noted: a transaction may yet go on to a collection that is followed.
+   * Returns true if a write must be recorded. A transaction is recorded in every collection of a
+   * manager's database, because the transaction may later write to a collection that the manager
+   * tracks.
    */
   public boolean follow(CollectionScope scope, boolean isTransaction) {
     return !open.isEmpty()
@@ -45,14 +47,14 @@ public final class UndoManagers {
             .anyMatch(one -> isTransaction ? one.isOfDatabase(scope) : one.follows(scope));
   }
 
-  /** Tells of one commit, which is durable. */
+  /** Notifies the undo managers of one durable commit. */
   public void written(List<UndoStep.Part> parts, boolean isTransaction) {
     if (!parts.isEmpty()) {
       open.forEach(manager -> manager.written(parts, isTransaction));
     }
   }
 
-  /** Makes one step of the commits of a call. */
+  /** Groups the commits of a call into one undo step. */
   public <T> CompletionStage<T> asOneStep(
       CollectionScope scope, Supplier<CompletionStage<T>> call) {
     List<Listener> told = open.stream().filter(manager -> manager.follows(scope)).toList();

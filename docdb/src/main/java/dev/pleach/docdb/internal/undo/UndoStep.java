@@ -10,18 +10,21 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The writes that are taken back together. For one thread at a time. */
+/** A group of writes that are undone together. Not thread-safe. */
 public final class UndoStep {
-  /** Of each document its parts, oldest first: several if others have written in between. */
+  /**
+   * The parts of each document, oldest first. A document has several parts if other writers changed
+   * it between the writes of this step.
+   */
   private final Map<DocumentName, List<Part>> documents = new LinkedHashMap<>();
 
   private boolean hasTransaction;
 
   /**
-   * What was written to one document.
+   * A reversible change to one document.
    *
-   * @param first its name for edits
-   * @param name the name that held it then
+   * @param first the original name of the document, which edits use
+   * @param name the name under which the document was stored at the time of the change
    */
   public record Part(
       CollectionScope scope,
@@ -29,7 +32,10 @@ public final class UndoStep {
       DocumentName first,
       DocumentName name,
       Reversible change) {
-    /** True if it was erased, its history forgotten, or its collection dropped. */
+    /**
+     * Returns true if the document was erased, its history was purged, or its collection was
+     * evicted or dropped.
+     */
     public boolean isGone() {
       return scope.isClosed() || !scope.naming().current(first).equals(name);
     }
@@ -40,7 +46,10 @@ public final class UndoStep {
     hasTransaction |= isTransaction;
   }
 
-  /** True if it is taken back in all its documents or in none. */
+  /**
+   * Returns true if the step contains a transaction, and must therefore be undone in all its
+   * documents or in none.
+   */
   public boolean hasTransaction() {
     return hasTransaction;
   }
@@ -64,7 +73,7 @@ public final class UndoStep {
     return documents.containsKey(name);
   }
 
-  /** Returns the parts in the order in which they are taken back. */
+  /** Returns the parts in the order in which they are undone. */
   public List<Part> newestFirst() {
     List<Part> all = new ArrayList<>();
     for (List<Part> parts : documents.values()) {
