@@ -74,8 +74,8 @@ public final class CollectionObservers {
       tell(shown(document, change.before()), after, change.isLocal());
       return;
     }
-    // Other blocks count than did. What was shown stands in the view until the view has followed;
-    // nobody should hear of the change before that.
+    // The set of blocks that take effect has changed. The view contains the previous document until
+    // the view is updated, and observers must not be notified before that update.
     Optional<Document> before =
         after
             .flatMap(Document::id)
@@ -84,7 +84,10 @@ public final class CollectionObservers {
     replica.scheduler().run(() -> tell(before, after, false));
   }
 
-  /** If another document stands in its place, the change to that one is told instead. */
+  /**
+   * Reports an erased document as removed. If another document has replaced the erased document,
+   * the change to the replacement is reported instead.
+   */
   private void erased(DocumentChange change) {
     Naming.ofErased(change.before())
         .filter(id -> scope.get(id).isEmpty())
@@ -103,7 +106,7 @@ public final class CollectionObservers {
     }
   }
 
-  /** Begins to show changes, on the lane, between two commits. */
+  /** Registers an observer. Must be called on the engine thread, between two commits. */
   private Observation observe(Observation.Observer observer) {
     Observation observation = new Observation(observer);
     observations.add(observation);
@@ -111,7 +114,8 @@ public final class CollectionObservers {
   }
 
   /**
-   * Shows an observer all documents there are, and then each change. Completes when all were shown.
+   * Reports all existing documents to an observer, and then every change. Completes when all
+   * existing documents have been reported.
    */
   public CompletionStage<Observation> observeAll(Observation.Observer observer) {
     return observe(List.of(OrderedKey.ANY), observer);
@@ -122,7 +126,10 @@ public final class CollectionObservers {
     observations.remove(observation);
   }
 
-  /** As {@link #observeAll}, but of the documents there are it shows those in some ranges alone. */
+  /**
+   * Reports the existing documents in the given key ranges to an observer, and then every change,
+   * like {@link #observeAll}.
+   */
   public CompletionStage<Observation> observe(
       List<KeyRange> ranges, Observation.Observer observer) {
     CompletableFuture<Observation> done = new CompletableFuture<>();
@@ -148,7 +155,8 @@ public final class CollectionObservers {
     try {
       List<Document> next = walk.nextPage();
       observation.show(next);
-      if (walk.isOver()) { // in this task: a commit before the next would be neither read nor told
+      if (walk.isOver()) { // The scan must end in this task. A commit before the next task would be
+        // neither read nor reported.
         observation.show(List.of());
         done.complete(observation);
       } else {
@@ -177,7 +185,7 @@ public final class CollectionObservers {
     done.completeExceptionally(failure);
   }
 
-  /** Begins a watch between two commits. */
+  /** Starts a watch between two commits. */
   public CompletionStage<Watch> watch(Filter filter, WatchStart start, ChangeListener listener) {
     scope.requireOpen();
     Watcher watcher = new Watcher(filter, listener, events);
@@ -199,7 +207,7 @@ public final class CollectionObservers {
   }
 
   /**
-   * Begins a watch of the result of a query.
+   * Starts a watch of the result of a query.
    *
    * @param query returns the given number of matching documents, in order and without projection
    */

@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the result of a query up to date for a listener.
  *
- * <p>The lane and the listeners' thread take turns, and neither waits for the other. The lane only
- * notes what has become of documents. It hands its notes over in a task of their own, which is
- * between two commits, and not before the listener is done with the last: so a transaction comes
- * whole, and a slow listener gets many commits in one call. Queries and sorting are the work of the
- * listeners' thread.
+ * <p>The engine thread and the listener thread alternate, and neither blocks on the other. The
+ * engine thread only collects the new states of changed documents. The engine thread hands these
+ * changes over in a separate task, which runs between two commits, and only after the listener has
+ * processed the previous changes. A transaction is therefore delivered atomically, and a slow
+ * listener receives many commits in one call. Queries and sorting run on the listener thread.
  */
 final class LiveResult implements Watch {
   private static final Logger LOG = LoggerFactory.getLogger(LiveResult.class);
@@ -43,11 +43,11 @@ final class LiveResult implements Watch {
   private final CompletionStage<Observation> observation;
   private volatile boolean closed;
 
-  // Of the lane.
+  // Used only on the engine thread.
   private Map<Value, Optional<Document>> noted = new HashMap<>();
   private boolean isUnderWay = true;
 
-  // Of the listeners' thread.
+  // Used only on the listener thread.
   private final ResultWindow window;
   private Optional<List<ResultWindow.Row>> told = Optional.empty();
 
@@ -104,7 +104,7 @@ final class LiveResult implements Watch {
     var unused = observation.thenAccept(observers::end);
   }
 
-  // ---- on the lane
+  // ---- On the engine thread
 
   private void note(Value id, Optional<Document> before, Optional<Document> after) {
     Optional<Document> now = after.filter(filter::matches);
@@ -138,7 +138,7 @@ final class LiveResult implements Watch {
     events.execute(() -> run(work));
   }
 
-  // ---- on the listeners' thread
+  // ---- On the listener thread
 
   private void run(Runnable work) {
     try {
@@ -153,7 +153,10 @@ final class LiveResult implements Watch {
     }
   }
 
-  /** Where commits have spoilt an answer, the next query asks for more: so one of them will do. */
+  /**
+   * Runs the query to refill the window. If concurrent commits invalidate too much of the result,
+   * the next query requests twice as many documents, so that some query eventually returns enough.
+   */
   private void refill(long count) {
     List<Document> found = query.apply(count);
     Consumer<Map<Value, Optional<Document>>> fill =
@@ -178,7 +181,10 @@ final class LiveResult implements Watch {
     engine.run(this::goOn);
   }
 
-  /** What was erased must not stay on a screen. */
+  /**
+   * Reports an empty result and then fails the watch, because erased documents must not stay on a
+   * screen.
+   */
   private void gone() {
     tell(List.of(), ResultDifference.between(told.orElse(List.of()), List.of()));
     throw ApiBridge.newUnknownCollectionException(collection);
@@ -190,7 +196,7 @@ final class LiveResult implements Watch {
         listener.changed(documents, changes);
       }
     } catch (RuntimeException e) {
-      LOG.error("a result listener failed", e); // without the documents, which may be a secret
+      LOG.error("a result listener failed", e); // Omits the documents, which may be confidential.
     }
   }
 }

@@ -7,16 +7,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Shows the documents of a collection in the order of their {@code _id}, some at a time, and what
- * happens to those that were shown; so commits go on meanwhile, and nothing is shown twice or
- * missed. For the engine's lane alone.
+ * Reports the existing documents of a collection to an observer page by page, in the order of their
+ * {@code _id}, and forwards the changes to documents that were already reported. Commits can
+ * therefore continue during the scan, and no document is reported twice or missed. Must be used
+ * only on the engine thread.
  */
 public final class Observation {
-  /** Told of each document that came, changed or went. Called on the lane. */
+  /** Receives each document that was added, changed or removed. Called on the engine thread. */
   public interface Observer {
     void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal);
 
-    /** Called when the collection is dropped or erased; no document is reported then. */
+    /**
+     * Called when the collection is evicted, dropped or erased. The removal of its documents is not
+     * reported individually.
+     */
     default void gone() {}
   }
 
@@ -29,7 +33,10 @@ public final class Observation {
     this.observer = observer;
   }
 
-  /** Shows what there is next; none at the end, from where on every change is shown. */
+  /**
+   * Reports the next page of existing documents. An empty page ends the scan, after which every
+   * change is forwarded.
+   */
   void show(List<Document> next) {
     for (Document document : next) {
       Value id = document.id().orElseThrow();

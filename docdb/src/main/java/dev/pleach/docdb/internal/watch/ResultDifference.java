@@ -11,12 +11,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The steps from one result to another, with as few moves as will do, in time n log n. */
+/**
+ * Computes the steps that transform one query result into another, with the minimum number of
+ * moves, in O(n log n) time.
+ */
 public final class ResultDifference {
   private final List<Row> before;
   private final List<Row> after;
 
-  /** So many rows stand before both lists. */
+  /** The number of unchanged rows that precede both lists. */
   private final int offset;
 
   private final List<ResultChange> steps = new ArrayList<>();
@@ -27,7 +30,10 @@ public final class ResultDifference {
     this.offset = offset;
   }
 
-  /** Rows that are the same objects at both ends, as most are, cost next to nothing. */
+  /**
+   * Returns the steps between two results. Identical row objects at the start and the end, which
+   * are usually most rows, are skipped at almost no cost.
+   */
   @SuppressWarnings("ReferenceEquality")
   public static List<ResultChange> between(List<Row> before, List<Row> after) {
     int start = 0;
@@ -80,14 +86,16 @@ public final class ResultDifference {
   }
 
   /**
-   * Brings the rows that both lists have into their new order. Each that moves is put right behind
-   * the last one that stays before it, and behind those that were put there earlier. So it is
-   * enough to count the rows at each old place; those put behind a row count at its place.
+   * Moves the rows that are in both lists into their new order. A row that moves is placed directly
+   * after the last preceding row that does not move, and after the rows that were placed there
+   * earlier. It is therefore sufficient to count the rows at each old position. A row that is
+   * placed after another row is counted at the position of that row.
    */
   private void move(Map<Value, Integer> oldPlaces, List<Row> kept) {
     List<Integer> places = kept.stream().map(row -> oldPlaces.getOrDefault(row.id(), 0)).toList();
     Set<Integer> resting = SortedPush.longestRising(places);
-    Counts counts = new Counts(places.size() + 1); // the first is for what is put before all
+    Counts counts =
+        new Counts(places.size() + 1); // Slot 0 counts the rows that are moved to the front.
     places.forEach(place -> counts.add(place + 1, 1));
     int behind = 0;
     for (int i = 0; i < places.size(); i++) {
@@ -103,7 +111,7 @@ public final class ResultDifference {
     }
   }
 
-  /** A Fenwick tree. */
+  /** A Fenwick tree that counts the rows before a position. */
   private static final class Counts {
     private final int[] sums;
 

@@ -14,17 +14,17 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The first documents that match a query, in its order: those that are skipped, those that are
- * shown, and some to spare, so that not every document that leaves costs a query. For one thread at
- * a time.
+ * Caches the first documents that match a query, in sort order. The window contains the skipped
+ * documents, the documents of the result, and some spare documents, so that not every removal
+ * requires a new query. Not thread-safe.
  */
 public final class ResultWindow {
   private static final int SPARE_MIN = 32;
 
   /**
-   * A document of the window.
+   * A document in the window.
    *
-   * @param shown what the projection leaves of it
+   * @param shown the document after the projection is applied
    */
   public record Row(Value id, Document document, Document shown) {}
 
@@ -36,10 +36,13 @@ public final class ResultWindow {
   private final TreeSet<Row> rows;
   private final Map<Value, Row> byId = new HashMap<>();
 
-  /** All that matches is here. */
+  /** True if the window contains all matching documents. */
   private boolean isWhole;
 
-  /** Else all is here that matches and does not sort behind this; empty if nothing is known. */
+  /**
+   * If the window is not complete, it contains all matching documents that do not sort after this
+   * document. Empty if no such bound is known.
+   */
   private Optional<Document> bound = Optional.empty();
 
   public ResultWindow(Sort sort, long skip, long limit, Projection projection) {
@@ -51,22 +54,23 @@ public final class ResultWindow {
     this.rows = new TreeSet<>(Comparator.comparing(Row::document, order));
   }
 
-  /** Returns how many documents it holds at most. */
+  /** Returns the maximum number of documents in the window. */
   public long room() {
     return room;
   }
 
-  /** Returns true if documents that are not here may belong to the result. */
+  /** Returns true if documents outside the window may belong to the result. */
   public boolean isShort() {
     return !isWhole && rows.size() < needed;
   }
 
   /**
-   * Begins anew with what a query has found. Commits went on beside it, so it is believed only in
-   * the documents that they have not touched.
+   * Replaces the content of the window with the result of a query. Commits ran concurrently with
+   * the query, so the result is trusted only for documents that these commits did not change.
    *
-   * @param isAll whether it has come to the end
-   * @param changes as for {@link #apply}, all from before the query until after it
+   * @param isAll whether the query returned all matching documents
+   * @param changes all changes from before the start of the query until after its end, in the form
+   *     that {@link #apply} accepts
    */
   public void fill(List<Document> found, boolean isAll, Map<Value, Optional<Document>> changes) {
     rows.clear();
@@ -81,7 +85,10 @@ public final class ResultWindow {
     apply(changes);
   }
 
-  /** Takes what documents are now, by their {@code _id}: empty if they do not match. */
+  /**
+   * Applies the current states of changed documents, by {@code _id}. An empty state means that the
+   * document does not match.
+   */
   public void apply(Map<Value, Optional<Document>> changes) {
     changes.forEach(
         (id, now) -> {
@@ -107,7 +114,9 @@ public final class ResultWindow {
     rows.add(row);
   }
 
-  /** Returns the result, unless it {@link #isShort}. */
+  /**
+   * Returns the result of the query. The result is valid only if {@link #isShort} returns false.
+   */
   public List<Row> shown() {
     return rows.stream().limit(needed).skip(skip).toList();
   }

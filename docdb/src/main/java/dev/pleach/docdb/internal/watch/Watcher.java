@@ -15,12 +15,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Carries the steps of one watched result from the lane to its listener.
+ * Queues the change events of one watch on the engine thread, and delivers them to the listener.
  *
- * <p>A listener slower than the commits must cost neither the engine's time nor memory without
- * bound: when more than {@value #EVENTS_MAX} steps wait, those of one document are joined into one,
- * from the first state to the last. So the listener always gets what turns the old result into the
- * new one, and no more waits than twice the documents concerned.
+ * <p>A listener that is slower than the commits must neither delay the engine nor use unbounded
+ * memory. When more than {@value #EVENTS_MAX} events are queued, the events of each document are
+ * merged into one event from the first state to the last. The listener therefore always receives
+ * events that transform the old result into the new result, and the queue contains at most twice as
+ * many events as there are affected documents.
  */
 final class Watcher {
   static final int EVENTS_MAX = 1_024;
@@ -40,7 +41,7 @@ final class Watcher {
     this.events = events;
   }
 
-  /** A document of the collection changed. */
+  /** Queues an event for a changed document, if the change is visible through the filter. */
   void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
     ChangeEvents.of(id, before.filter(filter::matches), after.filter(filter::matches), isLocal)
         .ifPresent(this::add);
@@ -93,7 +94,7 @@ final class Watcher {
     try {
       listener.changed(event);
     } catch (RuntimeException e) {
-      LOG.error("a change listener failed", e); // without the document, which may be a secret
+      LOG.error("a change listener failed", e); // Omits the document, which may be confidential.
     }
   }
 }
