@@ -27,16 +27,16 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Several writes of one call. Those that follow each other share a commit where their order makes
- * no difference, since one by one each waits for the disk: inserts, and writes of documents that
- * differ by the {@code _id} they name. If that commit fails they are made one by one, which tells
- * the one at fault.
+ * Executes the list of writes of one bulk call. Each commit waits for the disk, so consecutive
+ * writes share a commit if their order is irrelevant. This applies to inserts, and to writes that
+ * select different documents by {@code _id}. If a shared commit fails, its writes are repeated one
+ * at a time to identify the write that fails.
  */
 public final class BulkWrite {
-  /** Writes that share a commit. */
+  /** The maximum number of writes that share a commit. */
   private static final int TOGETHER_MAX = 256;
 
-  /** Writes that are made at once if their order does not matter. */
+  /** The maximum number of batches that run concurrently if the writes are unordered. */
   private static final int AT_ONCE_MAX = 256;
 
   private final Collection collection;
@@ -59,10 +59,10 @@ public final class BulkWrite {
     this.options = options;
   }
 
-  /** Writes of the list from one index to before another. */
+  /** A range of consecutive writes in the list, from an inclusive to an exclusive index. */
   private record Run(int from, int to) {}
 
-  /** What was done so far; any thread adds to it. */
+  /** Accumulates the results of the writes. Thread-safe. */
   public static final class Outcome {
     private final SortedMap<Integer, Value> inserted = new TreeMap<>();
     private final SortedMap<Integer, Value> upserted = new TreeMap<>();
@@ -122,7 +122,7 @@ public final class BulkWrite {
     }
   }
 
-  /** Makes all writes in one transaction. */
+  /** Executes all writes in one transaction. */
   public static CompletionStage<BulkWriteResult> atomic(
       DirectAccess access, Function<CollectionAccess, CompletionStage<BulkWriteResult>> writes) {
     return access

@@ -4,16 +4,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Inserts of one call, cut into commits. A commit is made in memory, and nothing else is written
- * meanwhile, so one of any length could neither be held nor waited for.
+ * Splits the inserts of one call into batches, one for each commit. A commit is built in memory and
+ * blocks all other writes, so an unbounded commit would need too much memory and time.
  */
 final class InsertParts<T> {
   private static final long MEMORY = Runtime.getRuntime().maxMemory();
 
-  /** Documents in one commit, fewer where there is little memory: each takes some kilobytes. */
+  /**
+   * The maximum number of documents in one commit. The limit is lower if there is little memory,
+   * because each document needs several kilobytes.
+   */
   static final int DOCUMENTS_MAX = (int) Math.min(100_000, MEMORY / 16_384);
 
-  /** The same in bytes, as DAG-CBOR; one document may always be alone. */
+  /**
+   * The maximum size of the documents in one commit, in bytes of DAG-CBOR. A single document may
+   * exceed this limit.
+   */
   static final long BYTES_MAX = Math.min(67_108_864, MEMORY / 16);
 
   private final List<List<T>> parts = new ArrayList<>();

@@ -24,10 +24,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Writes objects into a collection. What a class does not know of a document is found on the
- * engine's lane, where the edit is made, so nothing can come between.
+ * Writes application objects into a collection. The parts of a document that the class does not map
+ * are determined on the engine thread, within the edit, so that no other write can interleave.
  *
- * @param <T> the class
+ * @param <T> the class of the objects
  */
 public final class ObjectWrites<T> {
   private final Writer writer;
@@ -68,7 +68,7 @@ public final class ObjectWrites<T> {
     Document after = toWritten(changed);
     if (!id(before).equals(id(after))) {
       throw new InvalidDocumentException(
-          "an _id never changes, got "
+          "an _id cannot be changed, got "
               + JsonText.shown(id(before))
               + " and "
               + JsonText.shown(id(after))
@@ -87,7 +87,10 @@ public final class ObjectWrites<T> {
         });
   }
 
-  /** Only lists and trees are searched for what was seen. */
+  /**
+   * Returns true if a value contains a list. Only lists and trees are searched for the elements
+   * that the caller has read.
+   */
   private static boolean hasList(Value value) {
     return value instanceof Value.ListValue
         || (PathValues.isObject(value)
@@ -109,7 +112,10 @@ public final class ObjectWrites<T> {
         });
   }
 
-  /** Returns the fields of a misfit that an object takes the place of. */
+  /**
+   * Returns the fields that an object replaces in a stored document that cannot be mapped to the
+   * class.
+   */
   private Document ours(Document misfit, Document given) {
     Document ours = misfit;
     for (String field : misfit.fields().keySet()) {
@@ -135,6 +141,8 @@ public final class ObjectWrites<T> {
     return document
         .id()
         .orElseThrow(
-            () -> new InvalidDocumentException("an object without an id; insert it, or read it"));
+            () ->
+                new InvalidDocumentException(
+                    "the object has no id; insert the object, or read it from the collection first"));
   }
 }

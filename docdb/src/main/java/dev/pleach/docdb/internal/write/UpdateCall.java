@@ -12,7 +12,7 @@ import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.port.WallClock;
 import java.time.Instant;
 
-/** An update with all that one call says besides: which documents, which elements, and when. */
+/** An update together with the context of one call: the filter, the array filters, and the time. */
 public final class UpdateCall implements Writer.Change {
   private final Update update;
   private final Positions positions;
@@ -29,7 +29,7 @@ public final class UpdateCall implements Writer.Change {
     ApiBridge.apply(update, new UpdateTarget(editor, now, seen.toValue()), false, positions, time);
   }
 
-  /** As {@link #apply}, on a document that is being inserted. */
+  /** Applies the update like {@link #apply}, but to a document that is being inserted. */
   void applyToNew(DocumentEditor editor, DocumentSnapshot now, Document seen) {
     ApiBridge.apply(update, new UpdateTarget(editor, now, seen.toValue()), true, positions, time);
   }

@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
-/** Changes the first document that matches, or inserts one where that is asked for. */
+/**
+ * Updates or replaces the first matching document, and inserts a document if none matches and an
+ * upsert is requested.
+ */
 public final class Updates {
   private final Writer writer;
   private final Indexes indexes;
@@ -65,8 +68,8 @@ public final class Updates {
   }
 
   /**
-   * Returns the change that replaces a document, but for what {@link CollectionSchema#withUnknown}
-   * keeps.
+   * Returns the change that replaces a document, except for the fields that {@link
+   * CollectionSchema#withUnknown} preserves.
    */
   public Writer.Change replacement(Document document) {
     Writer.Change whole = Writer.replacement(document);

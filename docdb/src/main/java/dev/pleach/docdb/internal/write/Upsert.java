@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** The document that an upsert inserts, before the update is made on it. */
+/** Builds the document that an upsert inserts, before the update is applied to that document. */
 final class Upsert {
   static final Writer.Change NOTHING_MORE = (editor, now, seen) -> {};
 
@@ -21,11 +21,11 @@ final class Upsert {
   private Upsert() {}
 
   /**
-   * Returns the fields that a filter fixes by equality.
+   * Returns the fields that a filter determines by equality.
    *
-   * @throws InvalidQueryException if no document can have them all, or if the filter looks for an
-   *     {@code _id} without saying which: one that is made would not match, and the next upsert
-   *     insert another document
+   * @throws InvalidQueryException if no document can have all these fields, or if the filter has a
+   *     condition on the {@code _id} without specifying its value. A generated {@code _id} would
+   *     not match, and the next upsert would insert another document.
    */
   static Document fields(Filter filter) {
     Map<FieldPath, Value> equalities = ApiBridge.condition(filter).equalities();
@@ -34,17 +34,20 @@ final class Upsert {
         new ArrayList<>(equalities.keySet()),
         (path, other) ->
             new InvalidQueryException(
-                "nothing matched, and no document can be inserted of a filter that fixes both '"
+                "nothing matched, and no document can be inserted for a filter that specifies both '"
                     + path
                     + "' and '"
                     + other
-                    + "'; write one of them into the update"));
+                    + "'; move one of them into the update"));
     Map<String, Value> fields = new LinkedHashMap<>();
     equalities.forEach((path, value) -> nest(fields, path.parts(), value));
     return Document.of(fields);
   }
 
-  /** Returns a document with the {@code _id} that the filter fixes, or else its own. */
+  /**
+   * Returns the document with the {@code _id} that the filter specifies. If the filter specifies no
+   * {@code _id}, returns the document unchanged.
+   */
   static Document replacement(Filter filter, Document document) {
     requireId(filter);
     Value id = ApiBridge.condition(filter).equalities().get(ID_PATH);
@@ -57,11 +60,11 @@ final class Upsert {
         .ifPresent(
             own -> {
               throw new InvalidQueryException(
-                  "the filter asks for _id "
+                  "the filter specifies _id "
                       + JsonText.shown(id)
                       + ", and the replacement has _id "
                       + JsonText.shown(own)
-                      + "; leave it out there");
+                      + "; omit the _id from the replacement");
             });
     return document.with(Document.ID, id);
   }
@@ -72,8 +75,9 @@ final class Upsert {
             .anyMatch(search -> search.path().first().equals(Document.ID));
     if (isSought && !ApiBridge.condition(filter).equalities().containsKey(ID_PATH)) {
       throw new InvalidQueryException(
-          "nothing matched, and a document cannot be inserted under an _id that the filter does not"
-              + " name; write {\"_id\": value}, or no upsert");
+          "nothing matched, and no document can be inserted, because the filter has a"
+              + " condition on _id but does not specify its value; write {\"_id\": value}, or"
+              + " do not upsert");
     }
   }
 

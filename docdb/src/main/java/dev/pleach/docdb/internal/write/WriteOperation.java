@@ -15,11 +15,11 @@ import java.util.function.Function;
  * @param named the change, if the write selects one document by its id
  */
 public record WriteOperation(Step step, Optional<Document> inserted, Optional<Named> named) {
-  /** Makes a write and adds what it did to the outcome of all. */
+  /** Executes one write, and adds its result to the outcome of the bulk write. */
   public interface Step {
     CompletionStage<Void> on(Collection collection, BulkWrite.Outcome outcome, int index);
   }
 
-  /** A write of the one document whose {@code _id} it names; such ones can share a commit. */
+  /** A write that selects one document by its {@code _id}. Such writes can share a commit. */
   public record Named(Value id, Function<Updates, Writer.Target> target, boolean isDeletion) {}
 }

@@ -49,9 +49,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * Turns the calls of a collection into edits. What to edit is looked up in the view on the caller's
- * thread; whether it still matches is asked again on the lane, where the edit is made, so that a
- * concurrent writer can neither slip between nor be overwritten unseen. Any thread may call.
+ * Translates the write calls of a collection into edits. The documents to edit are looked up in the
+ * view on the caller's thread. The filter is evaluated again on the engine thread, within the edit,
+ * so that a concurrent write can neither interleave nor be overwritten unnoticed. Thread-safe.
  */
 public final class Writer {
   private final CollectionScope scope;
@@ -73,7 +73,7 @@ public final class Writer {
     this.entropy = entropy;
   }
 
-  /** The outcome of one edit. For the lane. */
+  /** The outcome of one edit. Must be used only on the engine thread. */
   private static final class Outcome {
     private final boolean keepsBefore;
     private boolean matched;
@@ -90,12 +90,12 @@ public final class Writer {
     }
   }
 
-  /** Changes a document that matches; it is called on the lane. */
+  /** Changes a matching document. Called on the engine thread. */
   public interface Change {
     void apply(DocumentEditor editor, DocumentSnapshot now, Document seen);
   }
 
-  /** A document as a single-document call found and left it. */
+  /** The result of a write to a single document, with the states before and after the write. */
   public record Touched(
       boolean isMatched,
       boolean isModified,
@@ -123,7 +123,10 @@ public final class Writer {
     return insert(documents, (editor, now, document) -> write(editor, document));
   }
 
-  /** Inserts documents, each by a change that is given it with its {@code _id}. */
+  /**
+   * Inserts documents. The given change writes each document, and receives the document with its
+   * {@code _id}.
+   */
   CompletionStage<InsertManyResult> insert(List<Document> documents, Change writing) {
     List<Value> ids = new ArrayList<>(documents.size());
     InsertParts<DocumentEdit> parts = new InsertParts<>();
@@ -138,7 +141,7 @@ public final class Writer {
       ids.add(id);
       parts.add(insertion(id, full, writing), bytes);
     }
-    scope.requireOpen(); // throws once the collection is dropped
+    scope.requireOpen(); // Throws if the collection was evicted or dropped.
     if (parts.all().size() > 1 && !access.isTransactional()) {
       requireInsertable(ids, documents);
     }
@@ -147,7 +150,10 @@ public final class Writer {
         .thenApply(all -> new InsertManyResult(ids, commits));
   }
 
-  /** Refuses what cannot come in before anything is written, since one commit cannot for all. */
+  /**
+   * Rejects duplicate ids and schema violations before anything is written. An insert that needs
+   * several commits cannot rely on one failed commit to reject all documents.
+   */
   private void requireInsertable(List<Value> ids, List<Document> documents) {
     for (int i = 0; i < ids.size(); i++) {
       Value id = ids.get(i);
@@ -158,7 +164,7 @@ public final class Writer {
     }
   }
 
-  /** Inserts a document unless it is there; either way it is there afterwards. */
+  /** Inserts a document unless it already exists. In both cases, the document exists afterwards. */
   public CompletionStage<List<EditResult>> insertIfAbsent(Document document) {
     Value id = document.id().orElseThrow();
     DocumentEdit edit =
@@ -172,7 +178,10 @@ public final class Writer {
     return commit(List.of(edit));
   }
 
-  /** Dates and the like are maps, but one value each: two written concurrently are never mixed. */
+  /**
+   * Returns an edit that treats typed values, such as dates, as atomic. These values are stored as
+   * maps, but two concurrently written values must never be mixed.
+   */
   private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
     return access.newEdit(
         id, (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::is), now));
@@ -197,7 +206,7 @@ public final class Writer {
     document.fields().forEach((field, value) -> editor.set(Path.of(field), value));
   }
 
-  /** Changes the first document that matches, in the order of the sort. */
+  /** Changes the first matching document in sort order. */
   public CompletionStage<Touched> changeOne(Filter filter, Sort sort, Change change) {
     Optional<Value> id = access.firstId(indexes.bound(filter), sort);
     if (id.isEmpty()) {
@@ -209,7 +218,8 @@ public final class Writer {
             done ->
                 outcome.matched
                     ? CompletableFuture.completedFuture(touched(id.get(), outcome, done.get(0)))
-                    : changeOne(filter, sort, change)); // it ceased to match meanwhile: look again
+                    : changeOne(
+                        filter, sort, change)); // The document no longer matches, so search again.
   }
 
   private static Touched touched(Value id, Outcome outcome, EditResult done) {
@@ -240,10 +250,10 @@ public final class Writer {
                     commits));
   }
 
-  /** What is to be done to the document with an {@code _id}, if it matches. */
+  /** A change to apply to the document with an {@code _id}, if the document matches the filter. */
   public record Target(Value id, Filter filter, Change change) {}
 
-  /** Changes several documents, each in its own way, in one atomic batch. */
+  /** Applies a separate change to each of several documents, in one atomic batch. */
   CompletionStage<List<Touched>> changeEach(List<Target> targets) {
     List<Outcome> outcomes = targets.stream().map(target -> new Outcome(true)).toList();
     List<DocumentEdit> edits = new ArrayList<>();
@@ -282,8 +292,8 @@ public final class Writer {
   }
 
   /**
-   * Somebody who goes round the database may have taken the field _id; the next change gives it
-   * back.
+   * Applies a change, and restores the {@code _id} field if a writer that bypasses the database API
+   * has removed or overwritten the field.
    */
   private static void change(
       DocumentEditor editor, DocumentSnapshot now, Document seen, Value id, Change change) {
@@ -311,16 +321,25 @@ public final class Writer {
     return change == DELETION;
   }
 
-  /** Deletes all fields, so nothing of the document is live; what others add concurrently stays. */
+  /**
+   * Deletes all fields, so that no part of the document is live. Values that other writers add
+   * concurrently are preserved.
+   */
   public static final Change DELETION = (editor, now, seen) -> editor.clear();
 
-  /** Makes the fields those of another document, which has the same {@code _id} or none. */
+  /**
+   * Returns a change that replaces the fields with those of another document, which must have the
+   * same {@code _id} or none.
+   */
   public static Change replacement(Document document) {
     Stored.requireDocument(document.without(Document.ID));
     return uncheckedReplacement(document);
   }
 
-  /** As {@link #replacement}, for a document with parts that are stored already. */
+  /**
+   * Returns a change like {@link #replacement}, but does not validate the document, because parts
+   * of the document are already stored.
+   */
   static Change uncheckedReplacement(Document document) {
     Document fields = document.without(Document.ID);
     return (editor, now, seen) -> {
@@ -334,11 +353,16 @@ public final class Writer {
     };
   }
 
-  /** Writes what differs, within objects too, so that what others write there stays. */
+  /**
+   * Writes only the differences, also within nested objects, so that concurrent writes to other
+   * fields are preserved.
+   */
   private static void replace(UpdateTarget place, Value value) {
     Optional<Value> old = place.current().filter(seen -> !seen.equals(value));
     if (old.filter(PathValues::isObject).isEmpty() || !PathValues.isObject(value)) {
-      place.set(value); // an array is one value: parts of two that were written apart make none
+      place.set(
+          value); // An array is atomic: mixing parts of two concurrently written arrays would give
+      // an array that no writer intended.
       return;
     }
     Map<String, Value> fields = ((Value.MapValue) value).entries();
@@ -356,7 +380,7 @@ public final class Writer {
               + seen.id().map(JsonText::shown).orElse("")
               + " cannot be replaced by one with _id "
               + JsonText.shown(id.get())
-              + "; leave _id out, or insert that one and delete this");
+              + "; omit the _id, or insert the new document and delete the old one");
     }
   }
 
@@ -366,10 +390,11 @@ public final class Writer {
   }
 
   /**
-   * Inserts a document, with a change on top, because nothing matched. If it has come meanwhile,
-   * from a peer or another thread, and matches, it is changed as if it had been there.
+   * Inserts a document and applies a change to it, because no document matched. If a peer or
+   * another thread has inserted the document in the meantime and the document matches, the document
+   * is updated instead.
    *
-   * @throws DuplicateIdException if it is there and does not match
+   * @throws DuplicateIdException if the document exists and does not match
    */
   CompletionStage<Touched> upsert(Filter filter, Document base, Change change, Change onNew) {
     Value id = base.id().map(Ids::require).orElseGet(this::newId);
@@ -415,7 +440,7 @@ public final class Writer {
 
   private <R> CompletionStage<List<R>> commit(
       List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<List<R>>> write) {
-    scope.requireOpen(); // throws once the collection is dropped
+    scope.requireOpen(); // Throws if the collection was evicted or dropped.
     if (edits.isEmpty()) {
       return CompletableFuture.completedFuture(List.of());
     }
