@@ -189,8 +189,8 @@ public final class JoinedDatabase {
             () ->
                 ApiBridge.newNotAMemberException(
                     "this device cannot read the database: it is not a member yet, or it is a"
-                        + " relay. An invited device becomes a member when it connects to another member:"
-                        + " wait for that (awaitCollection), or check why joining fails (Members.trouble,"
-                        + " or the status of a node)"));
+                        + " relay. An invited device becomes a member when it connects to"
+                        + " another member: wait for that (awaitCollection), or check why"
+                        + " joining fails (Members.trouble, or the status of a node)"));
   }
 }

@@ -145,7 +145,8 @@ public final class LocalCollection {
             () -> {
               if (!opening.isDone() && !scope.isClosed()) {
                 LOG.info(
-                    "building the view of a collection, which happens only once: {} documents so far",
+                    "building the view of a collection, which happens only once:"
+                        + " {} documents so far",
                     scope.derivedCount());
                 logProgress(opening);
               }

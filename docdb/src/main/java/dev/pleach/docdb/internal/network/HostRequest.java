@@ -61,7 +61,8 @@ public record HostRequest(String token, Invite invite) {
                         node
                             + " did not respond within "
                             + timeout.toSeconds()
-                            + " s: the node does not host databases (--host-for), or the connection was closed"));
+                            + " s: the node does not host databases (--host-for),"
+                            + " or the connection was closed"));
     lane.await(() -> replica.addReplicator(node));
     Set<PeerAddress> hosts = new HashSet<>(hosts(replica, lane, database.id()));
     if (hosts.add(node)) {

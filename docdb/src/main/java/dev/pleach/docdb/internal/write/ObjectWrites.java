@@ -143,6 +143,6 @@ public final class ObjectWrites<T> {
         .orElseThrow(
             () ->
                 new InvalidDocumentException(
-                    "the object has no id; insert the object, or read it from the collection first"));
+                    "the object has no id; insert it, or read it from the collection"));
   }
 }

@@ -34,7 +34,8 @@ final class Upsert {
         new ArrayList<>(equalities.keySet()),
         (path, other) ->
             new InvalidQueryException(
-                "nothing matched, and no document can be inserted for a filter that specifies both '"
+                "nothing matched, and no document can be inserted for a filter"
+                    + " that specifies both '"
                     + path
                     + "' and '"
                     + other
