@@ -34,9 +34,6 @@ public record DocumentEdit(DocumentName name, Edit edit) {
      * Runs on the engine thread after each call of {@link #apply}, when the ops of that call are
      * merged but not yet durable. An exception refuses the whole request.
      *
-     * <p>A {@link Transaction} does not run the hook when it commits. Pass {@code apply} and {@code
-     * afterApply} to a transaction as two edits.
-     *
      * @param editor a new editor of the document, which the hook must not write to
      * @param after the document after the edit
      */

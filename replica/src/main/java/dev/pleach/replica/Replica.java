@@ -428,7 +428,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private StorageSync via(RemoteStorage storage, boolean isPublic) {
-    StorageWorker worker = new StorageWorker(storage, isPublic, ports, engine, lane);
+    StorageWorker worker = engine.newStorageWorker(storage, isPublic);
     storages.add(worker);
     var unused = run(worker::start);
     return new StorageSync(ports.scheduler(), worker, () -> storages.remove(worker));

@@ -78,13 +78,17 @@ public final class Committer {
   }
 
   /**
-   * Makes all stored blocks of a document visible before a local edit. Recovery reloads documents,
-   * so it must not happen later, when the cache contains edits that are not stored yet.
+   * Resolves in-doubt commits. A local request calls this method before it reads anything: an
+   * in-doubt erasure changes the current name of a document, and recovery reloads cached documents.
    *
-   * @throws StoreException if the store fails
+   * @throws StoreException if the store accepts no writes yet
    */
-  void prepareEdit(DocumentId document) {
+  void recoverInDoubtCommits() {
     pipeline.recoverInDoubtCommits();
+  }
+
+  /** Makes all stored blocks of a document visible before a local edit. */
+  void prepareEdit(DocumentId document) {
     releaser.releaseForEdit(document);
   }
 
@@ -242,6 +246,8 @@ public final class Committer {
                   }
                 });
       }
+      releaser.recover(gateChange);
+      gateChange = Holds.Change.NONE;
     }
 
     private void updateSummary(DocumentId id, WriteUnit.Draft draft) {

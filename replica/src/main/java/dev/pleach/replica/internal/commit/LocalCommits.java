@@ -214,6 +214,7 @@ public final class LocalCommits {
   private <R> Optional<MadeBlocks> make(Request<R> request, WriteUnit unit) {
     MadeBlocks blocks = new MadeBlocks(scheduler, author.key());
     try {
+      committer.recoverInDoubtCommits();
       for (LocalEdit<R> edit : request.edits) {
         scopes.require(edit.name().scope());
         Access access = scopes.access(edit.name().scope());

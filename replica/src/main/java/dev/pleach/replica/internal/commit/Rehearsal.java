@@ -1,5 +1,7 @@
 package dev.pleach.replica.internal.commit;
 
+import dev.pleach.crdt.DocumentEditor;
+import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
@@ -49,6 +51,32 @@ public final class Rehearsal {
     private static final long serialVersionUID = 1L;
   }
 
+  /**
+   * Repeats an edit and its hook for the commit, and turns their exceptions into {@link Changed}.
+   * The caller gets the original exception when it retries the edit, and may handle it.
+   */
+  private record Replay(DocumentEdit.Edit edit) implements DocumentEdit.EditWithHook {
+    @Override
+    public void apply(DocumentEditor editor, DocumentSnapshot current) {
+      run(() -> edit.apply(editor, current));
+    }
+
+    @Override
+    public void afterApply(DocumentEditor editor, DocumentSnapshot after) {
+      if (edit instanceof DocumentEdit.EditWithHook hook) {
+        run(() -> hook.afterApply(editor, after));
+      }
+    }
+
+    private static void run(Runnable part) {
+      try {
+        part.run();
+      } catch (RuntimeException e) {
+        throw new Changed();
+      }
+    }
+  }
+
   public Rehearsal(
       HotDocuments documents,
       LocalStore local,
@@ -71,6 +99,7 @@ public final class Rehearsal {
 
   /** Applies edits to the working copies atomically. */
   public List<EditResult> edit(List<DocumentEdit> edits) {
+    committer.recoverInDoubtCommits();
     List<Step> made = new ArrayList<>();
     List<EditResult> results = new ArrayList<>();
     try {
@@ -159,17 +188,7 @@ public final class Rehearsal {
   }
 
   private static List<Block> again(Step step, HotDocument document, Optional<byte[]> mark) {
-    List<Block> made =
-        document.edit(
-            (editor, now) -> {
-              try {
-                step.edit().edit().apply(editor, now);
-              } catch (RuntimeException e) {
-                // The caller gets the exception when it retries the edit, and may handle it.
-                throw new Changed();
-              }
-            },
-            mark);
+    List<Block> made = document.edit(new Replay(step.edit().edit()), mark);
     if (made.isEmpty() == step.writes() || !document.name().equals(step.name())) {
       throw new Changed();
     }

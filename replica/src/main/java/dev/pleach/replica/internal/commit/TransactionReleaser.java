@@ -110,6 +110,13 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
     }
   }
 
+  /** Publishes a change whose write failed, if the change reached the store. */
+  void recover(Holds.Change change) {
+    gate.failed();
+    boolean isStored = change.released().keySet().stream().noneMatch(gate::contains);
+    publish(isStored ? change : Holds.Change.NONE);
+  }
+
   private void commit(Supplier<Holds.Change> plan) {
     try {
       pipeline.commit(new Release(plan));
@@ -140,10 +147,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
 
     @Override
     public void recover() {
-      gate.failed();
-      if (change.released().keySet().stream().noneMatch(gate::contains)) {
-        publish();
-      }
+      TransactionReleaser.this.recover(change);
     }
   }
 }

@@ -15,6 +15,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
+import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
@@ -71,6 +72,7 @@ import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
 import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
@@ -309,6 +311,22 @@ public final class Engine {
 
   public Eraser newEraser(ScopeId list, ScopeMembership scope) {
     return new Eraser(local, scopes, documents, commits, list, scope);
+  }
+
+  public StorageWorker newStorageWorker(RemoteStorage storage, boolean isPublic) {
+    return new StorageWorker(
+        storage,
+        isPublic,
+        ports,
+        lane,
+        local,
+        scopes,
+        author,
+        events,
+        erasures,
+        intake,
+        links,
+        members::agreed);
   }
 
   public Snapshot newSnapshot(LaneCalls calls) {

@@ -18,9 +18,14 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
-import dev.pleach.replica.internal.engine.Engine;
+import dev.pleach.replica.internal.commit.OwnAuthor;
+import dev.pleach.replica.internal.erasure.ErasureLists;
+import dev.pleach.replica.internal.intake.DeliveryIntake;
+import dev.pleach.replica.internal.peers.PeerLinks;
+import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.Workers;
@@ -38,6 +43,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,7 +79,17 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final RemoteStorage storage;
   private final boolean isPublic;
   private final ReplicaPorts ports;
-  private final Engine engine;
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final OwnAuthor author;
+  private final ReplicaEvents events;
+  private final ErasureLists erasures;
+  private final DeliveryIntake intake;
+  private final PeerLinks links;
+
+  /** Called on the engine thread when another device has read this device's log of a scope. */
+  private final Consumer<ScopeId> onLogRead;
+
   private final LaneCalls lane;
   private final Scheduler thread;
   private final Fetches fetches;
@@ -130,13 +146,27 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       RemoteStorage storage,
       boolean isPublic,
       ReplicaPorts ports,
-      Engine engine,
-      EngineExecutor lane) {
+      EngineExecutor lane,
+      LocalStore local,
+      Scopes scopes,
+      OwnAuthor author,
+      ReplicaEvents events,
+      ErasureLists erasures,
+      DeliveryIntake intake,
+      PeerLinks links,
+      Consumer<ScopeId> onLogRead) {
     this.storage = storage;
     this.isPublic = isPublic;
     this.ports = ports;
-    this.engine = engine;
-    this.lane = new LaneCalls(lane, ports.store(), engine.localStore().rows());
+    this.local = local;
+    this.scopes = scopes;
+    this.author = author;
+    this.events = events;
+    this.erasures = erasures;
+    this.intake = intake;
+    this.links = links;
+    this.onLogRead = onLogRead;
+    this.lane = new LaneCalls(lane, ports.store(), local.rows());
     this.thread = Workers.newWorker(ports.scheduler());
     this.fetches = new Fetches(storage.contents(), ports.scheduler());
     this.chunks = new StoredChunks(ports.store(), storage.contents(), storage.address(), this.lane);
@@ -147,7 +177,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Starts the worker. Must be called on the engine thread. */
   public void start() {
-    engine.events().listen(this);
+    events.listen(this);
     thread.run(this::syncAll);
   }
 
@@ -235,7 +265,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     ownDue.ifPresent(Scheduler.Cancellation::cancel);
     allDue.ifPresent(Scheduler.Cancellation::cancel);
     try {
-      lane.run(() -> engine.events().ignore(this));
+      lane.run(() -> events.ignore(this));
     } catch (ReplicaClosedException e) {
       LOG.debug("the replica is closed and sends no more events");
     }
@@ -337,7 +367,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     Problem.Kind kind =
         cause instanceof StoreException ? Problem.Kind.STORE_FAILED : Problem.Kind.STORAGE_FAILED;
     Problem problem = Problem.of(kind, message).withCause(cause);
-    ports.scheduler().run(() -> engine.events().report(problem));
+    ports.scheduler().run(() -> events.report(problem));
     if (isEnding) {
       LOG.warn("{}; the latest writes stay on this device until it starts again", message);
     } else if (!status.trouble().equals(Optional.of(message))) {
@@ -383,7 +413,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
    * write, followed by the scopes that have erasures.
    */
   private List<ScopeMembership> memberships() {
-    List<ScopeMembership> all = new ArrayList<>(engine.scopes().all().values());
+    List<ScopeMembership> all = new ArrayList<>(scopes.all().values());
     Set<ScopeMembership> withList =
         all.stream().filter(this::hasErasures).collect(Collectors.toSet());
     all.sort(
@@ -392,7 +422,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   }
 
   private boolean hasErasures(ScopeMembership scope) {
-    return engine.erasures().hasList(scope.scopeId());
+    return erasures.hasList(scope.scopeId());
   }
 
   private void sync(ScopeMembership membership, boolean isAll, Set<DocumentId> own) {
@@ -408,10 +438,10 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       }
       place.sweep().begin(names, place::beginAnew);
       in = read(place, names);
-      lane.await(engine.erasures()::done); // so that erased data is not written again
+      lane.await(erasures::done); // so that erased data is not written again
       boolean areOthers = names.keySet().stream().anyMatch(one -> !one.equals(place.log().name()));
       if (areOthers && place.reader().findings().isEmpty()) {
-        lane.run(() -> engine.links().readFromStorage(membership.scopeId()));
+        lane.run(() -> links.readFromStorage(membership.scopeId()));
       }
       Set<Digest> lacking = new HashSet<>(place.reader().lacking());
       lacking.addAll(chunks.lacking());
@@ -460,7 +490,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Deletes the logs of erased scopes, and the local sync state of discarded scopes. */
   private void forgetLost() {
-    Erased erased = engine.localStore().erased();
+    Erased erased = local.erased();
     for (Map.Entry<ScopeId, ScopeSecret> scope : erased.wholeScopes().entrySet()) {
       if (!wiped.contains(scope.getKey())) {
         new Sweep(folder(scope.getKey(), scope.getValue()), erased, fetches).wipe();
@@ -483,13 +513,13 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       place.log().acknowledge(place.reader().logs());
     }
     if (place.log().isSaid(place.reader().readByOthers(place.log().log()))) {
-      lane.run(() -> engine.members().agreed(scope));
+      lane.run(() -> onLogRead.accept(scope));
     }
   }
 
   private Set<AuthorId> authors() {
-    Set<AuthorId> all = new HashSet<>(engine.author().former());
-    all.add(engine.author().id());
+    Set<AuthorId> all = new HashSet<>(author.former());
+    all.add(author.id());
     return all;
   }
 
@@ -505,7 +535,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   private Place place(ScopeMembership membership) {
     ScopeId scope = membership.scopeId();
-    Erased erased = engine.localStore().erased();
+    Erased erased = local.erased();
     ScopeFolder folder = folder(scope, membership.secret());
     ScopeLog log =
         new ScopeLog(
@@ -515,8 +545,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             ports.wallClock(),
             blocks -> count(0, blocks));
     StorageIntake intake =
-        new StorageIntake(
-            scope, engine.intake(), engine.localStore().rows(), erased, on -> isTaking = on);
+        new StorageIntake(scope, this.intake, local.rows(), erased, on -> isTaking = on);
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     return new Place(
         log,
