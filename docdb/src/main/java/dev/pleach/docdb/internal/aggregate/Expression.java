@@ -9,12 +9,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a stage takes from a document. Immutable. */
+/** An aggregation expression, which computes a value from a document. Immutable. */
 public interface Expression {
-  /** Returns the value; empty if it is missing. */
+  /** Evaluates this expression on a document. Returns empty if the value is missing. */
   Optional<Value> of(Value document);
 
-  /** Reads "$path", "$$ROOT", {"$literal": value}, a map or list of expressions, or a constant. */
+  /**
+   * Parses {@code "$path"}, {@code "$$ROOT"}, <code>{"$literal": value}</code>, a map or list of
+   * expressions, or a constant.
+   */
   static Expression parse(Value form) {
     if (form instanceof Value.Text text && text.value().startsWith("$")) {
       return reference(text.value());
@@ -62,18 +65,19 @@ public interface Expression {
             + " map or list of these");
   }
 
-  /** Returns the name of a field that a stage makes. */
+  /** Validates the name of a field that a stage creates, and returns the name. */
   static String requireName(String name) {
     if (name.isEmpty() || name.startsWith("$") || name.contains(".")) {
       throw new InvalidQueryException(
-          "the name of a field is not empty, has no dot and no $ at its beginning, got '"
-              + name
-              + "'");
+          "a field name must not be empty, contain a dot or begin with $, got '" + name + "'");
     }
     return name;
   }
 
-  /** Returns the map of those fields that are not missing. */
+  /**
+   * Returns an expression that builds a map from the given fields. Fields whose value is missing
+   * are omitted.
+   */
   static Expression map(Map<String, Expression> fields) {
     return document -> {
       Map<String, Value> values = new LinkedHashMap<>();
@@ -82,7 +86,11 @@ public interface Expression {
     };
   }
 
-  /** Through a list a path gives the list of what it finds in each element; numbers are names. */
+  /**
+   * Returns an expression that reads the value at a path. If the path crosses a list, the result is
+   * the list of the values found in its elements. A numeric path part is treated as a field name,
+   * not as a list index.
+   */
   static Expression path(String path) {
     List<String> parts = FieldPath.parse(path).parts();
     return document -> below(document, parts, 0);

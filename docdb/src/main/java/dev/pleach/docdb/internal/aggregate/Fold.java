@@ -9,17 +9,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** What an {@link Accumulator} has gathered of one group. For one thread. */
+/**
+ * Accumulates the result of one {@link Accumulator} over the documents of one group. Not
+ * thread-safe.
+ */
 public interface Fold {
-  /** Tells 1 from the decimal 1.0 too, so that it does not matter which of them comes first. */
+  /**
+   * A total order that also distinguishes numerically equal values, such as 1 and the decimal 1.0.
+   * With this order, a result does not depend on which of those values is seen first.
+   */
   Comparator<Value> STRICT = DocumentOrder.INSTANCE.thenComparing(ValueOrder.INSTANCE);
 
-  /** Takes the value of the next document; empty if it is missing. */
+  /** Adds the value of the next document. The argument is empty if the value is missing. */
   void add(Optional<Value> value);
 
   Value result();
 
-  /** The operators, named as MongoDB's. */
+  /** The accumulator operators, named as in MongoDB. */
   enum Kind {
     SUM,
     AVG,

@@ -16,14 +16,17 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The stage {@code $group}. It holds a {@link Fold} for each group and field, and no document. */
+/**
+ * Executes the {@code $group} stage. The stage stores one {@link Fold} for each group and field,
+ * and does not retain documents.
+ */
 public record Grouping(Expression key, List<Accumulator> fields) implements Step {
   public Grouping {
     Set<String> names = new HashSet<>(Set.of(Document.ID));
     for (Accumulator field : fields) {
       if (!names.add(ApiBridge.field(field))) {
         throw new InvalidQueryException(
-            "a group has the field '" + ApiBridge.field(field) + "' already; give it another name");
+            "the group already has a field '" + ApiBridge.field(field) + "'; use another name");
       }
     }
   }

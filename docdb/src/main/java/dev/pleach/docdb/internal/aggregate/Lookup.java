@@ -24,7 +24,10 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The stage {@code $lookup}. */
+/**
+ * Executes the {@code $lookup} stage, which joins each document with the matching documents of
+ * another collection.
+ */
 public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath as)
     implements Step {
   @Override
@@ -49,7 +52,9 @@ public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath 
     return keys.isEmpty() ? List.of(Value.NULL) : keys;
   }
 
-  /** The other collection during one run. For one thread. */
+  /**
+   * Finds documents in the foreign collection during one execution of the stage. Not thread-safe.
+   */
   private static final class Others {
     private final Collection collection;
     private final FieldPath path;
@@ -61,7 +66,8 @@ public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath 
       this.collection = collection;
       this.path = path;
       this.isById = path.toString().equals(Document.ID);
-      // Each query of a transaction looks through all that it has written.
+      // Avoid one query per key in a transaction that has written: each query scans all of the
+      // transaction's uncommitted writes.
       this.isIndexed =
           !ApiBridge.hasUncommittedWrites(collection)
               && collection.find(Filter.eq(path.toString(), 0)).explain().isNarrow();
@@ -74,7 +80,7 @@ public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath 
       if (isById && key.kind() == Value.Kind.NULL) {
         return List.of();
       }
-      // An index does not tell maps from each other, nor long texts that begin alike.
+      // An index cannot distinguish between maps, or between long strings with the same prefix.
       return isIndexed && !OrderedKey.isCut(OrderedKey.of(key))
           ? collection.find(Filter.in(path.toString(), key)).toList()
           : table().getOrDefault(key, List.of());

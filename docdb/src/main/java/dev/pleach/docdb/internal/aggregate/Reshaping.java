@@ -16,7 +16,10 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The stage {@code $project}: a projection, and fields that are set in what it leaves. */
+/**
+ * Executes the {@code $project} stage, which applies a projection and then sets computed fields in
+ * the result.
+ */
 public record Reshaping(Projection projection, Map<FieldPath, Expression> computed)
     implements Step {
   public static Reshaping parse(Value.MapValue form) {
@@ -27,7 +30,7 @@ public record Reshaping(Projection projection, Map<FieldPath, Expression> comput
         leaves.stream().map(leaf -> FieldPath.parse(leaf.getKey())).toList(),
         (one, other) ->
             new InvalidQueryException(
-                "$project names both '" + one + "' and '" + other + "'; leave one out"));
+                "$project names both '" + one + "' and '" + other + "'; remove one of them"));
     for (Map.Entry<String, Value> leaf : leaves) {
       Value.Kind kind = leaf.getValue().kind();
       if (kind == Value.Kind.BOOL || kind == Value.Kind.INT || kind == Value.Kind.FLOAT) {
@@ -42,10 +45,13 @@ public record Reshaping(Projection projection, Map<FieldPath, Expression> comput
     return new Reshaping(projection, computed);
   }
 
-  /** Reads {"a": {"b": 1}} as {"a.b": 1}. */
+  /**
+   * Flattens nested maps to dotted paths, so that <code>{"a": {"b": 1}}</code> is read as <code>
+   * {"a.b": 1}</code>.
+   */
   private static Stream<Map.Entry<String, Value>> leaves(String above, Value.MapValue form) {
     if (form.entries().isEmpty()) {
-      throw new InvalidQueryException("$project takes at least one path, as {\"title\": 1}");
+      throw new InvalidQueryException("$project takes at least one path, such as {\"title\": 1}");
     }
     return form.entries().entrySet().stream()
         .flatMap(
@@ -74,7 +80,10 @@ public record Reshaping(Projection projection, Map<FieldPath, Expression> comput
     return ApiBridge.mergedDocument((Value.MapValue) result);
   }
 
-  /** Returns a document with a value at a path, or none; what is no map on the way becomes one. */
+  /**
+   * Returns a copy of a document in which a path has the given value, or is removed if the value is
+   * empty. Any value along the path that is not a map is replaced with a map.
+   */
   static Document with(Document document, FieldPath path, Optional<Value> value) {
     return ApiBridge.mergedDocument(
         (Value.MapValue) set(document.toValue(), path.parts(), value, false));

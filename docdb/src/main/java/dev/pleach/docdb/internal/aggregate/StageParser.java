@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Reads the document form of stages. */
+/** Parses aggregation stages from their document or JSON form. */
 public final class StageParser {
   private static final String STAGES =
       "$match $group $lookup $unwind $sort $skip $limit $project $count";
@@ -57,14 +57,18 @@ public final class StageParser {
   private static void require(boolean isRight) {
     if (!isRight) {
       throw new InvalidJsonException(
-          "stages are a JSON array of objects of one field each, as [{\"$count\": \"all\"}]");
+          "stages must be a JSON array of objects with one field each, such as"
+              + " [{\"$count\": \"all\"}]");
     }
   }
 
   public static Stage parse(Document stage) {
     if (stage.fields().size() != 1) {
       throw new InvalidQueryException(
-          "a stage has one field, one of " + STAGES + "; got " + stage.fields().keySet());
+          "a stage must have exactly one field, one of "
+              + STAGES
+              + "; got "
+              + stage.fields().keySet());
     }
     Map.Entry<String, Value> only = stage.fields().entrySet().iterator().next();
     return parse(only.getKey(), only.getValue());
@@ -81,13 +85,14 @@ public final class StageParser {
       case "$limit" -> Stage.limit(count(name, operand));
       case "$project" -> Stage.project(ApiBridge.mergedDocument(map(name, operand)));
       case "$count" -> Stage.count(text(name, operand));
-      default -> throw new InvalidQueryException("unknown stage " + name + "; there are " + STAGES);
+      default ->
+          throw new InvalidQueryException("unknown stage " + name + "; expected one of " + STAGES);
     };
   }
 
   private static Stage sort(Sort sort) {
     if (ApiBridge.order(sort).isById()) {
-      throw new InvalidQueryException("$sort takes at least one path, as {\"age\": -1}");
+      throw new InvalidQueryException("$sort takes at least one path, such as {\"age\": -1}");
     }
     return Stage.sort(sort);
   }
@@ -107,7 +112,8 @@ public final class StageParser {
 
   private static Accumulator accumulator(String field, Value form) {
     if (!(form instanceof Value.MapValue map) || map.entries().size() != 1) {
-      throw wrong("'" + field + "' of a $group", "one operator, as {\"$sum\": \"$cost\"}", form);
+      throw wrong(
+          "'" + field + "' of a $group", "one operator, such as {\"$sum\": \"$cost\"}", form);
     }
     Map.Entry<String, Value> only = map.entries().entrySet().iterator().next();
     String name = only.getKey();
@@ -120,7 +126,7 @@ public final class StageParser {
     Fold.Kind kind = KINDS.get(name);
     if (kind == null) {
       throw new InvalidQueryException(
-          "at '" + field + "': unknown operator " + name + "; there are " + ACCUMULATORS);
+          "at '" + field + "': unknown operator " + name + "; expected one of " + ACCUMULATORS);
     }
     if (only.getValue().kind() == Value.Kind.LIST) {
       throw wrong(name, "one expression", only.getValue());
@@ -143,7 +149,7 @@ public final class StageParser {
             : Map.of("path", operand);
     String path = text("$unwind", options, "path");
     if (!path.startsWith("$")) {
-      throw wrong("$unwind", "a path with $ before it", Value.of(path));
+      throw wrong("$unwind", "a path that begins with $", Value.of(path));
     }
     Value keeps = options.getOrDefault("preserveNullAndEmptyArrays", Value.of(false));
     if (!(keeps instanceof Value.Bool keepsEmpty)) {
@@ -161,7 +167,7 @@ public final class StageParser {
     for (String name : options.keySet()) {
       if (!List.of(known.split(" ")).contains(name)) {
         throw new InvalidQueryException(
-            "unknown option '" + name + "' of " + stage + "; there are " + known);
+            "unknown option '" + name + "' of " + stage + "; expected one of " + known);
       }
     }
     return options;
@@ -175,14 +181,14 @@ public final class StageParser {
     if (operand instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong(what, "text", operand);
+    throw wrong(what, "a string", operand);
   }
 
   private static long count(String stage, Value operand) {
     if (operand instanceof Value.Int count && count.isInt64()) {
       return count.int64();
     }
-    throw wrong(stage, "a whole number", operand);
+    throw wrong(stage, "an integer", operand);
   }
 
   private static Value.MapValue map(String stage, Value operand) {

@@ -11,20 +11,20 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** What a {@link Stage} does. Immutable. */
+/** Executes one {@link Stage} of an aggregation on a stream of documents. Immutable. */
 public interface Step {
   /**
-   * Returns what becomes of documents.
+   * Applies the stage to the documents, and returns the output of the stage.
    *
-   * @param collections returns the collections of the database by their names
+   * @param collections returns a collection of the database by its name
    */
   Stream<Document> run(Stream<Document> documents, Function<String, Collection> collections);
 
-  /** What the order of the documents that come in is to a step. */
+  /** Describes how a stage depends on the order of its input documents. */
   enum Order {
-    /** It treats each document by itself, and so passes the order on. */
+    /** The stage processes each document independently, so the output preserves the input order. */
     PASSED,
-    /** It gives the same whatever the order is. */
+    /** The output of the stage is the same for every input order. */
     IGNORED,
     NEEDED
   }
@@ -45,7 +45,10 @@ public interface Step {
     }
   }
 
-  /** Sorts; documents that nothing tells apart stay as they come. Only so many are wanted. */
+  /**
+   * Sorts the documents and returns at most {@code limit} of them. The sort is stable: documents
+   * that compare as equal stay in their input order.
+   */
   record Sorting(Sort sort, long wanted) implements Step {
     @Override
     public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {

@@ -6,7 +6,10 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.Optional;
 
-/** The sum or the mean of the numbers among some values. Nothing is rounded before the end. */
+/**
+ * Computes the sum or the mean of numbers, and ignores values that are not numbers. Only the final
+ * result is rounded.
+ */
 final class Sum implements Fold {
   private final boolean isMean;
   private long count;
@@ -57,7 +60,10 @@ final class Sum implements Fold {
     return isMean ? sum.divide(BigDecimal.valueOf(count), MathContext.DECIMAL128) : sum;
   }
 
-  /** Beside decimals the float 0.1 is to count as 0.1, and not with its 55 digits. */
+  /**
+   * Returns the sum of the floats with the digits that its nearest double prints. When added to
+   * decimals, the float 0.1 must count as 0.1 and not as its exact value of 55 digits.
+   */
   private static BigDecimal printed(BigDecimal floats) {
     double nearest = floats.doubleValue();
     return Double.isFinite(nearest) ? BigDecimal.valueOf(nearest) : floats;

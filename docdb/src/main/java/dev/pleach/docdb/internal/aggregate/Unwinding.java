@@ -11,10 +11,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The stage {@code $unwind}. Its path goes through maps alone.
+ * Executes the {@code $unwind} stage, which outputs one document for each element of a list. The
+ * path passes only through maps, never through lists.
  *
- * @param keepsEmpty whether documents stay that have null, nothing or an empty list there
- * @param index where the place of each element is noted; null of what is no element
+ * @param keepsEmpty whether to retain a document whose value at the path is null, missing or an
+ *     empty list
+ * @param index the path at which the index of each element is stored; the stored index is null if
+ *     the output does not come from a list element
  */
 public record Unwinding(FieldPath path, boolean keepsEmpty, Optional<FieldPath> index)
     implements Step {
