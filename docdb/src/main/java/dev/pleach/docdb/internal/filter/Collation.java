@@ -6,13 +6,13 @@ import java.text.Collator;
 import java.util.Comparator;
 import java.util.Locale;
 
-/** The order of values with texts by the rules of a language. For any number of threads. */
+/** Compares values, using the collation rules of a language for strings. Thread-safe. */
 public final class Collation implements Comparator<Value> {
   private final Collator collator;
 
   public Collation(Locale language) {
     collator = Collator.getInstance(language);
-    collator.setDecomposition(Collator.CANONICAL_DECOMPOSITION); // é is one letter or two
+    collator.setDecomposition(Collator.CANONICAL_DECOMPOSITION); // é can be one character or two
   }
 
   @Override

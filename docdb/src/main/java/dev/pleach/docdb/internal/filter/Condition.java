@@ -17,35 +17,49 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** A compiled filter: a question about a whole document. Immutable. */
+/** A compiled filter that tests whether a document matches. Immutable. */
 public interface Condition {
   Condition ALWAYS = root -> true;
 
   boolean matches(Value root);
 
-  /** Returns the values without which nothing matches, as far as they plainly stand there. */
+  /**
+   * Returns the values that a matching document must have, by path. Only explicit equality
+   * conditions are reported.
+   */
   default Map<FieldPath, Value> equalities() {
     return Map.of();
   }
 
-  /** Returns the questions that elements of lists answer, of all that must hold. */
+  /**
+   * Returns the required conditions that a single list element can satisfy. The positional operator
+   * {@code $} uses these conditions to find the matching element.
+   */
   default List<Search> searches() {
     return List.of();
   }
 
-  /** Returns the searches for words, of all that must hold. */
+  /** Returns the text searches that every matching document must satisfy. */
   default List<WordSearch> wordSearches() {
     return List.of();
   }
 
-  /** Returns this with each search for words in it looking at these paths. */
+  /**
+   * Returns a copy of this condition in which every text search is restricted to the given paths.
+   */
   default Condition searching(List<FieldPath> paths) {
     return this;
   }
 
-  /** A question that what is at a path, or an element of a list on the way or there, answers. */
+  /**
+   * A condition on a path that can be satisfied by the value at the path, or by one element of a
+   * list that lies along the path or at its end.
+   */
   record Search(FieldPath path, OfField field) {
-    /** True if it goes through the elements of a list. */
+    /**
+     * Returns true if this condition applies to the elements of the given list, and not to one
+     * explicit index.
+     */
     public boolean isIn(FieldPath list) {
       List<String> parts = path.parts();
       int depth = list.parts().size();
@@ -54,7 +68,10 @@ public interface Condition {
           && (parts.size() == depth || FieldPath.index(parts.get(depth)).isEmpty());
     }
 
-    /** True if it is answered by what would stand in the place of the list. */
+    /**
+     * Returns true if this condition would be satisfied if the given list were replaced with the
+     * given value.
+     */
     public boolean finds(FieldPath list, Value inItsPlace) {
       List<String> parts = path.parts();
       FieldPath below = new FieldPath(parts.subList(list.parts().size(), parts.size()));
@@ -63,33 +80,37 @@ public interface Condition {
   }
 
   /**
-   * Returns where what matches is to be found in an index, by path: for each path conditions that
-   * all hold, and for each of these the ranges of which one holds the value, or an element of it.
+   * Returns the index key ranges that contain the matching documents, by path. For each path, the
+   * outer list has one entry per condition, and all of these conditions must be true. Each entry
+   * lists alternative ranges, one of which contains the value or an element of the value.
    */
   default Map<FieldPath, List<List<KeyRange>>> ranges() {
     return Map.of();
   }
 
-  /** Makes one condition of several. */
+  /** Combines several conditions into one. */
   interface Join {
     Condition of(List<Condition> conditions);
   }
 
-  /** A question about what a path finds. */
+  /** A condition on the values that are found at one path. */
   interface OfField {
     boolean matches(PathValues found);
 
-    /** Returns the value that this asks for by equality, if it does. */
+    /** Returns the operand if this condition is an equality test, and empty otherwise. */
     default Optional<Value> equalTo() {
       return Optional.empty();
     }
 
-    /** Returns those of its parts, all of which must hold, that one element of a list answers. */
+    /** Returns the required parts of this condition that a single list element can satisfy. */
     default List<OfField> searches() {
       return List.of();
     }
 
-    /** As {@link Condition#ranges}, of the one path. */
+    /**
+     * Returns the index key ranges for this one path, in the form that {@link Condition#ranges}
+     * describes.
+     */
     default List<List<KeyRange>> ranges() {
       return List.of();
     }
@@ -209,7 +230,7 @@ public interface Condition {
     };
   }
 
-  /** Marks a question that one element of a list answers. */
+  /** Marks a condition as one that a single list element can satisfy. */
   static OfField search(OfField field) {
     return new OfField() {
       @Override
@@ -280,13 +301,17 @@ public interface Condition {
   }
 
   /**
-   * Holds where every operand is found; sorts what is found, so that long lists cost no product.
+   * Returns a condition that matches if every operand is found. The found values are sorted first,
+   * so that the cost for long lists is not the product of their lengths.
    */
   static OfField containsAll(List<Value> operands) {
     return found -> elements(found).containsAll(operands);
   }
 
-  /** Returns the different values that are equal to something there: null is what is lacking. */
+  /**
+   * Returns the distinct values that an equality test would match: the found values, the elements
+   * of found lists, and null if the field is missing.
+   */
   static Set<Value> elements(PathValues found) {
     TreeSet<Value> there = new TreeSet<>(DocumentOrder.INSTANCE);
     for (Value value : found.values()) {
@@ -306,9 +331,9 @@ public interface Condition {
       throw new InvalidQueryException(
           "a list of "
               + operands.size()
-              + " values, at most "
+              + " values exceeds the limit of "
               + Filter.VALUES_MAX
-              + "; ask in several queries");
+              + "; split the query");
     }
   }
 
@@ -316,12 +341,18 @@ public interface Condition {
     return found -> found.values().isEmpty() != expected;
   }
 
-  /** Holds where a value at an end of the path is of a kind; a list counts by its elements, too. */
+  /**
+   * Returns a condition that matches if a value at the end of the path passes the test. A list also
+   * matches if one of its elements passes the test.
+   */
   static OfField anyOf(Predicate<Value> test) {
     return search(found -> anyValue(found, test));
   }
 
-  /** Holds where a list stands at an end of the path and passes. */
+  /**
+   * Returns a condition that matches if a value at the end of the path is a list that passes the
+   * test.
+   */
   static OfField list(Predicate<List<Value>> test) {
     return found ->
         found.values().stream()

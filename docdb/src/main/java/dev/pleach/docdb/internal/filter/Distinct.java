@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** The different values at a path. */
+/** Collects the distinct values that documents have at a path. */
 public final class Distinct {
   private Distinct() {}
 

@@ -10,11 +10,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
-/** Reads the order that {@code $sort} gives the elements of a list. */
+/** Parses the operand of {@code $sort} into an order for the elements of a list. */
 public final class ElementOrder {
   private ElementOrder() {}
 
-  /** Takes 1, -1, a path with one of these, or a list of such paths. */
+  /** Parses 1, -1, a map from one path to 1 or -1, or a list of such maps. */
   public static Comparator<Value> parse(Value operand) {
     if (operand instanceof Value.Int) {
       return isAscending(operand) ? DocumentOrder.INSTANCE : DocumentOrder.INSTANCE.reversed();
@@ -22,7 +22,7 @@ public final class ElementOrder {
     return ApiBridge.order(paths(operand))::compare;
   }
 
-  /** Takes a path with 1 or -1, or a list of such paths. */
+  /** Parses a map from one path to 1 or -1, or a list of such maps. */
   public static Sort paths(Value operand) {
     List<Value> keys = operand instanceof Value.ListValue list ? list.values() : List.of(operand);
     Sort sort = Sort.BY_ID;
@@ -48,8 +48,8 @@ public final class ElementOrder {
 
   private static InvalidQueryException wrong(Value operand) {
     return new InvalidQueryException(
-        "a sort takes 1, -1, {\"path\": 1} or, since the fields of a document have no order of"
-            + " their own, [{\"first\": -1}, {\"second\": 1}]; got "
+        "a sort takes 1, -1, {\"path\": 1} or, because the fields of a document are"
+            + " unordered, a list such as [{\"first\": -1}, {\"second\": 1}]; got "
             + JsonText.shown(operand));
   }
 }

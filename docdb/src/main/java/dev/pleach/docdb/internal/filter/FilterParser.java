@@ -19,17 +19,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Reads the document form of a filter. */
+/** Parses a filter from its document form. */
 public final class FilterParser {
-  /** What may stand below a path, in the order in which messages list it. */
+  /** The operators that apply to a field path, in the order in which error messages list them. */
   public static final String FIELD_OPERATORS =
       "$eq $ne $gt $gte $lt $lte $in $nin $exists $type $mod $regex $options $size $all $elemMatch"
           + " $not";
 
-  /** What may stand beside a path. */
+  /** The operators that may appear at the top level of a filter, next to field paths. */
   public static final String OUTER_OPERATORS = "$and $or $nor $text $comment";
 
-  /** Says something to whoever reads the filter, and asks nothing. */
+  /**
+   * The operator that annotates a filter for human readers. The operator does not affect matching.
+   */
   private static final String COMMENT = "$comment";
 
   private static final Map<String, Comparison> COMPARISONS =
@@ -40,7 +42,10 @@ public final class FilterParser {
           "$lt", Comparison.LT,
           "$lte", Comparison.LTE);
 
-  /** Operators that compare with values, in which nothing is an operator any more. */
+  /**
+   * The operators whose operands are literal values. Nothing inside such an operand is interpreted
+   * as an operator.
+   */
   private static final Set<String> COMPARING =
       Set.of("$eq", "$ne", "$gt", "$gte", "$lt", "$lte", "$in", "$nin", "$all");
 
@@ -63,7 +68,9 @@ public final class FilterParser {
   private static void requireDepth(int depth) {
     if (depth > Filter.NESTING_MAX) {
       throw new InvalidQueryException(
-          "a filter nests at most " + Filter.NESTING_MAX + " levels; flatten it");
+          "a filter can be nested at most "
+              + Filter.NESTING_MAX
+              + " levels deep; flatten the filter");
     }
   }
 
@@ -78,9 +85,9 @@ public final class FilterParser {
           throw new InvalidQueryException(
               "unknown operator "
                   + key
-                  + "; at this place there are "
+                  + "; expected one of "
                   + OUTER_OPERATORS
-                  + " and field paths");
+                  + " or a field path");
         }
         yield ApiBridge.filterAt(key, field(key, operand, depth));
       }
@@ -104,7 +111,7 @@ public final class FilterParser {
     return values.stream().map(value -> parse(map(operator, value), depth + 1)).toList();
   }
 
-  /** Reads what is asked of a field: a value, or a map of operators. */
+  /** Parses the condition on a field, which is either a value or a map of operators. */
   private static Condition.OfField field(String path, Value operand, int depth) {
     requireDepth(depth);
     if (!isOperators(path, operand)) {
@@ -125,13 +132,13 @@ public final class FilterParser {
     return Condition.all(conditions);
   }
 
-  /** Reads operators of which one, {@code $options}, belongs to another. */
+  /** Parses a map of operators that contains {@code $options}, which modifies {@code $regex}. */
   private static Condition.OfField withOptions(
       String path, Map<String, Value> operators, int depth) {
     Value options = operators.remove("$options");
     Value pattern = operators.remove("$regex");
     if (options == null || pattern == null) {
-      throw new InvalidQueryException("at '" + path + "': $options stands beside $regex only");
+      throw new InvalidQueryException("at '" + path + "': $options requires $regex");
     }
     Condition.OfField regex = regex(path, pattern, text("$options", options));
     return operators.isEmpty()
@@ -189,10 +196,12 @@ public final class FilterParser {
 
   static InvalidQueryException unknown(String path, String operator) {
     return new InvalidQueryException(
-        "at '" + path + "': unknown operator " + operator + "; there are " + FIELD_OPERATORS);
+        "at '" + path + "': unknown operator " + operator + "; expected one of " + FIELD_OPERATORS);
   }
 
-  /** Reads a list of values, some of which may be patterns. */
+  /**
+   * Parses the operands of {@code $in} or {@code $nin}. Some operands may be regular expressions.
+   */
   private static Condition.OfField in(String path, List<Value> operands) {
     Condition.requireCount(operands);
     List<Predicate<Value>> patterns =
@@ -216,13 +225,16 @@ public final class FilterParser {
   private static Condition.OfField size(Value operand) {
     if (!(operand instanceof Value.Int size) || !size.isInt64() || size.int64() < 0) {
       throw new InvalidQueryException(
-          "$size takes a whole number from 0, got " + JsonText.shown(operand));
+          "$size takes a non-negative integer, got " + JsonText.shown(operand));
     }
     long expected = size.int64();
     return Condition.list(values -> values.size() == expected);
   }
 
-  /** True of a list of {@code $elemMatch}es, each of which some element is to answer. */
+  /**
+   * Returns true if the operand is a non-empty list of {@code $elemMatch} conditions. Each of the
+   * conditions must be satisfied by some element.
+   */
   private static boolean isOfElements(Value operand) {
     return operand instanceof Value.ListValue list
         && !list.values().isEmpty()
@@ -244,7 +256,8 @@ public final class FilterParser {
   }
 
   /**
-   * Reads what is asked of the elements of a list: operators, a filter of maps, or a plain value.
+   * Parses a condition on the elements of a list. The operand is a map of operators, a filter for
+   * elements that are maps, or a literal value.
    */
   public static Predicate<Value> elementTest(Value operand) {
     if (operand instanceof Value.MapValue map && !TypedValue.is(map)) {
@@ -268,7 +281,7 @@ public final class FilterParser {
     return key.equals("$and") || key.equals("$or") || key.equals("$nor");
   }
 
-  /** Reads a truth value; a number is true unless it is 0. */
+  /** Parses a boolean operand. A number is true unless the number is 0. */
   private static boolean truth(String operator, Value operand) {
     if (operand instanceof Value.Bool bool) {
       return bool.value();
@@ -284,7 +297,7 @@ public final class FilterParser {
     if (operand instanceof Value.Text text) {
       return text.value();
     }
-    throw new InvalidQueryException(operator + " takes text, got " + JsonText.shown(operand));
+    throw new InvalidQueryException(operator + " takes a string, got " + JsonText.shown(operand));
   }
 
   public static List<Value> list(String operator, Value operand) {

@@ -7,21 +7,28 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Checks of the values that filters and updates compare with. An operator or a dotted path that
- * stands within a value would be compared with the names of fields and equal none, as no document
- * can be given such a name. So the condition would match nothing, and its negation everything.
+ * Validates the literal values that filters and updates compare against.
+ *
+ * <p>An operator or a dotted path inside a literal would be compared with field names. The
+ * comparison would never succeed, because a document cannot be given such a field name. The
+ * condition would then match nothing and its negation would match everything, so such a literal is
+ * rejected.
  */
 public final class Operands {
   private Operands() {}
 
-  /** A name that no document can be given, and the path of the map that it stands in. */
+  /**
+   * A field name that is not allowed in a document, together with the path of the map that contains
+   * the name.
+   */
   private record Misplaced(String path, String name) {}
 
   /**
-   * Returns the value if there is neither an operator nor a dotted path in it.
+   * Returns the operand if the operand contains neither an operator nor a dotted path.
    *
-   * @param path where the value is compared
-   * @throws InvalidQueryException naming what there is, and where it belongs
+   * @param path the path of the field that the operand is compared with
+   * @throws InvalidQueryException otherwise; the message names the operator or path, and shows the
+   *     correct form
    */
   public static Value require(String path, Value operand) {
     find(path, operand)
@@ -32,19 +39,21 @@ public final class Operands {
                   name.startsWith("$")
                       ? "{\"" + found.path() + "\": {\"" + name + "\": ...}}"
                       : "{\"" + found.path() + "." + name + "\": ...}";
-              throw wrong(path, name, "write " + remedy + "; $and, $or and $nor join filters");
+              throw wrong(
+                  path, name, "write " + remedy + "; use $and, $or or $nor to combine filters");
             });
     return operand;
   }
 
   /**
-   * As {@link #require}, of what is compared with the elements of a list that an update changes.
+   * Validates an operand that an update compares with the elements of a list. The rules are those
+   * of {@link #require}.
    */
   public static Value requireElement(Value operand) {
     find("element", operand)
         .ifPresent(
             found -> {
-              String remedy = "{\"$pull\": {\"scores\": {\"$gt\": 1}}} takes operators";
+              String remedy = "operators are written as in {\"$pull\": {\"scores\": {\"$gt\": 1}}}";
               throw wrong(found.path(), found.name(), remedy);
             });
     return operand;
@@ -54,7 +63,12 @@ public final class Operands {
     return name.startsWith("$") && !FilterParser.isOperator(name)
         ? FilterParser.unknown(path, name)
         : new InvalidQueryException(
-            "at '" + path + "': " + name + " within a value is compared, not obeyed; " + remedy);
+            "at '"
+                + path
+                + "': "
+                + name
+                + " inside a value is compared literally, not evaluated; "
+                + remedy);
   }
 
   private static Optional<Misplaced> find(String path, Value value) {

@@ -15,13 +15,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which parts of a document a query returns: all or some, without others. Immutable. */
+/**
+ * Selects the fields of a document that a query returns. A projection includes all fields or only
+ * some paths, and can also exclude paths. Immutable.
+ */
 public final class Projection {
   public static final Projection ALL = new Projection(List.of(), List.of());
 
   private static final List<String> ID = List.of(Document.ID);
 
-  /** The paths that come; none if all do. */
+  /** The included paths, or an empty list if all fields are included. */
   private final List<List<String>> kept;
 
   private final List<List<String>> dropped;
@@ -34,7 +37,10 @@ public final class Projection {
     }
   }
 
-  /** Returns this with these paths and the {@code _id}, instead of those that came. */
+  /**
+   * Returns a copy that includes only the given paths and {@code _id}. The paths replace the
+   * previously included paths.
+   */
   public Projection only(String... paths) {
     List<List<String>> parsed = new ArrayList<>(List.of(ID));
     parsed.addAll(parse(paths));
@@ -51,7 +57,7 @@ public final class Projection {
     return Arrays.stream(paths).map(path -> FieldPath.parse(path).parts()).toList();
   }
 
-  /** Reads paths with 1, for what comes, or with 0, for what does not. */
+  /** Parses a document that maps paths to 1 (include) or 0 (exclude). */
   public static Projection parse(Document document) {
     List<String> coming = new ArrayList<>();
     List<String> left = new ArrayList<>();
@@ -59,7 +65,7 @@ public final class Projection {
     boolean isMixed = !coming.isEmpty() && !left.isEmpty();
     if (isMixed && !left.equals(ID) && !coming.equals(ID)) {
       throw new InvalidQueryException(
-          "a projection says what comes or what does not, but for _id; got both "
+          "a projection cannot mix included and excluded fields, except for _id; got both "
               + coming
               + " and "
               + left);
@@ -90,7 +96,7 @@ public final class Projection {
     return rest.map(map -> ApiBridge.mergedDocument((Value.MapValue) map)).orElse(Document.EMPTY);
   }
 
-  /** Takes away what the paths lead to; from a list, of each map in it, the same. */
+  /** Removes the values at the given paths. In a list, the paths are removed from each map. */
   private static Value drop(Value value, List<List<String>> paths) {
     if (paths.isEmpty()) {
       return value;
@@ -113,7 +119,7 @@ public final class Projection {
     return Value.of(rest);
   }
 
-  /** Keeps what the paths lead to; a list keeps, of each map in it, the same. */
+  /** Retains only the values at the given paths. In a list, the paths are applied to each map. */
   private static Optional<Value> keep(Value value, List<List<String>> paths) {
     if (paths.stream().anyMatch(List::isEmpty)) {
       return Optional.of(value);

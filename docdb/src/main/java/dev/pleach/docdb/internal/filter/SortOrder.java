@@ -19,12 +19,18 @@ import java.util.List;
 public record SortOrder(List<Key> keys, Comparator<Value> values) {
   public record Key(FieldPath path, boolean isAscending) {}
 
-  /** Returns true if keys of rows can be in this order: theirs is by code points. */
+  /**
+   * Returns true if index keys can provide this order. Index keys order strings by code point, not
+   * by the rules of a language.
+   */
   public boolean isOfKeys() {
     return keys.isEmpty() || values instanceof DocumentOrder;
   }
 
-  /** Returns the paths in turn, up to one behind which no others matter. */
+  /**
+   * Returns the sort paths in order, up to and including {@code last}. The caller passes a path
+   * after which further paths cannot affect the order.
+   */
   public List<FieldPath> pathsTo(FieldPath last) {
     List<FieldPath> paths = new ArrayList<>();
     for (Key key : keys) {
@@ -40,17 +46,17 @@ public record SortOrder(List<Key> keys, Comparator<Value> values) {
     return keys.isEmpty();
   }
 
-  /** Returns true if the least comes first by each path. */
+  /** Returns true if every path is sorted in ascending order. */
   public boolean isUp() {
     return keys.stream().allMatch(Key::isAscending);
   }
 
-  /** Returns true if the greatest comes first by each path. */
+  /** Returns true if every path is sorted in descending order. */
   public boolean isDown() {
     return keys.stream().noneMatch(Key::isAscending);
   }
 
-  /** Returns the whole order, ties broken by the {@code _id}. */
+  /** Returns a total order of documents, in which ties are broken by {@code _id}. */
   public Comparator<Document> comparator() {
     return (left, right) -> {
       int order = compare(left, right);
@@ -61,12 +67,12 @@ public record SortOrder(List<Key> keys, Comparator<Value> values) {
     };
   }
 
-  /** Returns the order of two documents; 0 if no path tells them apart. */
+  /** Compares two documents. Returns 0 if the documents are equal at all sort paths. */
   public int compare(Document left, Document right) {
     return compare(left.toValue(), right.toValue());
   }
 
-  /** As {@link #compare(Document, Document)}, of any values. */
+  /** Compares two arbitrary values in the same way as {@link #compare(Document, Document)}. */
   int compare(Value left, Value right) {
     for (Key key : keys) {
       int order = values.compare(sortValue(key, left), sortValue(key, right));

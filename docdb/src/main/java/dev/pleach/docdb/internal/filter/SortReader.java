@@ -5,13 +5,13 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.mapping.JsonReader;
 import java.io.IOException;
 
-/** Reads a sort in the order in which its paths are written. */
+/** Parses a sort from JSON, preserving the order in which the paths are written. */
 public final class SortReader {
   private SortReader() {}
 
   public static Sort read(JsonReader reader) throws IOException {
     if (!reader.isObject()) {
-      throw new InvalidJsonException("a sort is a JSON object of paths with 1 or -1");
+      throw new InvalidJsonException("a sort must be a JSON object that maps paths to 1 or -1");
     }
     Sort sort = Sort.BY_ID;
     while (reader.next()) {
@@ -25,7 +25,7 @@ public final class SortReader {
     boolean isInt = reader.next() && reader.isInteger();
     String text = reader.text();
     if (!isInt || !(text.equals("1") || text.equals("-1"))) {
-      throw new InvalidJsonException("at '" + path + "': a direction is 1 or -1, got " + text);
+      throw new InvalidJsonException("at '" + path + "': a direction must be 1 or -1, got " + text);
     }
     return Integer.parseInt(text);
   }

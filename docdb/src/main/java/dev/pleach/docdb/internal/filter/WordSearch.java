@@ -11,17 +11,21 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The condition of {@link Filter#text}.
+ * The full-text search condition that {@link Filter#text} creates.
  *
- * @param wanted all of them must be there
- * @param unwanted none of them may be
- * @param paths where texts are; none for all fields but the {@code _id}
+ * @param wanted the terms that must all occur
+ * @param unwanted the terms that must not occur
+ * @param paths the paths of the strings to search, or an empty list to search all fields except
+ *     {@code _id}
  */
 public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath> paths)
     implements Condition {
   public static final int CHARS_MAX = 1_024;
 
-  /** Words that follow each other in one text; the last may be the beginning of one. */
+  /**
+   * A sequence of words that must occur consecutively in one string. If {@code isPrefix} is true,
+   * the last word matches as a prefix.
+   */
   public record Term(List<String> words, boolean isPrefix) {
     boolean isIn(List<List<String>> texts) {
       for (List<String> text : texts) {
@@ -46,7 +50,10 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
     }
   }
 
-  /** Reads what somebody has typed. Nothing but its length is wrong: an open quote ends with it. */
+  /**
+   * Parses a search string that a user has typed. Only a string that is too long is rejected. An
+   * unclosed quote extends to the end of the string.
+   */
   public static WordSearch parse(String search) {
     if (search.length() > CHARS_MAX) {
       throw new InvalidQueryException(
@@ -70,7 +77,10 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
     return new WordSearch(List.copyOf(wanted), List.copyOf(unwanted), List.of());
   }
 
-  /** Chinese and Japanese keyboards have a space of their own. */
+  /**
+   * Returns true for white space, including the ideographic space that Chinese and Japanese
+   * keyboards produce.
+   */
   private static boolean isSpace(char typed) {
     return typed <= ' ' || typed == '\u00a0' || typed == '\u3000';
   }
@@ -95,7 +105,10 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
     return List.of(this);
   }
 
-  /** Returns the words of each text at some paths, and in the lists and maps there. */
+  /**
+   * Returns the words of each string at the given paths, including the strings in nested lists and
+   * maps.
+   */
   public static List<List<String>> texts(Value document, List<FieldPath> paths) {
     List<List<String>> texts = new ArrayList<>();
     if (paths.isEmpty() && document instanceof Value.MapValue map) {
