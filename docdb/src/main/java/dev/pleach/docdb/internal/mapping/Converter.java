@@ -4,10 +4,10 @@ import dev.pleach.docdb.InvalidDocumentException;
 import java.util.function.Function;
 
 /**
- * How objects of a program's type are stored as those of another.
+ * Converts objects of an application type to and from the type in which they are stored.
  *
- * @param <V> the program's type
- * @param <S> what is stored
+ * @param <V> the application type
+ * @param <S> the stored type
  */
 public record Converter<V, S>(
     Class<V> type,
@@ -29,11 +29,11 @@ public record Converter<V, S>(
       result = function.apply(argument);
     } catch (RuntimeException e) {
       throw new InvalidDocumentException(
-          place + "the converter of " + type.getName() + " refuses " + argument + ": " + e);
+          place + "the converter of " + type.getName() + " rejected " + argument + ": " + e);
     }
     if (result == null) {
       throw new InvalidDocumentException(
-          place + "the converter of " + type.getName() + " makes null of " + argument);
+          place + "the converter of " + type.getName() + " returned null for " + argument);
     }
     return result;
   }

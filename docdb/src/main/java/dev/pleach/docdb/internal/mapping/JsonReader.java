@@ -23,7 +23,7 @@ import java.util.Map;
 
 /** Parses JSON text into values, within the limits that {@link Json} documents. */
 public final class JsonReader {
-  /** Up to here a float holds every whole number. */
+  /** The limit up to which a double represents every integer exactly. */
   private static final double FLOAT_WHOLE_MAX = 0x1p53;
 
   private static final JsonFactory FACTORY =
@@ -78,18 +78,25 @@ public final class JsonReader {
     return value(tokens, depth);
   }
 
-  /** Takes something off a parser that stands on its first token. */
+  /** Reads a result from a reader that is positioned at its first token. */
   public interface Reading<T> {
     T from(JsonReader reader) throws IOException;
   }
 
-  /** Reads the whole text in a way of one's own, with every failure told alike. */
+  /**
+   * Reads the entire JSON text with a custom function. All parse errors are reported in the same
+   * way, as an {@link InvalidJsonException}.
+   */
   public static <T> T read(String json, Reading<T> reading) {
     if (json.length() > Json.CHARS_MAX) {
       throw new InvalidJsonException(
-          "JSON of " + json.length() + " characters, at most " + Json.CHARS_MAX + " are read");
+          "JSON of "
+              + json.length()
+              + " characters exceeds the limit of "
+              + Json.CHARS_MAX
+              + " characters");
     }
-    // A file read as text keeps its byte-order mark.
+    // A file that was read as text may still begin with a byte order mark.
     try (JsonParser parser =
         FACTORY.createParser(json.startsWith("\ufeff") ? json.substring(1) : json)) {
       if (parser.nextToken() == null) {
@@ -145,16 +152,19 @@ public final class JsonReader {
     if (parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
       throw wrong(
           parser,
-          "the whole number "
+          "the integer "
               + parser.getText()
-              + " does not fit 64 bits; write {\"$numberDecimal\": \""
+              + " does not fit in 64 bits; write {\"$numberDecimal\": \""
               + parser.getText()
               + "\"}");
     }
     return Value.of(parser.getLongValue());
   }
 
-  /** A whole number that is written with a fraction or exponent keeps all its digits. */
+  /**
+   * Reads a number that is written with a fraction or an exponent. If the number is a 64-bit
+   * integer, all of its digits are preserved.
+   */
   private static Value number(JsonParser parser) throws IOException {
     double nearest = parser.getDoubleValue();
     if (Math.abs(nearest) > FLOAT_WHOLE_MAX && Math.abs(nearest) <= 0x1p63) {

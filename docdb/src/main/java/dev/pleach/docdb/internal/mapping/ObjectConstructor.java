@@ -15,13 +15,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The constructor by which objects of a program's class are made.
+ * Creates objects of an application class by calling one of its constructors through reflection.
  *
- * @param parameters the fields that it takes, in order
- * @param withDefaults what Kotlin compiles beside a constructor that has default values: it takes
- *     the same, then an int for each 32 parameters with a bit for each one that is left out, then a
- *     null. The bit of a parameter without a default is ignored
- * @param isGuessed whether the parameters have no names, and were taken for the first fields
+ * @param parameters the fields that the constructor takes, in parameter order
+ * @param withDefaults the synthetic constructor that Kotlin generates for a constructor with
+ *     default values. The synthetic constructor takes the same parameters, then one int per 32
+ *     parameters with a bit set for each omitted parameter, then a null. The bit of a parameter
+ *     without a default value is ignored
+ * @param isGuessed whether the parameter names are unavailable, so that the parameters were assumed
+ *     to be the first fields in declaration order
  */
 record ObjectConstructor(
     Constructor<?> constructor,
@@ -39,13 +41,14 @@ record ObjectConstructor(
               parameters.stream().map(Field::getType).toArray(Class<?>[]::new));
       return new ObjectConstructor(canonical, parameters, Optional.empty(), false);
     } catch (NoSuchMethodException e) {
-      throw new IllegalStateException("a record without its constructor", e);
+      throw new IllegalStateException("the record has no canonical constructor", e);
     }
   }
 
   /**
-   * Returns the first that a class has of these: a constructor of fields with default values, that
-   * without parameters, the longest constructor of fields.
+   * Selects the constructor of a class. The order of preference is a constructor that takes fields
+   * and has default values, then the constructor without parameters, then the constructor that
+   * takes the most fields.
    */
   static Optional<ObjectConstructor> ofClass(Class<?> type, Map<String, Field> fields) {
     return Arrays.stream(type.getDeclaredConstructors())
@@ -98,9 +101,10 @@ record ObjectConstructor(
   }
 
   /**
-   * Makes an object.
+   * Creates an object.
    *
-   * @param missing the parameters that take their default values, if they have any
+   * @param missing the indexes of the parameters that receive their default values, if they have
+   *     any
    * @throws InvalidDocumentException if the constructor throws
    */
   Object make(List<@Nullable Object> arguments, BitSet missing) {
@@ -124,12 +128,12 @@ record ObjectConstructor(
       throw new InvalidDocumentException(
           "the constructor of "
               + constructor.getName()
-              + " refuses "
+              + " rejected "
               + shown
               + ": "
               + e.getCause());
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("a constructor that was made accessible", e);
+      throw new IllegalStateException("cannot call a constructor that was made accessible", e);
     }
   }
 }

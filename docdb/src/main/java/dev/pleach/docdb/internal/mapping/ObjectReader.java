@@ -37,9 +37,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes Java objects of values, by the types that the fields of a program's classes have: all that
- * {@link Document} takes. What is missing or null is 0 or false for a primitive, an empty {@link
- * Optional}, collection or map, else null.
+ * Converts values to Java objects according to the declared field types of application classes. All
+ * types that {@link Document} accepts are supported. A missing or null value becomes 0 or false for
+ * a primitive type, an empty instance for an {@link Optional}, a collection or a map, and null for
+ * any other type.
  */
 public final class ObjectReader {
   private static final Map<Class<?>, Function<Value, Optional<?>>> SCALARS = new HashMap<>();
@@ -78,7 +79,7 @@ public final class ObjectReader {
 
   private final List<Converter<?, ?>> converters;
 
-  /** Makes a reader that takes for each type the first converter that it has. */
+  /** Creates a reader that uses the first matching converter for each type. */
   public ObjectReader(List<Converter<?, ?>> converters) {
     this.converters = converters;
   }
@@ -116,10 +117,10 @@ public final class ObjectReader {
   }
 
   /**
-   * Returns the object of a type that a value stands for.
+   * Converts a value to an object of the given type.
    *
-   * @param path where the value stands, for messages
-   * @throws InvalidDocumentException if it is of another type
+   * @param path the path of the value, for error messages
+   * @throws InvalidDocumentException if the value cannot be converted to the type
    */
   public @Nullable Object read(Type type, Value value, String path) {
     Class<?> raw = raw(type, path);
@@ -161,9 +162,10 @@ public final class ObjectReader {
             + path
             + "': "
             + JsonText.shown(value)
-            + " is no "
+            + " cannot be read as "
             + wanted.getSimpleName()
-            + "; give the field the type Value, or leave such documents out by $type in a filter");
+            + "; declare the field with the type Value, or exclude such documents with $type"
+            + " in a filter");
   }
 
   private static Class<?> raw(Type type, String path) {
@@ -183,12 +185,12 @@ public final class ObjectReader {
     return new InvalidDocumentException(
         "at '"
             + path
-            + "': nothing can be read into a "
+            + "': cannot read values of type "
             + type.getTypeName()
-            + "; name a converter in a Mapping");
+            + "; register a converter in a Mapping");
   }
 
-  /** What stands between the brackets of a generic type; any value if nothing does. */
+  /** Returns a type argument of a generic type, or {@code Object} if the type is raw. */
   private static Type argument(Type type, int index) {
     return type instanceof ParameterizedType of ? of.getActualTypeArguments()[index] : Object.class;
   }
@@ -266,7 +268,10 @@ public final class ObjectReader {
     return ObjectType.of(type).make(this, withId(((Value.MapValue) value).entries()), path + ".");
   }
 
-  /** The {@code _id} of a tree's node is the field {@code id}, as that of a document is. */
+  /**
+   * Copies the {@code _id} of a tree node to the field {@code id}, as is done for the {@code _id}
+   * of a document.
+   */
   private static Map<String, Value> withId(Map<String, Value> fields) {
     if (!(fields.get(Document.ID) instanceof Value.Text id)
         || !(fields.get("children") instanceof Value.ListValue)) {

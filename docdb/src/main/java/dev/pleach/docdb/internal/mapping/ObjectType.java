@@ -21,13 +21,20 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A record or plain class of a program as the fields of a map. An object is made by its {@link
- * ObjectConstructor}; fields that this does not take, private ones too, are set afterwards, and
- * those that the map lacks keep what the constructor gave them. Fields that are static or transient
- * are left out, and those of Kotlin's delegates. Immutable; for any number of threads.
+ * Maps a record or a plain application class to and from the fields of a map.
+ *
+ * <p>An object is created by its {@link ObjectConstructor}. Fields that the constructor does not
+ * take, including private fields, are set afterwards. A field that is missing from the map retains
+ * the value that the constructor assigned. Static fields, transient fields and the fields of Kotlin
+ * delegates are ignored.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class ObjectType {
-  /** Keeps no class loader alive for good. Android 13 has no {@code ClassValue}. */
+  /**
+   * The cached types. Weak keys and soft values ensure that the cache does not retain a class
+   * loader permanently. {@code ClassValue} is not available on Android 13.
+   */
   private static final Map<Class<?>, SoftReference<ObjectType>> KNOWN =
       Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -53,27 +60,28 @@ public final class ObjectType {
     try {
       fields.values().forEach(field -> field.setAccessible(true));
       constructor.open();
-    } catch (RuntimeException e) { // InaccessibleObjectException, which Android lacks
+    } catch (RuntimeException e) { // InaccessibleObjectException does not exist on Android.
       throw new InvalidDocumentException(
           type.getName()
-              + " cannot be looked into; write \"opens "
+              + " is not open to reflection; write \"opens "
               + type.getPackageName()
               + " to dev.pleach.docdb;\" in the module-info of its module");
     }
   }
 
   /**
-   * Returns how objects of a class are made of fields.
+   * Returns the field mapping of a class.
    *
-   * @throws InvalidDocumentException if they cannot be
+   * @throws InvalidDocumentException if objects of the class cannot be created from fields
    */
   public static ObjectType of(Class<?> type) {
     if (!isMadeOfFields(type)) {
       throw new InvalidDocumentException(
           type.getName()
-              + " is neither a record nor a class of yours with a constructor that takes nothing,"
-              + " or its fields: in their order, or by their names if it is compiled with"
-              + " -parameters, in Kotlin -java-parameters");
+              + " is neither a record nor an application class with a suitable constructor; the"
+              + " constructor must take no parameters, or take the fields: in declaration"
+              + " order, or by name if the class is compiled with -parameters, in Kotlin"
+              + " -java-parameters");
     }
     SoftReference<ObjectType> kept = KNOWN.get(type);
     ObjectType known = kept == null ? null : kept.get();
@@ -84,12 +92,18 @@ public final class ObjectType {
     return known;
   }
 
-  /** Android's build makes a plain class of a record, and puts a class of its own for this one. */
+  /**
+   * Returns true if a class is a record. The check uses the superclass, because the Android build
+   * turns a record into a plain class and substitutes its own class for {@code Record}.
+   */
   private static boolean isRecord(Class<?> type) {
     return type.getSuperclass() == Record.class;
   }
 
-  /** True for records, and for classes outside the JDK that have an {@link ObjectConstructor}. */
+  /**
+   * Returns true for records, and for classes outside the JDK that have an {@link
+   * ObjectConstructor}.
+   */
   static boolean isMadeOfFields(Class<?> type) {
     if (isRecord(type) || KNOWN.containsKey(type)) {
       return true;
@@ -122,7 +136,7 @@ public final class ObjectType {
         : Stream.concat(own, fields(parent));
   }
 
-  /** Returns the names of the fields that are sets. */
+  /** Returns the names of the fields whose type is a {@link Set}. */
   public Set<String> sets() {
     return fields.values().stream()
         .filter(field -> Set.class.isAssignableFrom(field.getType()))
@@ -135,8 +149,8 @@ public final class ObjectType {
   }
 
   /**
-   * Returns what an object has in its fields. Those that are null or empty are left out, unless
-   * they would then be read as a default value.
+   * Returns the field values of an object. Fields that are null or an empty {@link Optional} are
+   * omitted, unless an omitted field would be read back as a default value.
    */
   Map<String, Object> read(Object object) {
     Map<String, Object> values = new LinkedHashMap<>();
@@ -153,7 +167,10 @@ public final class ObjectType {
     return values;
   }
 
-  /** Returns the fields that are null and have another default; only a call tells which. */
+  /**
+   * Returns the null fields whose default value is not null. The default values can only be found
+   * by calling the constructor.
+   */
   private List<Field> withDefaults(Object object) {
     List<Field> parameters = constructor.parameters();
     List<@Nullable Object> arguments = new ArrayList<>();
@@ -176,14 +193,14 @@ public final class ObjectType {
     try {
       return field.get(object);
     } catch (IllegalAccessException e) {
-      throw new IllegalStateException("a field that was made accessible", e);
+      throw new IllegalStateException("cannot read a field that was made accessible", e);
     }
   }
 
   /**
-   * Makes an object.
+   * Creates an object from the entries of a map.
    *
-   * @param path where the map stands, for messages; empty for a document
+   * @param path the path of the map, for error messages; empty for a document
    */
   public Object make(ObjectReader reader, Map<String, Value> values, String path) {
     List<@Nullable Object> arguments = new ArrayList<>();
@@ -203,7 +220,10 @@ public final class ObjectType {
     return object;
   }
 
-  /** A wrong guess of the parameters' order would swap two values unnoticed. */
+  /**
+   * Verifies that each constructor argument was assigned to the expected field. Without this check,
+   * a wrong guess of the parameter order would silently swap two values.
+   */
   private void requireTaken(Object object, List<@Nullable Object> arguments, BitSet missing) {
     for (int i = 0; i < arguments.size(); i++) {
       Field field = constructor.parameters().get(i);
@@ -215,8 +235,7 @@ public final class ObjectType {
                 + type.getName()
                 + " is not its field '"
                 + field.getName()
-                + "'; compile it with the names of parameters: -parameters, in Kotlin"
-                + " -java-parameters");
+                + "'; compile with parameter names: -parameters, in Kotlin -java-parameters");
       }
     }
   }
@@ -231,7 +250,7 @@ public final class ObjectType {
     try {
       field.set(object, value);
     } catch (IllegalAccessException e) {
-      throw new IllegalStateException("a field that was made accessible", e);
+      throw new IllegalStateException("cannot set a field that was made accessible", e);
     }
   }
 }

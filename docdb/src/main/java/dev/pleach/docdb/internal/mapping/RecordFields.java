@@ -11,19 +11,24 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The order in which the canonical constructor of a record takes its fields. Android's build sorts
- * fields by name and leaves no components; there the names of the parameters tell it.
+ * Determines the order in which the canonical constructor of a record takes its fields. The Android
+ * build sorts fields by name and removes the record components, so on Android the order is derived
+ * from the parameter names.
  */
 final class RecordFields {
-  /** Exempts a method from the build's check of signatures; its caller does without it there. */
+  /**
+   * Exempts a method from the build's check of Android API signatures. The caller of the method
+   * must have a fallback for Android.
+   */
   @interface NotOnAndroid {}
 
   private RecordFields() {}
 
   /**
-   * Puts the fields of a record in order.
+   * Returns the fields of a record in the order of the canonical constructor.
    *
-   * @throws InvalidDocumentException if nothing tells it: a guess could swap two values unnoticed
+   * @throws InvalidDocumentException if the order cannot be determined, because a guess could
+   *     silently swap two values
    */
   static List<Field> inOrder(Class<?> type, Map<String, Field> fields) {
     List<String> names =
@@ -34,8 +39,7 @@ final class RecordFields {
                     new InvalidDocumentException(
                         "the parameters of "
                             + type.getName()
-                            + " have lost their names; compile it with -parameters, and keep"
-                            + " its members from R8"));
+                            + " have no names; compile with -parameters, and add an R8 keep rule"));
     return names.stream().map(fields::get).toList();
   }
 
@@ -52,11 +56,14 @@ final class RecordFields {
       }
       return Optional.of(List.of(names));
     } catch (NoSuchMethodError e) {
-      return Optional.empty(); // Android 13
+      return Optional.empty(); // Android 13 has no record components.
     }
   }
 
-  /** Returns the names of the parameters of the one constructor that takes just these fields. */
+  /**
+   * Returns the parameter names of the constructor that takes exactly the given fields. Returns
+   * empty unless there is exactly one such constructor.
+   */
   private static Optional<List<String>> parameters(Class<?> type, Map<String, Field> fields) {
     List<Constructor<?>> fitting =
         Arrays.stream(type.getDeclaredConstructors()).filter(one -> takes(one, fields)).toList();

@@ -30,16 +30,17 @@ import java.util.SortedSet;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 
-/** Turns Java objects into values that a document can hold. */
+/** Converts Java objects to values that can be stored in a document. */
 public final class Values {
   private Values() {}
 
   /**
-   * How deep a value stands.
+   * The nesting depth and the settings with which a value is converted.
    *
-   * @param ofClass whether it is in an object that is written by its class; only there plain
-   *     classes are fields, since elsewhere they may be a library's, as its dates are
-   * @param converter gives what is stored in the place of an object of a program's own type
+   * @param ofClass whether the value is inside an object that is mapped by its class. Plain classes
+   *     are mapped field by field only in that case, because elsewhere they may be library types,
+   *     such as a library's dates
+   * @param converter returns the object to store in place of an object of an application type
    */
   private record Nesting(int depth, boolean ofClass, UnaryOperator<Object> converter) {
     private static final Nesting OF_DOCUMENT = new Nesting(0, false, object -> object);
@@ -53,27 +54,32 @@ public final class Values {
     }
   }
 
-  /** Returns the map of an object's fields. */
+  /** Converts an object to a map of its fields. */
   public static Value.MapValue ofFields(Object object, UnaryOperator<Object> converter) {
     return (Value.MapValue) ofFields(object, new Nesting(0, true, converter));
   }
 
-  /** Returns the value of what stands in a field of an object. */
+  /** Converts the content of one field of a mapped object to a value. */
   public static Value ofObject(Object object, UnaryOperator<Object> converter) {
     return of(object, new Nesting(0, true, converter));
   }
 
   /**
-   * Returns the value of a Java object; the documentation of {@link Document} lists what it may be.
-   * Whole floats become integers, since JavaScript runtimes cannot tell the two apart.
+   * Converts a Java object to a value. The documentation of {@link Document} lists the supported
+   * types. Floats without a fractional part become integers, because JavaScript runtimes cannot
+   * distinguish the two.
    *
-   * @throws InvalidDocumentException naming the type, the range or the depth that does not fit
+   * @throws InvalidDocumentException if the type, the range or the nesting depth is not supported;
+   *     the message names which
    */
   public static Value of(Object object) {
     return of(object, Nesting.OF_DOCUMENT);
   }
 
-  /** As {@link #of}; a message about null says of what. */
+  /**
+   * Converts a Java object in the same way as {@link #of}. If the object is null, the error message
+   * includes the given name.
+   */
   public static Value at(String name, Object object) {
     return at(name, object, Nesting.OF_DOCUMENT);
   }
@@ -87,7 +93,7 @@ public final class Values {
 
   private static InvalidDocumentException isNull(String what) {
     return new InvalidDocumentException(
-        what + " is given null; write Value.NULL to say null, or leave it out");
+        what + " is null; use Value.NULL to store null, or omit the value");
   }
 
   private static Value of(Object given, Nesting nesting) {
@@ -179,17 +185,21 @@ public final class Values {
       return ofFields(object, nesting.deeper());
     }
     throw new InvalidDocumentException(
-        "a document cannot hold a "
+        "a document cannot contain a "
             + ObjectType.name(object)
-            + "; give text, a number, a truth value, an Instant, a LocalDate, a UUID, bytes, a Cid,"
-            + " a collection, a map, a record or a Value, or name a converter in a Mapping");
+            + "; use a string, a number, a boolean, an Instant, a LocalDate, a UUID, bytes, a"
+            + " Cid, a collection, a map, a record or a Value, or register a converter in a"
+            + " Mapping");
   }
 
   private static Value ofFields(Object object, Nesting nesting) {
     return ofMap(ObjectType.of(object.getClass()).read(object), nesting);
   }
 
-  /** Always {@code HH:mm:ss.SSS}, so that the texts are in the order of the times. */
+  /**
+   * Formats a time as {@code HH:mm:ss.SSS}. The width is fixed, so that the strings sort in time
+   * order.
+   */
   private static String text(LocalTime time) {
     return digits(time.getHour(), 100)
         + ":"
@@ -204,7 +214,7 @@ public final class Values {
     return Integer.toString(limit + number).substring(1);
   }
 
-  /** Returns the text if UTF-8 can hold it. */
+  /** Returns the string if the string can be encoded as UTF-8. */
   public static String requireText(String text) {
     return ((Value.Text) text(text)).value();
   }
@@ -213,12 +223,14 @@ public final class Values {
     try {
       return Value.of(text);
     } catch (IllegalArgumentException e) {
-      throw new InvalidDocumentException(e.getMessage() + "; UTF-8 cannot hold it");
+      throw new InvalidDocumentException(
+          e.getMessage() + "; the string cannot be encoded as UTF-8");
     }
   }
 
   /**
-   * A set whose order is chance is put into that of the values: equal sets are to be equal lists.
+   * Converts a collection to a list. A set without a defined iteration order is sorted by value, so
+   * that equal sets become equal lists.
    */
   private static Value ofList(Collection<?> items, Nesting nesting) {
     List<Value> values = new ArrayList<>(items.size());
@@ -247,14 +259,17 @@ public final class Values {
     map.forEach(
         (key, item) -> {
           if (!(key instanceof String name)) {
-            throw new InvalidDocumentException("a field name must be text, got '" + key + "'");
+            throw new InvalidDocumentException("a field name must be a string, got '" + key + "'");
           }
           entries.put(requireText(name), at(name, item, nesting));
         });
     return typed(entries).orElseGet(() -> Value.of(entries));
   }
 
-  /** Types may be given as JSON writes them, as in {@code Map.of("$oid", "5f...")}. */
+  /**
+   * Recognizes a typed value that is given in its Extended JSON form, as in {@code Map.of("$oid",
+   * "5f...")}.
+   */
   private static Optional<Value> typed(Map<String, Value> entries) {
     try {
       return ExtendedJson.read(entries);
@@ -278,7 +293,7 @@ public final class Values {
   private static Value requireInt64(Value.Int value) {
     if (!value.isInt64()) {
       throw new InvalidDocumentException(
-          "the whole number " + value.big() + " does not fit 64 bits; give it as a BigInteger");
+          "the integer " + value.big() + " does not fit in 64 bits; pass it as a BigInteger");
     }
     return value;
   }
