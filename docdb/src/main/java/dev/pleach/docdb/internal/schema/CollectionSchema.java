@@ -34,8 +34,9 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The schema that this node asks of what it writes into a collection. Which documents do not fit it
- * is a view of its own, so that listing them reads no others. For any thread.
+ * Stores the schema of a collection on this node, and validates local writes against the schema.
+ * The documents that violate the schema are recorded in a dedicated view, so listing them reads no
+ * other documents. Thread-safe.
  */
 public final class CollectionSchema {
   private static final String VIEW = "misfits";
@@ -54,7 +55,10 @@ public final class CollectionSchema {
     this.events = events;
   }
 
-  /** The source is as it was set; the schema is that without its version. */
+  /**
+   * The schema that is in effect on this node. {@code source} is the schema document as it was set,
+   * and {@code schema} is the compiled schema without the version.
+   */
   private record Own(
       Document source, DocumentSchema schema, CompletionStage<CollectionView> misfits) {}
 
@@ -62,7 +66,7 @@ public final class CollectionSchema {
     return Records.schema(scope.id());
   }
 
-  /** Takes up the schema that was set before this start. */
+  /** Loads and activates the schema that was stored before this node started. */
   public CompletionStage<Void> open() {
     return replica
         .state(record())
@@ -87,7 +91,10 @@ public final class CollectionSchema {
                 scope.openView(VIEW, version(schema), new Rows(schema, scope.shown()))));
   }
 
-  /** The rows follow from the schema, so another one is another version of the view. */
+  /**
+   * Returns the version of the view for a schema. The rows of the view are derived from the schema,
+   * so a different schema requires a different version of the view.
+   */
   private static int version(DocumentSchema schema) {
     byte[] hash = Digest.sha256(DagCbor.encode(schema.source())).bytes();
     return ByteBuffer.wrap(hash).getInt() + VERSION;
@@ -98,7 +105,7 @@ public final class CollectionSchema {
     return own.map(Own::source).orElse(Document.EMPTY);
   }
 
-  /** Returns the version of this node's schema; 0 if it has none. */
+  /** Returns the version of this node's schema, or 0 if there is no version. */
   public int version() {
     return own.map(current -> SchemaVersion.of(current.source())).orElse(0);
   }
@@ -108,13 +115,14 @@ public final class CollectionSchema {
     return new SchemaVersion(scope, this, replica, events);
   }
 
-  /** Sets the schema, durably; the empty one asks nothing. */
+  /** Sets the schema and stores the schema durably. An empty schema allows every document. */
   public synchronized CompletionStage<Void> set(Document source) {
     scope.requireOpen();
     DocumentSchema schema = read(source);
     int version = SchemaVersion.of(source);
     StateRecord stored = Records.schema(record(), SchemaVersion.toStored(source));
-    // One after the other, or the schema that is stored last might not be the one that counts.
+    // Changes run sequentially. Otherwise the schema that is stored last might differ from the
+    // schema that is in effect.
     lastChange =
         lastChange
             .exceptionally(failure -> null)
@@ -152,9 +160,12 @@ public final class CollectionSchema {
         .thenCompose(done -> replica.putState(StateRecord.delete(record())));
   }
 
-  // ---------------------------------------------------------------- misfits
+  // ---------------------------------------------------------------- schema violations
 
-  /** The documents that do not fit, each under its {@code _id}, with the reason. */
+  /**
+   * Derives one row for each document that violates the schema. The row is keyed by {@code _id} and
+   * contains the reason.
+   */
   private record Rows(DocumentSchema schema, Shown shown) implements ViewFunction {
     @Override
     public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
@@ -179,7 +190,10 @@ public final class CollectionSchema {
     }
   }
 
-  /** Completes once all documents were looked at. */
+  /**
+   * Returns the documents that violate the schema. The stage completes when all documents have been
+   * validated.
+   */
   public CompletionStage<Stream<Misfit>> misfits() {
     scope.requireOpen();
     return own.map(current -> current.misfits().thenApply(CollectionSchema::misfits))
@@ -194,7 +208,10 @@ public final class CollectionSchema {
         .map(row -> new Misfit(row.id().orElse(Value.NULL), row.text(REASON).orElse("")));
   }
 
-  /** Returns the edits of a non-empty request, which fails if its result violates the schema. */
+  /**
+   * Adds validation to the edits of a non-empty request, so that the request fails if its result
+   * violates the schema.
+   */
   public List<DocumentEdit> validated(List<DocumentEdit> edits) {
     if (own.isEmpty()) {
       return edits;
@@ -209,14 +226,19 @@ public final class CollectionSchema {
     return own.map(current -> validation.track(scope, current.schema(), edit)).orElse(edit);
   }
 
-  /** Returns a replacement with those fields that a schema with a version does not name. */
+  /**
+   * Returns a replacement document that retains those fields of the old document that the schema
+   * does not define. If the schema has no version, the replacement is returned unchanged.
+   */
   public Document withUnknown(Document old, Document replacement) {
     return version() == 0
         ? replacement
         : new UnknownFields(source().toValue()).carry(old, replacement);
   }
 
-  /** Requires that a new document fits. */
+  /**
+   * Validates a new document against the schema, and throws if the document violates the schema.
+   */
   public void require(Document inserted) {
     own.ifPresent(
         current -> current.schema().require(scope.name(), Optional::empty, inserted.toValue()));

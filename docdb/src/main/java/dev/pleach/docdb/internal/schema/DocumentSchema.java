@@ -12,10 +12,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * A JSON Schema for documents. They all have an {@code _id}, which most schemas do not name: it is
- * looked at only if this one does, or {@code additionalProperties} would refuse everything.
+ * Validates documents against a JSON Schema.
  *
- * <p>An immutable value, for any thread.
+ * <p>Every document has an {@code _id}, which most schemas do not mention. The {@code _id} is
+ * validated only if the schema mentions it. Otherwise {@code additionalProperties} would reject
+ * every document.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class DocumentSchema {
   private final Value.MapValue source;
@@ -23,9 +26,10 @@ public final class DocumentSchema {
   private final boolean namesId;
 
   /**
-   * Reads a schema.
+   * Compiles a schema.
    *
-   * @throws InvalidQueryException naming the place and what is wrong there
+   * @throws InvalidQueryException if the schema is invalid; the message gives the location and the
+   *     problem
    */
   public DocumentSchema(Value.MapValue source) {
     this.source = source;
@@ -58,10 +62,11 @@ public final class DocumentSchema {
   }
 
   /**
-   * Requires that a write makes nothing wrong. What was wrong before, as peers wrote it, keeps
-   * nobody from changing the rest.
+   * Verifies that a write introduces no new schema violation. Violations that already existed,
+   * because peers wrote them, do not prevent changes to the rest of the document.
    *
-   * @throws InvalidDocumentException naming the document and what is wrong
+   * @throws InvalidDocumentException if there is a new violation; the message names the document
+   *     and the violation
    */
   public void require(
       String collection, Supplier<Optional<Value.MapValue>> before, Value.MapValue after) {
@@ -76,7 +81,7 @@ public final class DocumentSchema {
               + Optional.ofNullable(after.entries().get(FieldPath.ID))
                   .map(JsonText::shown)
                   .orElse("")
-              + " would not fit the schema of collection '"
+              + " would violate the schema of collection '"
               + collection
               + "': "
               + Fault.tell(added));

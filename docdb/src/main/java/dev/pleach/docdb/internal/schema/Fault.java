@@ -10,11 +10,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Something in a value that a schema does not allow.
+ * One violation of a schema rule by a value.
  *
- * @param path where it is, seen from the value that was looked at; empty for that itself
- * @param expected what should be there
- * @param got what is there; empty if nothing is
+ * @param path the location of the violation, relative to the validated value; empty for that value
+ *     itself
+ * @param expected a description of what the schema requires
+ * @param got the actual value, or empty if the value is missing
  */
 public record Fault(String path, String expected, Optional<Value> got) {
   private static final int TOLD_MAX = 3;
@@ -30,14 +31,15 @@ public record Fault(String path, String expected, Optional<Value> got) {
     return new Fault(field, expected, Optional.empty());
   }
 
-  /** Returns the fault as it is seen from the map or list that has the value. */
+  /** Returns this error with its path made relative to the map or list that contains the value. */
   Fault under(String name) {
     return new Fault(path.isEmpty() ? name : name + "." + path, expected, got);
   }
 
   /**
-   * Returns the faults that were not there before. One is the same if its element has moved, or if
-   * something else has changed in a map or list that is wrong as a whole.
+   * Returns the errors in {@code after} that were not in {@code before}. An error is not new if
+   * only its list element has moved, or if something else has changed inside a map or list that is
+   * invalid as a whole.
    */
   static List<Fault> added(List<Fault> before, List<Fault> after) {
     Set<Fault> known = new HashSet<>();
@@ -51,7 +53,7 @@ public record Fault(String path, String expected, Optional<Value> got) {
         INDEX.matcher(path).replaceAll("0"), expected, isWhole ? got : Optional.empty());
   }
 
-  /** Tells the first of some faults, and how many there are besides. */
+  /** Formats the first few errors, followed by the number of remaining errors. */
   public static String tell(List<Fault> faults) {
     String first =
         faults.stream().limit(TOLD_MAX).map(Fault::toString).collect(Collectors.joining("; "));
@@ -63,7 +65,7 @@ public record Fault(String path, String expected, Optional<Value> got) {
     return text.length() <= charsMax ? text : text.substring(0, charsMax - 3) + "...";
   }
 
-  /** Returns the fault as {@code 'age': expected at least 0, got -3}. */
+  /** Formats this error, for example as {@code 'age': expected at least 0, got -3}. */
   @Override
   public String toString() {
     return (path.isEmpty() ? "the document" : "'" + cut(path, PATH_CHARS_MAX) + "'")

@@ -7,20 +7,24 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A JSON Schema, or one within it, that {@link SchemaReader} has read. It does not change any more
- * then, and any thread may use it.
+ * A JSON Schema or subschema that {@link SchemaReader} has compiled. A schema does not change after
+ * it has been compiled, and is then thread-safe.
  */
 public final class Schema {
-  /** What a keyword asks of a value. */
+  /** The validation rule of one keyword. */
   @FunctionalInterface
   interface Rule {
-    /** Returns what is wrong with a value; nothing if the keyword does not concern it. */
+    /**
+     * Returns the errors in a value. Returns an empty list if the value is valid or the keyword
+     * does not apply to the value.
+     */
     public List<Fault> faults(Value value, Look look);
   }
 
   /**
-   * One look at one document. What a schema that others refer to has found in a value is kept:
-   * where a schema refers to itself in two places, each level of a document would double the work.
+   * The state of one validation of one document. The context caches the result of each referenced
+   * schema for each value. Without the cache, a schema that refers to itself in two places would
+   * double the work at each level of the document.
    */
   public static final class Look {
     private final Map<Schema, Map<Value, List<Fault>>> found = new IdentityHashMap<>();
@@ -31,7 +35,7 @@ public final class Schema {
       if (before != null) {
         return before;
       }
-      known.put(value, List.of()); // one that refers to itself for the same value asks no more
+      known.put(value, List.of()); // Ends a recursive reference for the same value.
       List<Fault> faults = schema.faults(value, this);
       known.put(value, faults);
       return faults;
@@ -40,7 +44,7 @@ public final class Schema {
 
   private List<Rule> rules = List.of();
 
-  /** Says what the schema asks; for its reader. */
+  /** Sets the rules of this schema. Only {@link SchemaReader} calls this method. */
   void ask(List<Rule> all) {
     rules = List.copyOf(all);
   }

@@ -14,7 +14,10 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The formats of texts that a schema may ask for; any other one is a note to people. */
+/**
+ * The string formats that the {@code format} keyword validates. Any other format name is only an
+ * annotation.
+ */
 public enum SchemaFormat {
   DATE("a date as 2026-01-31", SchemaFormat::isDate),
   DATE_TIME("a time as 2026-01-31T12:00:00Z", SchemaFormat::isDateTime),
@@ -26,7 +29,7 @@ public enum SchemaFormat {
       Pattern.compile("(?i)[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}");
   private static final Pattern ADDRESS = Pattern.compile("[^@\\s]+@[^@\\s]+");
 
-  /** RFC 3339, section 5.6. */
+  /** The time format of RFC 3339, section 5.6. */
   private static final Pattern PARTS_OF_TIME =
       Pattern.compile("([0-9]{2}:[0-9]{2}):([0-9]{2})(?:\\.[0-9]+)?([Zz]|[-+][0-9]{2}:[0-9]{2})");
 
@@ -47,12 +50,14 @@ public enum SchemaFormat {
         .findFirst();
   }
 
-  /** Returns what is expected, in words. */
+  /** Returns a description of the expected format, for error messages. */
   String example() {
     return example;
   }
 
-  /** Returns true if a string has the format. A day is stored as its midnight in UTC. */
+  /**
+   * Returns true if a string has this format. A date without a time is stored as midnight in UTC.
+   */
   boolean allows(Value string) {
     Optional<Instant> stored = TypedValue.instant(string);
     return stored.isPresent()
@@ -90,7 +95,7 @@ public enum SchemaFormat {
     if (!parts.matches()) {
       return false;
     }
-    boolean isLeap = parts.group(2).equals("60"); // leap seconds end a day of UTC
+    boolean isLeap = parts.group(2).equals("60"); // A leap second must end a UTC day.
     String seconds = isLeap ? "59" : parts.group(2);
     try {
       Instant time =

@@ -15,13 +15,16 @@ import java.util.function.Function;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
-/** A keyword of JSON Schema: makes a rule of what it is given. */
+/** A JSON Schema keyword, which compiles its operand into a validation rule. */
 @FunctionalInterface
 public interface SchemaKeyword {
-  /** All that are known, by their names. */
+  /** All supported keywords, by name. */
   Map<String, SchemaKeyword> ALL = all();
 
-  /** Returns the rule, or empty if the keyword only stands beside another one. */
+  /**
+   * Returns the rule for an operand, or empty if the keyword has no rule of its own because it only
+   * modifies another keyword.
+   */
   Optional<Schema.Rule> rule(SchemaOperand operand);
 
   private static Map<String, SchemaKeyword> all() {
@@ -35,7 +38,7 @@ public interface SchemaKeyword {
     return Collections.unmodifiableMap(all);
   }
 
-  /** Makes a keyword whose rule is one test of a value. */
+  /** Creates a keyword whose rule is a single test of the value. */
   static SchemaKeyword asks(Function<SchemaOperand, Test> test) {
     return operand -> {
       Test one = test.apply(operand);
@@ -48,7 +51,8 @@ public interface SchemaKeyword {
   /**
    * A test of a value.
    *
-   * @param expected what it lets through, in words that follow "expected"
+   * @param expected a description of the values that pass, worded to follow "expected" in an error
+   *     message
    */
   record Test(String expected, Predicate<Value> passes) {}
 
@@ -110,7 +114,7 @@ public interface SchemaKeyword {
   private static Test multiple(SchemaOperand operand) {
     BigDecimal of = operand.number();
     if (of.signum() <= 0) {
-      throw operand.wrong("a number above 0");
+      throw operand.wrong("a number greater than 0");
     }
     return new Test(
         "a multiple of " + JsonText.shown(operand.value()),
@@ -121,7 +125,7 @@ public interface SchemaKeyword {
     return value -> TypedValue.printedNumber(value).filter(test.negate()).isEmpty();
   }
 
-  // ---------------------------------------------------------------- texts
+  // ---------------------------------------------------------------- strings
 
   private static void putTexts(Map<String, SchemaKeyword> all) {
     all.put("minLength", length("at least", order -> order >= 0));
@@ -147,7 +151,7 @@ public interface SchemaKeyword {
     return new Test("a match of " + operand.text(), ifText(matches));
   }
 
-  /** Reads a pattern, which finds its match anywhere in a text. */
+  /** Compiles a pattern into a predicate that matches anywhere in a string. */
   static Predicate<String> matches(SchemaOperand operand, String pattern) {
     Predicate<Value> matches =
         TextPattern.ofSchema("#" + operand.at() + "/" + operand.keyword(), pattern);

@@ -12,7 +12,7 @@ import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** What schemas ask of lists. */
+/** Implements the JSON Schema keywords that validate arrays. */
 public final class SchemaOfList {
   private SchemaOfList() {}
 
@@ -72,7 +72,7 @@ public final class SchemaOfList {
 
   private static Optional<Schema.Rule> others(SchemaOperand operand) {
     if (operand.value() instanceof Value.ListValue) {
-      throw operand.wrong("one schema for all items; prefixItems takes one for each");
+      throw operand.wrong("one schema for all items; use prefixItems for one schema per item");
     }
     Schema schema = operand.schema();
     int from = operand.beside("prefixItems").map(first -> first.list().size()).orElse(0);

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
-/** What schemas ask of objects. */
+/** Implements the JSON Schema keywords that validate objects. */
 public final class SchemaOfMap {
   private static final String PROPERTIES = "properties";
   private static final String PATTERNS = "patternProperties";
@@ -84,7 +84,7 @@ public final class SchemaOfMap {
                 : List.of(Fault.of(expected, map)));
   }
 
-  /** Says what is asked of a field. */
+  /** A validation rule for one field of an object. */
   private interface OfField {
     List<Fault> faults(String name, Value value, Schema.Look look);
   }

@@ -7,7 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** Schemas that are made of others. */
+/**
+ * Implements the JSON Schema keywords that combine, define or reference other schemas, such as
+ * {@code allOf}, {@code if} and {@code $ref}.
+ */
 public final class SchemaOfSchemas {
   private SchemaOfSchemas() {}
 
@@ -48,7 +51,7 @@ public final class SchemaOfSchemas {
         });
   }
 
-  /** Says what each would ask first. */
+  /** Describes the first unmet requirement of each alternative schema. */
   private static String alternatives(List<Schema> schemas, Value value, Schema.Look look) {
     return schemas.stream()
         .flatMap(schema -> schema.faults(value, look).stream().limit(1))

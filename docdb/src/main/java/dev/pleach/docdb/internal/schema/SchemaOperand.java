@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a keyword of a schema is given. Each method throws {@link InvalidQueryException} if it is of
- * another kind.
+ * The operand of one keyword in a schema. Each accessor throws {@link InvalidQueryException} if the
+ * operand has a different type.
  *
- * @param at where the schema is that has the keyword
- * @param keyword its name
- * @param beside all keywords of that schema
+ * @param at the JSON Pointer of the schema that contains the keyword
+ * @param keyword the name of the keyword
+ * @param beside all keywords of that schema, with their operands
  */
 public record SchemaOperand(
     SchemaReader reader, String at, String keyword, Map<String, Value> beside) {
@@ -26,7 +26,9 @@ public record SchemaOperand(
     return beside.getOrDefault(keyword, Value.NULL);
   }
 
-  /** Returns what another keyword of the same schema is given, if it is there. */
+  /**
+   * Returns the operand of another keyword of the same schema, or empty if that keyword is absent.
+   */
   Optional<SchemaOperand> beside(String other) {
     return beside.containsKey(other)
         ? Optional.of(new SchemaOperand(reader, at, other, beside))
@@ -54,7 +56,7 @@ public record SchemaOperand(
     if (value() instanceof Value.Int whole && whole.big().signum() >= 0) {
       return whole.big().bitLength() < Integer.SIZE ? whole.big().intValue() : Integer.MAX_VALUE;
     }
-    throw wrong("a whole number from 0 on");
+    throw wrong("a non-negative integer");
   }
 
   boolean bool() {
@@ -68,7 +70,7 @@ public record SchemaOperand(
     if (value() instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong("a text");
+    throw wrong("a string");
   }
 
   List<Value> list() {
@@ -86,7 +88,7 @@ public record SchemaOperand(
     if (item instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong("texts");
+    throw wrong("strings");
   }
 
   private Map<String, Value> map() {
@@ -100,14 +102,14 @@ public record SchemaOperand(
     return reader.schema(place(""), value());
   }
 
-  /** Returns the schemas of a list, which has one at least. */
+  /** Returns the schemas in a list, which must contain at least one schema. */
   List<Schema> schemas() {
     List<Schema> schemas = new ArrayList<>();
     for (Value item : list()) {
       schemas.add(reader.schema(place("/" + schemas.size()), item));
     }
     if (schemas.isEmpty()) {
-      throw wrong("one schema or more");
+      throw wrong("at least one schema");
     }
     return schemas;
   }

@@ -14,13 +14,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Reads JSON Schemas of draft 2020-12. A keyword that is not known is refused, since most of them
- * are mistyped; names that begin with {@code x-} are the writer's own. For one schema.
+ * Compiles JSON Schemas of draft 2020-12. An unknown keyword is rejected, because most unknown
+ * keywords are typos. Names that begin with {@code x-} are custom annotations and are ignored. Each
+ * instance compiles one root schema.
  *
  * @see <a href="https://json-schema.org/draft/2020-12">JSON Schema</a>
  */
 public final class SchemaReader {
-  /** Keywords that say something to people and ask nothing of a value. */
+  /** The annotation keywords, which are meant for human readers and do not constrain a value. */
   private static final Set<String> NOTES =
       Set.of(
           "$anchor",
@@ -37,18 +38,20 @@ public final class SchemaReader {
           "title",
           "writeOnly");
 
-  /** What people write of other drafts, and what takes its place. */
+  /**
+   * Unsupported keywords that users know from other drafts, each with the suggested replacement.
+   */
   private static final Map<String, String> INSTEAD =
       Map.of(
-          "additionalItems", "items beside prefixItems",
+          "additionalItems", "items together with prefixItems",
           "dependencies", "dependentRequired or dependentSchemas",
           "divisibleBy", "multipleOf",
           "extends", "allOf",
-          "$id", "it at the top alone, where it is a note",
+          "$id", "$id only at the top level, where it is an annotation",
           "id", "$id",
-          "$jsonSchema", "what stands within it",
+          "$jsonSchema", "the schema without the $jsonSchema wrapper",
           "unevaluatedItems", "items",
-          "unevaluatedProperties", "additionalProperties, beside all properties",
+          "unevaluatedProperties", "additionalProperties, in the schema that lists all properties",
           "$dynamicRef", "$ref");
 
   private final Value root;
@@ -59,18 +62,19 @@ public final class SchemaReader {
   }
 
   /**
-   * Reads a schema.
+   * Compiles a root schema.
    *
-   * @throws InvalidQueryException naming the place and what is wrong there
+   * @throws InvalidQueryException if the schema is invalid; the message gives the location and the
+   *     problem
    */
   public static Schema read(Value schema) {
     return new SchemaReader(schema).schema("", schema);
   }
 
   /**
-   * Reads the schema at a place.
+   * Compiles the schema at a location.
    *
-   * @param at its JSON Pointer (RFC 6901)
+   * @param at the JSON Pointer (RFC 6901) of the schema
    */
   Schema schema(String at, Value value) {
     Schema known = schemas.get(at);
@@ -78,13 +82,13 @@ public final class SchemaReader {
       return known;
     }
     Schema schema = new Schema();
-    schemas.put(at, schema); // it may refer to itself
+    schemas.put(at, schema); // The schema may refer to itself.
     if (value instanceof Value.MapValue map) {
       schema.ask(rules(at, map.entries()));
     } else if (value.equals(Value.of(false))) {
       schema.ask(List.of((any, look) -> List.of(Fault.of("nothing", any))));
     } else if (!value.equals(Value.of(true))) {
-      throw wrong(at, "a schema is an object or a truth value, got " + JsonText.shown(value));
+      throw wrong(at, "a schema must be an object or a boolean, got " + JsonText.shown(value));
     }
     return schema;
   }
@@ -114,24 +118,30 @@ public final class SchemaReader {
         at,
         "the keyword '"
             + name
-            + "' is not known here; "
+            + "' is not supported; "
             + (instead == null
-                ? "names of your own begin with x-, keywords are " + SchemaKeyword.ALL.keySet()
+                ? "custom names must begin with x-, and the supported keywords are "
+                    + SchemaKeyword.ALL.keySet()
                 : "write " + instead));
   }
 
-  /** Returns the schema that a {@code $ref} names, which is one within this. */
+  /**
+   * Returns the schema that a {@code $ref} refers to. The target must be inside the root schema.
+   */
   Schema named(String at, String reference) {
     String pointer = fragment(reference).filter(this::isPointer).orElse(null);
     if (pointer == null) {
-      throw wrong(at, "$ref names a schema within this one, as #/$defs/name, got " + reference);
+      throw wrong(
+          at,
+          "$ref must refer to a schema within this one, such as #/$defs/name, got " + reference);
     }
     Value value = root;
     for (String part : pointer.isEmpty() ? new String[0] : pointer.substring(1).split("/", -1)) {
       String name = part.replace("~1", "/").replace("~0", "~");
       value =
           FieldPath.step(value, name)
-              .orElseThrow(() -> wrong(at, "$ref names " + reference + ", which is not there"));
+              .orElseThrow(
+                  () -> wrong(at, "$ref refers to " + reference + ", which does not exist"));
     }
     return schema(pointer, value);
   }

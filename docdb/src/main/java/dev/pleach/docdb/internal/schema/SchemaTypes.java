@@ -10,15 +10,16 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The values of documents as JSON Schema sees them: dates, UUIDs, ObjectIds, bytes and links are
- * strings, decimals are numbers. So a schema that was written for JSON fits documents with types.
+ * Maps document values to the types of JSON Schema. Dates, UUIDs, ObjectIds, bytes and links are
+ * strings, and decimals are numbers. A schema that was written for plain JSON therefore also
+ * accepts documents with typed values.
  */
 public final class SchemaTypes {
   static final String NAMES = "array, boolean, integer, null, number, object, string";
 
   private SchemaTypes() {}
 
-  /** Returns the test of a type; empty if there is none of this name. */
+  /** Returns the predicate for a JSON Schema type, or empty if no type has the given name. */
   static Optional<Predicate<Value>> test(String name) {
     return Optional.ofNullable(
         switch (name) {
@@ -43,7 +44,10 @@ public final class SchemaTypes {
     return value.kind() != Value.Kind.LIST && !PathValues.isObject(value);
   }
 
-  /** Returns the text of whatever is a string in JSON. */
+  /**
+   * Returns the string form of a value that JSON Schema treats as a string, and empty for any other
+   * value.
+   */
   static Optional<String> text(Value value) {
     return switch (value.kind()) {
       case TEXT -> Optional.of(((Value.Text) value).value());
@@ -59,7 +63,7 @@ public final class SchemaTypes {
     };
   }
 
-  /** Returns true if JSON Schema calls two values equal: 1 and 1.0 are. */
+  /** Returns true if two values are equal according to JSON Schema. For example, 1 equals 1.0. */
   static boolean equal(Value left, Value right) {
     Optional<String> text = text(left);
     return text.isPresent() ? text.equals(text(right)) : DocumentOrder.equal(left, right);

@@ -22,16 +22,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The greatest version of a collection's schema that any program has set. It stands in a document
- * of the collection's scope whose name is made of no {@code _id}: so all who get the collection get
- * it, and no release shows it. For any thread.
+ * Tracks the highest version of a collection's schema that any application has set.
+ *
+ * <p>The version is stored in a document in the collection's scope, so every peer that receives the
+ * collection also receives the version. The name of that document is not derived from any {@code
+ * _id}, so no release of Pleach returns the document.
+ *
+ * <p>Thread-safe.
  */
 public final class SchemaVersion {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaVersion.class);
 
   static final String KEYWORD = "version";
 
-  /** In the store it is a note, so that earlier releases still open the collection. */
+  /**
+   * The keyword under which the version is stored. The keyword is an annotation, so that earlier
+   * releases can still open the collection.
+   */
   private static final String STORED_KEYWORD = "x-pleach-version";
 
   private static final Path FIELD = Path.of("$version");
@@ -53,15 +60,15 @@ public final class SchemaVersion {
   }
 
   /**
-   * Returns the version of a schema, 0 if it has none.
+   * Returns the version of a schema, or 0 if the schema has no version.
    *
-   * @throws InvalidQueryException if it is no version
+   * @throws InvalidQueryException if the version is not a positive 32-bit integer
    */
   static int of(Document schema) {
     Value given = schema.fields().get(KEYWORD);
     if (given != null && number(given) == 0) {
       throw new InvalidQueryException(
-          "the version of a schema is a whole number from 1 to "
+          "the version of a schema must be an integer from 1 to "
               + Integer.MAX_VALUE
               + ", got "
               + JsonText.shown(given));
@@ -91,7 +98,10 @@ public final class SchemaVersion {
     return isVersion ? (int) ((Value.Int) value).int64() : 0;
   }
 
-  /** Of versions that were written concurrently the greatest counts, whichever shows. */
+  /**
+   * Returns the version that a snapshot contains. Among concurrently written versions the highest
+   * applies, regardless of which one is visible.
+   */
   private static int in(DocumentSnapshot state) {
     int greatest = 0;
     for (Value value : state.conflicts(FIELD)) {
@@ -104,7 +114,10 @@ public final class SchemaVersion {
     return state.map(SchemaVersion::in).orElse(0);
   }
 
-  /** Tells peers of a version, unless they know as great a one or this device may not write. */
+  /**
+   * Publishes a version to the peers. Does nothing if the shared version is already at least as
+   * high, or if this device is not allowed to write.
+   */
   CompletionStage<Void> announce(int version) {
     return replica
         .read(document)
@@ -136,7 +149,11 @@ public final class SchemaVersion {
     return Math.max(own, in(scope.snapshot(document)));
   }
 
-  /** Subscribes before it reads, so no version is missed; one that comes twice is told once. */
+  /**
+   * Notifies a listener of versions that are higher than the version of this node's schema. The
+   * method subscribes before it reads the current version, so no version is missed. A version that
+   * is received twice is reported once.
+   */
   public CompletionStage<Watch> watch(IntConsumer listener) {
     scope.requireOpen();
     Telling telling = new Telling(listener);

@@ -13,9 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Carries the fields that a schema does not name from a document into its replacement: they are
- * another program's. It follows {@code properties}, {@code items} and {@code $ref}; an object of
- * which these say nothing is known whole.
+ * Copies the fields that a schema does not define from a document into its replacement, because
+ * those fields belong to another application. The copy follows {@code properties}, {@code items}
+ * and {@code $ref}. If these keywords do not describe an object, all fields of the object are
+ * treated as known.
  *
  * @param root the schema
  */
@@ -52,8 +53,10 @@ record UnknownFields(Value root) {
   }
 
   /**
-   * An element is the one that has its id, or else its known fields; failing that, in a list of the
-   * same length, the one in its place.
+   * Copies the unknown fields of list elements. An element is paired with the old element that has
+   * the same id or, if the element has no id, the same known fields. If no such element exists and
+   * both lists have the same length, an element without an id is paired with the old element at the
+   * same index.
    */
   private Value carryAll(Value schema, List<Value> old, List<Value> given) {
     Map<Value, List<Integer>> places = new HashMap<>();
