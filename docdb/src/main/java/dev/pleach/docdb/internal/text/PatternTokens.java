@@ -7,15 +7,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The pieces of a regular expression, as far as one must tell them apart to leave out white space
- * and to say how large it grows: escapes, classes in brackets, repetitions, and single letters.
+ * Tokenizes a regular expression into escapes, character classes, repetitions and single
+ * characters. The tokenizer is only as detailed as is needed to remove white space and to estimate
+ * the size of the compiled pattern.
  */
 public final class PatternTokens {
   private static final Pattern PIECE =
       Pattern.compile(
-          "\\\\Q.*?(?:\\\\E|$)" // a quotation
+          "\\\\Q.*?(?:\\\\E|$)" // a quoted literal
               + "|\\\\.?" // an escape
-              + "|\\[\\^?\\]?(?:\\[:\\w*:\\]|\\\\.|[^\\]\\\\])*+\\]?" // a class
+              + "|\\[\\^?\\]?(?:\\[:\\w*:\\]|\\\\.|[^\\]\\\\])*+\\]?" // a character class
               + "|\\{(\\d+)(?:,(\\d*))?\\}" // a repetition
               + "|.",
           Pattern.DOTALL);
@@ -45,9 +46,10 @@ public final class PatternTokens {
   }
 
   /**
-   * Returns the pattern with each {@code $} that is the end of the text replaced: to RE2 it is that
-   * alone, to MongoDB also the place before a last line break. A pattern that sets options within
-   * is left as it is, since there {@code $} may be the end of any line.
+   * Rewrites each {@code $} that means the end of the input. In RE2, {@code $} matches only at the
+   * very end, whereas in MongoDB it also matches before a final line break. A pattern that sets the
+   * multiline option inline is returned unchanged, because {@code $} may then mean the end of any
+   * line.
    */
   static String withEndBeforeLastBreak(String pattern) {
     if (pattern.indexOf('$') < 0 || INNER_OPTIONS.matcher(pattern).find()) {
@@ -61,7 +63,7 @@ public final class PatternTokens {
     return replaced.toString();
   }
 
-  /** Returns about how many states the pattern has once its repetitions are written out. */
+  /** Estimates the number of states that the pattern has after its repetitions are expanded. */
   static long states(String pattern) {
     List<Long> outer = new ArrayList<>();
     long sum = 0;
@@ -88,7 +90,10 @@ public final class PatternTokens {
     return sum;
   }
 
-  /** Counts beyond 1,000 are refused by RE2 itself. */
+  /**
+   * Parses a repetition count. The result may be capped, because RE2 itself rejects counts above
+   * 1,000.
+   */
   private static long times(@Nullable String digits) {
     return digits == null || digits.isEmpty()
         ? 0

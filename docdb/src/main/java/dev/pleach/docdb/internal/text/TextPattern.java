@@ -9,13 +9,17 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The patterns of {@code $regex}. They are those of RE2: a search takes time in proportion to the
- * length of the text and to the size of the pattern, whatever either holds.
+ * Compiles the regular expressions of {@code $regex}. The syntax is that of RE2, so a search takes
+ * time proportional to the length of the input and to the size of the pattern, regardless of their
+ * contents.
  */
 public final class TextPattern {
   public static final int CHARS_MAX = 1_024;
 
-  /** Repetitions count as often as they repeat: {@code (a{10}){10}} has about a hundred. */
+  /**
+   * The maximum number of states in a pattern. Repetitions are expanded, so <code>(a{10}){10}
+   * </code> has about 100 states.
+   */
   public static final int STATES_MAX = 2_000;
 
   private static final Map<Integer, Integer> FLAGS =
@@ -24,22 +28,22 @@ public final class TextPattern {
           (int) 'm', Pattern.MULTILINE,
           (int) 's', Pattern.DOTALL,
           (int) 'x', 0,
-          (int) 'u', 0); // texts are Unicode with and without it
+          (int) 'u', 0); // Strings are always Unicode, so u has no effect.
 
   private TextPattern() {}
 
   /**
-   * Reads a pattern.
+   * Compiles a pattern.
    *
-   * @param path where it is asked for, for messages
-   * @param options letters of {@code imsx}
+   * @param path the path of the filtered field, for error messages
+   * @param options any of the option characters {@code imsx}
    */
   public static Predicate<Value> of(String path, String pattern, String options) {
     int flags = 0;
     for (int letter : options.chars().toArray()) {
       Integer flag = FLAGS.get(letter);
       if (flag == null) {
-        throw wrong(path, "$options takes letters of imsx, got '" + options + "'");
+        throw wrong(path, "$options takes characters from imsx, got '" + options + "'");
       }
       flags |= flag;
     }
@@ -51,7 +55,9 @@ public final class TextPattern {
         compile(path, isOfLines ? plain : PatternTokens.withEndBeforeLastBreak(plain), flags));
   }
 
-  /** Reads a pattern of JSON Schema, where {@code $} is the end of the text alone. */
+  /**
+   * Compiles a JSON Schema pattern, in which {@code $} matches only at the very end of the string.
+   */
   public static Predicate<Value> ofSchema(String path, String pattern) {
     requireLength(path, pattern);
     requireFewStates(path, pattern);
@@ -64,15 +70,16 @@ public final class TextPattern {
 
   private static void requireFewStates(String path, String pattern) {
     if (PatternTokens.states(pattern) > STATES_MAX) {
-      throw wrong(path, "the pattern repeats too much; lower the numbers in {...}");
+      throw wrong(path, "the pattern has too many repetitions; lower the counts in {...}");
     }
   }
 
   /**
-   * Reads a pattern as Extended JSON writes it: {@code {"$regularExpression": {"pattern": "^a",
-   * "options": "i"}}}. It matches texts, and a value that is this pattern.
+   * Compiles a pattern in its Extended JSON form: {@code {"$regularExpression": {"pattern": "^a",
+   * "options": "i"}}}. The predicate accepts matching strings, and also a value that equals the
+   * pattern itself.
    *
-   * @return empty if the value is none
+   * @return empty if the value is not such a pattern
    */
   public static Optional<Predicate<Value>> literal(String path, Value value) {
     return value instanceof Value.MapValue map
@@ -98,12 +105,13 @@ public final class TextPattern {
           path,
           "the pattern '"
               + pattern
-              + "' cannot be read: "
+              + "' is invalid: "
               + e.getDescription()
               + " '"
               + e.getPattern()
-              + "'. Patterns are those of RE2, which has no lookahead or lookbehind (?=...), no"
-              + " back references \\1 and no possessive a++; $and and $not join several $regex");
+              + "'. Patterns use the RE2 syntax, which has no lookahead or lookbehind (?=...),"
+              + " no back references \\1 and no possessive a++; use $and and $not to combine"
+              + " several $regex");
     }
   }
 

@@ -5,12 +5,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The words of a text as a search compares them: runs of letters, digits and marks of any script,
- * without case, accents and compatibility forms. In scripts that are written without spaces between
- * words each character is one. Stored indexes rely on it: a change here needs a new version there.
+ * Splits a string into normalized words for text search.
+ *
+ * <p>A word is a run of alphabetic characters, digits and marks of any script. Case, accents and
+ * compatibility forms are normalized away. In scripts that are written without spaces between
+ * words, each character is a separate word.
+ *
+ * <p>Stored text indexes depend on this behaviour, so any change to this class requires a new index
+ * version.
  */
 public final class Words {
-  /** First and last code points of the scripts whose characters are words. */
+  /** The first and last code points of the scripts in which each character is a separate word. */
   private static final int[] UNSPACED = {
     0x0E00, 0x0EFF, // Thai, Lao
     0x1000, 0x109F, // Myanmar
@@ -18,12 +23,15 @@ public final class Words {
     0x3005, 0x3007, // 々〆〇
     0x3040, 0x31FF, // Hiragana, Katakana, Bopomofo
     0x3400, 0x9FFF, // Han
-    0xAC00, 0xD7AF, // Hangul, whose words have their particles attached
+    0xAC00, 0xD7AF, // Hangul, where particles are attached to words
     0xF900, 0xFAFF, // Han
     0x20000, 0x3FFFF // Han
   };
 
-  /** Of what writers put or leave out. Other marks, as the vowels of Hindi, make another word. */
+  /**
+   * The first and last code points of optional marks, which writers may include or omit. Other
+   * marks, such as the vowels of Hindi, distinguish words.
+   */
   private static final int[] IGNORED = {
     0x00AD, 0x00AD, // soft hyphen
     0x0300, 0x036F, // accents
@@ -41,7 +49,7 @@ public final class Words {
 
   private Words() {}
 
-  /** Returns the words in their order. */
+  /** Returns the normalized words of a string, in order. */
   public static List<String> of(String text) {
     String folded = folded(text);
     List<String> words = new ArrayList<>();
@@ -68,7 +76,7 @@ public final class Words {
     return words;
   }
 
-  /** Returns true if a word is a character of a script without spaces. */
+  /** Returns true if a word is a single character of a script that is written without spaces. */
   public static boolean isCharacter(String word) {
     return isIn(UNSPACED, word.codePointAt(0));
   }
@@ -88,7 +96,11 @@ public final class Words {
     return Normalizer.normalize(folded, Normalizer.Form.NFC);
   }
 
-  /** By way of the capital ς becomes σ, and ı becomes i. Unicode takes no stroke for an accent. */
+  /**
+   * Appends the case-folded form of a code point. Converting through upper case maps ς to σ and ı
+   * to i. Characters with a stroke are mapped explicitly, because Unicode does not treat a stroke
+   * as an accent.
+   */
   private static void fold(int point, StringBuilder out) {
     int small = Character.toLowerCase(Character.toUpperCase(point));
     switch (small) {

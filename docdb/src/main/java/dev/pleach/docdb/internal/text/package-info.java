@@ -1,2 +1,5 @@
-/** Texts that are searched: {@code TextPattern} reads the patterns of filters and schemas. */
+/**
+ * Supports searching in strings: {@code TextPattern} compiles the regular expressions of filters
+ * and schemas, and {@code Words} splits strings into words for text search.
+ */
 package dev.pleach.docdb.internal.text;
