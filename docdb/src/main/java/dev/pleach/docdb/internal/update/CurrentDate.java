@@ -9,8 +9,8 @@ import java.time.Instant;
 import java.util.Map;
 
 /**
- * Writes the time of the call, as {@code $currentDate} does. Of two that are written concurrently
- * the later one shows, since the field says when the document was changed last.
+ * Implements {@code $currentDate}, which writes the time of the call. Of two concurrent writes the
+ * later time is visible, because the field records when the document was last changed.
  */
 record CurrentDate(Instant time) implements UpdateAction {
   private static final Value TYPE = Value.of(Map.of("$type", Value.of("date")));
@@ -22,7 +22,7 @@ record CurrentDate(Instant time) implements UpdateAction {
     throw new InvalidQueryException(
         "$currentDate takes true or {\"$type\": \"date\"}, got "
             + JsonText.shown(operand)
-            + "; there are no timestamps besides dates");
+            + "; timestamps are not supported, only dates");
   }
 
   @Override
@@ -30,7 +30,11 @@ record CurrentDate(Instant time) implements UpdateAction {
     return new CurrentDate(now);
   }
 
-  /** A bound shows only if it is greater than what is there, as a date to come may be. */
+  /**
+   * Writes the date as a lower bound if the date is greater than the current value. Otherwise, for
+   * example if the field contains a future date, a bound would not become visible, so the date is
+   * written as a plain value.
+   */
   @Override
   public void on(UpdateTarget place) {
     Value date = TypedValue.date(time);

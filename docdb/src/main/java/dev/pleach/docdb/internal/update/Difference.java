@@ -12,19 +12,24 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What somebody has changed in a copy of a document, to be brought into the document as it is by
- * then: the fields that differ, in objects too, and the elements of lists ({@link ListDifference}).
- * What others have changed since the copy was made stays.
+ * Applies the changes that a caller made in a copy of a document to the current state of the
+ * document.
  *
- * <p>A program's copy lacks the fields that it does not know, and has defaults that are not stored.
- * So elements and nodes are looked for in what is <em>known</em>: the document as that program
- * would copy it now.
+ * <p>The patch consists of the fields that differ, including fields of nested objects, and of
+ * changed list elements ({@link ListDifference}). Changes that others have made since the copy was
+ * read are preserved.
  *
- * @param sets the names of those fields whose lists are sets
- * @param trees the names of those fields that become trees where nothing is
+ * <p>An application's copy lacks the fields that the application does not know, and contains
+ * default values that are not stored. List elements and tree nodes are therefore looked up in the
+ * <em>mapped</em> document: the current document as that application would read it now.
+ *
+ * @param sets the names of the fields whose lists are sets
+ * @param trees the names of the fields that are created as trees if they are missing
  */
 public record Difference(Document seen, Document changed, Set<String> sets, List<String> trees) {
-  /** Makes the ops on a document; for the engine's lane. */
+  /**
+   * Applies this patch to a document by creating the ops. Must be used only on the engine thread.
+   */
   public void write(DocumentEditor editor, DocumentSnapshot now, Document stored, Document known) {
     UpdateTarget root = new UpdateTarget(editor, now, stored.toValue());
     for (String name : names(seen.toValue(), changed.toValue())) {
@@ -55,7 +60,7 @@ public record Difference(Document seen, Document changed, Set<String> sets, List
     return Optional.ofNullable(map.entries().get(name));
   }
 
-  /** Brings a change of one value to its place. */
+  /** Applies the change of one value to its target. */
   static void write(
       UpdateTarget place, Optional<Value> seen, Optional<Value> changed, Optional<Value> known) {
     if (seen.equals(changed)) {

@@ -6,11 +6,17 @@ import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.Map;
 import java.util.Optional;
 
-/** Objects in lists are known by their field {@code _id} or {@code id}, whatever else changes. */
+/**
+ * Identifies the objects in a list by their {@code _id} or {@code id} field, regardless of changes
+ * to their other fields.
+ */
 public final class ElementIds {
   private ElementIds() {}
 
-  /** Returns what stands for an element with an id; it is equal to nothing that is stored. */
+  /**
+   * Returns the identity key of an element, or empty if the element has no id. The key never equals
+   * a stored value.
+   */
   public static Optional<Value> of(Value element) {
     return FieldPath.step(element, Document.ID)
         .or(() -> FieldPath.step(element, "id"))

@@ -16,22 +16,29 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * What somebody has changed in a copy of a list. Elements that were changed, taken out or put in
- * are found again in the list as it is by then, so that those of others stay.
+ * Applies the changes that a caller made in a copy of a list to the current state of the list.
+ * Changed, removed and inserted elements are located again in the current list, so that the
+ * elements of other writers are preserved.
  */
 final class ListDifference {
-  /** Pairs of elements that are compared at most; what differs in longer lists is one change. */
+  /**
+   * The maximum number of element pairs that are compared. In longer lists, the entire differing
+   * range is treated as one change.
+   */
   private static final long PAIRS_MAX = 1_000_000;
 
-  /** Stands for the place of an element that is put in. */
+  /** The index that marks an inserted element. */
   private static final int NEW = Integer.MIN_VALUE;
 
-  /** Stands for that of one that others have taken out, and nobody has changed here. */
+  /** The index that marks an element that others have removed and that is unchanged in the copy. */
   private static final int GONE = Integer.MIN_VALUE + 1;
 
   private ListDifference() {}
 
-  /** True if this is a change of a list, at a place where a list is, or nothing. */
+  /**
+   * Returns true if both the original and the changed value are lists, and the target is a list or
+   * is missing.
+   */
   static boolean isOfLists(UpdateTarget place, Optional<Value> seen, Optional<Value> changed) {
     Predicate<Value> isList = Value.ListValue.class::isInstance;
     return seen.filter(isList).isPresent()
@@ -44,9 +51,10 @@ final class ListDifference {
   }
 
   /**
-   * Brings a change of a list to its place. An element that others have changed or taken out since
-   * is not touched; if it was changed here too, it is put in once more, so that nothing is lost.
-   * One that was put elsewhere is moved, with what others write to it meanwhile.
+   * Applies the change of a list to its target. An element that others have changed or removed
+   * since the copy was read is left alone. If the copy also changed that element, the element is
+   * inserted again, so that no change is lost. An element that was reordered is moved, which
+   * preserves concurrent writes to the element.
    */
   static void write(
       UpdateTarget place, Optional<Value> seen, Optional<Value> changed, Optional<Value> known) {
@@ -63,7 +71,7 @@ final class ListDifference {
     findMoved(before, current, here);
     int[] wanted = equalIn(from, to);
     pairChanged(wanted, before, after);
-    int[] elements = new int[after.size()]; // the place now of each element that stays, else NEW
+    int[] elements = new int[after.size()]; // the current index of each element, or NEW
     boolean[] isMoved = new boolean[after.size()];
     Arrays.fill(elements, NEW);
     pairMoved(from, to, wanted, isMoved);
@@ -90,7 +98,10 @@ final class ListDifference {
     move(place, order(isGone, added), elements, isMoved);
   }
 
-  /** What was seen is a default: two devices that both write it must not have it twice. */
+  /**
+   * Creates a list whose original value was a default value that is not stored. If two devices both
+   * write the default elements, the elements must not be duplicated.
+   */
   private static void create(UpdateTarget place, List<Value> elements) {
     if (new HashSet<>(elements).size() == elements.size()) {
       place.pushOnce(elements);
@@ -100,8 +111,9 @@ final class ListDifference {
   }
 
   /**
-   * Returns the stored elements as the program knows them. Its class may have put them into another
-   * order, so each is taken for the one in its place only if it says nothing else.
+   * Returns the stored elements as the application reads them. The application's class may have
+   * reordered the elements, so a mapped element replaces the stored element at the same index only
+   * if the two are consistent.
    */
   private static List<Value> known(UpdateTarget place, Optional<Value> known) {
     List<Value> stored = items(place.current());
@@ -114,7 +126,10 @@ final class ListDifference {
         .toList();
   }
 
-  /** A null that is stored is read as a default too. */
+  /**
+   * Returns true if a mapped value is consistent with a stored value. A stored null is consistent
+   * with any value, because a stored null is also read as a default value.
+   */
   private static boolean agree(Value stored, Value read) {
     if (PathValues.isObject(stored) && PathValues.isObject(read)) {
       Map<String, Value> fields = ((Value.MapValue) stored).entries();
@@ -135,7 +150,7 @@ final class ListDifference {
     return elements.stream().map(one -> ElementIds.of(one).orElse(one)).toList();
   }
 
-  /** Finds the elements with ids that others have put elsewhere. */
+  /** Finds the current indexes of the elements with ids that others have moved. */
   private static void findMoved(List<Value> before, List<Value> current, int[] here) {
     boolean[] isFound = new boolean[current.size()];
     Arrays.stream(here).filter(at -> at >= 0).forEach(at -> isFound[at] = true);
@@ -150,7 +165,10 @@ final class ListDifference {
     }
   }
 
-  /** Returns what was put in, by its place: behind the element that it was put behind. */
+  /**
+   * Returns the inserted elements, grouped by insertion index. Each element is inserted after the
+   * element that precedes it in the copy.
+   */
   private static Map<Integer, List<Integer>> added(int[] elements, boolean[] isMoved) {
     Map<Integer, List<Integer>> added = new HashMap<>();
     int place = 0;
@@ -164,7 +182,10 @@ final class ListDifference {
     return added;
   }
 
-  /** Goes from the end on, so that the places before keep their numbers. */
+  /**
+   * Removes and inserts elements from the end of the list backwards, so that earlier indexes stay
+   * valid.
+   */
   private static void rearrange(
       UpdateTarget place, boolean[] isGone, Map<Integer, List<Integer>> added, List<Value> after) {
     for (int at = isGone.length; at >= 0; at--) {
@@ -177,7 +198,10 @@ final class ListDifference {
     }
   }
 
-  /** Returns what stands where then: former places, and what is new as {@link #name}. */
+  /**
+   * Returns the order of the list after removals and insertions. An existing element is represented
+   * by its former index, and an inserted element by its {@link #name}.
+   */
   private static List<Integer> order(boolean[] isGone, Map<Integer, List<Integer>> added) {
     List<Integer> order = new ArrayList<>();
     for (int at = 0; at <= isGone.length; at++) {
@@ -193,7 +217,7 @@ final class ListDifference {
     return -1 - added;
   }
 
-  /** Puts each element that was moved behind the one that it is to follow. */
+  /** Moves each reordered element directly after the element that must precede it. */
   private static void move(
       UpdateTarget place, List<Integer> order, int[] elements, boolean[] isMoved) {
     int last = NEW;
@@ -215,7 +239,7 @@ final class ListDifference {
     }
   }
 
-  /** Pairs elements that were taken out with equal ones that were put in. */
+  /** Detects moves by pairing removed elements with equal inserted elements. */
   private static void pairMoved(
       List<Value> before, List<Value> after, int[] wanted, boolean[] isMoved) {
     boolean[] isPaired = new boolean[after.size()];
@@ -243,7 +267,10 @@ final class ListDifference {
     }
   }
 
-  /** An object to which fields were added, or of which some were taken out, is the same one. */
+  /**
+   * Pairs a removed object with an inserted object that only adds or only removes fields. The two
+   * are treated as the same element.
+   */
   private static void pairExtended(
       List<Value> before,
       List<Value> after,
@@ -275,7 +302,10 @@ final class ListDifference {
         && all.entries().entrySet().containsAll(some.entries().entrySet());
   }
 
-  /** Returns for each element its index in the longest common subsequence with a list, or -1. */
+  /**
+   * Returns, for each element of {@code from}, the index of its match in {@code to} according to
+   * the longest common subsequence, or -1 if the element has no match.
+   */
   static int[] equalIn(List<Value> from, List<Value> to) {
     int[] partners = new int[from.size()];
     Arrays.fill(partners, -1);
@@ -322,8 +352,9 @@ final class ListDifference {
   }
 
   /**
-   * Between two that are equal, as many elements as there were are the same ones, changed; unless
-   * their ids say otherwise.
+   * Pairs the elements that were changed in place. If the gap between two matches has the same
+   * length in both lists, the elements in the gap are paired by position, unless both elements have
+   * ids.
    */
   private static void pairChanged(int[] partners, List<Value> before, List<Value> after) {
     int size = after.size();
@@ -347,7 +378,10 @@ final class ListDifference {
     }
   }
 
-  /** Of a set that several add to each member is there once, and taken out everywhere. */
+  /**
+   * Applies the change of a list that represents a set. A member that several writers add occurs
+   * only once, and a removed member is removed at every index.
+   */
   static void writeSet(
       UpdateTarget place, Optional<Value> seen, Optional<Value> changed, Optional<Value> known) {
     if (!isOfLists(place, changed, changed)) {

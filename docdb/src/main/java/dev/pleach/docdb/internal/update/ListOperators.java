@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The update operators on lists. */
+/** Implements the update operators for lists. */
 final class ListOperators {
   private static final Set<String> PUSH_MODIFIERS = Set.of("$each", "$position", "$slice", "$sort");
   private static final Set<String> ADD_MODIFIERS = Set.of("$each");
@@ -47,7 +47,10 @@ final class ListOperators {
     return (int) (position < 0 ? Math.max(0, size + position) : Math.min(size, position));
   }
 
-  /** Inserts, then keeps the first so many elements, or the last if the number is negative. */
+  /**
+   * Inserts values, then retains only the first {@code slice} elements, or the last elements if
+   * {@code slice} is negative.
+   */
   private static void pushAt(UpdateTarget place, List<Value> added, long position, long slice) {
     int size = place.list("$push").size();
     place.insert(from(position, size), added);
@@ -65,7 +68,10 @@ final class ListOperators {
     };
   }
 
-  /** Moves one element; indexes below 0 count from the end, and one beyond it is the end. */
+  /**
+   * Parses {@code $move}, which moves one element. A negative index counts from the end of the
+   * list. A destination beyond the end means the end.
+   */
   static UpdateAction move(Value operand) {
     if (!(operand instanceof Value.MapValue map)
         || !map.entries().keySet().equals(MOVE_MODIFIERS)) {
@@ -78,7 +84,8 @@ final class ListOperators {
       int size = place.list("$move").size();
       long source = from < 0 ? size + from : from;
       if (source < 0 || source >= size) {
-        throw place.wrong("$move from " + from + ", there are " + size + " elements");
+        throw place.wrong(
+            "$move from " + from + " is out of range; the list has " + size + " elements");
       }
       long target = to < 0 ? Math.max(0, size + to) : Math.min(size - 1, to);
       place.move((int) source, (int) target);
@@ -110,7 +117,10 @@ final class ListOperators {
     return place -> removeAll(place, "$pullAll", values::contains);
   }
 
-  /** Removes from the end on, so that the places before keep their numbers. */
+  /**
+   * Removes the matching elements from the end of the list backwards, so that earlier indexes stay
+   * valid.
+   */
   private static void removeAll(UpdateTarget place, String operator, Predicate<Value> test) {
     List<Value> values = place.list(operator);
     for (int i = values.size() - 1; i >= 0; i--) {
@@ -120,7 +130,9 @@ final class ListOperators {
     }
   }
 
-  /** Returns the modifiers of an operand; none if it is a value to be added as it is. */
+  /**
+   * Returns the modifiers of an operand, or an empty map if the operand is a plain value to add.
+   */
   private static Map<String, Value> modifiers(String operator, Value operand, Set<String> known) {
     if (!(operand instanceof Value.MapValue map) || !map.entries().containsKey("$each")) {
       return Map.of();
@@ -150,7 +162,6 @@ final class ListOperators {
     if (value instanceof Value.Int number && number.isInt64()) {
       return number.int64();
     }
-    throw new InvalidQueryException(
-        modifier + " takes a whole number, got " + JsonText.shown(value));
+    throw new InvalidQueryException(modifier + " takes an integer, got " + JsonText.shown(value));
   }
 }

@@ -19,8 +19,9 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What stands for elements of lists in the paths of an update: {@code $} for the one that the
- * filter has found, {@code $[]} for all, {@code $[name]} for those that an array filter matches.
+ * Resolves the positional operators in the paths of an update to list indexes. {@code $} is the
+ * element that the filter matched, {@code $[]} is every element, and {@code $[name]} is every
+ * element that an array filter matches.
  */
 public final class Positions {
   static final String FOUND = "$";
@@ -36,11 +37,11 @@ public final class Positions {
   }
 
   /**
-   * Reads what a call says about elements.
+   * Creates a resolver from the filter and the array filters of an update call.
    *
-   * @param names those that the paths of the update have
-   * @throws InvalidQueryException if a name has no array filter, or more than one, or an array
-   *     filter none of the names
+   * @param names the identifiers that occur as {@code $[name]} in the paths of the update
+   * @throws InvalidQueryException if an identifier has no array filter or more than one, or if an
+   *     array filter uses none of the identifiers
    */
   public static Positions of(Filter filter, List<Filter> arrayFilters, Set<String> names) {
     Map<String, Filter> named = new LinkedHashMap<>();
@@ -48,11 +49,11 @@ public final class Positions {
       String name = name(one);
       if (!names.contains(name)) {
         throw new InvalidQueryException(
-            "no path of the update has $[" + name + "], of which an array filter speaks");
+            "no path of the update has $[" + name + "], which an array filter refers to");
       }
       if (named.put(name, one) != null) {
         throw new InvalidQueryException(
-            "two array filters speak of '" + name + "'; write both conditions into one");
+            "two array filters refer to '" + name + "'; combine both conditions into one filter");
       }
     }
     Set<String> missing = new TreeSet<>(names);
@@ -72,20 +73,22 @@ public final class Positions {
   private static String name(Filter arrayFilter) {
     if (ApiBridge.fields(arrayFilter).size() != 1) {
       throw new InvalidQueryException(
-          "an array filter speaks of one name, as $[name] in the update does; got "
+          "an array filter must refer to exactly one name, as in $[name] in the update; got "
               + ApiBridge.fields(arrayFilter));
     }
     return ApiBridge.fields(arrayFilter).iterator().next();
   }
 
-  /** Returns the name of an array filter, if a part has one. */
+  /** Returns the array filter identifier in a path part, or empty if the part has none. */
   public static Optional<String> name(String part) {
     return part.startsWith("$[") && !part.equals(ALL)
         ? Optional.of(part.substring(2, part.length() - 1))
         : Optional.empty();
   }
 
-  /** Returns the places in a document that a path leads to. */
+  /**
+   * Expands a path with positional operators into the concrete paths that it matches in a document.
+   */
   List<FieldPath> resolve(FieldPath path, DocumentSnapshot now, Value seen) {
     if (!path.hasPositions()) {
       return List.of(path);
@@ -121,9 +124,11 @@ public final class Positions {
       return elements.values();
     }
     String there =
-        isTree ? "a tree, whose nodes have names" : value.map(JsonText::shown).orElse("nothing");
+        isTree
+            ? "a tree, whose nodes are addressed by id"
+            : value.map(JsonText::shown).orElse("nothing");
     throw new InvalidQueryException(
-        "at '" + path + "': '" + String.join(".", list) + "' must be a list, there is " + there);
+        "at '" + path + "': '" + String.join(".", list) + "' must be a list, found " + there);
   }
 
   private List<Integer> places(
@@ -146,7 +151,10 @@ public final class Positions {
         .matches(Value.of(Map.of(name, element)));
   }
 
-  /** Returns the first element that answers all that the filter asks of elements of this list. */
+  /**
+   * Returns the index of the first element that satisfies all of the filter's conditions on the
+   * elements of the list.
+   */
   private int found(FieldPath path, FieldPath list, List<Value> elements) {
     List<Condition.Search> searches =
         ApiBridge.condition(filter).searches().stream()
@@ -161,10 +169,10 @@ public final class Positions {
     throw new InvalidQueryException(
         "at '"
             + path
-            + "': $ is the element that the filter has found, and it asks for none in '"
+            + "': $ is the element that the filter matched, but the filter matches no element of '"
             + list
             + "'"
-            + (searches.isEmpty() ? "" : " by itself; join the conditions by $elemMatch")
-            + "; $[] is every element");
+            + (searches.isEmpty() ? "" : " individually; combine the conditions with $elemMatch")
+            + "; use $[] for every element");
   }
 }

@@ -6,9 +6,15 @@ import dev.pleach.docdb.internal.value.PathValues;
 import java.util.Map;
 import java.util.Objects;
 
-/** Puts a value under another name, with the marks of the texts in it. */
+/**
+ * Implements {@code $rename}, which moves a value to another path together with the marks of the
+ * texts in the value.
+ */
 final class Renaming {
-  /** Longer texts may not fit into one block: it takes four bytes for a unit at most. */
+  /**
+   * The length above which a text may not fit in one block. A block needs at most four bytes for
+   * each UTF-16 code unit.
+   */
   private static final int LONG = Block.PAYLOAD_BYTES_MAX / 8;
 
   private Renaming() {}
@@ -17,7 +23,8 @@ final class Renaming {
     requireNoTree(from, value);
     from.unset();
     if (value instanceof Value.Text text && text.value().length() > LONG) {
-      to.set(Value.of("")); // what does not fit into one block is typed
+      // A text that may not fit in one block is written as an insertion into an empty text.
+      to.set(Value.of(""));
       to.insertText(0, text.value(), Map.of());
     } else {
       to.set(value);
@@ -25,11 +32,15 @@ final class Renaming {
     mark(from, to, value);
   }
 
-  /** As a value a tree would be a plain list, in which two who move nodes double them. */
+  /**
+   * Rejects a value that contains a tree. A copied tree would become a plain list, in which
+   * concurrent moves would duplicate nodes.
+   */
   private static void requireNoTree(UpdateTarget place, Value value) {
     if (place.isTree()) {
       throw place.wrong(
-          "a tree cannot take another name; make one there, with $addNode, and $unset this one");
+          "a tree cannot be renamed; create a tree at the new path with $addNode, and"
+              + " $unset this one");
     }
     forEachPart(value, (step, part) -> requireNoTree(place.child(step), part));
   }

@@ -9,12 +9,18 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Adds values to a list that is then put in order. Elements that are in order already stay where
- * they are, the others are moved: so each is still there once when others move it too, with what
- * they write to it. In a list that is in order nothing moves, and what is added goes to its place.
+ * Implements {@code $push} with {@code $sort}, which adds values to a list and sorts the list.
+ *
+ * <p>Elements that are already in order stay in place, and the other elements are moved instead of
+ * being reinserted. Each element therefore still occurs once if other peers move it concurrently,
+ * and retains their concurrent writes. In a list that is already sorted nothing moves, and each new
+ * value is inserted at its sorted position.
  */
 public final class SortedPush {
-  /** An element as it is to be. {@code from} is its place before, or -1 if it is added. */
+  /**
+   * An element of the resulting list. {@code from} is the previous index of the element, or -1 if
+   * the element is new.
+   */
   private record Element(Value value, int from) {
     boolean isAdded() {
       return from < 0;
@@ -30,10 +36,11 @@ public final class SortedPush {
   }
 
   /**
-   * Changes the list.
+   * Adds the values, then sorts and slices the list.
    *
-   * @param at where the values would stand if all elements were equal
-   * @param slice how many elements stay, the first or, if it is negative, the last
+   * @param at the index at which the values would be inserted if all elements compared as equal
+   * @param slice the number of elements to retain from the start of the list or, if negative, from
+   *     the end
    */
   void add(List<Value> added, int at, Comparator<Value> order, long slice) {
     List<Element> all = new ArrayList<>();
@@ -65,7 +72,10 @@ public final class SortedPush {
     }
   }
 
-  /** Puts elements into an order; each that moves goes behind the one that it is to follow. */
+  /**
+   * Moves the existing elements into the given order. Each moved element is placed directly after
+   * the element that must precede it.
+   */
   private void move(List<Integer> wanted) {
     Set<Integer> resting = longestRising(wanted);
     List<Integer> now = new ArrayList<>(wanted);
@@ -81,9 +91,12 @@ public final class SortedPush {
     }
   }
 
-  /** Returns as many numbers as can be of those that rise through the list: they need not move. */
+  /**
+   * Returns the numbers of a longest increasing subsequence. The corresponding elements do not need
+   * to move.
+   */
   public static Set<Integer> longestRising(List<Integer> numbers) {
-    List<Integer> ends = new ArrayList<>(); // the least number that ends a run of each length
+    List<Integer> ends = new ArrayList<>(); // per length, the smallest end of a subsequence
     int[] length = new int[numbers.size()];
     for (int i = 0; i < numbers.size(); i++) {
       int at = -1 - Collections.binarySearch(ends, numbers.get(i));
@@ -120,7 +133,7 @@ public final class SortedPush {
       }
     }
     if (wanted.isEmpty() && there.isEmpty()) {
-      place.push(List.of()); // makes the list, unless it is there
+      place.push(List.of()); // Creates the list if the list is missing.
     }
   }
 }

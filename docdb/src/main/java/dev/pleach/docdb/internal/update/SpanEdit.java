@@ -8,12 +8,12 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One step through a text with marks, as Quill's Delta has them.
+ * One retain, insert or delete operation on a text with marks, in the format of Quill's Delta.
  *
- * @param action what is done
- * @param length in UTF-16 units; of what is inserted, 0
- * @param text what is inserted
- * @param marks those of what is inserted; those that are changed on what is passed over
+ * @param action the kind of operation
+ * @param length the length in UTF-16 code units; 0 for an insertion
+ * @param text the inserted string
+ * @param marks the marks of the inserted string, or the marks to change on the retained range
  */
 record SpanEdit(Action action, int length, String text, Map<String, Value> marks) {
   enum Action {
@@ -64,15 +64,18 @@ record SpanEdit(Action action, int length, String text, Map<String, Value> marks
 
   private static InvalidQueryException wrong(Value edit) {
     return new InvalidQueryException(
-        "an edit of a text is {\"retain\": count}, {\"insert\": text} or {\"delete\": count}, the"
-            + " first two also with \"attributes\": {name: value}; got "
+        "a text edit must be {\"retain\": count}, {\"insert\": text} or {\"delete\":"
+            + " count}, the first two optionally with \"attributes\": {name: value}; got "
             + JsonText.shown(edit));
   }
 
-  /** Makes the edits on the text that is there; beyond its end there is nothing to pass over. */
+  /**
+   * Applies the edits to the current text. A range that extends beyond the end of the text is
+   * truncated.
+   */
   static void apply(List<SpanEdit> edits, UpdateTarget place, String text) {
-    int from = 0; // in the text as it was, in units
-    int index = 0; // in the text as it becomes, in code points
+    int from = 0; // position in the old text, in UTF-16 code units
+    int index = 0; // position in the new text, in code points
     for (SpanEdit edit : edits) {
       int to = (int) Math.min(text.length(), (long) from + edit.length);
       TextOperators.requireWhole(place, text, to);

@@ -8,23 +8,27 @@ import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.Map;
 
-/** Checks of what is about to be stored. */
+/** Validates the field names and the size of documents and values before they are stored. */
 public final class Stored {
   private static final int NAME_BYTES_MAX = 1_024;
 
   private Stored() {}
 
   /**
-   * Requires that a document can be stored.
+   * Verifies that a document can be stored.
    *
-   * @return its bytes as DAG-CBOR
-   * @throws InvalidDocumentException naming the field or the size, and the remedy
+   * @return the size of the document in bytes, encoded as DAG-CBOR
+   * @throws InvalidDocumentException if a field name or the size is invalid; the message names the
+   *     field or the size, and the remedy
    */
   public static int requireDocument(Document document) {
     return requireValue(document.toValue());
   }
 
-  /** Requires the same of a value that becomes part of a document. */
+  /**
+   * Verifies that a value can be stored as part of a document, by the rules of {@link
+   * #requireDocument}.
+   */
   static int requireValue(Value value) {
     requireNames(value);
     int length = DagCbor.encode(value).length;
@@ -32,10 +36,10 @@ public final class Stored {
       throw new InvalidDocumentException(
           "a document or value of "
               + length
-              + " bytes as DAG-CBOR, at most "
+              + " bytes as DAG-CBOR is too large; at most "
               + Block.PAYLOAD_BYTES_MAX
-              + " are stored at once; photos and the like go in as attachments, a long text that"
-              + " people edit by $editText afterwards");
+              + " bytes can be stored at once; store photos and similar data as attachments,"
+              + " and add a long editable text afterwards with $editText");
     }
     return length;
   }
@@ -56,17 +60,17 @@ public final class Stored {
       throw new InvalidDocumentException(
           "field name '"
               + excerpt(name)
-              + "': a stored name is not empty, does not begin with $ and has no dot; operators"
-              + " belong into updates and filters");
+              + "': a stored name must not be empty, begin with $ or contain a dot; operators"
+              + " belong in updates and filters");
     }
     // A UTF-16 unit takes at most 3 bytes of UTF-8.
     if (name.length() > NAME_BYTES_MAX / 3) {
       throw new InvalidDocumentException(
           "field name '"
               + excerpt(name)
-              + "' of "
+              + "' has "
               + name.length()
-              + " characters, at most "
+              + " characters, but the limit is "
               + NAME_BYTES_MAX / 3);
     }
   }

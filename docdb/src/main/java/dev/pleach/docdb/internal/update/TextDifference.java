@@ -7,14 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The difference of two texts: that by words ({@link Alignment}), each replaced piece without what
- * it has in common with its replacement. Words, since single letters that happen to be equal would
- * mix what several people write.
+ * Computes the changes between two strings. The strings are first compared word by word ({@link
+ * Alignment}). Then the prefix and suffix that a replaced range shares with its replacement are
+ * trimmed. Words are compared instead of characters, because characters that match by coincidence
+ * would interleave the edits of different people.
  */
 public final class TextDifference {
   private TextDifference() {}
 
-  /** Returns the changes from the end of the text to its beginning. */
+  /**
+   * Returns the changes that turn {@code before} into {@code after}, ordered from the end of the
+   * string to its beginning.
+   */
   public static List<TextChange> between(String before, String after) {
     if (before.equals(after)) {
       return List.of();
@@ -42,7 +46,10 @@ public final class TextDifference {
     return changes;
   }
 
-  /** Leaves out what the two have in common at either end; pairs of surrogates stay whole. */
+  /**
+   * Returns a change without the common prefix and suffix of the deleted and the inserted string.
+   * Surrogate pairs are not split.
+   */
   private static TextChange trimmed(int at, String deleted, String inserted) {
     int shorter = Math.min(deleted.length(), inserted.length());
     int first = 0;
@@ -69,9 +76,9 @@ public final class TextDifference {
   }
 
   /**
-   * Returns changes of a text as they are to be made where others have changed the same text
-   * meanwhile: what either inserted is kept, and what either deleted is gone. A change that others
-   * have made as well is not made again.
+   * Rebases changes onto a text that others have changed concurrently. Insertions of both sides are
+   * preserved, and deletions of both sides take effect. A change that the others have also made is
+   * not repeated.
    */
   public static List<TextChange> beside(List<TextChange> others, List<TextChange> changes) {
     List<TextChange> moved = new ArrayList<>();

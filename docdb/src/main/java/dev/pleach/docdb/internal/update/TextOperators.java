@@ -8,13 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The update operator on texts. */
+/** Implements {@code $editText}, the update operator for collaborative texts. */
 final class TextOperators {
   private static final String NAME = "$editText";
 
   private TextOperators() {}
 
-  /** Takes the new text, the new text beside the one it was made of, or one change. */
+  /**
+   * Parses the operand, which is the new text, the new text together with the text that it was
+   * based on, a single splice, or a list of {@link SpanEdit}s.
+   */
   static UpdateAction edit(Value operand) {
     if (operand instanceof Value.Text text) {
       return place -> {
@@ -40,7 +43,7 @@ final class TextOperators {
     }
     throw new InvalidQueryException(
         NAME
-            + " takes the new text, {\"$seen\": text, \"$text\": new text}, {\"$at\": place,"
+            + " takes the new text, {\"$seen\": text, \"$text\": new text}, {\"$at\": index,"
             + " \"$delete\": count, \"$insert\": text} or a list of edits, got "
             + JsonText.shown(operand));
   }
@@ -55,7 +58,10 @@ final class TextOperators {
 
   private static UpdateAction splice(long at, long delete, String insert) {
     if (delete < 0) {
-      throw new InvalidQueryException(NAME + " deletes from $at on, got $delete " + delete);
+      throw new InvalidQueryException(
+          NAME
+              + " deletes forwards from $at, so the count must not be negative; got $delete "
+              + delete);
     }
     return place -> {
       String now = place.text(NAME);
@@ -68,7 +74,7 @@ final class TextOperators {
     };
   }
 
-  /** Requires that no letter is cut that takes two units. */
+  /** Verifies that an index does not split a surrogate pair. */
   static void requireWhole(UpdateTarget place, String text, int at) {
     if (at > 0
         && at < text.length()
@@ -77,9 +83,9 @@ final class TextOperators {
           NAME
               + " at "
               + at
-              + " would cut "
+              + " would split "
               + text.substring(at - 1, at + 1)
-              + " in two; it takes two units");
+              + ", which occupies two UTF-16 code units");
     }
   }
 
@@ -87,14 +93,14 @@ final class TextOperators {
     if (parts.get(name) instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong(name, "text", parts);
+    throw wrong(name, "a string", parts);
   }
 
   private static long whole(String name, Map<String, Value> parts) {
     if (parts.get(name) instanceof Value.Int number && number.isInt64()) {
       return number.int64();
     }
-    throw wrong(name, "a whole number", parts);
+    throw wrong(name, "an integer", parts);
   }
 
   private static InvalidQueryException wrong(String name, String what, Map<String, Value> parts) {

@@ -15,15 +15,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What somebody has changed in a copy of a tree: nodes are found by their ids, and added, moved,
- * changed and deleted. A node that others have changed since the copy was made is not deleted; one
- * that they have deleted comes back if it was changed here. For the engine's lane.
+ * Applies the changes that a caller made in a copy of a tree to the current state of the tree.
+ *
+ * <p>Nodes are matched by id, and are added, moved, changed and deleted. A node that others have
+ * changed since the copy was read is not deleted. A node that others have deleted is restored if
+ * the node was changed in the copy.
+ *
+ * <p>Must be used only on the engine thread.
  */
 public final class TreeDifference {
   private static final String TOP = "";
   private static final String CHILDREN = "children";
 
-  /** The nodes of a tree by their ids. */
+  /** The nodes of a tree, indexed by id. */
   private static final class Nodes {
     private final Map<String, Value> fields = new HashMap<>();
     private final Map<String, String> parents = new HashMap<>();
@@ -39,14 +43,16 @@ public final class TreeDifference {
       }
       for (Value node : FilterParser.list("a tree", nodes)) {
         if (!(node instanceof Value.MapValue map)) {
-          throw new InvalidQueryException("a node is a map of fields, got " + JsonText.shown(node));
+          throw new InvalidQueryException(
+              "a node must be a map of fields, got " + JsonText.shown(node));
         }
         Map<String, Value> own = new HashMap<>(map.entries());
         Value name = own.remove(own.containsKey(Document.ID) ? Document.ID : "id");
         String id = TreeOperators.requireId(Optional.ofNullable(name));
         Optional<Value> below = Optional.ofNullable(own.remove(CHILDREN));
         if (fields.put(id, Value.of(own)) != null) {
-          throw new InvalidQueryException("two nodes have the id '" + id + "'; give each its own");
+          throw new InvalidQueryException(
+              "two nodes have the id '" + id + "'; give each node a unique id");
         }
         parents.put(id, parent);
         in(parent).add(id);
@@ -80,7 +86,7 @@ public final class TreeDifference {
   private final Nodes changed;
   private final Nodes known;
 
-  /** Follows what is written. */
+  /** The current tree, which is updated as the patch is applied. */
   private final Nodes current;
 
   /** The nodes that were added or moved in the copy. */
@@ -96,9 +102,10 @@ public final class TreeDifference {
   }
 
   /**
-   * Brings a change to a place where a tree is, or nothing.
+   * Applies a change to a target that is a tree or is missing.
    *
-   * @param known what is there now, as {@link Difference} says
+   * @param known the current tree as the application would read it, as described in {@link
+   *     Difference}
    */
   public static void write(
       UpdateTarget tree, Optional<Value> seen, Optional<Value> changed, Optional<Value> known) {
@@ -123,7 +130,10 @@ public final class TreeDifference {
     return ids.stream().<Value>map(Value::of).toList();
   }
 
-  /** Goes from the top down, so that a node's new parent stands where it is to be. */
+  /**
+   * Adds, moves and updates the descendants of a node from the top down, so that the new parent of
+   * a node is already at its final position.
+   */
   private void writeIn(String parent) {
     Optional<String> last = Optional.empty();
     for (String id : changed.in(parent)) {
@@ -153,7 +163,9 @@ public final class TreeDifference {
     return current.has(id) ? placed.contains(id) : isTouched(id);
   }
 
-  /** Notes that a node stands behind another one, or first, and returns that place. */
+  /**
+   * Records that a node follows a given sibling, or is the first child, and returns that position.
+   */
   private TreePlace put(String id, String parent, Optional<String> behind) {
     current.parent(id).ifPresent(former -> current.in(former).remove(id));
     current.parents.put(id, parent);

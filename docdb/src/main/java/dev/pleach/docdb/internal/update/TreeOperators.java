@@ -13,7 +13,10 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 
-/** The update operators on trees. Nodes are changed and deleted by their paths, as fields are. */
+/**
+ * Implements the update operators for trees. Nodes are changed and deleted by path in the same way
+ * as fields, so only adding and moving need operators of their own.
+ */
 public final class TreeOperators {
   private static final String NODE = "$node";
   private static final String CHILDREN = "children";
@@ -22,7 +25,7 @@ public final class TreeOperators {
 
   private record Added(String id, Value.MapValue fields, TreePlace place) {}
 
-  /** Returns the document form of what an operator takes. */
+  /** Returns the document form of the operand of {@code $addNode} or {@code $moveNode}. */
   public static Value operand(Value node, TreePlace place) {
     Map<String, Value> operand = new HashMap<>(Map.of(NODE, node));
     place.node().ifPresent(other -> operand.put(name(place.side()), Value.of(other)));
@@ -42,7 +45,8 @@ public final class TreeOperators {
 
   private static void add(Value node, TreePlace place, List<Added> added) {
     if (!(node instanceof Value.MapValue map)) {
-      throw new InvalidQueryException("a node is a map of fields, got " + JsonText.shown(node));
+      throw new InvalidQueryException(
+          "a node must be a map of fields, got " + JsonText.shown(node));
     }
     Map<String, Value> fields = new HashMap<>(map.entries());
     String id = requireId(Optional.ofNullable(fields.remove(Document.ID)));
@@ -55,7 +59,7 @@ public final class TreeOperators {
     }
   }
 
-  /** An id stands in paths, so it is what the name of a field may be. */
+  /** Validates a node id. An id is used in paths, so an id must be a valid field name. */
   static String requireId(Optional<Value> id) {
     if (id.isPresent()
         && id.get() instanceof Value.Text text
@@ -65,7 +69,7 @@ public final class TreeOperators {
       return text.value();
     }
     throw new InvalidQueryException(
-        "a node needs an _id, text without dots that no other node has, got "
+        "a node needs an _id, which is a unique string without dots, got "
             + id.map(JsonText::shown).orElse("none"));
   }
 
@@ -83,7 +87,10 @@ public final class TreeOperators {
     throw wrong(operator, operand);
   }
 
-  /** Reads where the node goes: to the end of the top unless another one is named. */
+  /**
+   * Parses the destination of a node. If the operand names no other node, the destination is the
+   * end of the top level.
+   */
   private static TreePlace place(String operator, Map<String, Value> parts) {
     if (parts.size() == 1) {
       return TreePlace.top();

@@ -7,7 +7,10 @@ import java.time.Instant;
 public interface UpdateAction {
   void on(UpdateTarget place);
 
-  /** Returns the action as it is at a time; most are the same at any. */
+  /**
+   * Returns this action bound to the time of the call. Most actions do not depend on the time and
+   * return themselves.
+   */
   default UpdateAction at(Instant now) {
     return this;
   }

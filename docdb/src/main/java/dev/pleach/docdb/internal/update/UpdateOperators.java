@@ -13,7 +13,7 @@ import java.math.BigInteger;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** The update operators on single values. */
+/** Implements the update operators for single values. */
 final class UpdateOperators {
   private UpdateOperators() {}
 
@@ -44,13 +44,13 @@ final class UpdateOperators {
     if (left instanceof Value.Int l && right instanceof Value.Int r) {
       BigInteger product = l.big().multiply(r.big());
       if (product.bitLength() > 63) {
-        throw place.wrong("$mul passes 64 bits: " + product);
+        throw place.wrong("$mul overflows 64 bits: " + product);
       }
       return Value.of(product.longValue());
     }
     double product = decimal(left).multiply(decimal(right)).doubleValue();
     if (!Double.isFinite(product)) {
-      throw place.wrong("$mul passes the range of numbers");
+      throw place.wrong("$mul overflows the range of floating-point numbers");
     }
     return Values.of(product);
   }
@@ -62,8 +62,10 @@ final class UpdateOperators {
   }
 
   /**
-   * Keeps the lesser (-1) or the greater (1) of what is here and the operand. Merging may order two
-   * values of different types the other way round, and would not show a bound then.
+   * Implements {@code $min} (direction -1) and {@code $max} (direction 1), which retain the lesser
+   * or the greater of the current value and the operand. The merge order may rank two values of
+   * different types the opposite way. A bound would not become visible in that case, so the operand
+   * is written as a plain value.
    */
   static UpdateAction bound(Value operand, int direction) {
     Stored.requireValue(operand);
@@ -87,7 +89,7 @@ final class UpdateOperators {
   static UpdateAction rename(Value operand) {
     if (!(operand instanceof Value.Text text)) {
       throw new InvalidQueryException(
-          "$rename takes the new path as text, got " + JsonText.shown(operand));
+          "$rename takes the new path as a string, got " + JsonText.shown(operand));
     }
     FieldPath target = UpdateParser.storedPath(text.value());
     return place -> {
@@ -114,13 +116,13 @@ final class UpdateOperators {
         .ifPresent(
             value -> {
               throw place.wrong(
-                  operator + " needs a number, there is " + JsonText.shown(value) + remedy(value));
+                  operator + " needs a number, found " + JsonText.shown(value) + remedy(value));
             });
   }
 
   private static String remedy(Value value) {
     return TypedValue.type(value) == TypedValue.Type.DECIMAL
-        ? "; a decimal is not added to or multiplied here: $set the result, or count in whole cents"
+        ? "; arithmetic on decimals is not supported: $set the result, or count in whole cents"
         : "";
   }
 }

@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Reads the document form of an update. */
+/** Parses an update from its document form. */
 public final class UpdateParser {
   /**
-   * The operators by name, in the order in which messages list them. A new one is added here, to
-   * OperatorPairsTest and to docs/spec/documents.md.
+   * The operators by name, in the order in which error messages list them. A new operator must be
+   * added here, to OperatorPairsTest and to docs/spec/documents.md.
    */
   private static final Map<String, Function<Value, UpdateAction>> OPERATORS = new LinkedHashMap<>();
 
@@ -46,7 +46,7 @@ public final class UpdateParser {
 
   public static Update parse(Document update) {
     if (update.isEmpty()) {
-      throw new InvalidQueryException("an update without operators; there are " + names());
+      throw new InvalidQueryException("the update has no operators; expected one of " + names());
     }
     List<UpdateStep> steps = new ArrayList<>();
     update.fields().forEach((operator, operand) -> steps.addAll(steps(operator, operand)));
@@ -65,7 +65,8 @@ public final class UpdateParser {
       UpdateAction action = factory.apply(entry.getValue());
       steps.add(new UpdateStep(path, action, operator.equals("$setOnInsert")));
       if (operator.equals("$rename")) {
-        // Nothing is done at the target by itself; it stands here so that no other step touches it.
+        // This step does nothing. The step reserves the destination, so that no other step can
+        // change it.
         FieldPath target = storedPath(((Value.Text) entry.getValue()).value());
         requireNoPositions(path);
         requireNoPositions(target);
@@ -79,14 +80,15 @@ public final class UpdateParser {
     FieldPath path = FieldPath.parseUpdated(text);
     if (path.first().equals(Document.ID)) {
       throw new InvalidQueryException(
-          "an update cannot touch _id; insert under another _id and delete this document");
+          "an update cannot change _id; insert a document with the new _id and delete"
+              + " this document");
     }
     return path;
   }
 
   private static void requireNoPositions(FieldPath path) {
     if (path.hasPositions()) {
-      throw new InvalidQueryException("$rename takes fields, not elements of lists as " + path);
+      throw new InvalidQueryException("$rename takes fields, not list elements such as " + path);
     }
   }
 
@@ -95,7 +97,7 @@ public final class UpdateParser {
     if (factory == null) {
       throw new InvalidQueryException(
           operator.startsWith("$")
-              ? "unknown update operator " + operator + "; there are " + names()
+              ? "unknown update operator " + operator + "; expected one of " + names()
               : "field '"
                   + operator
                   + "' outside an operator; write {\"$set\": {...}}, or replace the document");

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One place of a document under an update: what is there, and the editor that changes it. Nothing
- * is written that would change nothing. For the engine's lane.
+ * Reads and edits the value at one path of a document during an update. A write that would change
+ * nothing is skipped. Must be used only on the engine thread.
  */
 public final class UpdateTarget {
   private final DocumentEditor editor;
@@ -27,20 +27,21 @@ public final class UpdateTarget {
   private final FieldPath field;
   private final Path path;
 
-  /** Opens the document itself. */
+  /** Creates a target for the root of the document. */
   public UpdateTarget(DocumentEditor editor, DocumentSnapshot now, Value seen) {
     this(editor, now, seen, new FieldPath(List.of()));
   }
 
-  /** Returns the places that a path of an update leads to. */
+  /** Expands a path of an update into the concrete paths that it matches. */
   public List<FieldPath> resolve(FieldPath updated, Positions positions) {
     return positions.resolve(updated, now, seen);
   }
 
   /**
-   * Opens a place.
+   * Creates a target for a path.
    *
-   * @param seen the document as the update sees it; differs from {@code now} while it is inserted
+   * @param seen the document as the update sees it, which differs from {@code snapshot} while the
+   *     document is being inserted
    */
   public UpdateTarget(DocumentEditor editor, DocumentSnapshot now, Value seen, FieldPath field) {
     this.editor = editor;
@@ -54,7 +55,10 @@ public final class UpdateTarget {
     return isInTree() ? now.get(path) : field.in(seen);
   }
 
-  /** True if the path leads into a tree, where its next part is a node's id and no index. */
+  /**
+   * Returns true if the path leads into a tree, where the next part of the path is a node id and
+   * not an index.
+   */
   private boolean isInTree() {
     boolean isInTree = false;
     for (int i = 1; i < path.steps().size() && !isInTree; i++) {
@@ -76,24 +80,29 @@ public final class UpdateTarget {
     return now.type(path).equals(Optional.of(ContainerType.TREE));
   }
 
-  /** Returns the text that is here in pieces with their marks, as it was before this update. */
+  /**
+   * Returns the spans of the text at this path with their marks, as they were before this update.
+   */
   List<Value> spans() {
     return now.spans(path).orElse(List.of());
   }
 
-  /** Returns a place below this. */
+  /** Returns the target for a child of this path. */
   public UpdateTarget child(String step) {
     List<String> parts = new ArrayList<>(field.parts());
     parts.add(step);
     return at(new FieldPath(parts));
   }
 
-  /** Returns another place of the same document. */
+  /** Returns the target for another path in the same document. */
   public UpdateTarget at(FieldPath other) {
     return new UpdateTarget(editor, now, seen, other);
   }
 
-  /** Writes a value; writing the one that is shown only decides between concurrent ones. */
+  /**
+   * Writes a value. If the value is already visible, the value is written only to resolve a
+   * conflict between concurrent values.
+   */
   public void set(Value value) {
     if (current().equals(Optional.of(value)) && now.conflicts(path).size() < 2) {
       return;
@@ -101,7 +110,10 @@ public final class UpdateTarget {
     editor.set(path, value);
   }
 
-  /** Writes what a function makes of values that differ, if concurrent writes have left several. */
+  /**
+   * Resolves a conflict. If concurrent writes have left several distinct values, writes the value
+   * that the function computes from them.
+   */
   public void decide(Function<List<Value>, Value> choice) {
     List<Value> written = now.conflicts(path).stream().distinct().toList();
     if (written.size() > 1) {
@@ -111,7 +123,7 @@ public final class UpdateTarget {
     }
   }
 
-  /** Writes a value that is to be there at least (1) or at most (-1). */
+  /** Writes a value as a lower bound (direction 1) or as an upper bound (direction -1). */
   void setBound(Value value, int direction) {
     if (direction > 0) {
       editor.setAtLeast(path, value);
@@ -146,7 +158,9 @@ public final class UpdateTarget {
     }
   }
 
-  /** Appends values that are to be there once, though others append them too. */
+  /**
+   * Appends values that must occur only once, even if others append the same values concurrently.
+   */
   void pushOnce(List<Value> values) {
     if (!values.isEmpty() || current().isEmpty()) {
       editor.pushOnce(path, values);
@@ -163,7 +177,10 @@ public final class UpdateTarget {
     }
   }
 
-  /** Changes the text that is here; where nothing is, an empty one is made first. */
+  /**
+   * Applies changes to the text at this path. If the value is missing, an empty text is created
+   * first.
+   */
   void edit(String text, List<TextChange> changes) {
     if (current().isEmpty()) {
       editor.insertText(path, 0, "");
@@ -181,8 +198,8 @@ public final class UpdateTarget {
   }
 
   /**
-   * Inserts with exactly these marks; the index counts code points, as in the other methods of
-   * texts.
+   * Inserts a string with exactly the given marks. The index counts code points, as in the other
+   * text methods.
    */
   void insertText(int index, String text, Map<String, Value> marks) {
     editor.insertText(path, index, text, marks);
@@ -196,16 +213,16 @@ public final class UpdateTarget {
     marks.forEach((name, value) -> editor.markText(path, index, count, name, value));
   }
 
-  /** Returns the text that is here; an empty one if nothing is. */
+  /** Returns the text at this path, or an empty string if the value is missing. */
   String text(String operator) {
     Value value = current().orElse(Value.of(""));
     if (value instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong(operator + " needs text, there is " + JsonText.shown(value));
+    throw wrong(operator + " needs a string, found " + JsonText.shown(value));
   }
 
-  /** Returns the list that is here; none if nothing is. */
+  /** Returns the list at this path, or an empty list if the value is missing. */
   List<Value> list(String operator) {
     Optional<Value> value = current();
     if (value.isEmpty()) {
@@ -214,7 +231,7 @@ public final class UpdateTarget {
     if (value.get() instanceof Value.ListValue list) {
       return list.values();
     }
-    throw wrong(operator + " needs a list, there is " + JsonText.shown(value.get()));
+    throw wrong(operator + " needs a list, found " + JsonText.shown(value.get()));
   }
 
   InvalidQueryException wrong(String what) {

@@ -1,2 +1,2 @@
-/** Parses updates, and translates updates and differences into edits of one document. */
+/** Parses updates, and translates updates and patches into edits of one document. */
 package dev.pleach.docdb.internal.update;
