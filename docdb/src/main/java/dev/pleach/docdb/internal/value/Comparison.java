@@ -2,7 +2,10 @@ package dev.pleach.docdb.internal.value;
 
 import dev.pleach.dag.Value;
 
-/** How one value is compared with another of its bracket. */
+/**
+ * The comparison operators of filters. A comparison is true only for two values of the same type
+ * bracket (see {@link DocumentOrder#bracket}).
+ */
 public enum Comparison {
   EQ,
   GT,
@@ -24,7 +27,7 @@ public enum Comparison {
     };
   }
 
-  /** True if the comparison holds for two equal values. */
+  /** Returns true if this comparison is true for two equal values. */
   public boolean isReflexive() {
     return this == EQ || this == GTE || this == LTE;
   }

@@ -7,9 +7,10 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 
 /**
- * Reads dates and times of RFC 3339, and besides what {@code java.time} reads: years of more than
- * four digits, times without seconds. Its formatters do so too, but slowly, and bring all the time
- * zones of the world into a web page.
+ * Parses RFC 3339 dates and times. The parser also accepts the extensions that {@code java.time}
+ * accepts: years of more than four digits, and times without seconds. The formatters of {@code
+ * java.time} are not used, because they are slow and would add all time zone data to the browser
+ * bundle.
  */
 public final class DateTimeText {
   private static final int YEAR_DIGITS_MIN = 4;
@@ -25,9 +26,9 @@ public final class DateTimeText {
   }
 
   /**
-   * Reads a day, as {@code 2026-01-31}.
+   * Parses a date such as {@code 2026-01-31}.
    *
-   * @throws DateTimeException if it is none
+   * @throws DateTimeException if the string is not a valid date
    */
   public static LocalDate date(String text) {
     DateTimeText reader = new DateTimeText(text);
@@ -37,10 +38,10 @@ public final class DateTimeText {
   }
 
   /**
-   * Reads a time with its zone, as {@code 2026-01-31T12:00:00.5+01:00}. The zone may have no colon,
-   * as in files of old versions of mongoexport.
+   * Parses a date and time with a zone offset, such as {@code 2026-01-31T12:00:00.5+01:00}. The
+   * colon in the offset is optional, because old versions of mongoexport omit it.
    *
-   * @throws DateTimeException if it is none
+   * @throws DateTimeException if the string is not a valid date and time
    */
   public static Instant instant(String text) {
     DateTimeText reader = new DateTimeText(text);
@@ -54,7 +55,7 @@ public final class DateTimeText {
 
   private void require(boolean isRight) {
     if (!isRight) {
-      throw new DateTimeException("'" + text + "' is wrong at " + at);
+      throw new DateTimeException("'" + text + "' is invalid at index " + at);
     }
   }
 
@@ -85,7 +86,10 @@ public final class DateTimeText {
     return (int) number(2, 2);
   }
 
-  /** Years of more than four digits have a sign, those of four have none but a minus. */
+  /**
+   * Parses a year. A year of more than four digits must have a sign. A four-digit year may have a
+   * minus sign, but no plus sign.
+   */
   private int year() {
     boolean isBefore = takes('-');
     boolean isSigned = !isBefore && takes('+');

@@ -7,19 +7,22 @@ import java.math.BigInteger;
 import java.util.List;
 
 /**
- * What stands in a decimal: a list of whole numbers that the order of values puts where the
- * decimals belong, so that of two {@code $max} made apart the greater decimal shows. They are:
+ * Encodes a decimal as a list of integers whose order as a value equals the numeric order of the
+ * decimals. As a result, the greater decimal is visible after two concurrent {@code $max} updates.
+ * The integers are:
  *
  * <ol>
- *   <li>its sign: -1, 0 or 1;
- *   <li>how many digits stand before the point (less than 0: how many zeros behind it);
- *   <li>the first 17 of its 34 digits, the first of them not 0;
- *   <li>the other 17;
- *   <li>how many digits stand behind the point, zeros at the end among them.
+ *   <li>the sign: -1, 0 or 1;
+ *   <li>the number of digits before the decimal point or, if negative, the number of leading zeros
+ *       after the point;
+ *   <li>the first 17 of the 34 digits, where the first digit is not 0;
+ *   <li>the remaining 17 digits;
+ *   <li>the number of digits after the point, including trailing zeros.
  * </ol>
  *
- * <p>2 to 4 are multiplied by the sign. So 12.50 is {@code [1, 2, 12500000000000000, 0, 2]}. This
- * holds the finite values of IEEE 754 decimal128, which MongoDB has, but for -0.
+ * <p>Items 2 to 4 are multiplied by the sign. For example, 12.50 is {@code [1, 2,
+ * 12500000000000000, 0, 2]}. The encoding covers all finite values of IEEE 754 decimal128, which
+ * MongoDB uses, except -0.
  */
 public final class DecimalContent {
   public static final int DIGITS_MAX = 34;
@@ -39,9 +42,10 @@ public final class DecimalContent {
   private DecimalContent() {}
 
   /**
-   * Returns the content of a decimal.
+   * Encodes a decimal.
    *
-   * @throws InvalidDocumentException if it has too many digits, or too great an exponent
+   * @throws InvalidDocumentException if the decimal has too many digits or its exponent is out of
+   *     range
    */
   static Value of(BigDecimal decimal) {
     if (decimal.precision() > DIGITS_MAX
@@ -52,16 +56,17 @@ public final class DecimalContent {
               + decimal.precision()
               + " digits with "
               + decimal.scale()
-              + " behind the point; at most "
+              + " after the point; at most "
               + DIGITS_MAX
               + " digits and "
               + SCALE_MAX
-              + " behind the point are stored: round it, as by MathContext.DECIMAL128");
+              + " after the point can be stored: round the decimal, for example with"
+              + " MathContext.DECIMAL128");
     }
     long sign = decimal.signum();
     BigInteger digits =
         decimal.unscaledValue().multiply(BigInteger.TEN.pow(DIGITS_MAX - decimal.precision()));
-    BigInteger[] halves = digits.divideAndRemainder(BigInteger.valueOf(HALF)); // both have the sign
+    BigInteger[] halves = digits.divideAndRemainder(BigInteger.valueOf(HALF)); // both are signed
     return Value.of(
         List.of(
             Value.of(sign),
@@ -71,7 +76,7 @@ public final class DecimalContent {
             Value.of((long) decimal.scale())));
   }
 
-  /** Returns true if this is the content of a decimal. */
+  /** Returns true if a value is a valid encoding of a decimal. */
   static boolean is(Value content) {
     if (!(content instanceof Value.ListValue list) || list.values().size() != PARTS) {
       return false;
@@ -95,7 +100,7 @@ public final class DecimalContent {
     return areDigits && endsAt(part(content, POINT) * sign + scale, first, last);
   }
 
-  /** True if all behind so many digits is 0. */
+  /** Returns true if all digits after the first {@code precision} digits are 0. */
   private static boolean endsAt(long precision, long first, long last) {
     if (precision < 1 || precision > DIGITS_MAX) {
       return false;
@@ -113,7 +118,7 @@ public final class DecimalContent {
     return power;
   }
 
-  /** Returns the decimal of what {@link #is} its content. */
+  /** Decodes a decimal from a value for which {@link #is} returns true. */
   static BigDecimal read(Value content) {
     long sign = part(content, SIGN);
     int scale = (int) part(content, SCALE);
@@ -128,7 +133,7 @@ public final class DecimalContent {
     return new BigDecimal(digits.divide(BigInteger.TEN.pow(DIGITS_MAX - precision)), scale);
   }
 
-  /** Compares what two decimals are worth, by their contents. */
+  /** Compares two encoded decimals by numeric value. */
   static int compare(Value left, Value right) {
     int order = 0;
     for (int i = 0; i < SCALE && order == 0; i++) {

@@ -6,9 +6,10 @@ import java.util.Comparator;
 import java.util.Map;
 
 /**
- * The total order of values by which a database filters and sorts: that of {@link ValueOrder}, but
- * decimals stand among the numbers, by what they are worth, and behind all else UUIDs, ObjectIds,
- * dates, and what is only carried. For any number of threads.
+ * The total order of values that a database uses to filter and sort. The order is that of {@link
+ * ValueOrder}, with two differences. Decimals are ordered among the other numbers by numeric value.
+ * UUIDs, ObjectIds, dates and opaque typed values sort after all other values, in that order.
+ * Thread-safe.
  */
 public final class DocumentOrder implements Comparator<Value> {
   public static final DocumentOrder INSTANCE = new DocumentOrder();
@@ -19,7 +20,11 @@ public final class DocumentOrder implements Comparator<Value> {
 
   private DocumentOrder() {}
 
-  /** As {@link ValueOrder#bracket}: only values of one bracket are less or greater in a filter. */
+  /**
+   * Returns the type bracket of a value, which is the rank of its type in this order. The method
+   * extends {@link ValueOrder#bracket} to typed values. In a filter, a value is only less or
+   * greater than values of the same bracket.
+   */
   static int bracket(Value value) {
     if (value.kind() != Value.Kind.MAP) {
       return ValueOrder.bracket(value);

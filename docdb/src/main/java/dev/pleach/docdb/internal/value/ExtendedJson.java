@@ -18,8 +18,9 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
- * The objects by which JSON says what it has no form for. MongoDB's Extended JSON v2 is read in
- * both of its modes and written relaxed; {@code $bytes} and {@code $link} are ours.
+ * Converts typed values to and from the JSON objects that represent types which plain JSON lacks.
+ * Both modes of MongoDB's Extended JSON v2 are read, and the relaxed mode is written. {@code
+ * $bytes} and {@code $link} are extensions of Pleach.
  *
  * @see <a
  *     href="https://github.com/mongodb/specifications/blob/master/source/extended-json.md">Extended
@@ -34,7 +35,10 @@ public final class ExtendedJson {
   private static final String DOUBLE = "$numberDouble";
   private static final String DECIMAL = "$numberDecimal";
 
-  /** Longest text of a number: the least decimal of MongoDB, written without an exponent. */
+  /**
+   * The maximum length of a number string, which is enough for MongoDB's smallest decimal written
+   * without an exponent.
+   */
   private static final int NUMBER_CHARS_MAX = 6_300;
 
   private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,19}");
@@ -45,7 +49,7 @@ public final class ExtendedJson {
       Pattern.compile("([0-9a-f]{8})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{4})-?([0-9a-f]{12})");
   private static final Pattern OBJECT_ID_TEXT = Pattern.compile("[0-9a-f]{24}");
 
-  /** The first moment of the year 10000. */
+  /** The start of the year 10000, in milliseconds since the epoch. */
   private static final long YEAR_10000_MILLIS = 253_402_300_800_000L;
 
   private static final Map<String, Function<Value, Value>> READERS = new LinkedHashMap<>();
@@ -68,9 +72,11 @@ public final class ExtendedJson {
   private ExtendedJson() {}
 
   /**
-   * Returns the value that the entries of an object stand for; empty if they are plain fields.
+   * Returns the value that the entries of a JSON object represent, or empty if the entries are
+   * plain fields.
    *
-   * @throws IllegalArgumentException naming what is wrong in an object that names a type
+   * @throws IllegalArgumentException if the object names a type but is malformed; the message
+   *     describes the problem
    */
   public static Optional<Value> read(Map<String, Value> entries) {
     for (Map.Entry<String, Value> entry : entries.entrySet()) {
@@ -85,14 +91,14 @@ public final class ExtendedJson {
         }
         if (!TypedValue.CARRIED_TOGETHER.contains(entries.keySet())) {
           throw new IllegalArgumentException(
-              name + " stands alone in its object, got " + entries.keySet());
+              name + " must be the only field in its object, got " + entries.keySet());
         }
       }
     }
     return Optional.empty();
   }
 
-  /** Returns the fields by which a map is printed. */
+  /** Returns the JSON fields with which a map or a typed value is written. */
   static Map<String, Value> written(Value.MapValue value) {
     return switch (TypedValue.type(value)) {
       case DATE -> Map.of(TypedValue.DATE, written(TypedValue.instant(value).orElseThrow()));
@@ -108,7 +114,10 @@ public final class ExtendedJson {
     return Value.of(content.orElseThrow().toString());
   }
 
-  /** Only the years from 1970 to 9999 are written as text, says the specification. */
+  /**
+   * Returns the JSON form of a date. The specification allows a string only for the years 1970 to
+   * 9999.
+   */
   private static Value written(Instant date) {
     long millis = date.toEpochMilli();
     return millis >= 0 && millis < YEAR_10000_MILLIS
@@ -129,12 +138,14 @@ public final class ExtendedJson {
     throw wrong(name, wanted, value);
   }
 
-  /** One text for one value: bits beyond the last byte would make a second spelling of it. */
+  /**
+   * Decodes canonical base64. Non-zero bits after the last byte are rejected, because they would
+   * give one value a second spelling.
+   */
   private static byte[] base64(String text) {
     byte[] bytes = Base64.getDecoder().decode(text);
     if (!Base64.getEncoder().encodeToString(bytes).equals(text)) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not the base64 of any bytes, with padding");
+      throw new IllegalArgumentException("'" + text + "' is not canonical base64 with padding");
     }
     return bytes;
   }
@@ -151,10 +162,14 @@ public final class ExtendedJson {
     if (TypedValue.is(typed)) {
       return typed;
     }
-    throw wrong(name, "what is stored under it; write {\"$numberDecimal\": \"12.50\"}", value);
+    throw wrong(
+        name, "the stored encoding of a decimal; write {\"$numberDecimal\": \"12.50\"}", value);
   }
 
-  /** Plain bytes and UUIDs have types of their own here; other subtypes are carried. */
+  /**
+   * Reads a {@code $binary} value. Generic bytes and UUIDs are converted to their own types. Other
+   * subtypes are stored as opaque values.
+   */
   private static Value binary(Value value) {
     String wanted = "{\"base64\": \"...\", \"subType\": \"00\"}";
     Map<String, Value> parts =
@@ -174,7 +189,10 @@ public final class ExtendedJson {
     };
   }
 
-  /** As mongoexport wrote it up to version 4.0: {@code {"$binary": "AQL/", "$type": "00"}}. */
+  /**
+   * Reads the legacy form that mongoexport wrote up to version 4.0: {@code {"$binary": "AQL/",
+   * "$type": "00"}}.
+   */
   private static Value formerBinary(Map<String, Value> entries) {
     Value bytes = entries.getOrDefault(BINARY, Value.NULL);
     Value subType = entries.getOrDefault("$type", Value.NULL);
@@ -182,7 +200,7 @@ public final class ExtendedJson {
   }
 
   private static Value whole(String name, Value value, long least, long greatest) {
-    String wanted = "a whole number from " + least + " to " + greatest + " as text";
+    String wanted = "an integer from " + least + " to " + greatest + " as a string";
     String text = text(name, value, wanted);
     BigDecimal number =
         WHOLE.matcher(text).matches() ? new BigDecimal(text) : BigDecimal.valueOf(0.5);
@@ -192,7 +210,7 @@ public final class ExtendedJson {
         return Value.of(whole);
       }
     } catch (ArithmeticException e) {
-      // Told below, as what is no number is.
+      // Reported below, in the same way as a string that is not a number.
     }
     throw wrong(name, wanted, value);
   }
@@ -202,7 +220,7 @@ public final class ExtendedJson {
   }
 
   private static Value real(Value value) {
-    String wanted = "a number as text";
+    String wanted = "a number as a string";
     String text = text(DOUBLE, value, wanted);
     if (NOT_FINITE.matcher(text).matches()) {
       return carried(DOUBLE, value);
@@ -213,9 +231,12 @@ public final class ExtendedJson {
     return TypedValue.real(Double.parseDouble(text));
   }
 
-  /** What {@link BigDecimal} cannot say is carried: infinities, NaN, and a zero below zero. */
+  /**
+   * Reads a decimal. Infinities, NaN and negative zero are stored as opaque values, because {@link
+   * BigDecimal} cannot represent them.
+   */
   private static Value decimal(Value value) {
-    String wanted = "a number as text, as in \"12.50\"";
+    String wanted = "a number as a string, as in \"12.50\"";
     String text = text(DECIMAL, value, wanted);
     if (NOT_FINITE.matcher(text).matches()) {
       return carried(DECIMAL, value);

@@ -11,14 +11,14 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /**
- * A dotted path to a field, such as {@code address.city} or {@code items.0.name}: keys of maps, or
- * places in lists counted from 0.
+ * A dotted path to a field, such as {@code address.city} or {@code items.0.name}. Each part is a
+ * map key or a zero-based list index.
  */
 public record FieldPath(List<String> parts) {
-  /** The field that names a document within its collection. */
+  /** The name of the field that identifies a document within its collection. */
   public static final String ID = "_id";
 
-  /** So deep are documents nested. */
+  /** The maximum number of parts in a path, which is the maximum nesting depth of a document. */
   public static final int PARTS_MAX = 60;
 
   static final int CHARS_MAX = 1_024;
@@ -31,16 +31,18 @@ public record FieldPath(List<String> parts) {
   }
 
   /**
-   * Reads a path.
+   * Parses a path.
    *
-   * @throws InvalidQueryException if it is empty or too long, or a part is empty or begins with $
+   * @throws InvalidQueryException if the path is empty or too long, or if a part is empty or begins
+   *     with $
    */
   public static FieldPath parse(String text) {
     return parse(text, part -> false);
   }
 
   /**
-   * As {@link #parse(String)}, of a path in an update, which may have positions, as {@code $[]}.
+   * Parses a path of an update. Unlike {@link #parse(String)}, this method accepts positional
+   * operators such as {@code $[]}.
    */
   public static FieldPath parseUpdated(String text) {
     return parse(text, part -> POSITION.matcher(part).matches());
@@ -66,7 +68,7 @@ public record FieldPath(List<String> parts) {
     return new FieldPath(parts);
   }
 
-  /** Requires that no path is there twice, or leads to what is in another. */
+  /** Verifies that no path occurs twice and that no path is a prefix of another path. */
   public static void requireApart(
       List<FieldPath> paths, BiFunction<FieldPath, FieldPath, InvalidQueryException> failure) {
     Set<List<String>> whole = new HashSet<>();
@@ -85,7 +87,7 @@ public record FieldPath(List<String> parts) {
     }
   }
 
-  /** True if a part of a path stands for elements of a list. */
+  /** Returns true if a path part is a positional operator, which selects elements of a list. */
   public static boolean isPosition(String part) {
     return part.startsWith("$");
   }
@@ -102,7 +104,7 @@ public record FieldPath(List<String> parts) {
     return parts.get(parts.size() - 1);
   }
 
-  /** Returns the place in a list that a part names, if it is one. */
+  /** Parses a path part as a list index. Returns empty if the part is not an index. */
   public static Optional<Integer> index(String part) {
     boolean isIndex =
         part.length() <= INDEX_DIGITS_MAX
@@ -111,7 +113,10 @@ public record FieldPath(List<String> parts) {
     return isIndex ? Optional.of(Integer.valueOf(part)) : Optional.empty();
   }
 
-  /** Returns what is exactly at this path: no list is searched. */
+  /**
+   * Returns the value at exactly this path. A list is accessed only by index, and its elements are
+   * not searched.
+   */
   public Optional<Value> in(Value root) {
     Optional<Value> at = Optional.of(root);
     for (String part : parts) {

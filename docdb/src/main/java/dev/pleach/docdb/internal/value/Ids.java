@@ -6,12 +6,14 @@ import dev.pleach.docdb.InvalidDocumentException;
 import dev.pleach.port.Entropy;
 
 /**
- * The ids of documents within a collection: text of 1 to {@value #TEXT_CHARS_MAX} characters, bytes
- * of as many, a whole number, a UUID, an ObjectId or a date.
+ * Generates and validates the ids of documents within a collection. An id is a string of 1 to
+ * {@value #TEXT_CHARS_MAX} characters, a byte string with the same limits, an integer, a UUID, an
+ * ObjectId or a date.
  *
- * <p>A generated id is text: 12 random bytes in base32, 20 characters. It is text because people
- * pass ids through JSON, shells and URLs; and holds no time, since no clock may enter what is
- * hashed. Among a thousand million documents the odds of two equal ones are one in 10^11.
+ * <p>A generated id is a string of 20 characters that encodes 12 random bytes in base32. The id is
+ * a string because people pass ids through JSON, shells and URLs. The id contains no timestamp,
+ * because hashed data must not depend on a clock. Among one billion documents, the probability of a
+ * collision is one in 10^11.
  */
 public final class Ids {
   static final int TEXT_CHARS_MAX = 1_024;
@@ -33,7 +35,7 @@ public final class Ids {
       case MAP ->
           switch (TypedValue.type(id)) {
             case UUID, OBJECT_ID, DATE -> true;
-            default -> false; // of decimals 1.5 and 1.50 are equal, and two names
+            default -> false; // The decimals 1.5 and 1.50 are equal, but would name two documents.
           };
       default -> false;
     };
@@ -46,11 +48,11 @@ public final class Ids {
   public static Value require(Value id) {
     if (!isValid(id)) {
       throw new InvalidDocumentException(
-          "an _id is text or bytes of 1 to "
+          "an _id must be a string or bytes of length 1 to "
               + TEXT_CHARS_MAX
-              + ", a whole number, a UUID, an ObjectId or a date, got "
+              + ", an integer, a UUID, an ObjectId or a date, got "
               + JsonText.shown(id)
-              + "; leave it out to have one made");
+              + "; omit the _id to have one generated");
     }
     return id;
   }

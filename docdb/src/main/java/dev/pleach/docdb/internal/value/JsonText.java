@@ -11,9 +11,12 @@ import java.io.UncheckedIOException;
 import java.util.Base64;
 import java.util.Map;
 
-/** Values as JSON, in the form that {@link ExtendedJson} reads. */
+/** Formats values as JSON, in the form that {@link ExtendedJson} reads. */
 public final class JsonText {
-  /** Numbers have the fewest digits that mean them, on every JDK. */
+  /**
+   * Writes each float with the fewest digits that identify it, so the output is the same on every
+   * JDK.
+   */
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
 
@@ -21,7 +24,10 @@ public final class JsonText {
 
   private JsonText() {}
 
-  /** Returns the JSON of a value on one line: {@code _id} first, then keys in canonical order. */
+  /**
+   * Returns the JSON of a value on one line, with {@code _id} first and the other keys in canonical
+   * order.
+   */
   public static String of(Value value) {
     StringWriter text = new StringWriter();
     try (JsonGenerator generator = FACTORY.createGenerator(text)) {
@@ -32,7 +38,7 @@ public final class JsonText {
     return text.toString();
   }
 
-  /** Returns the beginning of it, for messages. */
+  /** Returns the JSON of a value for use in a message, truncated if the JSON is long. */
   public static String shown(Value value) {
     String json = of(value);
     return json.length() <= SHOWN_CHARS_MAX ? json : json.substring(0, SHOWN_CHARS_MAX - 3) + "...";

@@ -4,19 +4,22 @@ import dev.pleach.dag.Value;
 import java.util.Arrays;
 
 /**
- * Keys from one on, up to all that begin with another; both made of parts of {@link OrderedKey}.
+ * A range of index keys, from a first key up to and including all keys with a given prefix. Both
+ * bounds consist of {@link OrderedKey} parts.
  *
- * @param from the first
- * @param to what the last ones begin with
+ * @param from the first key in the range
+ * @param to the prefix of the last keys in the range
  */
-@SuppressWarnings("ArrayRecordComponent") // handed to the reader, never compared
+@SuppressWarnings(
+    "ArrayRecordComponent") // The arrays are only passed to the reader, and ranges are never
+// compared.
 public record KeyRange(byte[] from, byte[] to) {
-  /** Returns the range of what begins with these bytes. */
+  /** Returns the range of all keys that have the given prefix. */
   public static KeyRange of(byte[] prefix) {
     return new KeyRange(prefix, prefix);
   }
 
-  /** Returns a range in which all values are for which a comparison may hold. */
+  /** Returns a range that contains every value for which a comparison can be true. */
   public static KeyRange of(Comparison comparison, Value operand) {
     byte[] part = OrderedKey.of(operand);
     byte[] bracket = OrderedKey.bracketOf(operand);
@@ -27,12 +30,15 @@ public record KeyRange(byte[] from, byte[] to) {
     };
   }
 
-  /** Returns the range behind these bytes. */
+  /** Returns this range with a prefix prepended to both bounds. */
   public KeyRange behind(byte[] prefix) {
     return new KeyRange(OrderedKey.join(prefix, from), OrderedKey.join(prefix, to));
   }
 
-  /** Returns the part that two ranges share; nothing is in it if its beginning lies behind it. */
+  /**
+   * Returns the intersection of two ranges. The intersection is empty if its start lies after its
+   * end.
+   */
   public KeyRange and(KeyRange other) {
     byte[] first = Arrays.compareUnsigned(from, other.from) >= 0 ? from : other.from;
     return new KeyRange(first, isBehind(to, other.to) ? other.to : to);
@@ -42,7 +48,7 @@ public record KeyRange(byte[] from, byte[] to) {
     return Arrays.equals(from, to);
   }
 
-  /** Returns true if a key lies behind the range. */
+  /** Returns true if a key sorts after the end of this range. */
   public boolean isBefore(byte[] key) {
     return isBehind(key, to);
   }

@@ -8,20 +8,22 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * Values as bytes that are ordered as they are, for keys of indexes.
+ * Encodes values as bytes that sort in the same order as the values, for use in index keys.
  *
- * <p>A <em>part</em> stands for one value: a byte for its bracket, then its content, then 00. In
- * the content 00 is written 01 01, and 01 is written 01 02, so parts can follow each other. What is
- * too long, and a map or list, is <em>cut</em>: the part ends in 01 FF, and it is the last one of
- * its key. Values with equal cut parts may differ, so whoever needs their order compares them
- * themselves; all others stand in the order of their parts.
+ * <p>A <em>part</em> encodes one value: one byte for the type bracket, then the content, then 00.
+ * In the content, 00 is escaped as 01 01 and 01 is escaped as 01 02, so parts can be concatenated.
+ * The part of a map, a list or a value that is too long is <em>truncated</em>: the part ends in 01
+ * FF and is the last part of its key. Values with equal truncated parts may differ, so a caller
+ * that needs their order must compare the values themselves. All other values sort in the order of
+ * their parts.
  *
- * <p>A number is the greatest 64-bit float that is not above it, with its sign bit turned (all bits
- * of a negative one), and what is left above that (2 bytes), without the zeros at the end. A
- * decimal that lies between what these can say has all of them, and is cut.
+ * <p>A number is encoded as the greatest 64-bit float that does not exceed the number, with the
+ * sign bit inverted (all bits, if the float is negative), followed by the remainder above that
+ * float (2 bytes). Trailing zero bytes are omitted. A decimal that this encoding cannot represent
+ * exactly uses all of these bytes, and its part is truncated.
  */
 public final class OrderedKey {
-  /** Longest content that is not cut. */
+  /** The maximum length of content that is not truncated. */
   private static final int CONTENT_BYTES_MAX = 200;
 
   private static final int NUMBER_BYTES = Long.BYTES + Short.BYTES;
@@ -32,17 +34,17 @@ public final class OrderedKey {
   private static final byte ESCAPE = 1;
   private static final byte CUT = (byte) 0xff;
 
-  /** Longest part: each byte of content may take two. */
+  /** The maximum length of a part. Escaping can double each byte of the content. */
   private static final int PART_BYTES_MAX = 2 * CONTENT_BYTES_MAX + 3;
 
   private static final int KEY_BYTES_MAX = 900;
 
-  /** The range of all values. */
+  /** The range that contains all values. */
   public static final KeyRange ANY = new KeyRange(new byte[] {BRACKET}, new byte[] {BRACKET + 0xf});
 
   private OrderedKey() {}
 
-  /** Returns the part of a value. */
+  /** Encodes a value as one key part. */
   public static byte[] of(Value value) {
     ByteArrayOutputStream out = new ByteArrayOutputStream(24);
     out.write(bracket(value));
@@ -64,7 +66,10 @@ public final class OrderedKey {
     return out.toByteArray();
   }
 
-  /** Returns what all parts of a value's bracket begin with, and no others. */
+  /**
+   * Returns the prefix that all parts in the type bracket of a value share, and that no other part
+   * has.
+   */
   static byte[] bracketOf(Value value) {
     return new byte[] {(byte) bracket(value)};
   }
@@ -73,7 +78,7 @@ public final class OrderedKey {
     return BRACKET + DocumentOrder.bracket(value);
   }
 
-  /** Returns false if other values of the bracket may have the same content. */
+  /** Returns false if other values of the same type bracket can have the same content. */
   private static boolean isWhole(Value value, byte[] content) {
     return switch (value.kind()) {
       case LIST -> false;
@@ -104,20 +109,26 @@ public final class OrderedKey {
     };
   }
 
-  /** One byte more than fits says that there is more. */
+  /**
+   * Encodes a string as UTF-8. A long string is shortened, but stays at least one byte over the
+   * limit so that the part is marked as truncated.
+   */
   private static byte[] text(String text) {
     boolean isLong = text.length() > CONTENT_BYTES_MAX + 1;
     String head = isLong ? text.substring(0, CONTENT_BYTES_MAX + 1) : text;
-    // Half of a pair at the end becomes '?', behind the bytes that count.
+    // A split surrogate pair at the end becomes '?', which lies after the bytes that are used.
     return head.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** Returns as many bytes as there can be for a decimal that lies between what these can say. */
+  /**
+   * Encodes a number. The result has the full length if the number is a decimal that the encoding
+   * cannot represent exactly.
+   */
   private static byte[] number(Value value) {
     double below;
     BigDecimal more = BigDecimal.ZERO;
     if (value instanceof Value.Float64 number) {
-      below = number.value() + 0.0; // -0.0 is worth what 0.0 is
+      below = number.value() + 0.0; // -0.0 must equal 0.0
     } else {
       BigDecimal exact = TypedValue.number(value).orElseThrow();
       below = floor(exact);
@@ -139,7 +150,7 @@ public final class OrderedKey {
     return Arrays.copyOf(all, length);
   }
 
-  /** Returns the greatest float that is not above a number. */
+  /** Returns the greatest double that does not exceed a number. */
   private static double floor(BigDecimal exact) {
     double near = exact.doubleValue();
     if (Double.isInfinite(near)) {
@@ -149,24 +160,30 @@ public final class OrderedKey {
   }
 
   /**
-   * Returns true if a part may follow so many bytes; else it is {@link #cut}, however short it is,
-   * since keys would not be in order otherwise.
+   * Returns true if a complete part may follow a key prefix of the given length. Otherwise the
+   * caller must {@link #cut} the next part, however short the part is, because the keys would not
+   * sort correctly if only some parts were truncated.
    */
   public static boolean hasRoom(int bytes) {
     return bytes + PART_BYTES_MAX <= KEY_BYTES_MAX;
   }
 
-  /** Returns a part that is cut where its content begins. */
+  /**
+   * Returns a part that is truncated directly after its type bracket, so that it has no content.
+   */
   public static byte[] cut(byte[] part) {
     return new byte[] {part[0], ESCAPE, CUT};
   }
 
-  /** Returns true if the last part of a key is cut. */
+  /** Returns true if the last part of a key is truncated. */
   public static boolean isCut(byte[] key) {
     return key.length > 1 && key[key.length - 1] == CUT && key[key.length - 2] == ESCAPE;
   }
 
-  /** Returns where so many parts end that begin at a place; the end of the key if one is cut. */
+  /**
+   * Returns the offset after the given number of parts, starting at offset {@code from}. Returns
+   * the length of the key if one of these parts is truncated.
+   */
   public static int end(byte[] key, int from, int parts) {
     int at = from;
     for (int part = 0; part < parts && at < key.length; part++) {
@@ -178,7 +195,10 @@ public final class OrderedKey {
     return at;
   }
 
-  /** Returns the first key behind all that begin with these bytes, not all of which are FF. */
+  /**
+   * Returns the first key that sorts after all keys with the given prefix. The prefix must not
+   * consist only of FF bytes.
+   */
   public static byte[] behind(byte[] prefix) {
     int length = prefix.length;
     while (prefix[length - 1] == CUT) {
@@ -189,7 +209,7 @@ public final class OrderedKey {
     return next;
   }
 
-  /** Returns the first key behind this one. */
+  /** Returns the first key that sorts after the given key. */
   public static byte[] next(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }

@@ -9,18 +9,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The values that a path finds in a document, and whether a map on the way lacked the key.
+ * The values that a path matches in a document, and whether a key was missing along the path.
  *
- * <p>A list on the way is entered by number, and each map in it by key. Both routes may come to the
- * same place, so places are counted once; else a document made for it would cost exponential time.
+ * <p>A list along the path is entered by index, and each map in the list is entered by key. Both
+ * routes can reach the same value, so each value is visited only once. Otherwise a crafted document
+ * would take exponential time.
  *
- * @param values the values at the ends
- * @param isLacking whether some map, or some scalar in the place of a map, had nothing for the next
- *     part
+ * @param values the values at the end of the path
+ * @param isLacking whether some map, or a scalar where a map was expected, had no value for the
+ *     next part of the path
  */
 public record PathValues(List<Value> values, boolean isLacking) {
   public static PathValues of(FieldPath path, Value root) {
-    if (path.parts().size() == 1 && root instanceof Value.MapValue) { // most paths are fields
+    if (path.parts().size() == 1 && root instanceof Value.MapValue) { // Most paths have one part.
       Optional<Value> field = FieldPath.step(root, path.parts().get(0));
       return new PathValues(field.isPresent() ? List.of(field.get()) : List.of(), field.isEmpty());
     }
@@ -35,12 +36,15 @@ public record PathValues(List<Value> values, boolean isLacking) {
     return new PathValues(at, isLacking);
   }
 
-  /** True if a value has fields; a date has none, though it is a map. */
+  /**
+   * Returns true if a value is an object with fields. A typed value such as a date is not an
+   * object, although it is stored as a map.
+   */
   public static boolean isObject(Value value) {
     return value instanceof Value.MapValue && !TypedValue.is(value);
   }
 
-  /** One part of a path, taken from everywhere at once. */
+  /** Applies one part of a path to all values that have been reached so far. */
   private static final class Step {
     private final String part;
     private final List<Value> next = new ArrayList<>();

@@ -9,8 +9,9 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * What {@code $mod} asks: whether a number, divided by another, leaves a third. What all three have
- * behind the point is left out, and the remainder has the sign of the number.
+ * Implements the {@code $mod} filter operator, which tests whether a number divided by a divisor
+ * leaves a given remainder. The fractional parts of all three numbers are discarded, and the
+ * remainder has the sign of the tested number.
  */
 public final class Remainder {
   private Remainder() {}

@@ -10,10 +10,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The names of types that {@code $type} takes: those of MongoDB, and {@code link}, {@code uuid}.
+ * Implements the type names of the {@code $type} operator, which are MongoDB's names plus {@code
+ * link} and {@code uuid}.
  */
 public final class TypeNames {
-  /** For each name the names that {@link #of} gives to what it means. */
+  /**
+   * Maps each accepted name to the set of types that the name matches, as {@link #of} names those
+   * types.
+   */
   private static final Map<String, Set<String>> MEANINGS = new TreeMap<>();
 
   static {
@@ -47,7 +51,7 @@ public final class TypeNames {
 
   private TypeNames() {}
 
-  /** Reads a name, or a list of names of which one is enough. */
+  /** Parses a type name, or a list of alternative type names, into a predicate. */
   public static Predicate<Value> test(Value operand) {
     List<Value> names = operand instanceof Value.ListValue list ? list.values() : List.of(operand);
     Set<String> wanted = new TreeSet<>();
@@ -98,7 +102,7 @@ public final class TypeNames {
       case "$regularExpression" -> "regex";
       case "$dbPointer", "$maxKey", "$minKey", "$symbol", "$timestamp", "$undefined" ->
           names.iterator().next().substring(1);
-      default -> "object"; // a reference to a document, which is a convention and no type
+      default -> "object"; // A document reference is a convention, not a type.
     };
   }
 }

@@ -3,7 +3,10 @@ package dev.pleach.docdb.internal.value;
 import dev.pleach.dag.Value;
 import java.util.Map;
 
-/** The numbers by which MongoDB names types; only those that have a name here are of use. */
+/**
+ * Translates MongoDB's numeric type codes to type names. Only the codes of types that Pleach
+ * supports by name are included.
+ */
 public final class TypeNumbers {
   private static final Map<Long, String> NAMES =
       Map.ofEntries(
@@ -27,7 +30,7 @@ public final class TypeNumbers {
 
   private TypeNumbers() {}
 
-  /** Returns the name that a number stands for, and anything else as it is. */
+  /** Returns the type name for a known numeric code, and returns any other value unchanged. */
   static Value named(Value type) {
     String name =
         type instanceof Value.Int number && number.isInt64() ? NAMES.get(number.int64()) : null;

@@ -11,21 +11,23 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Values of types that blocks have no kind for: dates, decimals, UUIDs, ObjectIds, and what else
- * MongoDB's Extended JSON can say. Each is a map whose names begin with {@code $}, as in {@code
- * {"$date": milliseconds}}; but it is one value, which is written, compared and merged as a whole.
- * {@link ExtendedJson} says how they are read and printed.
+ * Creates and reads the typed values for which the block encoding has no native kind: dates,
+ * decimals, UUIDs, ObjectIds and the other types of MongoDB's Extended JSON.
+ *
+ * <p>A typed value is stored as a map whose keys begin with {@code $}, as in {@code {"$date":
+ * milliseconds}}. The map is nevertheless one value, which is written, compared and merged
+ * atomically. {@link ExtendedJson} defines how typed values are parsed and printed.
  */
 public final class TypedValue {
-  /** What a value is. */
+  /** The type of a value. */
   public enum Type {
-    /** A value of one of the kinds that blocks have. */
+    /** A value of a kind that the block encoding supports natively. */
     PLAIN,
     DECIMAL,
     UUID,
     OBJECT_ID,
     DATE,
-    /** Something that is kept as it came, and that nobody here works with. */
+    /** A value that is stored unchanged and that queries and updates do not interpret. */
     CARRIED
   }
 
@@ -35,7 +37,9 @@ public final class TypedValue {
   static final String DATE = "$date";
   public static final String ATTACHMENT = "$attachment";
 
-  /** The types that are carried, and the kind of what stands under their name. */
+  /**
+   * The names of the opaque types, each with the kind of the value that is stored under the name.
+   */
   static final Map<String, Value.Kind> CARRIED =
       Map.ofEntries(
           Map.entry(ATTACHMENT, Value.Kind.MAP),
@@ -51,7 +55,10 @@ public final class TypedValue {
           Map.entry("$timestamp", Value.Kind.MAP),
           Map.entry("$undefined", Value.Kind.BOOL));
 
-  /** Carried as well: code with its variables, and references to documents. */
+  /**
+   * The key sets of the opaque types that have several keys: code with its variables, and document
+   * references.
+   */
   static final Set<Set<String>> CARRIED_TOGETHER =
       Set.of(Set.of("$code", "$scope"), Set.of("$ref", "$id"), Set.of("$ref", "$id", "$db"));
 
@@ -61,7 +68,10 @@ public final class TypedValue {
 
   private TypedValue() {}
 
-  /** Returns true if a map is one value, and no fields. */
+  /**
+   * Returns true if a value is a map that represents one typed value, and not an object with
+   * fields.
+   */
   public static boolean is(Value value) {
     return type(value) != Type.PLAIN;
   }
@@ -108,7 +118,7 @@ public final class TypedValue {
     return Value.of(Map.of(name, content));
   }
 
-  /** Returns what stands under the name of a typed value. */
+  /** Returns the value that is stored under the type name of a typed value. */
   public static Value content(Value typed) {
     return ((Value.MapValue) typed).entries().values().iterator().next();
   }
@@ -116,13 +126,14 @@ public final class TypedValue {
   // ---------------------------------------------------------------- floats
 
   /**
-   * Returns a float, or the integer that it is: JavaScript runtimes cannot tell the two apart.
+   * Converts a double to a value. A double without a fractional part becomes an integer, because
+   * JavaScript runtimes cannot distinguish the two.
    *
-   * @throws InvalidDocumentException if it is not finite
+   * @throws InvalidDocumentException if the double is not finite
    */
   public static Value real(double value) {
     if (!Double.isFinite(value)) {
-      throw new InvalidDocumentException("a document cannot hold the number " + value);
+      throw new InvalidDocumentException("a document cannot contain the number " + value);
     }
     return Math.rint(value) == value && value >= -INT64_END && value < INT64_END
         ? Value.of((long) value)
@@ -132,16 +143,16 @@ public final class TypedValue {
   // ---------------------------------------------------------------- dates
 
   /**
-   * Returns a date; what is finer than a millisecond is cut off.
+   * Returns a date value, truncated to milliseconds.
    *
-   * @throws InvalidDocumentException if it is too far from 1970
+   * @throws InvalidDocumentException if the date is too far from 1970
    */
   public static Value date(Instant at) {
     try {
       return date(at.toEpochMilli());
     } catch (ArithmeticException e) {
       throw new InvalidDocumentException(
-          "the date " + at + " is too far from 1970 for 64 bits of milliseconds; leave it out");
+          "the date " + at + " is too far from 1970 for 64 bits of milliseconds; omit the date");
     }
   }
 
@@ -158,15 +169,19 @@ public final class TypedValue {
   // ---------------------------------------------------------------- decimals
 
   /**
-   * Returns a decimal with all its digits, zeros at the end among them.
+   * Returns a decimal value that preserves all digits, including trailing zeros.
    *
-   * @throws InvalidDocumentException if it has more digits or a greater exponent than MongoDB's
+   * @throws InvalidDocumentException if the decimal has more digits or a larger exponent than
+   *     MongoDB supports
    */
   public static Value decimal(BigDecimal decimal) {
     return of(DECIMAL, DecimalContent.of(decimal));
   }
 
-  /** Returns the exact worth of any number. */
+  /**
+   * Returns the exact numeric value of an integer, a float or a decimal, and empty for any other
+   * value.
+   */
   public static Optional<BigDecimal> number(Value value) {
     if (value instanceof Value.Int whole) {
       return Optional.of(new BigDecimal(whole.big()));
@@ -179,7 +194,10 @@ public final class TypedValue {
         : Optional.empty();
   }
 
-  /** As {@link #number}, of a float with those digits that print it. */
+  /**
+   * Returns the numeric value like {@link #number}, except that a float has only the digits with
+   * which it is printed.
+   */
   public static Optional<BigDecimal> printedNumber(Value value) {
     return value instanceof Value.Float64 real
         ? Optional.of(BigDecimal.valueOf(real.value()))
@@ -202,7 +220,7 @@ public final class TypedValue {
     return Optional.of(new UUID(bytes.getLong(), bytes.getLong()));
   }
 
-  /** Returns an ObjectId of its 12 bytes. */
+  /** Returns the ObjectId that consists of the given 12 bytes. */
   public static Value objectId(byte[] bytes) {
     return of(OBJECT_ID, Value.of(bytes));
   }
