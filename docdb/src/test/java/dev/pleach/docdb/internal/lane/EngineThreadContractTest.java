@@ -4,7 +4,10 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.testkit.tck.SchedulerTck;
 import org.junit.jupiter.api.AfterEach;
 
-/** Checks the scheduler that a {@code Pleach} uses by default, with its decorator. */
+/**
+ * Tests the default scheduler of {@code Pleach}, together with its decorator, against the scheduler
+ * contract.
+ */
 class EngineThreadContractTest extends SchedulerTck {
   private final EngineThread thread = new EngineThread();
 

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link EngineThread} runs work on a worker thread and cancels timers. */
 class EngineThreadTest {
   private final CompletableFuture<Void> begun = new CompletableFuture<>();
 

@@ -9,7 +9,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Plain classes stand for what Android's build makes of records. */
+/**
+ * Tests {@link RecordFields} with plain classes that imitate the classes that the Android build
+ * generates for records.
+ */
 class RecordFieldsTest {
   static final class Flat {
     final String city;

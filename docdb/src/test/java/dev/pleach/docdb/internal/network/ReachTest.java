@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Which addresses an invite names. */
+/** Tests which addresses {@link Reach} selects for an invite. */
 class ReachTest {
   private static final ScopeId CATALOGUE = ScopeId.of(new byte[32]);
   private static final PeerId BOB = new PeerId(PublicKey.of(new byte[32]));

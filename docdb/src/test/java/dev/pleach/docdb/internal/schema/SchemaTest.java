@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What each keyword lets through and what not, as JSON Schema 2020-12 says. */
+/** Tests which values each schema keyword accepts and rejects, according to JSON Schema 2020-12. */
 class SchemaTest {
   private static String faults(String schema, Object value) {
     Value.MapValue wanted = json("{'properties':{'v':" + schema + "}}");
@@ -37,7 +37,7 @@ class SchemaTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        // schema | fits | does not
+        // schema | valid value | invalid value
         "{'type':'integer'} | 1 | 1.5",
         "{'type':'number'} | 1.5 | '1'",
         "{'type':['string','null']} | null | 1",
@@ -134,7 +134,10 @@ class SchemaTest {
         .hasToString("['of.0.of.0.n': expected a value, got nothing]");
   }
 
-  /** Each level doubles what is looked at, unless what was found is kept. */
+  /**
+   * Checks that results are cached. Without the cache, each level of the document would double the
+   * work.
+   */
   @Test
   void ref_toItselfInTwoPlaces_takesNoMoreTimeThanTheDocumentIsLong() {
     DocumentSchema schema =
@@ -164,19 +167,19 @@ class SchemaTest {
       delimiter = '|',
       quoteCharacter = '`',
       value = {
-        "{'requierd':['a']} | 'requierd' is not known",
-        "{'$jsonSchema':{}} | write what stands within it",
+        "{'requierd':['a']} | 'requierd' is not supported",
+        "{'$jsonSchema':{}} | write the schema without the $jsonSchema wrapper",
         "{'properties':{'a':{'unevaluatedProperties':false}}} | at #/properties/a: ",
         "{'type':'text'} | string",
         "{'required':true} | required takes a list, got true",
         "{'exclusiveMinimum':true} | exclusiveMinimum takes a number",
         "{'items':[{}]} | prefixItems",
-        "{'minLength':-1} | from 0 on",
-        "{'multipleOf':0} | above 0",
+        "{'minLength':-1} | a non-negative integer",
+        "{'multipleOf':0} | greater than 0",
         "{'pattern':'(?=a)'} | no lookahead",
-        "{'anyOf':[]} | one schema or more",
-        "{'properties':{'a':'string'}} | a schema is an object",
-        "{'$ref':'#/$defs/b'} | which is not there",
+        "{'anyOf':[]} | at least one schema",
+        "{'properties':{'a':'string'}} | a schema must be an object",
+        "{'$ref':'#/$defs/b'} | which does not exist",
         "{'$ref':'other.json'} | within this one",
       })
   void wrongSchema_isRefusedWithThePlace(String schema, String message) {

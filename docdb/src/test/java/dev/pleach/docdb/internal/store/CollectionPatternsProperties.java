@@ -15,8 +15,15 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
+/**
+ * Tests the matching and the key ranges of {@link CollectionPatterns} with random patterns and
+ * names.
+ */
 class CollectionPatternsProperties {
-  /** Beginnings around the lengths at which keys and ranges are cut. */
+  /**
+   * Provides prefixes whose lengths are close to the lengths at which keys and ranges are
+   * truncated.
+   */
   @Provide
   Arbitrary<String> beginnings() {
     return Arbitraries.of("", "\u20ac".repeat(80), "x" + "\ud83d\ude00".repeat(60), "x".repeat(63));

@@ -24,6 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
+/**
+ * Tests when the hooks of {@link EditHooks} run, and how a failing hook affects a request or a
+ * transaction.
+ */
 class EditHooksTest {
   private static final Path FIELD = Path.of("n");
 

@@ -14,7 +14,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** Whatever a stranger sends as a pattern is read or refused, and never larger than it seems. */
+/**
+ * Tests that any pattern from an untrusted source is either compiled or rejected, and that its size
+ * is never underestimated.
+ */
 class TextPatternProperties {
   @Provide
   Arbitrary<String> patterns() {
@@ -69,11 +72,11 @@ class TextPatternProperties {
       assertThat(Pattern.compile(pattern).programSize())
           .isLessThanOrEqualTo((int) (4 * PatternTokens.states(pattern) + 4));
     } catch (PatternSyntaxException e) {
-      // refused, so it takes no room
+      // A rejected pattern uses no memory.
     }
   }
 
-  /** Without white space and comments the option changes nothing. */
+  /** Checks that option x does not change a pattern that has no white space and no comments. */
   @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
   void withoutSpace_patternWithoutAny_isThatPattern(@ForAll("patterns") String pattern) {
     Assume.that(pattern.chars().noneMatch(c -> c == ' ' || c == '#' || c == '\n'));

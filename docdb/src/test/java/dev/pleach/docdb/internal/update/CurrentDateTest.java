@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
+/** Tests which time is visible after sequential and concurrent {@code $currentDate} updates. */
 class CurrentDateTest {
   private final Copy hers = new Copy(1);
   private final Copy his = new Copy(2);
@@ -28,10 +29,10 @@ class CurrentDateTest {
     assertThat(copy.shown().get("at")).hasValue(TypedValue.date(Instant.ofEpochMilli(millis)));
   }
 
-  /** A clock may be set back, and a field may hold a date to come. */
+  /** Covers a clock that is set back, and a field that contains a future date. */
   @Test
   void aLaterCall_showsItsTimeWhateverIsThere() {
-    write(hers, 0); // inserts
+    write(hers, 0); // inserts the document
     for (long millis : new long[] {2_000, 3_000, 1_000, 1_500}) {
       write(hers, millis);
       assertShows(hers, millis);

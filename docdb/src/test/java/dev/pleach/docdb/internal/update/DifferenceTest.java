@@ -19,7 +19,9 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What people change in copies of a document comes together in it. */
+/**
+ * Tests that {@link Difference} merges the changes that were made in separate copies of a document.
+ */
 class DifferenceTest {
   private final Random random = new Random(1);
   private final Copy alice = new Copy(1);
@@ -63,7 +65,10 @@ class DifferenceTest {
     assertThat(sorted(alice.shown())).isEqualTo(sorted(expected));
   }
 
-  /** Which of two that were put into one place comes first is chance. */
+  /**
+   * Sorts the list in a document, because the order of two elements that were concurrently inserted
+   * at the same position is arbitrary.
+   */
   private static Object sorted(Document document) {
     return document
         .list("f")

@@ -18,7 +18,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** What the formatters of {@code java.time} read is read to the same moment, and nothing else. */
+/**
+ * Tests that {@link DateTimeText} accepts exactly the strings that the formatters of {@code
+ * java.time} accept, with the same results.
+ */
 class DateTimeTextTest {
   private static final DateTimeFormatter DATE_TIME =
       new DateTimeFormatterBuilder()

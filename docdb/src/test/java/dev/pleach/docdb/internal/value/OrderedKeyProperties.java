@@ -12,10 +12,13 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
+/**
+ * Tests that the keys of {@link OrderedKey} sort in the same order as the values that they encode.
+ */
 class OrderedKeyProperties {
   private static final BigInteger ALMOST = BigInteger.TWO.pow(64);
 
-  /** Neighbours, where an order is easily wrong. */
+  /** Provides values that are close to each other, where ordering mistakes are most likely. */
   @Provide
   Arbitrary<Value> values() {
     Arbitrary<Value> whole =
@@ -59,7 +62,7 @@ class OrderedKeyProperties {
     byte[] rightPart = OrderedKey.of(right);
     int order = Integer.signum(DocumentOrder.INSTANCE.compare(left, right));
     if (OrderedKey.isCut(leftPart) && Arrays.equals(leftPart, rightPart)) {
-      return; // these are compared themselves
+      return; // Equal truncated parts do not determine the order.
     }
     assertThat(sign(leftPart, rightPart)).isEqualTo(order);
   }

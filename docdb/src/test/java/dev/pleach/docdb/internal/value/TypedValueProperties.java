@@ -15,6 +15,9 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
+/**
+ * Tests the round trip and the order of decimals, and that {@link DocumentOrder} is a total order.
+ */
 class TypedValueProperties {
   private static final BigInteger DIGITS_END = BigInteger.TEN.pow(DecimalContent.DIGITS_MAX);
 
@@ -45,7 +48,10 @@ class TypedValueProperties {
     assertThat(Document.parse(document.toJson())).isEqualTo(document);
   }
 
-  /** Both by what they are worth: the order that decides between bounds, and that of filters. */
+  /**
+   * Checks that both orders compare decimals numerically: the order that merges bounds, and the
+   * order that filters use.
+   */
   @Property
   void twoDecimals_areOrderedByTheirWorth(
       @ForAll("decimals") BigDecimal left, @ForAll("decimals") BigDecimal right) {

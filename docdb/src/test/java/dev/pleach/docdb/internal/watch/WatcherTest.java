@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link Watcher} filters, coalesces and delivers change events. */
 class WatcherTest {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final List<ChangeEvent> heard = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+/** Tests how {@link InsertParts} splits an insert into batches by document count and by size. */
 class InsertPartsTest {
   private final InsertParts<String> parts = new InsertParts<>();
 
