@@ -4,7 +4,7 @@ import dev.pleach.browser.page.EventLoop;
 import dev.pleach.port.ForwardingScheduler;
 import dev.pleach.port.Scheduler;
 
-/** Replaces the engine's thread by the page's event loop. */
+/** Replaces the engine thread with the event loop of the web page. */
 public final class EngineThread implements ForwardingScheduler, AutoCloseable {
   private final EventLoop loop = new EventLoop();
 

@@ -2,17 +2,22 @@ package dev.pleach.browser.instead.dev.pleach.docdb.internal.mapping;
 
 import java.util.Map;
 
-/** A page has no objects of Java classes to store. */
+/**
+ * Replaces the object mapper of docdb with a stub, because a web page has no Java objects to store.
+ */
 public final class ObjectType {
   private ObjectType() {}
 
   public static ObjectType of(Class<?> type) {
-    throw new IllegalArgumentException("no objects of classes here");
+    throw new IllegalArgumentException("objects of Java classes cannot be mapped in a web page");
   }
 
-  /** Names of classes take room. */
+  /**
+   * Returns a fixed description for error messages, because class names would increase the size of
+   * the bundle.
+   */
   public static String name(Object object) {
-    return "thing like this";
+    return "value of this type";
   }
 
   public static boolean isMadeOfFields(Class<?> type) {

@@ -3,12 +3,16 @@ package dev.pleach.browser.instead.dev.pleach.docdb.internal.text;
 import dev.pleach.docdb.InvalidQueryException;
 import java.util.List;
 
-/** A page does not search for words: the tables of Unicode would have to be loaded with it. */
+/**
+ * Replaces the word tokenizer of docdb with a stub that rejects text searches. A real tokenizer
+ * would require the web page to load the Unicode tables.
+ */
 public final class Words {
   private Words() {}
 
   public static List<String> of(String text) {
-    throw new InvalidQueryException("there is no $text in a web page; $regex searches texts");
+    throw new InvalidQueryException(
+        "$text is not supported in a web page; use $regex to search strings");
   }
 
   public static boolean isCharacter(String word) {
