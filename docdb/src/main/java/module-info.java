@@ -1,6 +1,10 @@
 import org.jspecify.annotations.NullMarked;
 
-/** A replicated document database. */
+/**
+ * Provides a peer-to-peer document database with MongoDB-style queries and updates. Each node works
+ * on a local copy of the data, and concurrent changes are merged when nodes sync. Start with {@link
+ * dev.pleach.docdb.Pleach}.
+ */
 @NullMarked
 module dev.pleach.docdb {
   requires static transitive org.jspecify;

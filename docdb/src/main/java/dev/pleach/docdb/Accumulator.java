@@ -6,9 +6,14 @@ import dev.pleach.docdb.internal.aggregate.Fold;
 import java.util.Optional;
 
 /**
- * A field of the documents that {@link Stage#group} gives, and how it follows from the documents of
- * a group. Each method takes the name of that field first; it is not {@code _id} and has no dot. A
- * list at a path is one value: {@link Stage#unwind} it to get at its elements. An immutable value.
+ * Computes one output field of a {@linkplain Stage#group group stage} from the documents of each
+ * group, for example a count or a sum.
+ *
+ * <p>Each factory method takes the name of the output field first. The name must not be {@code _id}
+ * and must not contain a dot. A list at a path is treated as a single value; use {@link
+ * Stage#unwind} first to accumulate its elements.
+ *
+ * <p>Immutable.
  */
 public final class Accumulator {
   private final String field;
@@ -21,47 +26,67 @@ public final class Accumulator {
     this.expression = expression;
   }
 
-  /** The number of documents. */
+  /** Returns an accumulator that counts the documents of the group. */
   public static Accumulator count(String field) {
     Optional<Value> one = Optional.of(Value.of(1L));
     return new Accumulator(field, Fold.Kind.SUM, document -> one);
   }
 
   /**
-   * The sum of the numbers at a path; 0 if there are none. It is exact for whole numbers and
-   * decimals, up to 34 digits, and a decimal if one of them is or 64 bits do not hold it. Floats
-   * are added exactly and rounded once, so their order does not matter.
+   * Returns an accumulator that sums the numbers at a path. The sum is 0 if there are no numbers.
+   *
+   * <p>Integers and decimals are added exactly, up to 34 digits. Their sum is a decimal if any
+   * operand is a decimal or if the sum does not fit into 64 bits. Floating-point numbers are added
+   * exactly and rounded once, so the result does not depend on their order.
    */
   public static Accumulator sum(String field, String path) {
     return new Accumulator(field, Fold.Kind.SUM, Expression.path(path));
   }
 
-  /** The mean of the numbers at a path: a decimal if one of them is, null if there are none. */
+  /**
+   * Returns an accumulator that computes the arithmetic mean of the numbers at a path. The mean is
+   * a decimal if any of the numbers is a decimal, and null if there are no numbers.
+   */
   public static Accumulator avg(String field, String path) {
     return new Accumulator(field, Fold.Kind.AVG, Expression.path(path));
   }
 
-  /** The least value at a path that is not null, by {@link Sort#ofValues}; null if none is. */
+  /**
+   * Returns an accumulator that selects the smallest non-null value at a path, in the order of
+   * {@link Sort#ofValues}. The result is null if there is no such value.
+   */
   public static Accumulator min(String field, String path) {
     return new Accumulator(field, Fold.Kind.MIN, Expression.path(path));
   }
 
-  /** As {@link #min}, the greatest. */
+  /**
+   * Returns an accumulator that selects the largest non-null value at a path, in the order of
+   * {@link Sort#ofValues}. The result is null if there is no such value.
+   */
   public static Accumulator max(String field, String path) {
     return new Accumulator(field, Fold.Kind.MAX, Expression.path(path));
   }
 
-  /** The value at a path in the first document; null if it is missing there. */
+  /**
+   * Returns an accumulator that selects the value at a path in the first document of the group. The
+   * result is null if that document has no value at the path.
+   */
   public static Accumulator first(String field, String path) {
     return new Accumulator(field, Fold.Kind.FIRST, Expression.path(path));
   }
 
-  /** As {@link #first}, in the last document. */
+  /**
+   * Returns an accumulator that selects the value at a path in the last document of the group. The
+   * result is null if that document has no value at the path.
+   */
   public static Accumulator last(String field, String path) {
     return new Accumulator(field, Fold.Kind.LAST, Expression.path(path));
   }
 
-  /** The list of the values at a path, in the order of the documents; missing ones are left out. */
+  /**
+   * Returns an accumulator that collects the values at a path into a list, in the order of the
+   * documents. Missing values are omitted.
+   */
   public static Accumulator push(String field, String path) {
     return new Accumulator(field, Fold.Kind.PUSH, Expression.path(path));
   }

@@ -13,13 +13,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * {@link Stage}s over the documents of a collection, run each time the result is asked for. The
- * documents come to the first stage in the order of their {@code _id}.
+ * An aggregation pipeline that passes the documents of a collection through a sequence of
+ * {@linkplain Stage stages}. The pipeline runs each time a result is requested. The first stage
+ * receives the documents in {@code _id} order.
  *
- * <p>An immutable value, safe to share between threads. It runs on the thread that asks, and sees
- * commits beside it as a {@link Find} does; within a transaction it sees the writes of that. With a
- * lookup it is a blocking call, which throws {@link UnknownCollectionException} if the other
- * collection is not there.
+ * <p>The pipeline runs on the calling thread, and has the same isolation from concurrent commits as
+ * a {@link Find}. Inside a transaction, the pipeline sees the writes of the transaction. Running a
+ * pipeline with a {@linkplain Stage#lookup lookup stage} is a blocking call, which throws {@link
+ * UnknownCollectionException} if the other collection is unknown.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class Aggregation {
   private final Collection collection;
@@ -44,7 +47,10 @@ public final class Aggregation {
     return new Aggregation(collection, collections, stages.stream().map(Stage::step).toList());
   }
 
-  /** Returns the aggregation with each of its sorts {@linkplain Sort#in by a language's rules}. */
+  /**
+   * Returns a copy of this aggregation in which every sort stage compares strings {@linkplain
+   * Sort#in by the rules of a language}.
+   */
   public Aggregation sortingIn(Locale language) {
     List<Step> changed = new ArrayList<>(steps);
     changed.replaceAll(
@@ -55,17 +61,20 @@ public final class Aggregation {
     return new Aggregation(collection, collections, changed);
   }
 
-  /** Runs it and returns the documents. */
+  /** Runs the pipeline and returns all resulting documents. */
   public List<Document> toList() {
     return readConsistently(Stream::toList);
   }
 
-  /** Runs it and returns the first document, or empty. */
+  /** Runs the pipeline and returns the first resulting document, or empty if there is none. */
   public Optional<Document> first() {
     return readConsistently(Stream::findFirst);
   }
 
-  /** Opening a collection blocks, so repeated runs reuse the collections of the first run. */
+  /**
+   * Runs the pipeline in isolation from transactions, which may take several attempts. Opening a
+   * collection blocks, so later attempts reuse the collections of the first attempt.
+   */
   private <T> T readConsistently(Function<Stream<Document>, T> collector) {
     Map<String, Collection> opened = new HashMap<>();
     return collection
@@ -74,7 +83,10 @@ public final class Aggregation {
             () -> collector.apply(stream(name -> opened.computeIfAbsent(name, collections))));
   }
 
-  /** Runs it and returns the documents one by one; up to a group or sort, as they are found. */
+  /**
+   * Runs the pipeline and returns the resulting documents as a stream. Documents are processed one
+   * at a time as they are found, up to the first group or sort stage.
+   */
   public Stream<Document> stream() {
     return stream(collections);
   }
@@ -89,7 +101,7 @@ public final class Aggregation {
     return documents;
   }
 
-  /** Returns how the first stages find their documents. */
+  /** Returns the plan of the query that the leading stages use to find their documents. */
   public QueryPlan explain() {
     Plan plan = plan();
     QueryPlan found = plan.find().explain();
@@ -97,9 +109,10 @@ public final class Aggregation {
   }
 
   /**
-   * The first stages as a query, and the others.
+   * A pipeline split into a query, which replaces the leading stages, and the remaining stages.
    *
-   * @param isAnyOrder whether the query need not sort, which would hold all that an index finds
+   * @param isAnyOrder whether the query may skip sorting, which would buffer every document that an
+   *     index finds
    */
   private record Plan(Find find, boolean isAnyOrder, List<Step> rest) {}
 
@@ -140,7 +153,7 @@ public final class Aggregation {
         : step;
   }
 
-  /** Returns how many documents will do for the steps from one on. */
+  /** Returns the maximum number of documents that the steps from the given index onward need. */
   private long wantedFrom(int at) {
     long skipped = 0;
     for (Step step : steps.subList(at, steps.size())) {

@@ -11,13 +11,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A photo, a video, a long text: something that is too long for a document, which holds this
- * instead. {@link Attachments} makes it and reads its bytes.
+ * A reference to binary content that is too large for a document, such as a photo, a video or a
+ * long text. The document stores only this reference. Use {@link Attachments} to create an
+ * attachment and to read its content.
  *
- * <p>An immutable value. In a document it is one value, {@code {"$attachment": {"chunk": bytes,
- * "key": bytes, "length": whole number, "type": text}}}: the SHA-256 of its chunk, or of the one
- * that names the others; the key of its chunks; its length; its media type.
- * docs/spec/attachments.md has the layout of the chunks.
+ * <p>In a document, an attachment is a single value of the form {@code {"$attachment": {"chunk":
+ * bytes, "key": bytes, "length": integer, "type": string}}}. The fields are the SHA-256 hash of the
+ * root chunk (the only chunk, or the chunk that lists the others), the encryption key of the
+ * chunks, the length of the content, and the media type. See docs/spec/attachments.md for the
+ * layout of the chunks.
+ *
+ * <p>Immutable.
  */
 public final class Attachment {
   private static final String CHUNK = "chunk";
@@ -42,7 +46,10 @@ public final class Attachment {
     this.mediaType = mediaType;
   }
 
-  /** Returns the attachment that a value is, if it is one. */
+  /**
+   * Returns the attachment that a value represents, or empty if the value is not a valid
+   * attachment.
+   */
   public static Optional<Attachment> of(Value value) {
     boolean isIt =
         TypedValue.is(value)
@@ -92,7 +99,10 @@ public final class Attachment {
                     TYPE, Value.of(mediaType)))));
   }
 
-  /** Returns the name of the topmost chunk: once it is here, all others are. */
+  /**
+   * Returns the hash of the root chunk. Once the root chunk is stored locally, all other chunks are
+   * stored too.
+   */
   Digest chunk() {
     return chunk;
   }
@@ -101,12 +111,12 @@ public final class Attachment {
     return new StoredBytes(chunk, key, length);
   }
 
-  /** Returns how many bytes it has. */
+  /** Returns the length of the content in bytes. */
   public long length() {
     return length;
   }
 
-  /** Returns what it is, as {@code image/jpeg} or {@code text/plain}. */
+  /** Returns the media type of the content, such as {@code image/jpeg} or {@code text/plain}. */
   public String mediaType() {
     return mediaType;
   }
@@ -125,7 +135,7 @@ public final class Attachment {
     return chunk.hashCode();
   }
 
-  /** Returns type and length; not the key. */
+  /** Returns the media type and the length. The encryption key is not included. */
   @Override
   public String toString() {
     return mediaType + ", " + length + " bytes";

@@ -8,9 +8,13 @@ import java.util.Arrays;
 import java.util.Objects;
 
 /**
- * Takes the bytes of an attachment as they come, where nobody has a stream of them to hand in. What
- * was written is an attachment once {@link #finish} returned; one that is left before takes up room
- * and harms nothing. For one thread, but not for the engine's.
+ * An output stream that writes the content of a new attachment, for callers that produce the bytes
+ * incrementally and have no input stream. Obtain an instance from {@link Attachments#begin}.
+ *
+ * <p>The attachment exists once {@link #finish} has returned. A stream that is abandoned before
+ * then uses disk space, but has no other effect.
+ *
+ * <p>Not thread-safe. Must not be used on the engine thread.
  */
 public final class AttachmentOutput extends OutputStream {
   private final AttachmentWriter writer;
@@ -30,10 +34,10 @@ public final class AttachmentOutput extends OutputStream {
   }
 
   /**
-   * Takes bytes.
+   * Appends bytes to the attachment.
    *
-   * @throws IOException if there are more than {@link Attachments#LENGTH_MAX}
-   * @throws dev.pleach.port.StoreException if they cannot be kept
+   * @throws IOException if the total length exceeds {@link Attachments#LENGTH_MAX}
+   * @throws dev.pleach.port.StoreException if the bytes cannot be stored
    */
   @Override
   public void write(byte[] bytes, int from, int length) throws IOException {
@@ -58,7 +62,10 @@ public final class AttachmentOutput extends OutputStream {
     }
   }
 
-  /** Returns the attachment, once all of it is durable. Nothing can be written afterwards. */
+  /**
+   * Completes the attachment and returns it once all of its content is durable. No more bytes can
+   * be written afterwards.
+   */
   public Attachment finish() throws IOException {
     requireOpen();
     isFinished = true;

@@ -22,9 +22,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * What is too long for documents: photos, videos, long texts. A document holds an {@link
- * Attachment}, a few bytes that say what it is and where its bytes are; these stay on the device
- * where they were put, until somebody elsewhere reads them.
+ * Stores and reads content that is too large for documents, such as photos, videos and long texts.
+ * A document contains only an {@link Attachment}, a small reference that describes and identifies
+ * the content. The content stays on the device that stored it, and is transferred when another
+ * device reads it.
  *
  * <pre>{@code
  * Attachment photo = pleach.attachments().put(Path.of("hedge.jpg"));
@@ -36,14 +37,17 @@ import java.util.function.BooleanSupplier;
  * }
  * }</pre>
  *
- * <p>The bytes go a day after the last document here has ceased to name them; those that were put
- * and never named stay. docs/ATTACHMENTS.md has the rules.
+ * <p>The content is deleted one day after the last local document has stopped referencing it.
+ * Content that was stored with {@code put} and never referenced is retained. See
+ * docs/ATTACHMENTS.md for the rules.
  *
- * <p>Who may read the document can read its attachments, and nobody else: the bytes are encrypted,
- * and their key stands in the document. For any number of threads, but not for the engine's.
+ * <p>An attachment can be read by exactly those who can read the document, because the content is
+ * encrypted and the key is stored in the document.
+ *
+ * <p>Thread-safe. Blocking methods must not be called on the engine thread.
  */
 public final class Attachments {
-  /** Longest attachment, bytes: 64 GiB. */
+  /** The maximum length of an attachment in bytes (64 GiB). */
   public static final long LENGTH_MAX = 1L << 36;
 
   private static final int MEGABYTE = 1 << 20;
@@ -61,12 +65,15 @@ public final class Attachments {
   }
 
   /**
-   * Keeps all that a stream has; returns once it is durable. Memory is needed for a megabyte.
+   * Stores the content of a stream as a new attachment, and returns once the content is durable.
+   * The call needs memory for one megabyte of content.
    *
-   * @param data read to its end, and not closed
-   * @param mediaType what it is, as {@code image/jpeg}; for whoever shows it
+   * @param data the content; the stream is read to its end and is not closed
+   * @param mediaType the media type, such as {@code image/jpeg}, for applications that display the
+   *     content
    * @throws IOException if the stream cannot be read or is longer than {@link #LENGTH_MAX}
-   * @throws dev.pleach.port.StoreException if it cannot be kept; nothing is acknowledged then
+   * @throws dev.pleach.port.StoreException if the content cannot be stored; no attachment is
+   *     returned in that case
    */
   public Attachment put(InputStream data, String mediaType) throws IOException {
     lane.requireOutside();
@@ -75,9 +82,9 @@ public final class Attachments {
   }
 
   /**
-   * Begins an attachment whose bytes come bit by bit.
+   * Starts a new attachment whose content is written incrementally to the returned stream.
    *
-   * @param mediaType what it is, as {@code image/jpeg}
+   * @param mediaType the media type, such as {@code image/jpeg}
    */
   public AttachmentOutput begin(String mediaType) {
     return new AttachmentOutput(writer(), Values.requireText(mediaType));
@@ -89,25 +96,32 @@ public final class Attachments {
     return new AttachmentWriter(lane, sets.hold(StoredBytes.id(key), Purpose.PUT), key);
   }
 
-  /** As {@link #put(InputStream, String)}, of a file; its name says what it is. */
+  /**
+   * Stores a file as a new attachment. The media type is derived from the file name. See {@link
+   * #put(InputStream, String)}.
+   */
   public Attachment put(Path file) throws IOException {
     try (InputStream data = Files.newInputStream(file)) {
       return put(data, mediaType(file.toString()));
     }
   }
 
-  /** Returns what a file is by the end of its name; {@code application/octet-stream} if unknown. */
+  /**
+   * Returns the media type for the extension of a file name, or {@code application/octet-stream} if
+   * the extension is unknown.
+   */
   public static String mediaType(String fileName) {
     return Optional.ofNullable(URLConnection.guessContentTypeFromName(fileName))
         .orElse("application/octet-stream");
   }
 
   /**
-   * Returns the bytes of an attachment. Those that are not here come from connected peers while
-   * they are read, and stay here.
+   * Opens the content of an attachment for reading. Content that is not stored locally is
+   * downloaded from connected peers as it is read, and is then stored locally.
    *
-   * <p>Reading throws an {@link IOException} where no connected peer has them, after some seconds
-   * if none is connected. What was read until then stays, so the next attempt goes on from there.
+   * <p>Reading throws an {@link IOException} if no connected peer has the content. If no peer is
+   * connected, the exception is thrown after a few seconds. Content that was already downloaded is
+   * retained, so the next attempt resumes the download.
    */
   public InputStream open(Attachment attachment) {
     lane.requireOutside();
@@ -134,20 +148,23 @@ public final class Attachments {
   }
 
   /**
-   * Deletes the bytes of an attachment for good, here and in the storages of {@link Pleach#via},
-   * whatever names it. This device never reads or keeps them again. Other devices keep theirs until
-   * no document there names it, so take it out of the documents too. Repeating does no harm.
+   * Permanently deletes the content of an attachment from this device and from the {@linkplain
+   * Pleach#via remote storages}, even if documents still reference the attachment. This device
+   * never reads or stores the content again. Other devices retain their copies until none of their
+   * documents references the attachment, so remove the attachment from the documents too. This
+   * method is idempotent.
    *
-   * @throws dev.pleach.port.StorageException if a storage fails; they are gone here, and another
-   *     call goes on there
+   * @throws dev.pleach.port.StorageException if a remote storage fails; the local content is
+   *     deleted regardless, and another call resumes the deletion in the remote storage
    */
   public void erase(Attachment attachment) {
     lane.await(() -> sets.erase(attachment.stored().set()));
   }
 
   /**
-   * Deletes the attachments that only erased documents have named, as {@link Pleach#compact} does
-   * first; for whoever compacts the store in a way of their own. Others work meanwhile.
+   * Deletes the attachments that were referenced only by erased documents. {@link Pleach#compact}
+   * does this as its first step, so this method is only needed by applications that compact the
+   * store in another way. Other operations continue during the deletion.
    */
   public CompletionStage<Void> collectAsync() {
     return sets.collect();
@@ -163,23 +180,26 @@ public final class Attachments {
         isForKeeping);
   }
 
-  /** Returns true if all bytes of an attachment are here. */
+  /** Returns true if the complete content of an attachment is stored on this device. */
   public boolean isHere(Attachment attachment) {
     return replica.chunks().find(attachment.chunk()).isPresent();
   }
 
   /**
-   * Brings all bytes of an attachment here, for later; returns once they are durable.
+   * Downloads the complete content of an attachment for later use, and returns once the content is
+   * durable.
    *
-   * @throws IOException as reading does, and if they cannot be kept, as on a full disk
+   * @throws IOException if no connected peer has the content (see {@link #open}), or if the content
+   *     cannot be stored, for example because the disk is full
    */
   public void fetch(Attachment attachment) throws IOException {
     fetch(attachment, Purpose.READ, () -> true);
   }
 
   /**
-   * As {@link #fetch(Attachment)}, while no thread waits; what continues there must not block.
-   * Fails with the {@link IOException}.
+   * Downloads the complete content of an attachment without blocking a thread. The returned stage
+   * fails with an {@link IOException} where {@link #fetch(Attachment)} would throw one. Actions
+   * that depend on the stage must not block.
    */
   public CompletionStage<Void> fetchAsync(Attachment attachment) {
     if (isErased(attachment)) {
@@ -193,13 +213,19 @@ public final class Attachments {
         .run();
   }
 
-  /** As {@link #fetch(Attachment)}, of one that nobody has asked for: it drives out no other. */
+  /**
+   * Prefetches an attachment that the application has not requested. Unlike {@link
+   * #fetch(Attachment)}, prefetching never evicts another attachment.
+   */
   void fetchAhead(Attachment attachment, BooleanSupplier hasRoom) throws IOException {
     boolean fits = lane.await(() -> sets.hasRoomFor(attachment.length()));
     fetch(attachment, Purpose.AHEAD, () -> fits && hasRoom.getAsBoolean());
   }
 
-  /** Fetches for as long as there is room; what has come stays. */
+  /**
+   * Downloads an attachment for as long as there is disk space. Content that was already downloaded
+   * is retained.
+   */
   private void fetch(Attachment attachment, Purpose purpose, BooleanSupplier hasRoom)
       throws IOException {
     if (isErased(attachment)) {
@@ -212,7 +238,8 @@ public final class Attachments {
     try (InputStream bytes = stream(attachment, purpose, true)) {
       do {
         if (!hasRoom.getAsBoolean()) {
-          throw new IOException("there is no room for the attachment (" + attachment + ")");
+          throw new IOException(
+              "there is not enough disk space for the attachment (" + attachment + ")");
         }
       } while (bytes.skip(MEGABYTE) > 0);
     }

@@ -3,23 +3,24 @@ package dev.pleach.docdb;
 import dev.pleach.replica.TransferProgress;
 
 /**
- * Choices for a backup. Immutable.
+ * The options for writing a backup. Immutable.
  *
- * @param hasAttachments whether the bytes of attachments go along, as far as they are here
- * @param progress is told now and then, and at the end, on the caller's thread
+ * @param hasAttachments whether the backup includes the content of attachments, to the extent that
+ *     the content is stored on this device
+ * @param progress the listener that is notified periodically and at the end, on the calling thread
  */
 public record BackupOptions(boolean hasAttachments, TransferProgress progress) {
-  /** Returns the usual ones: with attachments, and nobody is told. */
+  /** Returns the default options, which include attachments and have no progress listener. */
   public static BackupOptions defaults() {
     return new BackupOptions(true, (blocks, of) -> {});
   }
 
-  /** Returns these, leaving out the bytes of attachments. */
+  /** Returns a copy of these options that excludes the content of attachments. */
   public BackupOptions withoutAttachments() {
     return new BackupOptions(false, progress);
   }
 
-  /** Returns these, telling how far it has come. */
+  /** Returns a copy of these options that reports progress to the given listener. */
   public BackupOptions withProgress(TransferProgress told) {
     return new BackupOptions(hasAttachments, told);
   }

@@ -3,15 +3,16 @@ package dev.pleach.docdb;
 import java.util.List;
 
 /**
- * What a backup has.
+ * A summary of the contents of a backup that was written.
  *
- * @param documents deleted ones too, and those that list collections, members and erasures
- * @param blocks their commits
- * @param warnings a sentence for each closed database of which it makes nobody a member, since this
- *     device may not invite
+ * @param documents the number of documents, including deleted documents and the internal documents
+ *     that list collections, members and erasures
+ * @param blocks the number of commits of those documents
+ * @param warnings one message for each private database in which restoring the backup will not
+ *     grant membership, because this device is not allowed to invite
  */
 public record BackupResult(long documents, long blocks, List<String> warnings) {
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public BackupResult {
     warnings = List.copyOf(warnings);
   }

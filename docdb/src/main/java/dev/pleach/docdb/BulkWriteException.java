@@ -4,7 +4,10 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Some of several writes failed; what the others did stays. */
+/**
+ * Thrown when one or more writes of a {@linkplain Collection#bulkWrite bulk write} fail. The writes
+ * that succeeded remain in effect.
+ */
 public final class BulkWriteException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -22,15 +25,18 @@ public final class BulkWriteException extends RuntimeException {
         + failures.firstKey()
         + ", counted from 0, failed: "
         + failures.values().iterator().next().getMessage()
-        + (failures.size() > 1 ? "; so did " + (failures.size() - 1) + " more" : "");
+        + (failures.size() > 1 ? "; " + (failures.size() - 1) + " more failed too" : "");
   }
 
-  /** Returns what was done. */
+  /** Returns the result of the writes that succeeded. */
   public BulkWriteResult result() {
     return result;
   }
 
-  /** Returns why writes failed, by their places in the list, from 0; one if they were ordered. */
+  /**
+   * Returns the cause of each failure, keyed by the zero-based index of the write in the list. An
+   * ordered bulk write has exactly one failure.
+   */
   public SortedMap<Integer, RuntimeException> failures() {
     return failures;
   }

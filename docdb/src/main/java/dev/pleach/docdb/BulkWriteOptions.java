@@ -1,30 +1,36 @@
 package dev.pleach.docdb;
 
 /**
- * How {@link Collection#bulkWrite} makes its writes.
+ * The options that control the ordering and atomicity of {@link Collection#bulkWrite}.
  *
- * @param isOrdered whether each begins once the one before it is done, and none after a failure;
- *     else many are made at once, which is faster, and one that fails keeps no other back
- * @param isAtomic whether all are one transaction, as of {@link Database#commit}; they are in order
- *     then
+ * @param isOrdered if true, each write starts after the previous write has completed, and the first
+ *     failure stops the remaining writes; if false, many writes run at once, which is faster, and a
+ *     failure does not affect the other writes
+ * @param isAtomic whether all writes form one {@linkplain Database#commit transaction}; atomic
+ *     writes are always ordered
  */
 public record BulkWriteOptions(boolean isOrdered, boolean isAtomic) {
-  /** Options under which what was written before a failure stays. */
+  /**
+   * Creates non-atomic options, with which writes that completed before a failure remain in effect.
+   */
   public BulkWriteOptions(boolean isOrdered) {
     this(isOrdered, false);
   }
 
-  /** Returns the options under which all writes are made or none, here and for peers. */
+  /**
+   * Returns options with which either all writes take effect or none does, both locally and on
+   * peers.
+   */
   public static BulkWriteOptions atomic() {
     return new BulkWriteOptions(true, true);
   }
 
-  /** Returns the options under which writes are made in order. */
+  /** Returns the default options, with which the writes run in order and are not atomic. */
   public static BulkWriteOptions defaults() {
     return new BulkWriteOptions(true);
   }
 
-  /** Returns the options under which writes are made in any order. */
+  /** Returns options with which the writes may run in any order. */
   public static BulkWriteOptions unordered() {
     return new BulkWriteOptions(false);
   }

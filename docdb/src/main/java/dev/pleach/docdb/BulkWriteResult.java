@@ -8,15 +8,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * What several writes did, durably.
+ * The result of a bulk write whose changes are durable.
  *
- * @param matchedCount documents that updates and replacements have found
- * @param modifiedCount those of them that were changed
- * @param deletedCount documents that are gone
- * @param insertedIds the {@code _id}s of inserted documents, by the place of the write in the list,
- *     from 0
- * @param upsertedIds the same of those that were inserted because none matched
- * @param commits the blocks written
+ * @param matchedCount the number of documents that updates and replacements matched
+ * @param modifiedCount the number of matched documents that were changed
+ * @param deletedCount the number of documents that were deleted
+ * @param insertedIds the {@code _id} of each inserted document, keyed by the zero-based index of
+ *     the write in the list
+ * @param upsertedIds the {@code _id} of each document that was inserted because no document
+ *     matched, keyed by the index of the write
+ * @param commits the CIDs of the blocks that were written
  */
 public record BulkWriteResult(
     long matchedCount,
@@ -26,14 +27,14 @@ public record BulkWriteResult(
     SortedMap<Integer, Value> upsertedIds,
     List<Cid> commits)
     implements WriteResult {
-  /** Copies the maps and the list. */
+  /** Creates a result with immutable copies of the maps and the list. */
   public BulkWriteResult {
     insertedIds = Collections.unmodifiableSortedMap(new TreeMap<>(insertedIds));
     upsertedIds = Collections.unmodifiableSortedMap(new TreeMap<>(upsertedIds));
     commits = List.copyOf(commits);
   }
 
-  /** Returns how many documents were inserted, those of upserts not counted. */
+  /** Returns the number of inserted documents, not counting upserts. */
   public long insertedCount() {
     return insertedIds.size();
   }

@@ -1,12 +1,16 @@
 package dev.pleach.docdb;
 
-/** Told how a watched result changes. */
+/**
+ * Receives an event for each change to the documents that a {@linkplain Collection#watch watch}
+ * matches.
+ */
 @FunctionalInterface
 public interface ChangeListener {
   /**
-   * One step. Called on the events' thread, one call after the other for all watches of a {@link
-   * Pleach}, in the order of the commits; the database may be called from here, blocking calls
-   * included. What it throws is logged and harms nobody.
+   * Handles one change. All watches of a {@link Pleach} instance call their listeners on the
+   * listener thread, one call at a time and in commit order. This method may call the database,
+   * including blocking methods. An exception that this method throws is logged and has no other
+   * effect.
    */
   void changed(ChangeEvent event);
 }

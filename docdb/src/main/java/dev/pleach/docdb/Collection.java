@@ -36,33 +36,43 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The documents of one name in a database, as the replicas have merged them.
+ * A named set of documents in a {@link Database}, with methods to insert, update, delete, query and
+ * watch the documents. Each document is the merged result of all changes that this node has made or
+ * received.
  *
- * <p><b>Writing.</b> A call returns once its change is durable here; peers get it when they can be
- * reached. One call is one atomic commit, over several documents too, unless it says otherwise;
- * {@link Database#commit} makes one of several calls. Most calls have an {@code Async} twin whose
- * result completes on the engine's thread: what continues there must not block. A call that changes
- * nothing writes nothing. Calls throw {@link InvalidDocumentException}, {@link
- * InvalidQueryException}, {@link DuplicateIdException}, {@link UnknownCollectionException} once the
- * collection is dropped, and {@link dev.pleach.port.StoreException}; async twins fail with them.
+ * <p><b>Writing.</b> A write returns once the change is durable on this device. Peers receive the
+ * change when they are reachable. Each call is one atomic commit, even if the call changes several
+ * documents, unless the method states otherwise. Use a {@linkplain Database#commit transaction} to
+ * make several calls atomic. A call that changes nothing writes nothing.
  *
- * <p>Calls, filters and updates mean what MongoDB's do; what differs, and why, is in
- * docs/spec/documents.md. Wherever a call that waits takes a filter or an update, a {@link
- * Document} may stand for it.
+ * <p><b>Asynchronous methods.</b> Most writes have a non-blocking variant whose name ends in {@code
+ * Async}. The returned stage completes on the engine thread, so actions that depend on the stage
+ * must not block.
  *
- * <p><b>Reading.</b> Queries read the store; memory holds nothing of the collection. Whoever has
- * seen a write return finds it. An {@link Index} spares them documents that do not match.
+ * <p><b>Exceptions.</b> Methods throw {@link InvalidDocumentException}, {@link
+ * InvalidQueryException}, {@link DuplicateIdException} and {@link dev.pleach.port.StoreException}.
+ * After the collection has been evicted or dropped, methods throw {@link
+ * UnknownCollectionException}. The asynchronous variants fail their stage with the same exceptions.
  *
- * <p><b>Ids.</b> {@code _id} is text or bytes of 1 to 1,024, a whole number, a UUID, an ObjectId or
- * a date; an insert without one makes one of 20 random characters. The same {@code _id} inserted on
- * two peers is one document, whose fields are merged.
+ * <p><b>MongoDB compatibility.</b> Methods, filters and updates have the same meaning as in
+ * MongoDB. See docs/spec/documents.md for the differences and their reasons. Every blocking method
+ * that takes a filter or an update also accepts a {@link Document} in MongoDB syntax.
  *
- * <p><b>Deleting</b> hides a document until it is inserted again. Where somebody updates it
- * concurrently, the delete does not count: the whole document is there, with that update, until a
- * delete by somebody who has seen it.
+ * <p><b>Reading.</b> Queries read from the store; the collection is not kept in memory. Once a
+ * write has returned, every later query sees the write. An {@link Index} lets a query skip
+ * documents that do not match.
  *
- * <p>Safe for use by many threads. Blocking calls made on the engine's thread throw {@link
- * IllegalStateException}.
+ * <p><b>Ids.</b> An {@code _id} is a string or byte string of length 1 to 1,024, an integer, a
+ * UUID, an ObjectId or a date. An insert without an {@code _id} generates one of 20 random
+ * characters. If two peers insert the same {@code _id}, the result is one document with merged
+ * fields.
+ *
+ * <p><b>Deleting.</b> A delete hides a document until the document is inserted again. A concurrent
+ * update overrides a delete: the complete document remains visible, including the update, until a
+ * peer that has seen the update deletes the document.
+ *
+ * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
+ * engine thread.
  */
 public final class Collection {
   private final LocalCollection local;
@@ -72,7 +82,7 @@ public final class Collection {
   private final Updates updates;
   private final Writer writer;
 
-  /** Returns the collections of the database, or of the transaction, by their names. */
+  /** Looks up the other collections of the database, or of the transaction, by name. */
   private final Function<String, Collection> others;
 
   Collection(
@@ -89,13 +99,14 @@ public final class Collection {
     this.others = others;
   }
 
-  /** Returns the name. */
+  /** Returns the name of this collection. */
   public String name() {
     return scope.name();
   }
 
   /**
-   * Returns the same collection, in the same transaction if any, with objects for its documents.
+   * Returns a view of this collection that reads and writes Java objects through a mapping. If this
+   * collection belongs to a transaction, the view belongs to the same transaction.
    */
   public <T> TypedCollection<T> as(Mapping<T> mapping) {
     return new TypedCollection<>(this, mapping);
@@ -103,92 +114,118 @@ public final class Collection {
 
   // ---------------------------------------------------------------- insert
 
-  /** Inserts a document; without {@code _id} one is made. */
+  /** Inserts a document. An {@code _id} is generated if the document has none. */
   public InsertOneResult insertOne(Document document) {
     return write(() -> insertOneAsync(document));
   }
 
-  /** As {@link #insertOne}. */
+  /** Inserts a document without blocking. See {@link #insertOne}. */
   public CompletionStage<InsertOneResult> insertOneAsync(Document document) {
     return insertManyAsync(List.of(document))
         .thenApply(result -> new InsertOneResult(result.insertedIds().get(0), result.commits()));
   }
 
   /**
-   * Inserts documents, all or none, if there are at most 100,000 of them, in 64 MiB as DAG-CBOR; a
-   * process of less than 1.6 GB of memory takes one for each 16 KiB of it. More are inserted in
-   * several commits, one after the other: where one fails, as for an {@code _id} that was taken
-   * meanwhile, those before it stay.
+   * Inserts several documents. The insert is atomic for up to 100,000 documents with a total size
+   * of up to 64 MiB, encoded as DAG-CBOR. In a process with less than 1.6 GB of memory, the limit
+   * is one document per 16 KiB of memory.
+   *
+   * <p>A larger list is inserted in several consecutive commits. If one commit fails, for example
+   * because an {@code _id} was taken in the meantime, the earlier commits remain in effect.
    */
   public InsertManyResult insertMany(List<Document> documents) {
     return write(() -> insertManyAsync(documents));
   }
 
-  /** As {@link #insertMany}. */
+  /** Inserts several documents without blocking. See {@link #insertMany}. */
   public CompletionStage<InsertManyResult> insertManyAsync(List<Document> documents) {
     return start(() -> writer.insert(List.copyOf(documents)));
   }
 
   // ---------------------------------------------------------------- update
 
-  /** Updates the first document that matches, in the order of {@code _id}. */
+  /** Updates the first matching document in {@code _id} order. */
   public UpdateResult updateOne(Filter filter, Update update) {
     return updateOne(filter, update, UpdateOptions.defaults());
   }
 
-  /** As {@link #updateOne(Filter, Update)}, by the document forms. */
+  /**
+   * Updates the first matching document, with the filter and the update given as documents. See
+   * {@link #updateOne(Filter, Update)}.
+   */
   public UpdateResult updateOne(Document filter, Document update) {
     return updateOne(Filter.parse(filter), Update.parse(update));
   }
 
-  /** As {@link #updateOne(Filter, Update)}, by either form of both. */
+  /**
+   * Updates the first matching document. The filter and the update may each be given as a document.
+   * See {@link #updateOne(Filter, Update)}.
+   */
   public UpdateResult updateOne(FilterLike filter, UpdateLike update) {
     return updateOne(filter, update, UpdateOptions.defaults());
   }
 
-  /** As {@link #updateOne(Filter, Update)}, with options. */
+  /** Updates the first matching document in {@code _id} order, with options such as upsert. */
   public UpdateResult updateOne(Filter filter, Update update, UpdateOptions options) {
     return write(() -> updateOneAsync(filter, update, options));
   }
 
-  /** As {@link #updateOne(Filter, Update, UpdateOptions)}, by either form of both. */
+  /**
+   * Updates the first matching document, with options. The filter and the update may each be given
+   * as a document. See {@link #updateOne(Filter, Update, UpdateOptions)}.
+   */
   public UpdateResult updateOne(FilterLike filter, UpdateLike update, UpdateOptions options) {
     return write(() -> start(() -> updateOneAsync(Filter.of(filter), Update.of(update), options)));
   }
 
-  /** As {@link #updateOne(Filter, Update, UpdateOptions)}. */
+  /**
+   * Updates the first matching document without blocking. See {@link #updateOne(Filter, Update,
+   * UpdateOptions)}.
+   */
   public CompletionStage<UpdateResult> updateOneAsync(
       Filter filter, Update update, UpdateOptions options) {
     return start(() -> updates.change(filter, Sort.BY_ID, update, options))
         .thenApply(Writer.Touched::updated);
   }
 
-  /** Updates every document that matches, in one atomic commit. */
+  /** Updates all matching documents in one atomic commit. */
   public UpdateResult updateMany(Filter filter, Update update) {
     return write(() -> updateManyAsync(filter, update));
   }
 
-  /** As {@link #updateMany(Filter, Update)}, by the document forms. */
+  /**
+   * Updates all matching documents, with the filter and the update given as documents. See {@link
+   * #updateMany(Filter, Update)}.
+   */
   public UpdateResult updateMany(Document filter, Document update) {
     return updateMany(Filter.parse(filter), Update.parse(update));
   }
 
-  /** As {@link #updateMany(Filter, Update)}, by either form of both. */
+  /**
+   * Updates all matching documents. The filter and the update may each be given as a document. See
+   * {@link #updateMany(Filter, Update)}.
+   */
   public UpdateResult updateMany(FilterLike filter, UpdateLike update) {
     return updateMany(filter, update, UpdateOptions.defaults());
   }
 
-  /** As {@link #updateMany(Filter, Update)}, with options. */
+  /**
+   * Updates all matching documents in one atomic commit, with options such as upsert. The filter
+   * and the update may each be given as a document.
+   */
   public UpdateResult updateMany(FilterLike filter, UpdateLike update, UpdateOptions options) {
     return write(() -> start(() -> updateManyAsync(Filter.of(filter), Update.of(update), options)));
   }
 
-  /** As {@link #updateMany(Filter, Update)}. */
+  /** Updates all matching documents without blocking. See {@link #updateMany(Filter, Update)}. */
   public CompletionStage<UpdateResult> updateManyAsync(Filter filter, Update update) {
     return updateManyAsync(filter, update, UpdateOptions.defaults());
   }
 
-  /** As {@link #updateMany(FilterLike, UpdateLike, UpdateOptions)}. */
+  /**
+   * Updates all matching documents without blocking, with options. See {@link
+   * #updateMany(FilterLike, UpdateLike, UpdateOptions)}.
+   */
   public CompletionStage<UpdateResult> updateManyAsync(
       Filter filter, Update update, UpdateOptions options) {
     return start(
@@ -204,29 +241,46 @@ public final class Collection {
         });
   }
 
-  /** Replaces the fields of the first document that matches; another {@code _id} is refused. */
+  /**
+   * Replaces the fields of the first matching document with the fields of the given document. A
+   * replacement that has a different {@code _id} is rejected.
+   */
   public UpdateResult replaceOne(Filter filter, Document document, UpdateOptions options) {
     return write(() -> replaceOneAsync(filter, document, options));
   }
 
-  /** As {@link #replaceOne(Filter, Document, UpdateOptions)}, by either form of the filter. */
+  /**
+   * Replaces the first matching document. The filter may be given as a document. See {@link
+   * #replaceOne(Filter, Document, UpdateOptions)}.
+   */
   public UpdateResult replaceOne(FilterLike filter, Document document, UpdateOptions options) {
     return write(() -> start(() -> replaceOneAsync(Filter.of(filter), document, options)));
   }
 
-  /** As {@link #replaceOne(Filter, Document, UpdateOptions)}, without options. */
+  /**
+   * Replaces the first matching document, with the default options. See {@link #replaceOne(Filter,
+   * Document, UpdateOptions)}.
+   */
   public UpdateResult replaceOne(FilterLike filter, Document document) {
     return replaceOne(filter, document, UpdateOptions.defaults());
   }
 
-  /** As {@link #replaceOne(Filter, Document, UpdateOptions)}. */
+  /**
+   * Replaces the first matching document without blocking. See {@link #replaceOne(Filter, Document,
+   * UpdateOptions)}.
+   */
   public CompletionStage<UpdateResult> replaceOneAsync(
       Filter filter, Document document, UpdateOptions options) {
     return start(() -> updates.replace(filter, Sort.BY_ID, document, options))
         .thenApply(Writer.Touched::updated);
   }
 
-  /** Updates the first document that matches, in the order of the sort, and returns it. */
+  /**
+   * Updates the first matching document in the given sort order, and returns the document.
+   *
+   * @param returned selects whether to return the state before or after the update
+   * @return the selected state, or empty if the document does not exist in that state
+   */
   public Optional<Document> findOneAndUpdate(
       Filter filter, Sort sort, Update update, UpdateOptions options, Returned returned) {
     return write(
@@ -235,21 +289,29 @@ public final class Collection {
                 .thenApply(touched -> returned(touched, returned)));
   }
 
-  /** As the longer form, by either form of filter and update. */
+  /**
+   * Updates and returns the first matching document. The filter and the update may each be given as
+   * a document. See {@link #findOneAndUpdate(Filter, Sort, Update, UpdateOptions, Returned)}.
+   */
   public Optional<Document> findOneAndUpdate(
       FilterLike filter, Sort sort, UpdateLike update, UpdateOptions options, Returned returned) {
     return findOneAndUpdate(Filter.of(filter), sort, Update.of(update), options, returned);
   }
 
   /**
-   * Updates the first document that matches, in the order of {@code _id}, and returns it as it was
-   * before.
+   * Updates the first matching document in {@code _id} order. Returns the document as it was before
+   * the update, or empty if no document matches.
    */
   public Optional<Document> findOneAndUpdate(FilterLike filter, UpdateLike update) {
     return findOneAndUpdate(filter, Sort.BY_ID, update, UpdateOptions.defaults(), Returned.BEFORE);
   }
 
-  /** Replaces the first document that matches, in the order of the sort, and returns it. */
+  /**
+   * Replaces the first matching document in the given sort order, and returns the document.
+   *
+   * @param returned selects whether to return the state before or after the replacement
+   * @return the selected state, or empty if the document does not exist in that state
+   */
   public Optional<Document> findOneAndReplace(
       Filter filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
     return write(
@@ -258,67 +320,87 @@ public final class Collection {
                 .thenApply(touched -> returned(touched, returned)));
   }
 
-  /** As the longer form, by either form of the filter. */
+  /**
+   * Replaces and returns the first matching document. The filter may be given as a document. See
+   * {@link #findOneAndReplace(Filter, Sort, Document, UpdateOptions, Returned)}.
+   */
   public Optional<Document> findOneAndReplace(
       FilterLike filter, Sort sort, Document document, UpdateOptions options, Returned returned) {
     return findOneAndReplace(Filter.of(filter), sort, document, options, returned);
   }
 
   /**
-   * Replaces the first document that matches, in the order of {@code _id}, and returns it as it was
-   * before.
+   * Replaces the first matching document in {@code _id} order. Returns the document as it was
+   * before the replacement, or empty if no document matches.
    */
   public Optional<Document> findOneAndReplace(FilterLike filter, Document document) {
     return findOneAndReplace(
         filter, Sort.BY_ID, document, UpdateOptions.defaults(), Returned.BEFORE);
   }
 
-  /** Updates the document with this {@code _id} and returns it, or empty if there is none. */
+  /**
+   * Updates and returns the document with the given {@code _id}. Returns empty if there is no such
+   * document.
+   *
+   * @param returned selects whether to return the state before or after the update
+   */
   public Optional<Document> findByIdAndUpdate(Object id, Update update, Returned returned) {
     return findOneAndUpdate(
         Filter.eq(Document.ID, id), Sort.BY_ID, update, UpdateOptions.defaults(), returned);
   }
 
-  /** As {@link #findByIdAndUpdate(Object, Update, Returned)}, by either form of the update. */
+  /**
+   * Updates and returns the document with the given {@code _id}. The update may be given as a
+   * document. See {@link #findByIdAndUpdate(Object, Update, Returned)}.
+   */
   public Optional<Document> findByIdAndUpdate(Object id, UpdateLike update, Returned returned) {
     return findByIdAndUpdate(id, Update.of(update), returned);
   }
 
   // ---------------------------------------------------------------- delete
 
-  /** Deletes the first document that matches, in the order of {@code _id}. */
+  /** Deletes the first matching document in {@code _id} order. */
   public DeleteResult deleteOne(Filter filter) {
     return write(() -> deleteOneAsync(filter));
   }
 
-  /** As {@link #deleteOne(Filter)}. */
+  /**
+   * Deletes the first matching document, with the filter given as a document. See {@link
+   * #deleteOne(Filter)}.
+   */
   public DeleteResult deleteOne(Document filter) {
     return deleteOne(Filter.parse(filter));
   }
 
-  /** As {@link #deleteOne(Filter)}. */
+  /** Deletes the first matching document without blocking. See {@link #deleteOne(Filter)}. */
   public CompletionStage<DeleteResult> deleteOneAsync(Filter filter) {
     return start(() -> writer.changeOne(filter, Sort.BY_ID, Writer.DELETION))
         .thenApply(Writer.Touched::deleted);
   }
 
-  /** Deletes every document that matches, in one atomic commit. */
+  /** Deletes all matching documents in one atomic commit. */
   public DeleteResult deleteMany(Filter filter) {
     return write(() -> deleteManyAsync(filter));
   }
 
-  /** As {@link #deleteMany(Filter)}. */
+  /**
+   * Deletes all matching documents, with the filter given as a document. See {@link
+   * #deleteMany(Filter)}.
+   */
   public DeleteResult deleteMany(Document filter) {
     return deleteMany(Filter.parse(filter));
   }
 
-  /** As {@link #deleteMany(Filter)}. */
+  /** Deletes all matching documents without blocking. See {@link #deleteMany(Filter)}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
     return start(() -> writer.changeAll(filter, Writer.DELETION))
         .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits()));
   }
 
-  /** Deletes the first document that matches, in the order of the sort, and returns it. */
+  /**
+   * Deletes and returns the first matching document in the given sort order. Returns empty if no
+   * document matches.
+   */
   public Optional<Document> findOneAndDelete(Filter filter, Sort sort) {
     return write(
         () ->
@@ -326,40 +408,54 @@ public final class Collection {
                 .thenApply(touched -> returned(touched, Returned.BEFORE)));
   }
 
-  /** As {@link #findOneAndDelete(Filter, Sort)}, by either form of the filter. */
+  /**
+   * Deletes and returns the first matching document. The filter may be given as a document. See
+   * {@link #findOneAndDelete(Filter, Sort)}.
+   */
   public Optional<Document> findOneAndDelete(FilterLike filter, Sort sort) {
     return findOneAndDelete(Filter.of(filter), sort);
   }
 
-  /** Deletes the first document that matches, in the order of {@code _id}, and returns it. */
+  /**
+   * Deletes and returns the first matching document in {@code _id} order. Returns empty if no
+   * document matches.
+   */
   public Optional<Document> findOneAndDelete(FilterLike filter) {
     return findOneAndDelete(filter, Sort.BY_ID);
   }
 
-  /** Deletes the document with this {@code _id} and returns it, or empty if there is none. */
+  /**
+   * Deletes and returns the document with the given {@code _id}. Returns empty if there is no such
+   * document.
+   */
   public Optional<Document> findByIdAndDelete(Object id) {
     return findOneAndDelete(Filter.eq(Document.ID, id), Sort.BY_ID);
   }
 
-  // ---------------------------------------------------------------- several writes
+  // ---------------------------------------------------------------- bulk writes
 
   /**
-   * Makes writes one after the other, until one fails. Each is a commit of its own, or shares one
-   * with those beside it: several are fast if they insert, or if each names another {@code _id}.
-   * {@link BulkWriteOptions#atomic} makes all or none.
+   * Runs several writes in order, and stops at the first failure. Each write is a separate commit,
+   * or shares a commit with adjacent writes. Consecutive writes are fast if they are inserts, or if
+   * each write selects a different {@code _id}. Use {@link BulkWriteOptions#atomic} to apply either
+   * all writes or none.
    *
-   * @throws BulkWriteException if one fails; it says which, and what those before it did
+   * @throws BulkWriteException if a write fails; the exception identifies the write and contains
+   *     the result of the earlier writes
    */
   public BulkWriteResult bulkWrite(List<WriteModel> writes) {
     return bulkWrite(writes, BulkWriteOptions.defaults());
   }
 
-  /** As {@link #bulkWrite(List)}, with options. */
+  /**
+   * Runs several writes, with options that control ordering and atomicity. See {@link
+   * #bulkWrite(List)}.
+   */
   public BulkWriteResult bulkWrite(List<WriteModel> writes, BulkWriteOptions options) {
     return write(() -> bulkWriteAsync(writes, options));
   }
 
-  /** As {@link #bulkWrite(List, BulkWriteOptions)}. */
+  /** Runs several writes without blocking. See {@link #bulkWrite(List, BulkWriteOptions)}. */
   public CompletionStage<BulkWriteResult> bulkWriteAsync(
       List<WriteModel> writes, BulkWriteOptions options) {
     return start(
@@ -382,95 +478,119 @@ public final class Collection {
 
   // ---------------------------------------------------------------- find
 
-  /** Returns the query of all documents. */
+  /** Returns a query for all documents. The query runs when its result is requested. */
   public Find find() {
     return find(Filter.all());
   }
 
-  /** Returns the query of the documents that match. */
+  /**
+   * Returns a query for the documents that match a filter. The query runs when its result is
+   * requested.
+   */
   public Find find(Filter filter) {
     return Find.in(local, access, filter);
   }
 
-  /** As {@link #find(Filter)}, by the document form of a filter. */
+  /**
+   * Returns a query for the matching documents, with the filter given as a document. See {@link
+   * #find(Filter)}.
+   */
   public Find find(Document filter) {
     return find(Filter.parse(filter));
   }
 
-  /** Returns the first document that matches, in the order of {@code _id}, or empty. */
+  /** Returns the first matching document in {@code _id} order, or empty if no document matches. */
   public Optional<Document> findOne(Filter filter) {
     return find(filter).first();
   }
 
-  /** As {@link #findOne(Filter)}. */
+  /**
+   * Returns the first matching document, with the filter given as a document. See {@link
+   * #findOne(Filter)}.
+   */
   public Optional<Document> findOne(Document filter) {
     return find(filter).first();
   }
 
-  /** Returns the document with this {@code _id}, or empty. */
+  /** Returns the document with the given {@code _id}, or empty if there is no such document. */
   public Optional<Document> findById(Object id) {
     return access.read(Values.at(Document.ID, id));
   }
 
-  /** Returns how many documents match. */
+  /** Returns the number of documents that match a filter. */
   public long countDocuments(Filter filter) {
     return find(filter).count();
   }
 
-  /** As {@link #countDocuments(Filter)}. */
+  /** Returns the number of matching documents, with the filter given as a document. */
   public long countDocuments(Document filter) {
     return find(filter).count();
   }
 
-  /** Returns how many documents there are. */
+  /** Returns the number of documents in this collection. */
   public long countDocuments() {
     return countDocuments(Filter.all());
   }
 
-  /** Returns how many documents there are, looking at none; writes under way may be missing. */
+  /**
+   * Returns the number of documents in this collection without reading any document. The count may
+   * not include writes that are in progress.
+   */
   public long estimatedDocumentCount() {
     return find().count();
   }
 
   /**
-   * Returns the distinct values at a path over the documents that match, sorted; of lists, their
-   * elements.
+   * Returns the distinct values at a path in the matching documents, in sorted order. If the value
+   * at the path is a list, each element is treated as a separate value.
    */
   public List<Value> distinct(String path, Filter filter) {
     return find(filter).distinct(FieldPath.parse(path));
   }
 
-  /** As {@link #distinct(String, Filter)}, by either form of a filter. */
+  /**
+   * Returns the distinct values at a path in the matching documents. The filter may be given as a
+   * document. See {@link #distinct(String, Filter)}.
+   */
   public List<Value> distinct(String path, FilterLike filter) {
     return distinct(path, Filter.of(filter));
   }
 
-  /** As {@link #distinct(String, Filter)}, over all documents. */
+  /**
+   * Returns the distinct values at a path in all documents. See {@link #distinct(String, Filter)}.
+   */
   public List<Value> distinct(String path) {
     return distinct(path, Filter.all());
   }
 
   /**
-   * Returns what stages make of the documents: groups, sums, documents of other collections. See
-   * docs/QUERIES.md.
+   * Returns an aggregation pipeline over this collection. The stages can group documents, compute
+   * sums, and join documents of other collections. See docs/QUERIES.md.
    *
-   * @throws InvalidQueryException naming an unknown stage or operator
+   * @throws InvalidQueryException if a stage or an operator is unknown; the message names the stage
+   *     or operator
    */
   public Aggregation aggregate(List<? extends StageLike> stages) {
     return Aggregation.of(this, others, stages);
   }
 
-  /** As {@link #aggregate(List)}. */
+  /** Returns an aggregation pipeline with the given stages. See {@link #aggregate(List)}. */
   public Aggregation aggregate(StageLike... stages) {
     return aggregate(List.of(stages));
   }
 
   /**
-   * Returns a new {@code _id} that sorts behind all that this method has made for the documents
-   * that are here, on whichever device, and behind those that it has returned since the start. So a
-   * query without a sort has such documents in the order in which they were written, alike on all
-   * devices: an answer behind what its writer had, whatever the clocks say, and else by the clocks.
-   * It is text of 35 characters, and tells whoever reads it about when it was made. Writes nothing.
+   * Generates a new {@code _id} that sorts in the order of writing. The id is greater than the id
+   * of every local document whose id was generated by this method, on any device. The id is also
+   * greater than every id that this method has returned since the node started.
+   *
+   * <p>A query without a sort therefore returns such documents in the order in which they were
+   * written, and the order is the same on all devices. For example, a reply sorts after every
+   * message that its writer had received, regardless of the clocks. Concurrent documents are
+   * ordered by the clocks of their writers.
+   *
+   * <p>The id is a string of 35 characters, and reveals approximately when it was generated. This
+   * method writes nothing.
    */
   public String nextId() {
     return local.orderedIds().next();
@@ -479,34 +599,51 @@ public final class Collection {
   // ---------------------------------------------------------------- erase
 
   /**
-   * Erases the document with this {@code _id}, deleted or not, with its history: for good, on all
-   * devices, with edits that they have made meanwhile. In a closed database it takes an admin. The
-   * {@code _id} may be used again. See docs/ERASING.md.
+   * Permanently erases the document with the given {@code _id}, and its history, on all devices.
+   * The document may be deleted already. Edits that other devices make concurrently are erased too.
+   * The {@code _id} can be used again afterwards. In a private database, erasing requires admin
+   * rights. See docs/ERASING.md.
    *
-   * @return false if it was not here; it is erased wherever it is all the same
+   * @return false if the document was not on this device; the document is still erased on every
+   *     device that has it
    */
   public boolean eraseById(Object id) {
     return eraseByIds(List.of(Values.at(Document.ID, id))) > 0;
   }
 
-  /** As {@link #eraseById}, in several commits; returns how many of them were here. */
+  /**
+   * Permanently erases the documents with the given ids, in several commits. See {@link
+   * #eraseById}.
+   *
+   * @return the number of those documents that were on this device
+   */
   public long eraseByIds(List<?> ids) {
     return erasing().erase(ids.stream().map(id -> Values.at(Document.ID, id)).toList());
   }
 
-  /** As {@link #eraseByIds}: the documents that match, and deleted ones that matched last. */
+  /**
+   * Permanently erases the matching documents, including deleted documents that matched before
+   * their deletion. See {@link #eraseByIds}.
+   *
+   * @return the number of erased documents
+   */
   public long erase(FilterLike filter) {
     return erasing().erase(Filter.of(filter));
   }
 
-  /** Returns the {@code _id}s of the deleted documents that matched before they were deleted. */
+  /**
+   * Returns the {@code _id} of each deleted document that matched the filter before its deletion.
+   */
   public List<Value> deletedIds(FilterLike filter) {
     return local.erasing().deleted(Filter.of(filter));
   }
 
   /**
-   * Erases all that the documents that match were before; they stay as they are, and edits that
-   * others have made meanwhile are kept. Returns how many they were. Else as {@link #erase}.
+   * Permanently purges the history of the matching documents. The current content of the documents
+   * is unchanged, and edits that other devices make concurrently are preserved. In all other
+   * respects, the rules of {@link #erase} apply.
+   *
+   * @return the number of matching documents
    */
   public long forgetHistory(FilterLike filter) {
     return erasing().forgetHistory(Filter.of(filter));
@@ -514,22 +651,25 @@ public final class Collection {
 
   // ---------------------------------------------------------------- indexes
 
-  /** Creates an index, durably, unless it exists, and returns once it is ready for queries. */
+  /**
+   * Creates an index durably, unless the index already exists. Returns once queries can use the
+   * index.
+   */
   public void createIndex(Index index) {
     await(() -> createIndexAsync(index));
   }
 
-  /** As {@link #createIndex}. */
+  /** Creates an index without blocking. See {@link #createIndex}. */
   public CompletionStage<Void> createIndexAsync(Index index) {
     return start(() -> local.indexes().create(index));
   }
 
-  /** Deletes an index; returns false if there is none. */
+  /** Deletes an index. Returns false if the index does not exist. */
   public boolean dropIndex(Index index) {
     return await(() -> start(() -> local.indexes().drop(index)));
   }
 
-  /** Returns the indexes and how far they are. */
+  /** Returns the indexes of this collection, each with its build progress. */
   public List<IndexStatus> indexes() {
     return await(() -> start(() -> local.indexes().status()));
   }
@@ -537,65 +677,80 @@ public final class Collection {
   // ---------------------------------------------------------------- schema
 
   /**
-   * Sets what this node asks of each document that it writes here, durably: a JSON Schema, as
-   * docs/SCHEMAS.md says; an empty one asks nothing. A write that would leave a document that does
-   * not fit throws {@link InvalidDocumentException}; what comes from peers is merged as ever.
+   * Durably sets the JSON Schema against which this node validates each document that it writes to
+   * this collection. An empty schema accepts every document. A local write whose result would
+   * violate the schema throws {@link InvalidDocumentException}. Changes from peers are merged
+   * without validation. See docs/SCHEMAS.md.
    *
-   * <p>Of a schema with a {@code "version"}, a whole number from 1, peers learn that number if this
-   * device may write. Replacing a document then keeps the fields that the schema does not name.
+   * <p>A schema may have a {@code "version"}, which is an integer of at least 1. The version number
+   * is shared with peers if this device has write access. With a versioned schema, replacing a
+   * document preserves the fields that the schema does not name.
    */
   public void setSchema(Document schema) {
     await(() -> start(() -> local.schema().set(schema)));
   }
 
-  /** Returns the schema; empty if none is set. */
+  /** Returns the schema of this collection, or an empty document if no schema is set. */
   public Document schema() {
     return local.schema().source();
   }
 
   /**
-   * Returns the greatest version of a schema that was set here or, as far as known here, by anybody
-   * who may write; 0 if none was. What peers have learnt is never taken back.
+   * Returns the highest schema version that this node has set, or has learned from any device with
+   * write access. Returns 0 if no version is known. A version that has been shared with peers is
+   * never withdrawn.
    */
   public int newestSchemaVersion() {
     return local.schema().sharedVersion().newest();
   }
 
   /**
-   * Tells a listener when {@link #newestSchemaVersion} is greater than the version of this node's
-   * schema: at once if it is so already, and whenever it grows. Reads and writes go on as before.
-   * The listener is called where those of {@link #watch} are.
+   * Notifies a listener when {@link #newestSchemaVersion} is higher than the version of this node's
+   * schema. The listener is called immediately if that is already the case, and again each time the
+   * newest version increases. Reads and writes are not affected. The listener runs on the listener
+   * thread, like the listeners of {@link #watch}.
    */
   public Watch watchNewerSchema(IntConsumer listener) {
     return await(() -> start(() -> local.schema().sharedVersion().watch(listener)));
   }
 
-  /** Returns the documents that do not fit the schema, in the order of their {@code _id}. */
+  /**
+   * Returns the schema violations of this collection: one entry for each document that does not
+   * satisfy the schema, in {@code _id} order.
+   */
   public Stream<Misfit> misfits() {
     return await(() -> start(() -> local.schema().misfits()));
   }
 
   // ---------------------------------------------------------------- watch, history
 
-  /** Watches the documents that match; as {@link #watchAsync}, once the watch has begun. */
+  /**
+   * Watches the matching documents for changes, and returns once the watch has started. See {@link
+   * #watchAsync} for the events that the listener receives.
+   */
   public Watch watch(Filter filter, WatchStart start, ChangeListener listener) {
     return await(() -> watchAsync(filter, start, listener));
   }
 
-  /** As {@link #watch(Filter, WatchStart, ChangeListener)}, by either form of the filter. */
+  /**
+   * Watches the matching documents for changes. The filter may be given as a document. See {@link
+   * #watch(Filter, WatchStart, ChangeListener)}.
+   */
   public Watch watch(FilterLike filter, WatchStart start, ChangeListener listener) {
     return watch(Filter.of(filter), start, listener);
   }
 
-  /** Watches all documents from the next commit on. */
+  /** Watches all documents for changes, starting with the next commit. */
   public Watch watch(ChangeListener listener) {
     return watch(Filter.all(), WatchStart.NOW, listener);
   }
 
   /**
-   * Watches the documents that match. The listener gets exactly the steps that turn the result at
-   * the beginning (or nothing, with {@link WatchStart#EXISTING}) into the result now, local and
-   * remote commits alike. When more than 1,024 steps wait for it, those of one document are joined.
+   * Starts to watch the matching documents for changes, without blocking. The listener receives
+   * exactly the events that transform the initial set of matching documents into the current set,
+   * for local and remote commits alike. With {@link WatchStart#EXISTING}, the initial set is
+   * considered to be empty. If more than 1,024 events are queued for the listener, the events of
+   * each document are coalesced.
    */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, ChangeListener listener) {
@@ -603,53 +758,70 @@ public final class Collection {
   }
 
   /**
-   * Returns a document with its whole history as bytes, deleted or not, for {@link #merge} on
-   * another device of this database. Attachments are named, without their bytes. Those of a closed
-   * database are sealed; those of an open one can be read by anybody, and give no right.
+   * Exports a document with its complete history, so that another device of this database can
+   * {@linkplain #merge import} the document. Deleted documents can be exported too. The export
+   * contains the references to attachments, but not their content.
    *
-   * @throws IllegalArgumentException if no document here has ever had this {@code _id}
+   * <p>An export from a private database is encrypted. An export from a public database can be read
+   * by anyone, but grants no access to the database.
+   *
+   * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
   public byte[] save(Object id) {
     return saved().save(Ids.require(Values.at(Document.ID, id)));
   }
 
   /**
-   * Merges a {@linkplain #save saved} document, durably, as if a peer had sent it. Merging twice or
-   * in any order does no harm.
+   * Imports an {@linkplain #save exported} document, and merges it durably as if a peer had sent
+   * it. Exports can be imported repeatedly and in any order.
    *
-   * @return false if all of it was here
-   * @throws InvalidArchiveException if the bytes are damaged, or of another collection or database
+   * @return false if this device already had all commits of the export
+   * @throws InvalidArchiveException if the bytes are corrupt, or belong to another collection or
+   *     database
    */
   public boolean merge(byte[] bytes) {
     return saved().merge(bytes);
   }
 
   /**
-   * As {@link Database#awaitPeers}, for all that is here of a document now, its deletion too; also
-   * after a restart. False at once if it was never here.
+   * Waits until the given number of peers have acknowledged all current local commits of a
+   * document, including its deletion. This also works for commits made before a restart. See {@link
+   * Database#awaitPeers}.
+   *
+   * @return false if the timeout expires first, or immediately if the document has never been on
+   *     this device
    */
   public boolean awaitPeers(Object id, int peers, Duration timeout) {
     return await(() -> awaitPeersAsync(id, peers, timeout));
   }
 
-  /** As {@link #awaitPeers}; no thread waits. */
+  /**
+   * Returns a stage that completes with the result of {@link #awaitPeers}, without blocking a
+   * thread.
+   */
   public CompletionStage<Boolean> awaitPeersAsync(Object id, int peers, Duration timeout) {
     return start(() -> local.awaitPeers(documentId(id), peers, timeout));
   }
 
-  /** Returns the id by which commits name a document; it says nothing of the document's own. */
+  /**
+   * Returns the identifier by which blocks refer to the document with the given {@code _id}. The
+   * identifier reveals nothing about the {@code _id}.
+   */
   public DocumentId documentId(Object id) {
     return scope.naming().name(Ids.require(Values.at(Document.ID, id))).documentId();
   }
 
-  /** Returns the commits of a document, each after those it stands on; none if there is none. */
+  /**
+   * Returns the commits of a document, ordered so that each commit follows its ancestors. Returns
+   * an empty list if the document is unknown.
+   */
   public List<Revision> history(Object id) {
     return await(() -> start(() -> past(id).history()));
   }
 
   /**
-   * Returns the commits that have changed what a path shows, each with the value since, in the
-   * order of {@link #history(Object)}. The history is read once, on the caller's thread.
+   * Returns the commits that changed the value at a path, each with the resulting value, in the
+   * order of {@link #history(Object)}. The history is read once, on the calling thread.
    */
   public List<FieldRevision> history(Object id, String path) {
     FieldPath field = FieldPath.parse(path);
@@ -657,39 +829,46 @@ public final class Collection {
   }
 
   /**
-   * Returns the fields in which a document differs between two states, each named as for {@link
-   * #at}. One that does not exist has no fields, as before no commits.
+   * Returns the fields that differ between two versions of a document. Each version is identified
+   * by its heads, as for {@link #at}. A version in which the document does not exist, such as the
+   * version with no commits, has no fields.
    *
-   * @throws IllegalArgumentException if a commit is not one of this document's here
+   * @throws IllegalArgumentException if a commit is not in the local history of the document
    */
   public List<FieldChange> diff(Object id, List<Cid> from, List<Cid> to) {
     return await(() -> start(() -> past(id).read())).diff(Frontier.of(from), Frontier.of(to));
   }
 
-  /** Returns the newest commits of a document: the arguments for {@link #at} that name its now. */
+  /**
+   * Returns the heads of a document, which are the commits that no other commit depends on. Pass
+   * the heads to {@link #at} later to read the current version again.
+   */
   public List<Cid> heads(Object id) {
     return await(() -> start(() -> past(id).heads())).heads();
   }
 
   /**
-   * Returns a document as it stood at these commits, with all they stand on; empty if it did not
-   * exist then.
+   * Returns the version of a document that consists of the given commits and all their ancestors.
+   * Returns empty if the document did not exist in that version.
    *
-   * @throws IllegalArgumentException if a commit is not one of this document's here
+   * @throws IllegalArgumentException if a commit is not in the local history of the document
    */
   public Optional<Document> at(Object id, List<Cid> heads) {
     return await(() -> start(() -> past(id).at(Frontier.of(heads))));
   }
 
   /**
-   * Returns the values that concurrent writes left at a path, the one that is shown first; one if
-   * there is no conflict, none if nothing is there.
+   * Returns the values that were written concurrently to a path, with the winning value first. The
+   * list has one element if there is no conflict, and is empty if the path has no value.
    */
   public List<Value> conflicts(Object id, String path) {
     return await(() -> start(() -> past(id).conflicts(FieldPath.parse(path))));
   }
 
-  /** Returns all conflicts in the documents that match, found one after the other. */
+  /**
+   * Returns all conflicts in the matching documents. The stream finds the conflicts lazily, one
+   * document at a time.
+   */
   public Stream<Conflict> conflicts(FilterLike filter) {
     return find(Filter.of(filter)).only(Document.ID).stream()
         .map(document -> past(document.id().orElseThrow()))
@@ -697,40 +876,45 @@ public final class Collection {
   }
 
   /**
-   * Returns the text at a path in pieces with equal marks: {@code {"insert": "word", "attributes":
-   * {"bold": true}}}, the form in which Quill takes documents. None if no text is there; {@link
-   * Update#editText(String, List)} marks.
+   * Returns the rich text at a path as spans, each of which has uniform formatting marks. A span
+   * has the form {@code {"insert": "word", "attributes": {"bold": true}}}, which is the document
+   * format of the Quill editor. Returns an empty list if there is no text at the path. Use {@link
+   * Update#editText(String, List)} to set marks.
    */
   public List<Document> spans(Object id, String path) {
     return await(() -> start(() -> past(id).spans(FieldPath.parse(path))));
   }
 
   /**
-   * Returns a cursor in a text: a name for the place behind a letter, the same on every device and
-   * wherever others type. Share it with them, as by {@link MessageTopic#shareValues}.
+   * Returns a cursor, which is a stable reference to a position in a text. The cursor stays
+   * directly after the same character while others edit the text, and is valid on every device.
+   * Cursors can be shared with peers, for example through {@link MessageTopic#shareValues}. Use
+   * {@link #indexOf} to convert a cursor back to a position.
    *
-   * @param at 0 to the length of the text, in UTF-16 units
-   * @throws InvalidQueryException if there is no such place
+   * @param at the position in UTF-16 code units, from 0 to the length of the text
+   * @throws InvalidQueryException if the position does not exist
    */
   public String cursor(Object id, String path, int at) {
     return await(() -> start(() -> cursors(id, path).at(at)));
   }
 
   /**
-   * Returns where a cursor is now, in UTF-16 units; empty if its letter is not known here yet, or
-   * was in another text.
+   * Returns the current position of a {@linkplain #cursor cursor} in UTF-16 code units. Returns
+   * empty if the character of the cursor has not reached this device yet, or belongs to another
+   * text.
    *
-   * @throws IllegalArgumentException if the text is no cursor
+   * @throws IllegalArgumentException if the string is not a cursor
    */
   public OptionalInt indexOf(Object id, String path, String cursor) {
     return await(() -> start(() -> cursors(id, path).indexOf(cursor)));
   }
 
-  // ---------------------------------------------------------------- below
+  // ---------------------------------------------------------------- internal
 
   private Erasing erasing() {
     if (access.isTransactional()) {
-      throw new IllegalStateException("erasing cannot be taken back, so no transaction has it");
+      throw new IllegalStateException(
+          "erasing cannot be rolled back, so it is not allowed in a transaction");
     }
     return local.erasing();
   }
@@ -738,7 +922,8 @@ public final class Collection {
   private SavedDocuments saved() {
     if (access.isTransactional()) {
       throw new IllegalStateException(
-          "save and merge are about commits: call them outside a transaction");
+          "exporting and importing a document operate on commits: call them outside a"
+              + " transaction");
     }
     return local.savedDocuments();
   }
@@ -753,14 +938,17 @@ public final class Collection {
     return local.history(Ids.require(Values.at(Document.ID, id)));
   }
 
-  /** A transaction relies on what its function is given. */
+  /**
+   * Returns the requested state of a changed document. The document is recorded as read, because a
+   * transaction depends on every document that its function receives.
+   */
   private Optional<Document> returned(Writer.Touched touched, Returned returned) {
     Optional<Value> id = touched.before().or(touched::after).flatMap(Document::id);
     id.ifPresent(one -> access.recordRead(one, touched.before()));
     return touched.pick(returned);
   }
 
-  /** Returns this collection as a part of a transaction. */
+  /** Returns a view of this collection that reads and writes through a transaction. */
   Collection within(OpenTransaction transaction, Function<String, Collection> collections) {
     return new Collection(local, local.access().within(transaction), lane, collections);
   }

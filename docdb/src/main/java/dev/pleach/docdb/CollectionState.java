@@ -1,16 +1,19 @@
 package dev.pleach.docdb;
 
-/** Where the documents of a collection are, as one device sees it. */
+/** The availability of the documents of a collection on one device. */
 public enum CollectionState {
-  /** On this device, and synced with its peers. */
+  /** The collection is stored on this device, and is synced with peers. */
   HERE,
 
   /**
-   * Asked for, and not yet compared to the end with a peer or a storage: queries see what has come
-   * so far. Writing is safe.
+   * The collection has been requested, but its initial sync with a peer or a remote storage has not
+   * finished. Queries return the documents that have arrived so far. Writing is safe.
    */
   ARRIVING,
 
-  /** Known by name alone, since this device does not keep it. It comes when it is asked for. */
+  /**
+   * The collection is known only by name, because this device does not sync it automatically. The
+   * collection is downloaded when it is requested.
+   */
   ELSEWHERE
 }

@@ -4,15 +4,15 @@ import dev.pleach.dag.Value;
 import java.util.List;
 
 /**
- * A place in a document to which different values were written concurrently. Whoever writes there
- * next, or {@link Update#resolve}, ends it.
+ * The different values that were written concurrently to one path of a document. The next write to
+ * the path, or {@link Update#resolve}, resolves the conflict.
  *
- * @param id the document's {@code _id}
- * @param path the place, such as {@code address.city}
- * @param values all that were written, the one that shows first
+ * @param id the {@code _id} of the document
+ * @param path the path of the conflict, such as {@code address.city}
+ * @param values all concurrently written values, with the winning value first
  */
 public record Conflict(Value id, String path, List<Value> values) {
-  /** Copies the list. */
+  /** Creates a conflict with an immutable copy of the list. */
   public Conflict {
     values = List.copyOf(values);
   }

@@ -40,21 +40,24 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A database: collections under one address. Whoever knows the address of an open one may join,
- * read and write; a closed one has {@link #members}.
+ * A set of {@linkplain Collection collections} that peers share under one address. In a
+ * <em>public</em> database, anyone who knows the address can join, read and write. A
+ * <em>private</em> database is restricted to its {@linkplain #members members}.
  *
- * <p>The names of the collections are the documents of its <em>catalogue</em>, which is replicated
- * like any collection. Who joins a database gets the catalogue first and then, without any call,
- * every collection in it that they {@linkplain #keep keep}; so does everybody when a collection is
- * created. The others are known by name, and come when they are asked for.
+ * <p><b>Syncing.</b> The names of the collections are stored as documents in the <em>catalogue</em>
+ * of the database, which is replicated like any collection. A device that joins the database
+ * receives the catalogue first. The device then automatically downloads each listed collection that
+ * it is {@linkplain #keep configured to sync}, including collections that are created later. The
+ * other collections are known only by name, and are downloaded when they are requested.
  *
- * <p>A collection that is here stays, and is synced, until it is dropped. {@link #dropCollection}
- * is a decision about this device, and deletes its documents here. {@link
- * #dropCollectionEverywhere} has all who see the catalogue leave the collection; its documents stay
- * in their stores, and creating it again brings them back.
+ * <p><b>Removing collections.</b> A collection on this device stays stored and synced until it is
+ * removed. {@link #dropCollection} evicts a collection from this device only, and deletes the local
+ * documents. {@link #dropCollectionEverywhere} makes every device that syncs the catalogue leave
+ * the collection. The documents then remain in the stores, and reappear if the collection is
+ * created again.
  *
- * <p>Safe for use by many threads; calls that wait throw {@link IllegalStateException} on the
- * engine's thread.
+ * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
+ * engine thread.
  */
 public final class Database {
   private final Replica replica;
@@ -67,7 +70,10 @@ public final class Database {
   private final Databases databases;
   private final DatabaseId id;
 
-  /** Empty until the first call that needs the database in memory, and once it is released. */
+  /**
+   * The lease that keeps the database in memory. Empty until the first call that needs the database
+   * in memory, and after {@link #release}.
+   */
   private final AtomicReference<Optional<Databases.Hold>> hold;
 
   Database(
@@ -108,41 +114,44 @@ public final class Database {
           ? joined.join()
           : lane.await(() -> joined);
     } catch (RuntimeException e) {
-      release(); // so that the next call tries again
+      release(); // Lets the next call try again.
       throw e;
     }
   }
 
   /**
-   * Asks a node that {@linkplain Pleach#hostFor hosts} for its users to keep this database, and
-   * keeps that node up to date from now on, over restarts too. The invites of this device name it.
-   * Repeating does no harm, and tells how much room is left. Waits up to 30 seconds for the answer.
+   * Asks a {@linkplain Pleach#hostFor hosting node} to store this database, and keeps that node up
+   * to date from now on, also after restarts. Invites that this device creates include the address
+   * of the node. The method waits up to 30 seconds for the response. It is safe to call the method
+   * again, for example to learn how much of the quota is left.
    *
-   * <p>The node can read and write an open database. Of a closed one it becomes a relay, which
-   * reads nothing; that takes an admin.
+   * <p>The hosting node can read and write a public database. In a private database, the node
+   * becomes a relay, which cannot read the data; adding the relay requires admin rights.
    *
-   * @param node its address; with {@code /p2p/} and its id, nobody else can get token and database
-   * @param token from its operator
-   * @return what the user has there who brought the database first
-   * @throws NotHostedException if it refuses or does not answer
-   * @throws dev.pleach.port.TransportException if it cannot be reached
+   * @param node the address of the hosting node; if the address includes {@code /p2p/} and the peer
+   *     id, no other node can obtain the token or the database
+   * @param token the access token from the operator of the hosting node
+   * @return the usage and quota of the user who first registered the database with the node
+   * @throws NotHostedException if the node refuses or does not respond
+   * @throws dev.pleach.port.TransportException if the node cannot be reached
    */
   public HostedUser hostAt(String node, String token) {
     return HostRequest.send(
         replica, lane, this, new PeerAddress(node), token, Duration.ofSeconds(30));
   }
 
-  /** Returns this, with the database in memory. */
+  /** Loads the database into memory, and returns this object. */
   Database load() {
     JoinedDatabase unused = database();
     return this;
   }
 
   /**
-   * Says that this object, and the collections got from it, are not in use any more. It matters on
-   * a node with more than 64 databases: there one may leave memory once all its objects are
-   * released, and its collections then throw {@link UnknownCollectionException}. The database goes
-   * on syncing, and a further call on this object takes it up again. Repeating does nothing.
+   * Declares that this object, and the collections obtained from it, are no longer in use.
+   * Releasing matters only on a node with more than 64 databases. Such a node may unload a database
+   * once all of its {@code Database} objects are released, and the collection objects then throw
+   * {@link UnknownCollectionException}. The database continues to sync, and a later call on this
+   * object loads the database again. This method is idempotent.
    */
   public void release() {
     Objects.requireNonNull(hold.getAndSet(Optional.empty())).ifPresent(one -> one.release().run());
@@ -152,50 +161,59 @@ public final class Database {
     return database().require();
   }
 
-  /** Returns the id; of an open database it is a secret among those who may read and write. */
+  /**
+   * Returns the id of this database. The id of a public database grants read and write access, and
+   * must be kept secret.
+   */
   public DatabaseId id() {
     return id;
   }
 
-  /** Returns what this device calls the database; empty if it has no name here. */
+  /**
+   * Returns the local name of this database, or empty if the database has no name on this device.
+   */
   public Optional<String> name() {
     return databaseNames.of(id());
   }
 
   /**
-   * Sets, durably, the name by which {@link Pleach#database(String)} opens this database, in place
-   * of its former one. The name stays on this device.
+   * Durably sets the local name by which {@link Pleach#database(String)} opens this database. The
+   * name replaces any previous name, and is not shared with peers.
    *
-   * @param name 1 to 255 characters without control characters; names that differ in case differ
+   * @param name a case-sensitive name of 1 to 255 characters, without control characters
    * @return this database
-   * @throws IllegalArgumentException if another database has the name here
+   * @throws IllegalArgumentException if another database on this device has the name
    */
   public Database setName(String name) {
     databaseNames.set(id(), name);
     return this;
   }
 
-  /** Returns true if the database has members; false if its address gives every right. */
+  /**
+   * Returns true if this database is private, which means that only its members have access.
+   * Returns false if the database is public, which means that its address grants full access. The
+   * result is unrelated to {@link Pleach#close}.
+   */
   public boolean isClosed() {
     return id.isClosed();
   }
 
   /**
-   * Returns who may do what.
+   * Returns the object that manages the members of this database and their roles.
    *
-   * @throws IllegalStateException if the database is open
+   * @throws IllegalStateException if the database is public
    */
   public Members members() {
     if (!isClosed()) {
       throw new IllegalStateException(
-          "the database is open: whoever has its address may read and write; only one that was"
-              + " created closed has members");
+          "the database is public: anyone who has its address may read and write; only a"
+              + " database that was created as private has members");
     }
     return membersFactory.apply(database());
   }
 
   /**
-   * Returns the scope of a collection, for those who look at blocks.
+   * Returns the scope of a collection, for tools that work with blocks directly.
    *
    * @throws NotAMemberException if this device cannot read the database
    */
@@ -204,8 +222,8 @@ public final class Database {
   }
 
   /**
-   * Returns the scopes that this node has joined for the database, for those who look at blocks; of
-   * a closed one also those that it cannot read.
+   * Returns the scopes that this node has joined for this database, for tools that work with blocks
+   * directly. For a private database, the result includes the scopes that this node cannot read.
    */
   public Set<ScopeId> scopes() {
     Set<ScopeId> scopes = new TreeSet<>();
@@ -223,17 +241,22 @@ public final class Database {
     return scopes;
   }
 
-  /** Returns the address by which others join; as secret as the id. */
+  /**
+   * Returns the address with which other devices join this database. The address is as confidential
+   * as the {@linkplain #id() id}.
+   */
   public String address() {
     return id().address();
   }
 
   /**
-   * Returns an invite for another device, which takes it to {@link Pleach#join}: it names where
-   * this node can be reached, or else members that it keeps up to date. Addresses that only this
-   * machine can reach are left out, unless there are no others ({@link
-   * Invite#isForThisMachineOnly}). That of a closed database gives no right ({@link
-   * Members#invite}): it shows a member's way to a device that is invited already.
+   * Returns an invite that another device can pass to {@link Pleach#join}. The invite contains the
+   * addresses of this node or, if there are none, the addresses of members that this node keeps up
+   * to date. Addresses that are reachable only from this machine are omitted, unless there are no
+   * others (see {@link Invite#isForThisMachineOnly}).
+   *
+   * <p>For a private database, this invite grants no membership; it only gives peer addresses to a
+   * device that has already been invited. Use {@link Members#invite} to add a member.
    */
   public Invite invite() {
     ReplicaStatus status = lane.await(replica::status);
@@ -242,10 +265,10 @@ public final class Database {
   }
 
   /**
-   * Returns the topic of a name among the members of this database: short messages that nobody else
-   * can read, or send.
+   * Returns a topic for short messages among the members of this database. No other peer can read
+   * or send messages on the topic.
    *
-   * @param name 1 to 256 characters
+   * @param name the name of the topic, 1 to 256 characters
    */
   public MessageTopic topic(String name) {
     return isClosed()
@@ -254,71 +277,80 @@ public final class Database {
   }
 
   /**
-   * Returns the names of the collections that {@link #collection} opens, sorted: those that are
-   * here, and those that this device does not keep. One that it would keep and has dropped or left
-   * out is not among them; none is while this device cannot read the database. Reads the whole
-   * catalogue.
+   * Returns the sorted names of the collections that {@link #collection} can open. These are the
+   * local collections, and the collections that this device does not sync automatically. A
+   * collection that is selected for automatic sync is omitted if it was evicted or is {@linkplain
+   * #collectionsLeftOut over the limit}. Returns an empty list while this device cannot read the
+   * database. The method reads the entire catalogue.
    */
   public List<String> collectionNames() {
     return database().readable().map(Catalogue::names).orElse(List.of());
   }
 
-  /** Returns the names of the collections that are on this device or arriving, sorted. */
+  /**
+   * Returns the sorted names of the local collections, including those whose initial sync has not
+   * finished.
+   */
   public List<String> collectionsHere() {
     return database().readable().map(Catalogue::here).orElse(List.of());
   }
 
   /**
-   * Returns where the documents of a collection are, without asking for them.
+   * Returns whether a collection is available on this device, without starting to download it.
    *
-   * @throws UnknownCollectionException if it is not among {@link #collectionNames}
+   * @throws UnknownCollectionException if the name is not in {@link #collectionNames}
    */
   public CollectionState collectionState(String name) {
     return catalogue().state(name);
   }
 
   /**
-   * Sets, durably, which collections come here by themselves, instead of those set before; at first
-   * all do. Nothing is deleted: what is here stays until it is dropped, and what was dropped while
-   * it was kept stays away until it is created again.
+   * Durably sets which collections this device syncs automatically, replacing the previous
+   * patterns. By default, all collections are synced.
    *
-   * @param patterns up to 256, each as long as a name may be; {@code *} stands for any characters,
-   *     as in {@code house-5/*}. With none, only what is asked for comes
-   * @throws IllegalArgumentException if they are more, or one could be no name
+   * <p>This method deletes nothing: a local collection stays until it is {@linkplain
+   * #dropCollection evicted}. A collection that was evicted while it matched the patterns is not
+   * synced until it is created again.
+   *
+   * @param patterns up to 256 name patterns, each no longer than a collection name may be. {@code
+   *     *} matches any sequence of characters, as in {@code house-5/*}. With an empty list, only
+   *     requested collections are downloaded
+   * @throws IllegalArgumentException if there are too many patterns, or a pattern cannot match any
+   *     valid name
    */
   public void keep(List<String> patterns) {
     lane.await(() -> database().keep(new CollectionPatterns(patterns)));
   }
 
-  /** Returns the patterns of {@link #keep}. */
+  /** Returns the patterns that select the automatically synced collections. See {@link #keep}. */
   public List<String> kept() {
     String record = Records.kept(id());
     return Records.kept(record, lane.await(() -> replica.state(record))).texts();
   }
 
   /**
-   * Returns the names of collections that others have created and this node has not joined, because
-   * it had as many as {@link PleachOptions#collectionsMax} allows; sorted. What it had joined stays
-   * joined. Creating one of these here joins it, once there is room.
+   * Returns the sorted names of the collections that peers have created, but that this node has not
+   * joined because it had reached {@link PleachOptions#collectionsMax}. Collections that were
+   * already joined stay joined. Once the node is below the limit, creating one of the listed
+   * collections joins it.
    */
   public List<String> collectionsLeftOut() {
     return database().readable().map(Catalogue::leftOut).orElse(List.of());
   }
 
   /**
-   * Creates a collection, durably, or returns the one there is: two peers that create the same name
-   * concurrently have created one collection.
+   * Creates a collection durably, or returns the existing collection of that name. If two peers
+   * create the same name concurrently, the result is one collection.
    *
-   * <p>Throws an {@link IllegalStateException}, and writes nothing, if this node has as many
-   * collections as {@link PleachOptions#collectionsMax} allows.
-   *
-   * @param name 1 to 255 characters without control characters; names that differ in case differ
+   * @param name a case-sensitive name of 1 to 255 characters, without control characters
+   * @throws IllegalStateException if this node has reached {@link PleachOptions#collectionsMax};
+   *     nothing is written in that case
    */
   public Collection createCollection(String name) {
     return lane.await(() -> createCollectionAsync(name));
   }
 
-  /** As {@link #createCollection}. */
+  /** Creates a collection without blocking. See {@link #createCollection}. */
   public CompletionStage<Collection> createCollectionAsync(String name) {
     Catalogue catalogue = catalogue();
     return catalogue
@@ -327,28 +359,31 @@ public final class Database {
   }
 
   /**
-   * Returns a collection. One that was known by name alone is here from now on, and its documents
-   * are on their way: {@link #awaitHere} waits for them.
+   * Returns an existing collection. If the collection was known only by name, this call makes it a
+   * local collection and starts to download its documents. Use {@link #awaitHere} to wait for the
+   * initial sync.
    *
-   * @throws UnknownCollectionException if it is not among {@link #collectionNames}
-   * @throws IllegalStateException if it would be one more than {@link PleachOptions#collectionsMax}
+   * @throws UnknownCollectionException if the name is not in {@link #collectionNames}
+   * @throws IllegalStateException if opening the collection would exceed {@link
+   *     PleachOptions#collectionsMax}
    */
   public Collection collection(String name) {
     return lane.await(() -> collectionAsync(name));
   }
 
   /**
-   * Returns a collection whose documents are objects of a class: one that {@link Mapping#of} takes.
-   * {@link Collection#as} has converters, trees and lifts besides.
+   * Returns an existing collection whose documents are mapped to objects of a class. The class must
+   * be supported by {@link Mapping#of}. Use {@link Collection#as} for a mapping with converters,
+   * trees or upcasts.
    *
-   * @throws UnknownCollectionException if the catalogue as known here does not list it
-   * @throws InvalidDocumentException if the class is none of those
+   * @throws UnknownCollectionException if the local catalogue does not list the collection
+   * @throws InvalidDocumentException if the class is not supported
    */
   public <T> TypedCollection<T> collection(String name, Class<T> type) {
     return new TypedCollection<>(collection(name), type);
   }
 
-  /** As {@link #collection(String)}. */
+  /** Opens an existing collection without blocking. See {@link #collection(String)}. */
   public CompletionStage<Collection> collectionAsync(String name) {
     return open(catalogue(), name);
   }
@@ -363,16 +398,19 @@ public final class Database {
   }
 
   /**
-   * Runs a function and commits all that it has written through its transaction, in any of this
-   * database's collections: whole or not at all, durably. If it throws, nothing is written and this
-   * throws the same. Peers show the changes together too; see docs/TRANSACTIONS.md.
+   * Runs a function in a transaction, and commits its writes atomically and durably. The function
+   * reads and writes through the given {@link Transaction}, and may use any collections of this
+   * database. If the function throws an exception, nothing is written and this method rethrows the
+   * exception. The changes also become visible together on peers. See docs/TRANSACTIONS.md.
    *
-   * <p><b>The function may run several times</b>: again whenever a document that it has read was
-   * changed meanwhile. That is about this device alone: what others write offline is merged with
-   * the transaction as with any write. The transactions of a node run one after the other; other
-   * reads and writes do not wait for them.
+   * <p><b>The function may run several times.</b> The function is retried whenever a document that
+   * it has read changes before the commit. This check covers only the state of this device: writes
+   * that other devices make offline are merged with the transaction as with any other write.
    *
-   * @throws TransactionConflictException if it has run 100 times in vain
+   * <p>The transactions of a node run one at a time. Other reads and writes do not wait for
+   * transactions.
+   *
+   * @throws TransactionConflictException if the function has run 100 times without committing
    */
   public TransactionResult commit(Consumer<Transaction> function) {
     return new TransactionResult(
@@ -380,10 +418,12 @@ public final class Database {
   }
 
   /**
-   * Returns a manager that can undo what this device writes from now on, until it is closed.
+   * Creates an undo manager that records the writes of this device from now until the manager is
+   * closed.
    *
-   * @param collections the names of those that it follows, which need not exist yet; none for all.
-   *     A transaction that writes to one of them is followed in all its collections
+   * @param collections the names of the collections to track, which need not exist yet; pass no
+   *     names to track all collections. A transaction that writes to a tracked collection is
+   *     recorded in all collections that it changes
    * @throws NotAMemberException if this device cannot read the database
    */
   public UndoManager undoManager(String... collections) {
@@ -394,38 +434,48 @@ public final class Database {
   }
 
   /**
-   * Asks for a collection as {@link #collection(String)} does, and waits while it is {@linkplain
-   * CollectionState#ARRIVING arriving}: until a peer or a storage that has it has given all it has,
-   * and no connected peer is known to have more. That is needed once; afterwards this returns at
-   * once, offline and after restarts too.
+   * Requests a collection as {@link #collection(String)} does, and waits for its {@linkplain
+   * CollectionState#ARRIVING initial sync} to finish. The initial sync is finished when a peer or
+   * remote storage that has the collection has delivered all of its data, and no connected peer is
+   * known to have more. This is needed only once: later calls return immediately, even offline and
+   * after restarts.
    *
-   * @return false if the time is over first, or it is dropped meanwhile; it goes on arriving
+   * @return false if the timeout expires first, in which case the sync continues, or if the
+   *     collection is evicted or dropped during the wait
    */
   public boolean awaitHere(String name, Duration timeout) {
     return lane.await(() -> awaitHereAsync(name, timeout));
   }
 
-  /** As {@link #awaitHere}. */
+  /**
+   * Returns a stage that completes with the result of {@link #awaitHere}, without blocking a
+   * thread.
+   */
   public CompletionStage<Boolean> awaitHereAsync(String name, Duration timeout) {
     return catalogue().awaitHere(name, timeout);
   }
 
   /**
-   * Waits until so many peers have each said that they hold a write durably, and never returns true
-   * earlier. They need not be connected at one time, or now. What is waited for is the write's
-   * documents as they are here now; storages do not count. See docs/SYNC.md.
+   * Waits until the given number of peers have each acknowledged that they store a write durably.
+   * The method never returns true earlier. The peers need not be connected at the same time, or at
+   * the time of the call. The wait covers the documents of the write in their current local state.
+   * Remote storages are not counted as peers. See docs/SYNC.md.
    *
-   * @param peers at least 1
-   * @param timeout zero to ask what is known already
-   * @return false if the time is over first, or a document is erased; the write goes on to peers
-   *     all the same. False at once for a result without commits: it changed nothing, or is of a
-   *     call within a transaction, whose own result is the one to wait for
+   * @param peers the number of peers, at least 1
+   * @param timeout the maximum time to wait; zero checks only the acknowledgements received so far
+   * @return false if the timeout expires first or a document is erased; the write is still
+   *     replicated to peers. Also returns false immediately for a result without commits, which
+   *     comes from a call that changed nothing or from a call inside a transaction. In the latter
+   *     case, wait for the result of the transaction instead
    */
   public boolean awaitPeers(WriteResult write, int peers, Duration timeout) {
     return lane.await(() -> awaitPeersAsync(write, peers, timeout));
   }
 
-  /** As {@link #awaitPeers}; no thread waits. */
+  /**
+   * Returns a stage that completes with the result of {@link #awaitPeers}, without blocking a
+   * thread.
+   */
   public CompletionStage<Boolean> awaitPeersAsync(WriteResult write, int peers, Duration timeout) {
     return replica
         .awaitPeers(write.commits(), peers, timeout)
@@ -433,16 +483,19 @@ public final class Database {
   }
 
   /**
-   * Returns a collection as soon as the catalogue lists it; for those who have just joined. Its
-   * documents may still be on their way.
+   * Waits until the catalogue lists a collection, and returns the collection. Use this method after
+   * joining a database. The documents of the collection may not have arrived yet.
    *
-   * @throws UnknownCollectionException if it is not listed in time
+   * @throws UnknownCollectionException if the collection is not listed before the timeout expires
    */
   public Collection awaitCollection(String name, Duration timeout) {
     return lane.await(() -> awaitCollectionAsync(name, timeout));
   }
 
-  /** As {@link #awaitCollection}. */
+  /**
+   * Returns a stage that completes with the result of {@link #awaitCollection}, without blocking a
+   * thread.
+   */
   public CompletionStage<Collection> awaitCollectionAsync(String name, Duration timeout) {
     CompletableFuture<Catalogue> readable = database().catalogue().copy();
     if (!readable.isDone()) {
@@ -465,83 +518,94 @@ public final class Database {
   }
 
   /**
-   * Takes on the duty to keep a peer up to date with some collections, in both directions, for ever
-   * and over restarts. Nothing else is exchanged with that peer, but for the names of all
-   * collections. Those that are known by name alone are asked for. Repeating adds further ones.
-   * Pause and end it by the {@link Pleach#replica replica}, which also takes on the duty for
-   * everything.
+   * Adds a replicator that keeps the given collections in sync with a peer, in both directions,
+   * indefinitely and across restarts. Nothing else is exchanged with that peer, except the names of
+   * all collections. Any of the given collections that is known only by name is downloaded. Calling
+   * the method again adds more collections to the replicator.
    *
-   * @throws UnknownCollectionException if one of them is not known here, or dropped
-   * @throws IllegalArgumentException if none is named, if no transport can dial the address, or if
-   *     everything is replicated by it already
+   * <p>Use the {@linkplain Pleach#replica() replica} to pause or remove the replicator, or to
+   * replicate all data.
+   *
+   * @throws UnknownCollectionException if a collection is unknown on this device, or was evicted or
+   *     dropped
+   * @throws IllegalArgumentException if the list is empty, if no transport can dial the address, or
+   *     if a replicator for the address already replicates all data
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
     lane.await(() -> catalogue().replicate(peer, collections, Optional.empty()));
   }
 
   /**
-   * As {@link #addReplicator(PeerAddress, List)}, and sets which way all collections of this
-   * replicator go, their names too; calls without a direction leave it as it is.
+   * Adds a replicator as {@link #addReplicator(PeerAddress, List)} does, and sets its direction.
+   * The direction applies to all collections of the replicator, and to the collection names. Later
+   * calls without a direction leave the direction unchanged.
    */
   public void addReplicator(PeerAddress peer, List<String> collections, Direction direction) {
     lane.await(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
   }
 
   /**
-   * Writes a backup for {@link Pleach#restore}: the collections that are here, as they all were at
-   * one moment of this call, with their histories and the attachments that are here. Others read,
-   * write and sync meanwhile. The file gets its name, in place of a former one, once it is whole
-   * and on disk.
+   * Writes a backup of this database to a file, for use with {@link Pleach#restore}. The backup
+   * contains the local collections as of a single moment during the call, with their histories and
+   * the locally stored attachments. Reads, writes and sync continue during the backup. The file
+   * appears under its name, replacing any previous file, only once it is complete and on disk.
    *
-   * <p><b>Whoever has the backup may read and write</b>: in a closed database as a further device
-   * of this one's member. What is set on this device alone is not in it: name, indexes, schemas.
+   * <p><b>Anyone who has the backup can read and write the database.</b> In a private database, a
+   * device that restores the backup becomes another device of the same member as this device. Local
+   * settings are not included: the database name, indexes and schemas.
    *
-   * @throws IOException if the file fails, or the temporary one that holds histories beyond 8 MB
+   * @throws IOException if the file cannot be written, or if the temporary file that buffers
+   *     histories beyond 8 MB fails
    */
   public BackupResult backup(Path file) throws IOException {
     return WholeFile.write(file, true, this::backup);
   }
 
-  /** As {@link #backup(Path)}, to a stream, which is flushed and not closed. */
+  /** Writes a backup to a stream, which is flushed but not closed. See {@link #backup(Path)}. */
   public BackupResult backup(OutputStream out) throws IOException {
     return backup(out, BackupOptions.defaults());
   }
 
-  /** As {@link #backup(OutputStream)}, with choices. */
+  /** Writes a backup to a stream, with options. See {@link #backup(OutputStream)}. */
   public BackupResult backup(OutputStream out, BackupOptions options) throws IOException {
     return new Backups(replica, lane).of(this, out, options);
   }
 
   /**
-   * Deletes a collection from this device, with its documents, their histories, its indexes and its
-   * schema; returns when they are gone. Others keep it. <b>Changes that no peer or storage has got
-   * are lost for ever.</b>
+   * Evicts a collection from this device only, and returns once its documents, histories, indexes
+   * and schema are deleted. Other devices retain the collection. <b>Changes that no peer or remote
+   * storage has received are permanently lost.</b>
    *
-   * <p>It comes again, from peers, when it is created here; one that this device does not {@link
-   * #keep} stays known by name, and comes whenever it is asked for.
+   * <p>Creating the collection again on this device downloads it again from peers. A collection
+   * that this device does not {@linkplain #keep sync automatically} remains known by name, and is
+   * downloaded again whenever it is requested.
    *
-   * @throws UnknownCollectionException if it is not known here, or dropped before
+   * @throws UnknownCollectionException if the collection is unknown on this device, or was already
+   *     evicted or dropped
    */
   public void dropCollection(String name) {
     lane.await(() -> catalogue().drop(name));
   }
 
   /**
-   * Takes a collection out of the catalogue, so that everybody who sees it leaves the collection.
-   * Who creates it at the same time keeps it alive.
+   * Removes a collection from the catalogue, so that every device that receives the removal leaves
+   * the collection. The documents remain in the stores. If a peer creates the collection
+   * concurrently, the collection continues to exist.
    *
-   * @throws UnknownCollectionException if it is not known here
+   * @throws UnknownCollectionException if the collection is unknown on this device
    */
   public void dropCollectionEverywhere(String name) {
     lane.await(() -> catalogue().dropEverywhere(name));
   }
 
   /**
-   * Erases a collection and its name for good, on all devices, with what they write into it until
-   * they hear of it. In a closed database it takes an admin. Created again, it is empty. See
+   * Permanently erases a collection and its name on all devices. Anything that a device writes to
+   * the collection before it learns of the erasure is erased too. If the collection is created
+   * again, it starts empty. In a private database, erasing requires admin rights. See
    * docs/ERASING.md.
    *
-   * @throws UnknownCollectionException if it was never known here, or is erased already
+   * @throws UnknownCollectionException if the collection was never known on this device, or is
+   *     already erased
    */
   public void eraseCollection(String name) {
     lane.await(() -> catalogue().erase(CollectionName.require(name)));

@@ -4,15 +4,15 @@ import dev.pleach.dag.Cid;
 import java.util.List;
 
 /**
- * What a delete did, durably.
+ * The result of a delete whose changes are durable.
  *
- * @param deletedCount documents that matched and are gone
- * @param commits the blocks written
+ * @param deletedCount the number of documents that matched and were deleted
+ * @param commits the CIDs of the blocks that were written
  */
 public record DeleteResult(long deletedCount, List<Cid> commits) implements WriteResult {
   static final DeleteResult NOTHING = new DeleteResult(0, List.of());
 
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public DeleteResult {
     commits = List.copyOf(commits);
   }

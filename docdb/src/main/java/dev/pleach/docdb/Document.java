@@ -20,37 +20,39 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A document: named fields, each a {@link Value}. Filters and updates are written as documents too.
+ * A JSON-like document: an immutable map from field names to {@linkplain Value values}. Documents
+ * also express filters, updates and aggregation stages in MongoDB syntax.
  *
- * <p>An immutable value, safe to share between threads; compares by content. Fields iterate in
- * canonical key order (shorter names first, then by their UTF-8 bytes).
- *
- * <p>Fields are given as Java objects:
+ * <p>Methods that take a field value accept these Java types:
  *
  * <ul>
- *   <li>text, truth values, whole numbers, floats; a float without a fraction becomes a whole
- *       number;
- *   <li>{@link java.math.BigDecimal} of up to 34 digits, which all stay; {@link
- *       java.math.BigInteger}, which is a decimal beyond 64 bits;
- *   <li>{@link Instant} and {@link java.util.Date}, to the millisecond; {@link
- *       java.time.LocalDate}, which is its midnight in UTC; {@link java.time.LocalDateTime}, as if
- *       in UTC; {@link java.time.LocalTime}, which is the text {@code HH:mm:ss.SSS};
- *   <li>{@link UUID}, {@code byte[]}, {@link Cid}; enums, by their names;
- *   <li>records, by their components; {@code Document} and {@link Value};
- *   <li>collections, arrays, maps and {@link Optional}s of all these; maps may name types as JSON
- *       does: {@code Map.of("$oid", "5f..")}.
+ *   <li>strings, booleans, integers and floating-point numbers; a floating-point number without a
+ *       fractional part becomes an integer;
+ *   <li>{@link java.math.BigDecimal} with up to 34 digits, all of which are preserved; {@link
+ *       java.math.BigInteger}, which becomes a decimal if it exceeds 64 bits;
+ *   <li>{@link Instant} and {@link java.util.Date}, with millisecond precision; {@link
+ *       java.time.LocalDate}, stored as midnight UTC; {@link java.time.LocalDateTime}, interpreted
+ *       as UTC; {@link java.time.LocalTime}, stored as the string {@code HH:mm:ss.SSS};
+ *   <li>{@link UUID}, {@code byte[]} and {@link Cid}; enum constants, stored by name;
+ *   <li>records, stored by their components; {@code Document} and {@link Value};
+ *   <li>collections, arrays, maps and {@link Optional}s of these types; a map may denote a typed
+ *       value as in JSON, for example {@code Map.of("$oid", "5f..")}.
  * </ul>
  *
- * <p>Null is written {@link Value#NULL}; a Java null is refused wherever a value is taken.
+ * <p>Use {@link Value#NULL} to store null. Every method that takes a value rejects a Java {@code
+ * null}.
+ *
+ * <p>Fields are iterated in canonical key order: shorter names first, then by their UTF-8 bytes.
+ * Two documents are equal if their contents are equal. Thread-safe.
  */
 public final class Document implements FilterLike, UpdateLike, StageLike {
-  /** Deepest nesting of maps and lists, the document itself not counted. */
+  /** The maximum nesting depth of maps and lists, not counting the document itself. */
   public static final int NESTING_MAX = FieldPath.PARTS_MAX;
 
-  /** The field that names a document within its collection. */
+  /** The name of the field that identifies a document within its collection. */
   public static final String ID = FieldPath.ID;
 
-  /** The document without fields; as a filter it matches every document. */
+  /** The document that has no fields. As a filter, it matches every document. */
   public static final Document EMPTY = new Document((Value.MapValue) Value.of(Map.of()));
 
   private final Value.MapValue value;
@@ -59,25 +61,26 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
     this.value = value;
   }
 
-  /** Returns a document with one field; add others by {@link #with}. */
+  /** Returns a document with one field. Use {@link #with} to add more fields. */
   public static Document of(String field, Object value) {
     return EMPTY.with(field, value);
   }
 
   /**
-   * Returns a document with several fields: {@code Document.of("title", "milk", "done", false)}.
+   * Returns a document with several fields, for example {@code Document.of("title", "milk", "done",
+   * false)}.
    *
-   * @param more names and values in turns
-   * @throws InvalidDocumentException if a name has no value, or is no text
+   * @param more the names and values of the other fields, alternating
+   * @throws InvalidDocumentException if a name has no value or is not a string
    */
   public static Document of(String field, Object value, Object... more) {
     Builder builder = builder().put(field, value);
     for (int i = 0; i < more.length; i += 2) {
       if (!(more[i] instanceof String name) || i + 1 == more.length) {
         throw new InvalidDocumentException(
-            "names and values come in turns, got '"
+            "field names and values must alternate, got '"
                 + more[i]
-                + "' where a name with a value is due");
+                + "' where a name followed by a value was expected");
       }
       builder.put(name, more[i + 1]);
     }
@@ -85,9 +88,10 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   }
 
   /**
-   * Returns a document with these fields.
+   * Returns a document with the fields of a map.
    *
-   * @throws InvalidDocumentException if a value is of a type, range or depth that cannot be stored
+   * @throws InvalidDocumentException if a value cannot be stored because of its type, range or
+   *     nesting depth
    */
   public static Document of(Map<String, ?> fields) {
     TreeMap<String, Value> values = new TreeMap<>(Value.KEY_ORDER);
@@ -97,9 +101,11 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   }
 
   /**
-   * Reads a JSON object; {@link Json} says how dates, decimals, bytes and the like are written.
+   * Parses a JSON object. See {@link Json} for the notation of dates, decimals, bytes and other
+   * types.
    *
-   * @throws InvalidJsonException naming the place and what is wrong there
+   * @throws InvalidJsonException if the string is not a valid JSON object; the message states the
+   *     position and the error
    */
   public static Document parse(String json) {
     if (Json.parse(json) instanceof Value.MapValue map) {
@@ -108,39 +114,42 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
     throw new InvalidJsonException("a document is a JSON object: {...}");
   }
 
-  /** Wraps what the replica has merged, which may hold what this release would not write. */
+  /**
+   * Wraps a value that the replica has merged, without validation. The value may contain data that
+   * this release would not write.
+   */
   static Document merged(Value.MapValue value) {
     return new Document(value);
   }
 
-  /** Returns a builder, for many fields. */
+  /** Returns a builder, which is convenient for documents with many fields. */
   public static Builder builder() {
     return new Builder();
   }
 
-  /** Collects fields. For one thread. */
+  /** Builds a document one field at a time. Not thread-safe. */
   public static final class Builder {
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
     private Builder() {}
 
-    /** Sets a field; the last value given for a name counts. */
+    /** Sets a field, replacing any value that was previously set for the name. */
     public Builder put(String field, Object value) {
       fields.put(field, Values.at(field, value));
       return this;
     }
 
-    /** Returns the document. */
+    /** Returns a document with the fields that have been set. */
     public Document build() {
       return of(fields);
     }
   }
 
   /**
-   * Returns this document with a field added or replaced.
+   * Returns a copy of this document with a field added or replaced.
    *
-   * @throws InvalidDocumentException if the value is of a type, range or depth that cannot be
-   *     stored
+   * @throws InvalidDocumentException if the value cannot be stored because of its type, range or
+   *     nesting depth
    */
   public Document with(String field, Object object) {
     Map<String, Value> fields = new LinkedHashMap<>(value.entries());
@@ -148,43 +157,47 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
     return merged((Value.MapValue) Value.of(fields));
   }
 
-  /** Returns this document without a field. */
+  /** Returns a copy of this document without the given field. */
   public Document without(String field) {
     Map<String, Value> fields = new LinkedHashMap<>(value.entries());
     fields.remove(field);
     return merged((Value.MapValue) Value.of(fields));
   }
 
-  /** Returns the fields, unmodifiable, in canonical key order. */
+  /** Returns the fields as an unmodifiable map in canonical key order. */
   public SortedMap<String, Value> fields() {
     return value.entries();
   }
 
-  /** Returns true if there is no field. */
+  /** Returns true if this document has no fields. */
   public boolean isEmpty() {
     return value.entries().isEmpty();
   }
 
-  /** Returns the {@code _id}, or empty. */
+  /** Returns the {@code _id}, or empty if this document has none. */
   public Optional<Value> id() {
     return Optional.ofNullable(value.entries().get(ID));
   }
 
   /**
-   * Returns what is at a dotted path, such as {@code address.city} or {@code items.0}, or empty.
+   * Returns the value at a dotted path such as {@code address.city} or {@code items.0}, or empty if
+   * the value is missing.
    *
-   * @throws InvalidQueryException if the text is no path
+   * @throws InvalidQueryException if the path is not valid
    */
   public Optional<Value> get(String path) {
     return FieldPath.parse(path).in(value);
   }
 
-  /** Returns the text at a path, or empty if there is none or it is not text. */
+  /** Returns the string at a path, or empty if the value is missing or is not a string. */
   public Optional<String> text(String path) {
     return get(path).filter(Value.Text.class::isInstance).map(v -> ((Value.Text) v).value());
   }
 
-  /** Returns the whole number at a path, or empty if there is none that fits 64 bits. */
+  /**
+   * Returns the integer at a path, or empty if the value is missing or is not an integer that fits
+   * into 64 bits.
+   */
   public OptionalLong int64(String path) {
     Optional<Value> found = get(path);
     return found.isPresent() && found.get() instanceof Value.Int whole && whole.isInt64()
@@ -192,7 +205,10 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
         : OptionalLong.empty();
   }
 
-  /** Returns the number at a path, whole, decimal or not, as the nearest double, or empty. */
+  /**
+   * Returns the number at a path as the nearest {@code double}, or empty if the value is missing or
+   * is not a number. The number may be an integer, a decimal or a floating-point number.
+   */
   public OptionalDouble number(String path) {
     Optional<BigDecimal> number = decimal(path);
     return number.isPresent()
@@ -201,65 +217,70 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   }
 
   /**
-   * Returns the number at a path, or empty if there is none: a decimal with all its digits, any
-   * other number with those that print it.
+   * Returns the number at a path as a {@code BigDecimal}, or empty if the value is missing or is
+   * not a number. A decimal retains all of its digits. Any other number has the digits of its
+   * printed form.
    */
   public Optional<BigDecimal> decimal(String path) {
     return get(path).flatMap(TypedValue::printedNumber);
   }
 
-  /** Returns the date at a path, or empty if there is none or it is none. */
+  /** Returns the date at a path, or empty if the value is missing or is not a date. */
   public Optional<Instant> instant(String path) {
     return get(path).flatMap(TypedValue::instant);
   }
 
-  /** Returns the UUID at a path, or empty if there is none or it is none. */
+  /** Returns the UUID at a path, or empty if the value is missing or is not a UUID. */
   public Optional<UUID> uuid(String path) {
     return get(path).flatMap(TypedValue::uuid);
   }
 
-  /** Returns the attachment at a path, or empty if there is none or it is none. */
+  /** Returns the attachment at a path, or empty if the value is missing or is not an attachment. */
   public Optional<Attachment> attachment(String path) {
     return get(path).flatMap(Attachment::of);
   }
 
-  /** Returns the truth value at a path, or empty if there is none or it is none. */
+  /** Returns the boolean at a path, or empty if the value is missing or is not a boolean. */
   public Optional<Boolean> bool(String path) {
     return get(path).filter(Value.Bool.class::isInstance).map(v -> ((Value.Bool) v).value());
   }
 
-  /** Returns a copy of the bytes at a path, or empty if there is nothing or not bytes. */
+  /**
+   * Returns a copy of the byte string at a path, or empty if the value is missing or is not a byte
+   * string.
+   */
   public Optional<byte[]> bytes(String path) {
     return get(path)
         .filter(Value.ByteString.class::isInstance)
         .map(v -> ((Value.ByteString) v).bytes());
   }
 
-  /** Returns the link at a path, or empty if there is none or it is none. */
+  /** Returns the CID of the link at a path, or empty if the value is missing or is not a link. */
   public Optional<Cid> link(String path) {
     return get(path).filter(Value.Link.class::isInstance).map(v -> ((Value.Link) v).cid());
   }
 
-  /** Returns the list at a path, or empty if there is none or it is none. */
+  /** Returns the list at a path, or empty if the value is missing or is not a list. */
   public Optional<List<Value>> list(String path) {
     return get(path)
         .filter(Value.ListValue.class::isInstance)
         .map(v -> ((Value.ListValue) v).values());
   }
 
-  /** Returns the map at a path as a document, or empty if there is none or it is none. */
+  /** Returns the nested document at a path, or empty if the value is missing or is not a map. */
   public Optional<Document> document(String path) {
     return get(path).filter(PathValues::isObject).map(v -> merged((Value.MapValue) v));
   }
 
-  /** Returns the fields as a value. */
+  /** Returns this document as a map value. */
   public Value.MapValue toValue() {
     return value;
   }
 
   /**
-   * Returns JSON on one line: {@code _id} first, then the fields in canonical order. {@link Json}
-   * says how dates, bytes and the like are written; {@link #parse} reads them back.
+   * Returns this document as JSON on one line, with {@code _id} first and the other fields in
+   * canonical order. {@link #parse} reads the result back. See {@link Json} for the notation of
+   * dates, bytes and other types.
    */
   public String toJson() {
     return Json.write(value);

@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
 
-/** An insert whose {@code _id} is taken by a document that this node can see. */
+/** Thrown when an insert uses the {@code _id} of a document that already exists on this node. */
 public final class DuplicateIdException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -13,7 +13,7 @@ public final class DuplicateIdException extends RuntimeException {
     super(
         "collection '"
             + collection
-            + "' already holds a document with _id "
+            + "' already contains a document with _id "
             + Json.write(id)
             + "; update it, or insert under another _id");
     this.collection = collection;
@@ -25,7 +25,7 @@ public final class DuplicateIdException extends RuntimeException {
     return collection;
   }
 
-  /** Returns the {@code _id} that is taken. */
+  /** Returns the duplicate {@code _id}. */
   public Value id() {
     return id;
   }

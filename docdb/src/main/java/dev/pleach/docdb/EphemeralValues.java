@@ -21,18 +21,26 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values that are there as long as their owner is: each peer has a few by name, and sees the latest
- * of all others. Nothing is stored. A value goes when its owner removes it or closes, and at the
- * latest when its owner has not repeated it within its time to live.
+ * Shares named, short-lived values among the peers of a topic, such as presence or cursor
+ * positions. Each peer sets a few values of its own, and sees the latest values of all other peers.
+ * Obtain an instance from {@link MessageTopic#shareValues}.
  *
- * <p>Each peer says all its values at once: when one changes, when somebody comes, and three times
- * in a time to live; at most ten times in a second. Safe for use by many threads; no call waits.
+ * <p>The values are never stored. A value disappears when its owner removes the value, closes this
+ * object, or fails to refresh the value within its time to live.
+ *
+ * <p>Each peer broadcasts all of its values in one message: when a value changes, when a new peer
+ * appears, and three times per time to live. A peer sends at most ten messages per second.
+ *
+ * <p>Thread-safe. No method blocks.
  */
 public final class EphemeralValues implements AutoCloseable {
-  /** Most bytes that the values of one peer have together, as DAG-CBOR. */
+  /** The maximum total size of the values of one peer, in bytes of DAG-CBOR. */
   public static final int VALUES_BYTES_MAX = 8_192;
 
-  /** Peers whose values are kept; those of further ones are not seen. */
+  /**
+   * The maximum number of peers whose values are tracked. The values of additional peers are
+   * ignored.
+   */
   static final int PEERS_MAX = 1_024;
 
   private static final Duration LIVE_MIN = Duration.ofSeconds(1);
@@ -40,7 +48,9 @@ public final class EphemeralValues implements AutoCloseable {
   private static final Duration APART = Duration.ofMillis(100);
   private static final int VERSION = 1;
 
-  /** Messages that wait for the lane; further ones are lost. */
+  /**
+   * The maximum number of messages queued for the engine thread. Additional messages are dropped.
+   */
   private static final int WAITING_MAX = 256;
 
   private static final Said NOTHING = new Said(-1, 0, Document.EMPTY, () -> {});
@@ -55,7 +65,7 @@ public final class EphemeralValues implements AutoCloseable {
   private final Watch ears;
   private final List<Consumer<Map<PeerId, Document>>> watchers = new CopyOnWriteArrayList<>();
 
-  /** What others have said last; for the lane alone. */
+  /** The latest state received from each other peer. Must be used only on the engine thread. */
   private final Map<PeerId, Said> heard = new HashMap<>();
 
   private final AtomicInteger waiting = new AtomicInteger();
@@ -76,7 +86,8 @@ public final class EphemeralValues implements AutoCloseable {
       MessageTopic topic,
       Duration timeToLive) {
     if (timeToLive.compareTo(LIVE_MIN) < 0 || timeToLive.compareTo(LIVE_MAX) > 0) {
-      throw new IllegalArgumentException("a time to live is 1 s to 1 h, got " + timeToLive);
+      throw new IllegalArgumentException(
+          "the time to live must be between 1 s and 1 h, got " + timeToLive);
     }
     this.scheduler = scheduler;
     this.events = events;
@@ -87,20 +98,21 @@ public final class EphemeralValues implements AutoCloseable {
     entropy.fill(random);
     this.session = ByteBuffer.wrap(random).getLong() >>> 1;
     this.ears = topic.listen(this::message);
-    hurry(); // so that others tell us theirs
+    hurry(); // Prompts the other peers to send their values.
   }
 
   /**
-   * Sets a value of ours, in place of the one that the name had.
+   * Sets a value of this peer, replacing any previous value with the same name.
    *
-   * @param value as in a {@link Document}
-   * @throws IllegalArgumentException if ours have more than {@link #VALUES_BYTES_MAX} together
+   * @param value a value of any type that a {@link Document} accepts
+   * @throws IllegalArgumentException if the values of this peer would exceed {@link
+   *     #VALUES_BYTES_MAX} in total
    */
   public void set(String name, Object value) {
     change(values -> values.with(name, value));
   }
 
-  /** Removes a value of ours; does nothing if there is none. */
+  /** Removes a value of this peer. Does nothing if there is no value with the name. */
   public void remove(String name) {
     change(values -> values.without(name));
   }
@@ -110,7 +122,7 @@ public final class EphemeralValues implements AutoCloseable {
     int bytes = DagCbor.encode(values.toValue()).length;
     if (bytes > VALUES_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "the values of a peer have up to " + VALUES_BYTES_MAX + " bytes, got " + bytes);
+          "the values of a peer may have at most " + VALUES_BYTES_MAX + " bytes, got " + bytes);
     }
     if (!values.equals(own) && !closed) {
       own = values;
@@ -118,12 +130,15 @@ public final class EphemeralValues implements AutoCloseable {
     }
   }
 
-  /** Returns the values of all others who have any and have reached this node. */
+  /** Returns the latest values received from each other peer. Peers without values are omitted. */
   public Map<PeerId, Document> others() {
     return others;
   }
 
-  /** Calls with {@link #others} after each change of them, on the thread for listeners. */
+  /**
+   * Registers a listener that receives the new result of {@link #others()} after each change. The
+   * listener runs on the listener thread.
+   */
   public Watch watch(Consumer<Map<PeerId, Document>> watcher) {
     watchers.add(watcher);
     return () -> watchers.remove(watcher);
@@ -200,7 +215,7 @@ public final class EphemeralValues implements AutoCloseable {
         scheduler.runAfter(Duration.ofMillis(liveMillis), () -> expire(from, number));
     heard.put(from, new Said(itsSession, number, values, end));
     if (isNew) {
-      hurry(); // it has not heard of us
+      hurry(); // The new peer has not received our values yet.
     }
     settle();
   }
@@ -227,7 +242,10 @@ public final class EphemeralValues implements AutoCloseable {
     }
   }
 
-  /** Removes our values everywhere and stops listening; repeating does nothing. */
+  /**
+   * Removes the values of this peer from all other peers, and stops listening. This method is
+   * idempotent.
+   */
   @Override
   public synchronized void close() {
     if (!closed) {

@@ -11,30 +11,32 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A field in which two states of a document differ.
+ * A field whose value differs between two versions of a document.
  *
- * @param path dotted; it leads into objects that both have, and never into a list or tree
- * @param before empty if the field was not there
- * @param after empty if it is not there any more
+ * @param path the dotted path of the field; the path descends into objects that exist in both
+ *     versions, but never into a list or a tree
+ * @param before the old value, or empty if the field did not exist
+ * @param after the new value, or empty if the field no longer exists
  */
 public record FieldChange(String path, Optional<Value> before, Optional<Value> after) {
   /**
-   * One replacement in a list. As with {@link TextChange}, changes go from the end of the list to
-   * its beginning, to be applied one by one.
+   * A replacement of consecutive elements in a list. Like {@linkplain TextChange text changes},
+   * list changes are ordered from the end of the list to its start, so that they can be applied one
+   * by one.
    *
-   * @param at the index of the first element that is replaced
-   * @param deleted what stood there; may be empty
-   * @param inserted what takes its place; may be empty
+   * @param at the index of the first replaced element
+   * @param deleted the removed elements; may be empty
+   * @param inserted the elements that replace the removed elements; may be empty
    */
   public record ListChange(int at, List<Value> deleted, List<Value> inserted) {
-    /** Copies the lists. */
+    /** Creates a change with immutable copies of the lists. */
     public ListChange {
       deleted = List.copyOf(deleted);
       inserted = List.copyOf(inserted);
     }
   }
 
-  /** Returns the fields in which two documents differ, by their names, level by level. */
+  /** Returns the fields that differ between two documents, sorted by name at each nesting level. */
   public static List<FieldChange> between(Document before, Document after) {
     List<FieldChange> changes = new ArrayList<>();
     compare("", before.fields(), after.fields(), changes);
@@ -57,7 +59,10 @@ public record FieldChange(String path, Optional<Value> before, Optional<Value> a
     }
   }
 
-  /** Returns the pieces that differ, as {@link TextChange#between}; none unless both are texts. */
+  /**
+   * Returns the changes between the old and the new string, as computed by {@link
+   * TextChange#between}. Returns an empty list unless both values are strings.
+   */
   public List<TextChange> textChanges() {
     return before.orElse(Value.NULL) instanceof Value.Text old
             && after.orElse(Value.NULL) instanceof Value.Text now
@@ -66,8 +71,8 @@ public record FieldChange(String path, Optional<Value> before, Optional<Value> a
   }
 
   /**
-   * Returns the pieces that differ; none unless both are lists. An element that was changed or
-   * moved is deleted and inserted.
+   * Returns the changes between the old and the new list. An element that was changed or moved is
+   * reported as deleted and inserted. Returns an empty list unless both values are lists.
    */
   public List<ListChange> listChanges() {
     return before.orElse(Value.NULL) instanceof Value.ListValue old

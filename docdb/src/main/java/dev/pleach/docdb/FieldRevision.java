@@ -4,10 +4,10 @@ import dev.pleach.dag.Value;
 import java.util.Optional;
 
 /**
- * A commit that has changed what a field shows.
+ * A commit that changed the value of a field, together with the resulting value.
  *
- * @param revision who wrote it, and when
- * @param value what the field showed with it and all commits that {@link
- *     Collection#history(Object)} lists before it; empty if nothing
+ * @param revision the commit, with its author and time
+ * @param value the value of the field after this commit and all commits that {@link
+ *     Collection#history(Object)} lists before it, or empty if the field had no value
  */
 public record FieldRevision(Revision revision, Optional<Value> value) {}

@@ -16,40 +16,46 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * A question about one document, answered with yes or no.
+ * A predicate that selects documents, with the semantics of a MongoDB query filter.
  *
- * <p>Two ways lead to one. The methods here take values as values: nothing in a map given to {@link
- * #eq} is obeyed. {@link #parse} reads the document form, in which keys beginning with $ are
- * operators: {@code {"age": {"$gte": 18}, "address.city": "Wien"}}. Use the methods for what comes
- * from strangers.
+ * <p>There are two ways to create a filter. The factory methods treat their arguments as literal
+ * values, so a map passed to {@link #eq} is never interpreted as an operator. {@link #parse} reads
+ * a document in MongoDB syntax, in which keys that start with $ are operators: {@code {"age":
+ * {"$gte": 18}, "address.city": "Wien"}}. Use the factory methods for untrusted input.
  *
- * <p>Within a value there are neither operators nor paths. A name that begins with $ or has a dot
- * is refused there, since no document can be given one: {@code {"name": {"$nin": [{"$gt": "a"}]}}}
- * would match everything. Only a {@link Value} given to the methods is compared as it is, so what
- * was read from any document can be asked for.
+ * <p>A literal value cannot contain operators or paths. A key that starts with $ or contains a dot
+ * is rejected inside a value, because no document can be written with such a key. Otherwise, {@code
+ * {"name": {"$nin": [{"$gt": "a"}]}}} would match every document. The exception is a {@link Value}
+ * passed to a factory method, which is compared unchanged, so that any value read from a document
+ * can be used in a query.
  *
- * <p>Meaning, where it is not plain:
+ * <p>Filters match by these rules:
  *
  * <ul>
- *   <li>A path that meets a list goes into each map of the list, and by number to one place.
- *   <li>A comparison holds if it holds for the value at the path or, that being a list, for one of
- *       its elements. {@code $ne}, {@code $nin}, {@code $not} and {@code $nor} are exact negations.
- *   <li>Equal to null is also what is missing.
- *   <li>{@code $gt $gte $lt $lte} compare numbers with numbers, text with text (by code points),
- *       and so on; a value of another type does not match. 2 equals 2.0.
+ *   <li>A path that reaches a list continues into each map in the list. A numeric path segment
+ *       selects one element.
+ *   <li>A comparison matches if it is true for the value at the path or, if that value is a list,
+ *       for one of its elements. {@code $ne}, {@code $nin}, {@code $not} and {@code $nor} are exact
+ *       negations.
+ *   <li>A missing value is equal to null.
+ *   <li>{@code $gt $gte $lt $lte} compare only values of the same type: numbers with numbers,
+ *       strings with strings (by code point), and so on. A value of another type does not match. 2
+ *       equals 2.0.
  * </ul>
  *
- * <p>An immutable value, safe to share between threads. Answering takes time in proportion to the
- * size of the document and of the filter, patterns included; there is no code in filters.
+ * <p>Matching takes time proportional to the size of the document and of the filter, including
+ * regular expressions. Filters cannot contain code.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class Filter implements FilterLike {
-  /** Operators and nested filters, one within the other. */
+  /** The maximum nesting depth of operators and filters. */
   public static final int NESTING_MAX = 32;
 
-  /** Conditions in one filter. */
+  /** The maximum number of conditions in one filter. */
   public static final int CONDITIONS_MAX = 1_024;
 
-  /** Values in one {@code $in}, {@code $nin} or {@code $all}. */
+  /** The maximum number of values in one {@code $in}, {@code $nin} or {@code $all}. */
   public static final int VALUES_MAX = 65_536;
 
   private static final FieldPath ID_PATH = FieldPath.parse(Document.ID);
@@ -75,16 +81,16 @@ public final class Filter implements FilterLike {
     }
   }
 
-  /** Returns the filter that every document matches. */
+  /** Returns a filter that matches every document. */
   public static Filter all() {
     return ALL;
   }
 
   /**
-   * Reads the document form.
+   * Parses a filter from a document in MongoDB syntax.
    *
-   * @throws InvalidQueryException naming an unknown operator, an operand of the wrong type, a bad
-   *     path or a limit that is passed
+   * @throws InvalidQueryException if an operator is unknown, an operand has the wrong type, a path
+   *     is invalid or a limit is exceeded; the message names the cause
    */
   public static Filter parse(Document filter) {
     return FilterParser.parse(filter.toValue(), 1);
@@ -94,115 +100,146 @@ public final class Filter implements FilterLike {
     return filter instanceof Filter made ? made : parse((Document) filter);
   }
 
-  /** Matches where the value at the path, or an element of the list there, equals the value. */
+  /**
+   * Returns a filter that matches if the value at the path, or an element of the list at the path,
+   * equals the given value.
+   */
   public static Filter eq(String path, Object value) {
     return compare(path, Comparison.EQ, value);
   }
 
-  /** Matches where {@link #eq} does not. */
+  /** Returns a filter that matches exactly the documents that {@link #eq} does not match. */
   public static Filter ne(String path, Object value) {
     return not(eq(path, value));
   }
 
-  /** Matches values of the same type that are greater. */
+  /**
+   * Returns a filter that matches values of the same type that are greater than the given value.
+   */
   public static Filter gt(String path, Object value) {
     return compare(path, Comparison.GT, value);
   }
 
-  /** Matches values of the same type that are greater or equal. */
+  /**
+   * Returns a filter that matches values of the same type that are greater than or equal to the
+   * given value.
+   */
   public static Filter gte(String path, Object value) {
     return compare(path, Comparison.GTE, value);
   }
 
-  /** Matches values of the same type that are less. */
+  /** Returns a filter that matches values of the same type that are less than the given value. */
   public static Filter lt(String path, Object value) {
     return compare(path, Comparison.LT, value);
   }
 
-  /** Matches values of the same type that are less or equal. */
+  /**
+   * Returns a filter that matches values of the same type that are less than or equal to the given
+   * value.
+   */
   public static Filter lte(String path, Object value) {
     return compare(path, Comparison.LTE, value);
   }
 
-  /** Matches where {@link #eq} holds for one of the values. */
+  /** Returns a filter that matches if {@link #eq} matches for at least one of the given values. */
   public static Filter in(String path, Object... values) {
-    if (values == null) { // what in("x", null) means to Java
+    if (values == null) { // Java passes a null array for in("x", null).
       return eq(path, values);
     }
     return at(path, Condition.in(Arrays.stream(values).map(one -> operand(path, one)).toList()));
   }
 
-  /** Matches where there is something at the path, be it null, or where there is nothing. */
+  /**
+   * Returns a filter that tests whether the path has a value. A null value is considered to exist.
+   *
+   * @param exists true to match documents that have a value at the path, false to match documents
+   *     that do not
+   */
   public static Filter exists(String path, boolean exists) {
     return at(path, Condition.exists(exists));
   }
 
   /**
-   * Matches text in which the pattern is found: {@code ^A} is text that begins with A.
+   * Returns a filter that matches strings that contain a match of a regular expression. For
+   * example, {@code ^A} matches strings that start with A.
    *
-   * @param pattern a regular expression of at most 1,024 characters as RE2 reads it: without
-   *     lookahead, back references and possessive quantifiers, and so in linear time
+   * @param pattern a regular expression in RE2 syntax, of at most 1,024 characters. Lookahead,
+   *     backreferences and possessive quantifiers are not supported, so matching takes linear time
    */
   public static Filter regex(String path, String pattern) {
     return regex(path, pattern, "");
   }
 
   /**
-   * As {@link #regex(String, String)}, with options.
+   * Returns a filter that matches strings by a regular expression with flags. See {@link
+   * #regex(String, String)}.
    *
-   * @param options letters: i for any case, m so that ^ and $ are at every line, s so that a point
-   *     is a line break too, x so that white space and comments in the pattern do not count
+   * @param options any combination of {@code i} (ignore case), {@code m} (^ and $ match at every
+   *     line), {@code s} (a dot also matches a line break) and {@code x} (ignore whitespace and
+   *     comments in the pattern)
    */
   public static Filter regex(String path, String pattern, String options) {
     return at(path, Condition.anyOf(TextPattern.of(path, pattern, options)));
   }
 
   /**
-   * Matches where all the words of a search are, whatever their case and accents: {@code damp
-   * wall}. {@code wal*} is any word that begins so, {@code "damp wall"} these words one after the
-   * other, and {@code -roof} must not be there. A search without a word to find matches nothing.
+   * Returns a full-text search filter, which matches documents that contain all words of the
+   * search, ignoring case and accents. For example, {@code damp wall} requires both words, {@code
+   * wal*} matches any word with that prefix, {@code "damp wall"} matches the phrase, and {@code
+   * -roof} excludes documents that contain the word. A search without any required word matches
+   * nothing.
    *
-   * <p>It looks at the paths of the collection's {@linkplain Index#text text index}. Without one,
-   * and in {@link #matches}, it looks at all texts of a document but the {@code _id}.
+   * <p>The filter searches the paths of the collection's {@linkplain Index#text text index}.
+   * Without a text index, and in {@link #matches}, the filter searches all strings of a document
+   * except the {@code _id}.
    *
-   * @param search at most 1,024 characters, as somebody has typed them
+   * @param search the search as typed by a user, of at most 1,024 characters
    */
   public static Filter text(String search) {
     return new Filter(WordSearch.parse(search), Set.of(), 1, 1);
   }
 
-  /** Matches where all do; without filters, everywhere. */
+  /**
+   * Returns a filter that matches if all of the given filters match. Without arguments, the filter
+   * matches every document.
+   */
   public static Filter and(Filter... filters) {
     return join(Arrays.asList(filters), Condition::and);
   }
 
-  /** Matches where at least one does; without filters, nowhere. */
+  /**
+   * Returns a filter that matches if at least one of the given filters matches. Without arguments,
+   * the filter matches no document.
+   */
   public static Filter or(Filter... filters) {
     return join(Arrays.asList(filters), Condition::or);
   }
 
-  /** Matches where the other does not. */
+  /** Returns a filter that matches exactly the documents that the given filter does not match. */
   public static Filter not(Filter filter) {
     return new Filter(
         Condition.not(filter.condition), filter.fields, filter.nesting + 1, filter.conditions);
   }
 
-  /** Answers for one document. */
+  /** Returns true if the document matches this filter. */
   public boolean matches(Document document) {
     return condition.matches(document.toValue());
   }
 
-  /** Returns the {@code _id} that a document must have to match, if the filter says so plainly. */
+  /**
+   * Returns the {@code _id} that a matching document must have, or empty if the filter has no
+   * equality condition on {@code _id}.
+   */
   Optional<Value> requiredId() {
     return Optional.ofNullable(condition.equalities().get(ID_PATH));
   }
 
-  /** Returns this filter with its searches for words looking at these paths. */
+  /** Returns a copy of this filter whose full-text searches cover the given paths. */
   Filter searching(List<FieldPath> paths) {
     return this == ALL ? this : new Filter(condition.searching(paths), fields, nesting, conditions);
   }
 
-  /** Returns the fields of the document that it speaks of. */
+  /** Returns the top-level fields that this filter refers to. */
   Set<String> fields() {
     return fields;
   }
@@ -220,7 +257,7 @@ public final class Filter implements FilterLike {
     return object instanceof Value ? value : Operands.require(path, value);
   }
 
-  /** Asks something of what is at a path. */
+  /** Returns a filter that applies a condition to the value at a path. */
   static Filter at(String path, Condition.OfField condition) {
     FieldPath parsed = FieldPath.parse(path);
     return new Filter(Condition.at(parsed, condition), Set.of(parsed.first()), 1, 1);

@@ -1,7 +1,7 @@
 package dev.pleach.docdb;
 
 /**
- * What can stand for a filter: a {@link Filter}, or a {@link Document} in the form that {@link
- * Filter#parse} reads.
+ * A filter in either form: a {@link Filter}, or a {@link Document} in the MongoDB syntax that
+ * {@link Filter#parse} reads.
  */
 public sealed interface FilterLike permits Filter, Document {}

@@ -15,14 +15,18 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A query over a collection, run each time its result is asked for. Sort, skip, limit and
- * projection apply in this order, whatever the order in which they are given.
+ * A query over a collection, which runs each time a result is requested. Sort, skip, limit and
+ * projection are always applied in this order, regardless of the order in which they are specified.
  *
- * <p>An immutable value, safe to share between threads. It may be run anywhere, on the engine's
- * thread too, and reads the store there. It uses the indexes of the collection that serve it
- * ({@link #explain}), and memory for what it returns, or has to sort. A query that runs beside a
- * commit sees each document whole, either before or after it. {@link #toList}, {@link #first} and
- * {@link #count} see each transaction completely or not at all; a {@link #stream} may see a part.
+ * <p>A query reads the store on the calling thread, which may be any thread, including the engine
+ * thread. The query uses the suitable indexes of the collection (see {@link #explain}), and needs
+ * memory only for the documents that it returns or sorts.
+ *
+ * <p>A query that runs concurrently with a commit sees each document in its state either before or
+ * after the commit. {@link #toList}, {@link #first} and {@link #count} see each transaction
+ * completely or not at all, whereas {@link #stream} may see part of a transaction.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class Find {
   private final LocalCollection collection;
@@ -62,37 +66,47 @@ public final class Find {
   }
 
   /**
-   * Returns the query in an order; without one, documents come in the order of their {@code _id}.
+   * Returns a copy of this query with the given sort order. By default, documents are returned in
+   * {@code _id} order.
    */
   public Find sort(Sort order) {
     return new Find(collection, access, filter, order, skip, limit, projection);
   }
 
-  /** Returns the query without its first so many documents. */
+  /** Returns a copy of this query that skips the given number of documents. */
   public Find skip(long count) {
     return new Find(
         collection, access, filter, sort, requireCount("skip", count), limit, projection);
   }
 
-  /** Returns the query of at most so many documents; of all if it is 0, as in MongoDB. */
+  /**
+   * Returns a copy of this query that returns at most the given number of documents. As in MongoDB,
+   * 0 means no limit.
+   */
   public Find limit(long count) {
     long most = requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
     return new Find(collection, access, filter, sort, skip, most, projection);
   }
 
-  /** Returns the query of these paths only; the {@code _id} comes with them. */
+  /**
+   * Returns a copy of this query that includes only the given paths and the {@code _id} in each
+   * document.
+   */
   public Find only(String... paths) {
     return project(projection.only(paths));
   }
 
-  /** Returns the query without these paths, of each document; {@code _id} can be one of them. */
+  /**
+   * Returns a copy of this query that omits the given paths from each document. The paths may
+   * include {@code _id}.
+   */
   public Find without(String... paths) {
     return project(projection.without(paths));
   }
 
   /**
-   * As {@link #only} and {@link #without}, by the document form: {@code {"title": 1, "_id": 0}} or
-   * {@code {"notes": 0}}.
+   * Returns a copy of this query with a projection in MongoDB syntax, such as {@code {"title": 1,
+   * "_id": 0}} or {@code {"notes": 0}}. See {@link #only} and {@link #without}.
    */
   public Find projection(Document paths) {
     return project(Projection.parse(paths));
@@ -104,17 +118,17 @@ public final class Find {
 
   private static long requireCount(String what, long count) {
     if (count < 0) {
-      throw new InvalidQueryException(what + " takes a number from 0, got " + count);
+      throw new InvalidQueryException(what + " must be at least 0, got " + count);
     }
     return count;
   }
 
-  /** Runs it and returns the documents. */
+  /** Runs the query and returns all resulting documents. */
   public List<Document> toList() {
     return readConsistently(() -> stream().toList());
   }
 
-  /** Runs it and returns the first document, or empty. */
+  /** Runs the query and returns the first document, or empty if there is none. */
   public Optional<Document> first() {
     Find one = limit(Math.min(limit, 1));
     return readConsistently(() -> one.stream().findFirst());
@@ -130,12 +144,15 @@ public final class Find {
     return filter.requiredId().isPresent() ? query.get() : access.readConsistently(query);
   }
 
-  /** Runs it and returns the documents one by one; without a sort, as they are found. */
+  /**
+   * Runs the query and returns the documents as a stream. Without a sort, each document is returned
+   * as soon as it is found.
+   */
   public Stream<Document> stream() {
     return access.recordReads(matching()).map(projection::of);
   }
 
-  /** Runs it and returns how many documents there are. */
+  /** Runs the query and returns the number of resulting documents. */
   public long count() {
     return access.readConsistently(this::countOnce);
   }
@@ -146,22 +163,26 @@ public final class Find {
   }
 
   /**
-   * Tells a listener the result, and again whenever local or remote commits change it, until the
-   * watch is closed. Returns at once, on any thread; the first call has the first result, even an
-   * empty one.
+   * Delivers the result of this query to a listener, initially and again whenever a local or remote
+   * commit changes the result, until the watch is closed. This method returns immediately and may
+   * be called on any thread. The first call of the listener delivers the initial result, even if
+   * that result is empty.
    *
-   * <p>Each list is the result as it was between two commits, so the documents of a transaction
-   * come in one call. Commits that are made while the listener is busy are joined into the next.
-   * The watch holds the documents up to the limit, the skipped ones too, and as many to spare, at
-   * least 32. The query is run again only when those are used up.
+   * <p>Each delivered list is the result at a point between two commits, so the changes of a
+   * transaction arrive in one call. Commits that happen while the listener is busy are coalesced
+   * into the next call.
    *
-   * @throws IllegalStateException if the query is of a transaction
-   * @throws UnknownCollectionException if the collection was dropped
+   * <p>The watch keeps the documents up to the limit in memory, including the skipped documents,
+   * and a reserve of the same size, but of at least 32 documents. The query runs again only when
+   * the reserve is exhausted.
+   *
+   * @throws IllegalStateException if the query belongs to a transaction
+   * @throws UnknownCollectionException if the collection was evicted or dropped
    */
   public Watch watch(ResultListener listener) {
     if (access.isTransactional()) {
       throw new IllegalStateException(
-          "a watch outlives a transaction: take its collection from the database");
+          "a watch outlives a transaction: get its collection from the database instead");
     }
     return collection
         .observers()
@@ -174,7 +195,10 @@ public final class Find {
             listener);
   }
 
-  /** Returns all that matches, whole, and without the memory that an order may take. */
+  /**
+   * Returns all matching documents in any order, without projection. This avoids the memory that
+   * sorting may need.
+   */
   Stream<Document> inAnyOrder() {
     return filter.requiredId().isEmpty()
         ? access.recordReads(access.findUnordered(filter))
@@ -190,14 +214,17 @@ public final class Find {
     Stream<Document> rest = skip == 0 ? found : found.skip(skip);
     return limit == Long.MAX_VALUE
         ? rest
-        : rest.limit(limit); // in a web page, streams count in int
+        : rest.limit(limit); // In a browser, streams count with an int.
   }
 
   private long wanted() {
     return Counts.saturatedAdd(skip, limit);
   }
 
-  /** Returns how the query finds its documents: which index it uses, and whether it sorts. */
+  /**
+   * Returns the query plan, which states the index that the query uses and whether the query has to
+   * sort.
+   */
   public QueryPlan explain() {
     return Query.in(collection.scope(), collection.indexes(), filter, sort, wanted()).plan();
   }

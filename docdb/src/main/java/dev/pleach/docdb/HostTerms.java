@@ -6,13 +6,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * For whom a node takes in databases, and how much of each ({@link Pleach#hostFor}).
+ * The authentication function and the per-user quotas of a node that {@linkplain Pleach#hostFor
+ * hosts databases}.
  *
- * @param users given the proven peer and the token that it shows, completes with the name of the
- *     user, of up to 255 bytes, or with nothing to refuse. Called on the engine's thread: it is to
- *     return at once and answer later
- * @param bytesMax what the edits and attachments of one user's databases may take
- * @param databasesMax how many databases one user may have
+ * @param users authenticates a request. The function receives the verified peer id and the token
+ *     that the peer presented. The returned stage completes with the user name, of up to 255 bytes,
+ *     or with empty to refuse the request. The function is called on the engine thread, so it must
+ *     return immediately and complete the stage later
+ * @param bytesMax the maximum total size in bytes of the edits and attachments in one user's
+ *     databases
+ * @param databasesMax the maximum number of databases per user
  */
 public record HostTerms(
     BiFunction<PeerId, String, CompletionStage<Optional<String>>> users,

@@ -1,12 +1,14 @@
 package dev.pleach.docdb;
 
 /**
- * What a user has on a node that hosts databases.
+ * The storage usage and quota of one user on a node that hosts databases.
  *
- * @param name as the node's {@link HostTerms#users} gave it
- * @param databases how many the user has brought
- * @param bytes what their edits and attachments take, before they are packed
- * @param bytesMax the limit: edits beyond it stay on the devices until there is room
- * @param isFull whether an edit was refused since the node started and room was last made
+ * @param name the user name that the node's {@link HostTerms#users} function returned
+ * @param databases the number of databases that the user has registered with the node
+ * @param bytes the total size of the edits and attachments in those databases, before packing
+ * @param bytesMax the quota in bytes; edits that exceed the quota stay on the devices until space
+ *     is freed
+ * @param isFull whether the node has refused an edit since it started or since space was last
+ *     freed, whichever is later
  */
 public record HostedUser(String name, int databases, long bytes, long bytesMax, boolean isFull) {}

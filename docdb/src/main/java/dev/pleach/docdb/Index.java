@@ -6,18 +6,20 @@ import java.util.HashSet;
 import java.util.List;
 
 /**
- * An index of a collection: its documents in the order of one or more paths, so that a query finds
- * those it wants without looking at all. It serves equality, {@code $in} and ranges on its first
- * paths, and sorting by what follows them, in either direction.
+ * The definition of a secondary index, which orders the documents of a collection by one or more
+ * paths so that queries need not scan every document. An index supports equality, {@code $in} and
+ * range conditions on its leading paths, and sorting by the following paths in either direction.
+ * Pass an index to {@link Collection#createIndex} to build it.
  *
- * <p>An index is this node's own: what another peer indexes is its own matter, and nothing of it is
- * sent. There is no unique index, since two peers that write concurrently could not keep it: what
- * has to be there once goes into the {@code _id}, where two inserts make one document.
+ * <p>Indexes are local to a node. Each peer chooses its own indexes, and no index data is sent.
+ * There are no unique indexes, because peers that write concurrently could not enforce uniqueness.
+ * Put a value that must be unique into the {@code _id}, so that two inserts of the value merge into
+ * one document.
  *
- * <p>An immutable value.
+ * <p>Immutable.
  */
 public final class Index {
-  /** Paths in one index. */
+  /** The maximum number of paths in one index. */
   public static final int PATHS_MAX = 8;
 
   private final List<FieldPath> paths;
@@ -37,25 +39,26 @@ public final class Index {
     }
   }
 
-  /** Returns the index by a path. */
+  /** Returns an index on one path. */
   public static Index ascending(String path) {
     return new Index(List.of(FieldPath.parse(path)), false);
   }
 
   /**
-   * Returns the index of the words in the texts at these paths, and in the lists and maps there. It
-   * serves {@link Filter#text} alone, and says where that looks. A collection has at most one.
+   * Returns a full-text index of the words in the strings at the given paths, including strings
+   * inside lists and maps. The index is used only by {@link Filter#text}, and determines the paths
+   * that the filter searches. A collection can have at most one text index.
    *
-   * @throws InvalidQueryException if there are no paths or too many, if one is none or stands there
-   *     twice
+   * @throws InvalidQueryException if there are no paths or too many paths, or if a path is invalid
+   *     or repeated
    */
   public static Index text(String... paths) {
     return of(List.of(paths), true);
   }
 
   /**
-   * Returns this index with what is equal so far ordered by another path; a text index with the
-   * words there too.
+   * Returns a copy of this index with one more path. The new path orders the documents that are
+   * equal on the previous paths. A text index also indexes the words at the new path.
    */
   public Index then(String path) {
     List<FieldPath> longer = new ArrayList<>(paths);
@@ -64,10 +67,10 @@ public final class Index {
   }
 
   /**
-   * Returns the index by these paths.
+   * Returns a compound index on the given paths.
    *
-   * @throws InvalidQueryException if there are none or too many, if one is no path, stands there
-   *     twice, or if the first is {@code _id}
+   * @throws InvalidQueryException if there are no paths or too many paths, if a path is invalid or
+   *     repeated, or if the first path is {@code _id}
    */
   public static Index of(List<String> paths) {
     return of(paths, false);
@@ -80,12 +83,12 @@ public final class Index {
     return new Index(paths.stream().map(FieldPath::parse).toList(), isText);
   }
 
-  /** Returns the paths. */
+  /** Returns the indexed paths, in order. */
   public List<String> paths() {
     return paths.stream().map(FieldPath::toString).toList();
   }
 
-  /** Returns true if it is an index of {@linkplain #text words}. */
+  /** Returns true if this is a {@linkplain #text full-text index}. */
   public boolean isText() {
     return isText;
   }
@@ -104,7 +107,10 @@ public final class Index {
     return paths.hashCode();
   }
 
-  /** Returns the paths, as {@code city, age} or {@code the words of title, notes}. */
+  /**
+   * Returns a description of the indexed paths, such as {@code city, age} or {@code the words of
+   * title, notes}.
+   */
   @Override
   public String toString() {
     return (isText ? "the words of " : "") + String.join(", ", paths());

@@ -1,11 +1,13 @@
 package dev.pleach.docdb;
 
 /**
- * An index of a collection and how far it is.
+ * The build progress of an index.
  *
- * @param index the index
- * @param isReady whether queries use it; until then they do without
- * @param documents how many documents were taken in since it began, once it is not ready
- * @param documentsInAll how many there are, deleted ones too
+ * @param index the definition of the index
+ * @param isReady whether queries use the index; until then, queries run without the index
+ * @param documents the number of documents indexed since the build started; meaningful only while
+ *     the index is not ready
+ * @param documentsInAll the total number of documents in the collection, including deleted
+ *     documents
  */
 public record IndexStatus(Index index, boolean isReady, long documents, long documentsInAll) {}

@@ -5,13 +5,14 @@ import dev.pleach.dag.Value;
 import java.util.List;
 
 /**
- * Documents were inserted, durably.
+ * The result of durably inserting several documents.
  *
- * @param insertedIds their {@code _id}s, given or made, in the order of the documents
- * @param commits the blocks written
+ * @param insertedIds the given or generated {@code _id} of each document, in the order of the
+ *     documents
+ * @param commits the CIDs of the blocks that were written
  */
 public record InsertManyResult(List<Value> insertedIds, List<Cid> commits) implements WriteResult {
-  /** Copies the lists. */
+  /** Creates a result with immutable copies of the lists. */
   public InsertManyResult {
     insertedIds = List.copyOf(insertedIds);
     commits = List.copyOf(commits);

@@ -5,13 +5,13 @@ import dev.pleach.dag.Value;
 import java.util.List;
 
 /**
- * A document was inserted, durably.
+ * The result of durably inserting one document.
  *
- * @param insertedId its {@code _id}, given or made
- * @param commits the blocks written
+ * @param insertedId the given or generated {@code _id} of the document
+ * @param commits the CIDs of the blocks that were written
  */
 public record InsertOneResult(Value insertedId, List<Cid> commits) implements WriteResult {
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public InsertOneResult {
     commits = List.copyOf(commits);
   }

@@ -1,6 +1,9 @@
 package dev.pleach.docdb;
 
-/** A backup or a saved document is damaged, or not for this place; the message has the remedy. */
+/**
+ * Thrown when a backup or an exported document is corrupt, or does not belong to the target
+ * database or collection. The message suggests a remedy.
+ */
 public final class InvalidArchiveException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 

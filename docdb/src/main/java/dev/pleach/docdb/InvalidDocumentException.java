@@ -1,13 +1,13 @@
 package dev.pleach.docdb;
 
 /**
- * A document, or a value for one, that cannot be stored; the message names the value and the
- * remedy.
+ * Thrown when a document or one of its values cannot be stored. The message names the value and
+ * suggests a remedy.
  */
 public final class InvalidDocumentException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
-  /** Says what cannot be stored and what could be. */
+  /** Creates an exception whose message states what cannot be stored and what would be accepted. */
   public InvalidDocumentException(String message) {
     super(message);
   }

@@ -1,10 +1,13 @@
 package dev.pleach.docdb;
 
-/** Text that is not the JSON asked for; the message names the place. */
+/**
+ * Thrown when a string is not valid JSON of the expected form. The message states the position of
+ * the error.
+ */
 public final class InvalidJsonException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
-  /** Says what is wrong, and where. */
+  /** Creates an exception whose message states the error and its position. */
   public InvalidJsonException(String message) {
     super(message);
   }

@@ -1,10 +1,13 @@
 package dev.pleach.docdb;
 
-/** A filter, update or sort that cannot be carried out; the message names what is wrong with it. */
+/**
+ * Thrown when a filter, an update or a sort order is invalid or cannot be applied. The message
+ * states the error.
+ */
 public final class InvalidQueryException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
 
-  /** Says what cannot be carried out and what could be. */
+  /** Creates an exception whose message states the error and what would be accepted. */
   public InvalidQueryException(String message) {
     super(message);
   }

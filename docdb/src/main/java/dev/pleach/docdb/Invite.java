@@ -11,15 +11,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What another device needs to join a database, as one {@link #link}: {@code pleach:} and letters,
- * with a checksum, so that a mistyped letter does not lead to another, empty database. Keep it as
- * secret as what it gives: of an open database everything.
+ * The information that another device needs to join a database. An invite is shared as a
+ * {@linkplain #link link}, which consists of {@code pleach:} followed by the encoded invite. The
+ * link includes a checksum, so that a typing error cannot lead to a different, empty database.
  *
- * @param database the database
- * @param peers where members can be dialled; at most {@link #PEERS_MAX}
- * @param signals signalling servers on which members are found over WebRTC
- * @param topic where they gather there, if they name one
- * @param secret makes a device a member of a closed database
+ * <p>Keep an invite as confidential as the access that it grants. An invite to a public database
+ * grants full access.
+ *
+ * @param database the id of the database
+ * @param peers the addresses at which members can be dialled; at most {@link #PEERS_MAX}
+ * @param signals the signalling servers on which members can be found for WebRTC connections
+ * @param topic the topic that the members use on the signalling servers, or empty if they specify
+ *     none
+ * @param secret the secret that makes a device a member of a private database, or empty if the
+ *     invite grants no membership
  */
 public record Invite(
     DatabaseId database,
@@ -27,48 +32,56 @@ public record Invite(
     List<String> signals,
     Optional<Topic> topic,
     Optional<InviteSecret> secret) {
-  /** Most addresses of peers. */
+  /** The maximum number of peer addresses in an invite. */
   public static final int PEERS_MAX = 16;
 
-  /** Copies the lists. */
+  /**
+   * Creates an invite with immutable copies of the lists.
+   *
+   * @throws IllegalArgumentException if there are more than {@link #PEERS_MAX} peers, or if a
+   *     secret is given for a public database
+   */
   public Invite {
     peers = List.copyOf(peers);
     signals = List.copyOf(signals);
     if (peers.size() > PEERS_MAX) {
       throw new IllegalArgumentException(
-          "an invite names at most " + PEERS_MAX + " addresses, got " + peers.size());
+          "an invite contains at most " + PEERS_MAX + " addresses, got " + peers.size());
     }
     if (secret.isPresent() && !database.isClosed()) {
-      throw new IllegalArgumentException("an open database has no members to become one of");
+      throw new IllegalArgumentException(
+          "an invite to a public database cannot have a secret, because the database has"
+              + " no members");
     }
   }
 
-  /** An invite that makes nobody a member. */
+  /** Creates an invite that grants no membership. */
   public Invite(
       DatabaseId database, List<PeerAddress> peers, List<String> signals, Optional<Topic> topic) {
     this(database, peers, signals, topic, Optional.empty());
   }
 
-  /** An invite to dial peers. */
+  /** Creates an invite that contains only peer addresses, and grants no membership. */
   public Invite(DatabaseId database, List<PeerAddress> peers) {
     this(database, peers, List.of(), Optional.empty());
   }
 
   /**
-   * Reads a link as people hand it on: in capitals, broken into lines, with brackets, quotes or a
-   * full stop around it. A database address is read too, as an invite without peers, and so are the
-   * links {@code pleach://join?database=…} of earlier versions.
+   * Parses an invite link. The link may be in upper case, split across lines, or surrounded by
+   * brackets, quotes or a full stop. The method also accepts a database address, which yields an
+   * invite without peers, and the {@code pleach://join?database=…} links of earlier versions.
    *
-   * @throws IllegalArgumentException if it is neither, or a letter is changed or missing; never
-   *     with the text, which may be a secret with a typing error
+   * @throws IllegalArgumentException if the string has none of these forms, or if a character is
+   *     wrong or missing. The message never includes the string, which may be a mistyped secret
    */
   public static Invite parse(String text) {
     return FormerInvite.isOne(text) ? FormerInvite.parse(text) : InviteLetters.read(text);
   }
 
   /**
-   * Returns the link. It has lower-case letters, digits and one colon, so no shell, mail or message
-   * changes it; its capitals mean the same and make a smaller QR code.
+   * Returns this invite as a link. The link consists of lower-case letters, digits and one colon,
+   * so shells, email and messengers do not alter it. The upper-case form is equivalent, and
+   * produces a smaller QR code.
    *
    * @throws IllegalArgumentException if the addresses are too long for a link
    */
@@ -76,17 +89,26 @@ public record Invite(
     return InviteLetters.write(this);
   }
 
-  /** Returns this invite with what makes a device a member of a closed database. */
+  /**
+   * Returns a copy of this invite with the secret that makes a device a member of a private
+   * database.
+   */
   public Invite withSecret(InviteSecret other) {
     return new Invite(database, peers, signals, topic, Optional.of(other));
   }
 
-  /** Returns true if there are peers, and none that other machines can reach. */
+  /**
+   * Returns true if this invite contains peer addresses, but none of them is reachable from another
+   * machine.
+   */
   public boolean isForThisMachineOnly() {
     return !peers.isEmpty() && peers.stream().noneMatch(Reach::isBeyondThisMachine);
   }
 
-  /** Says nothing of the database and the topic, which are secrets. */
+  /**
+   * Returns the peer addresses and the signalling servers. The database id and the topic are
+   * omitted, because they are secrets.
+   */
   @Override
   public String toString() {
     return "Invite" + peers + signals;

@@ -6,45 +6,56 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What an invite to a closed database gives.
+ * The role, name, validity period and collections that an invite to a private database grants.
  *
- * @param role what the member who joins by it may do
- * @param name what they are called, until they say so themselves; may be empty
- * @param expires how long it holds; empty for ever
- * @param collections those in which alone a writer may write; or those that alone a reader reads,
- *     which takes a {@linkplain Members#hasKeyPerCollection key per collection}; none for all
+ * @param role the role of the member who joins with the invite
+ * @param name the name of the new member until the member chooses one; may be empty
+ * @param expires how long the invite is valid, or empty if it never expires
+ * @param collections the only collections that a writer may write or that a reader may read; an
+ *     empty list means all collections. Restricting a reader requires a database with a {@linkplain
+ *     Members#hasKeyPerCollection key per collection}
  */
 public record InviteTerms(
     Role role, String name, Optional<Duration> expires, List<String> collections) {
-  /** How long invites hold unless something else is said. */
+  /** The default validity period of an invite. */
   public static final Duration USUAL = Duration.ofDays(7);
 
-  /** Copies the list. */
+  /**
+   * Creates terms with an immutable copy of the list.
+   *
+   * @throws IllegalArgumentException if the validity period is zero or negative
+   */
   public InviteTerms {
     collections = List.copyOf(collections);
     if (expires.isPresent() && (expires.get().isNegative() || expires.get().isZero())) {
       throw new IllegalArgumentException(
-          "an invite holds for some time, not for " + expires.get() + "; empty means for ever");
+          "the validity period of an invite must be positive, got "
+              + expires.get()
+              + "; empty means that the invite never expires");
     }
   }
 
-  /** Returns the terms of a role, for a week and for all collections. */
+  /** Returns terms that grant a role for all collections, and are valid for one week. */
   public static InviteTerms of(Role role) {
     return new InviteTerms(role, "", Optional.of(USUAL), List.of());
   }
 
-  /** Returns these terms with a name. */
+  /** Returns a copy of these terms with the given member name. */
   public InviteTerms withName(String other) {
     return new InviteTerms(role, other, expires, collections);
   }
 
-  /** Returns these terms for so long; empty for ever. */
+  /**
+   * Returns a copy of these terms with the given validity period. Empty means that the invite never
+   * expires.
+   */
   public InviteTerms withExpires(Optional<Duration> other) {
     return new InviteTerms(role, name, other, collections);
   }
 
   /**
-   * Returns these terms with the right to write, or of a reader to read, some collections alone.
+   * Returns a copy of these terms that restricts a writer to writing, or a reader to reading, the
+   * given collections.
    */
   public InviteTerms withCollections(List<String> other) {
     return new InviteTerms(role, name, expires, other);

@@ -19,13 +19,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * How a program's objects are stored as documents: their class, converters for types of its own,
- * which fields are trees, and lifts from what earlier versions of the program store. {@link
- * Collection#as(Mapping)} applies it; see docs/TYPES.md and docs/SCHEMAS.md.
+ * Defines how Java objects of one class are converted to and from documents. A mapping specifies
+ * the class, converters for custom types, the fields that are stored as trees, and upcasts from the
+ * formats that earlier versions of the application store. Apply a mapping with {@link
+ * Collection#as(Mapping)}. See docs/TYPES.md and docs/SCHEMAS.md.
  *
- * <p>An immutable value, safe to share between threads; nothing of it is stored or synced. The
- * functions that it is given, like the constructors of the classes, may be called on any thread, on
- * the engine's too: they must be pure and return soon.
+ * <p>The functions given to a mapping, and the constructors of the mapped classes, may be called on
+ * any thread, including the engine thread. They must be pure and must return quickly.
+ *
+ * <p>Immutable and thread-safe. A mapping is neither stored nor synced.
  *
  * @param <T> the class of the objects
  */
@@ -39,7 +41,7 @@ public final class Mapping<T> {
   private final List<String> trees;
   private final List<Lift> lifts;
 
-  /** Empty where the objects are documents. */
+  /** The fields of the mapped class, or empty if the class is {@link Document}. */
   private final Optional<ObjectType> fields;
 
   private final ObjectReader reader;
@@ -55,24 +57,29 @@ public final class Mapping<T> {
   }
 
   /**
-   * Returns the mapping that stores each field of a class under its name.
+   * Returns a mapping that stores each field of a class under the name of the field.
    *
-   * @param type a record; a class with a constructor without parameters, or with one that takes its
-   *     fields, as a Kotlin data class; or {@link Document}, to lift plain documents
-   * @throws InvalidDocumentException if it is none of these
+   * @param type a record; a class with a no-argument constructor; a class with a constructor that
+   *     takes its fields, such as a Kotlin data class; or {@link Document}, to apply upcasts to
+   *     plain documents
+   * @throws InvalidDocumentException if the class is of none of these kinds
    */
   public static <T> Mapping<T> of(Class<T> type) {
     return new Mapping<>(type, List.of(), List.of(), List.of());
   }
 
   /**
-   * Returns this mapping with a converter, for fields, elements and ids of a type, at any depth. Of
-   * several that fit an object the last one given counts. The functions never see null; a document
-   * for which {@code read} throws is a misfit.
+   * Returns a copy of this mapping with a converter for a custom type. The converter applies to
+   * fields, elements and ids of that type at any depth. If several converters match an object, the
+   * converter that was added last is used. The functions never receive null.
    *
-   * @param stored a type that is stored without a converter, such as {@code Long.class}; filters,
-   *     sorts and indexes see this
-   * @throws IllegalArgumentException if a type is primitive
+   * @param own the custom type
+   * @param stored a type that can be stored without a converter, such as {@code Long.class};
+   *     filters, sorts and indexes operate on the stored type
+   * @param write converts from the custom type to the stored type
+   * @param read converts from the stored type to the custom type; a document for which this
+   *     function throws is treated as a {@linkplain Misfit schema violation}
+   * @throws IllegalArgumentException if either type is primitive
    */
   public <V, S> Mapping<T> withConverter(
       Class<V> own,
@@ -81,11 +88,11 @@ public final class Mapping<T> {
       Function<? super S, ? extends V> read) {
     if (own.isPrimitive() || stored.isPrimitive()) {
       throw new IllegalArgumentException(
-          "a converter from "
+          "cannot convert from "
               + own
               + " to "
               + stored
-              + "; name a primitive's class, as Long.class");
+              + "; use the wrapper class of a primitive type, such as Long.class");
     }
     List<Converter<?, ?>> all = new ArrayList<>(converters);
     all.add(0, new Converter<>(own, stored, write, read));
@@ -93,37 +100,46 @@ public final class Mapping<T> {
   }
 
   /**
-   * Returns this mapping with a field that is stored as a tree (docs/TREES.md): a list of nodes,
-   * each with an {@code id} that is stored as text and a list {@code children} of further nodes.
-   * This is needed to create trees; one that is there is read and updated as a tree without it.
+   * Returns a copy of this mapping that stores a field as a tree (see docs/TREES.md). The field
+   * must be a list of nodes. Each node has an {@code id} that is stored as a string, and a list
+   * {@code children} of child nodes. This setting is needed only to create trees; an existing tree
+   * is read and updated as a tree without it.
    *
-   * @param field a field of the document itself, by its stored name
-   * @throws IllegalArgumentException if it is a path
+   * @param field the stored name of a top-level field
+   * @throws IllegalArgumentException if the name is a dotted path
    */
   public Mapping<T> withTree(String field) {
     return new Mapping<>(type, converters, with(trees, requireField(field)), lifts);
   }
 
   /**
-   * Returns this mapping with a step from the form in which documents are stored to the form that
-   * this program wants. Documents are lifted as they are read, by the steps in their order, and
-   * lowered as they are written, in reverse. So each fact stays in the field in which earlier
-   * programs read and write it, and filters, sorts, updates by operators, indexes and schemas name
-   * that field. A lift writes nothing; a document for which it throws is a misfit.
+   * Returns a copy of this mapping with an upcast ("lift"), which converts documents from their
+   * stored format to the format that this application expects. The upcasts are applied in order
+   * when a document is read, and the matching downcasts are applied in reverse order when a
+   * document is written. Upcasting never writes to the store.
    *
-   * @param lift is given every document, whichever program wrote it
-   * @param lower takes back what {@code lift} has moved, split or converted, and passes new fields
-   *     through. An object that would not be read as it was written is refused
+   * <p>Each value therefore stays in the field in which earlier versions of the application read
+   * and write it. Filters, sorts, update operators, indexes and schemas must refer to that stored
+   * field.
+   *
+   * @param lift the upcast, which receives every document, regardless of the application version
+   *     that wrote it; a document for which the upcast throws is treated as a {@linkplain Misfit
+   *     schema violation}
+   * @param lower the downcast, which reverses whatever the upcast has moved, split or converted,
+   *     and passes new fields through. A write is rejected if the object would be read back with
+   *     different values
    */
   public Mapping<T> withLift(UnaryOperator<Document> lift, UnaryOperator<Document> lower) {
     return new Mapping<>(type, converters, trees, with(lifts, new Lift(lift, lower)));
   }
 
   /**
-   * Returns this mapping with a {@linkplain #withLift lift} that gives a field of the document
-   * another name in this program.
+   * Returns a copy of this mapping with an {@linkplain #withLift upcast} that presents a stored
+   * top-level field under another name.
    *
-   * @throws IllegalArgumentException if one is a path
+   * @param stored the name under which the field is stored
+   * @param field the name of the field in this application
+   * @throws IllegalArgumentException if either name is a dotted path
    */
   public Mapping<T> withRenamed(String stored, String field) {
     requireField(stored);
@@ -132,11 +148,11 @@ public final class Mapping<T> {
   }
 
   /**
-   * Returns this mapping with a {@linkplain #withLift lift} that gives a value to a field that a
-   * document lacks. Filters do not see it.
+   * Returns a copy of this mapping with an {@linkplain #withLift upcast} that supplies a default
+   * value when a document lacks a field. Filters do not see the default value.
    *
-   * @param value converted by the converters that were given so far
-   * @throws IllegalArgumentException if the field is a path
+   * @param value the default value, which is converted with the converters added so far
+   * @throws IllegalArgumentException if the field name is a dotted path
    */
   public Mapping<T> withDefault(String field, Object value) {
     requireField(field);
@@ -152,7 +168,7 @@ public final class Mapping<T> {
   private static String requireField(String field) {
     if (field.isEmpty() || field.indexOf('.') >= 0 || field.equals(Document.ID)) {
       throw new IllegalArgumentException(
-          "'" + field + "': name a field of the document itself, other than _id");
+          "'" + field + "': expected the name of a top-level field other than _id");
     }
     return field;
   }
@@ -164,9 +180,10 @@ public final class Mapping<T> {
   }
 
   /**
-   * Returns what is stored for a value. Filters and updates know no converters: give them this.
+   * Converts a Java object to its stored value. Filters and updates do not apply converters, so
+   * pass them the result of this method.
    *
-   * @throws InvalidDocumentException if it cannot be stored
+   * @throws InvalidDocumentException if the object cannot be stored
    */
   public Value toValue(Object value) {
     return Values.ofObject(value, this::converted);
@@ -182,18 +199,19 @@ public final class Mapping<T> {
   }
 
   /**
-   * Returns the document that is stored for an object.
+   * Converts an object to the document that is stored for it.
    *
-   * @throws InvalidDocumentException if it cannot be stored
+   * @throws InvalidDocumentException if the object cannot be stored
    */
   public Document toDocument(T object) {
     return lower(fieldsOf(object));
   }
 
   /**
-   * Returns the object that a stored document stands for.
+   * Converts a stored document to an object.
    *
-   * @throws InvalidDocumentException if it is a misfit, naming the place
+   * @throws InvalidDocumentException if the document cannot be converted; the message names the
+   *     path of the offending value
    */
   public T toObject(Document document) {
     try {
@@ -207,7 +225,7 @@ public final class Mapping<T> {
       throw new InvalidDocumentException(
           "document "
               + JsonText.shown(document.id().orElse(Value.NULL))
-              + " is no "
+              + " is not a valid "
               + type.getSimpleName()
               + ": "
               + e.getMessage());
@@ -243,19 +261,26 @@ public final class Mapping<T> {
     return document;
   }
 
-  /** No step changes the {@code _id}, also one that builds its document anew. */
+  /**
+   * Applies an upcast or a downcast and preserves the {@code _id}, even if the function builds a
+   * new document.
+   */
   private static Document step(UnaryOperator<Document> step, Document document) {
     try {
       Document made = step.apply(document);
       return document.id().map(id -> made.with(Document.ID, id)).orElse(made);
     } catch (RuntimeException e) {
-      throw new InvalidDocumentException("a function of withLift refuses it: " + e);
+      throw new InvalidDocumentException(
+          "a function given to withLift rejected the document: " + e);
     }
   }
 
   // ---------------------------------------------------------------- for typed collections
 
-  /** As {@link #toDocument}, for an object that is about to be written. */
+  /**
+   * Converts an object that is about to be written, as {@link #toDocument} does. Also checks that
+   * the upcasts would restore the fields of the object.
+   */
   Document toWritten(T object) {
     Document own = fieldsOf(object);
     Document stored = lower(own);
@@ -280,7 +305,10 @@ public final class Mapping<T> {
     }
   }
 
-  /** A lift may add defaults, at any depth. */
+  /**
+   * Returns true if a written value is unchanged when it is read back. An upcast may add default
+   * values at any depth.
+   */
   private static boolean isKept(Value written, Value read) {
     if (PathValues.isObject(written) && PathValues.isObject(read)) {
       Map<String, Value> all = ((Value.MapValue) read).entries();
@@ -296,7 +324,10 @@ public final class Mapping<T> {
     return written.equals(read);
   }
 
-  /** Returns what this program would write of a stored document; empty of a misfit. */
+  /**
+   * Returns the document that this application would write after reading a stored document, or
+   * empty if the stored document cannot be converted.
+   */
   Optional<Document> known(Document stored) {
     try {
       return Optional.of(toDocument(toObject(stored)));
@@ -321,7 +352,10 @@ public final class Mapping<T> {
     return reader;
   }
 
-  /** Returns the stored names of an object's sets; one that is renamed is known by its value. */
+  /**
+   * Returns the stored names of the set-typed fields of an object. A renamed field is recognized by
+   * its value.
+   */
   Set<String> sets(T object) {
     Set<String> own = fields.map(ObjectType::sets).orElse(Set.of());
     if (own.isEmpty() || lifts.isEmpty()) {

@@ -7,18 +7,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A person or a machine that a closed database knows.
+ * A member of a private database: a person or a machine with a role and a list of devices.
  *
- * @param id names it for ever, in hexadecimal; its first letters do where they are its own
- * @param name what it is called: by who invited it, or else by its first device; empty if this
- *     device cannot read it
- * @param role what it may do; empty if it was taken out
- * @param collections those that a writer may write or a reader read; none if all; {@code ?} for one
- *     whose name this device cannot read
- * @param devices its devices; none if its invite was not used yet
- * @param expires until when that invite holds, if it was not used yet and ends
- * @param isSelf whether this device is one of its devices
- * @param invites the ids of invites by which further devices of it can join
+ * @param id the permanent hexadecimal id of the member; an unambiguous prefix also identifies the
+ *     member
+ * @param name the name given by the inviter, or else by the member's first device; empty if this
+ *     device cannot decrypt the name
+ * @param role the role of the member, or empty if the member was removed
+ * @param collections the only collections that a writer may write or that a reader may read; an
+ *     empty list means all collections. A name that this device cannot decrypt appears as {@code ?}
+ * @param devices the devices of the member; empty if the invite has not been used yet
+ * @param expires the expiry time of the member's invite, or empty if the invite has been used or
+ *     never expires
+ * @param isSelf whether this device belongs to the member
+ * @param invites the ids of the invites with which more devices of the member can join
  */
 public record Member(
     String id,
@@ -29,14 +31,14 @@ public record Member(
     Optional<Instant> expires,
     boolean isSelf,
     List<String> invites) {
-  /** Copies the lists. */
+  /** Creates a member with immutable copies of the lists. */
   public Member {
     invites = List.copyOf(invites);
     collections = List.copyOf(collections);
     devices = List.copyOf(devices);
   }
 
-  /** Returns true if it was invited and no device has joined by that. */
+  /** Returns true if the member has been invited, but no device has joined with the invite yet. */
   public boolean isInvited() {
     return devices.isEmpty();
   }
@@ -44,10 +46,10 @@ public record Member(
   /**
    * A device of a member.
    *
-   * @param peer its peer id
-   * @param isOut whether it was taken out
-   * @param isThis whether it is this one
-   * @param name what it called itself when it joined; may be empty
+   * @param peer the peer id of the device
+   * @param isOut whether the device was removed
+   * @param isThis whether the device is the local device
+   * @param name the name that the device chose when it joined; may be empty
    */
   public record Device(PeerId peer, boolean isOut, boolean isThis, String name) {}
 }

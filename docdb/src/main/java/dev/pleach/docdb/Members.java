@@ -45,16 +45,16 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * Who may do what in a closed database. What is decided here is written into a log that all members
- * have, so it holds everywhere, in the end also where somebody has decided otherwise at the same
- * time ({@code docs/MEMBERS.md}).
+ * Manages the members of a private database: their invites, roles and devices. Each change is
+ * written to the member log, which is replicated to all members. All devices therefore eventually
+ * agree on the members, even after conflicting concurrent changes. See docs/MEMBERS.md.
  *
- * <p>Taking a right away protects the future: what somebody has read they have, and what they have
- * written until then stays.
+ * <p>Revoking a right affects only the future. A removed member retains the data that it has
+ * already read, and its earlier writes remain in effect.
  *
- * <p>Safe for use by many threads; calls wait until the change is durable, throw {@link
- * NotAllowedException} if this device may not decide that, and {@link IllegalStateException} on the
- * engine's thread.
+ * <p>Thread-safe. Methods block until the change is durable. They throw {@link NotAllowedException}
+ * if this device is not allowed to make the change, and {@link IllegalStateException} if they are
+ * called on the engine thread.
  */
 public final class Members {
   private static final int ID_CHARS_MIN = 4;
@@ -87,7 +87,7 @@ public final class Members {
     return lane.await(work);
   }
 
-  /** Returns the members and open invites, in the order in which they came. */
+  /** Returns the members and the pending invites, in the order in which they were added. */
   public List<Member> list() {
     MemberState state = await(members::state);
     Map<ScopeId, String> collections = collections();
@@ -130,7 +130,7 @@ public final class Members {
     return member.digest().hex().substring(0, 16);
   }
 
-  /** Returns the names of collections by their scopes, as far as they are known here. */
+  /** Returns the names of the collections that are known on this device, keyed by scope. */
   private Map<ScopeId, String> collections() {
     Map<ScopeId, String> known = new TreeMap<>();
     database
@@ -142,28 +142,32 @@ public final class Members {
     return known;
   }
 
-  /** Returns true if readers can be limited to collections; false until a member was met. */
+  /**
+   * Returns true if each collection has its own encryption key, so that readers can be restricted
+   * to specific collections. Returns false until this device has first synced with a member.
+   */
   public boolean hasKeyPerCollection() {
     return await(members::state).hasKeyPerCollection();
   }
 
-  /** Returns this device's member, if it is one. */
+  /** Returns the member that this device belongs to, or empty if this device is not a member. */
   public Optional<Member> self() {
     return list().stream().filter(Member::isSelf).findFirst();
   }
 
   /**
-   * Returns why this device has not joined yet although it has accepted an invite: perhaps it has
-   * not met a member yet. Empty if it has joined.
+   * Returns the reason why this device has not joined yet although it has accepted an invite, for
+   * example that it has not reached a member yet. Returns empty if the device has joined.
    */
   public Optional<String> trouble() {
     return await(members::trouble);
   }
 
   /**
-   * Returns the {@code _id} of each document that holds changes of this device which count for
-   * nobody else, by collection: it was taken out, or may not write any more, before others had
-   * them. This device goes on showing them, and they count again if it gets the right back.
+   * Returns the {@code _id} of each document that contains revoked local writes, grouped by
+   * collection name. A write is revoked if this device was removed, or lost write access, before
+   * other members received the write. Revoked writes remain visible on this device, but have no
+   * effect on any other device. They take effect again if this device regains write access.
    */
   public Map<String, List<Value>> ownUncounted() {
     Map<ScopeId, List<DocumentId>> found = await(members::ownUncounted);
@@ -195,8 +199,9 @@ public final class Members {
   }
 
   /**
-   * Invites somebody: one device joins by the link, and more of the same person by {@link
-   * #inviteOwnDevice}. The link is as secret as what it gives.
+   * Invites a new member. One device can join with the invite; that device can add more devices of
+   * the same member with {@link #inviteOwnDevice}. Keep the invite as confidential as the access
+   * that it grants.
    */
   public Invite invite(InviteTerms terms) {
     InviteSecret secret = newSecret();
@@ -216,7 +221,7 @@ public final class Members {
     return link(secret, false);
   }
 
-  /** Returns the entries that tell a limited reader what its collections are called. */
+  /** Returns the member log entries that give a restricted reader the names of its collections. */
   private List<byte[]> labels(
       MemberEntries entries, MemberState state, Role role, List<String> collections) {
     Secrets secrets = database.require().secrets();
@@ -227,7 +232,11 @@ public final class Members {
     return labels;
   }
 
-  /** Invites a further device of this device's own member, for so long; empty for ever. */
+  /**
+   * Invites another device of the member that this device belongs to.
+   *
+   * @param expires how long the invite is valid, or empty if it never expires
+   */
   public Invite inviteOwnDevice(Optional<Duration> expires) {
     InviteSecret secret = newSecret();
     await(
@@ -239,8 +248,9 @@ public final class Members {
   }
 
   /**
-   * Returns the secret that goes into archives of the database: whoever restores one becomes a
-   * further device of this device's member, as often as it is restored. It is the same each time.
+   * Returns the invite secret that is included in archives of this database. Every device that
+   * restores such an archive becomes another device of the member that this device belongs to, with
+   * no limit on the number of restores. Each call returns the same secret.
    */
   public InviteSecret archiveSecret() {
     String record = Records.archived(database.id());
@@ -299,20 +309,22 @@ public final class Members {
   }
 
   /**
-   * Gives a member another role, also one that was taken out: all it has ever written counts then.
+   * Changes the role of a member. Granting a role to a removed member reinstates the member, and
+   * all writes that the member has ever made take effect.
    *
-   * @param member its id, the first letters of it, or its name
-   * @param collections as {@link InviteTerms#collections}
+   * @param member the id of the member, a prefix of the id, or the name of the member
+   * @param collections the collections to which the role is restricted; see {@link
+   *     InviteTerms#collections}
    */
   public void grant(String member, Role role, List<String> collections) {
     Cid id = find(member);
     dev.pleach.dag.member.Member found = await(members::state).member(id).orElseThrow();
     if (!isReachable(found)) {
       throw new IllegalArgumentException(
-          "no device of '"
+          "member '"
               + member
-              + "' is left, and no open invite: invite it anew; if a device that was taken out joins"
-              + " by that, all it has written counts again");
+              + "' has no remaining device and no pending invite: invite the member again; if a"
+              + " removed device joins with the new invite, all of its writes take effect again");
     }
     Set<ScopeId> only = scopes(collections);
     if (role == Role.READ && !only.isEmpty()) {
@@ -322,10 +334,12 @@ public final class Members {
   }
 
   /**
-   * Takes a member out, with all its devices; or takes back an invite. What has come here of what
-   * it wrote stays; what it has written elsewhere meanwhile, or writes from now on, does not count.
+   * Removes a member with all of its devices, or revokes an invite. The member's writes that this
+   * device has already received remain in effect. The member's concurrent and later writes have no
+   * effect.
    *
-   * @param member as for {@link #grant}; or the id of an invite for a member's devices
+   * @param member the member, identified as for {@link #grant}, or the id of an invite for more
+   *     devices of a member
    */
   public void revoke(String member) {
     Optional<Cid> invite = deviceInvite(member.strip());
@@ -336,11 +350,14 @@ public final class Members {
     Cid id = find(member);
     await(() -> members.decide(id, Optional.empty(), Set.of()));
     if (await(members::state).member(id).orElseThrow().invites().contains(id)) {
-      takeBack(id); // or a role given again later would serve whoever has the link
+      takeBack(id); // Otherwise the old link would work again after a later grant.
     }
   }
 
-  /** Takes a single device out, such as a lost one; its member stays. */
+  /**
+   * Removes a single device, for example one that was lost. The member that owns the device is not
+   * removed.
+   */
   public void removeDevice(PeerId device) {
     PublicKey key = device.key();
     dev.pleach.dag.member.Member member =
@@ -348,7 +365,7 @@ public final class Members {
             .member(key)
             .orElseThrow(() -> new IllegalArgumentException("no member has a device " + device));
     if (member.devices().stream().anyMatch(one -> one.key().equals(key) && one.isOut())) {
-      throw new IllegalArgumentException("device " + device + " was taken out already");
+      throw new IllegalArgumentException("device " + device + " was already removed");
     }
     await(() -> members.removeDevice(key));
   }
@@ -366,7 +383,10 @@ public final class Members {
         .findFirst();
   }
 
-  /** Returns true if somebody has the member's role, or can get it. */
+  /**
+   * Returns true if the member has a device that was not removed, or an invite with which a device
+   * can join.
+   */
   private static boolean isReachable(dev.pleach.dag.member.Member member) {
     return !member.invites().isEmpty()
         || member.devices().stream().anyMatch(device -> !device.isOut());
@@ -387,27 +407,29 @@ public final class Members {
       all.stream().filter(one -> one.id().digest().hex().startsWith(letters)).forEach(found::add);
     }
     if (found.stream().filter(Members::isReachable).count() == 1) {
-      found.removeIf(member -> !isReachable(member)); // who lost all devices was invited anew
+      found.removeIf(
+          member -> !isReachable(member)); // A member who lost all devices was re-invited.
     }
     if (found.size() == 1) {
       return found.get(0).id();
     }
     if (found.isEmpty()) {
       throw new IllegalArgumentException(
-          "no member is called '"
+          "no member has the name '"
               + text
-              + "' or has an id that begins so, by 4 letters at least; list them to see all");
+              + "' or an id with that prefix (at least 4 characters); list the members to see"
+              + " their names and ids");
     }
     throw new IllegalArgumentException(
         found.size()
-            + " members are meant by '"
+            + " members match '"
             + text
-            + "': say which by its id, one of "
+            + "': specify the member by id, one of "
             + found.stream().map(one -> id(one.id())).collect(Collectors.joining(", ")));
   }
 
   /**
-   * Calls a listener, on a thread of the application, each time something changes about members.
+   * Registers a listener that is called on the listener thread each time the membership changes.
    */
   public Watch watch(Runnable listener) {
     dev.pleach.replica.Subscription subscription =
@@ -415,7 +437,7 @@ public final class Members {
     return subscription::close;
   }
 
-  /** Returns the scopes of all collections, as relays are told them. */
+  /** Returns the scopes of all collections, in the form in which relays receive them. */
   List<ScopeId> scopes() {
     return await(members::state).scopes().stream()
         .map(secret -> ScopeMembership.closed(secret, database.id()).scopeId())

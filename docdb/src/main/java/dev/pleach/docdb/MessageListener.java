@@ -6,10 +6,10 @@ import dev.pleach.port.PeerId;
 @FunctionalInterface
 public interface MessageListener {
   /**
-   * A message has come. Calls come one at a time, on the thread for the application's listeners.
+   * Handles a received message. Calls are made one at a time, on the listener thread.
    *
-   * @param from who sent it, which is proven
-   * @param message the listener's to keep
+   * @param from the authenticated sender
+   * @param message the content of the message; the listener may retain the array
    */
   void message(PeerId from, byte[] message);
 }

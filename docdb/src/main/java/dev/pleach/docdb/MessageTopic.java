@@ -14,18 +14,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Short messages to everybody who listens under a name at that moment: that somebody is typing,
- * say. Nothing is stored and nothing is sent again, so a message may get lost; what must not be
- * lost belongs into a document.
+ * A publish/subscribe channel for short, transient messages, such as typing indicators. A message
+ * goes to the peers that are subscribed to the topic at that moment. Messages are neither stored
+ * nor resent, so they may be lost. Use a document for data that must not be lost.
  *
- * <p>They go over all transports of the node that carry messages, which libp2p does, also by way of
- * others who listen. Safe for use by many threads; no call waits.
+ * <p>Messages are sent over every transport of the node that supports broadcasting, such as libp2p,
+ * and may be forwarded by other subscribers.
+ *
+ * <p>Thread-safe. No method blocks.
  */
 public final class MessageTopic {
-  /** Longest message. */
+  /** The maximum length of a message in bytes. */
   public static final int MESSAGE_BYTES_MAX = SealedBroadcaster.SEALED_BYTES_MAX;
 
-  /** Messages that wait for one listener; further ones are lost. */
+  /** The maximum number of messages queued for one listener. Additional messages are dropped. */
   private static final int WAITING_MAX = 1_024;
 
   private final Scheduler scheduler;
@@ -47,35 +49,42 @@ public final class MessageTopic {
     this.topic = new Topic(name);
   }
 
-  /** Returns the name. */
+  /** Returns the name of this topic. */
   public String name() {
     return topic.text();
   }
 
-  /** Returns false if no transport of this node carries messages, so that nobody is reached. */
+  /**
+   * Returns true if a transport of this node supports broadcasting. Otherwise, messages reach no
+   * peer.
+   */
   public boolean isCarried() {
     return !broadcasters.isEmpty();
   }
 
   /**
-   * Sends a message to those who listen now, but not to ourselves. We need not listen.
+   * Sends a message to the peers that are currently subscribed. This node does not receive its own
+   * message, and does not need to be subscribed.
    *
-   * @throws IllegalArgumentException if it is longer than {@link #MESSAGE_BYTES_MAX}
+   * @throws IllegalArgumentException if the message is longer than {@link #MESSAGE_BYTES_MAX}
    */
   public void publish(byte[] message) {
     if (message.length > MESSAGE_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a message has up to " + MESSAGE_BYTES_MAX + " bytes, got " + message.length);
+          "a message may have at most " + MESSAGE_BYTES_MAX + " bytes, got " + message.length);
     }
     broadcasters.forEach(one -> one.publish(topic, message));
   }
 
-  /** As {@link #publish(byte[])}, with the text's UTF-8 bytes. */
+  /** Sends a string, encoded as UTF-8. See {@link #publish(byte[])}. */
   public void publish(String message) {
     publish(message.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Listens from now on. Listening twice gives two watches. */
+  /**
+   * Subscribes a listener to the messages that arrive from now on. Each call creates a separate
+   * subscription, which ends when the returned watch is closed.
+   */
   public Watch subscribe(MessageListener listener) {
     AtomicInteger waiting = new AtomicInteger();
     return listen(
@@ -94,7 +103,7 @@ public final class MessageTopic {
         });
   }
 
-  /** Receives messages on any thread, several at once. */
+  /** Receives messages directly from the transports. Calls may be concurrent, and on any thread. */
   interface Ear {
     void message(PeerId from, byte[] message, AtomicBoolean isOver);
   }
@@ -112,11 +121,11 @@ public final class MessageTopic {
   }
 
   /**
-   * Begins to share values with everybody who does so under this name: who is here, and where the
-   * cursor is. They are told apart from the messages of the topic.
+   * Starts to share ephemeral values, such as presence and cursor positions, with all peers that
+   * call this method on the same topic. The values are separate from the messages of the topic.
    *
-   * @param timeToLive how long the others keep a value that is no longer repeated, from 1 second to
-   *     1 hour; each is repeated three times within it
+   * @param timeToLive how long other peers retain a value that is no longer refreshed, from 1
+   *     second to 1 hour; each value is refreshed three times within this period
    */
   public EphemeralValues shareValues(Duration timeToLive) {
     return new EphemeralValues(

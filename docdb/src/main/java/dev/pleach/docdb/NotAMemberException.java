@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-/** The collections of a closed database were asked for by a device that cannot read them. */
+/** Thrown when a device accesses the collections of a private database that it cannot read. */
 public final class NotAMemberException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

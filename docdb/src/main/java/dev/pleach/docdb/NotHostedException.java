@@ -1,6 +1,9 @@
 package dev.pleach.docdb;
 
-/** A node has refused to host a database, or has not answered; the message says which, and why. */
+/**
+ * Thrown when a node refuses to host a database or does not respond to the request. The message
+ * states which case occurred, and why.
+ */
 public final class NotHostedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

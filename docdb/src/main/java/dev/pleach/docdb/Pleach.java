@@ -50,11 +50,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * A node in this process: its databases and the replica that syncs them.
+ * The entry point of the library: a node that stores {@linkplain Database databases} locally and
+ * syncs them with peers. Open a node with {@link #open(Path)}, get a database with {@link
+ * #database(String)} or {@link #join(String)}, and {@linkplain #close close} the node when the
+ * application ends.
  *
- * <p>It runs on one thread, the engine's, which it owns unless the options bring a lane, and calls
- * the application's listeners on another. All threads are daemons. Safe for use by many threads;
- * calls that wait throw {@link IllegalStateException} on the engine's thread.
+ * <p><b>Threads.</b> The node merges and syncs on a single thread, the <em>engine thread</em>. The
+ * node creates that thread itself, unless the options supply a {@linkplain
+ * PleachOptions.Builder#scheduler(Scheduler) scheduler}. The listeners of the application are
+ * called on a separate thread, the <em>listener thread</em>. All threads of the node are daemon
+ * threads.
+ *
+ * <p>Thread-safe. Blocking methods throw {@link IllegalStateException} if they are called on the
+ * engine thread.
  */
 public final class Pleach implements AutoCloseable {
   private final PleachOptions options;
@@ -152,27 +160,32 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Opens the node that lives in a folder, or makes it there, and begins to sync its databases.
-   * Documents are in the SQLite file {@code pleach.db}, keys in {@code keys}; peers are reached
-   * over libp2p, and those on the local network are found. Needs the artifact {@code
-   * dev.pleach:pleach}.
+   * Opens the node that is stored in a folder, creating the node if necessary, and starts to sync
+   * its databases. The documents are stored in the SQLite file {@code pleach.db}, and the keys in
+   * {@code keys}. The node connects to peers over libp2p, and discovers peers on the local network.
+   * This method requires the artifact {@code dev.pleach:pleach}.
    *
-   * <p>It listens on all IPv4 interfaces, at the same port each time while that is free, or at the
-   * addresses in the system property {@code pleach.listen}. Only those who know a database get
-   * anything of it.
+   * <p>By default, the node listens on all IPv4 interfaces, and uses the same port at every start
+   * if that port is free. The system property {@code pleach.listen} specifies other listen
+   * addresses. A peer receives the data of a database only if the peer knows that database.
    *
-   * @param folder this device's own: not one that some tool keeps alike on several
-   * @throws dev.pleach.port.StoreInUseException if it is open already, in whichever process
-   * @throws dev.pleach.port.StoreException if store or keys cannot be read
+   * @param folder a folder that only this device uses; the folder must not be synced between
+   *     devices by another tool
+   * @throws dev.pleach.port.StoreInUseException if the folder is already open, in this or another
+   *     process
+   * @throws dev.pleach.port.StoreException if the store or the keys cannot be read
    */
   public static Pleach open(Path folder) {
     return open(folder, options -> {});
   }
 
   /**
-   * As {@link #open(Path)}, with choices, such as {@code options -> options.offline()}. A store,
-   * keys or transports that are given take the place of the usual ones; a store that is given stays
-   * its maker's to close.
+   * Opens the node that is stored in a folder, with customized options. A store, keys or transports
+   * that are set on the builder replace the defaults of {@link #open(Path)}. The caller remains
+   * responsible for closing a store that it supplies.
+   *
+   * @param choices a function that configures the options, such as {@code options ->
+   *     options.offline()}
    */
   public static Pleach open(Path folder, Consumer<PleachOptions.Builder> choices) {
     Defaults defaults = new Defaults(folder);
@@ -187,10 +200,11 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Opens a node with the databases that its store remembers, and begins to sync them.
+   * Opens a node with the given options, and starts to sync the databases that are recorded in its
+   * store.
    *
-   * @throws dev.pleach.port.StoreException if store or keys cannot be read
-   * @throws dev.pleach.port.TransportException if a listen address cannot be had
+   * @throws dev.pleach.port.StoreException if the store or the keys cannot be read
+   * @throws dev.pleach.port.TransportException if the node cannot listen on one of its addresses
    */
   public static Pleach open(PleachOptions options) {
     return open(options, () -> {});
@@ -207,7 +221,10 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
-  /** Creates an open database with a random id, durably. */
+  /**
+   * Durably creates a public database with a random id. Anyone who learns the address of the
+   * database can read and write it.
+   */
   public Database createDatabase() {
     return joinDatabase(randomId());
   }
@@ -219,18 +236,23 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Returns the database that has a name on this device; if none has, an open one is created,
-   * durably. The name stays here: the same name on another device is another database, until that
-   * device {@linkplain #join(String) joins} this one and {@linkplain Database#setName names} it so.
-   * A database that was left is joined again.
+   * Returns the database with the given local name, or durably creates a public database if no
+   * database has the name. If this node has left the named database, the node joins it again.
    *
-   * @param name 1 to 255 characters without control characters; names that differ in case differ
+   * <p>Names are not shared with peers. The same name on another device refers to a different
+   * database, unless that device {@linkplain #join(String) joins} this database and {@linkplain
+   * Database#setName sets} the same name.
+   *
+   * @param name a case-sensitive name of 1 to 255 characters, without control characters
    */
   public Database database(String name) {
     return joined(names.findOrGive(name, this::randomId));
   }
 
-  /** Returns the database that has a name on this device, if one has; none is created. */
+  /**
+   * Returns the database with the given local name, or empty if there is none. This method never
+   * creates a database.
+   */
   public Optional<Database> findDatabase(String name) {
     return Records.named(options.store().states(), name)
         .filter(databases::contains)
@@ -238,28 +260,33 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Joins, durably, the open database of all who have the same secret; nobody has to create it.
-   * They find each other on a local network, and elsewhere through a peer that both are connected
-   * to. <b>Whoever guesses the secret may read and write</b>, and guesses cost next to nothing:
-   * take a random one.
+   * Durably joins the public database that is derived from a shared secret. All nodes that use the
+   * same secret join the same database, and no node has to create the database first. The nodes
+   * discover each other on a local network, or through a peer to which both are connected.
    *
-   * @param secret at least 20 characters; white space around it does not count
-   * @throws IllegalArgumentException if it is shorter
+   * <p><b>Anyone who guesses the secret can read and write the database</b>, and guessing is very
+   * cheap. Use a random secret.
+   *
+   * @param secret a secret of at least 20 characters; leading and trailing whitespace is ignored
+   * @throws IllegalArgumentException if the secret is too short
    */
   public Database room(String secret) {
     return joined(RoomSecret.database(secret));
   }
 
-  /** Writes nothing for a database that is known, so that it opens on a full disk too. */
+  /**
+   * Returns a database, joining it first if necessary. Nothing is written for a database that is
+   * already joined, so that it can be opened even if the disk is full.
+   */
   private Database joined(DatabaseId database) {
     return databases.contains(database) ? database(database) : joinDatabase(database);
   }
 
   /**
-   * Creates a closed database, durably: its members alone read and write, each by a role ({@link
-   * Database#members}), and this device is the first of its owner.
+   * Durably creates a private database. Only its {@linkplain Database#members members} can read and
+   * write, as their roles allow. This device becomes the first device of the owner.
    *
-   * @param owner what the owner is called; only members that may read see it
+   * @param owner the name of the owner, which is visible only to members with read access
    */
   public Database createClosedDatabase(String owner) {
     DatabaseId database = lane.await(() -> replica.foundDatabase(owner)).database();
@@ -267,50 +294,56 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * As {@link #createClosedDatabase}, with each collection sealed under a key of its own: a member
-   * with the role {@code READ} can be limited to collections. A database cannot be changed to this
-   * or from it, and releases that do not know of it cannot join.
+   * Durably creates a private database in which each collection is encrypted with its own key. In
+   * such a database, a member with the role {@code READ} can be restricted to specific collections.
+   * This setting cannot be changed later, and releases that do not support it cannot join the
+   * database. See {@link #createClosedDatabase}.
    */
   public Database createClosedDatabaseWithKeyPerCollection(String owner) {
     return joinDatabase(lane.await(() -> replica.foundDatabase(owner, true)).database());
   }
 
   /**
-   * Joins a database, durably: its catalogue and collections are synced with every peer that is in
-   * it, now and after each restart. Joining again returns the database.
+   * Durably joins a database. From now on, and after each restart, the catalogue and the
+   * collections are synced with every peer that has joined the same database. If the database is
+   * already joined, the method just returns it.
    *
-   * @param database what {@link DatabaseId#parse} reads from an address
+   * @param database the id of the database; use {@link DatabaseId#parse} to get the id from an
+   *     address
    */
   public Database joinDatabase(DatabaseId database) {
     return lane.await(() -> joinDatabaseAsync(database));
   }
 
   /**
-   * Joins the database of an invite and takes on the duty to keep the peers that it names up to
-   * date ({@link Replica#addReplicator}), now and after each restart. Joining again does no harm.
-   * Of a closed database this device becomes a member as soon as it has met one; {@link
-   * Database#awaitCollection} waits for that.
+   * Joins the database of an invite, and adds a {@linkplain Replica#addReplicator replicator} for
+   * each peer in the invite. The replicators keep those peers up to date from now on, also after
+   * restarts. It is safe to join again.
    *
-   * <p>Addresses that no transport of this node dials are passed over; so are signalling servers
-   * and topic, which are chosen with a transport.
+   * <p>In a private database, this device becomes a member as soon as it reaches an existing
+   * member. Use {@link Database#awaitCollection} to wait for that.
+   *
+   * <p>Addresses that no transport of this node can dial are ignored. The signalling servers and
+   * the topic of the invite are ignored too, because they are configured with a transport.
    */
   public Database join(Invite invite) {
     return join(invite, "");
   }
 
   /**
-   * As {@link #join(Invite)}, by the {@linkplain Invite#link link} of an invite.
+   * Joins the database of an {@linkplain Invite#link invite link}. See {@link #join(Invite)}.
    *
-   * @throws IllegalArgumentException if it is none, or a letter is changed or missing
+   * @throws IllegalArgumentException if the string is not an invite link, or if a character is
+   *     wrong or missing
    */
   public Database join(String link) {
     return join(Invite.parse(link));
   }
 
   /**
-   * As {@link #join(Invite)}.
+   * Joins the database of an invite under a device name. See {@link #join(Invite)}.
    *
-   * @param device what this device calls itself among the members of a closed database
+   * @param device the name of this device, as the members of a private database see it
    */
   public Database join(Invite invite, String device) {
     Database database = joinDatabase(invite.database());
@@ -325,10 +358,11 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * As {@link #join(Invite, String)}, for a device that is to keep a part: no other collection
-   * comes by itself, not even for a moment.
+   * Joins the database of an invite, and syncs only some of its collections. The patterns apply
+   * from the start, so no other collection is downloaded automatically, not even briefly. See
+   * {@link #join(Invite, String)}.
    *
-   * @param patterns as for {@link Database#keep}
+   * @param patterns the patterns that select the synced collections; see {@link Database#keep}
    */
   public Database join(Invite invite, String device, List<String> patterns) {
     if (databases.contains(invite.database())) {
@@ -353,7 +387,7 @@ public final class Pleach implements AutoCloseable {
                 .thenCompose(members -> members.accept(secret.bytes(), device)));
   }
 
-  /** As {@link #joinDatabase}. */
+  /** Joins a database without blocking. See {@link #joinDatabase}. */
   public CompletionStage<Database> joinDatabaseAsync(DatabaseId database) {
     return databases
         .join(database)
@@ -371,9 +405,9 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Returns a database that was created or joined here.
+   * Returns a database that this node has created or joined.
    *
-   * @throws UnknownDatabaseException if it was not
+   * @throws UnknownDatabaseException if this node has neither created nor joined the database
    */
   public Database database(DatabaseId database) {
     lane.requireOutside();
@@ -402,35 +436,43 @@ public final class Pleach implements AutoCloseable {
     return new Members(replica, lane, this::tell, options.entropy(), options.wallClock(), database);
   }
 
-  /** Returns what keeps and reads that which is too long for documents. */
+  /**
+   * Returns the service that stores and reads attachments, which are contents too large for
+   * documents.
+   */
   public Attachments attachments() {
     return attachments;
   }
 
   /**
-   * Returns the databases created or joined here, in the order of their ids. Of more than 64, each
-   * is loaded at the first call that needs more than its id, address or name; that call blocks.
+   * Returns the databases that this node has created or joined, ordered by id. If there are more
+   * than 64, each database is loaded lazily by the first call that needs more than its id, address
+   * or name. That call blocks.
    */
   public List<Database> databases() {
     boolean areFew = databases.count() <= Databases.FEW;
     return databases.ids().stream().map(id -> areFew ? database(id) : handle(id)).toList();
   }
 
-  /** As {@link #databases}, but only those that are in memory: all, of up to 64. */
+  /**
+   * Returns the {@linkplain #databases() databases} that are currently loaded in memory. On a node
+   * with up to 64 databases, all databases are loaded.
+   */
   public List<Database> loadedDatabases() {
     return databases.loadedIds().stream().map(this::handle).toList();
   }
 
-  /** Returns the number of {@link #databases}, at once. */
+  /** Returns the number of {@linkplain #databases() databases}, without blocking. */
   public int databaseCount() {
     return databases.count();
   }
 
   /**
-   * Takes in, from now on, the databases of users who {@linkplain Database#hostAt ask for it}. They
-   * stay over restarts; their limits hold from this call on, so make it after each start.
+   * Starts to host the databases of users who {@linkplain Database#hostAt request it}. Hosted
+   * databases remain on this node across restarts. The quotas are enforced only after this call, so
+   * call the method after each start.
    *
-   * @throws IllegalStateException if it was called before
+   * @throws IllegalStateException if this method has already been called
    */
   public synchronized void hostFor(HostTerms terms) {
     Host made = new Host(replica, lane, options.store(), databases, terms);
@@ -441,16 +483,19 @@ public final class Pleach implements AutoCloseable {
     lane.await(() -> lane.call(made::start).thenCompose(started -> started));
   }
 
-  /** Returns the users that have databases here, by name; none without {@link #hostFor}. */
+  /**
+   * Returns the users whose databases this node hosts, sorted by name. Returns an empty list if
+   * {@link #hostFor} has not been called.
+   */
   public List<HostedUser> hostedUsers() {
     return lane.await(() -> lane.call(() -> host.map(Host::users).orElse(List.of())));
   }
 
   /**
-   * Leaves a database: nothing of it is synced any more, and a restart does not bring it back. Its
-   * documents stay in the store; joining again shows them again.
+   * Leaves a database. The database is no longer synced, and is not reopened after a restart. Its
+   * documents remain in the store, and become visible again if this node joins the database again.
    *
-   * @throws UnknownDatabaseException if it is not known here
+   * @throws UnknownDatabaseException if the database is unknown on this node
    */
   public void leaveDatabase(DatabaseId database) {
     CompletionStage<JoinedDatabase> open = databases.remove(database);
@@ -477,26 +522,28 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Returns the topic of a name: short messages to all who listen under it, whatever databases they
-   * have. The name goes over the network as it is, and whoever is told of it may listen; for
-   * messages among the members of a database take {@link Database#topic}.
+   * Returns a public topic for short messages to all subscribed peers, regardless of their
+   * databases. The name of the topic is sent over the network as it is, and anyone who learns the
+   * name can subscribe. Use {@link Database#topic} for messages among the members of a database.
    *
-   * @param name 1 to 256 characters
+   * @param name the name of the topic, 1 to 256 characters
    */
   public MessageTopic topic(String name) {
     return topics.plain(name);
   }
 
   /**
-   * Syncs all databases through a storage from now on, with whoever else does: a folder that some
-   * tool keeps alike on several devices, a bucket, a stick. Nobody has to be online at the same
-   * time. See {@link Replica#via}.
+   * Starts to sync all databases through a remote storage, with every other device that uses the
+   * same storage. The storage can be a folder that a file sync tool shares between devices, a
+   * bucket or a USB drive. The devices do not need to be online at the same time. See {@link
+   * Replica#via}.
    *
-   * @param address such as {@code folder:/home/ann/Dropbox/notes}; docs/SYNC-FOLDERS.md tells the
-   *     others
-   * @return how it goes; it ends with this node
-   * @throws IllegalArgumentException if the address cannot be used; the message names it
-   * @throws dev.pleach.port.StorageException if the storage refuses
+   * @param address the address of the storage, such as {@code folder:/home/ann/Dropbox/notes}; see
+   *     docs/SYNC-FOLDERS.md for the other forms
+   * @return a handle that reports the status of the sync; the sync ends when this node is closed
+   * @throws IllegalArgumentException if the address cannot be used; the message includes the
+   *     address
+   * @throws dev.pleach.port.StorageException if the storage refuses access
    */
   public StorageSync via(String address) {
     RemoteStorage storage = options.storages().apply(address);
@@ -504,12 +551,18 @@ public final class Pleach implements AutoCloseable {
     return replica().via(storage);
   }
 
-  /** As {@link Database#backup(Path)}, of all databases and all attachments. */
+  /**
+   * Writes a backup of all databases and all attachments to a file. See {@link
+   * Database#backup(Path)}.
+   */
   public BackupResult backup(Path file) throws IOException {
     return WholeFile.write(file, true, out -> backup(out, BackupOptions.defaults()));
   }
 
-  /** As {@link #backup(Path)}, to a stream, which is flushed and not closed. */
+  /**
+   * Writes a backup of all databases to a stream, which is flushed but not closed. See {@link
+   * #backup(Path)}.
+   */
   public BackupResult backup(OutputStream out, BackupOptions choices) throws IOException {
     List<Database> all = databases();
     try {
@@ -520,11 +573,15 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Merges a backup with what is here, durably, and joins its databases. Hashes and signatures are
-   * checked; collections, watches and peers see the documents as they come. Nothing is taken back:
-   * what was changed, deleted or erased since stays so. Repeating does no harm.
+   * Durably merges a backup into the data of this node, and joins the databases in the backup.
+   * Hashes and signatures are verified. The documents become visible to queries, watches and peers
+   * as they are restored.
    *
-   * @throws InvalidArchiveException if it is damaged or none; what came before the damage stays
+   * <p>Restoring never reverts anything: changes, deletions and erasures that were made after the
+   * backup remain in effect. It is safe to restore the same backup again.
+   *
+   * @throws InvalidArchiveException if the file is corrupt or is not a backup; the data that
+   *     precedes the corruption remains restored
    */
   public RestoreResult restore(Path file) throws IOException {
     try (InputStream in = Files.newInputStream(file)) {
@@ -532,45 +589,57 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
-  /** As {@link #restore(Path)}, from a stream, which is read to its end and not closed. */
+  /**
+   * Restores a backup from a stream, which is read to its end but not closed. See {@link
+   * #restore(Path)}.
+   */
   public RestoreResult restore(InputStream in) throws IOException {
     return restore(in, (blocks, of) -> {});
   }
 
-  /** As {@link #restore(InputStream)}, telling now and then how far it has come. */
+  /**
+   * Restores a backup from a stream, and reports the progress periodically. See {@link
+   * #restore(InputStream)}.
+   */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
     return new Backups(replica, lane).restore(in, progress, this::joinRestored);
   }
 
-  /** The invite comes first, so that a closed database can be read once it is joined. */
+  /**
+   * Joins a database of a backup. The invite is accepted first, so that a private database is
+   * readable as soon as it is joined.
+   */
   private Database joinRestored(DatabaseId database, Optional<InviteSecret> secret) {
     secret.ifPresent(one -> accept(database, one, ""));
     return joinDatabase(database);
   }
 
   /**
-   * Clears the store's files of what was erased or dropped, and gives its room back ({@link
-   * dev.pleach.port.Store#compact}). Returns when that is done, which takes as long as writing the
-   * store anew; others read and write meanwhile. Stores do it by themselves after a while.
+   * Removes erased and evicted data from the files of the store, and frees its disk space (see
+   * {@link dev.pleach.port.Store#compact}). The method blocks for about as long as it takes to
+   * rewrite the store. Reads and writes continue in the meantime. Stores also compact themselves
+   * automatically after some time.
    *
-   * <p>Attachments go with it that only such documents have named, which otherwise takes a day.
+   * <p>Attachments that were referenced only by the removed documents are deleted too, without the
+   * usual delay of one day.
    *
-   * @throws dev.pleach.port.StoreException if the medium fails or lacks room; nothing is lost
+   * @throws dev.pleach.port.StoreException if the storage medium fails or is full; no data is lost
+   *     in that case
    */
   public void compact() {
     lane.await(sets::collect);
     options.store().compact();
   }
 
-  /** Returns what takes the room of this device, without reading documents or attachments. */
+  /** Returns the disk space used by documents and attachments, without reading any of them. */
   public RoomUsage usage() {
     return lane.await(sets::usage);
   }
 
   /**
-   * As {@link #usage}.
+   * Returns the disk space used by documents and attachments.
    *
-   * @deprecated It has nothing to do with {@link #room(String)}; call {@link #usage}.
+   * @deprecated Use {@link #usage} instead. This method is unrelated to {@link #room(String)}.
    */
   @Deprecated
   public RoomUsage room() {
@@ -578,23 +647,29 @@ public final class Pleach implements AutoCloseable {
   }
 
   /**
-   * Tells a listener of what goes wrong in the background from now on, on a thread of its own. It
-   * may be slow or throw; see {@link Replica#watchProblems(Consumer)}.
+   * Registers a listener for the problems that occur in the background from now on. The listener
+   * runs on a separate thread, and may be slow or throw exceptions. See {@link
+   * Replica#watchProblems(Consumer)}.
    */
   public Subscription watchProblems(Consumer<Problem> listener) {
     return replica().watchProblems(listener);
   }
 
-  /** Returns the replica, for peers, replicators and status. */
+  /**
+   * Returns the underlying replica, which manages peers and replicators and reports the sync
+   * status.
+   */
   public Replica replica() {
     return replica;
   }
 
   /**
-   * Closes connections, threads and transports, within ten seconds; what was acknowledged is
-   * durable, and edits that were taken before are finished first. If the store is away, they fail
-   * with a {@link dev.pleach.replica.ReplicaClosedException}. Repeating does nothing. Not to be
-   * called on the engine's thread.
+   * Closes the connections, threads and transports of this node within ten seconds. All
+   * acknowledged writes are durable, and edits that were accepted before this call are completed
+   * first. If the store is unavailable, those edits fail with a {@link
+   * dev.pleach.replica.ReplicaClosedException}.
+   *
+   * <p>This method is idempotent. It must not be called on the engine thread.
    */
   @Override
   public void close() {

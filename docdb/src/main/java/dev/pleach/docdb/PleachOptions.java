@@ -29,30 +29,39 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * What a {@link Pleach} is opened with. Store and keys stay their maker's and may be used for the
- * next one; transports are started here, so they are closed here too.
+ * The configuration with which a {@link Pleach} node is opened. Use a {@link Builder} to create the
+ * options.
  *
- * @param store where everything is kept; no other replica may use it at the same time
- * @param keys the peer key and the author key
- * @param transports how peers are reached; none to stay alone
- * @param scheduler the engine's lane; if empty, a daemon thread is made for it
- * @param ticker elapsed time
- * @param wallClock the time of day: of values written concurrently the later shows
- * @param entropy makes the ids of documents and databases
- * @param replica limits and times of the engine
- * @param collectionsMax how many collections of a database are joined here; further ones are left
- *     out ({@link Database#collectionsLeftOut}), and none that was joined before makes way
- * @param findsPeers whether the peers of each database find each other, over the transports that
- *     carry messages, and are remembered over restarts; without it only those are dialled that the
- *     application names
- * @param rule which writes count in closed databases, beyond what roles say
- * @param keepsAttachments whether the attachments of all documents are brought here as soon as a
- *     peer has them, and not only when they are read
- * @param roomForAttachments whether there is room for those that nobody has read here; they wait
- *     while there is none
- * @param roomBytesMax what the store is to take at most ({@link Builder#roomBytesMax})
- * @param keeps which collections come here by themselves, by their names ({@link Builder#keeps})
- * @param storages opens the storage at an address for {@link Pleach#via}
+ * <p>The caller retains ownership of the store and the keys, and may reuse them for a later node.
+ * The node starts the transports, and therefore also closes them.
+ *
+ * @param store the store for all data of the node; no other replica may use the store at the same
+ *     time
+ * @param keys the peer key and the author key of this device
+ * @param transports the transports that connect to peers; an empty list keeps the node offline
+ * @param scheduler the scheduler that acts as the engine thread; if empty, the node creates a
+ *     daemon thread
+ * @param ticker the source of elapsed time
+ * @param wallClock the source of the time of day; of two concurrently written values, the later
+ *     value wins
+ * @param entropy the source of randomness for the ids of documents and databases
+ * @param replica the limits and timeouts of the engine
+ * @param collectionsMax the maximum number of collections that this node joins per database.
+ *     Additional collections are not joined (see {@link Database#collectionsLeftOut}), and never
+ *     displace a joined collection
+ * @param findsPeers whether the node discovers the peers of each database over the transports that
+ *     support broadcasting, and remembers those peers across restarts; if false, the node dials
+ *     only the peers that the application specifies
+ * @param rule the rule that decides which writes take effect in private databases, in addition to
+ *     the roles
+ * @param keepsAttachments whether the attachments of all documents are prefetched as soon as a peer
+ *     has them, instead of being downloaded when they are read
+ * @param roomForAttachments reports whether there is disk space for attachments that have not been
+ *     read on this device; prefetching waits while there is no space
+ * @param roomBytesMax the size limit of the store in bytes; see {@link Builder#roomBytesMax(long)}
+ * @param keeps selects, by name, the collections that are synced automatically; see {@link
+ *     Builder#keeps(Predicate)}
+ * @param storages opens the remote storage at an address, for {@link Pleach#via}
  */
 public record PleachOptions(
     Store store,
@@ -73,7 +82,12 @@ public record PleachOptions(
     Function<String, RemoteStorage> storages) {
   private static final int COLLECTIONS_MAX = 4_096;
 
-  /** Copies the list. */
+  /**
+   * Creates options with an immutable copy of the transport list.
+   *
+   * @throws IllegalArgumentException if {@code collectionsMax} or the size limit of the store is
+   *     not positive
+   */
   public PleachOptions {
     transports = List.copyOf(transports);
     if (collectionsMax < 1) {
@@ -121,7 +135,10 @@ public record PleachOptions(
         RemoteStorageProvider::openAny);
   }
 
-  /** As the other; the store takes what room it needs, and all collections are kept. */
+  /**
+   * Creates options with no size limit for the store, and with all collections synced
+   * automatically. The other omitted components have their default values.
+   */
   public PleachOptions(
       Store store,
       KeyStore keys,
@@ -154,7 +171,10 @@ public record PleachOptions(
         name -> true);
   }
 
-  /** As the other; there is always room for attachments. */
+  /**
+   * Creates options that assume that there is always disk space for attachments. The other omitted
+   * components have their default values.
+   */
   public PleachOptions(
       Store store,
       KeyStore keys,
@@ -184,7 +204,10 @@ public record PleachOptions(
         () -> true);
   }
 
-  /** As the other; attachments come when they are read. */
+  /**
+   * Creates options with which attachments are downloaded only when they are read. The other
+   * omitted components have their default values.
+   */
   public PleachOptions(
       Store store,
       KeyStore keys,
@@ -212,7 +235,9 @@ public record PleachOptions(
         false);
   }
 
-  /** As the other, without a rule. */
+  /**
+   * Creates options without a write rule. The other omitted components have their default values.
+   */
   public PleachOptions(
       Store store,
       KeyStore keys,
@@ -238,7 +263,10 @@ public record PleachOptions(
         Optional.empty());
   }
 
-  /** As the other, and peers find each other. */
+  /**
+   * Creates options with peer discovery enabled. The other omitted components have their default
+   * values.
+   */
   public PleachOptions(
       Store store,
       KeyStore keys,
@@ -262,12 +290,12 @@ public record PleachOptions(
         true);
   }
 
-  /** Begins with a store and keys; all else has a default. */
+  /** Returns a builder with the given store and keys. All other options have default values. */
   public static Builder builder(Store store, KeyStore keys) {
     return new Builder(() -> store, () -> keys, Optional.empty());
   }
 
-  /** Collects options. For one thread. */
+  /** Builds {@link PleachOptions}. Not thread-safe. */
   public static final class Builder {
     private final Optional<Starter> starter;
     private Supplier<Store> store;
@@ -290,14 +318,20 @@ public record PleachOptions(
     private Predicate<String> keeps = name -> true;
     private Function<String, RemoteStorage> storages = RemoteStorageProvider::openAny;
 
-    /** With a starter there is a transport though none is given. */
+    /**
+     * Creates a builder. If a starter is present, it supplies a default transport when no transport
+     * is added.
+     */
     Builder(Supplier<Store> store, Supplier<KeyStore> keys, Optional<Starter> starter) {
       this.store = store;
       this.keys = keys;
       this.starter = starter;
     }
 
-    /** Sets where everything is kept; it stays its maker's to close. */
+    /**
+     * Sets the store for all data of the node. The caller remains responsible for closing the
+     * store.
+     */
     public Builder store(Store given) {
       store = () -> given;
       return this;
@@ -310,35 +344,39 @@ public record PleachOptions(
     }
 
     /**
-     * Reaches peers over libp2p, beside the transports that are given, and listens at these
-     * addresses. Needs the artifact {@code dev.pleach:pleach}.
+     * Enables the libp2p transport, in addition to any added transports, and sets its listen
+     * addresses. This option requires the artifact {@code dev.pleach:pleach}.
      *
-     * @param addresses such as {@code /ip4/0.0.0.0/tcp/4001}, or a relay's with {@code
-     *     /p2p-circuit}; with none this device dials only, and is not found on the local network
+     * @param addresses the listen addresses, such as {@code /ip4/0.0.0.0/tcp/4001}, or the address
+     *     of a relay followed by {@code /p2p-circuit}. Without addresses, this device makes only
+     *     outgoing connections, and cannot be discovered on the local network
      */
     public Builder listen(String... addresses) {
       listen = Optional.of(Stream.of(addresses).map(PeerAddress::new).toList());
       return this;
     }
 
-    /** Leaves out libp2p, which {@link Pleach#open(java.nio.file.Path)} has otherwise. */
+    /**
+     * Disables the libp2p transport, which {@link Pleach#open(java.nio.file.Path)} enables by
+     * default.
+     */
     public Builder offline() {
       isOffline = true;
       return this;
     }
 
-    /** Adds a way to reach peers. */
+    /** Adds a transport that connects to peers. */
     public Builder transport(Transport transport) {
       transports.add(transport);
       return this;
     }
 
     /**
-     * Asks about each peer, on every transport, before it is greeted: until the answer is yes it
-     * gets nothing of databases. See {@link Admission}.
+     * Sets an admission check that runs for each peer, on every transport, before the handshake. A
+     * peer receives no database data until the check has accepted the peer. See {@link Admission}.
      *
-     * @param check returns at once and answers later; a failure, or no answer within ten seconds,
-     *     means no
+     * @param check a function that returns immediately and completes its stage later; the peer is
+     *     rejected if the stage fails or does not complete within ten seconds
      */
     public Builder admits(Function<PeerId, ? extends CompletionStage<Boolean>> check) {
       admission =
@@ -351,7 +389,7 @@ public record PleachOptions(
     }
 
     /**
-     * Runs the engine on the given scheduler instead of a thread of its own. Listeners run on a
+     * Runs the engine on the given scheduler instead of a dedicated thread. Listeners run on a
      * {@linkplain Scheduler#newWorker worker} of the scheduler. A blocking call throws {@link
      * IllegalStateException} if the scheduler runs no task for 30 seconds while the call waits.
      */
@@ -360,48 +398,53 @@ public record PleachOptions(
       return this;
     }
 
-    /** Sets both clocks, which are otherwise the machine's. */
+    /**
+     * Sets the sources of elapsed time and of the time of day. The defaults are the system clocks.
+     */
     public Builder clocks(Ticker elapsed, WallClock timeOfDay) {
       ticker = elapsed;
       wallClock = timeOfDay;
       return this;
     }
 
-    /** Sets the source of chance, which is otherwise the machine's. */
+    /** Sets the source of randomness. The default is the system's source. */
     public Builder entropy(Entropy source) {
       entropy = source;
       return this;
     }
 
-    /** Sets limits and times of the engine. */
+    /** Sets the limits and timeouts of the engine. */
     public Builder replica(ReplicaOptions options) {
       replica = options;
       return this;
     }
 
     /**
-     * Sets which collections come here by themselves, in every database; otherwise all do. The
-     * others are known by name and come when they are asked for. What is here stays until it is
-     * dropped. A name has to match the patterns of {@link Database#keep} too; with those a start
-     * need not read every name.
+     * Sets which collections are synced automatically, in every database. By default, all
+     * collections are synced. The other collections are known only by name, and are downloaded when
+     * they are requested. A local collection stays until it is evicted.
      *
-     * @param byName quick, and with the same answer for a name as long as the node is open; called
-     *     on any thread, the engine's too. If it throws, the collection is not kept
+     * <p>A name must also match the patterns of {@link Database#keep}. Unlike this predicate,
+     * patterns let the node start without reading every collection name.
+     *
+     * @param byName a fast predicate that returns the same result for a name for as long as the
+     *     node is open. The predicate may be called on any thread, including the engine thread. If
+     *     the predicate throws an exception, the collection is not synced automatically
      */
     public Builder keeps(Predicate<String> byName) {
       keeps = byName;
       return this;
     }
 
-    /** Sets how many collections of a database may be here. */
+    /** Sets the maximum number of local collections per database. */
     public Builder collectionsMax(int count) {
       collectionsMax = count;
       return this;
     }
 
     /**
-     * Sets whether the peers of each database find each other, which they do otherwise, and are
-     * dialled again after a restart.
+     * Sets whether the node discovers the peers of each database, and dials them again after a
+     * restart. Peer discovery is enabled by default.
      */
     public Builder findsPeers(boolean isWanted) {
       findsPeers = isWanted;
@@ -409,9 +452,9 @@ public record PleachOptions(
     }
 
     /**
-     * Sets which writes count in closed databases, beyond what roles say. All programs that open
-     * one need the same rule. Give the rule a {@linkplain WriteRule#withVersion version}, or views
-     * and indexes are rebuilt at every start.
+     * Sets the rule that decides which writes take effect in private databases, in addition to the
+     * roles. All applications that open a database must use the same rule. Give the rule a
+     * {@linkplain WriteRule#withVersion version}, or views and indexes are rebuilt at every start.
      */
     public Builder rule(WriteRule one) {
       rule = Optional.of(one);
@@ -419,8 +462,9 @@ public record PleachOptions(
     }
 
     /**
-     * Brings the attachments of all documents here as soon as a peer has them, for a device that is
-     * to have everything. Otherwise they come when they are read.
+     * Sets whether the attachments of all documents are prefetched as soon as a peer has them.
+     * Enable this option on a device that should have a complete copy of the data. By default, an
+     * attachment is downloaded when it is read.
      */
     public Builder keepsAttachments(boolean isWanted) {
       keepsAttachments = isWanted;
@@ -428,10 +472,12 @@ public record PleachOptions(
     }
 
     /**
-     * Lets attachments that nobody has read here wait while there is no room for them, so that
-     * documents do not want for it.
+     * Sets the disk space check for prefetching attachments. Attachments that have not been read on
+     * this device wait while the check returns false, so that they do not use up the space that
+     * documents need.
      *
-     * @param hasRoom asked about once for each megabyte, on a thread where it may look at a disk
+     * @param hasRoom returns true if there is enough disk space; called about once per megabyte, on
+     *     a thread that may access the disk
      */
     public Builder roomForAttachments(BooleanSupplier hasRoom) {
       roomForAttachments = hasRoom;
@@ -439,9 +485,10 @@ public record PleachOptions(
     }
 
     /**
-     * Sets what the store is to take at most. Above it attachments go that came from others, the
-     * least recently read first; documents and attachments that were put here never do, and are
-     * never refused. {@link Pleach#usage} says if the limit cannot be kept.
+     * Sets the size limit of the store in bytes. Above the limit, attachments that were downloaded
+     * from other devices are evicted, least recently read first. Documents and locally created
+     * attachments are never evicted or rejected, so the store can still exceed the limit. {@link
+     * Pleach#usage} reports when the limit cannot be met.
      */
     public Builder roomBytesMax(long bytes) {
       roomBytesMax = OptionalLong.of(bytes);
@@ -457,9 +504,9 @@ public record PleachOptions(
       return this;
     }
 
-    /** Returns the options. */
+    /** Returns the configured options. */
     public PleachOptions build() {
-      Store opened = store.get(); // first: it refuses a second process before keys are touched
+      Store opened = store.get(); // First, to reject a second process before it uses the keys.
       KeyStore own = keys.get();
       return new PleachOptions(
           opened,

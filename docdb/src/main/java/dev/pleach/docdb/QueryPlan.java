@@ -3,15 +3,19 @@ package dev.pleach.docdb;
 import java.util.Optional;
 
 /**
- * How a query finds its documents.
+ * A description of how a query finds and orders its documents.
  *
- * @param index the index whose entries it reads; empty if it reads the documents themselves, in the
- *     order of their {@code _id}
- * @param isNarrow whether it reads only a part of them, since the filter leaves the others out
- * @param isInOrder whether they come in the order that is asked for; else they are sorted
+ * @param index the index that the query reads, or empty if the query scans the documents in {@code
+ *     _id} order
+ * @param isNarrow whether the filter lets the query read only part of the index or of the documents
+ * @param isInOrder whether the documents are read in the requested order; if false, the query has
+ *     to sort them
  */
 public record QueryPlan(Optional<Index> index, boolean isNarrow, boolean isInOrder) {
-  /** Says so in words, as {@code part of the index on city, age; then sorts}. */
+  /**
+   * Returns a readable description, such as {@code reads part of the index on city, age, then
+   * sorts}.
+   */
   @Override
   public String toString() {
     return (isNarrow ? "reads part of " : "reads all of ")

@@ -3,15 +3,15 @@ package dev.pleach.docdb;
 import java.util.List;
 
 /**
- * What a backup has brought.
+ * A summary of the data that was restored from a backup.
  *
- * @param databases those of the backup, which are joined now
- * @param documents as in {@link BackupResult}
- * @param blocks their commits
- * @param added of these, those that were not here
+ * @param databases the databases in the backup, which this node has now joined
+ * @param documents the number of documents in the backup, counted as in {@link BackupResult}
+ * @param blocks the number of commits of those documents
+ * @param added the number of commits that this node did not have before
  */
 public record RestoreResult(List<Database> databases, long documents, long blocks, long added) {
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public RestoreResult {
     databases = List.copyOf(databases);
   }

@@ -4,29 +4,36 @@ import dev.pleach.dag.Value;
 import java.util.List;
 
 /**
- * One step from the last result of a {@linkplain Find#watch watched query} to the next. Its indexes
- * count from 0, in the list as the steps before it have left it.
+ * One edit in the sequence that transforms the previous result of a {@linkplain Find#watch watched
+ * query} into the next result. The indexes are zero-based, and refer to the list after all
+ * preceding edits have been applied.
  *
- * @param kind what happens
- * @param id the document's {@code _id}, also where a projection leaves that out
- * @param from where the document is before the step; -1 if it is inserted
- * @param to where it is after the step; -1 if it is removed
- * @param document the document as it is now; if it is removed, as it was told last
+ * @param kind the type of edit
+ * @param id the {@code _id} of the document, even if a projection omits that field
+ * @param from the index of the document before the edit, or -1 if the document is inserted
+ * @param to the index of the document after the edit, or -1 if the document is removed
+ * @param document the current document; for a removed document, the version that was last delivered
  */
 public record ResultChange(Kind kind, Value id, int from, int to, Document document) {
-  /** What happens to the list. The steps of one call come in this order. */
+  /**
+   * The type of edit to the result list. The edits in one notification are ordered like these
+   * constants.
+   */
   public enum Kind {
-    /** A document is taken out at {@code from}. */
+    /** The document at index {@code from} is removed. */
     REMOVED,
-    /** A document is taken out at {@code from}, and then put in at {@code to}. */
+    /** The document at index {@code from} is removed, and then inserted at index {@code to}. */
     MOVED,
-    /** A document is put in at {@code to}. */
+    /** A document is inserted at index {@code to}. */
     INSERTED,
-    /** The document at {@code to}, which is {@code from} too, has other content; moved or not. */
+    /**
+     * The document at index {@code to}, which equals {@code from}, has new content. A preceding
+     * edit may also have moved the document.
+     */
     UPDATED
   }
 
-  /** Makes this step in a list. */
+  /** Applies this edit to a mutable list. */
   public void applyTo(List<Document> list) {
     if (kind == Kind.UPDATED) {
       list.set(to, document);

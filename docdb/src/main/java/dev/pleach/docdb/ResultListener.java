@@ -4,23 +4,25 @@ import java.util.List;
 import org.slf4j.LoggerFactory;
 
 /**
- * Is told the result of a {@linkplain Find#watch watched query}. Calls come one after the other on
- * the thread of all listeners, where blocking calls are allowed; what one throws is logged.
+ * Receives the result of a {@linkplain Find#watch watched query} each time the result changes.
+ * Calls are made one at a time on the listener thread, where blocking calls are allowed. An
+ * exception that the listener throws is logged.
  */
 @FunctionalInterface
 public interface ResultListener {
   /**
-   * The result is there, or has changed. Both lists are immutable.
+   * Handles the initial result or a changed result. Both lists are immutable.
    *
-   * @param documents the whole result
-   * @param changes turn the documents of the call before into these, if they are applied in order;
-   *     in the first call each document is inserted, and only there they may be none
+   * @param documents the complete result
+   * @param changes the edits that transform the previous result into this result when they are
+   *     applied in order. In the first call, every document is reported as inserted. The list can
+   *     be empty only in the first call
    */
   void changed(List<Document> documents, List<ResultChange> changes);
 
   /**
-   * The query could not be run, or its collection is gone, and the watch has ended. Unless
-   * overridden, this logs it.
+   * Handles the end of the watch after the query has failed or its collection has been removed. The
+   * default implementation logs the failure.
    */
   default void failed(RuntimeException failure) {
     LoggerFactory.getLogger(ResultListener.class).error("a watched query has ended", failure);

@@ -1,9 +1,12 @@
 package dev.pleach.docdb;
 
-/** Which state of a document a call returns that finds and changes it. */
+/**
+ * Selects which state of a document a find-and-modify method, such as {@link
+ * Collection#findOneAndUpdate}, returns.
+ */
 public enum Returned {
-  /** The document as it was found. */
+  /** The document as it was before the change. */
   BEFORE,
-  /** The document as it is afterwards. */
+  /** The document as it is after the change. */
   AFTER
 }

@@ -7,21 +7,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One commit in the history of a document.
+ * The metadata of one commit in the history of a document.
  *
- * @param commit its address
- * @param author who wrote it
- * @param seq its number among the author's commits of this document, from 1
- * @param height 1 + the greatest height among the commits it stands on
- * @param opCount atomic changes in it
- * @param parents the commits it stands on
- * @param counts false if nobody but the device that wrote it shows anything of it: in a closed
- *     database its author was taken out before anybody had seen it
- * @param time when it was written, by the clocks of its author and the peers they had met; to the
- *     second, where somebody types to the minute. Never earlier than a commit it stands on; nothing
- *     if no commit up to here says it, since earlier releases wrote them
- * @param member the {@linkplain Member#name name} of the member whose device wrote it, also of one
- *     who was taken out; empty in an open database, and if this device cannot read it
+ * @param commit the CID of the commit
+ * @param author the author that wrote the commit
+ * @param seq the sequence number of the commit among the author's commits to this document,
+ *     starting at 1
+ * @param height 1 + the greatest height among the parents
+ * @param opCount the number of ops (atomic changes) in the commit
+ * @param parents the commits that this commit directly depends on
+ * @param counts whether the commit takes effect. False if its changes are visible only on the
+ *     device that wrote them, which happens in a private database if the author was removed before
+ *     anyone else had received the commit
+ * @param time the time of the commit, according to the clocks of the author and of the peers that
+ *     the author had synced with. The precision is one second, or one minute for typed text. The
+ *     time is never earlier than the time of an ancestor. Empty if neither the commit nor an
+ *     ancestor records a time, because earlier releases wrote them
+ * @param member the {@linkplain Member#name name} of the member whose device wrote the commit, even
+ *     if the member was removed; empty in a public database, or if this device cannot decrypt the
+ *     name
  */
 public record Revision(
     Cid commit,
@@ -33,12 +37,12 @@ public record Revision(
     boolean counts,
     Optional<Instant> time,
     String member) {
-  /** Copies the list. */
+  /** Creates a revision with an immutable copy of the list. */
   public Revision {
     parents = List.copyOf(parents);
   }
 
-  /** A commit of nobody with a name. */
+  /** Creates a revision without a member name. */
   public Revision(
       Cid commit,
       AuthorId author,
@@ -51,13 +55,13 @@ public record Revision(
     this(commit, author, seq, height, opCount, parents, counts, time, "");
   }
 
-  /** A commit that counts. */
+  /** Creates a revision that takes effect, without a time or a member name. */
   public Revision(
       Cid commit, AuthorId author, long seq, long height, int opCount, List<Cid> parents) {
     this(commit, author, seq, height, opCount, parents, true);
   }
 
-  /** A commit of which nobody knows when it was written. */
+  /** Creates a revision without a time or a member name. */
   public Revision(
       Cid commit,
       AuthorId author,

@@ -14,18 +14,20 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * An order of documents by one or more paths. What is missing sorts as null; a list sorts by its
- * least element upwards and by its greatest downwards. Types sort as null, numbers, text, maps,
- * lists, bytes, links, false, true, UUIDs, ObjectIds, dates. Documents that are equal by all paths
- * stay in the order of their {@code _id}.
+ * A sort order for documents, by one or more paths.
  *
- * <p>An immutable value.
+ * <p>A missing value sorts as null. A list sorts by its smallest element in ascending order, and by
+ * its largest element in descending order. Values of different types sort in this order: null,
+ * numbers, strings, maps, lists, bytes, links, false, true, UUIDs, ObjectIds, dates. Documents that
+ * are equal on all paths are ordered by {@code _id}.
+ *
+ * <p>Immutable.
  */
 public final class Sort {
-  /** Paths in one order. */
+  /** The maximum number of paths in one sort order. */
   public static final int PATHS_MAX = 32;
 
-  /** The order by {@code _id}. */
+  /** The default order, which is ascending by {@code _id}. */
   public static final Sort BY_ID = new Sort(List.of(), DocumentOrder.INSTANCE);
 
   private final SortOrder order;
@@ -37,27 +39,29 @@ public final class Sort {
     }
   }
 
-  /** Returns the order in which values sort, for whoever has values in hand. */
+  /**
+   * Returns the comparator that defines the order of values, for sorting values outside a query.
+   */
   public static Comparator<Value> ofValues() {
     return DocumentOrder.INSTANCE;
   }
 
-  /** Returns the order by a path, least first. */
+  /** Returns the ascending order by a path. */
   public static Sort ascending(String path) {
     return BY_ID.thenAscending(path);
   }
 
-  /** Returns the order by a path, greatest first. */
+  /** Returns the descending order by a path. */
   public static Sort descending(String path) {
     return BY_ID.thenDescending(path);
   }
 
-  /** Returns this order, ties broken by a path, least first. */
+  /** Returns a copy of this order that breaks ties by another path, ascending. */
   public Sort thenAscending(String path) {
     return then(new SortOrder.Key(FieldPath.parse(path), true));
   }
 
-  /** Returns this order, ties broken by a path, greatest first. */
+  /** Returns a copy of this order that breaks ties by another path, descending. */
   public Sort thenDescending(String path) {
     return then(new SortOrder.Key(FieldPath.parse(path), false));
   }
@@ -69,32 +73,34 @@ public final class Sort {
   }
 
   /**
-   * Returns this order with the texts at all its paths as a language sorts them, by {@link
-   * java.text.Collator}: in German Äpfel, Birnen, Zucker; in Swedish Äpfel last. Without it texts
-   * sort by code points. No index serves such an order, and filters are not affected. The rules are
-   * those of the runtime, which takes its general ones for a language that it does not know.
+   * Returns a copy of this order that compares the strings at all of its paths by the rules of a
+   * language, using {@link java.text.Collator}. For example, German sorts Äpfel, Birnen, Zucker,
+   * whereas Swedish sorts Äpfel last. By default, strings are compared by code point.
+   *
+   * <p>A language-specific order cannot use an index, and does not affect filters. The rules come
+   * from the Java runtime, which falls back to its general rules for an unknown language.
    */
   public Sort in(Locale language) {
     return new Sort(order.keys(), new Collation(language));
   }
 
   /**
-   * Reads a JSON object of paths with 1 (ascending) or -1 (descending), in the order written:
-   * {@code {"age": -1, "name": 1}}. It is read as text because a {@link Document} has an order of
-   * its own.
+   * Parses a JSON object that maps paths to 1 (ascending) or -1 (descending), such as {@code
+   * {"age": -1, "name": 1}}. The paths apply in the order in which they are written. The argument
+   * is a string because a {@link Document} does not preserve the order of its fields.
    *
-   * @throws InvalidJsonException if it is not such an object
-   * @throws InvalidQueryException if a path is none
+   * @throws InvalidJsonException if the string is not such an object
+   * @throws InvalidQueryException if a path is invalid
    */
   public static Sort parse(String json) {
     return JsonReader.read(json, SortReader::read);
   }
 
   /**
-   * As {@link #parse(String)}, of one path: {@code Document.of("age", -1)}. Several would have no
-   * order among themselves.
+   * Parses a sort order with one path, such as {@code Document.of("age", -1)}. A document does not
+   * preserve the order of its fields, so use {@link #parse(String)} for several paths.
    *
-   * @throws InvalidQueryException if there is not one path with 1 or -1
+   * @throws InvalidQueryException if the document does not consist of exactly one path with 1 or -1
    */
   public static Sort parse(Document order) {
     return ElementOrder.paths(order.toValue());

@@ -15,14 +15,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One stage of an {@link Aggregation}: it takes the documents of the stage before it, and gives
- * documents. Stages mean what MongoDB's do; docs/QUERIES.md has their document forms.
+ * One stage of an {@link Aggregation} pipeline, which transforms the documents that the previous
+ * stage outputs. Stages have the same meaning as in MongoDB. See docs/QUERIES.md for their document
+ * syntax.
  *
- * <p>The methods here take paths without a $ before them, and throw {@link InvalidQueryException}
- * for what is no path, name or count. An immutable value, safe to share between threads.
+ * <p>The factory methods take paths without a leading $, and throw {@link InvalidQueryException}
+ * for an invalid path, name or count.
+ *
+ * <p>Immutable and thread-safe.
  */
 public final class Stage implements StageLike {
-  /** Stages in one aggregation. */
+  /** The maximum number of stages in one aggregation. */
   public static final int STAGES_MAX = 100;
 
   private final Step step;
@@ -32,64 +35,81 @@ public final class Stage implements StageLike {
   }
 
   /**
-   * Reads the document form: {@code {"$limit": 10}}. The fields of a document have no order, so
-   * {@code $sort} by several paths takes a list here: {@code [{"a": -1}, {"b": 1}]}.
+   * Parses a stage from a document in MongoDB syntax, such as {@code {"$limit": 10}}. A document
+   * does not preserve the order of its fields, so a {@code $sort} by several paths takes a list:
+   * {@code [{"a": -1}, {"b": 1}]}.
    *
-   * @throws InvalidQueryException naming an unknown stage or operator, or a wrong operand
+   * @throws InvalidQueryException if a stage or an operator is unknown, or an operand is invalid;
+   *     the message names the cause
    */
   public static Stage parse(Document stage) {
     return StageParser.parse(stage);
   }
 
   /**
-   * Reads a JSON array of stages; the paths of a {@code $sort} count in the order written.
+   * Parses a JSON array of stages. The paths of a {@code $sort} apply in the order in which they
+   * are written.
    *
-   * @throws InvalidJsonException if it is no array of objects
-   * @throws InvalidQueryException as {@link #parse}
+   * @throws InvalidJsonException if the string is not an array of objects
+   * @throws InvalidQueryException if a stage is invalid; see {@link #parse}
    */
   public static List<Stage> parseAll(String json) {
     return JsonReader.read(json, StageParser::read);
   }
 
-  /** Keeps the documents that match. At the beginning it uses indexes as a query does. */
+  /**
+   * Returns a stage that passes on only the documents that match a filter. At the start of a
+   * pipeline, the stage uses indexes as a query does.
+   */
   public static Stage match(FilterLike filter) {
     return new Stage(new Step.Match(Filter.of(filter)));
   }
 
   /**
-   * Gives one document for each value at a path, with that value as {@code _id}, in the order of
-   * these. What is missing counts as null, and a list as one value.
+   * Returns a stage that groups documents by the value at a path. The stage outputs one document
+   * per distinct value, with that value as its {@code _id}, in {@code _id} order. A missing value
+   * is treated as null, and a list is treated as a single value.
+   *
+   * @param fields the accumulators that compute the other fields of each output document
    */
   public static Stage group(String path, Accumulator... fields) {
     return new Stage(new Grouping(Expression.path(path), List.of(fields)));
   }
 
   /**
-   * As {@link #group(String, Accumulator...)}, by several paths. The {@code _id} is a map with a
-   * field for each that is not missing, named as the path with _ for each dot.
+   * Returns a stage that groups documents by the values at several paths. The {@code _id} of each
+   * group is a map with one field for each path that has a value. The field is named after the
+   * path, with each dot replaced by an underscore. See {@link #group(String, Accumulator...)}.
    */
   public static Stage group(List<String> paths, Accumulator... fields) {
     Map<String, Expression> key = new LinkedHashMap<>();
     for (String path : paths) {
       if (key.put(path.replace('.', '_'), Expression.path(path)) != null) {
-        throw new InvalidQueryException("two paths of a group give one name: " + paths);
+        throw new InvalidQueryException(
+            "two paths of a group map to the same field name: " + paths);
       }
     }
     return new Stage(new Grouping(Expression.map(key), List.of(fields)));
   }
 
-  /** Gives one document for all, whose {@code _id} is null; none if there are none. */
+  /**
+   * Returns a stage that combines all documents into one output document whose {@code _id} is null.
+   * The stage outputs nothing if there are no input documents.
+   */
   public static Stage groupAll(Accumulator... fields) {
     return new Stage(new Grouping(document -> Optional.empty(), List.of(fields)));
   }
 
   /**
-   * Sets a path to the list of the documents of a collection of this database that are equal at
-   * {@code foreignPath} to the value at {@code localPath}, or to an element of it, in the order of
-   * their {@code _id}. What is missing counts as null, on both sides.
+   * Returns a stage that joins each document with the documents of another collection of the same
+   * database. A document of the other collection matches if its value at {@code foreignPath} equals
+   * the value at {@code localPath}, or an element of that value. A missing value is treated as null
+   * on both sides.
    *
-   * <p>They are found by {@code _id}, or by an index that begins with {@code foreignPath}; else the
-   * other collection is read once, and held in memory.
+   * <p>The matching documents are found by {@code _id}, or through an index whose first path is
+   * {@code foreignPath}. Otherwise, the other collection is read once and kept in memory.
+   *
+   * @param as the path that is set to the list of matching documents, in {@code _id} order
    */
   public static Stage lookup(String collection, String localPath, String foreignPath, String as) {
     return new Stage(
@@ -101,49 +121,63 @@ public final class Stage implements StageLike {
   }
 
   /**
-   * Gives a document for each element of the list at a path, with the element in its place; none
-   * for null, nothing or an empty list. Any other value counts as a list of itself.
+   * Returns a stage that outputs one document for each element of the list at a path, with the list
+   * replaced by the element. A document is dropped if the value is null, missing or an empty list.
+   * Any other value is treated as a list with one element.
    */
   public static Stage unwind(String path) {
     return new Stage(new Unwinding(FieldPath.parse(path), false, Optional.empty()));
   }
 
-  /** As {@link #unwind}, but documents with null, nothing or an empty list there are kept. */
+  /**
+   * Returns a stage like {@link #unwind} that also passes on the documents whose value at the path
+   * is null, missing or an empty list.
+   */
   public static Stage unwindKeepingEmpty(String path) {
     return new Stage(new Unwinding(FieldPath.parse(path), true, Optional.empty()));
   }
 
-  /** Sorts. Before a {@link #limit} it holds little more than the documents that remain. */
+  /**
+   * Returns a stage that sorts the documents. If a {@link #limit} follows, the stage buffers only
+   * slightly more documents than pass the limit.
+   */
   public static Stage sort(Sort order) {
     return new Stage(new Step.Sorting(order, Long.MAX_VALUE));
   }
 
-  /** Leaves out the first so many documents. */
+  /** Returns a stage that skips the given number of documents. */
   public static Stage skip(long count) {
     return new Stage(new Step.Skip(require("$skip", count, 0)));
   }
 
-  /** Keeps the first so many documents, at least 1. */
+  /**
+   * Returns a stage that passes on at most the given number of documents. The number must be at
+   * least 1.
+   */
   public static Stage limit(long count) {
     return new Stage(new Step.Limit(require("$limit", count, 1)));
   }
 
   private static long require(String stage, long count, int least) {
     if (count < least) {
-      throw new InvalidQueryException(stage + " takes a number from " + least + ", got " + count);
+      throw new InvalidQueryException(stage + " must be at least " + least + ", got " + count);
     }
     return count;
   }
 
   /**
-   * Keeps paths with 1 or drops those with 0, as {@link Find#projection} does, and sets those with
-   * an expression: {@code {"flat": "$_id", "total": 1, "_id": 0}}.
+   * Returns a stage that selects and computes fields. As in {@link Find#projection(Document)}, a
+   * path with 1 is included and a path with 0 is excluded. A path with an expression is set to the
+   * value of the expression: {@code {"flat": "$_id", "total": 1, "_id": 0}}.
    */
   public static Stage project(Document paths) {
     return new Stage(Reshaping.parse(paths.toValue()));
   }
 
-  /** Gives one document with the number of documents in a field; none if there are none. */
+  /**
+   * Returns a stage that outputs one document with the number of input documents in the given
+   * field. The stage outputs nothing if there are no input documents.
+   */
   public static Stage count(String field) {
     return new Stage(new Step.Count(Expression.requireName(field)));
   }

@@ -1,4 +1,7 @@
 package dev.pleach.docdb;
 
-/** A {@link Stage}, or the {@link Document} that {@link Stage#parse} reads as one. */
+/**
+ * An aggregation stage in either form: a {@link Stage}, or a {@link Document} in the MongoDB syntax
+ * that {@link Stage#parse} reads.
+ */
 public sealed interface StageLike permits Stage, Document {}

@@ -9,20 +9,20 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Makes the adapters that a program leaves to {@link Pleach#open(java.nio.file.Path)}. The artifact
- * {@code dev.pleach:pleach} registers one with {@link java.util.ServiceLoader}; programs do not
- * call it.
+ * Creates the default store, key store and transport for {@link Pleach#open(java.nio.file.Path)}.
+ * The artifact {@code dev.pleach:pleach} registers an implementation with {@link
+ * java.util.ServiceLoader}. Applications do not call this interface.
  */
 public interface Starter {
-  /** Opens the store of a folder, making both if they are not there. */
+  /** Opens the store in a folder, creating the folder and the store if they do not exist. */
   Store store(Path folder);
 
-  /** Returns the keys of a folder. */
+  /** Returns the key store in a folder. */
   KeyStore keys(Path folder);
 
-  /** Returns where a device listens unless it is told. */
+  /** Returns the default listen addresses of a device. */
   List<PeerAddress> listen(SigningKey peerKey);
 
-  /** Makes a transport that is not started yet. */
+  /** Creates a transport without starting it. */
   Transport transport(SigningKey peerKey, List<PeerAddress> listen);
 }

@@ -4,26 +4,28 @@ import dev.pleach.docdb.internal.update.TextDifference;
 import java.util.List;
 
 /**
- * One replacement in a text. Positions and lengths count UTF-16 units, as {@link String} does.
+ * A replacement of one range in a string. Positions and lengths are in UTF-16 code units, as in
+ * {@link String}.
  *
- * <p>A list of changes goes from the end of the text to its beginning. So every position holds both
- * in the text before all changes and in the one that the changes before it in the list have left:
- * apply them one by one.
+ * <p>A list of changes is ordered from the end of the string to its start. Each position is
+ * therefore valid both in the original string and after the preceding changes have been applied, so
+ * the changes can be applied one by one.
  *
- * @param at where the replaced text begins
- * @param deleted what stood there; may be empty
- * @param inserted what takes its place; may be empty
+ * @param at the start position of the replaced range
+ * @param deleted the removed characters; may be empty
+ * @param inserted the characters that replace the removed characters; may be empty
  */
 public record TextChange(int at, String deleted, String inserted) {
   /**
-   * Returns what turns one text into another: whole words where words differ, and of those only
-   * what differs. Where the texts have little in common, one large change.
+   * Returns the changes that transform one string into another. The strings are compared word by
+   * word, and each change is then narrowed to the characters that differ. If the strings have
+   * little in common, the result is one large change.
    */
   public static List<TextChange> between(String before, String after) {
     return TextDifference.between(before, after);
   }
 
-  /** Returns the text after the changes. */
+  /** Applies changes to a string, and returns the resulting string. */
   public static String apply(String text, List<TextChange> changes) {
     StringBuilder changed = new StringBuilder(text);
     changes.forEach(change -> changed.replace(change.at, change.end(), change.inserted));
@@ -31,8 +33,9 @@ public record TextChange(int at, String deleted, String inserted) {
   }
 
   /**
-   * Returns where a cursor stands after the changes: before the same letter, and before what was
-   * inserted right at it.
+   * Returns the position of a cursor after the changes have been applied. The cursor stays before
+   * the same character. If characters are inserted exactly at the cursor, the cursor stays before
+   * the inserted characters.
    */
   public static int follow(int cursor, List<TextChange> changes) {
     int at = cursor;
@@ -53,7 +56,7 @@ public record TextChange(int at, String deleted, String inserted) {
     return at + deleted.length();
   }
 
-  /** How much longer the text is afterwards. */
+  /** Returns the amount by which this change increases the length of the string. */
   int growth() {
     return inserted.length() - deleted.length();
   }

@@ -4,8 +4,9 @@ import dev.pleach.docdb.internal.access.OpenTransaction;
 import java.util.function.Function;
 
 /**
- * What the function of {@link Database#commit} reads and writes through. It ends with that
- * function; until then several threads may use it.
+ * Provides the collections through which the function of {@link Database#commit} reads and writes
+ * in a transaction. The transaction ends when the function returns. Until then, several threads may
+ * use this object.
  */
 public final class Transaction {
   private final OpenTransaction transaction;
@@ -17,17 +18,22 @@ public final class Transaction {
   }
 
   /**
-   * Returns a collection whose writes are part of this transaction, and whose queries see them.
-   * Their results have no commits yet. Histories, conflicts, cursors, watches, indexes and schemas
-   * know nothing of the transaction; erasing is refused.
+   * Returns a collection whose writes are part of this transaction, and whose queries see those
+   * writes. The results of the writes contain no commits, because nothing is committed yet.
+   * Histories, conflicts, cursors, watches, indexes and schemas are not affected by the
+   * transaction. Erasing is not allowed.
    *
-   * @throws UnknownCollectionException as {@link Database#collection(String)}
+   * @throws UnknownCollectionException if the collection is unknown; see {@link
+   *     Database#collection(String)}
    */
   public Collection collection(String name) {
     return collections.apply(name).within(transaction, this::collection);
   }
 
-  /** As {@link #collection(String)}, for documents that are objects of a class. */
+  /**
+   * Returns a collection in this transaction whose documents are mapped to objects of a class. See
+   * {@link #collection(String)}.
+   */
   public <T> TypedCollection<T> collection(String name, Class<T> type) {
     return new TypedCollection<>(collection(name), type);
   }

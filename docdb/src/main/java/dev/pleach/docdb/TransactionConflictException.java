@@ -2,7 +2,10 @@ package dev.pleach.docdb;
 
 import dev.pleach.docdb.internal.access.Transactions;
 
-/** Others changed the documents of a transaction each time that it ran; nothing was written. */
+/**
+ * Thrown when a transaction cannot commit because its documents were changed concurrently during
+ * every attempt. Nothing was written.
+ */
 public final class TransactionConflictException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

@@ -4,12 +4,12 @@ import dev.pleach.dag.Cid;
 import java.util.List;
 
 /**
- * A transaction is committed, durably.
+ * The result of a transaction that was committed durably.
  *
- * @param commits the blocks written; none if it changed nothing
+ * @param commits the CIDs of the blocks that were written; empty if the transaction changed nothing
  */
 public record TransactionResult(List<Cid> commits) implements WriteResult {
-  /** Copies the list. */
+  /** Creates a result with an immutable copy of the list. */
   public TransactionResult {
     commits = List.copyOf(commits);
   }

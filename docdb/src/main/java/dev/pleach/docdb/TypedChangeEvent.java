@@ -4,13 +4,13 @@ import dev.pleach.dag.Value;
 import java.util.Optional;
 
 /**
- * A {@link ChangeEvent} of a {@link TypedCollection}.
+ * A {@link ChangeEvent} of a {@link TypedCollection}, with objects in place of documents.
  *
- * @param kind what happened
- * @param id the object's id
- * @param before the object as it was in the result, empty if it was not
- * @param after the object as it is in the result, empty if it is not
- * @param isLocal whether this node wrote it
+ * @param kind the type of change
+ * @param id the id of the object
+ * @param before the object before the change, or empty if the object was not in the watched set
+ * @param after the object after the change, or empty if the object is no longer in the watched set
+ * @param isLocal whether this node made the change
  * @param <T> the class of the objects
  */
 public record TypedChangeEvent<T>(

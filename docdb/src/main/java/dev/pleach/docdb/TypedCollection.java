@@ -15,8 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A collection whose documents are read as objects of one class, and written from them, as a {@link
- * Mapping} says. Made by {@link Database#collection(String, Class)} and {@link Collection#as}.
+ * A view of a {@link Collection} that reads and writes Java objects of one class, converted by a
+ * {@link Mapping}. Obtain an instance from {@link Database#collection(String, Class)} or {@link
+ * Collection#as}.
  * <!-- TypedCollectionTest: tasks -->
  *
  * <pre>{@code
@@ -27,22 +28,26 @@ import org.slf4j.LoggerFactory;
  * List<Task> open = tasks.find(Filter.eq("done", false)).sort(Sort.ascending("due")).toList();
  * }</pre>
  *
- * <p>Each field of the class is a field of the document, of any type that {@link Document} takes,
- * records and classes within among them; the field {@code id} is the document's {@code _id}. A null
- * is left out when written. What a document lacks is null, 0, false or an empty collection; what it
- * has beside the fields of the class stays as it is when the object is written again. So versions
- * of a program with different fields can work on the same documents.
+ * <p><b>Fields.</b> Each field of the class maps to a field of the document, and the field {@code
+ * id} maps to {@code _id}. A field may have any type that {@link Document} accepts, including
+ * nested records and classes. A null field is omitted when the object is written. A field that the
+ * document lacks is read as null, 0, false or an empty collection. Document fields that the class
+ * does not declare are preserved when the object is written back. Application versions with
+ * different fields can therefore work on the same documents.
  *
- * <p>Filters, sorts, updates and paths name fields as they are stored, and take values as they are
- * stored: {@link Mapping#toValue} converts. Ids are converted by the calls that take them.
+ * <p><b>Queries.</b> Filters, sorts, updates and paths use the stored field names and the stored
+ * values. Use {@link Mapping#toValue} to convert a value. Methods that take an id convert the id
+ * automatically.
  *
- * <p>A document that is no object of the class, since a field holds something of another type or an
- * enum's constant that only a newer version of the program knows, is left out of queries and
- * watches: {@link #misfits} names it, and the first is logged. {@link #findById} throws {@link
- * InvalidDocumentException} for it. Else calls throw what those of {@link Collection} throw, and
- * their {@code Async} twins fail with it. Safe for use by many threads.
+ * <p><b>Schema violations.</b> A document cannot be converted if, for example, a field has the
+ * wrong type or contains an enum constant that only a newer version of the application knows. Such
+ * documents are omitted from queries and watches, and the first one is logged. {@link #misfits}
+ * lists them, and {@link #findById} throws {@link InvalidDocumentException} for them.
  *
- * @param <T> the class
+ * <p>Methods otherwise throw the same exceptions as those of {@link Collection}, and the {@code
+ * Async} variants fail their stage with those exceptions. Thread-safe.
+ *
+ * @param <T> the class of the objects
  */
 public final class TypedCollection<T> {
   private static final Logger LOG = LoggerFactory.getLogger(TypedCollection.class);
@@ -62,12 +67,15 @@ public final class TypedCollection<T> {
     this.writes = documents.objectWrites(mapping);
   }
 
-  /** Returns the same collection with documents as they are stored, for all that is not here. */
+  /**
+   * Returns the underlying collection of stored documents, for the operations that this class does
+   * not offer.
+   */
   public Collection documents() {
     return documents;
   }
 
-  /** Returns how objects are stored. */
+  /** Returns the mapping that converts between objects and documents. */
   public Mapping<T> mapping() {
     return mapping;
   }
@@ -75,43 +83,53 @@ public final class TypedCollection<T> {
   // ---------------------------------------------------------------- insert
 
   /**
-   * Inserts an object; where its id is null one is made, which the result names.
+   * Inserts an object. If the id of the object is null, an id is generated and returned in the
+   * result.
    *
-   * @throws InvalidDocumentException also if it could not be read again
+   * @throws InvalidDocumentException if the object cannot be stored, or could not be read back
    */
   public InsertOneResult insertOne(T object) {
     return documents.write(() -> insertOneAsync(object));
   }
 
-  /** As {@link #insertOne}. */
+  /** Inserts an object without blocking. See {@link #insertOne}. */
   public CompletionStage<InsertOneResult> insertOneAsync(T object) {
     return insertManyAsync(List.of(object))
         .thenApply(result -> new InsertOneResult(result.insertedIds().get(0), result.commits()));
   }
 
-  /** Inserts objects, as {@link #insertOne} and {@link Collection#insertMany} do. */
+  /**
+   * Inserts several objects. See {@link #insertOne} for ids, and {@link Collection#insertMany} for
+   * atomicity.
+   */
   public InsertManyResult insertMany(List<T> objects) {
     return documents.write(() -> insertManyAsync(objects));
   }
 
-  /** As {@link #insertMany}. */
+  /** Inserts several objects without blocking. See {@link #insertMany}. */
   public CompletionStage<InsertManyResult> insertManyAsync(List<T> objects) {
     return Tasks.start(() -> writes.insert(objects));
   }
 
   // ---------------------------------------------------------------- find
 
-  /** Returns the query of all objects. */
+  /** Returns a query for all objects. */
   public TypedFind<T> find() {
     return find(Filter.all());
   }
 
-  /** Returns the query of the objects that match; the filter calls the field {@code _id}. */
+  /**
+   * Returns a query for the objects that match a filter. The filter must refer to the id field as
+   * {@code _id}.
+   */
   public TypedFind<T> find(Filter filter) {
     return new TypedFind<>(documents.find(filter), this::toFitting);
   }
 
-  /** Returns the documents that are no objects of the class, in the order of their ids, and why. */
+  /**
+   * Returns the schema violations: one entry, with the reason, for each document that cannot be
+   * converted to the class. The entries are in id order.
+   */
   public Stream<Misfit> misfits() {
     return documents.find().stream().flatMap(document -> misfit(document).stream());
   }
@@ -131,18 +149,24 @@ public final class TypedCollection<T> {
       return Optional.of(mapping.toObject(document));
     } catch (InvalidDocumentException e) {
       if (!isMisfitSaid.getAndSet(true)) {
-        LOG.warn("{}: such documents are left out; misfits() names all", e.getMessage());
+        LOG.warn(
+            "{}: such documents are omitted from results; misfits() lists all of them",
+            e.getMessage());
       }
       return Optional.empty();
     }
   }
 
-  /** Returns the object with this id, or empty. */
+  /**
+   * Returns the object with the given id, or empty if there is no such object.
+   *
+   * @throws InvalidDocumentException if the document cannot be converted to the class
+   */
   public Optional<T> findById(Object id) {
     return documents.findById(stored(id)).map(mapping::toObject);
   }
 
-  /** Returns the first object that matches, in the order of the ids, or empty. */
+  /** Returns the first matching object in id order, or empty if no object matches. */
   public Optional<T> findOne(Filter filter) {
     return find(filter).first();
   }
@@ -154,88 +178,106 @@ public final class TypedCollection<T> {
   // ---------------------------------------------------------------- update
 
   /**
-   * Writes what somebody has changed in an object: the fields in which the two differ, of lists the
-   * elements, of trees the nodes. What was written elsewhere since {@code seen} was read stays.
+   * Writes only the differences between two versions of an object. Objects are compared field by
+   * field, lists element by element, and trees node by node. Changes that were written elsewhere
+   * since the original version was read are preserved.
    *
    * @param seen the object as it was read
-   * @param changed the object as it is to be, with the same id
+   * @param changed the modified object, with the same id
    */
   public UpdateResult updateOne(T seen, T changed) {
     return documents.write(() -> updateOneAsync(seen, changed));
   }
 
-  /** As {@link #updateOne(Object, Object)}; both objects are read before it returns. */
+  /**
+   * Writes the differences between two versions of an object without blocking. Both objects are
+   * read before this method returns. See {@link #updateOne(Object, Object)}.
+   */
   public CompletionStage<UpdateResult> updateOneAsync(T seen, T changed) {
     return Tasks.start(() -> writes.update(seen, changed));
   }
 
-  /** Updates the first document that matches, a misfit too; the class does not check the result. */
+  /**
+   * Updates the first matching document, even if the document cannot be converted to the class. The
+   * result is not validated against the class.
+   */
   public UpdateResult updateOne(Filter filter, Update update) {
     return documents.updateOne(filter, update);
   }
 
-  /** As {@link #updateOne(Filter, Update)}. */
+  /**
+   * Updates the first matching document without blocking. See {@link #updateOne(Filter, Update)}.
+   */
   public CompletionStage<UpdateResult> updateOneAsync(Filter filter, Update update) {
     return documents.updateOneAsync(filter, update, UpdateOptions.defaults());
   }
 
-  /** As {@link #updateOne(Filter, Update)}, for all that match, in one atomic commit. */
+  /**
+   * Updates all matching documents in one atomic commit. As with {@link #updateOne(Filter,
+   * Update)}, the documents are not validated against the class.
+   */
   public UpdateResult updateMany(Filter filter, Update update) {
     return documents.updateMany(filter, update);
   }
 
-  /** As {@link #updateMany}. */
+  /** Updates all matching documents without blocking. See {@link #updateMany}. */
   public CompletionStage<UpdateResult> updateManyAsync(Filter filter, Update update) {
     return documents.updateManyAsync(filter, update);
   }
 
   /**
-   * Makes the document with the object's id what the object says. This also takes back what others
-   * have changed since the object was read; {@link #updateOne(Object, Object)} does not.
+   * Overwrites the document that has the id of the object with the fields of the object. This also
+   * reverts the changes that others have made since the object was read. Use {@link
+   * #updateOne(Object, Object)} to preserve those changes.
    */
   public UpdateResult replaceOne(T object) {
     return documents.write(() -> replaceOneAsync(object));
   }
 
-  /** As {@link #replaceOne}. */
+  /** Overwrites a document with an object without blocking. See {@link #replaceOne}. */
   public CompletionStage<UpdateResult> replaceOneAsync(T object) {
     return Tasks.start(() -> writes.replace(object));
   }
 
   // ---------------------------------------------------------------- delete
 
-  /** Deletes the object with this id. */
+  /** Deletes the object with the given id. */
   public DeleteResult deleteById(Object id) {
     return documents.write(() -> deleteByIdAsync(id));
   }
 
-  /** As {@link #deleteById}. */
+  /** Deletes the object with the given id without blocking. See {@link #deleteById}. */
   public CompletionStage<DeleteResult> deleteByIdAsync(Object id) {
     return Tasks.start(() -> documents.deleteOneAsync(Filter.eq(Document.ID, stored(id))));
   }
 
-  /** Deletes every document that matches, misfits too, in one atomic commit. */
+  /**
+   * Deletes all matching documents in one atomic commit, including documents that cannot be
+   * converted to the class.
+   */
   public DeleteResult deleteMany(Filter filter) {
     return documents.deleteMany(filter);
   }
 
-  /** As {@link #deleteMany}. */
+  /** Deletes all matching documents without blocking. See {@link #deleteMany}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
     return documents.deleteManyAsync(filter);
   }
 
   // ---------------------------------------------------------------- history, watch
 
-  /** As {@link Collection#history(Object)}. */
+  /** Returns the commits of an object. See {@link Collection#history(Object)}. */
   public List<Revision> history(Object id) {
     return documents.history(stored(id));
   }
 
   /**
-   * As {@link Collection#history(Object, String)}; the values are converted, but not lifted.
+   * Returns the commits that changed the value at a path, each with the resulting value. Converters
+   * are applied to the values, but upcasts are not. See {@link Collection#history(Object, String)}.
    *
-   * @param type of the field; for a primitive its class, as {@code Integer.class}
-   * @throws InvalidDocumentException if one is not of the type
+   * @param type the type of the field; for a primitive type, its wrapper class, such as {@code
+   *     Integer.class}
+   * @throws InvalidDocumentException if a value is not of the given type
    */
   public <V> List<TypedFieldRevision<V>> history(Object id, String path, Class<V> type) {
     return documents.history(stored(id), path).stream()
@@ -252,27 +294,32 @@ public final class TypedCollection<T> {
         : Optional.ofNullable(type.cast(mapping.reader().read(type, value, path)));
   }
 
-  /** As {@link Collection#heads}. */
+  /**
+   * Returns the heads of an object, which identify its current version. See {@link
+   * Collection#heads}.
+   */
   public List<Cid> heads(Object id) {
     return documents.heads(stored(id));
   }
 
   /**
-   * Returns an object as it stood at these commits, as {@link Collection#at} does.
+   * Returns the version of an object at the given commits. See {@link Collection#at}.
    *
-   * @throws InvalidDocumentException if it was a misfit then
+   * @throws InvalidDocumentException if that version of the document cannot be converted to the
+   *     class
    */
   public Optional<T> at(Object id, List<Cid> heads) {
     return documents.at(stored(id), heads).map(mapping::toObject);
   }
 
   /**
-   * Returns the values that concurrent writes left at a path, the one that is shown first, as
-   * {@link Collection#conflicts(Object, String)} does; without nulls. They are converted, but not
-   * lifted.
+   * Returns the values that were written concurrently to a path, with the winning value first. Null
+   * values are omitted. Converters are applied to the values, but upcasts are not. See {@link
+   * Collection#conflicts(Object, String)}.
    *
-   * @param type of the field; for a primitive its class, as {@code Integer.class}
-   * @throws InvalidDocumentException if one is not of the type
+   * @param type the type of the field; for a primitive type, its wrapper class, such as {@code
+   *     Integer.class}
+   * @throws InvalidDocumentException if a value is not of the given type
    */
   public <V> List<V> conflicts(Object id, String path, Class<V> type) {
     return documents.conflicts(stored(id), path).stream()
@@ -280,20 +327,22 @@ public final class TypedCollection<T> {
         .toList();
   }
 
-  /** As {@link Collection#conflicts(FilterLike)}. */
+  /**
+   * Returns all conflicts in the matching documents. See {@link Collection#conflicts(FilterLike)}.
+   */
   public Stream<Conflict> conflicts(Filter filter) {
     return documents.conflicts(filter);
   }
 
   /**
-   * Watches the objects that match, as {@link Collection#watch} does. The listener is told that an
-   * object is removed when its document ceases to be one of the class.
+   * Watches the matching objects for changes, as {@link Collection#watch} does for documents. An
+   * object is reported as removed when its document can no longer be converted to the class.
    */
   public Watch watch(Filter filter, WatchStart start, Consumer<TypedChangeEvent<T>> listener) {
     return documents.await(() -> watchAsync(filter, start, listener));
   }
 
-  /** As {@link #watch}. */
+  /** Starts to watch the matching objects without blocking. See {@link #watch}. */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, Consumer<TypedChangeEvent<T>> listener) {
     return documents.watchAsync(filter, start, event -> typed(event).ifPresent(listener));

@@ -7,9 +7,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A query over a {@link TypedCollection}: a {@link Find} whose documents are read as objects.
- * Without those that are none of the class, which {@link TypedCollection#misfits} names. An
- * immutable value, safe to share between threads.
+ * A query over a {@link TypedCollection}, which works like a {@link Find} but returns objects.
+ * Documents that cannot be converted to the class are omitted; {@link TypedCollection#misfits}
+ * lists them.
+ *
+ * <p>Immutable and thread-safe.
  *
  * @param <T> the class of the objects
  */
@@ -22,27 +24,33 @@ public final class TypedFind<T> {
     this.reader = reader;
   }
 
-  /** Returns the query in an order; without one, objects come in the order of their ids. */
+  /**
+   * Returns a copy of this query with the given sort order. By default, objects are returned in id
+   * order.
+   */
   public TypedFind<T> sort(Sort order) {
     return new TypedFind<>(find.sort(order), reader);
   }
 
-  /** Returns the query without its first so many objects. */
+  /** Returns a copy of this query that skips the given number of results. */
   public TypedFind<T> skip(long count) {
     return new TypedFind<>(find.skip(count), reader);
   }
 
-  /** Returns the query of at most so many objects; documents that are none count, too. */
+  /**
+   * Returns a copy of this query that returns at most the given number of objects. Documents that
+   * cannot be converted count toward the limit.
+   */
   public TypedFind<T> limit(long count) {
     return new TypedFind<>(find.limit(count), reader);
   }
 
-  /** Runs it and returns the objects. */
+  /** Runs the query and returns all resulting objects. */
   public List<T> toList() {
     return find.toList().stream().flatMap(one -> reader.apply(one).stream()).toList();
   }
 
-  /** Runs it and returns the first object, or empty. */
+  /** Runs the query and returns the first object, or empty if there is none. */
   public Optional<T> first() {
     Optional<Document> first = find.first();
     return first.isEmpty()
@@ -50,14 +58,15 @@ public final class TypedFind<T> {
         : reader.apply(first.get()).or(() -> stream().findFirst());
   }
 
-  /** Runs it and returns the objects one by one. */
+  /** Runs the query and returns the objects as a stream. */
   public Stream<T> stream() {
     return find.stream().flatMap(document -> reader.apply(document).stream());
   }
 
   /**
-   * Tells a listener the objects, and again whenever their documents change, as {@link Find#watch}
-   * does; the list is immutable. A query that fails ends the watch, which is logged.
+   * Delivers the resulting objects to a listener as an immutable list, initially and again whenever
+   * their documents change. If the query fails, the watch ends and the failure is logged. See
+   * {@link Find#watch}.
    */
   public Watch watch(Consumer<List<T>> listener) {
     return find.watch(
@@ -66,7 +75,10 @@ public final class TypedFind<T> {
                 documents.stream().flatMap(one -> reader.apply(one).stream()).toList()));
   }
 
-  /** Runs it and returns how many documents match, those that are no objects of the class too. */
+  /**
+   * Runs the query and returns the number of matching documents, including documents that cannot be
+   * converted to the class.
+   */
   public long count() {
     return find.count();
   }

@@ -27,23 +27,25 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes back what this device has written since the manager was made, step by step, and leaves what
- * others have written; see docs/HISTORY.md. A step is one call that writes, one {@link
- * Database#commit}, or all from {@link #beginStep} on, whichever thread has written it.
+ * Provides undo and redo for the writes that this device has made since the manager was created,
+ * without reverting the writes of other devices. Obtain an instance from {@link
+ * Database#undoManager}. See docs/HISTORY.md.
  *
- * <p>Undoing is a new edit: it is durable, checked by schemas and rights, and synced like any
- * other, and a step over several documents is one transaction. A document that was erased, or whose
- * history was forgotten, is left as it is. A step with a transaction in it is taken back in all the
- * documents that it has changed, or in none.
+ * <p><b>Steps.</b> Each undo reverts one step. A step is one write call, one {@linkplain
+ * Database#commit transaction}, or all writes since {@link #beginStep}, regardless of the writing
+ * thread. The steps are kept in memory until {@link #close}, each with its documents before and
+ * after the step. A manager does not record the undo operations of another manager as steps.
  *
- * <p>The steps are in memory, each with its documents as they were before and after it, and end
- * with {@link #close}. No manager counts what another one undoes as a step.
+ * <p><b>Undoing.</b> An undo is a new edit: it is durable, is checked against schemas and access
+ * rights, and is synced like any other edit. A step that covers several documents is undone in one
+ * transaction. A document that was erased, or whose history was purged, is left unchanged. A step
+ * that contains a transaction is undone either in all documents that the step changed, or in none.
  *
- * <p>Safe for use by many threads; {@link #undo} and {@link #redo} throw {@link
- * IllegalStateException} on the engine's thread and within a transaction.
+ * <p>Thread-safe. {@link #undo} and {@link #redo} throw {@link IllegalStateException} if they are
+ * called on the engine thread or inside a transaction.
  */
 public final class UndoManager implements AutoCloseable {
-  /** The steps that are kept, unless {@link #setDepth} says otherwise. */
+  /** The default number of steps that are retained. See {@link #setDepth}. */
   public static final int DEPTH_DEFAULT = 100;
 
   private final Replica replica;
@@ -54,12 +56,13 @@ public final class UndoManager implements AutoCloseable {
   private final Set<String> collections;
   private final UndoManagers.Listener listener = new WriteListener();
 
-  /** Held while a step is taken back; the lane never waits for it. */
+  /** Locked while a step is reverted. The engine thread never waits for this lock. */
   private final Object turn = new Object();
 
-  private final Map<DocumentName, Reversible.Copies> copies = new HashMap<>(); // with the turn
+  private final Map<DocumentName, Reversible.Copies> copies =
+      new HashMap<>(); // Guarded by revertLock.
 
-  // With the monitor of this; the newest step is the first.
+  // The remaining fields are guarded by this. In both stacks, the newest step is first.
   private final Deque<UndoStep> done = new ArrayDeque<>();
   private final Deque<UndoStep> undone = new ArrayDeque<>();
   private int depth = DEPTH_DEFAULT;
@@ -84,86 +87,105 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /**
-   * Takes the last step back, durably. Steps of which others have left nothing to take back are
-   * passed over, as are transactions with one such document. If it throws, nothing is written and
-   * the step stays.
+   * Durably reverts the most recent step. A step is skipped if the changes of other devices have
+   * left nothing of it to revert. A transaction is skipped if that applies to any of its documents.
+   * If this method throws an exception, nothing is written and the step is retained.
    *
-   * @return false if there was nothing to take back
-   * @throws InvalidDocumentException if the result would not fit a schema; {@link #skipUndo} leads
-   *     on to the earlier steps
+   * @return false if there was nothing to undo
+   * @throws InvalidDocumentException if the result would violate a schema; call {@link #skipUndo}
+   *     to continue with the earlier steps
    */
   public boolean undo() {
     return takeBack(done, undone);
   }
 
-  /** Takes the last {@link #undo} back, in the same way; any new step ends that possibility. */
+  /**
+   * Durably reverts the most recent {@link #undo}, by the same rules. Any new step discards the
+   * steps that could be redone.
+   *
+   * @return false if there was nothing to redo
+   */
   public boolean redo() {
     return takeBack(undone, done);
   }
 
   /**
-   * Gives up the step that {@link #undo} would try next, and leaves what it has written.
+   * Discards the step that {@link #undo} would try next, without reverting its writes.
    *
-   * @return false if there was none
+   * @return false if there was no such step
    */
   public boolean skipUndo() {
     return skip(done);
   }
 
-  /** As {@link #skipUndo}, for {@link #redo}. */
+  /**
+   * Discards the step that {@link #redo} would try next, without applying it.
+   *
+   * @return false if there was no such step
+   */
   public boolean skipRedo() {
     return skip(undone);
   }
 
-  /** Returns true if there is a step to undo; others may have left nothing of it, though. */
+  /**
+   * Returns true if there is a step to undo. {@link #undo} may still find that the changes of other
+   * devices have left nothing to revert.
+   */
   public boolean canUndo() {
     return has(done);
   }
 
-  /** As {@link #canUndo}, for {@link #redo}. */
+  /**
+   * Returns true if there is a step to redo. {@link #redo} may still find that the changes of other
+   * devices have left nothing to apply.
+   */
   public boolean canRedo() {
     return has(undone);
   }
 
   /**
-   * Makes one step of all that is written from now on: until {@link #endStep}, the next {@code
-   * beginStep}, {@link #undo} or {@link #redo}. An editor calls it where a word begins, or after a
-   * pause. The writes are committed one by one as ever.
+   * Groups all following writes into one step, until the next call of {@link #endStep}, {@code
+   * beginStep}, {@link #undo} or {@link #redo}. A text editor typically calls this method at the
+   * start of a word or after a pause. The writes are still committed individually.
    */
   public synchronized void beginStep() {
     growing = null;
     isBegun = true;
   }
 
-  /** Makes each call a step of its own again. */
+  /**
+   * Ends the group that {@link #beginStep} started, so that each write call is a separate step
+   * again.
+   */
   public synchronized void endStep() {
     growing = null;
     isBegun = false;
   }
 
   /**
-   * Sets how many steps are kept to undo, and to redo; the oldest go.
+   * Sets the maximum number of steps that are retained for undo, and likewise for redo. The oldest
+   * steps are discarded.
    *
    * @return this manager
-   * @throws IllegalArgumentException if they are fewer than 1
+   * @throws IllegalArgumentException if the number is less than 1
    */
   public synchronized UndoManager setDepth(int steps) {
     if (steps < 1) {
-      throw new IllegalArgumentException("a depth of " + steps + " steps; it is at least 1");
+      throw new IllegalArgumentException("the depth must be at least 1, got " + steps);
     }
     depth = steps;
     trim();
     return this;
   }
 
-  /** Forgets all steps, and goes on with the next. */
+  /** Discards all steps. Later writes are still recorded. */
   public synchronized void clear() {
     done.clear();
     undone.clear();
     growing = null;
   }
 
-  /** Forgets all steps and notes no more; repeating does no harm. */
+  /** Discards all steps and stops recording writes. This method is idempotent. */
   @Override
   public synchronized void close() {
     isClosed = true;
@@ -171,7 +193,7 @@ public final class UndoManager implements AutoCloseable {
     clear();
   }
 
-  // ---------------------------------------------------------------- noting
+  // ---------------------------------------------------------------- recording
 
   private synchronized void written(List<UndoStep.Part> parts, boolean isTransaction) {
     if (isClosed || parts.stream().noneMatch(part -> listener.follows(part.scope()))) {
@@ -188,7 +210,7 @@ public final class UndoManager implements AutoCloseable {
     undone.clear();
   }
 
-  /** Starts to follow writes, and returns this manager. */
+  /** Starts to record writes, and returns this manager. */
   UndoManager open() {
     undoManagers.add(listener);
     return this;
@@ -236,16 +258,16 @@ public final class UndoManager implements AutoCloseable {
     }
   }
 
-  // ---------------------------------------------------------------- taking back
+  // ---------------------------------------------------------------- reverting
 
   private boolean has(Deque<UndoStep> steps) {
     return newest(steps).isPresent();
   }
 
-  /** A step, and its parts whose documents are still there. */
+  /** A step to revert, with those of its parts whose documents still exist. */
   private record Next(UndoStep step, List<UndoStep.Part> parts, boolean isAllOrNone) {}
 
-  /** Ends the undo of a transaction, of which a document stays as it is. */
+  /** Aborts the undo of a transaction when one of its documents cannot be reverted. */
   private static final class NotWhole extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
@@ -256,7 +278,11 @@ public final class UndoManager implements AutoCloseable {
     return next.isPresent();
   }
 
-  /** Drops steps whose documents are gone. Asking for that reads the store, so nobody waits. */
+  /**
+   * Returns the newest step that can be reverted, and discards steps whose documents no longer
+   * exist. That check reads the store, so it runs outside the monitor to avoid blocking other
+   * threads.
+   */
   private Optional<Next> newest(Deque<UndoStep> steps) {
     while (true) {
       UndoStep step;
@@ -299,7 +325,7 @@ public final class UndoManager implements AutoCloseable {
         } catch (InvalidDocumentException e) {
           throw new InvalidDocumentException(
               e.getMessage()
-                  + "; the step stays: try again later, or give it up with skipUndo() or skipRedo()");
+                  + "; the step is retained: try again later, or discard it with skipUndo() or skipRedo()");
         }
         drop(from, next.get().step());
         if (!written.isEmpty()) {
@@ -326,14 +352,17 @@ public final class UndoManager implements AutoCloseable {
             name -> Stream.concat(done.stream(), undone.stream()).noneMatch(s -> s.has(name)));
   }
 
-  /** It takes no turn among transactions, since it waits for nobody. */
+  /**
+   * Commits the edits that revert a step. The commit does not queue behind other transactions,
+   * because it does not wait for application code.
+   */
   private List<UndoStep.Part> commit(Next next) {
     List<UndoStep.Part> parts = next.parts();
-    CommitLimit.requireFewEnough(parts.size(), 2); // each document is in memory twice
+    CommitLimit.requireFewEnough(parts.size(), 2); // Each document is in memory twice.
     for (int tries = 0; tries < Transactions.TRIES_MAX; tries++) {
       Recording recording = new Recording();
       List<DocumentEdit> edits = edits(next, recording);
-      if (parts.size() == 1) { // a transaction would copy the document, and work twice
+      if (parts.size() == 1) { // A transaction would copy the document and double the work.
         lane.await(() -> replica.editMany(edits));
         return recording.parts();
       }

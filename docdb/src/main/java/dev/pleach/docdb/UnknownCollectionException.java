@@ -1,6 +1,8 @@
 package dev.pleach.docdb;
 
-/** A collection that the database's catalogue does not list here, or no longer. */
+/**
+ * Thrown when the local catalogue of a database does not list a collection, or no longer lists it.
+ */
 public final class UnknownCollectionException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -14,7 +16,7 @@ public final class UnknownCollectionException extends RuntimeException {
     this.collection = collection;
   }
 
-  /** Returns the name asked for. */
+  /** Returns the name of the requested collection. */
   public String collection() {
     return collection;
   }

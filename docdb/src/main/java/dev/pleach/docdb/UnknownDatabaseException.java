@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-/** A database that this node neither created nor joined. */
+/** Thrown when a database is requested that this node has neither created nor joined. */
 public final class UnknownDatabaseException extends RuntimeException {
   private static final long serialVersionUID = 1;
 

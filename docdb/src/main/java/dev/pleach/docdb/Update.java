@@ -22,28 +22,38 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * A change of one document, made of operators on paths. {@link #parse} reads the document form:
+ * A modification of a document, expressed as MongoDB-style operators on paths. Create an update
+ * with the factory methods and {@link #combine}, or {@linkplain #parse parse} a document such as
  * {@code {"$set": {"title": "milk"}, "$inc": {"count": 1}}}.
  *
- * <p>docs/spec/documents.md says, operator by operator, how concurrent updates of one field are
- * merged. In short: of two concurrent {@code $set}s the one written later is shown and the other
- * stays readable, {@code $inc}s add up, {@code $push}es are all kept, {@code $addToSet}s of equal
- * values are one, of several {@code $max} the greatest shows and of {@code $min} the least, an
- * element that several {@code $move} stands at one of its places, and {@code $editText}s join
- * letter by letter. {@code $set}, {@code $unset}, {@code $inc}, {@code $push}, {@code $move} and
- * {@code $editText} are stored as such; the others look at the document they find here and store
- * the outcome.
+ * <p><b>Concurrent updates.</b> Concurrent updates of the same field are merged as follows. See
+ * docs/spec/documents.md for the rules of each operator.
  *
- * <p>In a path, {@code $} stands for the element of a list that the filter has found, {@code $[]}
- * for every element, {@code $[name]} for those that an {@linkplain UpdateOptions#withArrayFilters
- * array filter} matches, as they are here when the update is made: {@code {"$set": {"steps.$.done":
- * true}}}.
+ * <ul>
+ *   <li>{@code $set}: the value that was written later wins, and the other value remains readable
+ *       as a conflict.
+ *   <li>{@code $inc}: the increments add up.
+ *   <li>{@code $push}: all pushed elements are retained.
+ *   <li>{@code $addToSet}: equal values result in one element.
+ *   <li>{@code $max} and {@code $min}: the largest or the smallest value wins, respectively.
+ *   <li>{@code $move}: the element ends up at one of the target positions.
+ *   <li>{@code $editText}: the edits are merged character by character.
+ * </ul>
  *
- * <p>An immutable value. No two operators of one update may touch the same path, or one within the
- * other, so their order has no meaning.
+ * <p>{@code $set}, {@code $unset}, {@code $inc}, {@code $push}, {@code $move} and {@code $editText}
+ * are stored as operations. The other operators are evaluated against the local document, and their
+ * outcome is stored.
+ *
+ * <p><b>Positional paths.</b> In a path, {@code $} denotes the list element that the filter
+ * matched, as in {@code {"$set": {"steps.$.done": true}}}. {@code $[]} denotes every element, and
+ * {@code $[name]} denotes the elements that an {@linkplain UpdateOptions#withArrayFilters array
+ * filter} matches. The elements are selected in the local document when the update is applied.
+ *
+ * <p>The paths of one update must not overlap: no path may equal or contain another path. The order
+ * of the operators is therefore irrelevant. Immutable.
  */
 public final class Update implements UpdateLike {
-  /** Paths in one update. */
+  /** The maximum number of paths in one update. */
   public static final int PATHS_MAX = 1_024;
 
   private record Aimed(FieldPath path, UpdateAction action) {}
@@ -54,11 +64,11 @@ public final class Update implements UpdateLike {
     this.steps = List.copyOf(steps);
     if (steps.size() > PATHS_MAX) {
       throw new InvalidQueryException(
-          "an update of "
+          "the update has "
               + steps.size()
-              + " paths, at most "
+              + " paths, but the limit is "
               + PATHS_MAX
-              + "; replace the document");
+              + "; replace the document instead");
     }
     requireApart(steps.stream().map(UpdateStep::path).toList());
   }
@@ -69,87 +79,101 @@ public final class Update implements UpdateLike {
 
   private static InvalidQueryException touching(FieldPath path, FieldPath other) {
     return new InvalidQueryException(
-        "an update touches '" + path + "' and '" + other + "'; make two updates of it");
+        "an update has the overlapping paths '"
+            + path
+            + "' and '"
+            + other
+            + "'; split it into two updates");
   }
 
   /**
-   * Reads the document form.
+   * Parses an update from a document in MongoDB syntax.
    *
-   * @throws InvalidQueryException naming an unknown operator, an operand of the wrong type, a bad
-   *     path, or {@code _id}, which never changes
+   * @throws InvalidQueryException if an operator is unknown, an operand has the wrong type, a path
+   *     is invalid, or the update modifies the immutable {@code _id}; the message names the cause
    * @throws InvalidDocumentException if a value cannot be stored
    */
   public static Update parse(Document update) {
     return UpdateParser.parse(update);
   }
 
-  /** Returns the update that writes a value. */
+  /** Returns an update that sets the value at a path. */
   public static Update set(String path, Object value) {
     return operator("$set", path, value);
   }
 
-  /** Returns the update that removes a field; at a place in a list it writes null. */
+  /**
+   * Returns an update that removes a field. If the path refers to a list element, the element is
+   * set to null.
+   */
   public static Update unset(String path) {
     return operator("$unset", path, "");
   }
 
-  /** Returns the update that adds to a number; where nothing is, to 0. */
+  /** Returns an update that adds to a number. A missing value is treated as 0. */
   public static Update inc(String path, Number delta) {
     return operator("$inc", path, delta);
   }
 
-  /** Returns the update that multiplies a number; where nothing is, it becomes 0. */
+  /** Returns an update that multiplies a number. A missing value is set to 0. */
   public static Update mul(String path, Number factor) {
     return operator("$mul", path, factor);
   }
 
-  /** Returns the update that writes a value unless a greater one is there. */
+  /** Returns an update that sets a value, unless the current value is greater. */
   public static Update max(String path, Object value) {
     return operator("$max", path, value);
   }
 
-  /** Returns the update that writes a value unless a lesser one is there. */
+  /** Returns an update that sets a value, unless the current value is smaller. */
   public static Update min(String path, Object value) {
     return operator("$min", path, value);
   }
 
-  /** Returns the update that gives a field another path. */
+  /** Returns an update that moves a field to another path. */
   public static Update rename(String path, String newPath) {
     return operator("$rename", path, newPath);
   }
 
-  /** Returns the update that appends a value to a list unless it is there. */
+  /**
+   * Returns an update that appends a value to a list, unless the list already contains the value.
+   */
   public static Update addToSet(String path, Object value) {
     return operator("$addToSet", path, value);
   }
 
   /**
-   * Returns the update that takes all elements out of a list that are equal to a value.
+   * Returns an update that removes all elements that equal a value from a list.
    *
-   * @param value a {@link Document} takes out the elements that have these fields; {@link #parse}
-   *     takes conditions too
+   * @param value the value to remove; a {@link Document} removes the elements that have the given
+   *     fields. Use {@link #parse} to remove elements by a condition
    */
   public static Update pull(String path, Object value) {
     return operator("$pull", path, value);
   }
 
-  /** Returns the update that appends one value to a list; where nothing is, to an empty one. */
+  /**
+   * Returns an update that appends a value to a list. A missing value is treated as an empty list.
+   */
   public static Update push(String path, Object value) {
     return operator("$push", path, Map.of("$each", List.of(Values.at(path, value))));
   }
 
   /**
-   * Returns the update that changes a text at one place. What others type into the same text at the
-   * same time stays, letter by letter; {@link #set} would put one whole text in the place of the
-   * other. It works on every text, also on one that was set; where nothing is, on an empty one.
+   * Returns an update that deletes and inserts characters at one position of a text. Concurrent
+   * edits of the same text are merged character by character, whereas {@link #set} would replace
+   * one complete text with the other. The update works on any string, including one that was
+   * written with {@code set}. A missing value is treated as an empty string.
    *
-   * <p>The place counts in the text as it is when the update is made. To be sure that it is the one
-   * you have seen, name it in the filter, or use {@link #text(String, String, String)}.
+   * <p>The position refers to the text at the time when the update is applied. To make sure that
+   * the text is still the one that you read, include the text in the filter, or use {@link
+   * #text(String, String, String)}.
    *
-   * @param at where, in UTF-16 units as in {@link String}; beyond the end it is the end, below 0 it
-   *     counts from the end
-   * @param delete how many units to delete from there on; what is not there is not missed
-   * @param insert what to insert there; may be empty
+   * @param at the position in UTF-16 code units, as in {@link String}; a position beyond the end
+   *     means the end, and a negative position is counted from the end
+   * @param delete the number of code units to delete at the position; a range that extends beyond
+   *     the end is truncated
+   * @param insert the string to insert at the position; may be empty
    */
   public static Update editText(String path, int at, int delete, String insert) {
     return operator(
@@ -159,40 +183,45 @@ public final class Update implements UpdateLike {
   }
 
   /**
-   * Returns the update that edits a text with its marks, such as bold or links. The edits go
-   * through the text from its beginning, in the form of Quill's Delta, which editors give and take:
+   * Returns an update that edits a rich text and its formatting marks, such as bold or links. The
+   * edits are in the Delta format of the Quill editor, and are applied in sequence from the start
+   * of the text:
    *
    * <ul>
-   *   <li>{@code {"retain": 4}} passes over so many UTF-16 units; with {@code "attributes":
-   *       {"bold": true, "link": null}} it marks them, null takes a mark off;
-   *   <li>{@code {"insert": "word", "attributes": {"bold": true}}} inserts with exactly these
-   *       marks;
-   *   <li>{@code {"delete": 3}} deletes so many units.
+   *   <li>{@code {"retain": 4}} skips that many UTF-16 code units. With {@code "attributes":
+   *       {"bold": true, "link": null}}, the edit also sets marks on the skipped range; null
+   *       removes a mark.
+   *   <li>{@code {"insert": "word", "attributes": {"bold": true}}} inserts a string with exactly
+   *       the given marks.
+   *   <li>{@code {"delete": 3}} deletes that many code units.
    * </ul>
    *
-   * <p>What is typed later at the end of a marked range is marked as well, unless the mark is a
-   * {@code link}, has a colon in its name, as {@code comment:17}, or is about a line, as {@code
-   * header}. Two people may mark one word at the same time: marks of different names lie over each
-   * other, and of one name the last one shows. {@link Collection#spans} reads marks.
+   * <p>Characters that are later typed at the end of a marked range inherit the mark. The
+   * exceptions are {@code link}, marks with a colon in their name, such as {@code comment:17}, and
+   * marks that apply to a line, such as {@code header}.
+   *
+   * <p>Several users may mark the same range concurrently. Marks with different names overlap, and
+   * among marks with the same name the last one wins. Use {@link Collection#spans} to read the
+   * marks.
    */
   public static Update editText(String path, List<Document> edits) {
     return operator("$editText", path, edits);
   }
 
   /**
-   * Returns the update that makes a text this one, by changing only the words that differ from what
-   * is there when the update is made. What others type into it from then on is merged.
+   * Returns an update that changes a text to the given string. Only the words that differ from the
+   * text at the time of the update are edited, so concurrent edits are merged.
    */
   public static Update text(String path, String newText) {
     return operator("$editText", path, newText);
   }
 
   /**
-   * Returns the update that brings into a text what a person has changed in it, who began with
-   * {@code seen}: words that came in since then stay.
+   * Returns an update that applies a user's edits to a text, as a three-way merge. Words that
+   * others have added since the user's starting version are preserved.
    *
-   * @param seen the text as the person was shown it
-   * @param newText what the person has made of it
+   * @param seen the version of the text that the user started from
+   * @param newText the text after the user's edits
    */
   public static Update text(String path, String seen, String newText) {
     return operator(
@@ -202,55 +231,63 @@ public final class Update implements UpdateLike {
   }
 
   /**
-   * Returns the update that moves one element of a list. Unlike {@link #push} and a removal it
-   * keeps the element: moved by two at once it is still there once, with what others write to it.
-   * To be sure that it is the element meant, name it in the filter: {@code Filter.eq("items.3",
-   * "milk")}.
+   * Returns an update that moves one element within a list. Unlike a removal followed by {@link
+   * #push}, a move preserves the identity of the element. If two peers move the element
+   * concurrently, the element still appears once, and concurrent writes to the element are
+   * preserved.
    *
-   * @param from its index; below 0 it counts from the end
-   * @param to its index afterwards, likewise; beyond the end it is the end
+   * <p>To make sure that the intended element is moved, include the element in the filter, as in
+   * {@code Filter.eq("items.3", "milk")}.
+   *
+   * @param from the current index of the element; a negative index is counted from the end
+   * @param to the index of the element after the move; a negative index is counted from the end,
+   *     and an index beyond the end means the end
    */
   public static Update move(String path, int from, int to) {
     return operator("$move", path, Map.of("$from", from, "$to", to));
   }
 
   /**
-   * Returns the update that adds a node to a tree; where nothing is, to an empty one. Its fields
-   * are then at the path of the tree, the node's id and their names, as in {@code cards.k7.title}.
+   * Returns an update that adds a node to a tree. A missing value is treated as an empty tree. The
+   * path of a field of the node consists of the path of the tree, the node id and the field name,
+   * as in {@code cards.k7.title}.
    *
-   * @param node its fields, with {@code _id}, text of your own that no other node of the tree has;
-   *     the nodes in its list {@code children} are added with it
+   * @param node the fields of the node, including an {@code _id}, which is a string that the caller
+   *     chooses and that is unique within the tree. The nodes in the list {@code children} are
+   *     added too
    */
   public static Update addNode(String path, Document node, TreePlace place) {
     return operator("$addNode", path, TreeOperators.operand(node.toValue(), place));
   }
 
   /**
-   * Returns the update that moves a node of a tree, with all that is in it. Moved by two at once it
-   * stands at one of the places, with what others write to it.
+   * Returns an update that moves a node of a tree, together with its subtree. If two peers move the
+   * node concurrently, the node ends up at one of the target positions. Concurrent writes to the
+   * node are preserved.
    */
   public static Update moveNode(String path, String id, TreePlace place) {
     return operator("$moveNode", path, TreeOperators.operand(Values.at(path, id), place));
   }
 
   /**
-   * Returns the update that writes the time of the call; of several concurrent ones the latest
-   * shows.
+   * Returns an update that sets a path to the time of the write call. Among concurrent updates, the
+   * latest time wins.
    */
   public static Update currentDate(String path) {
     return operator("$currentDate", path, true);
   }
 
   /**
-   * Returns the update that ends a conflict: where concurrent writes have left several values, it
-   * writes what a function makes of them, over all of them. Elsewhere it changes nothing, so it may
-   * be applied to every document, and by several devices.
+   * Returns an update that resolves a conflict. If concurrent writes have left several values at
+   * the path, the update replaces all of them with the result of a function. Otherwise the update
+   * changes nothing, so it can safely be applied to every document and on several devices.
    *
-   * @param choice is given the values that differ, as {@link Collection#conflicts} returns them,
-   *     and returns one of them, or what merges them. Two devices may decide concurrently, and
-   *     their results are merged in the same way: so the order and number of equal values should
-   *     not matter, as for a greatest value or a union, but not for a sum. Called on the engine's
-   *     thread; must return soon
+   * @param choice receives the distinct values, as {@link Collection#conflicts} returns them, and
+   *     returns one of the values or a merged value. Two devices may resolve the conflict
+   *     concurrently, and their results are then merged in the same way. The result should
+   *     therefore not depend on the order of the values or on duplicates: a maximum or a union is
+   *     suitable, but a sum is not. The function is called on the engine thread, and must return
+   *     quickly
    */
   public static Update resolve(String path, Function<List<Value>, ?> choice) {
     FieldPath at = UpdateParser.storedPath(path);
@@ -266,22 +303,30 @@ public final class Update implements UpdateLike {
     return parse(Document.of(operator, Map.of(path, Values.at(path, operand))));
   }
 
-  /** Returns the update that does what all of these do. */
+  /**
+   * Returns an update that applies all of the given updates.
+   *
+   * @throws InvalidQueryException if the paths of the updates overlap, or exceed {@link #PATHS_MAX}
+   */
   public static Update combine(Update... updates) {
     List<UpdateStep> all = new ArrayList<>();
     Arrays.stream(updates).forEach(update -> all.addAll(update.steps));
     return new Update(all);
   }
 
-  /** Makes the ops on a document that is there, for an update without positions and dates. */
+  /**
+   * Creates the ops of this update for an existing document. The update must not use positional
+   * paths or the current date.
+   */
   void apply(DocumentEditor editor, DocumentSnapshot now, Document seen) {
     apply(new UpdateTarget(editor, now, seen.toValue()), false, Positions.NONE, Instant.EPOCH);
   }
 
   /**
-   * Makes the ops on a document.
+   * Creates the ops of this update for a document.
    *
-   * @param isInsert whether the document is being inserted; its own fields are written already
+   * @param isInsert whether the document is being inserted, in which case its initial fields have
+   *     already been written
    */
   void apply(UpdateTarget document, boolean isInsert, Positions positions, Instant time) {
     List<Aimed> aimed = new ArrayList<>();
@@ -302,7 +347,7 @@ public final class Update implements UpdateLike {
     return steps.stream().anyMatch(step -> step.path().hasPositions());
   }
 
-  /** Returns the names in its paths that array filters explain. */
+  /** Returns the array filter names that occur as {@code $[name]} in the paths of this update. */
   Set<String> positionNames() {
     return steps.stream()
         .flatMap(step -> step.path().parts().stream())

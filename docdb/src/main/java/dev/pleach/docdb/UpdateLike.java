@@ -1,7 +1,7 @@
 package dev.pleach.docdb;
 
 /**
- * What can stand for an update: an {@link Update}, or a {@link Document} in the form that {@link
- * Update#parse} reads.
+ * An update in either form: an {@link Update}, or a {@link Document} in the MongoDB syntax that
+ * {@link Update#parse} reads.
  */
 public sealed interface UpdateLike permits Update, Document {}

@@ -4,37 +4,39 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * How an update behaves.
+ * The upsert and array filter options of an update.
  *
- * @param isUpsert whether a document is inserted when none matches: the fields that the filter
- *     fixes by equality, with the update on top
- * @param arrayFilters which elements of lists the paths of the update mean by {@code $[name]}
+ * @param isUpsert whether to insert a document if no document matches; the new document consists of
+ *     the fields from the equality conditions of the filter, with the update applied
+ * @param arrayFilters the filters that select the list elements for each {@code $[name]} in the
+ *     paths of the update
  */
 public record UpdateOptions(boolean isUpsert, List<Filter> arrayFilters) {
-  /** Copies the list. */
+  /** Creates options with an immutable copy of the list. */
   public UpdateOptions {
     arrayFilters = List.copyOf(arrayFilters);
   }
 
-  /** Options without array filters. */
+  /** Creates options without array filters. */
   public UpdateOptions(boolean isUpsert) {
     this(isUpsert, List.of());
   }
 
-  /** Returns the options under which nothing happens when nothing matches. */
+  /** Returns the default options, with which an update does nothing if no document matches. */
   public static UpdateOptions defaults() {
     return new UpdateOptions(false);
   }
 
-  /** Returns the options under which a document is inserted when none matches. */
+  /** Returns options with which a document is inserted if no document matches. */
   public static UpdateOptions upsert() {
     return new UpdateOptions(true);
   }
 
   /**
-   * Returns these options with a filter for each name in the paths of the update. It sees an
-   * element as a field of that name: {@code Filter.gte("step.hours", 8)} says which steps {@code
-   * "steps.$[step].long"} means.
+   * Returns a copy of these options with one array filter for each {@code $[name]} in the paths of
+   * the update. An array filter refers to the list element as a field with that name. For example,
+   * {@code Filter.gte("step.hours", 8)} selects the elements that the path {@code
+   * "steps.$[step].long"} updates.
    */
   public UpdateOptions withArrayFilters(FilterLike... filters) {
     return new UpdateOptions(isUpsert, Arrays.stream(filters).map(Filter::of).toList());

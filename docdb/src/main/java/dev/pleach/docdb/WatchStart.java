@@ -1,9 +1,12 @@
 package dev.pleach.docdb;
 
-/** Where a watch begins. */
+/** Selects whether a watch reports the documents that already match when the watch starts. */
 public enum WatchStart {
-  /** With the next commit. */
+  /** Reports only changes, starting with the next commit. */
   NOW,
-  /** With the documents that match already, each told as added; then with the next commit. */
+  /**
+   * Reports each document that already matches as added, and then reports changes, starting with
+   * the next commit.
+   */
   EXISTING
 }

@@ -11,27 +11,30 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 
 /**
- * Writes files that appear when they are whole and on disk, as backups and exports do: until then
- * they have another name beside it, which ends in {@code .part}.
+ * Writes files atomically, so that a file appears under its name only when it is complete and on
+ * disk. Until then, the content is in a temporary file in the same folder, whose name ends in
+ * {@code .part}. Backups and exports use this class.
  */
 public final class WholeFile {
   /**
-   * Writes what a file is to have.
+   * Produces the content of a file.
    *
-   * @param <T> what there is to say of it
+   * @param <T> the type of the result that describes the written content
    */
   public interface Content<T> {
-    /** Writes all of it; the stream is closed by whoever opened it. */
+    /** Writes the complete content, and returns a result. The caller closes the stream. */
     T writeTo(OutputStream out) throws IOException;
   }
 
   private WholeFile() {}
 
   /**
-   * Writes a file, or leaves everything as it was; returns what the content has to say. A pipe or a
-   * device, such as {@code /dev/null}, takes the content as it comes.
+   * Writes a file atomically, and returns the result of the content function. If the write fails,
+   * the file system is left unchanged. A pipe or a device, such as {@code /dev/null}, is written
+   * directly.
    *
-   * @param isReplacing whether one that is there makes way; otherwise it is a failure
+   * @param isReplacing whether to replace an existing file; if false, an existing file causes the
+   *     write to fail
    */
   public static <T> T write(Path file, boolean isReplacing, Content<T> content) throws IOException {
     if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -40,12 +43,12 @@ public final class WholeFile {
       }
     }
     if (Files.exists(file.resolveSibling(file.getFileName() + "-lock"))) {
-      throw new IOException(file + " is a store, and would be lost: name another file");
+      throw new IOException(file + " is a store and would be overwritten: specify another file");
     }
     String name =
         file.getFileName() + "." + Long.toHexString(new SecureRandom().nextLong()) + ".part";
     Path part = file.resolveSibling(name);
-    part.toFile().deleteOnExit(); // also if somebody interrupts it
+    part.toFile().deleteOnExit(); // Cleans up even if the process is interrupted.
     try {
       T said;
       try (OutputStream out = Files.newOutputStream(part, StandardOpenOption.CREATE_NEW)) {
@@ -54,7 +57,7 @@ public final class WholeFile {
       try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
         written.force(true);
       }
-      // Other ways of replacing delete the former file first, and a power cut would leave none.
+      // A non-atomic replacement deletes the old file first, so a power failure could lose both.
       CopyOption[] options =
           isReplacing ? new CopyOption[] {StandardCopyOption.ATOMIC_MOVE} : new CopyOption[0];
       Path unused = Files.move(part, file, options);
@@ -65,7 +68,10 @@ public final class WholeFile {
     }
   }
 
-  /** Returns false where folders cannot be forced to disk, as on Windows. */
+  /**
+   * Forces the directory entry of a file to disk. Returns false on systems that cannot force a
+   * folder to disk, such as Windows.
+   */
   private static boolean forceName(Path file) {
     Path parent = file.toAbsolutePath().resolveSibling(".");
     try (FileChannel folder = FileChannel.open(parent, StandardOpenOption.READ)) {

@@ -7,7 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** One of the writes of {@link Collection#bulkWrite}. An immutable value. */
+/**
+ * One insert, update, replacement or delete in a {@linkplain Collection#bulkWrite bulk write}.
+ * Immutable.
+ */
 public final class WriteModel {
 
   private final WriteOperation operation;
@@ -17,7 +20,7 @@ public final class WriteModel {
     this.operation = new WriteOperation(step, inserted, named);
   }
 
-  /** As {@link Collection#insertOne}. */
+  /** Returns a write that inserts a document. See {@link Collection#insertOne}. */
   public static WriteModel insertOne(Document document) {
     return new WriteModel(
         (collection, outcome, index) ->
@@ -26,12 +29,18 @@ public final class WriteModel {
         Optional.empty());
   }
 
-  /** As {@link Collection#updateOne(Filter, Update)}. */
+  /**
+   * Returns a write that updates the first matching document. See {@link
+   * Collection#updateOne(Filter, Update)}.
+   */
   public static WriteModel updateOne(FilterLike filter, UpdateLike update) {
     return updateOne(filter, update, UpdateOptions.defaults());
   }
 
-  /** As {@link Collection#updateOne(Filter, Update, UpdateOptions)}. */
+  /**
+   * Returns a write that updates the first matching document, with options. See {@link
+   * Collection#updateOne(Filter, Update, UpdateOptions)}.
+   */
   public static WriteModel updateOne(FilterLike filter, UpdateLike update, UpdateOptions options) {
     Filter which = Filter.of(filter);
     Update what = Update.of(update);
@@ -42,24 +51,36 @@ public final class WriteModel {
             : named(which, updates -> updates.call(which, what, options), false));
   }
 
-  /** As {@link Collection#updateMany(Filter, Update)}. */
+  /**
+   * Returns a write that updates all matching documents. See {@link Collection#updateMany(Filter,
+   * Update)}.
+   */
   public static WriteModel updateMany(FilterLike filter, UpdateLike update) {
     return updateMany(filter, update, UpdateOptions.defaults());
   }
 
-  /** As {@link Collection#updateMany(FilterLike, UpdateLike, UpdateOptions)}. */
+  /**
+   * Returns a write that updates all matching documents, with options. See {@link
+   * Collection#updateMany(FilterLike, UpdateLike, UpdateOptions)}.
+   */
   public static WriteModel updateMany(FilterLike filter, UpdateLike update, UpdateOptions options) {
     Filter which = Filter.of(filter);
     Update what = Update.of(update);
     return update(collection -> collection.updateManyAsync(which, what, options), Optional.empty());
   }
 
-  /** As {@link Collection#replaceOne(FilterLike, Document)}. */
+  /**
+   * Returns a write that replaces the first matching document. See {@link
+   * Collection#replaceOne(FilterLike, Document)}.
+   */
   public static WriteModel replaceOne(FilterLike filter, Document document) {
     return replaceOne(filter, document, UpdateOptions.defaults());
   }
 
-  /** As {@link Collection#replaceOne(Filter, Document, UpdateOptions)}. */
+  /**
+   * Returns a write that replaces the first matching document, with options. See {@link
+   * Collection#replaceOne(Filter, Document, UpdateOptions)}.
+   */
   public static WriteModel replaceOne(FilterLike filter, Document document, UpdateOptions options) {
     Filter which = Filter.of(filter);
     return update(
@@ -69,7 +90,10 @@ public final class WriteModel {
             : named(which, updates -> updates.replacement(document), false));
   }
 
-  /** As {@link Collection#deleteOne(Filter)}. */
+  /**
+   * Returns a write that deletes the first matching document. See {@link
+   * Collection#deleteOne(Filter)}.
+   */
   public static WriteModel deleteOne(FilterLike filter) {
     Filter which = Filter.of(filter);
     return delete(
@@ -77,7 +101,9 @@ public final class WriteModel {
         named(which, updates -> Writer.DELETION, true));
   }
 
-  /** As {@link Collection#deleteMany(Filter)}. */
+  /**
+   * Returns a write that deletes all matching documents. See {@link Collection#deleteMany(Filter)}.
+   */
   public static WriteModel deleteMany(FilterLike filter) {
     Filter which = Filter.of(filter);
     return delete(collection -> collection.deleteManyAsync(which), Optional.empty());

@@ -5,26 +5,30 @@ import java.util.OptionalInt;
 import java.util.Set;
 
 /**
- * Says which writes count in the collections of closed databases, beyond what roles say: a price
- * that admins alone set, a field that its member alone writes. {@link PleachOptions.Builder#rule}
- * brings it in.
+ * Decides which writes take effect in the collections of private databases, in addition to the
+ * roles. For example, a rule can let only admins set a price, or let only one member write a
+ * certain field. Install a rule with {@link PleachOptions.Builder#rule(WriteRule)}.
  *
- * <p>A pure function of its argument, and the same in all programs that open the database, for
- * ever: whoever has another one sees other documents. A program that breaks the rule itself is told
- * so by a {@link dev.pleach.replica.NotAllowedException}; what others write against it shows
- * nowhere.
+ * <p>A rule must be a pure function of its argument. It must be identical in all applications that
+ * ever open the database, because a node with a different rule sees different documents.
+ *
+ * <p>A local write that violates the rule throws {@link dev.pleach.replica.NotAllowedException}. A
+ * write from another peer that violates the rule has no effect.
  */
 @FunctionalInterface
 public interface WriteRule {
-  /** Returns true if the write counts. Called on the engine's thread; must return soon. */
+  /**
+   * Returns true if the write is allowed. This method is called on the engine thread, and must
+   * return quickly.
+   */
   boolean allows(Write write);
 
   /**
    * Returns the version of this rule, or empty if the rule has none, which is the default.
    *
-   * <p>The views and indexes of a closed database depend on the rule. Without a version, a node
+   * <p>The views and indexes of a private database depend on the rule. Without a version, a node
    * rebuilds them at every start. With a version, a node rebuilds them only if the version differs
-   * from the version of the previous start. The version stays on this device.
+   * from the version of the previous start. The version is not shared with peers.
    */
   default OptionalInt version() {
     return OptionalInt.empty();
@@ -52,16 +56,16 @@ public interface WriteRule {
   }
 
   /**
-   * One change of a document.
+   * A description of one change to a document, which a rule allows or rejects.
    *
-   * @param member who made it, {@link Member#id}
-   * @param role what that member was then
-   * @param collection where
-   * @param fields the fields of the document that it touches, themselves or within
-   * @param isDelete whether it deletes the document
+   * @param member the {@linkplain Member#id id} of the member who made the change
+   * @param role the role that the member had at the time of the change
+   * @param collection the name of the collection
+   * @param fields the top-level fields that the change modifies, directly or in a nested value
+   * @param isDelete whether the change deletes the document
    */
   record Write(String member, Role role, String collection, Set<String> fields, boolean isDelete) {
-    /** Copies the set. */
+    /** Creates a description with an immutable copy of the set. */
     public Write {
       fields = Set.copyOf(fields);
     }
