@@ -84,11 +84,11 @@ class AggregationTest {
           {'$group':{'_id':'$$NOW'}} | unknown variable $$NOW
           {'$group':{'n':{'$sum':1}}} | needs an _id
           {'$lookup':{'from':'a','pipeline':[]}} | unknown option 'pipeline'
-          {'$lookup':{'from':'a'}} | 'localField' of $lookup takes text
-          {'$unwind':'a'} | a path with $
+          {'$lookup':{'from':'a'}} | 'localField' of $lookup takes a string
+          {'$unwind':'a'} | a path that begins with $
           {'$limit':0} | from 1
-          {'$project':{'a':0,'b':'$c'}} | what comes or what does not
-          {'$skip':1,'$limit':1} | a stage has one field
+          {'$project':{'a':0,'b':'$c'}} | cannot mix included and excluded fields
+          {'$skip':1,'$limit':1} | a stage must have exactly one field
           """)
   void aggregate_wrongStage_isRefusedByName(String stage, String message) {
     assertThatThrownBy(() -> defects.aggregate(Document.parse(json(stage))))

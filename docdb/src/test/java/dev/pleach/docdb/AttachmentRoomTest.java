@@ -323,7 +323,7 @@ class AttachmentRoomTest {
       assertThat(his.stream().map(this::isHere)).containsExactly(true, false, true);
       assertThat(pleach.usage().isOverLimit()).isFalse();
       assertThatThrownBy(() -> pleach.attachments().fetchAhead(his.get(1), () -> true))
-          .hasMessageContaining("no room");
+          .hasMessageContaining("not enough disk space");
 
       restart(options -> options.roomBytesMax(1));
       pleach.compact();

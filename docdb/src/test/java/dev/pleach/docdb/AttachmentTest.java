@@ -232,7 +232,7 @@ class AttachmentTest {
       isFull.set(true);
       assertThatThrownBy(() -> carol.attachments().fetch(photo))
           .isInstanceOf(IOException.class)
-          .hasMessageContaining("cannot be kept here: no room");
+          .hasMessageContaining("cannot be stored on this device: no room");
       try (InputStream in = carol.attachments().open(photo)) {
         assertThat(in.readAllBytes()).isEqualTo(bytes);
       }

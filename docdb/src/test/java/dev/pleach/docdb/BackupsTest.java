@@ -202,7 +202,7 @@ class BackupsTest {
             database.createCollection("notes"), other.createDatabase().createCollection("todos"))) {
       assertThatThrownBy(() -> wrong.merge(bytes))
           .isInstanceOf(InvalidArchiveException.class)
-          .hasMessageContaining("the collection that saved them");
+          .hasMessageContaining("the collection that exported them");
     }
     Collection theirs = other.joinDatabase(database.id()).createCollection("todos");
     for (int at = 0; at < bytes.length; at++) {

@@ -213,7 +213,7 @@ class CallsTest {
       value = {
         "{'_id':{'$gt':5}} | {'$set':{'a':1}} | write {\"_id\": value}",
         "{'_id':{'$in':[5]}} | {'$set':{'a':1}} | write {\"_id\": value}",
-        "{'_id':{'$eq':[5]}} | {'$set':{'a':1}} | an _id is text",
+        "{'_id':{'$eq':[5]}} | {'$set':{'a':1}} | an _id must be a string",
         "{'_id.a':5} | {'$set':{'a':1}} | write {\"_id\": value}",
         "{'a':5,'a.b':1} | {'$set':{'c':1}} | both 'a' and 'a.b'",
         "{'a':{'x':1},'a.b':1} | {'$set':{'c':1}} | both 'a' and 'a.b'",

@@ -139,8 +139,8 @@ class ClosedDatabaseTest {
     Optional<Duration> moment = Optional.of(Duration.ofMillis(1));
     Database there = join(node(), InviteTerms.of(Role.WRITE).withExpires(moment));
     await("the invite is refused")
-        .until(() -> there.members().trouble().orElse("").contains("it holds until 20"));
-    assertThat(there.members().trouble()).get().asString().contains("the clock here says 20");
+        .until(() -> there.members().trouble().orElse("").contains("it is valid until 20"));
+    assertThat(there.members().trouble()).get().asString().contains("the local time is 20");
   }
 
   @Test
@@ -200,7 +200,7 @@ class ClosedDatabaseTest {
     assertThat(todos.findById("hedge")).contains(json("{'_id':'hedge','title':'water'}"));
     assertThatThrownBy(() -> his.insertOne(json("{'_id':'more'}")))
         .isInstanceOf(NotAllowedException.class);
-    assertThat(there.members().trouble()).get().asString().contains("was taken out");
+    assertThat(there.members().trouble()).get().asString().contains("was removed");
 
     hers.members().grant("Bob", Role.WRITE, List.of());
     Eventually.shows(todos, json("{'_id':'late'}"));

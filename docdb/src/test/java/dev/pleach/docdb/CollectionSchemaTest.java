@@ -79,7 +79,7 @@ class CollectionSchemaTest {
       people.insertOne(anna());
       refused(
           () -> people.insertOne(Document.of("_id", "bob", "age", -1)),
-          "document \"bob\" would not fit the schema of collection 'people': 'name': expected a"
+          "document \"bob\" would violate the schema of collection 'people': 'name': expected a"
               + " value, got nothing; 'age': expected at least 0, got -1");
       refused(
           () -> people.insertMany(List.of(Document.of("name", "C"), Document.of("nam", "D"))),

@@ -86,7 +86,7 @@ class CollectionTest {
         "{'a':{'$ne':null}} | $ne",
         "{'a':[{'$where':'x'}]} | $where",
         "{'a.b':1} | a.b",
-        "{'':1} | not empty",
+        "{'':1} | must not be empty",
       })
   void insertOne_whatCannotBeStored_isRefusedByName(String document, String named) {
     assertThatThrownBy(() -> todos.insertOne(json(document)))

@@ -69,7 +69,7 @@ class MappingTest {
     assertThat(documents.as(parsing).misfits().map(Misfit::reason))
         .singleElement()
         .asString()
-        .contains("at 'sum'", "refuses much");
+        .contains("at 'sum'", "rejected much");
   }
 
   @Test

@@ -62,7 +62,7 @@ class NullTest {
         assertThatThrownBy(calls.get(i))
             .as("call %s", i)
             .isInstanceOf(InvalidDocumentException.class)
-            .hasMessageContaining("null; write Value.NULL");
+            .hasMessageContaining("null; use Value.NULL");
       }
     }
   }

@@ -174,7 +174,7 @@ class TextTest {
     Document update = json("{'$editText':{'text':" + operand + "}}");
     assertThatThrownBy(() -> hers.updateOne(json("{'_id':'note'}"), update))
         .isInstanceOf(InvalidQueryException.class)
-        .hasMessageFindingMatch("takes|deletes from|in two");
+        .hasMessageFindingMatch("takes|deletes forwards|would split");
     assertThatThrownBy(() -> hers.updateOne(NOTE, Update.editText("_x.y.0", 0, 0, "\ud83d")))
         .isInstanceOf(InvalidDocumentException.class);
   }
@@ -190,7 +190,7 @@ class TextTest {
     hers.updateOne(NOTE, Update.editText("more.0", 1, 0, "b"));
     assertThat(hers.findById("note").orElseThrow().text("more.0")).hasValue("ab");
     assertThatThrownBy(() -> hers.updateOne(NOTE, Update.text("more.1", "b")))
-        .hasMessageContaining("at 'more.1': $editText needs text, there is 1");
+        .hasMessageContaining("at 'more.1': $editText needs a string, found 1");
   }
 
   @Test
@@ -214,7 +214,7 @@ class TextTest {
     assertThat(hers.history("note")).hasSize(3); // Cursor calls write nothing.
     assertThatThrownBy(() -> hers.cursor("note", "text", 99))
         .isInstanceOf(InvalidQueryException.class)
-        .hasMessageContaining("at 99 of 'text', which has 17");
+        .hasMessageContaining("at index 99 of 'text', whose length is 17");
     assertThatThrownBy(() -> hers.cursor("note", "more", 0)).hasMessageContaining("no text");
     assertThatThrownBy(() -> hers.indexOf("note", "text", "x"))
         .isInstanceOf(IllegalArgumentException.class);

@@ -243,7 +243,8 @@ class TransactionTest {
           kept.add(tx.collection("stock"));
           assertThatThrownBy(() -> stock.insertOne(Document.EMPTY))
               .hasMessageContaining("transaction.collection");
-          assertThatThrownBy(() -> database.commit(inner -> {})).hasMessageContaining("no other");
+          assertThatThrownBy(() -> database.commit(inner -> {}))
+              .hasMessageContaining("do not start another");
           assertThatThrownBy(() -> kept.get(0).eraseById(1)).hasMessageContaining("erasing");
         });
 

@@ -271,7 +271,8 @@ class TypedCollectionTest {
     pair.hers().insertOne(Document.of("_id", "x", "done", "perhaps"));
     assertThatThrownBy(() -> todos(pair.hers()).findById("x"))
         .isInstanceOf(InvalidDocumentException.class)
-        .hasMessageContaining("document \"x\" is no Todo: at 'done': \"perhaps\" is no boolean");
+        .hasMessageContaining(
+            "document \"x\" is not a valid Todo: at 'done': \"perhaps\" cannot be read as boolean");
     assertThatThrownBy(() -> new TypedCollection<>(pair.hers(), Priority.class))
         .isInstanceOf(InvalidDocumentException.class);
   }

@@ -88,7 +88,7 @@ class DamagedBlockTest {
         increment(node, "d" + i);
         return;
       } catch (RuntimeException e) {
-        assertThat(e).hasMessageContaining("damaged on disk");
+        assertThat(e).hasMessageContaining("corrupt on disk");
         assertThat(i).as("damaged documents").isLessThan(DOCUMENTS / 4);
       }
     }
@@ -214,7 +214,7 @@ class DamagedBlockTest {
     try (NodeProcess bob = start("bob");
         NodeProcess alice = start("alice")) {
       assertMarked(status(alice));
-      assertThat(messages("alice")).filteredOn(line -> line.contains("still damaged")).isNotEmpty();
+      assertThat(messages("alice")).filteredOn(line -> line.contains("still corrupt")).isNotEmpty();
       increment(bob, "d1");
       increment(bob, "d2");
       increment(bob, victim);
@@ -254,6 +254,6 @@ class DamagedBlockTest {
         .as("one connection, which never ended")
         .filteredOn(line -> line.contains("connected to") || line.contains("ended"))
         .hasSize(1);
-    assertThat(messages("alice")).filteredOn(line -> line.contains("whole again")).isNotEmpty();
+    assertThat(messages("alice")).filteredOn(line -> line.contains("is repaired")).isNotEmpty();
   }
 }

@@ -275,7 +275,7 @@ class DocCommandsTest {
       {"{'a': 1}", "' is where JSON needs the double quote"},
       {"{\"a\": 1,}", "comma before '}'"},
       {"{\"a\":", "ends too early"},
-      {"{\"a\": 1, \"a\": 2}", "'a' is there twice"},
+      {"{\"a\": 1, \"a\": 2}", "'a' occurs twice"},
       {"{\"a\": \"x\ny\"}", "line break"},
       {"[".repeat(2_000), "nested too deep"}
     };
@@ -300,7 +300,8 @@ class DocCommandsTest {
     assertThat(counts(first)).isEqualTo("2 0 0 0 2");
     assertThat(first.ownLines()).hasSize(2);
     assertThat(first.messages())
-        .contains("line 3: there is another document with the _id \"hedge\"", "line 4: an _id is");
+        .contains(
+            "line 3: there is another document with the _id \"hedge\"", "line 4: an _id must be");
     assertThat(counts(doc("import", file))).isEqualTo("0 2 0 0 2");
     assertThat(counts(doc("import", file, "--skip"))).isEqualTo("0 2 0 1 1");
     assertThat(counts(doc("import", file, "--replace"))).isEqualTo("0 2 1 0 1");
@@ -322,7 +323,7 @@ class DocCommandsTest {
     assertThat(doc("import", file).messages()).contains("3 documents had no _id", "--id");
     Run named = doc("import", file, "--id", "mail");
     assertThat(counts(named)).isEqualTo("2 0 0 0 1");
-    assertThat(named.messages()).contains("line 1: it has no 'mail'");
+    assertThat(named.messages()).contains("line 1: the document has no 'mail'");
     assertThat(counts(doc("import", file, "--id", "mail"))).isEqualTo("0 2 0 0 1");
   }
 

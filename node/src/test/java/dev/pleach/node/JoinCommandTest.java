@@ -96,7 +96,7 @@ class JoinCommandTest {
           new ByteArrayInputStream(link.substring(1, 50).getBytes(StandardCharsets.UTF_8)));
       Run run = Run.of("join", "--data", folder.resolve("nobody").toString(), "-");
       assertThat(run.exitCode()).isEqualTo(2);
-      assertThat(run.ownLines().get(0)).contains("a letter is changed or missing");
+      assertThat(run.ownLines().get(0)).contains("a character is changed or missing");
       String printed = client(alice, "database", "share").output();
       System.setIn(new ByteArrayInputStream(printed.getBytes(StandardCharsets.UTF_8)));
       assertThat(client(alice, "database", "join", "-").output()).contains("pleach1");
@@ -123,7 +123,7 @@ class JoinCommandTest {
             Run.of("client", "--http", alice.http(), "database", "join", wrong))) {
       assertThat(run.exitCode()).isEqualTo(2);
       assertThat(run.ownLines()).hasSize(1);
-      assertThat(run.ownLines().get(0)).contains("a letter is changed or missing");
+      assertThat(run.ownLines().get(0)).contains("a character is changed or missing");
     }
     assertThat(Path.of(data)).doesNotExist();
   }

@@ -86,13 +86,13 @@ class PackageInBrowsersTest {
       assertThat(
               tab.run("try { " + Site.OPEN + " } catch (e) { return `${e.kind}: ${e.message}` }"))
           .startsWith("Store: ")
-          .contains("no more room", "make room");
+          .contains("storage quota", "free up space");
 
       limit(tab, site, 6 << 20);
       tab.run(Site.OPEN);
       tab.run(site.join(site.nodePort()));
 
-      assertThat(tab.run(FILL)).startsWith("Store: ").contains("no more room", "make room");
+      assertThat(tab.run(FILL)).startsWith("Store: ").contains("storage quota", "free up space");
       int written = Integer.parseInt(tab.run("return written"));
       assertThat(written).isPositive();
       assertThat(tab.run("return todos.countDocuments()")).isEqualTo(String.valueOf(written));

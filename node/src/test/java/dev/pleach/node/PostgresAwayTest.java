@@ -91,7 +91,7 @@ class PostgresAwayTest {
       assertThat(status(node).has("writesRefused")).isFalse();
       server.close();
       CompletableFuture<Void> waiting = insertLater(node, "meanwhile");
-      assertThat(status(node).path("writesRefused").asText()).contains("out of reach since");
+      assertThat(status(node).path("writesRefused").asText()).contains("unreachable since");
       Watched watched = Watched.in(folder.resolve("node.log"));
       watched.await("/health", "503 store_away: ");
       assertThat(watched.get("/metrics")).contains("{reason=\"store_away\"} 1");

@@ -164,7 +164,8 @@ class OwnDataTypeTest {
     bob.restart();
     assertThat(lane.await(bob.words(strict).edit(now -> "tree"))).containsExactly("hedge", "tree");
     assertThatThrownBy(() -> lane.await(bob.words(strict).edit(now -> "too long again")))
-        .hasMessageContaining("data type 128 cannot read what it has written of too long again");
+        .hasMessageContaining(
+            "data type 128 cannot read the bytes that it wrote for too long again");
     assertThat(lane.await(bob.words(strict).read())).containsExactly("hedge", "tree");
     lane.pass(Duration.ofSeconds(30));
     assertThat(alice.read()).containsExactly("hedge", "much too long", "tree");

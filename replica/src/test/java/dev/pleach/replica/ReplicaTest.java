@@ -443,7 +443,7 @@ class ReplicaTest {
   void join_unknownPolicy_isRefused() {
     assertThatThrownBy(() -> await(replica.join(ofUnknownPolicy())))
         .hasCauseInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("knows no policy but Policy.open()");
+        .hasMessageContaining("supports only Policy.open()");
 
     assertThat(await(replica.scopes())).isEmpty();
   }

@@ -167,7 +167,7 @@ class FailureReportTest {
   @Test
   void assertConverged_withAUsedInvite_namesTheReason() {
     assertFails(
-        "cat: is no member of a closed database: another device has used this invite",
+        "cat: is not a member of a private database: another device has used this invite",
         network -> {
           Database hers = network.device("ann").pleach().createClosedDatabase("ann");
           hers.createCollection("jobs");

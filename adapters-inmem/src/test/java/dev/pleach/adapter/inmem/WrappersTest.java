@@ -84,7 +84,7 @@ class WrappersTest {
         store,
         "is a link",
         batch(List.of(FIRST, SECOND), move(DOCUMENT, Frontier.EMPTY, frontier(FIRST, SECOND))));
-    assertStopped(store, "no head leads to it", batch(List.of(FIRST)));
+    assertStopped(store, "is not reachable from any head", batch(List.of(FIRST)));
     inner.blocks().forEach(stored -> assertThat(stored).isNull());
   }
 

@@ -13,7 +13,7 @@ final class Sleeps {
   static final Set<String> ALLOWED_CALLERS =
       Set.of(
           // These two methods measure the processor time that is used in a fixed interval.
-          "dev.pleach.node.RoomTest#assertRests",
+          "dev.pleach.node.SignallingRoomTest#assertIdle",
           "dev.pleach.node.PageFigures#awaitIdle",
           // This method suspends a browser for a fixed time, and measures the recovery.
           "dev.pleach.node.PageFigures#wakingUp");

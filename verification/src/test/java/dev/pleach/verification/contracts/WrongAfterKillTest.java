@@ -46,8 +46,9 @@ class WrongAfterKillTest {
   void storeThatIsKilledBetweenTwoSteps_isToldWhatIsTorn() {
     assertThat(SuiteRun.of(WritesInTwoSteps.class, "s1").failures())
         .singleElement(STRING)
-        .startsWith("S1: A batch is atomic: after a crash at any moment all of it is there or none")
-        .endsWith("half of update 7 is there");
+        .startsWith(
+            "S1: A batch is atomic: after a crash at any moment it is stored completely or not at all")
+        .endsWith("half of update 7 is stored");
   }
 
   /**

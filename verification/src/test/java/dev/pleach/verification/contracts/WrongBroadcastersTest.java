@@ -167,11 +167,14 @@ class WrongBroadcastersTest {
 
   static Stream<Arguments> wrongBroadcasters() {
     return Stream.of(
-        wrong("b1_1", "B1: Who listens under its topic hears it: ", KnowsOneTopic::new),
-        wrong("b1_2", "B1: A message arrives whole", CutsOff::new),
-        wrong("b1_4", "B1: It reaches each listener at most once", HearsTwice::new),
-        wrong("b2_1", "B2: Our own messages do not come back", NamesTheReceiver::new),
-        wrong("b3_1", "B3: None comes after close of its subscription", NeverCloses::new),
+        wrong("b1_1", "B1: The subscribers of a topic receive its messages: ", KnowsOneTopic::new),
+        wrong("b1_2", "B1: A message arrives intact", CutsOff::new),
+        wrong("b1_4", "B1: A message reaches each listener at most once", HearsTwice::new),
+        wrong("b2_1", "B2: A peer does not receive its own messages", NamesTheReceiver::new),
+        wrong(
+            "b3_1",
+            "B3: A listener is not called after close of its subscription",
+            NeverCloses::new),
         wrong("b3_2", "B3: Calls to one listener are serial", HearsAtOnce::new),
         wrong("b4_1", "should throw IllegalArgumentException and does not", TakesAnyLength::new));
   }
@@ -201,8 +204,8 @@ class WrongBroadcastersTest {
             };
     assertThat(SuiteRun.of(Suite.class, "b1_3").failures())
         .singleElement(STRING)
-        .startsWith("B1: It may come over others: ")
-        .endsWith("there was no call of message for what Alice publishes");
+        .startsWith("B1: A message may be forwarded by other peers: ")
+        .endsWith("there was no call of message for the messages that Alice publishes");
   }
 
   @Test

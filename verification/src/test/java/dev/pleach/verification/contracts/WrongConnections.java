@@ -22,16 +22,16 @@ final class WrongConnections {
 
   static Stream<Arguments> all() {
     return Stream.of(
-        wrongEnds("t2_1", LosesOneFrame::new, "frame 100 is missing, 101 came"),
-        wrongEnds("t2_1", CutsLongFrames::new, " bytes and came with 65000"),
-        wrongEnds("t2_1", FlipsBits::new, " came changed, from byte 7 on"),
-        wrongEnds("t2_2", CutsLongFrames::new, "frame 2 had 65536 bytes and came with 65000"),
+        wrongEnds("t2_1", LosesOneFrame::new, "frame 100 is missing, 101 arrived"),
+        wrongEnds("t2_1", CutsLongFrames::new, " bytes but arrived with 65000"),
+        wrongEnds("t2_1", FlipsBits::new, " arrived corrupted, from byte 7 on"),
+        wrongEnds("t2_2", CutsLongFrames::new, "frame 2 had 65536 bytes but arrived with 65000"),
         wrongEnds("t2_3", TakesEveryLength::new, "send of an empty frame should throw Illegal"),
         wrongEnds("t2_3", ClosesAtLongFrames::new, "the connection ended"),
-        wrongEnds("t2_4", SwapsFrames::new, "frame 1000 is missing, 1001 came"),
-        wrongEnds("t2_4", SendsTwice::new, "frame 1000 came again, where 1001 should come"),
+        wrongEnds("t2_4", SwapsFrames::new, "frame 1000 is missing, 1001 arrived"),
+        wrongEnds("t2_4", SendsTwice::new, "frame 1000 arrived again instead of frame 1001"),
         wrongEnds("t2_4", LosesTheLast::new, SILENCE + "frame after 9999 of 10000"),
-        wrongEnds("t3_1", LosesTheFirst::new, "frame 1 is missing, 2 came"),
+        wrongEnds("t3_1", LosesTheFirst::new, "frame 1 is missing, 2 arrived"),
         wrongEnds("t3_2", ClosesTwice::new, "closed was called after closed"),
         wrongEnds("t3_2", NeverCloses::new, SILENCE + "call of closed at the end that closes"),
         wrongEnds("t3_3", CallsAfterClosed::new, "writable was called after closed"),

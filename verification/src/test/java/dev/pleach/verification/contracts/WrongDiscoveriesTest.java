@@ -82,14 +82,14 @@ class WrongDiscoveriesTest {
 
   static Stream<Arguments> wrongDiscoveries() {
     return Stream.of(
-        wrong("d1_1", "close of its gathering returned: lost did", goesOnAfterClose()),
+        wrong("d1_1", "close of its Gathering has returned: lost was called", goesOnAfterClose()),
         wrong("d1_2", "D1: Calls to one listener are serial", WrongDiscoveriesTest::saysAllAtOnce),
-        wrong("d3_1", "D2: We ourselves are never found", WrongDiscoveriesTest::findsItself),
+        wrong("d3_1", "D2: The local peer is never found", WrongDiscoveriesTest::findsItself),
         wrong("d3_1", "D2: A peer is not found twice", WrongDiscoveriesTest::findsTwice),
         wrong("d3_2", "D2: A peer is found before it is lost", WrongDiscoveriesTest::losesTwice),
         wrong(
             "d3_1",
-            "found under a topic that it did not name",
+            "found under a topic that it did not join",
             (inner, self, topic, heard) -> inner.join(new Topic("all"), heard)));
   }
 
@@ -192,7 +192,8 @@ class WrongDiscoveriesTest {
                 });
     assertThat(SuiteRun.of(Suite.class, "d3_2").failures())
         .singleElement(STRING)
-        .startsWith("D3: Who leaves, or whose transport closes, is lost: ")
+        .startsWith(
+            "D3: A peer that leaves the topic or closes its transport is reported as lost: ")
         .endsWith("there was no call of lost at Alice for Bob");
   }
 

@@ -44,8 +44,11 @@ class WrongKeyStoresTest {
     return Stream.of(
         wrong("k1_1", place -> new Keys(fresh()::renewAuthorKey, fresh()), "the peer key of a"),
         wrong("k1_2", place -> new Keys(fresh()::renewAuthorKey, fresh()), "1 and is 8"),
-        wrong("k2_1", place -> new Keys(kept(place)::authorKey, kept(place)), "they are one: "),
-        wrong("k2_2", place -> one, "the peer keys are one: "),
+        wrong(
+            "k2_1",
+            place -> new Keys(kept(place)::authorKey, kept(place)),
+            "the two keys are equal: "),
+        wrong("k2_2", place -> one, "the peer keys are equal: "),
         wrong("k3_1", place -> fresh(), "the author key, opened again, should be "),
         wrong("k3_2", place -> fresh(), "author keys after 8 first starts should be 1 and is 8"),
         wrong("k4_1", RenewsForNow::new, "the author key afterwards should be "));

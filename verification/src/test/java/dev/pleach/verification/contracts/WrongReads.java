@@ -48,7 +48,7 @@ final class WrongReads {
             IgnoresPrefix::new,
             "scan of prefix 'b' from '' should be [b, ba, bb, bbb, bc] and"),
         wrong("s9_3", CountsUpThePrefix::new, "a scan of prefix ffff should be [3 bytes ffff07]"),
-        wrong("s9_4", NeverStops::new, "told to stop after 2 should be [a, b] and is [a, b, c"),
+        wrong("s9_4", NeverStops::new, "limited to 2 should be [a, b] and is [a, b, c"),
         wrong("s9_5", JoinsIndexes::new, "a row of index 'a' should be '1' and is "),
         wrong("s9_6", TakesTheFirstRow::new, "a row of index 'x' should be '2' and is '1'"),
         wrong(

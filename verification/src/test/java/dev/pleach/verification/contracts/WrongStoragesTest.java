@@ -87,7 +87,7 @@ class WrongStoragesTest {
     return Stream.of(
         wrong("h1_1", "get", WrongStoragesTest::cutOff, "content of 1 bytes should be "),
         wrong("h1_2", "put", (put, with) -> Digest.sha256((byte[]) with[0]), "should throw"),
-        wrong("h2_1", "has", (has, with) -> true, "has of what is not there should be false"),
+        wrong("h2_1", "has", (has, with) -> true, "has() for absent content should be false"),
         wrong("h3_1", "put", (put, with) -> Digest.sha256((byte[]) with[0]), "and is absent"),
         wrong("h4_1", "drop", (drop, with) -> fail("nothing there"), "nothing there"),
         wrong("h6_1", "close", (close, with) -> null, "put after close should throw"),

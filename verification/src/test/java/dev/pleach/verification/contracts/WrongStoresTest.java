@@ -55,27 +55,27 @@ class WrongStoresTest {
 
   static Stream<Arguments> wrongStores() {
     return Stream.of(
-        wrong("s2_1", RightStore::new, "after the store was opened again, is not here"),
+        wrong("s2_1", RightStore::new, "after the store was opened again, is missing"),
         wrong("s3_1", DoesNotCompare::new, "commit with stale heads should be HeadsMoved"),
-        wrong("s3_1", KeepsRefusedBlocks::new, "contains of a block of the refused batch"),
+        wrong("s3_1", KeepsRefusedBlocks::new, "contains() for a block of the rejected batch"),
         wrong("s3_1", KeepsRefusedRows::new, "a row of index 'x' should be absent and is 'v'"),
-        wrong("s3_2", KeepsRefusedBlocks::new, " of it is here"),
+        wrong("s3_2", KeepsRefusedBlocks::new, " of the rejected batch is stored"),
         wrong("s3_2", ComparesTheFirst::new, "commit with stale heads should be HeadsMoved"),
         wrong("s3_3", DoesNotCompare::new, "commit with stale heads should be HeadsMoved"),
         wrong("s3_4", ComparesTooEarly::new, "frontiers that were replaced should be 200 and is "),
         wrong("s3_5", KeepsEmptyHeads::new, " is visited, with "),
         wrong("s3_6", NamesTheLast::new, "commit with stale heads should be HeadsMoved"),
-        wrong("s4_1", IsBehind::new, "contains of a committed block should be true"),
+        wrong("s4_1", IsBehind::new, "contains() for a committed block should be true"),
         wrong("s4_2", WritesRowByRow::new, "a scan saw parts of several batches"),
         wrong("s4_3", ReadsWhileItVisits::new, "a scan of rows that its visitor replaces"),
         wrong("s5_1", ListsTwice::new, "block that was written again should be 1 and is 2"),
-        wrong("s5_2", KeepsTheFirst::new, "block whose signature came later should be "),
-        wrong("s5_3", KeepsTheLast::new, "block that came again without signature should be "),
+        wrong("s5_2", KeepsTheFirst::new, "block whose signature arrived later should be "),
+        wrong("s5_3", KeepsTheLast::new, "block that was rewritten without signature should be "),
         wrong("s11_1", RefusesInVisits::new, "StoreException: planted: a visit is going on"),
         wrong("s12_1", ClosesOnce::new, "StoreException: planted: closed twice"),
         wrong("s12_2", GoesOn::new, "after close should throw StoreException and does not"),
         wrong("s12_3", BreaksAtClose::new, "the adapter threw java.lang.IllegalStateException"),
-        wrong("s13_1", TakesOneAtATime::new, " is not here"));
+        wrong("s13_1", TakesOneAtATime::new, " is missing"));
   }
 
   static Arguments wrong(String rule, Supplier<Store> store, String what) {
@@ -83,7 +83,7 @@ class WrongStoresTest {
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource({"wrongStores", "dev.pleach.verification.contracts.WrongReads#all"})
+  @MethodSource({"faultyStores", "dev.pleach.verification.contracts.WrongReads#all"})
   void wrongStore_isToldWhichRuleItBreaks(String rule, String what, Supplier<Store> store) {
     making = store;
     assertThat(SuiteRun.of(Suite.class, rule).failures())
@@ -99,7 +99,7 @@ class WrongStoresTest {
     making = LocksVisitorsOut::new;
     assertThat(SuiteRun.of(Suite.class, "s11_1").failures())
         .singleElement(STRING)
-        .startsWith("S11: A visitor may call the store, commit too: ")
+        .startsWith("S11: A visitor may call any store method, including commit: ")
         .contains("LocksVisitorsOut.commit, which waits at ", "has not returned for ");
   }
 

@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class WrongTransportsTest {
   private static final ExecutorService THREADS = Executors.newCachedThreadPool();
-  static final String SILENCE = "of silence there was no ";
+  static final String SILENCE = "without any event, there was no ";
   private static UnaryOperator<Transport> making = right -> right;
   private static Duration patience = Duration.ZERO;
 
@@ -87,7 +87,7 @@ class WrongTransportsTest {
   }
 
   @ParameterizedTest(name = "{0}: {1}")
-  @MethodSource({"wrongTransports", "dev.pleach.verification.contracts.WrongConnections#all"})
+  @MethodSource({"faultyTransports", "dev.pleach.verification.contracts.WrongConnections#all"})
   @Tag("long")
   void wrongTransport_isToldWhichRuleItBreaks(
       String rule, String what, UnaryOperator<Transport> wrong) {

@@ -84,7 +84,7 @@ class HomesTest {
         Guest b = peer("b", ofDialled)) {
       a.ask("follow " + b.address());
       if (path.equals("relayed")) {
-        b.awaitLog("no direct way to " + a.id());
+        b.awaitLog("could not connect directly to " + a.id());
       }
       assertThat(a.ask("await-path " + path + " " + b.id())).isEqualTo("true");
       assertThat(b.ask("await-path " + path + " " + a.id())).isEqualTo("true");
