@@ -79,7 +79,7 @@ public final class FileKeyStore implements KeyStore {
    * @param entropy the source of randomness for new keys
    */
   public static FileKeyStore in(Path directory, Entropy entropy) {
-    return new FileKeyStore(directory, new KeyFiles(directory, entropy, SecretForm.PLAIN), null);
+    return new FileKeyStore(directory, new KeyFiles(directory, entropy, KeyEncoding.PLAIN), null);
   }
 
   /**
@@ -98,24 +98,24 @@ public final class FileKeyStore implements KeyStore {
    * @throws StoreException if the key file is rejected or cannot be created
    */
   public static FileKeyStore in(Path directory, byte[] password) {
-    KeyFiles files = underPassword(directory, password);
-    return encryptedIn(directory, StoreKey.of(files.readOrMake(KeyRole.STORE)));
+    KeyFiles files = passwordProtectedFiles(directory, password);
+    return encryptedIn(directory, StoreKey.of(files.readOrCreate(KeyRole.STORE)));
   }
 
   static FileKeyStore encryptedIn(Path directory, StoreKey key) {
     Entropy entropy = Entropy.system();
     return new FileKeyStore(
-        directory, new KeyFiles(directory, entropy, new UnderStoreKey(key, entropy)), key);
+        directory, new KeyFiles(directory, entropy, new StoreKeyEncoding(key, entropy)), key);
   }
 
-  private static KeyFiles underPassword(Path directory, byte[] password) {
+  private static KeyFiles passwordProtectedFiles(Path directory, byte[] password) {
     Entropy entropy = Entropy.system();
-    return new KeyFiles(directory, entropy, new UnderPassword(directory, password, entropy));
+    return new KeyFiles(directory, entropy, new PasswordKeyEncoding(directory, password, entropy));
   }
 
   /** Returns true if a data directory is encrypted and therefore requires a password. */
   public static boolean isEncrypted(Path directory) {
-    return new KeyFiles(directory, Entropy.system(), SecretForm.PLAIN).has(KeyRole.STORE);
+    return new KeyFiles(directory, Entropy.system(), KeyEncoding.PLAIN).has(KeyRole.STORE);
   }
 
   /**
@@ -141,7 +141,7 @@ public final class FileKeyStore implements KeyStore {
    */
   public void changePassword(byte[] password) {
     byte[] key = storeKey().bytes();
-    byte[] unused = underPassword(directory, password).replace(KeyRole.STORE, () -> key);
+    byte[] unused = passwordProtectedFiles(directory, password).replace(KeyRole.STORE, () -> key);
   }
 
   /**
@@ -151,7 +151,8 @@ public final class FileKeyStore implements KeyStore {
    */
   @Override
   public synchronized SigningKey peerKey() {
-    SigningKey key = peerKey == null ? SigningKey.ofSeed(files.readOrMake(KeyRole.PEER)) : peerKey;
+    SigningKey key =
+        peerKey == null ? SigningKey.ofSeed(files.readOrCreate(KeyRole.PEER)) : peerKey;
     peerKey = key;
     return key;
   }
@@ -164,7 +165,7 @@ public final class FileKeyStore implements KeyStore {
   @Override
   public synchronized SigningKey authorKey() {
     SigningKey key =
-        authorKey == null ? SigningKey.ofSeed(files.readOrMake(KeyRole.AUTHOR)) : authorKey;
+        authorKey == null ? SigningKey.ofSeed(files.readOrCreate(KeyRole.AUTHOR)) : authorKey;
     authorKey = key;
     return key;
   }

@@ -31,16 +31,16 @@ import java.util.stream.Stream;
  * the name {@code ~….tmp}, which sync tools ignore.
  */
 final class Folder {
-  private static final Duration UNFINISHED_KEPT = Duration.ofDays(1);
+  private static final Duration TEMP_FILE_RETENTION = Duration.ofDays(1);
 
   /**
    * An upper bound on the disk space that the largest content needs, including file system
    * overhead.
    */
-  private static final long ROOM_BYTES = 2L * ContentStore.BYTES_MAX;
+  private static final long MIN_FREE_BYTES = 2L * ContentStore.BYTES_MAX;
 
   private final Path root;
-  private final List<Path> drives;
+  private final List<Path> mountRoots;
 
   /** The drive that contained the folder when the folder was first accessed. */
   private Optional<Object> drive = Optional.empty();
@@ -48,19 +48,19 @@ final class Folder {
   /**
    * Creates the object without accessing the file system.
    *
-   * @param drives the directories under which the operating system mounts removable drives
+   * @param mountRoots the directories under which the operating system mounts removable drives
    */
-  Folder(Path root, List<Path> drives) {
+  Folder(Path root, List<Path> mountRoots) {
     this.root = root;
-    this.drives = drives;
+    this.mountRoots = mountRoots;
   }
 
   Path contents() {
-    return ready().resolve("contents");
+    return ensureCreated().resolve("contents");
   }
 
   Path records() {
-    return ready().resolve("records");
+    return ensureCreated().resolve("records");
   }
 
   /**
@@ -71,15 +71,15 @@ final class Folder {
    * @param part the result of {@link #contents} or {@link #records}
    * @param directory the name of a subdirectory of {@code part}
    */
-  List<Path> sameAs(Path part, String directory) {
-    return sameAs(root).stream()
-        .flatMap(one -> sameAs(one.resolve(part.getFileName())).stream())
-        .flatMap(one -> sameAs(one.resolve(directory)).stream())
+  List<Path> withDuplicates(Path part, String directory) {
+    return withDuplicates(root).stream()
+        .flatMap(candidate -> withDuplicates(candidate.resolve(part.getFileName())).stream())
+        .flatMap(candidate -> withDuplicates(candidate.resolve(directory)).stream())
         .filter(Folder::isFolder)
         .toList();
   }
 
-  private static List<Path> sameAs(Path folder) {
+  private static List<Path> withDuplicates(Path folder) {
     List<Path> found = new ArrayList<>(List.of(folder));
     for (int i = 1; found.size() == i; i++) {
       Stream.of(folder.getFileName() + " (" + i + ")", folder.getFileName() + " " + (i + 1))
@@ -104,7 +104,7 @@ final class Folder {
    * Creates the two subdirectories if necessary and returns the root. If the drive has been
    * unmounted, the subdirectories must not be created on the disk that contains the mount point.
    */
-  private synchronized Path ready() {
+  private synchronized Path ensureCreated() {
     Path contents = root.resolve("contents");
     Path records = root.resolve("records");
     if (!isFolder(contents) || !isFolder(records)) {
@@ -112,11 +112,11 @@ final class Folder {
         throw new StorageException(
             "folder '" + root + "' no longer exists: is its drive plugged in?");
       }
-      make(contents, records); // This is the first use, or someone has emptied the folder.
+      createLayout(contents, records); // This is the first use, or someone has emptied the folder.
     }
     if (drive.isEmpty()) {
       drive = driveOfRoot();
-      removeUnfinished();
+      deleteOldTempFiles();
     }
     return root;
   }
@@ -135,44 +135,45 @@ final class Folder {
     }
   }
 
-  private void make(Path contents, Path records) {
-    Path there = isFolder(root) ? root : root.getParent();
-    if (there == null || !isFolder(there)) {
+  private void createLayout(Path contents, Path records) {
+    Path existing = isFolder(root) ? root : root.getParent();
+    if (existing == null || !isFolder(existing)) {
       throw new StorageException(
           "there is no folder '"
               + root
               + "', and its parent '"
-              + there
+              + existing
               + "' does not exist either");
     }
     try {
-      if (!isFolder(contents) && isWithoutDrive(there)) {
+      if (!isFolder(contents) && isDriveMissing(existing)) {
         throw new StorageException(
             String.format(
                 "no drive is plugged in at '%s'; if you want a folder on this disk, create '%s'"
                     + " yourself",
                 root, contents));
       }
-      makeDirectory(there, root);
-      makeDirectory(root, contents);
-      makeDirectory(root, records);
+      createDirectory(existing, root);
+      createDirectory(root, contents);
+      createDirectory(root, records);
     } catch (IOException e) {
-      throw failed("cannot be created", e);
+      throw failure("cannot be created", e);
     }
   }
 
-  private boolean isWithoutDrive(Path there) throws IOException {
-    for (Path place : drives) {
-      if (there.startsWith(place)) {
-        Path above = place.getParent();
-        Optional<FileStore> below = Drives.of(there);
-        return above == null || (below.isPresent() && below.equals(Drives.of(above)));
+  private boolean isDriveMissing(Path existing) throws IOException {
+    for (Path mountRoot : mountRoots) {
+      if (existing.startsWith(mountRoot)) {
+        Path mountParent = mountRoot.getParent();
+        Optional<FileStore> existingDrive = Drives.of(existing);
+        return mountParent == null
+            || (existingDrive.isPresent() && existingDrive.equals(Drives.of(mountParent)));
       }
     }
     return false;
   }
 
-  private static void makeDirectory(Path parent, Path directory) throws IOException {
+  private static void createDirectory(Path parent, Path directory) throws IOException {
     try {
       Files.createDirectory(directory);
       force(parent);
@@ -187,8 +188,8 @@ final class Folder {
    * Deletes old temporary files that a crashed process left behind. A recent temporary file may
    * belong to another process that is still writing.
    */
-  private void removeUnfinished() {
-    Instant before = Instant.now().minus(UNFINISHED_KEPT);
+  private void deleteOldTempFiles() {
+    Instant before = Instant.now().minus(TEMP_FILE_RETENTION);
     try (DirectoryStream<Path> files = Files.newDirectoryStream(root, "~pleach-*.tmp")) {
       for (Path file : files) {
         if (Files.getLastModifiedTime(file).toInstant().isBefore(before)) {
@@ -208,18 +209,18 @@ final class Folder {
    */
   void write(Path file, byte[] bytes) {
     Path target = parent(file);
-    Path unfinished = root.resolve("~pleach-" + UUID.randomUUID() + ".tmp");
+    Path tempFile = root.resolve("~pleach-" + UUID.randomUUID() + ".tmp");
     try {
       try {
-        writeAndForce(unfinished, bytes);
-        makeDirectory(parent(target), target);
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        writeAndForce(tempFile, bytes);
+        createDirectory(parent(target), target);
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
         force(target);
       } finally {
-        Files.deleteIfExists(unfinished);
+        Files.deleteIfExists(tempFile);
       }
     } catch (IOException e) {
-      throw failed("cannot be written to" + (isFull() ? ", its disk is full" : ""), e);
+      throw failure("cannot be written to" + (isFull() ? ", its disk is full" : ""), e);
     }
   }
 
@@ -230,9 +231,9 @@ final class Folder {
   private static void writeAndForce(Path file, byte[] bytes) throws IOException {
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      ByteBuffer left = ByteBuffer.wrap(bytes);
-      while (left.hasRemaining()) {
-        channel.write(left);
+      ByteBuffer buffer = ByteBuffer.wrap(bytes);
+      while (buffer.hasRemaining()) {
+        channel.write(buffer);
       }
       channel.force(true);
     }
@@ -256,9 +257,9 @@ final class Folder {
   Optional<byte[]> read(Path file, int bytesMax) {
     try (InputStream in = Files.newInputStream(file)) {
       byte[] bytes = in.readNBytes(bytesMax + 1);
-      return Optional.of(bytes).filter(whole -> whole.length <= bytesMax);
+      return Optional.of(bytes).filter(content -> content.length <= bytesMax);
     } catch (NoSuchFileException e) {
-      if (isInCloudAlone(file)) {
+      if (isEvictedToIcloud(file)) {
         throw new StorageException(
             String.format(
                 "'%s' is stored only in iCloud: set iCloud to keep the folder '%s' on this device",
@@ -266,7 +267,7 @@ final class Folder {
       }
       return Optional.empty();
     } catch (IOException e) {
-      throw failed("cannot be read", e);
+      throw failure("cannot be read", e);
     }
   }
 
@@ -274,7 +275,7 @@ final class Folder {
    * Returns true if iCloud has evicted the file from this device and left a hidden placeholder
    * file.
    */
-  static boolean isInCloudAlone(Path file) {
+  static boolean isEvictedToIcloud(Path file) {
     return Files.exists(file.resolveSibling("." + file.getFileName() + ".icloud"));
   }
 
@@ -282,7 +283,7 @@ final class Folder {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {
-      throw failed("cannot be written to", e);
+      throw failure("cannot be written to", e);
     }
   }
 
@@ -291,18 +292,18 @@ final class Folder {
       Optional<FileStore> disk = Drives.of(root);
       return disk.isPresent()
           && !disk.get().isReadOnly()
-          && disk.get().getUsableSpace() < ROOM_BYTES;
+          && disk.get().getUsableSpace() < MIN_FREE_BYTES;
     } catch (IOException e) {
       return false;
     }
   }
 
-  StorageException failed(String what, Exception cause) {
+  StorageException failure(String problem, Exception cause) {
     String reason =
         cause instanceof AccessDeniedException denied
             ? "check the permissions of '" + denied.getFile() + "'"
             : String.valueOf(cause.getMessage());
-    return new StorageException("folder '" + root + "' " + what + ": " + reason, cause);
+    return new StorageException("folder '" + root + "' " + problem + ": " + reason, cause);
   }
 
   @Override

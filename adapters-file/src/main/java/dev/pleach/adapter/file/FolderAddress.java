@@ -16,13 +16,14 @@ final class FolderAddress {
    *
    * @throws IllegalArgumentException if the address does not specify a folder
    */
-  static Path path(String address) {
+  static Path parse(String address) {
     String path = address.startsWith(SCHEME) ? address.substring(SCHEME.length()).strip() : "";
     if (path.isEmpty()) {
-      throw refused(address, "names no folder");
+      throw invalidAddress(address, "names no folder");
     }
     if (path.matches("~[^/\\\\].*")) {
-      throw refused(address, "names the home directory of another user: write the full path");
+      throw invalidAddress(
+          address, "names the home directory of another user: write the full path");
     }
     try {
       Path folder =
@@ -30,16 +31,16 @@ final class FolderAddress {
               ? Paths.get(System.getProperty("user.home"), path.substring(1))
               : Paths.get(path);
       if (Files.exists(folder) && !Files.isDirectory(folder)) {
-        throw refused(address, "names a file, not a folder");
+        throw invalidAddress(address, "names a file, not a folder");
       }
       return folder.toAbsolutePath().normalize();
     } catch (InvalidPathException e) {
-      throw refused(address, "names no folder: " + e.getMessage());
+      throw invalidAddress(address, "names no folder: " + e.getMessage());
     }
   }
 
-  private static IllegalArgumentException refused(String address, String why) {
+  private static IllegalArgumentException invalidAddress(String address, String reason) {
     return new IllegalArgumentException(
-        "'" + address + "' " + why + "; an example of an address is folder:/path/to/folder");
+        "'" + address + "' " + reason + "; an example of an address is folder:/path/to/folder");
   }
 }

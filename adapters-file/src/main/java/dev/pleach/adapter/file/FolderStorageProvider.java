@@ -17,7 +17,7 @@ import java.util.List;
  * dev.pleach.port.StorageException}.
  */
 public final class FolderStorageProvider implements RemoteStorageProvider {
-  private static final List<Path> DRIVES =
+  private static final List<Path> MOUNT_ROOTS =
       List.of(
           Paths.get("/media"), Paths.get("/mnt"), Paths.get("/run/media"), Paths.get("/Volumes"));
 
@@ -31,8 +31,8 @@ public final class FolderStorageProvider implements RemoteStorageProvider {
 
   @Override
   public RemoteStorage open(String address) {
-    Folder folder = new Folder(FolderAddress.path(address), DRIVES);
+    Folder folder = new Folder(FolderAddress.parse(address), MOUNT_ROOTS);
     return new RemoteStorage(
-        "folder:" + folder, new FolderContents(folder), new FolderRecords(folder));
+        "folder:" + folder, new FolderContentStore(folder), new FolderRecordStore(folder));
   }
 }

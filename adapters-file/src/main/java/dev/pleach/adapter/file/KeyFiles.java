@@ -26,16 +26,16 @@ final class KeyFiles {
   private final Path directory;
   private final Path keys;
   private final Entropy entropy;
-  private final SecretForm form;
+  private final KeyEncoding encoding;
 
   /**
    * Creates an accessor for the key files of a data directory.
    *
-   * @param form the encoding in which keys are written; an unencrypted file is also read, and is
-   *     then rewritten in this encoding
+   * @param encoding the encoding in which keys are written; an unencrypted file is also read, and
+   *     is then rewritten in this encoding
    */
-  KeyFiles(Path directory, Entropy entropy, SecretForm form) {
-    this.form = form;
+  KeyFiles(Path directory, Entropy entropy, KeyEncoding encoding) {
+    this.encoding = encoding;
     this.directory = directory;
     this.keys = directory.resolve("keys");
     this.entropy = entropy;
@@ -47,23 +47,23 @@ final class KeyFiles {
   }
 
   private Path file(KeyRole role) {
-    return keys.resolve(role.word() + ".key");
+    return keys.resolve(role.label() + ".key");
   }
 
   /** Returns the key for a role, and creates the key first if it does not exist. */
-  byte[] readOrMake(KeyRole role) {
+  byte[] readOrCreate(KeyRole role) {
     Path file = file(role);
-    if (form == SecretForm.PLAIN && has(KeyRole.STORE)) {
+    if (encoding == KeyEncoding.PLAIN && has(KeyRole.STORE)) {
       throw new StoreException("'" + directory + "' is encrypted: its password is needed");
     }
     try {
-      makeDirectories();
-      if (!isFit(role, file)) {
-        make(role, file, false, () -> fresh(role, file));
+      createDirectories();
+      if (!isUsable(role, file)) {
+        writeKey(role, file, false, () -> generateSeed(role, file));
       }
       byte[] seed = read(role, file);
-      if (!text(role, file).form().equals(form)) {
-        make(role, file, true, () -> seed);
+      if (!formatOf(role, file).encoding().equals(encoding)) {
+        writeKey(role, file, true, () -> seed);
       }
       return seed;
     } catch (IOException e) {
@@ -77,13 +77,13 @@ final class KeyFiles {
    * any time, so a corrupt author key is replaced and causes no failure, and a copied data
    * directory gets an author key of its own.
    */
-  private boolean isFit(KeyRole role, Path file) throws IOException {
+  private boolean isUsable(KeyRole role, Path file) throws IOException {
     if (role != KeyRole.AUTHOR || !has(role)) {
       return has(role);
     }
     try {
       read(role, file);
-      return !CopyMark.of(file).isOfCopy(file);
+      return !KeyCopyDetector.of(file).isCopy(file);
     } catch (CorruptDataException e) {
       return false;
     }
@@ -92,33 +92,33 @@ final class KeyFiles {
   /** Replaces the key for a role with a newly generated key, and returns the new key. */
   byte[] replace(KeyRole role) {
     Path file = file(role);
-    return replace(role, () -> fresh(role, file));
+    return replace(role, () -> generateSeed(role, file));
   }
 
   /** Replaces the key for a role with the supplied key, and returns that key. */
   byte[] replace(KeyRole role, Supplier<byte[]> seed) {
     Path file = file(role);
     try {
-      makeDirectories();
-      make(role, file, true, seed);
+      createDirectories();
+      writeKey(role, file, true, seed);
       return read(role, file);
     } catch (IOException e) {
       throw new StoreException("key file " + file + " cannot be recreated: " + e.getMessage(), e);
     }
   }
 
-  private void makeDirectories() throws IOException {
+  private void createDirectories() throws IOException {
     Path parent = directory.toAbsolutePath().getParent();
     if (parent != null) {
       Files.createDirectories(parent);
     }
-    Private.makeDirectory(directory);
-    if (Private.makeDirectory(keys) && Private.ignoresPermissions(keys)) {
+    OwnerOnlyFiles.createDirectory(directory);
+    if (OwnerOnlyFiles.createDirectory(keys) && OwnerOnlyFiles.ignoresPermissions(keys)) {
       LOG.warn(
           "{} is on a drive without file permissions: anyone who can read the drive can read the keys",
           keys);
     }
-    Private.checkNobodyElse(keys, "700", keys);
+    OwnerOnlyFiles.requireOwnerOnly(keys, "700", keys);
   }
 
   /**
@@ -129,56 +129,56 @@ final class KeyFiles {
    * links. The process that creates a key therefore locks the temporary file, and a process that
    * acquires the lock later finds the key that already exists.
    */
-  private void make(KeyRole role, Path file, boolean isForced, Supplier<byte[]> seed)
+  private void writeKey(KeyRole role, Path file, boolean overwrite, Supplier<byte[]> seed)
       throws IOException {
-    Path beside = keys.resolve(role.word() + ".part");
+    Path tempFile = keys.resolve(role.label() + ".part");
     synchronized (
         KeyFiles.class) { // A second file lock in the same process would fail instead of waiting.
-      try (FileChannel channel = openOwn(beside)) {
+      try (FileChannel channel = openOwnerOnly(tempFile)) {
         channel.lock(); // The lock is held until the channel is closed.
-        if (!isForced && isFit(role, file)) {
-          Files.deleteIfExists(beside);
+        if (!overwrite && isUsable(role, file)) {
+          Files.deleteIfExists(tempFile);
           return;
         }
-        OwnerAcl.apply(beside); // Restrict access before the file contains the key.
-        writeAndForce(channel, new KeyText(role, form).write(seed.get()));
+        OwnerAcl.apply(tempFile); // Restrict access before the file contains the key.
+        writeAndForce(channel, new KeyFileFormat(role, encoding).write(seed.get()));
         if (role == KeyRole.AUTHOR) {
-          CopyMark.of(file)
-              .write(beside); // Record the inode before other processes can see the key.
+          KeyCopyDetector.of(file)
+              .recordInode(tempFile); // Record the inode before other processes can see the key.
         }
-        Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE);
+        Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
       }
     }
     forceDirectory(keys);
     forceDirectory(directory);
   }
 
-  private byte[] fresh(KeyRole role, Path file) {
+  private byte[] generateSeed(KeyRole role, Path file) {
     if (role == KeyRole.AUTHOR && Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
       LOG.info("{} continues with a new author key", directory);
     }
-    byte[] seed = new byte[SecretForm.SEED_BYTES];
+    byte[] seed = new byte[KeyEncoding.SEED_BYTES];
     entropy.fill(seed);
     return seed;
   }
 
-  private static FileChannel openOwn(Path file) throws IOException {
+  private static FileChannel openOwnerOnly(Path file) throws IOException {
     Set<OpenOption> options =
         Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
-    return FileChannel.open(file, options, Private.attributes(file, "rw-------"));
+    return FileChannel.open(file, options, OwnerOnlyFiles.attributes(file, "rw-------"));
   }
 
   private static void writeAndForce(FileChannel channel, byte[] bytes) throws IOException {
     channel.truncate(0); // Discard the data of an interrupted write.
-    ByteBuffer left = ByteBuffer.wrap(bytes);
-    while (left.hasRemaining()) {
-      channel.write(left);
+    ByteBuffer buffer = ByteBuffer.wrap(bytes);
+    while (buffer.hasRemaining()) {
+      channel.write(buffer);
     }
     channel.force(true);
   }
 
   private static void forceDirectory(Path directory) throws IOException {
-    if (!Private.isPosix(directory)) {
+    if (!OwnerOnlyFiles.isPosix(directory)) {
       return; // Windows cannot open a directory, and orders its renames itself.
     }
     try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
@@ -195,15 +195,15 @@ final class KeyFiles {
               + file
               + " is a symbolic link, which is not followed: replace the link with the file itself");
     }
-    KeyText text = text(role, file);
-    if (!attributes.isRegularFile() || attributes.size() != text.length()) {
-      throw refused(role, file, "its length is wrong for a key file", null);
+    KeyFileFormat format = formatOf(role, file);
+    if (!attributes.isRegularFile() || attributes.size() != format.length()) {
+      throw corruptKeyFile(role, file, "its length is wrong for a key file", null);
     }
-    Private.checkNobodyElse(file, "600", keys);
+    OwnerOnlyFiles.requireOwnerOnly(file, "600", keys);
     try {
-      return text.read(readWhole(file, text.length()));
+      return format.read(readFully(file, format.length()));
     } catch (IllegalArgumentException e) {
-      throw refused(role, file, String.valueOf(e.getMessage()), e);
+      throw corruptKeyFile(role, file, String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -211,13 +211,13 @@ final class KeyFiles {
    * Returns the format of a key file. A file that was written before the directory was encrypted is
    * recognized by its length.
    */
-  private KeyText text(KeyRole role, Path file) throws IOException {
-    KeyText plain = new KeyText(role, SecretForm.PLAIN);
+  private KeyFileFormat formatOf(KeyRole role, Path file) throws IOException {
+    KeyFileFormat plain = new KeyFileFormat(role, KeyEncoding.PLAIN);
     boolean isPlain = role != KeyRole.STORE && Files.size(file) == plain.length();
-    return isPlain ? plain : new KeyText(role, form);
+    return isPlain ? plain : new KeyFileFormat(role, encoding);
   }
 
-  private static byte[] readWhole(Path file, int length) throws IOException {
+  private static byte[] readFully(Path file, int length) throws IOException {
     ByteBuffer bytes = ByteBuffer.allocate(length);
     try (FileChannel channel =
         FileChannel.open(file, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
@@ -228,7 +228,7 @@ final class KeyFiles {
     return bytes.array();
   }
 
-  private static CorruptDataException refused(
+  private static CorruptDataException corruptKeyFile(
       KeyRole role, Path file, String reason, @Nullable Throwable cause) {
     String message =
         "key file "

@@ -11,12 +11,12 @@ enum KeyRole {
   STORE;
 
   /** Returns the name of this role as it appears in a key file. */
-  String word() {
+  String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /** Returns the associated data to which an encrypted key is bound. */
-  byte[] context() {
-    return word().getBytes(StandardCharsets.US_ASCII);
+  byte[] associatedData() {
+    return label().getBytes(StandardCharsets.US_ASCII);
   }
 }

@@ -66,7 +66,7 @@ final class OwnerAcl {
   }
 
   private static Optional<AclFileAttributeView> view(Path path) {
-    return Private.isPosix(path)
+    return OwnerOnlyFiles.isPosix(path)
         ? Optional.empty()
         : Optional.ofNullable(
             Files.getFileAttributeView(

@@ -31,34 +31,34 @@ class EncryptedKeyStoreTest {
   @TempDir private Path directory;
 
   @Test
-  void keysAreTheSame_andNoFileShowsOne() throws IOException {
+  void reopen_samePassword_returnsSameKeysAndNoFileContainsThem() throws IOException {
     FileKeyStore keys = FileKeyStore.in(directory, PASSWORD);
     SigningKey author = keys.authorKey();
     SigningKey peer = keys.peerKey();
-    FileKeyStore again = FileKeyStore.in(directory, PASSWORD);
-    assertThat(again.storeKey()).isEqualTo(keys.storeKey());
-    assertThat(again.authorKey().seed()).isEqualTo(author.seed());
-    assertThat(again.peerKey().seed()).isEqualTo(peer.seed());
-    assertNowhere(keys.storeKey().bytes());
-    assertNowhere(author.seed());
-    assertNowhere(peer.seed());
+    FileKeyStore reopened = FileKeyStore.in(directory, PASSWORD);
+    assertThat(reopened.storeKey()).isEqualTo(keys.storeKey());
+    assertThat(reopened.authorKey().seed()).isEqualTo(author.seed());
+    assertThat(reopened.peerKey().seed()).isEqualTo(peer.seed());
+    assertNotInAnyFile(keys.storeKey().bytes());
+    assertNotInAnyFile(author.seed());
+    assertNotInAnyFile(peer.seed());
   }
 
   @Test
-  void plainKeys_areEncryptedWhenAskedFor_andStay() throws IOException {
+  void plainKeys_requestedWithPassword_areEncryptedAndUnchanged() throws IOException {
     FileKeyStore plain = FileKeyStore.in(directory);
     SigningKey author = plain.authorKey();
     SigningKey peer = plain.peerKey();
     FileKeyStore encrypted = FileKeyStore.in(directory, PASSWORD);
     assertThat(encrypted.authorKey().seed()).isEqualTo(author.seed());
     assertThat(encrypted.peerKey().seed()).isEqualTo(peer.seed());
-    assertNowhere(author.seed());
-    assertNowhere(peer.seed());
+    assertNotInAnyFile(author.seed());
+    assertNotInAnyFile(peer.seed());
     assertThat(FileKeyStore.in(directory, PASSWORD).authorKey().seed()).isEqualTo(author.seed());
   }
 
   @Test
-  void wrongPassword_orNone_isRefused_andChangesNothing() throws IOException {
+  void open_wrongOrMissingPassword_throwsAndChangesNothing() throws IOException {
     assertThat(FileKeyStore.isEncrypted(directory)).isFalse();
     FileKeyStore.in(directory, PASSWORD).authorKey();
     assertThat(FileKeyStore.isEncrypted(directory)).isTrue();
@@ -73,14 +73,14 @@ class EncryptedKeyStoreTest {
   }
 
   @Test
-  void otherPassword_opensTheSameKeys_andTheFormerNoMore() {
+  void changePassword_keepsKeysAndInvalidatesOldPassword() {
     FileKeyStore keys = FileKeyStore.in(directory, PASSWORD);
     SigningKey author = keys.authorKey();
     keys.changePassword(OTHER);
     for (int i = 0; i < 2; i++) {
-      FileKeyStore again = FileKeyStore.in(directory, OTHER);
-      assertThat(again.storeKey()).isEqualTo(keys.storeKey());
-      assertThat(again.authorKey().seed()).isEqualTo(author.seed());
+      FileKeyStore reopened = FileKeyStore.in(directory, OTHER);
+      assertThat(reopened.storeKey()).isEqualTo(keys.storeKey());
+      assertThat(reopened.authorKey().seed()).isEqualTo(author.seed());
     }
     assertThatThrownBy(() -> FileKeyStore.in(directory, PASSWORD))
         .isInstanceOf(WrongPasswordException.class);
@@ -88,26 +88,26 @@ class EncryptedKeyStoreTest {
 
   /** A replacement key would leave all data permanently unreadable. */
   @Test
-  void damagedStoreKey_isRefused_andNeverReplaced() throws IOException {
+  void open_corruptStoreKey_throwsAndKeepsTheFile() throws IOException {
     StoreKey key = FileKeyStore.in(directory, PASSWORD).storeKey();
     Path file = directory.resolve("keys").resolve("store.key");
-    byte[] whole = Files.readAllBytes(file);
-    for (int at = 0; at < whole.length; at += 7) {
-      byte[] damaged = whole.clone();
-      damaged[at] ^= 1;
-      Files.write(file, damaged);
+    byte[] intact = Files.readAllBytes(file);
+    for (int at = 0; at < intact.length; at += 7) {
+      byte[] corrupt = intact.clone();
+      corrupt[at] ^= 1;
+      Files.write(file, corrupt);
       assertThatThrownBy(() -> FileKeyStore.in(directory, PASSWORD))
           .isInstanceOf(CorruptDataException.class)
           .hasMessageContaining(file.toString());
-      assertThat(Files.readAllBytes(file)).isEqualTo(damaged);
+      assertThat(Files.readAllBytes(file)).isEqualTo(corrupt);
     }
-    Files.write(file, whole);
+    Files.write(file, intact);
     assertThat(FileKeyStore.in(directory, PASSWORD).storeKey()).isEqualTo(key);
   }
 
   @Test
   @Tag("long")
-  void severalFirstStartsAtOnce_makeOneKey() {
+  void open_concurrentFirstCalls_createOneKey() {
     List<StoreKey> keys =
         Stream.generate(() -> PASSWORD)
             .limit(4)
@@ -133,7 +133,7 @@ class EncryptedKeyStoreTest {
     return contents;
   }
 
-  private void assertNowhere(byte[] secret) throws IOException {
+  private void assertNotInAnyFile(byte[] secret) throws IOException {
     assertThat(files().values())
         .isNotEmpty()
         .noneMatch(text -> text.contains(HexFormat.of().formatHex(secret)))

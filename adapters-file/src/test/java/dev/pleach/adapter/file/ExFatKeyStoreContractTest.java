@@ -12,6 +12,6 @@ import java.security.SecureRandom;
 class ExFatKeyStoreContractTest extends KeyStoreTck {
   @Override
   protected KeyStore open(Path place) {
-    return FileKeyStore.in(ExFat.on(place), new SecureRandom()::nextBytes);
+    return FileKeyStore.in(ExFatFileSystem.on(place), new SecureRandom()::nextBytes);
   }
 }

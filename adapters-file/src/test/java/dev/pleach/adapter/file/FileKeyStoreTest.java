@@ -28,13 +28,13 @@ class FileKeyStoreTest {
   private static final String SEED_HEX =
       "000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f";
 
-  @TempDir private Path place;
+  @TempDir private Path tempDir;
   private Path directory = Path.of("");
   private Path peerFile = Path.of("");
 
   @BeforeEach
-  void makeKeys() {
-    directory = place.resolve("above").resolve("data");
+  void createKeys() {
+    directory = tempDir.resolve("above").resolve("data");
     peerFile = directory.resolve("keys").resolve("peer.key");
     FileKeyStore keys = open();
     keys.peerKey();
@@ -42,21 +42,21 @@ class FileKeyStoreTest {
   }
 
   private FileKeyStore open() {
-    return FileKeyStore.in(directory, FileKeyStoreTest::count);
+    return FileKeyStore.in(directory, FileKeyStoreTest::fillAscending);
   }
 
   /**
    * Fills an array with ascending values in place of random bytes, so that a key file can be
    * compared byte by byte.
    */
-  private static void count(byte[] bytes) {
+  private static void fillAscending(byte[] bytes) {
     for (int i = 0; i < bytes.length; i++) {
       bytes[i] = (byte) i;
     }
   }
 
   @Test
-  void firstStart_makesFilesForTheOwnerOnly() throws IOException {
+  void firstStart_createsOwnerOnlyFiles() throws IOException {
     assertThat(permissions(directory)).isEqualTo("rwx------");
     assertThat(permissions(directory.resolve("keys"))).isEqualTo("rwx------");
     try (Stream<Path> files = Files.list(directory.resolve("keys"))) {
@@ -68,7 +68,7 @@ class FileKeyStoreTest {
   }
 
   @Test
-  void keyFile_isTheDocumentedLine() throws IOException {
+  void keyFile_matchesDocumentedFormat() throws IOException {
     assertThat(Files.readString(peerFile))
         .matches("pleach-key-1 ed25519 peer " + SEED_HEX + " [0-9a-f]{8}\n")
         .endsWith(" bb9927a1\n");
@@ -96,35 +96,35 @@ class FileKeyStoreTest {
 
   @Test
   void l5_links_areNotFollowed() throws IOException {
-    Path moved = Files.move(peerFile, place.resolve("moved"));
+    Path moved = Files.move(peerFile, tempDir.resolve("moved"));
     Files.createSymbolicLink(peerFile, moved);
     assertRefused(StoreException.class, "symbolic link");
     Files.delete(peerFile);
-    Files.createSymbolicLink(peerFile, place.resolve("nowhere"));
+    Files.createSymbolicLink(peerFile, tempDir.resolve("nowhere"));
     assertRefused(StoreException.class, "symbolic link");
-    assertThat(place.resolve("nowhere")).doesNotExist();
-    Path linked = Files.createSymbolicLink(place.resolve("linked"), directory);
-    assertThatThrownBy(() -> FileKeyStore.in(linked, FileKeyStoreTest::count).peerKey())
+    assertThat(tempDir.resolve("nowhere")).doesNotExist();
+    Path linked = Files.createSymbolicLink(tempDir.resolve("linked"), directory);
+    assertThatThrownBy(() -> FileKeyStore.in(linked, FileKeyStoreTest::fillAscending).peerKey())
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("symbolic link");
   }
 
   @Test
-  void everyLength_butTheRightOne_isRefused() throws IOException {
-    byte[] whole = Files.readAllBytes(peerFile);
-    for (int length = 0; length < whole.length; length++) {
-      Files.write(peerFile, Arrays.copyOf(whole, length));
+  void peerKey_wrongFileLength_throws() throws IOException {
+    byte[] intact = Files.readAllBytes(peerFile);
+    for (int length = 0; length < intact.length; length++) {
+      Files.write(peerFile, Arrays.copyOf(intact, length));
       assertRefused(CorruptDataException.class, "length");
     }
-    Files.write(peerFile, Arrays.copyOf(whole, whole.length + 1));
+    Files.write(peerFile, Arrays.copyOf(intact, intact.length + 1));
     assertRefused(CorruptDataException.class, "length");
   }
 
   @Test
-  void everyFlippedBit_isRefusedWithoutShowingTheKey() throws IOException {
-    byte[] whole = Files.readAllBytes(peerFile);
-    for (int bit = 0; bit < whole.length * 8; bit++) {
-      byte[] flipped = whole.clone();
+  void peerKey_anyFlippedBit_throwsWithoutRevealingTheKey() throws IOException {
+    byte[] intact = Files.readAllBytes(peerFile);
+    for (int bit = 0; bit < intact.length * 8; bit++) {
+      byte[] flipped = intact.clone();
       flipped[bit / 8] ^= (byte) (1 << (bit % 8));
       Files.write(peerFile, flipped);
       assertThatThrownBy(() -> open().peerKey())
@@ -150,17 +150,17 @@ class FileKeyStoreTest {
 
   /** The original and the copy must never produce the same block. */
   @Test
-  void copiedDirectory_takesAFreshAuthorKey_andKeepsItsPeerKey() throws IOException {
-    SecureRandom chance = new SecureRandom();
-    Path original = place.resolve("original");
-    KeyStore before = FileKeyStore.in(original, chance::nextBytes);
+  void copiedDirectory_getsNewAuthorKeyAndKeepsPeerKey() throws IOException {
+    SecureRandom random = new SecureRandom();
+    Path original = tempDir.resolve("original");
+    KeyStore before = FileKeyStore.in(original, random::nextBytes);
     byte[] author = before.authorKey().seed();
     byte[] peer = before.peerKey().seed();
-    assertThat(FileKeyStore.in(original, chance::nextBytes).authorKey().seed()).isEqualTo(author);
+    assertThat(FileKeyStore.in(original, random::nextBytes).authorKey().seed()).isEqualTo(author);
 
-    Path copy = place.resolve("copy");
+    Path copy = tempDir.resolve("copy");
     for (String folder : new String[] {"", "keys"}) {
-      Files.createDirectory(copy.resolve(folder), Private.attributes(place, "rwx------"));
+      Files.createDirectory(copy.resolve(folder), OwnerOnlyFiles.attributes(tempDir, "rwx------"));
     }
     try (Stream<Path> files = Files.list(original.resolve("keys"))) {
       for (Path file : files.toList()) {
@@ -173,19 +173,19 @@ class FileKeyStoreTest {
     assumeTrue(
         Files.exists(copy.resolve("keys").resolve("author.inode")),
         "copies cannot be detected on this file system");
-    byte[] fresh = FileKeyStore.in(copy, chance::nextBytes).authorKey().seed();
+    byte[] fresh = FileKeyStore.in(copy, random::nextBytes).authorKey().seed();
     assertThat(fresh).isNotEqualTo(author);
-    assertThat(FileKeyStore.in(copy, chance::nextBytes).authorKey().seed()).isEqualTo(fresh);
-    assertThat(FileKeyStore.in(copy, chance::nextBytes).peerKey().seed()).isEqualTo(peer);
-    assertThat(FileKeyStore.in(original, chance::nextBytes).authorKey().seed()).isEqualTo(author);
+    assertThat(FileKeyStore.in(copy, random::nextBytes).authorKey().seed()).isEqualTo(fresh);
+    assertThat(FileKeyStore.in(copy, random::nextBytes).peerKey().seed()).isEqualTo(peer);
+    assertThat(FileKeyStore.in(original, random::nextBytes).authorKey().seed()).isEqualTo(author);
   }
 
   @Test
-  void damagedAuthorKey_isReplacedByAFreshOne() throws IOException {
+  void authorKey_corruptFile_isReplacedWithNewKey() throws IOException {
     Path file = peerFile.resolveSibling("author.key");
-    byte[] damaged = Files.readAllBytes(file);
-    damaged[50] ^= 1;
-    for (byte[] bytes : new byte[][] {damaged, {}}) {
+    byte[] corrupt = Files.readAllBytes(file);
+    corrupt[50] ^= 1;
+    for (byte[] bytes : new byte[][] {corrupt, {}}) {
       Files.write(file, bytes);
       byte[] fresh = open().authorKey().seed();
       assertThat(open().authorKey().seed()).isEqualTo(fresh);
@@ -194,32 +194,33 @@ class FileKeyStoreTest {
   }
 
   @Test
-  void aFileStandsInTheWay_isSaid() throws IOException {
-    Path file = Files.createFile(place.resolve("file"));
-    for (Path inTheWay : new Path[] {file, file.resolve("below")}) {
-      assertThatThrownBy(() -> FileKeyStore.in(inTheWay, FileKeyStoreTest::count).peerKey())
+  void peerKey_fileInPlaceOfDirectory_throwsWithItsPath() throws IOException {
+    Path file = Files.createFile(tempDir.resolve("file"));
+    for (Path blockedPath : new Path[] {file, file.resolve("below")}) {
+      assertThatThrownBy(
+              () -> FileKeyStore.in(blockedPath, FileKeyStoreTest::fillAscending).peerKey())
           .isInstanceOf(StoreException.class)
           .hasMessageContaining(file.toString());
     }
   }
 
   @Test
-  void whatAKilledFirstStartLeft_isWrittenOver() throws IOException {
-    Path beside = peerFile.resolveSibling("peer.part");
-    byte[] whole = Files.readAllBytes(peerFile);
-    for (int length : new int[] {0, 10, whole.length, 1_000}) {
+  void peerKey_tempFileLeftByCrash_isOverwritten() throws IOException {
+    Path tempFile = peerFile.resolveSibling("peer.part");
+    byte[] intact = Files.readAllBytes(peerFile);
+    for (int length : new int[] {0, 10, intact.length, 1_000}) {
       Files.move(
           peerFile,
-          beside); // The moved file has owner-only permissions, like a real temporary file.
-      Files.write(beside, new byte[length]);
+          tempFile); // The moved file has owner-only permissions, like a real temporary file.
+      Files.write(tempFile, new byte[length]);
       assertThat(open().peerKey().seed()).isEqualTo(HexFormat.of().parseHex(SEED_HEX));
-      assertThat(Files.readAllBytes(peerFile)).isEqualTo(whole);
-      assertThat(beside).doesNotExist();
+      assertThat(Files.readAllBytes(peerFile)).isEqualTo(intact);
+      assertThat(tempFile).doesNotExist();
     }
   }
 
   @Test
-  void text_showsNoSecret() {
+  void toString_containsNoSecret() {
     assertThat(open().toString() + open().peerKey()).doesNotContain("0c0d0e0f");
   }
 

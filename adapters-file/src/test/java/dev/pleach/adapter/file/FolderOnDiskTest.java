@@ -61,28 +61,28 @@ class FolderOnDiskTest {
   }
 
   @Test
-  void aFullDisk_isNamedAndTheRestCanBeRead() {
+  void put_fullDisk_reportsFullDiskAndKeepsContentsReadable() {
     try (RemoteStorage storage = RemoteStorageProvider.openAny("folder:" + disk.resolve("a"))) {
-      List<Digest> kept = new ArrayList<>();
+      List<Digest> stored = new ArrayList<>();
       assertThatThrownBy(
               () -> {
                 for (int i = 0; i < 6; i++) {
-                  kept.add(storage.contents().put(content(i)));
+                  stored.add(storage.contents().put(content(i)));
                 }
               })
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("'" + disk.resolve("a") + "'")
           .hasMessageContaining("its disk is full");
 
-      assertThat(kept).isNotEmpty().allMatch(name -> storage.contents().get(name).isPresent());
-      storage.contents().drop(kept.get(0));
+      assertThat(stored).isNotEmpty().allMatch(name -> storage.contents().get(name).isPresent());
+      storage.contents().drop(stored.get(0));
       assertThat(storage.contents().has(storage.contents().put(content(9)), content(9).length))
           .isTrue();
     }
   }
 
   @Test
-  void aWriteProtectedDisk_canBeRead() throws Exception {
+  void readOnlyDisk_rejectsWritesAndAllowsReads() throws Exception {
     try (RemoteStorage storage = RemoteStorageProvider.openAny("folder:" + disk.resolve("a"))) {
       Digest name = storage.contents().put(content(1));
       storage.names().write("f/a", new byte[9], Optional.empty());
@@ -92,9 +92,9 @@ class FolderOnDiskTest {
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("'" + disk.resolve("a") + "' cannot be written to: ")
           .hasMessageContaining("Read-only");
-      try (RemoteStorage again = RemoteStorageProvider.openAny(storage.address())) {
-        assertThat(again.contents().get(name)).contains(content(1));
-        assertThat(again.names().list("f")).containsOnlyKeys("f/a");
+      try (RemoteStorage reopened = RemoteStorageProvider.openAny(storage.address())) {
+        assertThat(reopened.contents().get(name)).contains(content(1));
+        assertThat(reopened.names().list("f")).containsOnlyKeys("f/a");
       }
     }
   }

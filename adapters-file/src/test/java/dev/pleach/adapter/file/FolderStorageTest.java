@@ -31,14 +31,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FolderStorageTest {
   private static final byte[] CONTENT = "a hedge of hornbeam".getBytes(StandardCharsets.US_ASCII);
 
-  @TempDir Path place;
+  @TempDir Path tempDir;
   private Path root;
   private ContentStore contents;
   private NameSystem names;
 
   @BeforeEach
   void open() {
-    root = place.resolve("shared");
+    root = tempDir.resolve("shared");
     RemoteStorage storage = RemoteStorageProvider.openAny("folder:" + root);
     contents = storage.contents();
     names = storage.names();
@@ -56,7 +56,7 @@ class FolderStorageTest {
   }
 
   @Test
-  void filesLieWhereOtherProgramsFindThem() {
+  void putAndWrite_useDocumentedFileLayout() {
     String hex = contents.put(CONTENT).hex();
     names.write("devices/a-1", CONTENT, Optional.empty());
 
@@ -70,20 +70,20 @@ class FolderStorageTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"", "a hedge", "a hedge of Hornbeam", "a hedge of hornbeam and more"})
-  void contentThatIsDamaged_isNotThereUntilItIsPutAgain(String damaged) throws IOException {
+  void get_corruptContent_isEmptyUntilPutAgain(String corrupt) throws IOException {
     Digest name = contents.put(CONTENT);
     Path file = root.resolve(files().get(0));
-    Files.writeString(file, damaged);
+    Files.writeString(file, corrupt);
 
     assertThat(contents.get(name)).isEmpty();
-    assertThat(contents.has(name, CONTENT.length)).isEqualTo(damaged.length() == CONTENT.length);
+    assertThat(contents.has(name, CONTENT.length)).isEqualTo(corrupt.length() == CONTENT.length);
 
     contents.put(CONTENT);
     assertThat(contents.get(name)).contains(CONTENT);
   }
 
   @Test
-  void contentThatIsThere_isNotWrittenAgain() throws IOException {
+  void put_existingContent_doesNotRewriteTheFile() throws IOException {
     contents.put(CONTENT);
     Path file = root.resolve(files().get(0));
     FileTime before = FileTime.fromMillis(1_000_000_000_000L);
@@ -108,7 +108,7 @@ class FolderStorageTest {
         "a1 (1)",
         "a1 2"
       })
-  void copiesThatToolsMakeOfARecord_areListedReadAndDeleted(String copy) throws IOException {
+  void conflictCopyOfRecord_canBeListedReadAndDeleted(String copy) throws IOException {
     String version = names.write("f/a1", CONTENT, Optional.empty()).orElseThrow();
     Files.writeString(root.resolve("records/f").resolve(copy), "other");
 
@@ -134,16 +134,16 @@ class FolderStorageTest {
     "shared, contents, records 2, f 2, 2",
     "shared (1), contents (1), records (1), f (1), 1"
   })
-  void foldersOfOneNameThatToolsKeepApart_areReadAsOne(
-      String shared, String contentsThere, String recordsThere, String folder, int form)
+  void duplicateDirectoriesOfSyncTools_areReadAsOne(
+      String shared, String contentsName, String recordsName, String folder, int suffixIndex)
       throws IOException {
     names.write("f/a1", CONTENT, Optional.empty());
     Digest name = Digest.sha256(new byte[] {7});
-    String directory = name.hex().substring(0, 2) + List.of("", " (1)", " 2").get(form);
-    Path there = Files.createDirectories(place.resolve(shared));
-    Path content = Files.createDirectories(there.resolve(contentsThere).resolve(directory));
+    String directory = name.hex().substring(0, 2) + List.of("", " (1)", " 2").get(suffixIndex);
+    Path otherRoot = Files.createDirectories(tempDir.resolve(shared));
+    Path content = Files.createDirectories(otherRoot.resolve(contentsName).resolve(directory));
     Files.write(content.resolve(name.hex()), new byte[] {7});
-    Path records = Files.createDirectories(there.resolve(recordsThere).resolve(folder));
+    Path records = Files.createDirectories(otherRoot.resolve(recordsName).resolve(folder));
     Files.writeString(records.resolve("b1"), "theirs");
     Files.writeString(records.resolve("a1"), "other");
 
@@ -158,21 +158,21 @@ class FolderStorageTest {
   /** Emulates how Java sees files that OneDrive shares over a network. */
   @Test
   @DisabledOnOs(value = OS.WINDOWS, disabledReason = "has no /dev/null")
-  void whatIsNoRegularFile_isARecordAllTheSame() throws IOException {
+  void list_nonRegularFile_isListedAsRecord() throws IOException {
     names.write("f/a1", CONTENT, Optional.empty());
-    Path odd = Path.of("/dev/null");
-    Files.createSymbolicLink(root.resolve("records/f/b1"), odd);
+    Path specialFile = Path.of("/dev/null");
+    Files.createSymbolicLink(root.resolve("records/f/b1"), specialFile);
 
     assertThat(names.list("f")).containsOnlyKeys("f/a1", "f/b1");
   }
 
   @Test
-  void whatICloudHasTakenOffTheDevice_isNotTakenForMissing() throws IOException {
+  void fileEvictedToIcloud_isNotTreatedAsMissing() throws IOException {
     Digest name = contents.put(CONTENT);
     names.write("f/a1", CONTENT, Optional.empty());
     for (String file : files()) {
-      Path taken = root.resolve(file);
-      Files.move(taken, taken.resolveSibling("." + taken.getFileName() + ".icloud"));
+      Path evicted = root.resolve(file);
+      Files.move(evicted, evicted.resolveSibling("." + evicted.getFileName() + ".icloud"));
     }
 
     assertThat(contents.has(name, CONTENT.length)).isTrue();
@@ -201,7 +201,7 @@ class FolderStorageTest {
         ".a1.~3ab2",
         "a1.!sync"
       })
-  void filesOfSystemsAndUnfinishedOnes_areNoRecords(String file) throws IOException {
+  void list_systemAndTemporaryFiles_areIgnored(String file) throws IOException {
     names.write("f/a1", CONTENT, Optional.empty());
     Files.writeString(root.resolve("records/f").resolve(file), "x");
 
@@ -210,7 +210,7 @@ class FolderStorageTest {
   }
 
   @Test
-  void whatIsNoRecord_doesNoHarm() throws IOException {
+  void unrelatedFilesAndInvalidNames_areIgnored() throws IOException {
     names.write("f/a1", CONTENT, Optional.empty());
     Files.createDirectory(root.resolve("records/f/folder"));
     Files.write(root.resolve("records/f/photo.jpg"), new byte[NameSystem.RECORD_BYTES_MAX + 1]);
@@ -226,42 +226,42 @@ class FolderStorageTest {
   }
 
   @Test
-  void whatADeadProcessHasLeft_isRemovedOnceItIsOld() throws IOException {
+  void tempFileLeftByCrash_isDeletedOnlyWhenOld() throws IOException {
     Files.createDirectory(root);
     Path old = Files.writeString(root.resolve("~pleach-1.tmp"), "x");
     Files.setLastModifiedTime(old, FileTime.fromMillis(0));
-    Path young = Files.writeString(root.resolve("~pleach-2.tmp"), "x");
+    Path recent = Files.writeString(root.resolve("~pleach-2.tmp"), "x");
 
     contents.put(CONTENT);
 
     assertThat(old).doesNotExist();
-    assertThat(young).exists();
+    assertThat(recent).exists();
   }
 
   @Test
-  void folderWhoseParentIsMissing_isNotMade() throws IOException {
-    RemoteStorage storage = RemoteStorageProvider.openAny("folder:" + place.resolve("no/such"));
+  void put_missingParentDirectory_throwsAndCreatesNothing() throws IOException {
+    RemoteStorage storage = RemoteStorageProvider.openAny("folder:" + tempDir.resolve("no/such"));
 
     assertThatThrownBy(() -> storage.contents().put(CONTENT))
         .isInstanceOf(StorageException.class)
-        .hasMessageContaining("'" + place.resolve("no/such") + "'")
-        .hasMessageContaining("'" + place.resolve("no") + "'");
-    assertThat(place.resolve("no")).doesNotExist();
+        .hasMessageContaining("'" + tempDir.resolve("no/such") + "'")
+        .hasMessageContaining("'" + tempDir.resolve("no") + "'");
+    assertThat(tempDir.resolve("no")).doesNotExist();
 
-    Files.createDirectory(place.resolve("no"));
+    Files.createDirectory(tempDir.resolve("no"));
     assertThat(storage.contents().has(storage.contents().put(CONTENT), CONTENT.length)).isTrue();
   }
 
   @Test
-  void folderThatHasGone_doesNotBeginAnew() throws IOException {
+  void removedFolder_isNotRecreated() throws IOException {
     Digest name = contents.put(CONTENT);
-    Path away = Files.move(root, place.resolve("away"));
+    Path moved = Files.move(root, tempDir.resolve("away"));
 
     assertThatThrownBy(() -> contents.put(CONTENT)).hasMessageContaining("no longer exists");
     assertThatThrownBy(() -> contents.get(name)).isInstanceOf(StorageException.class);
     assertThatThrownBy(() -> names.list("f")).isInstanceOf(StorageException.class);
     assertThat(root).doesNotExist();
-    Files.move(away, root);
+    Files.move(moved, root);
     assertThat(contents.get(name)).contains(CONTENT);
   }
 
@@ -269,9 +269,9 @@ class FolderStorageTest {
    * The folder is still on the same disk, so a user has emptied it and no drive has been removed.
    */
   @Test
-  void folderThatSomebodyHasEmptied_isFilledAgain() throws IOException {
+  void emptiedFolder_isUsedAgain() throws IOException {
     Digest name = contents.put(CONTENT);
-    Files.move(root, place.resolve("away"));
+    Files.move(root, tempDir.resolve("away"));
     Files.createDirectory(root);
 
     assertThat(contents.get(name)).isEmpty();
@@ -281,11 +281,11 @@ class FolderStorageTest {
   }
 
   @Test
-  void whereDrivesArePluggedIn_noFolderIsMadeWithoutOne() throws IOException {
-    Path drives = Files.createDirectories(place.resolve("media/ann")).getParent();
+  void put_mountPointWithoutDrive_createsNoFolder() throws IOException {
+    Path drives = Files.createDirectories(tempDir.resolve("media/ann")).getParent();
     for (String path : List.of("ann/STICK", "ann")) {
       Path stick = drives.resolve(path);
-      FolderContents store = new FolderContents(new Folder(stick, List.of(drives)));
+      FolderContentStore store = new FolderContentStore(new Folder(stick, List.of(drives)));
       assertThatThrownBy(() -> store.put(CONTENT))
           .isInstanceOf(StorageException.class)
           .hasMessageContaining("no drive is plugged in at '" + stick + "'")
@@ -294,25 +294,26 @@ class FolderStorageTest {
     }
     Files.createDirectories(drives.resolve("ann/disk/contents"));
     Folder disk = new Folder(drives.resolve("ann/disk"), List.of(drives));
-    assertThat(new FolderRecords(disk).list("f")).isEmpty();
+    assertThat(new FolderRecordStore(disk).list("f")).isEmpty();
   }
 
   @Test
-  void addressesAsPeopleTypeThem_nameTheSameFolder() {
+  void parse_commonAddressForms_areNormalized() {
     Path home = Path.of(System.getProperty("user.home"));
-    Path here = Path.of("").toAbsolutePath();
+    Path workingDirectory = Path.of("").toAbsolutePath();
 
-    assertThat(FolderAddress.path("folder:~/notes")).isEqualTo(home.resolve("notes"));
-    assertThat(FolderAddress.path("folder:~")).isEqualTo(home);
-    assertThat(FolderAddress.path("folder:notes")).isEqualTo(here.resolve("notes"));
-    assertThat(FolderAddress.path("folder: ./notes/ ")).isEqualTo(here.resolve("notes"));
+    assertThat(FolderAddress.parse("folder:~/notes")).isEqualTo(home.resolve("notes"));
+    assertThat(FolderAddress.parse("folder:~")).isEqualTo(home);
+    assertThat(FolderAddress.parse("folder:notes")).isEqualTo(workingDirectory.resolve("notes"));
+    assertThat(FolderAddress.parse("folder: ./notes/ "))
+        .isEqualTo(workingDirectory.resolve("notes"));
     assertThat(RemoteStorageProvider.openAny("folder:" + root + "/../shared/").address())
         .isEqualTo("folder:" + root);
   }
 
   @Test
-  void addressesThatNameNoFolder_areRefused() throws IOException {
-    Path file = Files.writeString(place.resolve("file"), "x");
+  void open_invalidAddress_throws() throws IOException {
+    Path file = Files.writeString(tempDir.resolve("file"), "x");
     for (String address : List.of("folder:", "folder:  ", "folder:~bob/notes", "folder:" + file)) {
       assertThatThrownBy(() -> RemoteStorageProvider.openAny(address))
           .isInstanceOf(IllegalArgumentException.class)

@@ -28,14 +28,14 @@ class UnknownDriveTest {
   @TempDir Path folder;
 
   @BeforeEach
-  void forbid() {
-    Thread ours = Thread.currentThread();
+  void forbidFileStoreAccess() {
+    Thread testThread = Thread.currentThread();
     System.setSecurityManager(
         new SecurityManager() {
           @Override
           public void checkPermission(Permission permission) {
             if (permission.getName().equals("getFileStoreAttributes")
-                && Thread.currentThread().equals(ours)) {
+                && Thread.currentThread().equals(testThread)) {
               throw new SecurityException("getFileStore");
             }
           }
@@ -44,29 +44,29 @@ class UnknownDriveTest {
   }
 
   @AfterEach
-  void allow() {
+  void removeSecurityManager() {
     System.setSecurityManager(null);
   }
 
   @Test
-  void keys_areMadeAndKept() {
+  void keys_areCreatedAndPersisted() {
     assertThat(FileKeyStore.in(folder).authorKey().publicKey())
         .isEqualTo(FileKeyStore.in(folder).authorKey().publicKey());
   }
 
   @Test
-  void aSharedFolder_isWrittenAndRead_andNotWatched() {
+  void sharedFolder_canBeWrittenAndReadButNotWatched() {
     Folder shared = new Folder(folder.resolve("shared"), List.of(folder));
     Path file = shared.records().resolve("a/one");
 
     shared.write(file, new byte[] {1});
 
     assertThat(shared.read(file, 1)).contains(new byte[] {1});
-    assertThat(FolderWatch.begin(shared.records(), () -> {})).isEmpty();
+    assertThat(FolderWatcher.start(shared.records(), () -> {})).isEmpty();
   }
 
   @Test
-  void aSharedFolderThatHasGone_isNotMadeAgain() throws IOException {
+  void sharedFolder_removed_isNotRecreated() throws IOException {
     Folder shared = new Folder(folder.resolve("shared"), List.of());
     shared.records();
 

@@ -81,7 +81,7 @@ class GoldenTest {
       lines.add("cid = " + block.cid());
       lines.add("signature = " + HEX.formatHex(signed.signature().orElseThrow().bytes()));
     }
-    lines.add("full.bytes.length = " + greatest().length());
+    lines.add("full.encodedLength.length = " + greatest().length());
     lines.add("full.cid = " + greatest().cid());
     Goldens.assertSame("blocks.txt", lines);
   }

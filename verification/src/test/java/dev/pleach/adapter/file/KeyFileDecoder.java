@@ -12,18 +12,18 @@ public final class KeyFileDecoder {
    * bytes. A rejection must never reveal the content of the file.
    */
   public static void read(byte[] data) {
-    SecretForm encrypted = new UnderStoreKey(StoreKey.of(new byte[32]), nonce -> {});
-    for (SecretForm form : new SecretForm[] {SecretForm.PLAIN, encrypted}) {
+    KeyEncoding encrypted = new StoreKeyEncoding(StoreKey.of(new byte[32]), nonce -> {});
+    for (KeyEncoding form : new KeyEncoding[] {KeyEncoding.PLAIN, encrypted}) {
       for (KeyRole role : KeyRole.values()) {
-        read(new KeyText(role, form), data);
+        read(new KeyFileFormat(role, form), data);
       }
     }
   }
 
-  private static void read(KeyText text, byte[] data) {
+  private static void read(KeyFileFormat text, byte[] data) {
     try {
       byte[] seed = text.read(data);
-      if (text.form() == SecretForm.PLAIN && !Arrays.equals(text.write(seed), data)) {
+      if (text.encoding() == KeyEncoding.PLAIN && !Arrays.equals(text.write(seed), data)) {
         throw new AssertionError("the key file does not round-trip");
       }
     } catch (IllegalArgumentException e) {
@@ -33,6 +33,6 @@ public final class KeyFileDecoder {
 
   /** Returns a valid key file as a seed input. */
   public static byte[] seed() {
-    return new KeyText(KeyRole.PEER, SecretForm.PLAIN).write(new byte[32]);
+    return new KeyFileFormat(KeyRole.PEER, KeyEncoding.PLAIN).write(new byte[32]);
   }
 }

@@ -23,26 +23,26 @@ import java.util.regex.Pattern;
  * another tool has put in the same directory, such as {@code a/b (conflicted copy 2026-01-02)}, is
  * also a record, unless it is an internal file of that tool or of the operating system.
  */
-final class FolderRecords implements NameSystem {
-  private static final Pattern WORD = Pattern.compile("[a-z0-9-]+");
+final class FolderRecordStore implements NameSystem {
+  private static final Pattern DIRECTORY_NAME = Pattern.compile("[a-z0-9-]+");
 
   /**
    * Matches the names that operating systems, browsers and sync tools give to hidden and incomplete
    * files.
    */
-  private static final Pattern NO_RECORD =
+  private static final Pattern IGNORED_FILE =
       Pattern.compile(
           "[.~].*|.*~|.*\\.(tmp|part|partial|drivepart|crdownload|!sync)"
               + "|desktop\\.ini|thumbs\\.db|icon\r",
           Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
   /** Matches the placeholder that iCloud leaves when it evicts a file from this device. */
-  private static final Pattern IN_CLOUD_ALONE = Pattern.compile("\\.(.+)\\.icloud");
+  private static final Pattern ICLOUD_PLACEHOLDER = Pattern.compile("\\.(.+)\\.icloud");
 
   private final Folder folder;
   private volatile boolean isClosed;
 
-  FolderRecords(Folder folder) {
+  FolderRecordStore(Folder folder) {
     this.folder = folder;
   }
 
@@ -58,7 +58,8 @@ final class FolderRecords implements NameSystem {
     SortedMap<String, String> found = new TreeMap<>();
     files(name)
         .forEach(
-            (record, file) -> record(file).ifPresent(named -> found.put(record, named.version())));
+            (record, file) ->
+                readRecord(file).ifPresent(named -> found.put(record, named.version())));
     return found;
   }
 
@@ -66,9 +67,9 @@ final class FolderRecords implements NameSystem {
   private SortedMap<String, Path> files(String name) {
     Path records = records();
     SortedMap<String, Path> files = new TreeMap<>();
-    if (WORD.matcher(name).matches()) {
+    if (DIRECTORY_NAME.matcher(name).matches()) {
       int number = 1;
-      for (Path directory : folder.sameAs(records, name)) {
+      for (Path directory : folder.withDuplicates(records, name)) {
         for (Path file : filesIn(directory)) {
           String record = name + "/" + file.getFileName();
           Path first = files.putIfAbsent(record, file);
@@ -86,10 +87,10 @@ final class FolderRecords implements NameSystem {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory)) {
       for (Path file : all) {
-        Matcher evicted = IN_CLOUD_ALONE.matcher(file.getFileName().toString());
+        Matcher evicted = ICLOUD_PLACEHOLDER.matcher(file.getFileName().toString());
         if (evicted.matches()) {
           files.add(file.resolveSibling(evicted.group(1)));
-        } else if (!NO_RECORD.matcher(file.getFileName().toString()).matches()
+        } else if (!IGNORED_FILE.matcher(file.getFileName().toString()).matches()
             && !Files.isDirectory(file)) {
           files.add(file);
         }
@@ -97,12 +98,12 @@ final class FolderRecords implements NameSystem {
     } catch (NoSuchFileException | NotDirectoryException e) {
       return files;
     } catch (DirectoryIteratorException | IOException e) {
-      throw folder.failed("cannot be read", e);
+      throw folder.failure("cannot be read", e);
     }
     return files;
   }
 
-  private Optional<Named> record(Path file) {
+  private Optional<Named> readRecord(Path file) {
     return folder
         .read(file, RECORD_BYTES_MAX)
         .map(bytes -> new Named(bytes, Digest.sha256(bytes).hex()));
@@ -119,7 +120,7 @@ final class FolderRecords implements NameSystem {
 
   @Override
   public Optional<Named> read(String name) {
-    return find(name).flatMap(this::record);
+    return find(name).flatMap(this::readRecord);
   }
 
   /**
@@ -127,10 +128,10 @@ final class FolderRecords implements NameSystem {
    * process, but not a write by another process between the version check and the write.
    */
   @Override
-  public Optional<String> write(String name, byte[] bytes, Optional<String> last) {
+  public Optional<String> write(String name, byte[] bytes, Optional<String> expectedVersion) {
     NameSystem.requireWritable(name, bytes);
-    synchronized (FolderRecords.class) {
-      if (!read(name).map(Named::version).equals(last)) {
+    synchronized (FolderRecordStore.class) {
+      if (!read(name).map(Named::version).equals(expectedVersion)) {
         return Optional.empty();
       }
       folder.write(find(name).orElseGet(() -> records().resolve(name)), bytes);
@@ -144,8 +145,8 @@ final class FolderRecords implements NameSystem {
   }
 
   @Override
-  public Optional<AutoCloseable> watch(Runnable changed) {
-    return FolderWatch.begin(records(), changed);
+  public Optional<AutoCloseable> watch(Runnable onChange) {
+    return FolderWatcher.start(records(), onChange);
   }
 
   @Override

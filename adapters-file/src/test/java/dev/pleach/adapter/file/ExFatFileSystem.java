@@ -33,18 +33,18 @@ import java.util.Set;
  * Wraps the real file system to emulate an exFAT drive under Linux. Links are not supported, every
  * file has the permissions {@code rwxr-xr-x}, and permission changes are ignored.
  */
-final class ExFat extends FileSystem {
+final class ExFatFileSystem extends FileSystem {
   private final Provider provider = new Provider();
 
   /** Returns a view of a real path on the emulated drive. */
   static Path on(Path real) {
-    return new ExFat().wrap(real);
+    return new ExFatFileSystem().wrap(real);
   }
 
   private Path wrap(Path real) {
     return (Path)
         Proxy.newProxyInstance(
-            ExFat.class.getClassLoader(),
+            ExFatFileSystem.class.getClassLoader(),
             new Class<?>[] {Path.class},
             (proxy, method, arguments) -> call(real, method, arguments));
   }
@@ -150,7 +150,7 @@ final class ExFat extends FileSystem {
           ? attributes
           : type.cast(
               Proxy.newProxyInstance(
-                  ExFat.class.getClassLoader(),
+                  ExFatFileSystem.class.getClassLoader(),
                   new Class<?>[] {PosixFileAttributes.class},
                   (proxy, method, arguments) ->
                       method.getName().equals("permissions")

@@ -1,28 +1,28 @@
 package dev.pleach.adapter.file;
 
 /** Encodes the 32 bytes of a key for storage in a key file, either unencrypted or encrypted. */
-interface SecretForm {
+interface KeyEncoding {
   /** The encoding that stores the key unencrypted. */
-  SecretForm PLAIN =
-      new SecretForm() {
+  KeyEncoding PLAIN =
+      new KeyEncoding() {
         @Override
-        public String word() {
+        public String label() {
           return "ed25519";
         }
 
         @Override
-        public int bytes() {
+        public int encodedLength() {
           return SEED_BYTES;
         }
 
         @Override
-        public byte[] write(KeyRole role, byte[] seed) {
+        public byte[] encode(KeyRole role, byte[] seed) {
           return seed;
         }
 
         @Override
-        public byte[] read(KeyRole role, byte[] written) {
-          return written;
+        public byte[] decode(KeyRole role, byte[] encoded) {
+          return encoded;
         }
       };
 
@@ -30,13 +30,13 @@ interface SecretForm {
   int SEED_BYTES = 32;
 
   /** Returns the label that identifies this encoding in a key file. */
-  String word();
+  String label();
 
-  /** Returns the number of bytes that {@link #write} returns. */
-  int bytes();
+  /** Returns the number of bytes that {@link #encode} returns. */
+  int encodedLength();
 
   /** Encodes a key and returns the bytes to store in the file. */
-  byte[] write(KeyRole role, byte[] seed);
+  byte[] encode(KeyRole role, byte[] seed);
 
   /**
    * Decodes the stored bytes and returns the key.
@@ -44,5 +44,5 @@ interface SecretForm {
    * @throws IllegalArgumentException if the bytes are invalid; the message describes the problem
    *     and never includes the contents
    */
-  byte[] read(KeyRole role, byte[] written);
+  byte[] decode(KeyRole role, byte[] encoded);
 }

@@ -16,14 +16,14 @@ import java.util.Set;
  * Creates and checks files and directories that only their owner may access, on file systems that
  * support ownership.
  */
-final class Private {
-  private static final Set<PosixFilePermission> OWNERS =
+final class OwnerOnlyFiles {
+  private static final Set<PosixFilePermission> OWNER_PERMISSIONS =
       EnumSet.of(
           PosixFilePermission.OWNER_READ,
           PosixFilePermission.OWNER_WRITE,
           PosixFilePermission.OWNER_EXECUTE);
 
-  private Private() {}
+  private OwnerOnlyFiles() {}
 
   static boolean isPosix(Path path) {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
@@ -45,7 +45,7 @@ final class Private {
    * Creates a directory and returns true, or returns false if the directory already exists. A
    * symbolic link to a directory is rejected.
    */
-  static boolean makeDirectory(Path directory) throws IOException {
+  static boolean createDirectory(Path directory) throws IOException {
     try {
       Files.createDirectory(directory, attributes(directory, "rwx------"));
       OwnerAcl.apply(directory);
@@ -66,13 +66,13 @@ final class Private {
    *
    * @param directory the path itself or the directory that contains the path
    */
-  static void checkNobodyElse(Path path, String mode, Path directory) throws IOException {
+  static void requireOwnerOnly(Path path, String mode, Path directory) throws IOException {
     if (!isPosix(path)) {
       return;
     }
     Set<PosixFilePermission> permissions =
         Files.getPosixFilePermissions(path, LinkOption.NOFOLLOW_LINKS);
-    if (!OWNERS.containsAll(permissions) && !ignoresPermissions(directory)) {
+    if (!OWNER_PERMISSIONS.containsAll(permissions) && !ignoresPermissions(directory)) {
       throw new StoreException(
           String.format(
               "%s is accessible to users other than its owner (%s): run 'chmod %s %s'",
@@ -91,7 +91,7 @@ final class Private {
     Path probe =
         Files.createTempFile(directory, "probe-", ".part", attributes(directory, "rw-------"));
     try {
-      return !OWNERS.containsAll(Files.getPosixFilePermissions(probe));
+      return !OWNER_PERMISSIONS.containsAll(Files.getPosixFilePermissions(probe));
     } finally {
       Files.delete(probe);
     }

@@ -15,7 +15,8 @@ import org.bouncycastle.crypto.params.Argon2Parameters;
  * 9106 recommends. The nonce is 0, because each salt is used only once.
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are never compared.
-record UnderPassword(Path directory, byte[] password, Entropy entropy) implements SecretForm {
+record PasswordKeyEncoding(Path directory, byte[] password, Entropy entropy)
+    implements KeyEncoding {
   private static final int SALT_BYTES = 16;
   private static final int MEMORY_KIB = 1 << 16;
   private static final int PASSES = 3;
@@ -23,21 +24,21 @@ record UnderPassword(Path directory, byte[] password, Entropy entropy) implement
   private static final byte[] NONCE = new byte[SealingKey.NONCE_BYTES];
 
   @Override
-  public String word() {
+  public String label() {
     return "argon2id";
   }
 
   @Override
-  public int bytes() {
+  public int encodedLength() {
     return SALT_BYTES + SEED_BYTES + SealingKey.TAG_BYTES;
   }
 
   @Override
-  public byte[] write(KeyRole role, byte[] seed) {
+  public byte[] encode(KeyRole role, byte[] seed) {
     byte[] salt = new byte[SALT_BYTES];
     entropy.fill(salt);
-    byte[] sealed = key(salt).seal(NONCE, seed, role.context());
-    return ByteBuffer.allocate(bytes()).put(salt).put(sealed).array();
+    byte[] ciphertext = deriveKey(salt).seal(NONCE, seed, role.associatedData());
+    return ByteBuffer.allocate(encodedLength()).put(salt).put(ciphertext).array();
   }
 
   /**
@@ -45,18 +46,18 @@ record UnderPassword(Path directory, byte[] password, Entropy entropy) implement
    * password is wrong.
    */
   @Override
-  public byte[] read(KeyRole role, byte[] written) {
-    byte[] salt = Arrays.copyOf(written, SALT_BYTES);
-    byte[] sealed = Arrays.copyOfRange(written, SALT_BYTES, written.length);
-    return key(salt)
-        .open(NONCE, sealed, role.context())
+  public byte[] decode(KeyRole role, byte[] encoded) {
+    byte[] salt = Arrays.copyOf(encoded, SALT_BYTES);
+    byte[] ciphertext = Arrays.copyOfRange(encoded, SALT_BYTES, encoded.length);
+    return deriveKey(salt)
+        .open(NONCE, ciphertext, role.associatedData())
         .orElseThrow(
             () ->
                 new WrongPasswordException(
                     "this is not the password of '" + directory + "'; nothing was changed"));
   }
 
-  private SealingKey key(byte[] salt) {
+  private SealingKey deriveKey(byte[] salt) {
     Argon2BytesGenerator generator = new Argon2BytesGenerator();
     generator.init(
         new Argon2Parameters.Builder(Argon2Parameters.ARGON2_id)

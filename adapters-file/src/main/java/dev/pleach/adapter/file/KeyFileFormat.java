@@ -4,7 +4,7 @@ import dev.pleach.dag.Hex;
 import java.nio.charset.StandardCharsets;
 
 /** Encodes and parses the single line of a key file. {@link FileKeyStore} documents the layout. */
-record KeyText(KeyRole role, SecretForm form) {
+record KeyFileFormat(KeyRole role, KeyEncoding encoding) {
   private static final String VERSION = "pleach-key-1";
 
   /** The Castagnoli polynomial in reversed bit order (RFC 3720, B.4). */
@@ -12,15 +12,15 @@ record KeyText(KeyRole role, SecretForm form) {
 
   /** Returns the length of the file. */
   int length() {
-    return prefix().length() + 2 * form.bytes() + " 01234567\n".length();
+    return prefix().length() + 2 * encoding.encodedLength() + " 01234567\n".length();
   }
 
   private String prefix() {
-    return VERSION + " " + form.word() + " " + role.word() + " ";
+    return VERSION + " " + encoding.label() + " " + role.label() + " ";
   }
 
   byte[] write(byte[] seed) {
-    String text = prefix() + Hex.format(form.write(role, seed));
+    String text = prefix() + Hex.format(encoding.encode(role, seed));
     return (text + " " + checksum(text) + "\n").getBytes(StandardCharsets.US_ASCII);
   }
 
@@ -36,10 +36,10 @@ record KeyText(KeyRole role, SecretForm form) {
       throw new IllegalArgumentException("it is not a key file of version 1");
     }
     if (!line.startsWith(prefix())) {
-      throw new IllegalArgumentException("it is not the " + role.word() + " key");
+      throw new IllegalArgumentException("it is not the " + role.label() + " key");
     }
     int from = prefix().length();
-    int end = from + 2 * form.bytes();
+    int end = from + 2 * encoding.encodedLength();
     if (line.length() != length() || !line.substring(from, end).matches("[0-9a-f]*")) {
       throw new IllegalArgumentException("its length is wrong for a key file");
     }
@@ -47,14 +47,14 @@ record KeyText(KeyRole role, SecretForm form) {
     if (!line.substring(end).equals(" " + checksum(text) + "\n")) {
       throw new IllegalArgumentException("its checksum is wrong");
     }
-    return form.read(role, Hex.parse(line.substring(from, end)));
+    return encoding.decode(role, Hex.parse(line.substring(from, end)));
   }
 
   /** Computes the CRC32C of a string. Android 13 has no class for this checksum. */
   private static String checksum(String text) {
     int crc = -1;
-    for (byte one : text.getBytes(StandardCharsets.ISO_8859_1)) {
-      crc ^= one & 0xff;
+    for (byte octet : text.getBytes(StandardCharsets.ISO_8859_1)) {
+      crc ^= octet & 0xff;
       for (int bit = 0; bit < Byte.SIZE; bit++) {
         crc = crc >>> 1 ^ (crc & 1) * POLYNOMIAL;
       }

@@ -20,13 +20,13 @@ import org.slf4j.LoggerFactory;
  * FAT, network drives) or if a snapshot restores the inode number. In those cases the copy is
  * detected later, from the blocks that other peers send back.
  */
-final class CopyMark {
-  private static final Logger LOG = LoggerFactory.getLogger(CopyMark.class);
+final class KeyCopyDetector {
+  private static final Logger LOG = LoggerFactory.getLogger(KeyCopyDetector.class);
 
   /**
    * The file systems on which a file keeps the same inode number for as long as the file exists.
    */
-  private static final Set<String> LASTING =
+  private static final Set<String> STABLE_INODE_TYPES =
       Set.of(
           "ext2", "ext3", "ext4", "xfs", "btrfs", "zfs", "f2fs", "tmpfs", "overlay", "apfs", "hfs");
 
@@ -34,65 +34,66 @@ final class CopyMark {
    * The directory of app data on Android. Android does not report file system types, but this
    * directory is on ext4 or f2fs.
    */
-  private static final String OF_ANDROID_APPS = "/data";
+  private static final String ANDROID_DATA_DIRECTORY = "/data";
 
-  private final Path mark;
+  private final Path markerFile;
 
-  private CopyMark(Path mark) {
-    this.mark = mark;
+  private KeyCopyDetector(Path markerFile) {
+    this.markerFile = markerFile;
   }
 
   /** Returns the detector whose marker file is next to the given key file. */
-  static CopyMark of(Path key) {
-    return new CopyMark(key.resolveSibling("author.inode"));
+  static KeyCopyDetector of(Path key) {
+    return new KeyCopyDetector(key.resolveSibling("author.inode"));
   }
 
   /**
    * Returns true if the inode number of the file differs from the recorded number. Creates the
    * marker file if it is missing.
    */
-  boolean isOfCopy(Path file) throws IOException {
+  boolean isCopy(Path file) throws IOException {
     Optional<String> inode = inode(file);
     if (inode.isEmpty()) {
       return false;
     }
-    if (!Files.exists(mark, LinkOption.NOFOLLOW_LINKS)) {
-      writeIfPossible(file); // An earlier release created the key.
+    if (!Files.exists(markerFile, LinkOption.NOFOLLOW_LINKS)) {
+      tryRecordInode(file); // An earlier release created the key.
       return false;
     }
-    String marked = new String(Files.readAllBytes(mark), StandardCharsets.ISO_8859_1);
-    boolean isWhole =
-        marked.endsWith("\n"); // The marker file may still be in the process of being written.
-    return isWhole && !marked.strip().equals(inode.get());
+    String recordedInode = new String(Files.readAllBytes(markerFile), StandardCharsets.ISO_8859_1);
+    boolean isComplete =
+        recordedInode.endsWith(
+            "\n"); // The marker file may still be in the process of being written.
+    return isComplete && !recordedInode.strip().equals(inode.get());
   }
 
   /**
    * Writes the marker file and ignores a failure. A full or read-only disk must not prevent the use
    * of a valid key.
    */
-  private void writeIfPossible(Path file) {
+  private void tryRecordInode(Path file) {
     try {
-      write(file);
+      recordInode(file);
     } catch (IOException e) {
-      LOG.debug("{} cannot be written: {}", mark, e.getMessage());
+      LOG.debug("{} cannot be written: {}", markerFile, e.getMessage());
     }
   }
 
   /** Records the inode number of a file. The file keeps its inode number when it is renamed. */
-  void write(Path file) throws IOException {
+  void recordInode(Path file) throws IOException {
     Optional<String> inode = inode(file);
     if (inode.isPresent()) {
-      Files.write(mark, (inode.get() + "\n").getBytes(StandardCharsets.ISO_8859_1));
+      Files.write(markerFile, (inode.get() + "\n").getBytes(StandardCharsets.ISO_8859_1));
     }
   }
 
   private static Optional<String> inode(Path file) throws IOException {
-    boolean isLasting =
+    boolean hasStableInodes =
         file.getFileSystem().supportedFileAttributeViews().contains("unix")
             && Drives.of(file)
-                .map(drive -> LASTING.contains(drive.type()))
-                .orElse(file.startsWith(OF_ANDROID_APPS));
-    return isLasting
+                .map(drive -> STABLE_INODE_TYPES.contains(drive.type()))
+                .orElse(file.startsWith(ANDROID_DATA_DIRECTORY));
+    return hasStableInodes
         ? Optional.of(
             String.valueOf(Files.getAttribute(file, "unix:ino", LinkOption.NOFOLLOW_LINKS)))
         : Optional.empty();

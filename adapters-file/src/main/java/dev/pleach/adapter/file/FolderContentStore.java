@@ -13,11 +13,11 @@ import java.util.Optional;
  * Stores contents as files that are named by their digest. The content with the digest {@code
  * ab12…} is in the file {@code contents/ab/ab12…}.
  */
-final class FolderContents implements ContentStore {
+final class FolderContentStore implements ContentStore {
   private final Folder folder;
   private volatile boolean isClosed;
 
-  FolderContents(Folder folder) {
+  FolderContentStore(Folder folder) {
     this.folder = folder;
   }
 
@@ -36,8 +36,8 @@ final class FolderContents implements ContentStore {
     Path file = file(name);
     return Files.exists(file)
         ? file
-        : folder.sameAs(folder.contents(), directory(name)).stream()
-            .map(one -> one.resolve(name.hex()))
+        : folder.withDuplicates(folder.contents(), directory(name)).stream()
+            .map(candidate -> candidate.resolve(name.hex()))
             .filter(Files::exists)
             .findFirst()
             .orElse(file);
@@ -54,7 +54,7 @@ final class FolderContents implements ContentStore {
           "content must have at most " + BYTES_MAX + " bytes, got " + content.length);
     }
     Digest name = Digest.sha256(content);
-    if (!isWhole(name, find(name), content.length)) {
+    if (!isIntact(name, find(name), content.length)) {
       folder.write(file(name), content);
     }
     return name;
@@ -64,7 +64,7 @@ final class FolderContents implements ContentStore {
    * Returns true if the file has the expected length and digest. Checks the length first, because a
    * sync tool may have to download a file that it has only listed.
    */
-  private boolean isWhole(Digest name, Path file, int length) {
+  private boolean isIntact(Digest name, Path file, int length) {
     try {
       return Files.size(file) == length && Digest.sha256(Files.readAllBytes(file)).equals(name);
     } catch (IOException e) {
@@ -85,9 +85,9 @@ final class FolderContents implements ContentStore {
     try {
       return Files.size(file) == length;
     } catch (NoSuchFileException e) {
-      return Folder.isInCloudAlone(file);
+      return Folder.isEvictedToIcloud(file);
     } catch (IOException e) {
-      throw folder.failed("cannot be read", e);
+      throw folder.failure("cannot be read", e);
     }
   }
 

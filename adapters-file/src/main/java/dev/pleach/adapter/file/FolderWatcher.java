@@ -24,18 +24,18 @@ import org.slf4j.LoggerFactory;
  * Watches a folder and its direct subdirectories for changes, using operating system notifications.
  * A dedicated thread blocks until a notification arrives.
  */
-final class FolderWatch implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(FolderWatch.class);
+final class FolderWatcher implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(FolderWatcher.class);
 
   /**
    * The local file system types. On other file systems the operating system does not report every
    * change.
    */
-  private static final Set<String> LOCAL =
+  private static final Set<String> LOCAL_FILE_SYSTEMS =
       Set.of("ext2", "ext3", "ext4", "btrfs", "xfs", "f2fs", "zfs", "tmpfs", "overlay", "ntfs");
 
   /** The interval at which the watcher checks whether a deleted folder exists again. */
-  private static final long AGAIN_SECONDS = 1;
+  private static final long RETRY_SECONDS = 1;
 
   private static final WatchEvent.Kind<?>[] KINDS = {
     StandardWatchEventKinds.ENTRY_CREATE,
@@ -45,27 +45,27 @@ final class FolderWatch implements AutoCloseable {
 
   private final Path folder;
   private final WatchService service;
-  private final Runnable changed;
+  private final Runnable onChange;
 
-  private FolderWatch(Path folder, WatchService service, Runnable changed) {
+  private FolderWatcher(Path folder, WatchService service, Runnable onChange) {
     this.folder = folder;
     this.service = service;
-    this.changed = changed;
+    this.onChange = onChange;
   }
 
   /**
    * Starts watching a folder. Returns empty if the operating system does not report every change in
    * that folder.
    */
-  static Optional<AutoCloseable> begin(Path folder, Runnable changed) {
+  static Optional<AutoCloseable> start(Path folder, Runnable onChange) {
     try {
       String type = Drives.of(folder).map(FileStore::type).orElse("unknown");
       String system = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
-      if (!LOCAL.contains(type.toLowerCase(Locale.ROOT)) || system.contains("mac")) {
+      if (!LOCAL_FILE_SYSTEMS.contains(type.toLowerCase(Locale.ROOT)) || system.contains("mac")) {
         return Optional.empty(); // On macOS the JDK polls, which the caller can do equally well.
       }
-      FolderWatch watch =
-          new FolderWatch(folder, folder.getFileSystem().newWatchService(), changed);
+      FolderWatcher watch =
+          new FolderWatcher(folder, folder.getFileSystem().newWatchService(), onChange);
       watch.register();
       Thread thread = new Thread(watch::run, "pleach-folder");
       thread.setDaemon(true);
@@ -80,20 +80,20 @@ final class FolderWatch implements AutoCloseable {
   /** Registers the folder and its subdirectories. Registering a directory again has no effect. */
   private void register() throws IOException {
     folder.register(service, KINDS);
-    try (DirectoryStream<Path> all = Files.newDirectoryStream(folder)) {
-      for (Path one : all) {
-        if (Files.isDirectory(one)) {
-          registerIfThere(one);
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder)) {
+      for (Path entry : entries) {
+        if (Files.isDirectory(entry)) {
+          registerIfExists(entry);
         }
       }
     }
   }
 
-  private void registerIfThere(Path one) throws IOException {
+  private void registerIfExists(Path entry) throws IOException {
     try {
-      one.register(service, KINDS);
+      entry.register(service, KINDS);
     } catch (NoSuchFileException | NotDirectoryException e) {
-      LOG.debug("'{}' no longer exists", one);
+      LOG.debug("'{}' no longer exists", entry);
     }
   }
 
@@ -101,15 +101,15 @@ final class FolderWatch implements AutoCloseable {
     boolean isWatched = true;
     try {
       while (true) {
-        WatchKey key = isWatched ? service.take() : service.poll(AGAIN_SECONDS, TimeUnit.SECONDS);
+        WatchKey key = isWatched ? service.take() : service.poll(RETRY_SECONDS, TimeUnit.SECONDS);
         if (key != null) {
           key.pollEvents();
           key.reset();
         }
         boolean wasWatched = isWatched;
-        isWatched = isRegistered();
+        isWatched = tryRegister();
         if (isWatched || wasWatched) {
-          changed.run(); // The listener reads the folder and discovers any problem itself.
+          onChange.run(); // The listener reads the folder and discovers any problem itself.
         }
       }
     } catch (ClosedWatchServiceException e) {
@@ -124,7 +124,7 @@ final class FolderWatch implements AutoCloseable {
    * system drops the registration of a deleted folder and does not restore it when the folder is
    * recreated.
    */
-  private boolean isRegistered() {
+  private boolean tryRegister() {
     try {
       register();
       return true;
