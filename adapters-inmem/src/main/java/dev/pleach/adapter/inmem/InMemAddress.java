@@ -8,11 +8,11 @@ import java.util.regex.Pattern;
 
 /** An address of the in-memory network: {@code /memory/NUMBER/p2p/PEER-ID}. */
 record InMemAddress(long number, PeerId peer) {
-  private static final Pattern FORM =
+  private static final Pattern FORMAT =
       Pattern.compile("/memory/([0-9]{1,18})/p2p/([A-Za-z0-9]{1,64})");
 
   static Optional<InMemAddress> parse(PeerAddress address) {
-    Matcher matcher = FORM.matcher(address.text());
+    Matcher matcher = FORMAT.matcher(address.text());
     if (!matcher.matches()) {
       return Optional.empty();
     }

@@ -43,17 +43,17 @@ public final class InMemNetwork {
   private final Executor executor;
   private final Map<Long, InMemTransport> transports = new HashMap<>();
   private final Map<Pair, Link> links = new HashMap<>();
-  private final Set<Pair> cuts = new HashSet<>();
-  private long numbered;
+  private final Set<Pair> partitions = new HashSet<>();
+  private long lastAddressNumber;
 
-  private final InMemMeetings meetings;
-  private final InMemBroadcasts broadcasts;
+  private final InMemDiscovery discovery;
+  private final InMemPubSub pubSub;
 
-  private InMemNetwork(Executor given) {
-    Executor executor = SerialScheduler.whileItLasts(given);
+  private InMemNetwork(Executor callbackExecutor) {
+    Executor executor = SerialScheduler.ignoringRejections(callbackExecutor);
     this.executor = executor;
-    this.meetings = new InMemMeetings(executor);
-    this.broadcasts = new InMemBroadcasts(this, executor);
+    this.discovery = new InMemDiscovery(executor);
+    this.pubSub = new InMemPubSub(this, executor);
   }
 
   /** Returns an empty network whose callbacks run on the common pool of the JDK. */
@@ -83,8 +83,8 @@ public final class InMemNetwork {
 
   /** Returns a new transport for a peer. The transport can be dialled once it is started. */
   public synchronized Transport transport(PeerId self) {
-    numbered++;
-    return new InMemTransport(this, executor, self, numbered);
+    lastAddressNumber++;
+    return new InMemTransport(this, executor, self, lastAddressNumber);
   }
 
   /**
@@ -95,34 +95,34 @@ public final class InMemNetwork {
     Pair pair = Pair.of(one, other);
     Optional<Link> link;
     synchronized (this) {
-      cuts.add(pair);
+      partitions.add(pair);
       link = Optional.ofNullable(links.get(pair));
     }
-    link.ifPresent(broken -> broken.breakOff("the network is partitioned"));
+    link.ifPresent(broken -> broken.abort("the network is partitioned"));
   }
 
   /** Heals the partition between two peers, so that they can connect again. */
   public synchronized void mend(PeerId one, PeerId other) {
-    cuts.remove(Pair.of(one, other));
+    partitions.remove(Pair.of(one, other));
   }
 
   /** Enables or disables topic-based peer discovery. Existing connections are not affected. */
   public void letMeet(boolean isAllowed) {
-    meetings.open(isAllowed);
+    discovery.setEnabled(isAllowed);
   }
 
-  InMemMeetings meetings() {
-    return meetings;
+  InMemDiscovery discovery() {
+    return discovery;
   }
 
-  InMemBroadcasts broadcasts() {
-    return broadcasts;
+  InMemPubSub pubSub() {
+    return pubSub;
   }
 
   /** Returns the transports to which a transport has a link. */
-  synchronized List<InMemTransport> linked(InMemTransport transport) {
+  synchronized List<InMemTransport> linkedTransports(InMemTransport transport) {
     return links.values().stream()
-        .filter(link -> link.joins(transport))
+        .filter(link -> link.hasEndpoint(transport))
         .map(link -> link.other(transport))
         .toList();
   }
@@ -140,7 +140,7 @@ public final class InMemNetwork {
   /** Removes a transport and returns its links, which the caller must close. */
   synchronized List<Link> unregister(InMemTransport transport) {
     transports.remove(transport.number(), transport);
-    return links.values().stream().filter(link -> link.joins(transport)).toList();
+    return links.values().stream().filter(link -> link.hasEndpoint(transport)).toList();
   }
 
   /**
@@ -161,13 +161,13 @@ public final class InMemNetwork {
       throw new TransportException(address + " is our own address");
     }
     Pair pair = Pair.of(from.self(), target.self());
-    if (cuts.contains(pair)) {
+    if (partitions.contains(pair)) {
       throw new TransportException("a network partition blocks the connection to " + address);
     }
     return links.computeIfAbsent(pair, p -> Link.open(this, from, target));
   }
 
-  synchronized void forget(Link link) {
+  synchronized void removeLink(Link link) {
     links.values().remove(link);
   }
 

@@ -100,11 +100,11 @@ public final class InMemStorage {
     }
 
     @Override
-    public Optional<String> write(String name, byte[] bytes, Optional<String> last) {
+    public Optional<String> write(String name, byte[] bytes, Optional<String> expectedVersion) {
       requireOpen();
       NameSystem.requireWritable(name, bytes);
       synchronized (records) {
-        if (!Optional.ofNullable(records.get(name)).map(Names::version).equals(last)) {
+        if (!Optional.ofNullable(records.get(name)).map(Names::version).equals(expectedVersion)) {
           return Optional.empty();
         }
         records.put(name, bytes.clone());

@@ -47,9 +47,9 @@ public final class InMemStore implements Store {
   @Override
   public synchronized CommitResult commit(Batch batch) {
     checkOpen();
-    Tables now = tables;
+    Tables current = tables;
     for (HeadMove move : batch.headMoves()) {
-      Frontier actual = now.heads(move.document());
+      Frontier actual = current.heads(move.document());
       if (!actual.equals(move.expected())) {
         return new CommitResult.HeadsMoved(move.document(), actual);
       }
@@ -57,7 +57,7 @@ public final class InMemStore implements Store {
     for (SignedBlock block : batch.blocks()) {
       blocks.merge(block.block().cid(), block, InMemStore::keepSignature);
     }
-    tables = now.with(batch);
+    tables = current.with(batch);
     batch
         .dropped()
         .forEach(

@@ -33,7 +33,7 @@ final class InMemTransport implements Transport {
    * One serial executor per remote peer. The executor is retained across reconnects, so that {@code
    * closed} is reported before the next {@code connected}.
    */
-  private final Map<PeerId, Lane> lanes = new ConcurrentHashMap<>();
+  private final Map<PeerId, Lane> serialExecutors = new ConcurrentHashMap<>();
 
   private volatile boolean closed;
 
@@ -53,8 +53,8 @@ final class InMemTransport implements Transport {
   }
 
   @Override
-  public void start(TransportListener heard) {
-    if (!listener.compareAndSet(null, heard)) {
+  public void start(TransportListener callbacks) {
+    if (!listener.compareAndSet(null, callbacks)) {
       throw new IllegalStateException("the transport of " + self() + " is already started");
     }
     network.register(this);
@@ -65,15 +65,15 @@ final class InMemTransport implements Transport {
    * listener is set.
    */
   TransportListener listener() {
-    TransportListener heard = listener.get();
-    if (heard == null) {
+    TransportListener callbacks = listener.get();
+    if (callbacks == null) {
       throw new IllegalStateException("the transport of " + self() + " was not started");
     }
-    return heard;
+    return callbacks;
   }
 
-  Lane lane(PeerId remote) {
-    return lanes.computeIfAbsent(
+  Lane serialExecutorFor(PeerId remote) {
+    return serialExecutors.computeIfAbsent(
         remote,
         peer ->
             new Lane(executor, e -> LOG.error("a listener of {} at {} failed", peer, self(), e)));
@@ -102,7 +102,7 @@ final class InMemTransport implements Transport {
       PeerId remote = target.get().peer();
       network.link(this, target.get());
       CompletableFuture<PeerId> dialled = new CompletableFuture<>();
-      lane(remote)
+      serialExecutorFor(remote)
           .run(
               () ->
                   dialled.complete(
@@ -115,12 +115,12 @@ final class InMemTransport implements Transport {
 
   @Override
   public Optional<PeerDiscovery> discovery() {
-    return Optional.of((topic, heard) -> network.meetings().join(this, topic, heard));
+    return Optional.of((topic, callbacks) -> network.discovery().join(this, topic, callbacks));
   }
 
   @Override
   public Optional<Broadcaster> broadcaster() {
-    return Optional.of(network.broadcasts().of(this));
+    return Optional.of(network.pubSub().broadcasterFor(this));
   }
 
   private static CompletionStage<PeerId> failed(String reason) {
@@ -130,8 +130,8 @@ final class InMemTransport implements Transport {
   @Override
   public void close() {
     closed = true;
-    network.meetings().leave(this);
-    network.broadcasts().leave(this);
+    network.discovery().leave(this);
+    network.pubSub().leave(this);
     network.unregister(this).forEach(link -> link.end(this).close("the transport is closing"));
   }
 }

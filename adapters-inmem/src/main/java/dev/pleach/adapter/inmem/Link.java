@@ -29,13 +29,13 @@ final class Link {
   static Link open(InMemNetwork network, InMemTransport dialler, InMemTransport acceptor) {
     Link link = new Link(network, dialler, acceptor);
     synchronized (link) {
-      link.acceptorEnd.report();
-      link.diallerEnd.report();
+      link.acceptorEnd.reportConnected();
+      link.diallerEnd.reportConnected();
     }
     return link;
   }
 
-  boolean joins(InMemTransport transport) {
+  boolean hasEndpoint(InMemTransport transport) {
     return transport == dialler || transport == acceptor;
   }
 
@@ -57,9 +57,9 @@ final class Link {
   }
 
   /** Closes the connection and reports the reason to both ends. */
-  synchronized void breakOff(String reason) {
+  synchronized void abort(String reason) {
     if (isOpen) {
-      shut();
+      markClosed();
       diallerEnd.reportClosed(reason);
       acceptorEnd.reportClosed(reason);
     }
@@ -68,17 +68,17 @@ final class Link {
   /** Closes the connection at the request of one end. That end receives no further frames. */
   synchronized void closeFrom(LinkEnd end, String reason) {
     if (isOpen) {
-      shut();
-      end.deafen();
+      markClosed();
+      end.stopDelivery();
       end.reportClosed(reason);
       otherEnd(end).reportClosed("closed by the other end");
     }
   }
 
-  private void shut() {
+  private void markClosed() {
     isOpen = false;
-    diallerEnd.dropWaiting();
-    acceptorEnd.dropWaiting();
-    network.forget(this);
+    diallerEnd.clearSendQueue();
+    acceptorEnd.clearSendQueue();
+    network.removeLink(this);
   }
 }

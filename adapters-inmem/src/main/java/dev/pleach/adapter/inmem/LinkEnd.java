@@ -23,7 +23,7 @@ import java.util.Queue;
 final class LinkEnd implements Connection {
   private static final int FRAME_BYTES_MAX = 65_536;
 
-  private static final ConnectionListener NOBODY =
+  private static final ConnectionListener NO_OP_LISTENER =
       new ConnectionListener() {
         @Override
         public void frame(byte[] frame) {}
@@ -39,23 +39,23 @@ final class LinkEnd implements Connection {
   private final InMemTransport transport;
   private final PeerId remote;
   private final boolean isDialler;
-  private final Lane lane;
-  private final Queue<byte[]> waiting = new ArrayDeque<>();
-  private int waitingBytes;
-  private int underWayBytes;
-  private volatile boolean isDeaf;
-  private ConnectionListener listener = NOBODY;
+  private final Lane serialExecutor;
+  private final Queue<byte[]> sendQueue = new ArrayDeque<>();
+  private int queuedBytes;
+  private int inFlightBytes;
+  private volatile boolean isDeliveryStopped;
+  private ConnectionListener listener = NO_OP_LISTENER;
 
   LinkEnd(Link link, InMemTransport transport, PeerId remote, boolean isDialler) {
     this.link = link;
     this.transport = transport;
     this.remote = remote;
     this.isDialler = isDialler;
-    this.lane = transport.lane(remote);
+    this.serialExecutor = transport.serialExecutorFor(remote);
   }
 
-  void report() {
-    lane.run(
+  void reportConnected() {
+    serialExecutor.run(
         () -> {
           try {
             listener = transport.listener().connected(this);
@@ -67,21 +67,21 @@ final class LinkEnd implements Connection {
   }
 
   void reportClosed(String reason) {
-    lane.run(
+    serialExecutor.run(
         () -> {
           ConnectionListener last = listener;
-          listener = NOBODY;
+          listener = NO_OP_LISTENER;
           last.closed(reason);
         });
   }
 
-  void deafen() {
-    isDeaf = true;
+  void stopDelivery() {
+    isDeliveryStopped = true;
   }
 
-  void dropWaiting() {
-    waiting.clear();
-    waitingBytes = 0;
+  void clearSendQueue() {
+    sendQueue.clear();
+    queuedBytes = 0;
   }
 
   @Override
@@ -114,30 +114,29 @@ final class LinkEnd implements Connection {
       if (!link.isOpen()) {
         return false;
       }
-      waiting.add(frame);
-      waitingBytes += frame.length;
-      pump();
-      if (waitingBytes > InMemNetwork.WAITING_BYTES_MAX) {
-        link.breakOff(
-            "more than " + InMemNetwork.WAITING_BYTES_MAX + " bytes are waiting to be sent");
+      sendQueue.add(frame);
+      queuedBytes += frame.length;
+      flushSendQueue();
+      if (queuedBytes > InMemNetwork.WAITING_BYTES_MAX) {
+        link.abort("more than " + InMemNetwork.WAITING_BYTES_MAX + " bytes are waiting to be sent");
       }
-      return waiting.isEmpty() && link.isOpen();
+      return sendQueue.isEmpty() && link.isOpen();
     }
   }
 
-  private void pump() {
+  private void flushSendQueue() {
     LinkEnd other = link.otherEnd(this);
-    while (!waiting.isEmpty()
-        && underWayBytes + waiting.element().length <= InMemNetwork.WINDOW_BYTES) {
-      byte[] frame = waiting.remove();
-      waitingBytes -= frame.length;
-      underWayBytes += frame.length;
-      other.lane.run(() -> other.deliver(frame));
+    while (!sendQueue.isEmpty()
+        && inFlightBytes + sendQueue.element().length <= InMemNetwork.WINDOW_BYTES) {
+      byte[] frame = sendQueue.remove();
+      queuedBytes -= frame.length;
+      inFlightBytes += frame.length;
+      other.serialExecutor.run(() -> other.deliver(frame));
     }
   }
 
   private void deliver(byte[] frame) {
-    if (!isDeaf) {
+    if (!isDeliveryStopped) {
       listener.frame(frame);
     }
   }
@@ -152,20 +151,20 @@ final class LinkEnd implements Connection {
   }
 
   private void credit(int frameBytes) {
-    if (frameBytes < 0 || frameBytes > underWayBytes) {
+    if (frameBytes < 0 || frameBytes > inFlightBytes) {
       throw new IllegalArgumentException(
-          "consumed " + frameBytes + " bytes, but only " + underWayBytes + " were received");
+          "consumed " + frameBytes + " bytes, but only " + inFlightBytes + " were received");
     }
-    boolean wasBlocked = !waiting.isEmpty();
-    underWayBytes -= frameBytes;
-    pump();
-    if (wasBlocked && waiting.isEmpty()) {
-      lane.run(this::reportWritable);
+    boolean wasBlocked = !sendQueue.isEmpty();
+    inFlightBytes -= frameBytes;
+    flushSendQueue();
+    if (wasBlocked && sendQueue.isEmpty()) {
+      serialExecutor.run(this::reportWritable);
     }
   }
 
   private void reportWritable() {
-    if (!isDeaf) {
+    if (!isDeliveryStopped) {
       listener.writable();
     }
   }

@@ -25,7 +25,7 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SerialScheduler.class);
 
   private final ScheduledExecutorService executor;
-  private final Lane lane;
+  private final Lane serialExecutor;
 
   /** The lock that is held while a task runs. */
   private final ReentrantLock running = new ReentrantLock();
@@ -35,14 +35,14 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
   private SerialScheduler(
       ScheduledExecutorService executor, Consumer<? super Throwable> onFailure) {
     this.executor = executor;
-    this.lane = new Lane(whileItLasts(executor), onFailure::accept);
+    this.serialExecutor = new Lane(ignoringRejections(executor), onFailure::accept);
   }
 
   /**
    * Returns an executor that delegates to the given executor, and silently drops tasks once that
    * executor has shut down.
    */
-  static Executor whileItLasts(Executor executor) {
+  static Executor ignoringRejections(Executor executor) {
     return task -> {
       try {
         executor.execute(task);
@@ -69,7 +69,7 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
 
   @Override
   public void run(Runnable task) {
-    lane.run(
+    serialExecutor.run(
         () -> {
           running.lock();
           try {
@@ -84,10 +84,10 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
 
   @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
-    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicBoolean isDone = new AtomicBoolean();
     Runnable once =
         () -> {
-          if (isOver.compareAndSet(false, true)) {
+          if (isDone.compareAndSet(false, true)) {
             task.run();
           }
         };
@@ -97,7 +97,7 @@ public final class SerialScheduler implements Scheduler, AutoCloseable {
     try {
       Future<?> timer = executor.schedule(() -> run(once), nanos, TimeUnit.NANOSECONDS);
       return () -> {
-        isOver.set(true);
+        isDone.set(true);
         timer.cancel(false);
       };
     } catch (RejectedExecutionException e) {

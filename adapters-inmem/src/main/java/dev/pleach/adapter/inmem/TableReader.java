@@ -16,17 +16,17 @@ import java.util.function.Supplier;
  * Implements the read interfaces of a store on top of {@link Tables}. Each call fetches the current
  * tables once.
  */
-record TableReader(Supplier<Tables> now) {
+record TableReader(Supplier<Tables> currentTables) {
   HeadStore heads() {
-    return new Heads(now);
+    return new Heads(currentTables);
   }
 
   IndexStore indexes() {
-    return new Indexes(now);
+    return new Indexes(currentTables);
   }
 
   StateStore states() {
-    return new States(now);
+    return new States(currentTables);
   }
 
   private static boolean startsWith(byte[] key, byte[] prefix) {
@@ -34,15 +34,16 @@ record TableReader(Supplier<Tables> now) {
         && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
   }
 
-  private record Heads(Supplier<Tables> now) implements HeadStore {
+  private record Heads(Supplier<Tables> currentTables) implements HeadStore {
     @Override
     public Frontier heads(DocumentId document) {
-      return now.get().heads(document);
+      return currentTables.get().heads(document);
     }
 
     @Override
     public void forEach(BiConsumer<? super DocumentId, ? super Frontier> visitor) {
-      now.get()
+      currentTables
+          .get()
           .heads()
           .forEachFrom(
               new byte[0],
@@ -53,10 +54,10 @@ record TableReader(Supplier<Tables> now) {
     }
   }
 
-  private record Indexes(Supplier<Tables> now) implements IndexStore {
+  private record Indexes(Supplier<Tables> currentTables) implements IndexStore {
     @Override
     public Optional<byte[]> get(String index, byte[] key) {
-      return now.get().index(index).get(key).map(byte[]::clone);
+      return currentTables.get().index(index).get(key).map(byte[]::clone);
     }
 
     @Override
@@ -66,7 +67,8 @@ record TableReader(Supplier<Tables> now) {
         byte[] from,
         BiPredicate<? super byte[], ? super byte[]> visitor) {
       byte[] first = Arrays.compareUnsigned(prefix, from) > 0 ? prefix : from;
-      now.get()
+      currentTables
+          .get()
           .index(index)
           .forEachFrom(
               first,
@@ -76,22 +78,24 @@ record TableReader(Supplier<Tables> now) {
     @Override
     public void scanDown(
         String index, byte[] before, BiPredicate<? super byte[], ? super byte[]> visitor) {
-      now.get()
+      currentTables
+          .get()
           .index(index)
           .forEachBelow(before, (key, value) -> visitor.test(key.clone(), value.clone()));
     }
   }
 
-  private record States(Supplier<Tables> now) implements StateStore {
+  private record States(Supplier<Tables> currentTables) implements StateStore {
     @Override
     public Optional<byte[]> get(String name) {
-      return now.get().states().get(Tables.stateKey(name)).map(byte[]::clone);
+      return currentTables.get().states().get(Tables.stateKey(name)).map(byte[]::clone);
     }
 
     @Override
     public void forEach(String prefix, BiConsumer<? super String, ? super byte[]> visitor) {
       byte[] first = Tables.stateKey(prefix);
-      now.get()
+      currentTables
+          .get()
           .states()
           .forEachFrom(
               first,

@@ -18,17 +18,18 @@ import java.util.Map;
  * @param states the state records, keyed by the UTF-8 bytes of their name
  */
 record Tables(
-    SortedBytes<Frontier> heads,
-    Map<String, SortedBytes<byte[]>> indexes,
-    SortedBytes<byte[]> states) {
-  static final Tables EMPTY = new Tables(SortedBytes.empty(), Map.of(), SortedBytes.empty());
+    PersistentSortedMap<Frontier> heads,
+    Map<String, PersistentSortedMap<byte[]>> indexes,
+    PersistentSortedMap<byte[]> states) {
+  static final Tables EMPTY =
+      new Tables(PersistentSortedMap.empty(), Map.of(), PersistentSortedMap.empty());
 
   Frontier heads(DocumentId document) {
     return heads.get(document.bytes()).orElse(Frontier.EMPTY);
   }
 
-  SortedBytes<byte[]> index(String name) {
-    return indexes.getOrDefault(name, SortedBytes.empty());
+  PersistentSortedMap<byte[]> index(String name) {
+    return indexes.getOrDefault(name, PersistentSortedMap.empty());
   }
 
   static byte[] stateKey(String name) {
@@ -43,8 +44,8 @@ record Tables(
     return new Tables(withHeads(batch), withIndexes(batch), withStates(batch));
   }
 
-  private SortedBytes<Frontier> withHeads(Batch batch) {
-    SortedBytes<Frontier> next = heads;
+  private PersistentSortedMap<Frontier> withHeads(Batch batch) {
+    PersistentSortedMap<Frontier> next = heads;
     for (HeadMove move : batch.headMoves()) {
       byte[] key = move.document().bytes();
       next = move.next().isEmpty() ? next.without(key) : next.with(key, move.next());
@@ -52,13 +53,14 @@ record Tables(
     return next;
   }
 
-  private Map<String, SortedBytes<byte[]>> withIndexes(Batch batch) {
+  private Map<String, PersistentSortedMap<byte[]>> withIndexes(Batch batch) {
     if (batch.indexRows().isEmpty()) {
       return indexes;
     }
-    Map<String, SortedBytes<byte[]>> next = new HashMap<>(indexes);
+    Map<String, PersistentSortedMap<byte[]>> next = new HashMap<>(indexes);
     for (IndexRow row : batch.indexRows()) {
-      SortedBytes<byte[]> rows = next.getOrDefault(row.index(), SortedBytes.empty());
+      PersistentSortedMap<byte[]> rows =
+          next.getOrDefault(row.index(), PersistentSortedMap.empty());
       byte[] key = row.key().clone();
       next.put(
           row.index(),
@@ -69,8 +71,8 @@ record Tables(
     return Map.copyOf(next);
   }
 
-  private SortedBytes<byte[]> withStates(Batch batch) {
-    SortedBytes<byte[]> next = states;
+  private PersistentSortedMap<byte[]> withStates(Batch batch) {
+    PersistentSortedMap<byte[]> next = states;
     for (StateRecord record : batch.states()) {
       byte[] key = stateKey(record.name());
       next =

@@ -39,7 +39,7 @@ class InMemNetworkTest {
   }
 
   @Test
-  void send_receiverDoesNotConsume_holdsOneWindow() {
+  void send_receiverDoesNotConsume_deliversOneWindow() {
     Connection connection = connect();
     boolean writable = true;
     int sent = 0;
@@ -49,55 +49,55 @@ class InMemNetworkTest {
       drain();
     }
     assertThat(sent).isEqualTo(5);
-    assertThat(bob.heard).hasSize(4).allMatch(event -> event.equals("frame 65536"));
+    assertThat(bob.events).hasSize(4).allMatch(event -> event.equals("frame 65536"));
     bob.connections.get(0).consumed(65_536);
     drain();
-    assertThat(alice.heard).containsExactly("writable");
-    assertThat(bob.heard).hasSize(5);
+    assertThat(alice.events).containsExactly("writable");
+    assertThat(bob.events).hasSize(5);
   }
 
   @Test
-  void send_signalIgnored_isCutOffAtTheBound() {
+  void send_backPressureIgnored_disconnectsAtTheLimit() {
     Connection connection = connect();
     int frames = (InMemNetwork.WINDOW_BYTES + InMemNetwork.WAITING_BYTES_MAX) / 65_536;
     for (int i = 0; i < frames; i++) {
       connection.send(new byte[65_536]);
     }
     drain();
-    assertThat(alice.heard).isEmpty();
+    assertThat(alice.events).isEmpty();
     connection.send(new byte[1]);
     drain();
-    assertThat(alice.heard)
+    assertThat(alice.events)
         .containsExactly("closed more than 1048576 bytes are waiting to be sent");
   }
 
   @Test
-  void cut_endsTheConnectionAndFailsDialsUntilMended() {
+  void cut_closesConnectionAndFailsDialsUntilHealed() {
     connect();
     network.cut(bob.id, alice.id);
     drain();
-    assertThat(alice.heard).containsExactly("closed the network is partitioned");
-    assertThat(bob.heard).containsExactly("closed the network is partitioned");
+    assertThat(alice.events).containsExactly("closed the network is partitioned");
+    assertThat(bob.events).containsExactly("closed the network is partitioned");
     assertThat(alice.dial(bob).toCompletableFuture()).isCompletedExceptionally();
     network.mend(alice.id, bob.id);
-    var again = alice.dial(bob);
+    var redial = alice.dial(bob);
     drain();
-    assertThat(again.toCompletableFuture()).isCompletedWithValue(bob.id);
+    assertThat(redial.toCompletableFuture()).isCompletedWithValue(bob.id);
   }
 
   @Test
-  void reconnect_beforeTheEndWasHeard_closedComesFirst() {
+  void reconnect_beforeCloseIsReported_reportsCloseFirst() {
     connect().close("done");
     alice.dial(bob);
     drain();
-    assertThat(bob.heard).containsExactly("closed closed by the other end", "connected");
+    assertThat(bob.events).containsExactly("closed closed by the other end", "connected");
   }
 
   private Connection connect() {
     alice.dial(bob);
     drain();
-    alice.heard.clear();
-    bob.heard.clear();
+    alice.events.clear();
+    bob.events.clear();
     return alice.connections.get(0);
   }
 
@@ -112,7 +112,7 @@ class InMemNetworkTest {
     final PeerId id;
     final Transport transport;
     final List<Connection> connections = new ArrayList<>();
-    final List<String> heard = new ArrayList<>();
+    final List<String> events = new ArrayList<>();
 
     Peer(int number) {
       byte[] seed = new byte[32];
@@ -122,7 +122,7 @@ class InMemNetworkTest {
       transport.start(
           connection -> {
             connections.add(connection);
-            heard.add("connected");
+            events.add("connected");
             return listener();
           });
     }
@@ -135,17 +135,17 @@ class InMemNetworkTest {
       return new ConnectionListener() {
         @Override
         public void frame(byte[] frame) {
-          heard.add("frame " + frame.length);
+          events.add("frame " + frame.length);
         }
 
         @Override
         public void writable() {
-          heard.add("writable");
+          events.add("writable");
         }
 
         @Override
         public void closed(String reason) {
-          heard.add("closed " + reason);
+          events.add("closed " + reason);
         }
       };
     }

@@ -21,8 +21,8 @@ class LinkRaceTest {
       EnumSet.of(Thread.State.BLOCKED, Thread.State.TERMINATED);
 
   /** Runs a task on a new thread, and returns once that thread has blocked or finished. */
-  private static void runAhead(Runnable turn) {
-    Thread thread = new Thread(turn, "turn");
+  private static void runAhead(Runnable task) {
+    Thread thread = new Thread(task, "turn");
     thread.start();
     while (!HALTED.contains(thread.getState())) {
       Thread.onSpinWait();
@@ -33,14 +33,14 @@ class LinkRaceTest {
   void send_asSoonAsConnected_reachesTheOtherEnd() throws InterruptedException {
     InMemNetwork network = InMemNetwork.on(LinkRaceTest::runAhead);
     BlockingQueue<Integer> frames = new LinkedBlockingQueue<>();
-    Transport acceptor = start(network, 1, connection -> greet(connection));
+    Transport acceptor = start(network, 1, connection -> sendFirstFrame(connection));
     Transport dialler = start(network, 2, connection -> listener(frames));
     var dialled = dialler.dial(acceptor.listenAddresses().get(0));
     assertThat(dialled.toCompletableFuture().join()).isEqualTo(acceptor.self());
     assertThat(frames.poll(30, TimeUnit.SECONDS)).isEqualTo(5);
   }
 
-  private static ConnectionListener greet(Connection connection) {
+  private static ConnectionListener sendFirstFrame(Connection connection) {
     connection.send(new byte[5]);
     return listener(new LinkedBlockingQueue<>());
   }

@@ -64,7 +64,7 @@ class SerialSchedulerTest {
   }
 
   @Test
-  void run_taskThrows_reportsItAndGoesOn() throws Exception {
+  void run_taskThrows_reportsFailureAndContinues() throws Exception {
     CompletableFuture<String> next = new CompletableFuture<>();
     scheduler.run(
         () -> {
@@ -76,7 +76,7 @@ class SerialSchedulerTest {
   }
 
   @Test
-  void run_insideATask_waitsItsTurn() throws Exception {
+  void run_insideATask_runsAfterThatTask() throws Exception {
     List<String> order = new ArrayList<>();
     CountDownLatch done = new CountDownLatch(1);
     scheduler.run(
@@ -94,16 +94,16 @@ class SerialSchedulerTest {
 
   @Test
   void runAfter_cancelledInTheQueue_doesNotRun() throws Exception {
-    CountDownLatch held = new CountDownLatch(1);
+    CountDownLatch release = new CountDownLatch(1);
     CompletableFuture<Boolean> ran = new CompletableFuture<>();
-    scheduler.run(() -> await(held));
+    scheduler.run(() -> await(release));
     Scheduler.Cancellation cancelled = scheduler.runAfter(Duration.ZERO, () -> ran.complete(true));
     CountDownLatch queued = new CountDownLatch(1);
     var unused = threads.schedule(queued::countDown, 1, TimeUnit.MILLISECONDS);
     await(queued);
     cancelled.cancel();
     cancelled.cancel();
-    held.countDown();
+    release.countDown();
     CountDownLatch after = new CountDownLatch(1);
     scheduler.runAfter(Duration.ofMillis(1), after::countDown);
     assertThat(after.await(30, TimeUnit.SECONDS)).isTrue();
@@ -116,7 +116,7 @@ class SerialSchedulerTest {
   }
 
   @Test
-  void close_dropsTheRestAndWaitsForTheRunningTask() throws Exception {
+  void close_dropsQueuedTasksAndWaitsForRunningTask() throws Exception {
     CountDownLatch began = new CountDownLatch(1);
     CountDownLatch mayEnd = new CountDownLatch(1);
     AtomicBoolean ended = new AtomicBoolean();
@@ -155,7 +155,7 @@ class SerialSchedulerTest {
   }
 
   @Test
-  void afterTheExecutorsEnd_tasksAreDropped() {
+  void run_afterExecutorShutdown_dropsTasks() {
     threads.shutdownNow();
     scheduler.run(() -> {});
     scheduler.runAfter(Duration.ofMillis(1), () -> {}).cancel();

@@ -14,8 +14,8 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
-/** Tests the updates, iteration and balance of {@link SortedBytes}. */
-class SortedBytesTest {
+/** Tests the updates, iteration and balance of {@link PersistentSortedMap}. */
+class PersistentSortedMapTest {
   private record Change(byte[] key, int value, boolean isRemoval) {}
 
   @Provide
@@ -28,11 +28,11 @@ class SortedBytesTest {
   }
 
   @Property(tries = 300)
-  void changes_giveWhatATreeMapGives(@ForAll("changes") List<Change> changes) {
+  void randomUpdates_matchTreeMap(@ForAll("changes") List<Change> changes) {
     TreeMap<byte[], Integer> expected = new TreeMap<>(Arrays::compareUnsigned);
-    SortedBytes<Integer> actual = SortedBytes.empty();
+    PersistentSortedMap<Integer> actual = PersistentSortedMap.empty();
     for (Change change : changes) {
-      SortedBytes<Integer> before = actual;
+      PersistentSortedMap<Integer> before = actual;
       List<Integer> beforeValues = valuesFrom(before, new byte[0]);
       if (change.isRemoval()) {
         expected.remove(change.key());
@@ -53,7 +53,7 @@ class SortedBytesTest {
 
   @Test
   void with_ascendingKeys_staysBalanced() {
-    SortedBytes<Integer> map = SortedBytes.empty();
+    PersistentSortedMap<Integer> map = PersistentSortedMap.empty();
     for (int i = 0; i < 10_000; i++) {
       map = map.with(new byte[] {(byte) (i >> 8), (byte) i}, i);
     }
@@ -65,8 +65,8 @@ class SortedBytesTest {
   }
 
   @Test
-  void forEachFrom_visitorHasEnough_stops() {
-    SortedBytes<Integer> map = SortedBytes.empty();
+  void forEachFrom_visitorReturnsFalse_stops() {
+    PersistentSortedMap<Integer> map = PersistentSortedMap.empty();
     for (int i = 0; i < 100; i++) {
       map = map.with(new byte[] {(byte) i}, i);
     }
@@ -80,7 +80,7 @@ class SortedBytesTest {
     assertThat(seen).containsExactly(50, 51, 52);
   }
 
-  private static List<Integer> valuesFrom(SortedBytes<Integer> map, byte[] from) {
+  private static List<Integer> valuesFrom(PersistentSortedMap<Integer> map, byte[] from) {
     List<Integer> values = new ArrayList<>();
     map.forEachFrom(from, (key, value) -> values.add(value));
     return values;

@@ -31,13 +31,13 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests the asserting and fault-injecting wrappers of the testkit, using the in-memory adapters.
  */
-class WrappersTest {
+class TestkitWrappersTest {
   private static final SigningKey KEY = SigningKey.ofSeed(new byte[32]);
   private static final DocumentId DOCUMENT = DocumentId.of(Digest.sha256(new byte[1]).bytes());
   private static final DocumentId OTHER = DocumentId.of(Digest.sha256(new byte[2]).bytes());
   private static final SignedBlock FIRST = block(DOCUMENT, Optional.empty());
   private static final SignedBlock SECOND = block(DOCUMENT, Optional.of(FIRST.block()));
-  private static final SignedBlock ELSEWHERE = block(OTHER, Optional.empty());
+  private static final SignedBlock OTHER_DOCUMENT_BLOCK = block(OTHER, Optional.empty());
 
   private final Store inner = InMemStore.create();
 
@@ -59,7 +59,7 @@ class WrappersTest {
   }
 
   @Test
-  void assertingStore_wholeUpdates_passThrough() {
+  void assertingStore_validBatches_passThrough() {
     AssertingStore store = AssertingStore.around(inner);
     Batch first = batch(List.of(FIRST), move(DOCUMENT, Frontier.EMPTY, frontier(FIRST)));
     assertThat(store.commit(first)).isEqualTo(new CommitResult.Committed());
@@ -71,31 +71,33 @@ class WrappersTest {
   }
 
   @Test
-  void assertingStore_batchesThatBreakTheGraph_areStoppedBeforeTheStore() {
+  void assertingStore_batchBreaksTheGraph_isRejectedBeforeTheStore() {
     AssertingStore store = AssertingStore.around(inner);
-    assertStopped(store, "before its link", batch(List.of(SECOND)));
-    assertStopped(
+    assertRejected(store, "before its link", batch(List.of(SECOND)));
+    assertRejected(
         store, "not stored", batch(List.of(), move(DOCUMENT, Frontier.EMPTY, frontier(FIRST))));
-    assertStopped(
+    assertRejected(
         store,
         "of another document",
-        batch(List.of(ELSEWHERE), move(DOCUMENT, Frontier.EMPTY, frontier(ELSEWHERE))));
-    assertStopped(
+        batch(
+            List.of(OTHER_DOCUMENT_BLOCK),
+            move(DOCUMENT, Frontier.EMPTY, frontier(OTHER_DOCUMENT_BLOCK))));
+    assertRejected(
         store,
         "is a link",
         batch(List.of(FIRST, SECOND), move(DOCUMENT, Frontier.EMPTY, frontier(FIRST, SECOND))));
-    assertStopped(store, "is not reachable from any head", batch(List.of(FIRST)));
+    assertRejected(store, "is not reachable from any head", batch(List.of(FIRST)));
     inner.blocks().forEach(stored -> assertThat(stored).isNull());
   }
 
-  private static void assertStopped(Store store, String reason, Batch batch) {
+  private static void assertRejected(Store store, String reason, Batch batch) {
     assertThatThrownBy(() -> store.commit(batch))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining(reason);
   }
 
   @Test
-  void assertingStore_usedAfterClose_isStopped() {
+  void assertingStore_usedAfterClose_throws() {
     AssertingStore store = AssertingStore.around(inner);
     store.close();
     store.close();
@@ -111,13 +113,13 @@ class WrappersTest {
     List<Frontier> after = List.of(Frontier.EMPTY, frontier(FIRST), frontier(SECOND));
     for (int n = 1; n <= 2; n++) {
       for (FaultyStore.Moment moment : FaultyStore.Moment.values()) {
-        Store under = InMemStore.create();
-        FaultyStore store = FaultyStore.failingAt(n, moment, under);
+        Store delegate = InMemStore.create();
+        FaultyStore store = FaultyStore.failingAt(n, moment, delegate);
         int acknowledged = runUntilItFails(store, script);
         assertThat(acknowledged).isEqualTo(n - 1);
         assertThat(store.hasFailed()).isTrue();
-        int there = moment == FaultyStore.Moment.AFTER_WRITING ? n : n - 1;
-        assertThat(under.heads().heads(DOCUMENT)).isEqualTo(after.get(there));
+        int storedBatches = moment == FaultyStore.Moment.AFTER_WRITING ? n : n - 1;
+        assertThat(delegate.heads().heads(DOCUMENT)).isEqualTo(after.get(storedBatches));
         assertThatThrownBy(() -> store.commit(batch(List.of()))).isInstanceOf(StoreException.class);
       }
     }
@@ -135,7 +137,7 @@ class WrappersTest {
   }
 
   @Test
-  void assertingTransport_breachesOfTheCaller_areStoppedAndKept() {
+  void assertingTransport_contractViolations_throwAndAreRecorded() {
     Queue<Runnable> tasks = new ArrayDeque<>();
     InMemNetwork network = InMemNetwork.on(tasks::add);
     AssertingTransport alice =
@@ -150,7 +152,7 @@ class WrappersTest {
       each.start(
           connection -> {
             connections.add(connection);
-            return new Deaf();
+            return new NoOpListener();
           });
     }
     var unused = alice.dial(bob.listenAddresses().get(0));
@@ -166,7 +168,8 @@ class WrappersTest {
       connection.send(new byte[1]);
     }
     assertThatThrownBy(() -> connection.send(new byte[1])).isInstanceOf(AssertionError.class);
-    assertThatThrownBy(() -> alice.start(c -> new Deaf())).isInstanceOf(AssertionError.class);
+    assertThatThrownBy(() -> alice.start(c -> new NoOpListener()))
+        .isInstanceOf(AssertionError.class);
     assertThat(alice.breaches()).hasSize(4);
     assertThat(bob.breaches()).isEmpty();
   }
@@ -177,7 +180,7 @@ class WrappersTest {
     }
   }
 
-  private static final class Deaf implements ConnectionListener {
+  private static final class NoOpListener implements ConnectionListener {
     @Override
     public void frame(byte[] frame) {}
 

@@ -14,25 +14,25 @@ import org.jspecify.annotations.Nullable;
  * whichever keys untrusted peers choose. Path copying follows Driscoll et al., "Making data
  * structures persistent" (1989).
  */
-final class SortedBytes<V> {
+final class PersistentSortedMap<V> {
   private final @Nullable Node<V> root;
 
-  private SortedBytes(@Nullable Node<V> root) {
+  private PersistentSortedMap(@Nullable Node<V> root) {
     this.root = root;
   }
 
-  static <V> SortedBytes<V> empty() {
-    return new SortedBytes<>(null);
+  static <V> PersistentSortedMap<V> empty() {
+    return new PersistentSortedMap<>(null);
   }
 
   Optional<V> get(byte[] key) {
-    Node<V> at = root;
-    while (at != null) {
-      int order = Arrays.compareUnsigned(key, at.key);
+    Node<V> node = root;
+    while (node != null) {
+      int order = Arrays.compareUnsigned(key, node.key);
       if (order == 0) {
-        return Optional.of(at.value);
+        return Optional.of(node.value);
       }
-      at = order < 0 ? at.left : at.right;
+      node = order < 0 ? node.left : node.right;
     }
     return Optional.empty();
   }
@@ -41,13 +41,13 @@ final class SortedBytes<V> {
    * Returns a map that also contains the given entry. The key array must not be modified
    * afterwards.
    */
-  SortedBytes<V> with(byte[] key, V value) {
-    return new SortedBytes<>(put(root, key, value));
+  PersistentSortedMap<V> with(byte[] key, V value) {
+    return new PersistentSortedMap<>(put(root, key, value));
   }
 
   /** Returns a map without the given key. */
-  SortedBytes<V> without(byte[] key) {
-    return get(key).isEmpty() ? this : new SortedBytes<>(remove(root, key));
+  PersistentSortedMap<V> without(byte[] key) {
+    return get(key).isEmpty() ? this : new PersistentSortedMap<>(remove(root, key));
   }
 
   /**
@@ -59,16 +59,16 @@ final class SortedBytes<V> {
   }
 
   private static <V> boolean walk(
-      @Nullable Node<V> at, byte[] from, BiPredicate<? super byte[], ? super V> visitor) {
-    if (at == null) {
+      @Nullable Node<V> node, byte[] from, BiPredicate<? super byte[], ? super V> visitor) {
+    if (node == null) {
       return true;
     }
-    if (Arrays.compareUnsigned(at.key, from) < 0) {
-      return walk(at.right, from, visitor);
+    if (Arrays.compareUnsigned(node.key, from) < 0) {
+      return walk(node.right, from, visitor);
     }
-    return walk(at.left, from, visitor)
-        && visitor.test(at.key, at.value)
-        && walk(at.right, from, visitor);
+    return walk(node.left, from, visitor)
+        && visitor.test(node.key, node.value)
+        && walk(node.right, from, visitor);
   }
 
   /**
@@ -80,51 +80,51 @@ final class SortedBytes<V> {
   }
 
   private static <V> boolean walkDown(
-      @Nullable Node<V> at, byte[] before, BiPredicate<? super byte[], ? super V> visitor) {
-    if (at == null) {
+      @Nullable Node<V> node, byte[] before, BiPredicate<? super byte[], ? super V> visitor) {
+    if (node == null) {
       return true;
     }
-    if (Arrays.compareUnsigned(at.key, before) >= 0) {
-      return walkDown(at.left, before, visitor);
+    if (Arrays.compareUnsigned(node.key, before) >= 0) {
+      return walkDown(node.left, before, visitor);
     }
-    return walkDown(at.right, before, visitor)
-        && visitor.test(at.key, at.value)
-        && walkDown(at.left, before, visitor);
+    return walkDown(node.right, before, visitor)
+        && visitor.test(node.key, node.value)
+        && walkDown(node.left, before, visitor);
   }
 
-  private static <V> Node<V> put(@Nullable Node<V> at, byte[] key, V value) {
-    if (at == null) {
+  private static <V> Node<V> put(@Nullable Node<V> node, byte[] key, V value) {
+    if (node == null) {
       return new Node<>(key, value, null, null);
     }
-    int order = Arrays.compareUnsigned(key, at.key);
+    int order = Arrays.compareUnsigned(key, node.key);
     if (order == 0) {
-      return new Node<>(at.key, value, at.left, at.right);
+      return new Node<>(node.key, value, node.left, node.right);
     }
     return order < 0
-        ? balanced(at, put(at.left, key, value), at.right)
-        : balanced(at, at.left, put(at.right, key, value));
+        ? balanced(node, put(node.left, key, value), node.right)
+        : balanced(node, node.left, put(node.right, key, value));
   }
 
-  private static <V> @Nullable Node<V> remove(@Nullable Node<V> at, byte[] key) {
-    if (at == null) {
+  private static <V> @Nullable Node<V> remove(@Nullable Node<V> node, byte[] key) {
+    if (node == null) {
       return null;
     }
-    int order = Arrays.compareUnsigned(key, at.key);
+    int order = Arrays.compareUnsigned(key, node.key);
     if (order < 0) {
-      return balanced(at, remove(at.left, key), at.right);
+      return balanced(node, remove(node.left, key), node.right);
     }
     if (order > 0) {
-      return balanced(at, at.left, remove(at.right, key));
+      return balanced(node, node.left, remove(node.right, key));
     }
-    if (at.left == null || at.right == null) {
-      return at.left == null ? at.right : at.left;
+    if (node.left == null || node.right == null) {
+      return node.left == null ? node.right : node.left;
     }
-    Node<V> next = least(at.right);
-    return balanced(next, at.left, remove(at.right, next.key));
+    Node<V> next = least(node.right);
+    return balanced(next, node.left, remove(node.right, next.key));
   }
 
-  private static <V> Node<V> least(Node<V> at) {
-    Node<V> least = at;
+  private static <V> Node<V> least(Node<V> node) {
+    Node<V> least = node;
     while (least.left != null) {
       least = least.left;
     }
@@ -134,13 +134,13 @@ final class SortedBytes<V> {
   /** Builds a balanced tree from an entry and two subtrees whose heights differ by at most two. */
   private static <V> Node<V> balanced(
       Node<V> entry, @Nullable Node<V> left, @Nullable Node<V> right) {
-    int lean = height(left) - height(right);
-    if (lean > 1 && left != null) {
+    int balanceFactor = height(left) - height(right);
+    if (balanceFactor > 1 && left != null) {
       return height(left.left) >= height(left.right)
           ? rotatedRight(entry, left, right)
           : rotatedRight(entry, rotatedLeft(left, left.left, left.right), right);
     }
-    if (lean < -1 && right != null) {
+    if (balanceFactor < -1 && right != null) {
       return height(right.right) >= height(right.left)
           ? rotatedLeft(entry, left, right)
           : rotatedLeft(entry, left, rotatedRight(right, right.left, right.right));
@@ -187,7 +187,8 @@ final class SortedBytes<V> {
       this.value = value;
       this.left = left;
       this.right = right;
-      this.height = 1 + Math.max(SortedBytes.height(left), SortedBytes.height(right));
+      this.height =
+          1 + Math.max(PersistentSortedMap.height(left), PersistentSortedMap.height(right));
     }
   }
 }

@@ -20,31 +20,31 @@ import org.slf4j.LoggerFactory;
  * travels from peer to peer over the existing links, and only peers that subscribe to the topic
  * forward it. Thread-safe.
  */
-final class InMemBroadcasts {
-  private static final Logger LOG = LoggerFactory.getLogger(InMemBroadcasts.class);
+final class InMemPubSub {
+  private static final Logger LOG = LoggerFactory.getLogger(InMemPubSub.class);
 
   /** The maximum number of messages queued for one listener. Further messages are dropped. */
-  private static final int WAITING_MAX = 1_024;
+  private static final int MAX_QUEUED_MESSAGES = 1_024;
 
   private final InMemNetwork network;
   private final Executor executor;
-  private final List<Ear> ears = new ArrayList<>();
+  private final List<Subscriber> subscribers = new ArrayList<>();
 
-  InMemBroadcasts(InMemNetwork network, Executor executor) {
+  InMemPubSub(InMemNetwork network, Executor executor) {
     this.network = network;
     this.executor = executor;
   }
 
   /** Returns the broadcaster for one transport. */
-  Broadcaster of(InMemTransport transport) {
+  Broadcaster broadcasterFor(InMemTransport transport) {
     return new Broadcaster() {
       @Override
       public Subscription subscribe(Topic topic, Listener listener) {
-        Ear ear = new Ear(transport, topic, listener);
-        synchronized (InMemBroadcasts.this) {
-          ears.add(ear);
+        Subscriber subscriber = new Subscriber(transport, topic, listener);
+        synchronized (InMemPubSub.this) {
+          subscribers.add(subscriber);
         }
-        return () -> remove(ear);
+        return () -> remove(subscriber);
       }
 
       @Override
@@ -58,59 +58,62 @@ final class InMemBroadcasts {
     };
   }
 
-  private synchronized void remove(Ear ear) {
-    ear.gone = true;
-    ears.remove(ear);
+  private synchronized void remove(Subscriber subscriber) {
+    subscriber.isRemoved = true;
+    subscribers.remove(subscriber);
   }
 
   synchronized void leave(InMemTransport transport) {
-    List.copyOf(ears).stream().filter(ear -> ear.transport == transport).forEach(this::remove);
+    List.copyOf(subscribers).stream()
+        .filter(subscriber -> subscriber.transport == transport)
+        .forEach(this::remove);
   }
 
   private synchronized void send(InMemTransport from, Topic topic, byte[] message) {
     Set<InMemTransport> reached = new HashSet<>(Set.of(from));
-    Queue<InMemTransport> passOn = new ArrayDeque<>(Set.of(from));
-    while (!passOn.isEmpty()) {
-      for (InMemTransport next : network.linked(passOn.remove())) {
-        List<Ear> hear = reached.add(next) ? earsOf(next, topic) : List.of();
-        hear.forEach(ear -> ear.hear(from.self(), message.clone()));
-        if (!hear.isEmpty()) {
-          passOn.add(next);
+    Queue<InMemTransport> forwarders = new ArrayDeque<>(Set.of(from));
+    while (!forwarders.isEmpty()) {
+      for (InMemTransport next : network.linkedTransports(forwarders.remove())) {
+        List<Subscriber> recipients = reached.add(next) ? subscribersOf(next, topic) : List.of();
+        recipients.forEach(subscriber -> subscriber.deliver(from.self(), message.clone()));
+        if (!recipients.isEmpty()) {
+          forwarders.add(next);
         }
       }
     }
   }
 
-  private List<Ear> earsOf(InMemTransport transport, Topic topic) {
-    return ears.stream()
-        .filter(ear -> ear.transport == transport && ear.topic.equals(topic))
+  private List<Subscriber> subscribersOf(InMemTransport transport, Topic topic) {
+    return subscribers.stream()
+        .filter(subscriber -> subscriber.transport == transport && subscriber.topic.equals(topic))
         .toList();
   }
 
   /** The subscription of one peer to one topic. */
-  private final class Ear {
+  private final class Subscriber {
     private final InMemTransport transport;
     private final Topic topic;
     private final Broadcaster.Listener listener;
-    private final Lane lane = new Lane(executor, e -> LOG.error("a topic listener failed", e));
-    private final AtomicInteger waiting = new AtomicInteger();
-    private volatile boolean gone;
+    private final Lane serialExecutor =
+        new Lane(executor, e -> LOG.error("a topic listener failed", e));
+    private final AtomicInteger queuedCount = new AtomicInteger();
+    private volatile boolean isRemoved;
 
-    Ear(InMemTransport transport, Topic topic, Broadcaster.Listener listener) {
+    Subscriber(InMemTransport transport, Topic topic, Broadcaster.Listener listener) {
       this.transport = transport;
       this.topic = topic;
       this.listener = listener;
     }
 
-    void hear(PeerId from, byte[] message) {
-      if (waiting.incrementAndGet() > WAITING_MAX) {
-        waiting.decrementAndGet();
+    void deliver(PeerId from, byte[] message) {
+      if (queuedCount.incrementAndGet() > MAX_QUEUED_MESSAGES) {
+        queuedCount.decrementAndGet();
         return;
       }
-      lane.run(
+      serialExecutor.run(
           () -> {
-            waiting.decrementAndGet();
-            if (!gone) {
+            queuedCount.decrementAndGet();
+            if (!isRemoved) {
               listener.message(from, message);
             }
           });
