@@ -14,7 +14,7 @@ import java.time.Duration;
  * such as {@code ?key=laptop}.
  */
 public final class IpfsStorageProvider implements RemoteStorageProvider {
-  private static final Duration LOOK_AGAIN = Duration.ofMinutes(1);
+  private static final Duration REFRESH_INTERVAL = Duration.ofMinutes(1);
 
   /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
   public IpfsStorageProvider() {}
@@ -32,15 +32,15 @@ public final class IpfsStorageProvider implements RemoteStorageProvider {
    */
   @Override
   public RemoteStorage open(String address) {
-    return open(address, LOOK_AGAIN);
+    return open(address, REFRESH_INTERVAL);
   }
 
-  static RemoteStorage open(String address, Duration lookAgain) {
+  static RemoteStorage open(String address, Duration refreshInterval) {
     IpfsAddress parsed = IpfsAddress.parse(address);
-    Kubo node = new Kubo(parsed.api());
+    KuboClient node = new KuboClient(parsed.api());
     return new RemoteStorage(
         parsed.withoutFollowed(),
-        new IpfsContents(node),
-        new IpfsRecords(node, parsed.key(), parsed.followed(), lookAgain));
+        new IpfsContentStore(node),
+        new IpfsRecordStore(node, parsed.key(), parsed.followed(), refreshInterval));
   }
 }

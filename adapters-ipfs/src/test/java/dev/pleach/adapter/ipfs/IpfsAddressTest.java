@@ -15,7 +15,7 @@ class IpfsAddressTest {
   private static final URI API = URI.create("http://127.0.0.1:5001");
 
   @Test
-  void addressesAreReadAsPeopleTypeThem() {
+  void parse_commonAddressForms_areAccepted() {
     assertThat(IpfsAddress.parse("ipfs:")).isEqualTo(new IpfsAddress(List.of(), API, "pleach"));
     assertThat(IpfsAddress.parse("ipfs:k51a,k51b?key=laptop&api=http%3A%2F%2Fnas:5001/"))
         .isEqualTo(
@@ -25,7 +25,7 @@ class IpfsAddressTest {
   }
 
   @Test
-  void theStorageKeepsItsAddress_whoeverIsReadThere() {
+  void storageAddress_omitsFollowedDevices() {
     assertThat(RemoteStorageProvider.openAny("ipfs:k51a").address()).isEqualTo("ipfs:");
     assertThat(
             RemoteStorageProvider.openAny("ipfs:k51a,k51b?key=laptop&api=http://nas:1").address())
@@ -35,7 +35,7 @@ class IpfsAddressTest {
   @ParameterizedTest
   @ValueSource(
       strings = {"ipfs", "ipfs:k51a/b", "ipfs:k51_a", "ipfs:?api=127.0.0.1:5001", "ipfs:?kei=a"})
-  void whatIsNoAddress_isNamedBesideOneThatIs(String address) {
+  void parse_invalidAddress_throwsWithAddressAndExample(String address) {
     assertThatThrownBy(() -> IpfsAddress.parse(address))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + address + "'")

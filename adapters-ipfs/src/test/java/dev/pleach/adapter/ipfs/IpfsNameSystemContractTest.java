@@ -14,11 +14,11 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class IpfsNameSystemContractTest extends NameSystemTck {
-  private IpfsNode node;
+  private IpfsNodeFixture node;
 
   @BeforeAll
   void start() throws Exception {
-    node = new IpfsNode();
+    node = new IpfsNodeFixture();
   }
 
   @AfterAll

@@ -20,11 +20,11 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class IpfsStorageTest {
   private static final byte[] BYTES = "hornbeam".getBytes(StandardCharsets.US_ASCII);
-  private static IpfsNode node;
+  private static IpfsNodeFixture node;
 
   @BeforeAll
   static void start() throws Exception {
-    node = new IpfsNode();
+    node = new IpfsNodeFixture();
   }
 
   @AfterAll
@@ -33,9 +33,9 @@ class IpfsStorageTest {
   }
 
   /** Writes a record, and returns after the record is published. */
-  private static String write(String key, byte[] record, Optional<String> last) {
+  private static String write(String key, byte[] record, Optional<String> expectedVersion) {
     try (RemoteStorage device = node.open(key)) {
-      return device.names().write("f/a", record, last).orElseThrow();
+      return device.names().write("f/a", record, expectedVersion).orElseThrow();
     }
   }
 
@@ -57,7 +57,7 @@ class IpfsStorageTest {
 
   /** This happens with a device and its copy that was restored from a backup. */
   @Test
-  void recordOfAnotherWithTheSameName_isThereBesideOurs() {
+  void list_sameRecordNameOnAnotherDevice_listsBothRecords() {
     write("carol", BYTES, Optional.empty());
     String name = node.nameOf("carol");
     write("dave", new byte[1], Optional.empty());
@@ -69,7 +69,7 @@ class IpfsStorageTest {
   }
 
   @Test
-  void ownNameAndThoseNobodyHas_doNoHarm() {
+  void list_followingOwnOrUnknownName_ignoresThoseNames() {
     node.open("erin").names().list("f");
     RemoteStorage erin =
         node.open(
@@ -83,16 +83,16 @@ class IpfsStorageTest {
 
   @Test
   @Tag("smoke")
-  void contentsAreRawBlocksOfTheSameName() {
+  void put_storesRawBlockWithTheSameDigest() {
     Digest name = node.open("frank").contents().put(BYTES);
 
-    assertThat(IpfsContents.cid(name))
+    assertThat(IpfsContentStore.cid(name))
         .isEqualTo("bafkreig4oesrkuy6jxcmeykst5xz6hgnforx77nc5ev22ty3pol3i57dfa");
   }
 
   @Test
-  void whetherAContentIsThere_isAskedOfTheNodeAlone() throws Exception {
-    try (StandIn online = new StandIn();
+  void has_missingContent_doesNotSearchTheNetwork() throws Exception {
+    try (FakeKuboServer online = new FakeKuboServer();
         RemoteStorage storage =
             IpfsStorageProvider.open("ipfs:?api=" + online.api(), Duration.ZERO)) {
       assertThat(storage.contents().has(Digest.sha256(BYTES), BYTES.length)).isFalse();
@@ -103,7 +103,7 @@ class IpfsStorageTest {
   }
 
   @Test
-  void nodeThatIsNotRunning_isNamed() {
+  void list_nodeNotRunning_throwsWithUrlAndRemedy() {
     RemoteStorage storage = IpfsStorageProvider.open("ipfs:?api=http://127.0.0.1:1", Duration.ZERO);
 
     assertThatThrownBy(() -> storage.names().list("f"))

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
  * Unless a request is offline, a missing block triggers a simulated network search that times out.
  * The simulated timeout is immediate.
  */
-final class StandIn implements AutoCloseable {
+final class FakeKuboServer implements AutoCloseable {
   private final HttpServer server;
   private final Map<String, byte[]> blocks = new HashMap<>();
   private final Map<String, Boolean> pins = new HashMap<>();
@@ -42,32 +42,34 @@ final class StandIn implements AutoCloseable {
   private final Map<String, String> published = new HashMap<>();
   private final AtomicInteger searches = new AtomicInteger();
 
-  private static final class Refusal extends RuntimeException {
+  private static final class CommandException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    Refusal(String message) {
+    CommandException(String message) {
       super(message);
     }
   }
 
   /** A command with its arguments, its other options and its multipart form body. */
-  private record Order(List<String> args, Map<String, String> options, byte[] form) {
+  private record Command(List<String> args, Map<String, String> options, byte[] form) {
     String arg() {
       return args.get(0);
     }
   }
 
-  private final Map<String, Function<Order, byte[]>> orders =
+  private final Map<String, Function<Command, byte[]>> handlers =
       Map.ofEntries(
           Map.entry("block/put", this::putBlock),
-          Map.entry("block/get", this::searched),
-          Map.entry("block/stat", this::searchedStat),
+          Map.entry("block/get", this::getBlock),
+          Map.entry("block/stat", this::statBlock),
           Map.entry("pin/rm", this::unpin),
           Map.entry("cat", this::cat),
-          Map.entry("key/list", order -> json("{\"Keys\":[" + listKeys() + "]}")),
-          Map.entry("key/gen", this::makeKey),
-          Map.entry("files/mkdir", order -> json("")),
-          Map.entry("files/stat", order -> json("{\"Hash\":\"" + folder(order.arg()) + "\"}")),
+          Map.entry("key/list", command -> json("{\"Keys\":[" + listKeys() + "]}")),
+          Map.entry("key/gen", this::generateKey),
+          Map.entry("files/mkdir", command -> json("")),
+          Map.entry(
+              "files/stat",
+              command -> json("{\"Hash\":\"" + snapshotFolder(command.arg()) + "\"}")),
           Map.entry("files/ls", this::listFiles),
           Map.entry("files/cp", this::copy),
           Map.entry("files/rm", this::remove),
@@ -75,11 +77,11 @@ final class StandIn implements AutoCloseable {
           Map.entry("name/resolve", this::resolve),
           Map.entry("ls", this::listFolder));
 
-  StandIn() throws IOException {
+  FakeKuboServer() throws IOException {
     System.setProperty(
         "sun.net.httpserver.nodelay", "true"); // Without this setting, each response takes 40 ms.
     server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-    server.createContext("/api/v0/", this::answer);
+    server.createContext("/api/v0/", this::handle);
     server.start();
   }
 
@@ -87,7 +89,7 @@ final class StandIn implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     String name = exchange.getRequestURI().getPath().substring("/api/v0/".length());
     List<String> args = new ArrayList<>();
     Map<String, String> options = new HashMap<>();
@@ -103,15 +105,15 @@ final class StandIn implements AutoCloseable {
     }
     byte[] form = exchange.getRequestBody().readAllBytes();
     int status = 200;
-    byte[] answer;
+    byte[] response;
     try {
-      answer = orders.get(name).apply(new Order(args, options, form));
-    } catch (Refusal e) {
+      response = handlers.get(name).apply(new Command(args, options, form));
+    } catch (CommandException e) {
       status = 500;
-      answer = json("{\"Message\":\"" + e.getMessage() + "\",\"Code\":0,\"Type\":\"error\"}");
+      response = json("{\"Message\":\"" + e.getMessage() + "\",\"Code\":0,\"Type\":\"error\"}");
     }
-    exchange.sendResponseHeaders(status, answer.length == 0 ? -1 : answer.length);
-    exchange.getResponseBody().write(answer);
+    exchange.sendResponseHeaders(status, response.length == 0 ? -1 : response.length);
+    exchange.getResponseBody().write(response);
     exchange.close();
   }
 
@@ -119,14 +121,14 @@ final class StandIn implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private byte[] putBlock(Order order) {
-    String form = new String(order.form(), StandardCharsets.ISO_8859_1);
+  private byte[] putBlock(Command command) {
+    String form = new String(command.form(), StandardCharsets.ISO_8859_1);
     int from = form.indexOf("\r\n\r\n") + 4;
     int to = form.lastIndexOf("\r\n--", form.length() - 5);
-    byte[] block = Arrays.copyOfRange(order.form(), from, to);
+    byte[] block = Arrays.copyOfRange(command.form(), from, to);
     String cid = Cid.ofRaw(block).toString();
     blocks.put(cid, block);
-    if ("true".equals(order.options().get("pin"))) {
+    if ("true".equals(command.options().get("pin"))) {
       pins.put(cid, true);
     }
     return json(stat(cid));
@@ -135,7 +137,8 @@ final class StandIn implements AutoCloseable {
   private byte[] block(String cid) {
     byte[] block = blocks.get(cid.replace("/ipfs/", ""));
     if (block == null) {
-      throw new Refusal("block was not found locally (offline): ipld: could not find " + cid);
+      throw new CommandException(
+          "block was not found locally (offline): ipld: could not find " + cid);
     }
     return block;
   }
@@ -145,33 +148,33 @@ final class StandIn implements AutoCloseable {
     return searches.get();
   }
 
-  private byte[] searched(Order order) {
-    if (!blocks.containsKey(order.arg()) && !"true".equals(order.options().get("offline"))) {
+  private byte[] getBlock(Command command) {
+    if (!blocks.containsKey(command.arg()) && !"true".equals(command.options().get("offline"))) {
       searches.incrementAndGet();
-      throw new Refusal("context deadline exceeded");
+      throw new CommandException("context deadline exceeded");
     }
-    return block(order.arg());
+    return block(command.arg());
   }
 
-  private byte[] searchedStat(Order order) {
-    return json("{\"Key\":\"" + order.arg() + "\",\"Size\":" + searched(order).length + "}");
+  private byte[] statBlock(Command command) {
+    return json("{\"Key\":\"" + command.arg() + "\",\"Size\":" + getBlock(command).length + "}");
   }
 
   private String stat(String cid) {
     return "{\"Key\":\"" + cid + "\",\"Size\":" + block(cid).length + "}";
   }
 
-  private byte[] unpin(Order order) {
-    if (pins.remove(order.arg()) == null) {
-      throw new Refusal("not pinned or pinned indirectly");
+  private byte[] unpin(Command command) {
+    if (pins.remove(command.arg()) == null) {
+      throw new CommandException("not pinned or pinned indirectly");
     }
-    return json("{\"Pins\":[\"" + order.arg() + "\"]}");
+    return json("{\"Pins\":[\"" + command.arg() + "\"]}");
   }
 
-  private byte[] cat(Order order) {
-    byte[] whole = block(order.arg());
-    int length = Integer.parseInt(order.options().get("length"));
-    return Arrays.copyOf(whole, Math.min(length, whole.length));
+  private byte[] cat(Command command) {
+    byte[] content = block(command.arg());
+    int length = Integer.parseInt(command.options().get("length"));
+    return Arrays.copyOf(content, Math.min(length, content.length));
   }
 
   private String listKeys() {
@@ -180,25 +183,25 @@ final class StandIn implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  private byte[] makeKey(Order order) {
-    if (keys.putIfAbsent(order.arg(), "k51" + Integer.toString(keys.size(), 36)) != null) {
-      throw new Refusal("key with name '" + order.arg() + "' already exists");
+  private byte[] generateKey(Command command) {
+    if (keys.putIfAbsent(command.arg(), "k51" + Integer.toString(keys.size(), 36)) != null) {
+      throw new CommandException("key with name '" + command.arg() + "' already exists");
     }
     return json("{" + listKeys() + "}");
   }
 
   /** Stores a snapshot of a folder and returns its CID. */
-  private String folder(String path) {
-    SortedMap<String, String> present = new TreeMap<>();
+  private String snapshotFolder(String path) {
+    SortedMap<String, String> snapshot = new TreeMap<>();
     files
         .subMap(path + "/", path + "0")
-        .forEach((file, cid) -> present.put(after(path, file), cid));
-    String cid = Cid.ofRaw(json(present.toString())).toString();
-    folders.put(cid, present);
+        .forEach((file, cid) -> snapshot.put(relativePath(path, file), cid));
+    String cid = Cid.ofRaw(json(snapshot.toString())).toString();
+    folders.put(cid, snapshot);
     return cid;
   }
 
-  private static String after(String folder, String file) {
+  private static String relativePath(String folder, String file) {
     return file.substring(folder.length() + 1);
   }
 
@@ -207,7 +210,7 @@ final class StandIn implements AutoCloseable {
         .map(
             file ->
                 "{\"Name\":\""
-                    + after(folder, file.getKey())
+                    + relativePath(folder, file.getKey())
                     + "\",\"Hash\":\""
                     + file.getValue()
                     + "\",\"Size\":1,\"Type\":"
@@ -216,45 +219,45 @@ final class StandIn implements AutoCloseable {
         .collect(Collectors.joining(","));
   }
 
-  private byte[] listFiles(Order order) {
-    String entries = list(files, order.arg(), 0);
+  private byte[] listFiles(Command command) {
+    String entries = list(files, command.arg(), 0);
     if (entries.isEmpty()) {
-      throw new Refusal("file does not exist");
+      throw new CommandException("file does not exist");
     }
     return json("{\"Entries\":[" + entries + "]}");
   }
 
-  private byte[] copy(Order order) {
-    block(order.arg());
-    files.put(order.args().get(1), order.arg().replace("/ipfs/", ""));
+  private byte[] copy(Command command) {
+    block(command.arg());
+    files.put(command.args().get(1), command.arg().replace("/ipfs/", ""));
     return json("");
   }
 
-  private byte[] remove(Order order) {
-    files.remove(order.arg());
+  private byte[] remove(Command command) {
+    files.remove(command.arg());
     return json("");
   }
 
-  private byte[] publish(Order order) {
-    String name = keys.get(order.options().get("key"));
-    published.put(name, order.arg());
-    return json("{\"Name\":\"" + name + "\",\"Value\":\"" + order.arg() + "\"}");
+  private byte[] publish(Command command) {
+    String name = keys.get(command.options().get("key"));
+    published.put(name, command.arg());
+    return json("{\"Name\":\"" + name + "\",\"Value\":\"" + command.arg() + "\"}");
   }
 
-  private byte[] resolve(Order order) {
-    if (!published.containsKey(order.arg())) {
-      throw new Refusal("could not resolve name");
+  private byte[] resolve(Command command) {
+    if (!published.containsKey(command.arg())) {
+      throw new CommandException("could not resolve name");
     }
-    return json("{\"Path\":\"" + published.get(order.arg()) + "\"}");
+    return json("{\"Path\":\"" + published.get(command.arg()) + "\"}");
   }
 
-  private byte[] listFolder(Order order) {
-    String[] path = order.arg().split("/", 4); // The parts are "", ipfs, the CID and the folder.
+  private byte[] listFolder(Command command) {
+    String[] path = command.arg().split("/", 4); // The parts are "", ipfs, the CID and the folder.
     String links = list(folders.get(path[2]), path[3], 2);
     if (links.isEmpty()) {
-      throw new Refusal("no link named \\\"" + path[3] + "\\\" under " + path[2]);
+      throw new CommandException("no link named \\\"" + path[3] + "\\\" under " + path[2]);
     }
-    return json("{\"Objects\":[{\"Hash\":\"" + order.arg() + "\",\"Links\":[" + links + "]}]}");
+    return json("{\"Objects\":[{\"Hash\":\"" + command.arg() + "\",\"Links\":[" + links + "]}]}");
   }
 
   @Override

@@ -27,12 +27,12 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 
 /** Sends commands to a Kubo IPFS node through its HTTP RPC API. */
-final class Kubo {
-  private static final int ANSWER_BYTES_MAX = 4 << 20;
+final class KuboClient {
+  private static final int RESPONSE_BYTES_MAX = 4 << 20;
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   /** The response timeout, which is longer than the timeout that the node gets for any command. */
-  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(3);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(3);
 
   /**
    * Matches the error messages with which the node reports that an item does not exist or was not
@@ -52,8 +52,8 @@ final class Kubo {
           .build();
 
   /** A response, whose body is either JSON or the requested bytes. */
-  record Answer(int status, byte[] body) {
-    boolean isGood() {
+  record Response(int status, byte[] body) {
+    boolean isSuccess() {
       return status == 200;
     }
 
@@ -75,15 +75,15 @@ final class Kubo {
      */
     List<Map<String, String>> objects() {
       List<Map<String, String>> found = new ArrayList<>();
-      Deque<Map<String, String>> open = new ArrayDeque<>();
+      Deque<Map<String, String>> enclosing = new ArrayDeque<>();
       try (JsonParser json = new JsonFactory().createParser(body)) {
         for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
           if (token == JsonToken.START_OBJECT) {
-            open.push(new HashMap<>());
+            enclosing.push(new HashMap<>());
           } else if (token == JsonToken.END_OBJECT) {
-            found.add(open.pop());
-          } else if (token.isScalarValue() && json.currentName() != null && !open.isEmpty()) {
-            open.element().put(json.currentName(), json.getText());
+            found.add(enclosing.pop());
+          } else if (token.isScalarValue() && json.currentName() != null && !enclosing.isEmpty()) {
+            enclosing.element().put(json.currentName(), json.getText());
           }
         }
       } catch (IOException e) {
@@ -93,7 +93,7 @@ final class Kubo {
     }
   }
 
-  Kubo(URI api) {
+  KuboClient(URI api) {
     this.api = api;
   }
 
@@ -102,17 +102,17 @@ final class Kubo {
    *
    * @param options alternating names and values; {@code arg} may occur several times
    */
-  Answer ask(String order, String... options) {
-    return send(order, BodyPublishers.noBody(), "", options);
+  Response call(String command, String... options) {
+    return send(command, BodyPublishers.noBody(), "", options);
   }
 
   /** Sends a command and throws if the command fails. */
-  Answer order(String order, String... options) {
-    return good(order, ask(order, options));
+  Response callOrThrow(String command, String... options) {
+    return requireSuccess(command, call(command, options));
   }
 
   /** Uploads a block to the node. */
-  Answer put(byte[] block, String... options) {
+  Response putBlock(byte[] block, String... options) {
     String boundary = "pleach-" + UUID.randomUUID();
     ByteArrayOutputStream form = new ByteArrayOutputStream(block.length + 256);
     String head =
@@ -123,7 +123,7 @@ final class Kubo {
     form.writeBytes(head.getBytes(StandardCharsets.US_ASCII));
     form.writeBytes(block);
     form.writeBytes(("\r\n--" + boundary + "--\r\n").getBytes(StandardCharsets.US_ASCII));
-    return good(
+    return requireSuccess(
         "block/put",
         send(
             "block/put",
@@ -133,16 +133,16 @@ final class Kubo {
   }
 
   /** Returns the response, or throws if the node rejected the command. */
-  Answer good(String order, Answer answer) {
-    if (!answer.isGood()) {
-      throw new StorageException(this + " rejected " + order + ": " + answer.message());
+  Response requireSuccess(String command, Response result) {
+    if (!result.isSuccess()) {
+      throw new StorageException(this + " rejected " + command + ": " + result.message());
     }
-    return answer;
+    return result;
   }
 
-  private Answer send(
-      String order, HttpRequest.BodyPublisher body, String type, String... options) {
-    StringBuilder uri = new StringBuilder(api + "/api/v0/" + order);
+  private Response send(
+      String command, HttpRequest.BodyPublisher body, String type, String... options) {
+    StringBuilder uri = new StringBuilder(api + "/api/v0/" + command);
     for (int i = 0; i < options.length; i += 2) {
       uri.append(i == 0 ? '?' : '&')
           .append(options[i])
@@ -150,14 +150,14 @@ final class Kubo {
           .append(URLEncoder.encode(options[i + 1], StandardCharsets.UTF_8));
     }
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(uri.toString())).timeout(ANSWER_TIMEOUT).POST(body);
+        HttpRequest.newBuilder(URI.create(uri.toString())).timeout(RESPONSE_TIMEOUT).POST(body);
     if (!type.isEmpty()) {
       request.header("Content-Type", type);
     }
     try {
       HttpResponse<InputStream> response = http.send(request.build(), BodyHandlers.ofInputStream());
-      byte[] bytes = LimitedReads.read(response.body(), ANSWER_BYTES_MAX, ANSWER_TIMEOUT);
-      return new Answer(response.statusCode(), bytes);
+      byte[] bytes = LimitedReads.read(response.body(), RESPONSE_BYTES_MAX, RESPONSE_TIMEOUT);
+      return new Response(response.statusCode(), bytes);
     } catch (IOException e) {
       throw new StorageException(
           this + " cannot be reached: " + e + "; is it running ('ipfs daemon')?", e);

@@ -23,49 +23,50 @@ import org.slf4j.LoggerFactory;
  * <p>A device writes and deletes only its own records. If another device has published a record
  * with the same name, that record is listed under a distinct name.
  */
-final class IpfsRecords implements NameSystem {
-  private static final Logger LOG = LoggerFactory.getLogger(IpfsRecords.class);
-  private static final Pattern WORD = Pattern.compile("[a-z0-9-]+");
+final class IpfsRecordStore implements NameSystem {
+  private static final Logger LOG = LoggerFactory.getLogger(IpfsRecordStore.class);
+  private static final Pattern FOLDER_NAME = Pattern.compile("[a-z0-9-]+");
   private static final String TIMEOUT = "30s";
 
-  private final Kubo node;
+  private final KuboClient node;
   private final String key;
-  private final Publisher publisher;
-  private final List<Followed> followed;
+  private final IpnsPublisher publisher;
+  private final List<FollowedDevice> followed;
 
   /** The CIDs of the records of other devices, as of the most recent listing. */
-  private final Map<String, String> seen = new ConcurrentHashMap<>();
+  private final Map<String, String> remoteCids = new ConcurrentHashMap<>();
 
   private Optional<String> ownName = Optional.empty();
   private volatile boolean isClosed;
 
-  IpfsRecords(Kubo node, String key, List<String> followed, Duration lookAgain) {
+  IpfsRecordStore(KuboClient node, String key, List<String> followed, Duration refreshInterval) {
     this.node = node;
     this.key = key;
-    this.publisher = new Publisher(node, key);
-    this.followed = followed.stream().map(name -> new Followed(node, name, lookAgain)).toList();
+    this.publisher = new IpnsPublisher(node, key);
+    this.followed =
+        followed.stream().map(name -> new FollowedDevice(node, name, refreshInterval)).toList();
   }
 
   /** Returns the IPNS name of this device. The first call creates the name if necessary. */
-  private synchronized String start() {
+  private synchronized String ensureStarted() {
     if (isClosed) {
       throw new StorageException(node + " is closed");
     }
-    String name = ownName.orElseGet(this::makeName);
+    String name = ownName.orElseGet(this::createName);
     ownName = Optional.of(name);
     return name;
   }
 
-  private String makeName() {
+  private String createName() {
     if (findKey().isEmpty()) {
-      node.ask(
+      node.call(
           "key/gen", "arg", key, "type",
           "ed25519"); // May fail if another client creates the key at the same time.
     }
     String name =
         findKey()
             .orElseThrow(() -> new StorageException(node + " cannot create the key '" + key + "'"));
-    node.order("files/mkdir", "arg", "/" + key, "parents", "true");
+    node.callOrThrow("files/mkdir", "arg", "/" + key, "parents", "true");
     LOG.info(
         "this device publishes in IPFS as {}: other devices read it with the address ipfs:{}",
         name,
@@ -74,9 +75,9 @@ final class IpfsRecords implements NameSystem {
   }
 
   private Optional<String> findKey() {
-    return node.order("key/list", "ipns-base", "base36").objects().stream()
-        .filter(one -> key.equals(one.get("Name")))
-        .flatMap(one -> Optional.ofNullable(one.get("Id")).stream())
+    return node.callOrThrow("key/list", "ipns-base", "base36").objects().stream()
+        .filter(keyInfo -> key.equals(keyInfo.get("Name")))
+        .flatMap(keyInfo -> Optional.ofNullable(keyInfo.get("Id")).stream())
         .findFirst();
   }
 
@@ -85,11 +86,11 @@ final class IpfsRecords implements NameSystem {
   }
 
   /** Returns the CIDs of this device's records in a folder, keyed by full record name. */
-  private Map<String, String> own(String folder) {
-    Kubo.Answer answer = node.ask("files/ls", "arg", path(folder), "long", "true");
+  private Map<String, String> listOwn(String folder) {
+    KuboClient.Response response = node.call("files/ls", "arg", path(folder), "long", "true");
     Map<String, String> found = new HashMap<>();
-    if (!answer.isMissing()) {
-      for (Map<String, String> entry : node.good("files/ls", answer).objects()) {
+    if (!response.isMissing()) {
+      for (Map<String, String> entry : node.requireSuccess("files/ls", response).objects()) {
         if (entry.containsKey("Name") && "0".equals(entry.get("Type"))) {
           found.put(folder + "/" + entry.get("Name"), entry.getOrDefault("Hash", ""));
         }
@@ -99,18 +100,18 @@ final class IpfsRecords implements NameSystem {
   }
 
   private Optional<String> ownVersion(String name) {
-    return Optional.ofNullable(own(name.replaceFirst("/.*", "")).get(name));
+    return Optional.ofNullable(listOwn(name.replaceFirst("/.*", "")).get(name));
   }
 
   @Override
   public SortedMap<String, String> list(String folder) {
-    String self = start();
-    if (!WORD.matcher(folder).matches()) {
+    String self = ensureStarted();
+    if (!FOLDER_NAME.matcher(folder).matches()) {
       return new TreeMap<>();
     }
     publisher.publish();
-    SortedMap<String, String> found = new TreeMap<>(own(folder));
-    for (Followed other : followed) {
+    SortedMap<String, String> found = new TreeMap<>(listOwn(folder));
+    for (FollowedDevice other : followed) {
       if (!other.name().equals(self)) {
         other
             .files(folder)
@@ -118,9 +119,9 @@ final class IpfsRecords implements NameSystem {
                 (file, cid) -> {
                   String name = folder + "/" + file;
                   boolean isTaken = !cid.equals(found.getOrDefault(name, cid));
-                  String free = isTaken ? name + " (" + other.name() + ")" : name;
-                  found.put(free, cid);
-                  seen.put(free, cid);
+                  String uniqueName = isTaken ? name + " (" + other.name() + ")" : name;
+                  found.put(uniqueName, cid);
+                  remoteCids.put(uniqueName, cid);
                 });
       }
     }
@@ -129,34 +130,34 @@ final class IpfsRecords implements NameSystem {
 
   @Override
   public Optional<Named> read(String name) {
-    start();
-    Optional<String> cid = ownVersion(name).or(() -> Optional.ofNullable(seen.get(name)));
+    ensureStarted();
+    Optional<String> cid = ownVersion(name).or(() -> Optional.ofNullable(remoteCids.get(name)));
     if (cid.isEmpty()) {
       return Optional.empty();
     }
     String length = String.valueOf(RECORD_BYTES_MAX + 1);
-    Kubo.Answer answer =
-        node.ask("cat", "arg", "/ipfs/" + cid.get(), "length", length, "timeout", TIMEOUT);
-    if (answer.isMissing()) {
+    KuboClient.Response response =
+        node.call("cat", "arg", "/ipfs/" + cid.get(), "length", length, "timeout", TIMEOUT);
+    if (response.isMissing()) {
       return Optional.empty();
     }
-    byte[] bytes = node.good("cat", answer).body();
+    byte[] bytes = node.requireSuccess("cat", response).body();
     return bytes.length > RECORD_BYTES_MAX
         ? Optional.empty()
         : Optional.of(new Named(bytes, cid.get()));
   }
 
   @Override
-  public Optional<String> write(String name, byte[] bytes, Optional<String> last) {
-    start();
+  public Optional<String> write(String name, byte[] bytes, Optional<String> expectedVersion) {
+    ensureStarted();
     NameSystem.requireWritable(name, bytes);
-    synchronized (IpfsRecords.class) { // The node has no compare-and-set operation.
-      if (!ownVersion(name).equals(last)) {
+    synchronized (IpfsRecordStore.class) { // The node has no compare-and-set operation.
+      if (!ownVersion(name).equals(expectedVersion)) {
         return Optional.empty();
       }
       String cid = Cid.ofRaw(bytes).toString();
-      node.put(bytes, "cid-codec", "raw", "mhtype", "sha2-256");
-      node.order(
+      node.putBlock(bytes, "cid-codec", "raw", "mhtype", "sha2-256");
+      node.callOrThrow(
           "files/cp", "arg", "/ipfs/" + cid, "arg", path(name), "parents", "true", "force", "true");
     }
     publisher.publish();
@@ -165,9 +166,9 @@ final class IpfsRecords implements NameSystem {
 
   @Override
   public void delete(String name) {
-    start();
+    ensureStarted();
     if (ownVersion(name).isPresent()) {
-      node.order("files/rm", "arg", path(name));
+      node.callOrThrow("files/rm", "arg", path(name));
       publisher.publish();
     }
   }

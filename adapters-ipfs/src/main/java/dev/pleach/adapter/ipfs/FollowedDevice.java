@@ -11,23 +11,23 @@ import org.slf4j.LoggerFactory;
  * Resolves the IPNS name of another device and lists the latest folder of that device that can be
  * found.
  */
-final class Followed {
-  private static final Logger LOG = LoggerFactory.getLogger(Followed.class);
+final class FollowedDevice {
+  private static final Logger LOG = LoggerFactory.getLogger(FollowedDevice.class);
   private static final String TIMEOUT = "30s";
 
-  private final Kubo node;
+  private final KuboClient node;
   private final String name;
-  private final long lookAgainNanos;
+  private final long refreshIntervalNanos;
 
   private Optional<String> root = Optional.empty();
-  private long lookedAt;
-  private boolean hasLooked;
-  private boolean isAway;
+  private long resolvedAtNanos;
+  private boolean hasResolved;
+  private boolean isUnreachable;
 
-  Followed(Kubo node, String name, Duration lookAgain) {
+  FollowedDevice(KuboClient node, String name, Duration refreshInterval) {
     this.node = node;
     this.name = name;
-    this.lookAgainNanos = lookAgain.toNanos();
+    this.refreshIntervalNanos = refreshInterval.toNanos();
   }
 
   String name() {
@@ -40,23 +40,23 @@ final class Followed {
    * wait for a timeout.
    */
   synchronized Map<String, String> files(String folder) {
-    if (!hasLooked || System.nanoTime() - lookedAt >= lookAgainNanos) {
-      look();
+    if (!hasResolved || System.nanoTime() - resolvedAtNanos >= refreshIntervalNanos) {
+      resolve();
     }
-    if (isAway || root.isEmpty()) {
+    if (isUnreachable || root.isEmpty()) {
       return Map.of();
     }
-    Kubo.Answer answer =
-        node.ask("ls", "arg", "/ipfs/" + root.get() + "/" + folder, "timeout", TIMEOUT);
-    if (answer.message().contains("no link")) {
+    KuboClient.Response response =
+        node.call("ls", "arg", "/ipfs/" + root.get() + "/" + folder, "timeout", TIMEOUT);
+    if (response.message().contains("no link")) {
       return Map.of();
     }
-    if (answer.isMissing()) {
-      away(answer);
+    if (response.isMissing()) {
+      markUnreachable(response);
       return Map.of();
     }
     Map<String, String> files = new TreeMap<>();
-    for (Map<String, String> link : node.good("ls", answer).objects()) {
+    for (Map<String, String> link : node.requireSuccess("ls", response).objects()) {
       if (link.containsKey("Name") && !"1".equals(link.get("Type"))) {
         files.put(link.getOrDefault("Name", ""), link.getOrDefault("Hash", ""));
       }
@@ -64,30 +64,30 @@ final class Followed {
     return files;
   }
 
-  private void look() {
-    Kubo.Answer answer = node.ask("name/resolve", "arg", name, "timeout", TIMEOUT);
-    lookedAt = System.nanoTime();
-    hasLooked = true;
-    if (!answer.isGood()) { // The node also searches for a name that is invalid.
-      away(answer);
+  private void resolve() {
+    KuboClient.Response response = node.call("name/resolve", "arg", name, "timeout", TIMEOUT);
+    resolvedAtNanos = System.nanoTime();
+    hasResolved = true;
+    if (!response.isSuccess()) { // The node also searches for a name that is invalid.
+      markUnreachable(response);
       return;
     }
     root =
-        answer.objects().stream()
+        response.objects().stream()
             .flatMap(object -> Optional.ofNullable(object.get("Path")).stream())
             .map(path -> path.replaceFirst("^/ipfs/", ""))
             .findFirst();
-    isAway = false;
+    isUnreachable = false;
   }
 
-  private void away(Kubo.Answer answer) {
-    if (!isAway) {
+  private void markUnreachable(KuboClient.Response response) {
+    if (!isUnreachable) {
       LOG.warn(
           "{} cannot be found in IPFS ({}): its node is offline, or the name differs from"
               + " the name that the device logs",
           name,
-          answer.message());
+          response.message());
     }
-    isAway = true;
+    isUnreachable = true;
   }
 }

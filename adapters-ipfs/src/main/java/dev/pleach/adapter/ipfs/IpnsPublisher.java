@@ -14,18 +14,18 @@ import org.slf4j.LoggerFactory;
  * it runs on a worker thread, one operation at a time. All changes that are made during one
  * operation are published together by the next operation.
  */
-final class Publisher implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Publisher.class);
+final class IpnsPublisher implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(IpnsPublisher.class);
   private static final String TIMEOUT = "150s";
   private static final int CLOSE_SECONDS_MAX = 60;
   private static final int IDLE_SECONDS_MAX = 5;
 
-  private final Kubo node;
+  private final KuboClient node;
   private final String key;
   private final JoinableThreads threads = new JoinableThreads("pleach-ipfs");
 
   /** Runs one operation and queues at most one more, which is sufficient. */
-  private final ThreadPoolExecutor thread =
+  private final ThreadPoolExecutor executor =
       new ThreadPoolExecutor(
           1,
           1,
@@ -36,47 +36,47 @@ final class Publisher implements AutoCloseable {
           new ThreadPoolExecutor.DiscardPolicy());
 
   private Optional<String> published = Optional.empty();
-  private Optional<String> trouble = Optional.empty();
+  private Optional<String> lastFailure = Optional.empty();
 
   /**
    * Creates the publisher without contacting the node.
    *
    * @param key the name of both the IPNS key and the folder in the node
    */
-  Publisher(Kubo node, String key) {
+  IpnsPublisher(KuboClient node, String key) {
     this.node = node;
     this.key = key;
-    thread.allowCoreThreadTimeOut(true);
+    executor.allowCoreThreadTimeOut(true);
   }
 
   /** Schedules the publication of the current contents of the folder. */
   void publish() {
-    thread.execute(this::publishNow);
+    executor.execute(this::publishNow);
   }
 
   private synchronized void publishNow() {
     try {
       Optional<String> root =
-          node.order("files/stat", "arg", "/" + key).objects().stream()
-              .flatMap(one -> Optional.ofNullable(one.get("Hash")).stream())
+          node.callOrThrow("files/stat", "arg", "/" + key).objects().stream()
+              .flatMap(stat -> Optional.ofNullable(stat.get("Hash")).stream())
               .findFirst();
       if (root.isPresent() && !root.equals(published)) {
         publish(root.get());
         published = root;
       }
-      trouble = Optional.empty();
+      lastFailure = Optional.empty();
     } catch (StorageException e) {
-      if (!trouble.equals(Optional.ofNullable(e.getMessage()))) {
+      if (!lastFailure.equals(Optional.ofNullable(e.getMessage()))) {
         LOG.warn(
             "other devices cannot see the latest changes yet: {}; publishing will be retried",
             e.getMessage());
       }
-      trouble = Optional.ofNullable(e.getMessage());
+      lastFailure = Optional.ofNullable(e.getMessage());
     }
   }
 
   private void publish(String root) {
-    node.order(
+    node.callOrThrow(
         "name/publish",
         "arg",
         "/ipfs/" + root,
@@ -93,7 +93,7 @@ final class Publisher implements AutoCloseable {
   /** Waits up to one minute until the latest changes are published. */
   @Override
   public void close() {
-    thread.shutdown();
+    executor.shutdown();
     threads.join(CLOSE_SECONDS_MAX);
   }
 }

@@ -12,39 +12,39 @@ import java.util.UUID;
  * property {@code pleach.ipfs} to the URL of a real node, such as {@code http://127.0.0.1:5001}, to
  * use that node instead.
  */
-final class IpfsNode implements AutoCloseable {
-  private static final String REAL = System.getProperty("pleach.ipfs", "");
+final class IpfsNodeFixture implements AutoCloseable {
+  private static final String REAL_NODE_URL = System.getProperty("pleach.ipfs", "");
 
   /** A unique prefix for key names, because keys in a real node outlive a test run. */
-  private final String run = UUID.randomUUID() + "-";
+  private final String keyPrefix = UUID.randomUUID() + "-";
 
-  private final StandIn standIn = new StandIn();
+  private final FakeKuboServer fakeServer = new FakeKuboServer();
 
-  IpfsNode() throws IOException {}
+  IpfsNodeFixture() throws IOException {}
 
   String api() {
-    return REAL.isEmpty() ? standIn.api() : REAL;
+    return REAL_NODE_URL.isEmpty() ? fakeServer.api() : REAL_NODE_URL;
   }
 
   /** Opens the storage of one device, which follows other devices by their IPNS names. */
   RemoteStorage open(String key, String... followed) {
     return IpfsStorageProvider.open(
-        "ipfs:" + String.join(",", List.of(followed)) + "?api=" + api() + "&key=" + run + key,
+        "ipfs:" + String.join(",", List.of(followed)) + "?api=" + api() + "&key=" + keyPrefix + key,
         Duration.ZERO);
   }
 
   /** Returns the IPNS name under which a device publishes. */
   String nameOf(String key) {
-    return new Kubo(URI.create(api()))
-        .order("key/list", "ipns-base", "base36").objects().stream()
-            .filter(one -> (run + key).equals(one.get("Name")))
-            .map(one -> one.getOrDefault("Id", ""))
+    return new KuboClient(URI.create(api()))
+        .callOrThrow("key/list", "ipns-base", "base36").objects().stream()
+            .filter(keyInfo -> (keyPrefix + key).equals(keyInfo.get("Name")))
+            .map(keyInfo -> keyInfo.getOrDefault("Id", ""))
             .findFirst()
             .orElseThrow();
   }
 
   @Override
   public void close() {
-    standIn.close();
+    fakeServer.close();
   }
 }

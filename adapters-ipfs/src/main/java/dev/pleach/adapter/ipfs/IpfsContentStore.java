@@ -10,14 +10,14 @@ import java.util.Optional;
  * Stores contents as raw IPFS blocks that are addressed by their SHA-256 digest. The node pins
  * every block that is stored.
  */
-final class IpfsContents implements ContentStore {
+final class IpfsContentStore implements ContentStore {
   /** The maximum time for which the node searches other nodes for a block. */
   private static final String TIMEOUT = "30s";
 
-  private final Kubo node;
+  private final KuboClient node;
   private volatile boolean isClosed;
 
-  IpfsContents(Kubo node) {
+  IpfsContentStore(KuboClient node) {
     this.node = node;
   }
 
@@ -38,18 +38,18 @@ final class IpfsContents implements ContentStore {
       throw new IllegalArgumentException(
           "content must have at most " + BYTES_MAX + " bytes, got " + content.length);
     }
-    node.put(content, "cid-codec", "raw", "mhtype", "sha2-256", "pin", "true");
+    node.putBlock(content, "cid-codec", "raw", "mhtype", "sha2-256", "pin", "true");
     return Digest.sha256(content);
   }
 
   @Override
   public Optional<byte[]> get(Digest name) {
     requireOpen();
-    Kubo.Answer answer = node.ask("block/get", "arg", cid(name), "timeout", TIMEOUT);
-    if (answer.isMissing()) {
+    KuboClient.Response response = node.call("block/get", "arg", cid(name), "timeout", TIMEOUT);
+    if (response.isMissing()) {
       return Optional.empty();
     }
-    return Optional.of(node.good("block/get", answer).body())
+    return Optional.of(node.requireSuccess("block/get", response).body())
         .filter(content -> Digest.sha256(content).equals(name));
   }
 
@@ -61,17 +61,17 @@ final class IpfsContents implements ContentStore {
   @Override
   public boolean has(Digest name, int length) {
     requireOpen();
-    Kubo.Answer answer = node.ask("block/stat", "arg", cid(name), "offline", "true");
-    return !answer.isMissing() && node.good("block/stat", answer).isGood();
+    KuboClient.Response response = node.call("block/stat", "arg", cid(name), "offline", "true");
+    return !response.isMissing() && node.requireSuccess("block/stat", response).isSuccess();
   }
 
   /** Unpins the block, so that the garbage collector of the node may delete it. */
   @Override
   public void drop(Digest name) {
     requireOpen();
-    Kubo.Answer answer = node.ask("pin/rm", "arg", cid(name), "timeout", TIMEOUT);
-    if (!answer.isMissing()) {
-      node.good("pin/rm", answer);
+    KuboClient.Response response = node.call("pin/rm", "arg", cid(name), "timeout", TIMEOUT);
+    if (!response.isMissing()) {
+      node.requireSuccess("pin/rm", response);
     }
   }
 
