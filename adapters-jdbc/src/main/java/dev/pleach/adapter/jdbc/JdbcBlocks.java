@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Reads blocks from the {@code blocks} table. */
-record JdbcBlocks(Reader reader) implements BlockStore {
+record JdbcBlocks(RowReader reader) implements BlockStore {
   @Override
   public Optional<SignedBlock> get(Cid cid) {
     if (!cid.isBlock()) {

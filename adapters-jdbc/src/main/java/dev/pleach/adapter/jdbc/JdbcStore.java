@@ -49,15 +49,15 @@ import javax.sql.DataSource;
  * describes the tables.
  */
 public final class JdbcStore implements Store {
-  private final Connections connections;
-  private final Writer writer;
-  private final Reader reader;
+  private final ConnectionPool connections;
+  private final BatchWriter writer;
+  private final RowReader reader;
   private final StoreTables<String> tables;
 
-  private JdbcStore(Connections connections, Layout layout, Optional<Standby> standby) {
+  private JdbcStore(ConnectionPool connections, Layout layout, Optional<Standby> standby) {
     this.connections = connections;
-    this.writer = Writer.open(connections, layout, standby);
-    this.reader = new Reader(connections, layout);
+    this.writer = BatchWriter.open(connections, layout, standby);
+    this.reader = new RowReader(connections, layout);
     this.tables = new StoreTables<>(reader, Layout.HEADS, Layout.INDEXES, Layout.STATES);
   }
 
@@ -71,7 +71,7 @@ public final class JdbcStore implements Store {
    * @throws StoreException if the database cannot be used; the message names the remedy
    */
   public static JdbcStore open(DataSource database, String schema) {
-    return open(database::getConnection, schema, Connections.PATIENCE_SECONDS);
+    return open(database::getConnection, schema, ConnectionPool.RECONNECT_TIMEOUT_SECONDS);
   }
 
   /**
@@ -82,19 +82,24 @@ public final class JdbcStore implements Store {
    * @param url a JDBC URL such as {@code jdbc:postgresql://localhost/pleach?user=alice}
    */
   public static JdbcStore open(String url, String schema) {
-    return open(new ServerUrl(url, Optional.empty()), schema, Connections.PATIENCE_SECONDS);
+    return open(
+        new UrlConnectionSource(url, Optional.empty()),
+        schema,
+        ConnectionPool.RECONNECT_TIMEOUT_SECONDS);
   }
 
   /** Opens a store that waits up to the given time for an unreachable server. */
   static JdbcStore open(
-      Connections.Attempt<Connection> source, String schema, long patienceSeconds) {
+      ConnectionPool.Attempt<Connection> source, String schema, long reconnectTimeoutSeconds) {
     return new JdbcStore(
-        new Connections(source, patienceSeconds), new Layout(schema), Optional.empty());
+        new ConnectionPool(source, reconnectTimeoutSeconds), new Layout(schema), Optional.empty());
   }
 
   /** Waits until no other store has the schema open, and then opens the store. */
-  static JdbcStore await(Connections.Attempt<Connection> source, String schema, Standby standby) {
-    Connections connections = new Connections(source, Connections.PATIENCE_SECONDS);
+  static JdbcStore openAsStandby(
+      ConnectionPool.Attempt<Connection> source, String schema, Standby standby) {
+    ConnectionPool connections =
+        new ConnectionPool(source, ConnectionPool.RECONNECT_TIMEOUT_SECONDS);
     return new JdbcStore(connections, new Layout(schema), Optional.of(standby));
   }
 
@@ -125,7 +130,7 @@ public final class JdbcStore implements Store {
 
   @Override
   public Optional<String> trouble() {
-    return connections.isClosed() ? Optional.empty() : connections.trouble();
+    return connections.isClosed() ? Optional.empty() : connections.outageMessage();
   }
 
   /**

@@ -44,15 +44,16 @@ public final class JdbcStoreProvider implements StoreProvider {
               + " without a password");
     }
     settings.allowOnly(DIRECTORY, URL, USER, SCHEMA, STANDBY, SILENCE);
-    ServerUrl server = new ServerUrl(settings.require(URL), settings.find(USER));
+    UrlConnectionSource server =
+        new UrlConnectionSource(settings.require(URL), settings.find(USER));
     String schema = settings.find(SCHEMA).orElse("pleach");
     if (settings.isOn(STANDBY, false)) {
       int silenceSeconds = settings.number(SILENCE, Standby.SILENCE_SECONDS);
-      return JdbcStore.await(server, schema, new Standby(silenceSeconds, listener));
+      return JdbcStore.openAsStandby(server, schema, new Standby(silenceSeconds, listener));
     }
     if (settings.find(SILENCE).isPresent()) {
       throw new IllegalArgumentException("the setting '" + SILENCE + "' needs standby=true");
     }
-    return JdbcStore.open(server, schema, Connections.PATIENCE_SECONDS);
+    return JdbcStore.open(server, schema, ConnectionPool.RECONNECT_TIMEOUT_SECONDS);
   }
 }

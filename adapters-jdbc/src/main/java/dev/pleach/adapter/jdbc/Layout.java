@@ -69,7 +69,7 @@ final class Layout {
    * Returns a query that reports whether fsync is on and whether the schema and the table {@code
    * store} exist.
    */
-  String look() {
+  String inspectionQuery() {
     return ("SELECT current_setting('fsync') = 'on' AS is_durable, to_regnamespace('\"%s\"') IS NOT"
             + " NULL AS has_schema, to_regclass('%s') IS NOT NULL AS has_store")
         .formatted(name, table("store"));
@@ -84,7 +84,7 @@ final class Layout {
    * Returns the statements that create the tables, and also the schema if the schema does not
    * exist.
    */
-  String create(boolean hasSchema) {
+  String createStatements(boolean hasSchema) {
     StringBuilder sql = new StringBuilder("BEGIN;");
     if (!hasSchema) {
       sql.append("CREATE SCHEMA \"").append(name).append("\";");
@@ -108,7 +108,7 @@ final class Layout {
   }
 
   /** Returns the smallest key that is greater than every key with the given prefix. */
-  static byte[] after(byte[] prefix) {
+  static byte[] prefixUpperBound(byte[] prefix) {
     int length = prefix.length;
     while (length > 0 && prefix[length - 1] == (byte) 0xFF) {
       length--;

@@ -11,20 +11,20 @@ import java.util.concurrent.TimeUnit;
  * responds again.
  */
 final class Outage {
-  private final long beganNanos;
+  private final long startNanos;
   private final Instant since;
-  private final CountDownLatch over = new CountDownLatch(1);
+  private final CountDownLatch ended = new CountDownLatch(1);
   private volatile String reason;
 
   /**
    * Starts an outage.
    *
-   * @param beganNanos the {@link System#nanoTime} since which the server has not responded
+   * @param startNanos the {@link System#nanoTime} since which the server has not responded
    */
-  Outage(long beganNanos, SQLException cause) {
-    this.beganNanos = beganNanos;
+  Outage(long startNanos, SQLException cause) {
+    this.startNanos = startNanos;
     this.since =
-        Instant.now().minusNanos(System.nanoTime() - beganNanos).truncatedTo(ChronoUnit.SECONDS);
+        Instant.now().minusNanos(System.nanoTime() - startNanos).truncatedTo(ChronoUnit.SECONDS);
     this.reason = reason(cause);
   }
 
@@ -34,16 +34,16 @@ final class Outage {
   }
 
   /** Updates the reason with the failure of the latest attempt to reach the server. */
-  void explain(SQLException cause) {
+  void updateReason(SQLException cause) {
     reason = reason(cause);
   }
 
   void end() {
-    over.countDown();
+    ended.countDown();
   }
 
   boolean isOver() {
-    return over.getCount() == 0;
+    return ended.getCount() == 0;
   }
 
   /**
@@ -51,13 +51,13 @@ final class Outage {
    * lasted for the given time. An interrupt does not end the wait, and the interrupt status is
    * preserved.
    */
-  boolean isOverWithin(long seconds) {
-    long end = beganNanos + TimeUnit.SECONDS.toNanos(seconds);
+  boolean awaitEnd(long seconds) {
+    long end = startNanos + TimeUnit.SECONDS.toNanos(seconds);
     boolean isInterrupted = false;
     try {
       while (true) {
         try {
-          return over.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
+          return ended.await(end - System.nanoTime(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
           isInterrupted = true; // the caller's operation still completes
         }

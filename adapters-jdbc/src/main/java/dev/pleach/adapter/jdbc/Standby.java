@@ -24,8 +24,8 @@ record Standby(int silenceSeconds, StandbyListener listener) {
   static final int SILENCE_SECONDS_MAX = 3_600;
 
   private static final Logger LOG = LoggerFactory.getLogger(Standby.class);
-  private static final long ASK_MILLIS = 200;
-  private static final long BEAT_MILLIS = 1_000;
+  private static final long POLL_MILLIS = 200;
+  private static final long HEARTBEAT_MILLIS = 1_000;
 
   /**
    * The number of TCP keepalive probes. The probes are sent at one-second intervals at the end of
@@ -34,7 +34,7 @@ record Standby(int silenceSeconds, StandbyListener listener) {
   private static final int PROBES = 3;
 
   /** The SQL states of a server that is starting, stopping, unreachable or out of connections. */
-  private static final Set<String> AWAY =
+  private static final Set<String> UNAVAILABLE_STATES =
       Set.of("08001", "08003", "08006", "53300", "57P01", "57P02", "57P03", "57P05");
 
   /**
@@ -69,18 +69,18 @@ record Standby(int silenceSeconds, StandbyListener listener) {
    * @throws SQLException if the server responds with an error, such as for a wrong password
    * @throws StoreException if the thread is interrupted; the interrupt status is preserved
    */
-  Session await(Connections connections, Layout layout) throws SQLException {
-    boolean isSaid = false;
+  LockedSession awaitLock(ConnectionPool connections, Layout layout) throws SQLException {
+    boolean isLogged = false;
     while (true) {
       try {
-        return await(connections.connect(), layout);
+        return awaitLock(connections.connect(), layout);
       } catch (SQLException e) {
-        if (!AWAY.contains(String.valueOf(e.getSQLState()))) {
+        if (!UNAVAILABLE_STATES.contains(String.valueOf(e.getSQLState()))) {
           throw e;
         }
-        if (!isSaid) {
+        if (!isLogged) {
           LOG.warn("waiting for PostgreSQL: {}", e.getMessage());
-          isSaid = true;
+          isLogged = true;
         }
         pause(layout);
       }
@@ -91,18 +91,18 @@ record Standby(int silenceSeconds, StandbyListener listener) {
    * Polls for the lock. A blocking wait on the server could not be interrupted, and could not be
    * distinguished from an unresponsive server.
    */
-  private Session await(Connection connection, Layout layout) throws SQLException {
+  private LockedSession awaitLock(Connection connection, Layout layout) throws SQLException {
     try {
-      set(connection, "pleach standby " + layout.name());
-      if (!Session.tryLock(connection, layout)) {
+      configureSession(connection, "pleach standby " + layout.name());
+      if (!LockedSession.tryLock(connection, layout)) {
         LOG.info("another node holds the schema {}: waiting as its standby", layout.name());
         pollLock(connection, layout);
         LOG.info("taking over the schema {}", layout.name());
       }
-      set(connection, "pleach active " + layout.name());
-      return Session.locked(connection, layout);
+      configureSession(connection, "pleach active " + layout.name());
+      return LockedSession.fromLockedConnection(connection, layout);
     } catch (SQLException | RuntimeException | Error e) {
-      Connections.discard(connection);
+      ConnectionPool.discard(connection);
       throw e;
     }
   }
@@ -110,7 +110,7 @@ record Standby(int silenceSeconds, StandbyListener listener) {
   private void pollLock(Connection connection, Layout layout) throws SQLException {
     listener.standbyChanged(true);
     try {
-      while (!Session.tryLock(connection, layout)) {
+      while (!LockedSession.tryLock(connection, layout)) {
         pause(layout);
       }
     } finally {
@@ -118,7 +118,7 @@ record Standby(int silenceSeconds, StandbyListener listener) {
     }
   }
 
-  private void set(Connection connection, String name) throws SQLException {
+  private void configureSession(Connection connection, String name) throws SQLException {
     String sql = SETTINGS.formatted(silenceSeconds - PROBES, PROBES, silenceSeconds);
     try (PreparedStatement statement = connection.prepareStatement(sql)) {
       statement.setString(1, name);
@@ -128,7 +128,7 @@ record Standby(int silenceSeconds, StandbyListener listener) {
 
   private static void pause(Layout layout) {
     try {
-      Thread.sleep(ASK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StoreException("the wait for the schema " + layout.name() + " was interrupted", e);
@@ -139,14 +139,14 @@ record Standby(int silenceSeconds, StandbyListener listener) {
    * Starts a thread that sends heartbeats on the writer's session until the connection pool is
    * closed.
    */
-  static void keep(Writer writer, Connections connections) {
-    Runnable beats =
+  static void startHeartbeat(BatchWriter writer, ConnectionPool connections) {
+    Runnable heartbeatLoop =
         () -> {
-          while (!connections.isClosedWithin(BEAT_MILLIS)) {
-            writer.beat();
+          while (!connections.awaitClosed(HEARTBEAT_MILLIS)) {
+            writer.sendHeartbeat();
           }
         };
-    Thread thread = new Thread(beats, "pleach-postgres-lock");
+    Thread thread = new Thread(heartbeatLoop, "pleach-postgres-lock");
     thread.setDaemon(true);
     thread.start();
   }

@@ -56,7 +56,7 @@ class JdbcStoreTest {
 
   @Test
   @Tag("smoke")
-  void severalStoresShareADatabase_eachHasItsOwn() {
+  void open_twoSchemasInOneDatabase_storesAreIsolated() {
     try (Store alice = provider.open(settings("alice"));
         Store bob = provider.open(settings("bob"))) {
       alice.commit(Batch.ofStates(List.of(StateRecord.put("name", new byte[] {1}))));
@@ -66,7 +66,7 @@ class JdbcStoreTest {
   }
 
   @Test
-  void compact_afterAllWasDeleted_givesRoomBack() {
+  void compact_allRowsDeleted_reclaimsDiskSpace() {
     try (Store store = provider.open(settings("vacuumed"))) {
       List<byte[]> keys = rows(0).indexRows().stream().map(IndexRow::key).toList();
       List<IndexRow> put = keys.stream().map(key -> IndexRow.put("x", key, new byte[999])).toList();
@@ -80,7 +80,7 @@ class JdbcStoreTest {
   }
 
   @Test
-  void longScan_seesOneMomentWhileItsVisitorWritesAndScans() {
+  void scan_visitorWritesAndScans_seesOneSnapshot() {
     try (Store store = provider.open(settings("scanned"))) {
       store.commit(rows(0));
       List<byte[]> seen = new ArrayList<>();
@@ -118,11 +118,12 @@ class JdbcStoreTest {
   }
 
   @Test
-  void schemaIsHeld_theSecondIsRefusedUntilTheFirstCloses() {
+  void open_schemaInUse_throwsUntilFirstStoreCloses() {
     try (Store first = provider.open(settings("held"))) {
       assertThatThrownBy(
               () ->
-                  JdbcStore.open(new ServerUrl(PostgresServer.url(), Optional.empty()), "held", 1))
+                  JdbcStore.open(
+                      new UrlConnectionSource(PostgresServer.url(), Optional.empty()), "held", 1))
           .isInstanceOf(StoreInUseException.class)
           .hasMessageContaining("held");
     }
@@ -130,9 +131,9 @@ class JdbcStoreTest {
   }
 
   @Test
-  void serverThatNeedNotSync_syncsForUs() throws Exception {
-    Connections connections =
-        new Connections(
+  void connect_synchronousCommitOff_enablesItForTheSession() throws Exception {
+    ConnectionPool connections =
+        new ConnectionPool(
             () ->
                 DriverManager.getConnection(
                     PostgresServer.url() + "&options=-c%20synchronous_commit=off"),
@@ -146,7 +147,7 @@ class JdbcStoreTest {
   }
 
   @Test
-  void serverThatForcesNothingToDisk_isRefused() throws Exception {
+  void open_fsyncOff_throws() throws Exception {
     try (EmbeddedPostgres server = EmbeddedPostgres.start()) {
       assertThatThrownBy(() -> JdbcStore.open(server.getPostgresDatabase(), "pleach"))
           .isInstanceOf(StoreException.class)
@@ -155,7 +156,7 @@ class JdbcStoreTest {
   }
 
   @Test
-  void laterFormat_isRefused() throws SQLException {
+  void open_newerFormat_throws() throws SQLException {
     provider.open(settings("later")).close();
     try (Connection connection = DriverManager.getConnection(PostgresServer.url());
         Statement statement = connection.createStatement()) {
@@ -167,16 +168,16 @@ class JdbcStoreTest {
   }
 
   @Test
-  void headsAreDamaged_onlyWhoMovesThemIsRefused() throws SQLException {
+  void commit_corruptHeads_failsOnlyForThatDocument() throws SQLException {
     DocumentId document = DocumentId.of(new byte[32]);
     HeadMove move = new HeadMove(document, Frontier.EMPTY, Frontier.EMPTY);
     try (Store store = provider.open(settings("damaged"));
         Connection connection = DriverManager.getConnection(PostgresServer.url());
-        PreparedStatement damage =
+        PreparedStatement corruptInsert =
             connection.prepareStatement("INSERT INTO damaged.heads VALUES (?, ?)")) {
-      damage.setBytes(1, document.bytes());
-      damage.setBytes(2, new byte[64]); // the same head twice
-      damage.executeUpdate();
+      corruptInsert.setBytes(1, document.bytes());
+      corruptInsert.setBytes(2, new byte[64]); // the same head twice
+      corruptInsert.executeUpdate();
       assertThatThrownBy(
               () -> store.commit(new Batch(List.of(), List.of(move), List.of(), List.of())))
           .isInstanceOf(CorruptDataException.class)
@@ -186,7 +187,7 @@ class JdbcStoreTest {
   }
 
   @Test
-  void interruptedThread_commitsAndKeepsTheInterrupt() {
+  void commit_interruptedThread_succeedsAndPreservesInterrupt() {
     try (Store store = provider.open(settings("interrupted"))) {
       Thread.currentThread().interrupt();
       store.commit(Batch.ofStates(List.of(StateRecord.put("name", new byte[] {1}))));
@@ -196,7 +197,7 @@ class JdbcStoreTest {
   }
 
   @Test
-  void badSettings_areNamedWithWhatHelps() {
+  void open_invalidSettings_throwsWithRemedy() {
     Settings good = Settings.NONE.with("url", PostgresServer.url());
     assertThatThrownBy(() -> provider.open(Settings.NONE)).hasMessageContaining("'url'");
     assertThatThrownBy(() -> provider.open(good.with("url", "localhost")))
@@ -215,13 +216,14 @@ class JdbcStoreTest {
   }
 
   @Test
-  void nobodyThere_isSaidAtOnce() throws IOException {
-    String nobody;
+  void open_serverUnreachable_failsImmediately() throws IOException {
+    String unusedAddress;
     try (ServerSocket closedSoon = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      nobody = "127.0.0.1:" + closedSoon.getLocalPort();
+      unusedAddress = "127.0.0.1:" + closedSoon.getLocalPort();
     }
-    assertThatThrownBy(() -> JdbcStore.open("jdbc:postgresql://" + nobody + "/pleach", "pleach"))
+    assertThatThrownBy(
+            () -> JdbcStore.open("jdbc:postgresql://" + unusedAddress + "/pleach", "pleach"))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining(nobody);
+        .hasMessageContaining(unusedAddress);
   }
 }

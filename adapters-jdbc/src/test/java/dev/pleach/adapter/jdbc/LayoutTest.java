@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the decoding of the values in the {@code heads} table. */
 class LayoutTest {
   @Test
-  void headsThatAreCutOff_areDamaged() {
+  void heads_truncatedValue_throwsCorruptData() {
     DocumentId document = DocumentId.of(new byte[32]);
     byte[] heads = new byte[64];
     heads[32] = 1;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import dev.pleach.adapter.jdbc.CutConnections.Moment;
+import dev.pleach.adapter.jdbc.FaultInjectingConnections.FailurePoint;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
@@ -75,11 +75,12 @@ class LostConnectionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BEFORE", "AFTER"})
-  void cutWhileCommitting_isWrittenOnceAndAcknowledged(Moment moment) {
-    CutConnections connections = new CutConnections(url);
-    try (Store store = JdbcStore.open(connections, "cut_" + moment.name().toLowerCase(), 30)) {
+  void commit_connectionLost_isWrittenOnceAndAcknowledged(FailurePoint failurePoint) {
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
+    try (Store store =
+        JdbcStore.open(connections, "cut_" + failurePoint.name().toLowerCase(), 30)) {
       assertThat(store.commit(move(1, 0))).isEqualTo(new CommitResult.Committed());
-      connections.cut(moment, () -> {});
+      connections.failNextTransaction(failurePoint, () -> {});
       assertThat(store.commit(move(1, 1))).isEqualTo(new CommitResult.Committed());
       assertThat(store.heads().heads(document(1))).isEqualTo(frontier(2));
       assertThat(store.commit(move(1, 2))).isEqualTo(new CommitResult.Committed());
@@ -88,31 +89,32 @@ class LostConnectionTest {
 
   /** A reconnect timeout of zero makes a short outage behave like one that lasts over a minute. */
   @Test
-  void serverIsAwayForLong_callsFailAtOnceAndSaySo_andAllGoesOnByItself() {
-    CutConnections connections = new CutConnections(url);
+  void longOutage_callsFailImmediately_storeResumesAfterwards() {
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
     try (Store store = JdbcStore.open(connections, "away", 0)) {
       assertThat(store.commit(move(1, 0))).isEqualTo(new CommitResult.Committed());
       assertThat(store.trouble()).isEmpty();
-      connections.leave();
+      connections.goOffline();
       for (int i = 0; i < 2; i++) {
-        assertAway(() -> store.commit(move(1, 1)));
-        assertAway(() -> store.heads().heads(document(1)));
-        assertThat(store.trouble()).hasValueSatisfying(LostConnectionTest::isAway);
+        assertThrowsUnreachable(() -> store.commit(move(1, 1)));
+        assertThrowsUnreachable(() -> store.heads().heads(document(1)));
+        assertThat(store.trouble())
+            .hasValueSatisfying(LostConnectionTest::assertUnreachableMessage);
       }
-      connections.comeBack();
+      connections.goOnline();
       awaitServer(store);
       assertThat(store.heads().heads(document(1))).isEqualTo(frontier(1));
       assertThat(store.commit(move(1, 1))).isEqualTo(new CommitResult.Committed());
     }
   }
 
-  private static void assertAway(ThrowingCallable call) {
+  private static void assertThrowsUnreachable(ThrowingCallable call) {
     assertThatThrownBy(call)
         .isInstanceOf(StoreException.class)
-        .satisfies(e -> isAway(e.getMessage()));
+        .satisfies(e -> assertUnreachableMessage(e.getMessage()));
   }
 
-  private static void isAway(String message) {
+  private static void assertUnreachableMessage(String message) {
     assertThat(message).contains("unreachable since 20", "check that the server is running");
   }
 
@@ -122,30 +124,31 @@ class LostConnectionTest {
 
   @ParameterizedTest
   @EnumSource(names = {"BEFORE", "AFTER"})
-  void serverGoesWhileCommitting_forLong_theChangeIsThereWholeOrNotAtAll(Moment moment) {
-    CutConnections connections = new CutConnections(url);
-    try (Store store = JdbcStore.open(connections, "gone_" + moment.name().toLowerCase(), 0)) {
-      connections.cut(moment, connections::leave);
+  void commit_longOutageDuringCommit_isAtomic(FailurePoint failurePoint) {
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
+    try (Store store =
+        JdbcStore.open(connections, "gone_" + failurePoint.name().toLowerCase(), 0)) {
+      connections.failNextTransaction(failurePoint, connections::goOffline);
       assertThatThrownBy(() -> store.commit(move(1, 0)))
           .isInstanceOf(StoreException.class)
           .hasMessageContaining("This change may have been committed");
-      connections.comeBack();
+      connections.goOnline();
       awaitServer(store);
-      int written = moment == Moment.AFTER ? 1 : 0;
+      int written = failurePoint == FailurePoint.AFTER ? 1 : 0;
       assertThat(store.commit(move(1, written))).isEqualTo(new CommitResult.Committed());
       assertThat(store.heads().heads(document(1))).isEqualTo(frontier(written + 1));
     }
   }
 
   @Test
-  void closedWhileTheServerDoesNotAnswer_cutsTheCommitOff() throws Exception {
+  void close_serverDoesNotRespond_abortsRunningCommit() throws Exception {
     ExecutorService thread = Executors.newSingleThreadExecutor();
-    CutConnections connections = new CutConnections(url);
-    CountDownLatch isUnderWay = new CountDownLatch(1);
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
+    CountDownLatch commitStarted = new CountDownLatch(1);
     try (Store store = JdbcStore.open(connections, "silent", 30)) {
-      connections.cut(Moment.WAITING, isUnderWay::countDown);
+      connections.failNextTransaction(FailurePoint.WAITING, commitStarted::countDown);
       Future<CommitResult> commit = thread.submit(() -> store.commit(move(1, 0)));
-      isUnderWay.await();
+      commitStarted.await();
       store.close();
       assertThatThrownBy(commit::get).hasMessageContaining("closed");
     } finally {
@@ -155,11 +158,11 @@ class LostConnectionTest {
   }
 
   @Test
-  void anotherStoreWasHereMeanwhile_everyCommitThrowsUntilItIsOpenedAgain() {
-    CutConnections connections = new CutConnections(url);
+  void commit_otherStoreWroteDuringOutage_throwsUntilReopened() {
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
     try (Store store = JdbcStore.open(connections, "taken", 30)) {
-      connections.cut(
-          Moment.BEFORE,
+      connections.failNextTransaction(
+          FailurePoint.BEFORE,
           () -> {
             try (Store other = JdbcStore.open(url, "taken")) {
               assertThat(other.commit(move(1, 0))).isEqualTo(new CommitResult.Committed());
@@ -179,11 +182,12 @@ class LostConnectionTest {
   }
 
   @Test
-  void anotherStoreHoldsTheSchemaMeanwhile_isNamed() {
-    CutConnections connections = new CutConnections(url);
+  void commit_otherStoreTookSchemaDuringOutage_reportsSchemaInUse() {
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
     AtomicReference<Store> other = new AtomicReference<>();
     try (Store store = JdbcStore.open(connections, "lent", 1)) {
-      connections.cut(Moment.BEFORE, () -> other.set(JdbcStore.open(url, "lent")));
+      connections.failNextTransaction(
+          FailurePoint.BEFORE, () -> other.set(JdbcStore.open(url, "lent")));
       assertThatThrownBy(() -> store.commit(move(1, 0)))
           .isInstanceOf(StoreException.class)
           .hasMessageContaining("another node holds the schema lent");
@@ -194,7 +198,7 @@ class LostConnectionTest {
   }
 
   @Test
-  void serverRefusesAWrite_everyCommitThrowsUntilItIsOpenedAgain() throws Exception {
+  void commit_serverRejectsWrite_throwsUntilReopened() throws Exception {
     Batch state = Batch.ofStates(List.of(StateRecord.put("name", new byte[] {1})));
     try (Store store = JdbcStore.open(url, "refused")) {
       execute("ALTER TABLE refused.states ADD CONSTRAINT full_disk CHECK (false)");
@@ -209,7 +213,7 @@ class LostConnectionTest {
   }
 
   @Test
-  void serverCrashesWhileSeveralWrite_allGoesOnAndNothingAcknowledgedIsLost() throws Exception {
+  void commit_serverCrashesUnderConcurrentWriters_losesNoAcknowledgedCommit() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
     AtomicInteger commits = new AtomicInteger();
     try (Store store = JdbcStore.open(url, "crashed")) {

@@ -47,14 +47,14 @@ final class PostgresServer {
    * Opens the store for a test directory. The server URL is recorded in the directory, so that
    * other processes can open the same store.
    */
-  static JdbcStore open(Path place) {
+  static JdbcStore open(Path directory) {
     try {
-      Path note = place.resolve("url");
-      if (!Files.exists(note)) {
-        Files.writeString(note, url());
+      Path urlFile = directory.resolve("url");
+      if (!Files.exists(urlFile)) {
+        Files.writeString(urlFile, url());
       }
-      String schema = "s" + place.getFileName().toString().replaceAll("[^0-9a-z]", "_");
-      return JdbcStore.open(Files.readString(note), schema);
+      String schema = "s" + directory.getFileName().toString().replaceAll("[^0-9a-z]", "_");
+      return JdbcStore.open(Files.readString(urlFile), schema);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -34,7 +34,7 @@ class StandbyTest {
   private final ExecutorService threads = Executors.newCachedThreadPool();
 
   @AfterEach
-  void endWaits() {
+  void interruptStandbys() {
     threads.shutdownNow();
   }
 
@@ -54,14 +54,14 @@ class StandbyTest {
    * Opens a standby store in the background, and returns when the server lists the store as waiting
    * for the lock.
    */
-  private Future<Store> standby(String schema) throws SQLException {
+  private Future<Store> startStandby(String schema) throws SQLException {
     Future<Store> opened = threads.submit(() -> open(settings(schema)));
     try (Connection connection = DriverManager.getConnection(url);
-        PreparedStatement waits =
+        PreparedStatement waitingQuery =
             connection.prepareStatement(
                 "SELECT 1 FROM pg_stat_activity WHERE application_name = ? AND query LIKE '%try%'")) {
-      waits.setString(1, "pleach standby " + schema);
-      await("the standby waits").until(() -> opened.isDone() || hasRow(waits));
+      waitingQuery.setString(1, "pleach standby " + schema);
+      await("the standby waits").until(() -> opened.isDone() || hasRow(waitingQuery));
     }
     assertThat(opened).isNotDone();
     return opened;
@@ -74,9 +74,9 @@ class StandbyTest {
   }
 
   @Test
-  void firstCloses_theStandbyGoesOnWithAllThatItWrote() throws Exception {
+  void activeStoreCloses_standbyTakesOverWithAllData() throws Exception {
     Store first = open(settings("turns"));
-    Future<Store> waiting = standby("turns");
+    Future<Store> waiting = startStandby("turns");
     first.commit(put("first"));
     first.close();
     try (Store second = waiting.get()) {
@@ -87,12 +87,12 @@ class StandbyTest {
   }
 
   @Test
-  void firstLosesItsConnectionWhileIdle_givesUp_andNeverWritesAgain() throws Exception {
-    CutConnections connections = new CutConnections(url);
-    try (Store first = JdbcStore.await(connections, "ousted", STANDBY)) {
-      Future<Store> waiting = standby("ousted");
-      connections.leave();
-      connections.comeBack();
+  void activeStoreLosesConnectionWhileIdle_givesUpAndNeverWritesAgain() throws Exception {
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
+    try (Store first = JdbcStore.openAsStandby(connections, "ousted", STANDBY)) {
+      Future<Store> waiting = startStandby("ousted");
+      connections.goOffline();
+      connections.goOnline();
       waiting.get().close(); // the lock is free again, and nothing was written in between
       assertThat(first.givenUp().toCompletableFuture().get()).contains("given up", "ousted");
       assertThatThrownBy(() -> first.commit(put("late"))).hasMessageContaining("given up");
@@ -104,10 +104,10 @@ class StandbyTest {
   }
 
   @Test
-  void cutWhileCommitting_isNotAcknowledged_andSaysThatItMayBeThere() {
-    CutConnections connections = new CutConnections(url);
-    try (Store first = JdbcStore.await(connections, "doubt", STANDBY)) {
-      connections.cut(CutConnections.Moment.AFTER, () -> {});
+  void commit_connectionLost_throwsAndReportsInDoubtCommit() {
+    FaultInjectingConnections connections = new FaultInjectingConnections(url);
+    try (Store first = JdbcStore.openAsStandby(connections, "doubt", STANDBY)) {
+      connections.failNextTransaction(FaultInjectingConnections.FailurePoint.AFTER, () -> {});
       assertThatThrownBy(() -> first.commit(put("unheard")))
           .hasMessageContaining("may have been committed");
       assertThat(first.givenUp().toCompletableFuture()).isDone();
@@ -123,36 +123,36 @@ class StandbyTest {
    */
   @Tag("long")
   @Test
-  void firstFallsSilent_losesTheLock_whileOneThatIsMerelyIdleKeepsIt() throws Exception {
+  void silenceTimeout_silentSessionLosesLock_idleStoreKeepsLock() throws Exception {
     Standby brief = new Standby(Standby.SILENCE_SECONDS_MIN);
-    ServerUrl server = new ServerUrl(url, Optional.empty());
-    try (Store idle = JdbcStore.await(server, "idle", brief)) {
-      Session silent = brief.await(new Connections(server, 1), new Layout("mute"));
+    UrlConnectionSource server = new UrlConnectionSource(url, Optional.empty());
+    try (Store idle = JdbcStore.openAsStandby(server, "idle", brief)) {
+      LockedSession silent = brief.awaitLock(new ConnectionPool(server, 1), new Layout("mute"));
       open(settings("mute")).close();
-      assertThat(Connections.isAlive(silent.connection())).isFalse();
+      assertThat(ConnectionPool.isAlive(silent.connection())).isFalse();
       assertThat(idle.commit(put("still"))).isEqualTo(new CommitResult.Committed());
     }
   }
 
   @Test
-  void serverIsAwayAtFirst_isWaitedFor() {
+  void open_serverStillStarting_waitsForServer() {
     AtomicInteger attempts = new AtomicInteger();
-    Connections.Attempt<Connection> late =
+    ConnectionPool.Attempt<Connection> late =
         () -> {
           if (attempts.incrementAndGet() == 1) {
             throw new SQLException("the database system is starting up", "57P03");
           }
           return DriverManager.getConnection(url);
         };
-    try (Store store = JdbcStore.await(late, "late", STANDBY)) {
+    try (Store store = JdbcStore.openAsStandby(late, "late", STANDBY)) {
       assertThat(store.commit(put("name"))).isEqualTo(new CommitResult.Committed());
     }
   }
 
   @Test
-  void interruptedWhileWaiting_throws() throws Exception {
+  void open_interruptedWhileWaiting_throws() throws Exception {
     try (Store first = open(settings("ended"))) {
-      Future<Store> waiting = standby("ended");
+      Future<Store> waiting = startStandby("ended");
       threads.shutdownNow();
       assertThatThrownBy(waiting::get).hasCauseInstanceOf(StoreException.class);
       assertThat(first.commit(put("name"))).isEqualTo(new CommitResult.Committed());
@@ -160,7 +160,7 @@ class StandbyTest {
   }
 
   @Test
-  void badSettings_areRefusedAtOnce() {
+  void open_invalidSettings_throwsImmediately() {
     Settings good = settings("bad");
     assertThatThrownBy(() -> open(good.with("url", url.replace("user=postgres", "user=nobody"))))
         .hasMessageContaining("nobody");

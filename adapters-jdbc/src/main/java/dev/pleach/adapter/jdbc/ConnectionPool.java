@@ -16,10 +16,10 @@ import org.slf4j.LoggerFactory;
  * Opens and configures connections to the server, pools idle connections for readers, and detects
  * server outages.
  */
-final class Connections {
-  static final long PATIENCE_SECONDS = 60;
+final class ConnectionPool {
+  static final long RECONNECT_TIMEOUT_SECONDS = 60;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Connections.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ConnectionPool.class);
 
   private static final int IDLE_MAX = 8;
   private static final long PAUSE_MILLIS = 100;
@@ -28,10 +28,10 @@ final class Connections {
    * The timeout of a liveness check. The timeout is long enough for a server that is reachable but
    * busy.
    */
-  private static final int ANSWER_SECONDS = 5;
+  private static final int LIVENESS_TIMEOUT_SECONDS = 5;
 
   /** The timeout of a liveness check that answers a status query. */
-  private static final int STATUS_SECONDS = 2;
+  private static final int STATUS_TIMEOUT_SECONDS = 2;
 
   /**
    * The session settings that the store requires, regardless of the server's defaults. Every
@@ -57,24 +57,24 @@ final class Connections {
   }
 
   private final Attempt<Connection> source;
-  private final long patienceSeconds;
+  private final long reconnectTimeoutSeconds;
   private final Deque<Connection> idle = new ConcurrentLinkedDeque<>();
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile Optional<Outage> outage = Optional.empty();
 
   /** The time at which the most recent outage ended. */
-  private volatile long backNanos = System.nanoTime();
+  private volatile long lastRecoveryNanos = System.nanoTime();
 
-  Connections(Attempt<Connection> source, long patienceSeconds) {
+  ConnectionPool(Attempt<Connection> source, long reconnectTimeoutSeconds) {
     this.source = source;
-    this.patienceSeconds = patienceSeconds;
+    this.reconnectTimeoutSeconds = reconnectTimeoutSeconds;
   }
 
   /**
    * Returns how long calls wait for an unreachable server, measured from the start of the outage.
    */
-  long patienceSeconds() {
-    return patienceSeconds;
+  long reconnectTimeoutSeconds() {
+    return reconnectTimeoutSeconds;
   }
 
   boolean isClosed() {
@@ -104,14 +104,14 @@ final class Connections {
    * Returns a connection for the exclusive use of one reader. The reader must release or discard
    * the connection.
    */
-  Connection take() throws SQLException {
-    Connection known = idle.poll();
-    return known != null
-        ? known
-        : patiently(
+  Connection acquire() throws SQLException {
+    Connection pooled = idle.poll();
+    return pooled != null
+        ? pooled
+        : runWithRetry(
             () -> {
-              Connection kept = idle.poll();
-              return kept != null ? kept : connect();
+              Connection idleConnection = idle.poll();
+              return idleConnection != null ? idleConnection : connect();
             });
   }
 
@@ -119,57 +119,58 @@ final class Connections {
    * Returns a connection to the pool. The server must have just responded on this connection, so
    * any current outage ends.
    */
-  void giveBack(Connection connection) {
+  void release(Connection connection) {
     if (idle.size() < IDLE_MAX) {
       idle.push(connection);
     } else {
       discard(connection);
     }
     if (outage.isPresent()) {
-      end();
+      endOutage();
     }
     if (isClosed()) {
       discardIdle();
     }
   }
 
-  private synchronized void end() {
+  private synchronized void endOutage() {
     outage.ifPresent(Outage::end);
     outage = Optional.empty();
-    backNanos = System.nanoTime();
+    lastRecoveryNanos = System.nanoTime();
   }
 
   /**
    * Runs an attempt and returns its result. While the server is unreachable, this method waits and
    * then retries.
    *
-   * @throws AwayException if the server has been unreachable for the whole reconnect timeout
+   * @throws StoreUnavailableException if the server has been unreachable for the whole reconnect
+   *     timeout
    * @throws SQLException the last failure, if the server responds but the attempt keeps failing for
    *     the whole reconnect timeout
    */
-  <T> T patiently(Attempt<T> attempt) throws SQLException {
-    long began = System.nanoTime();
+  <T> T runWithRetry(Attempt<T> attempt) throws SQLException {
+    long startNanos = System.nanoTime();
     while (true) {
       awaitServer();
       try {
         return attempt.run();
       } catch (SQLException e) {
-        if (isClosed() || isPatienceOver(began)) {
+        if (isClosed() || hasTimedOut(startNanos)) {
           throw e;
         }
-        lost(e, System.nanoTime());
+        reportConnectionLoss(e, System.nanoTime());
       }
     }
   }
 
-  private boolean isPatienceOver(long beganNanos) {
-    return System.nanoTime() - beganNanos > TimeUnit.SECONDS.toNanos(patienceSeconds);
+  private boolean hasTimedOut(long startNanos) {
+    return System.nanoTime() - startNanos > TimeUnit.SECONDS.toNanos(reconnectTimeoutSeconds);
   }
 
   private void awaitServer() {
-    Optional<Outage> now = outage;
-    if (now.isPresent() && !now.get().isOverWithin(patienceSeconds)) {
-      throw new AwayException(now.get().message());
+    Optional<Outage> current = outage;
+    if (current.isPresent() && !current.get().awaitEnd(reconnectTimeoutSeconds)) {
+      throw new StoreUnavailableException(current.get().message());
     }
     checkOpen();
   }
@@ -180,52 +181,52 @@ final class Connections {
    *
    * @param sinceNanos the start time of the call that got no response
    */
-  synchronized void lost(SQLException cause, long sinceNanos) {
+  synchronized void reportConnectionLoss(SQLException cause, long sinceNanos) {
     if (outage.isEmpty() && !isClosed()) {
       discardIdle(); // the idle connections are broken too
-      Outage begun = new Outage(sinceNanos, cause);
-      Thread seeker = new Thread(() -> seek(begun), "pleach-postgres");
-      seeker.setDaemon(true);
-      seeker.start();
-      outage = Optional.of(begun);
+      Outage newOutage = new Outage(sinceNanos, cause);
+      Thread reconnectThread = new Thread(() -> reconnect(newOutage), "pleach-postgres");
+      reconnectThread.setDaemon(true);
+      reconnectThread.start();
+      outage = Optional.of(newOutage);
     }
   }
 
-  private void seek(Outage begun) {
-    boolean isSaid = false;
-    if (System.nanoTime() - backNanos < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
+  private void reconnect(Outage newOutage) {
+    boolean isLogged = false;
+    if (System.nanoTime() - lastRecoveryNanos < TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS)) {
       pause(); // the server responds, but a caller's attempts keep failing
     }
-    while (!begun.isOver()) {
+    while (!newOutage.isOver()) {
       try {
-        giveBack(connect());
+        release(connect());
         break;
       } catch (SQLException e) {
-        begun.explain(e);
+        newOutage.updateReason(e);
       } catch (RuntimeException e) { // thrown by the application's connection pool
-        begun.explain(new SQLException(e.toString(), e));
+        newOutage.updateReason(new SQLException(e.toString(), e));
       }
-      if (!isSaid) {
-        LOG.warn("{}", begun.message());
-        isSaid = true;
+      if (!isLogged) {
+        LOG.warn("{}", newOutage.message());
+        isLogged = true;
       }
       pause();
     }
-    end(); // again, in case the outage was recorded only after the server responded
-    if (isSaid && !isClosed()) {
+    endOutage(); // again, in case the outage was recorded only after the server responded
+    if (isLogged && !isClosed()) {
       LOG.warn("PostgreSQL is reachable again");
     }
   }
 
   private void pause() {
-    boolean unused = isClosedWithin(PAUSE_MILLIS);
+    boolean unused = awaitClosed(PAUSE_MILLIS);
   }
 
   /**
    * Waits up to the given time for {@link #close}, and returns true if this object is closed. Only
    * the store's own threads may call this method.
    */
-  boolean isClosedWithin(long millis) {
+  boolean awaitClosed(long millis) {
     try {
       return closed.await(millis, TimeUnit.MILLISECONDS);
     } catch (InterruptedException e) {
@@ -238,17 +239,17 @@ final class Connections {
    * Returns a description of the outage if the server is unreachable. If no outage is recorded,
    * this method probes the server first.
    */
-  Optional<String> trouble() {
+  Optional<String> outageMessage() {
     if (outage.isEmpty()) {
-      Connection kept = idle.poll();
-      if (kept != null && isAlive(kept, STATUS_SECONDS)) {
-        giveBack(kept);
+      Connection idleConnection = idle.poll();
+      if (idleConnection != null && isAlive(idleConnection, STATUS_TIMEOUT_SECONDS)) {
+        release(idleConnection);
       } else {
-        Optional.ofNullable(kept).ifPresent(Connections::discard);
-        lost(new SQLException("the server does not respond"), System.nanoTime());
+        Optional.ofNullable(idleConnection).ifPresent(ConnectionPool::discard);
+        reportConnectionLoss(new SQLException("the server does not respond"), System.nanoTime());
       }
     }
-    return outage.filter(now -> !now.isOverWithin(STATUS_SECONDS)).map(Outage::message);
+    return outage.filter(current -> !current.awaitEnd(STATUS_TIMEOUT_SECONDS)).map(Outage::message);
   }
 
   /**
@@ -256,7 +257,7 @@ final class Connections {
    * server, not from the network.
    */
   static boolean isAlive(Connection connection) {
-    return isAlive(connection, ANSWER_SECONDS);
+    return isAlive(connection, LIVENESS_TIMEOUT_SECONDS);
   }
 
   private static boolean isAlive(Connection connection, int seconds) {
@@ -276,15 +277,15 @@ final class Connections {
   }
 
   private void discardIdle() {
-    for (Connection one = idle.poll(); one != null; one = idle.poll()) {
-      discard(one);
+    for (Connection connection = idle.poll(); connection != null; connection = idle.poll()) {
+      discard(connection);
     }
   }
 
   /** Wakes all waiting callers and closes the idle connections. */
   void close() {
     closed.countDown();
-    end();
+    endOutage();
     discardIdle();
   }
 }

@@ -3,10 +3,10 @@ package dev.pleach.adapter.jdbc;
 import dev.pleach.port.StoreException;
 
 /** Signals that the server has been unreachable for longer than the reconnect timeout. */
-final class AwayException extends StoreException {
+final class StoreUnavailableException extends StoreException {
   private static final long serialVersionUID = 1;
 
-  AwayException(String message) {
+  StoreUnavailableException(String message) {
     super(message);
   }
 }

@@ -15,9 +15,9 @@ import java.util.concurrent.CountDownLatch;
  * Provides connections that can fail just before or just after the server receives a transaction,
  * or that can hang without a response. Can also simulate an unreachable server.
  */
-final class CutConnections implements Connections.Attempt<Connection> {
+final class FaultInjectingConnections implements ConnectionPool.Attempt<Connection> {
   /** The point in a transaction at which the connection fails. */
-  enum Moment {
+  enum FailurePoint {
     NEVER,
     BEFORE,
     AFTER,
@@ -26,35 +26,35 @@ final class CutConnections implements Connections.Attempt<Connection> {
   }
 
   private final String url;
-  private volatile Moment next = Moment.NEVER;
-  private volatile Runnable meanwhile = () -> {};
+  private volatile FailurePoint nextFailure = FailurePoint.NEVER;
+  private volatile Runnable onFailure = () -> {};
   private final Set<Connection> open = ConcurrentHashMap.newKeySet();
-  private volatile boolean isAway;
+  private volatile boolean isOffline;
 
-  CutConnections(String url) {
+  FaultInjectingConnections(String url) {
     this.url = url;
   }
 
   /** Makes the next transaction fail once, and runs an action before the store reconnects. */
-  void cut(Moment moment, Runnable after) {
-    next = moment;
-    meanwhile = after;
+  void failNextTransaction(FailurePoint failurePoint, Runnable action) {
+    nextFailure = failurePoint;
+    onFailure = action;
   }
 
   /** Closes all connections and rejects new ones. */
-  void leave() {
-    isAway = true;
-    open.forEach(Connections::discard);
+  void goOffline() {
+    isOffline = true;
+    open.forEach(ConnectionPool::discard);
     open.clear();
   }
 
-  void comeBack() {
-    isAway = false;
+  void goOnline() {
+    isOffline = false;
   }
 
   @Override
   public Connection run() throws SQLException {
-    if (isAway) {
+    if (isOffline) {
       throw new SQLException("nobody answers");
     }
     Connection real = DriverManager.getConnection(url);
@@ -79,18 +79,18 @@ final class CutConnections implements Connections.Attempt<Connection> {
     return proxy(
         PreparedStatement.class,
         (proxy, method, arguments) -> {
-          if (next == Moment.NEVER || !method.getName().equals("execute")) {
+          if (nextFailure == FailurePoint.NEVER || !method.getName().equals("execute")) {
             return call(() -> method.invoke(real, arguments));
           }
-          if (next == Moment.AFTER) {
+          if (nextFailure == FailurePoint.AFTER) {
             Object unused = call(() -> method.invoke(real, arguments));
           }
-          boolean isWaiting = next == Moment.WAITING;
-          next = Moment.NEVER;
+          boolean isWaiting = nextFailure == FailurePoint.WAITING;
+          nextFailure = FailurePoint.NEVER;
           if (!isWaiting) {
             connection.close();
           }
-          meanwhile.run();
+          onFailure.run();
           if (isWaiting) {
             ended.await();
           }

@@ -10,7 +10,7 @@ import java.util.Properties;
  * Opens connections from a user-supplied JDBC URL and an optional user name. Parameters in the URL
  * take precedence.
  */
-final class ServerUrl implements Connections.Attempt<Connection> {
+final class UrlConnectionSource implements ConnectionPool.Attempt<Connection> {
   private static final String SCHEME = "jdbc:postgresql:";
 
   private final String url;
@@ -20,7 +20,7 @@ final class ServerUrl implements Connections.Attempt<Connection> {
    * Creates a connection source that takes the password from the environment variable {@code
    * PGPASSWORD}. If the variable is not set, the driver reads {@code ~/.pgpass}.
    */
-  ServerUrl(String url, Optional<String> user) {
+  UrlConnectionSource(String url, Optional<String> user) {
     if (!url.startsWith(SCHEME)) {
       throw new IllegalArgumentException(
           "the database url must begin with "

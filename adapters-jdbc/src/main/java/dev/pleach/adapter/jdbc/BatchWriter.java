@@ -28,48 +28,49 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits batches one at a time on the {@link Session} that holds the schema lock. Because of the
- * lock, the rows that this class reads cannot change before this class writes.
+ * Commits batches one at a time on the {@link LockedSession} that holds the schema lock. Because of
+ * the lock, the rows that this class reads cannot change before this class writes.
  */
-final class Writer {
-  private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
+final class BatchWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
   private static final String PASSWORD_REMEDY =
       "; the password is read from the environment variable PGPASSWORD or the file" + " ~/.pgpass";
 
   /** The time that closing the store waits for a running commit. */
-  private static final long CLOSING_SECONDS = 1;
+  private static final long CLOSE_TIMEOUT_SECONDS = 1;
 
-  private final Connections connections;
+  private final ConnectionPool connections;
   private final Layout layout;
 
   /**
    * The lock is fair, because a thread that commits continuously would otherwise starve the others.
    */
-  private final Lock turn = new ReentrantLock(true);
+  private final Lock commitLock = new ReentrantLock(true);
 
   private UUID lastCommit;
 
   /** The id of the last transaction that was started, regardless of its outcome. */
-  private UUID lastBegun;
+  private UUID lastStarted;
 
   /** The current session, or null while the connection is lost. */
-  private volatile @Nullable Session session;
+  private volatile @Nullable LockedSession session;
 
   private @Nullable StoreException failure;
 
   /** True if standbys may be waiting for the lock. In that case a lost session is not reopened. */
-  private final boolean takesTurns;
+  private final boolean isFailoverEnabled;
 
   private final CompletableFuture<String> givenUp = new CompletableFuture<>();
 
-  private Writer(Connections connections, Layout layout, Session session, boolean takesTurns) {
-    this.takesTurns = takesTurns;
+  private BatchWriter(
+      ConnectionPool connections, Layout layout, LockedSession session, boolean isFailoverEnabled) {
+    this.isFailoverEnabled = isFailoverEnabled;
     this.connections = connections;
     this.layout = layout;
     this.session = session;
     this.lastCommit = session.lastCommit();
-    this.lastBegun = lastCommit;
+    this.lastStarted = lastCommit;
   }
 
   /**
@@ -78,17 +79,17 @@ final class Writer {
    * @param standby if present, this method waits until the lock is free
    * @throws StoreInUseException if another store holds the lock
    */
-  static Writer open(Connections connections, Layout layout, Optional<Standby> standby) {
+  static BatchWriter open(ConnectionPool connections, Layout layout, Optional<Standby> standby) {
     try {
       if (standby.isEmpty()) {
-        return new Writer(connections, layout, Session.open(connections, layout), false);
+        return new BatchWriter(connections, layout, LockedSession.open(connections, layout), false);
       }
-      Writer writer =
-          new Writer(connections, layout, standby.get().await(connections, layout), true);
-      Standby.keep(writer, connections);
+      BatchWriter writer =
+          new BatchWriter(connections, layout, standby.get().awaitLock(connections, layout), true);
+      Standby.startHeartbeat(writer, connections);
       return writer;
     } catch (SQLException e) {
-      if (Session.IN_USE.equals(e.getSQLState())) {
+      if (LockedSession.IN_USE.equals(e.getSQLState())) {
         throw inUse(layout);
       }
       throw new StoreException(
@@ -96,7 +97,7 @@ final class Writer {
               + layout.name()
               + ": "
               + e.getMessage()
-              + (isForWantOfPassword(e) ? PASSWORD_REMEDY : ""),
+              + (isAuthenticationFailure(e) ? PASSWORD_REMEDY : ""),
           e);
     }
   }
@@ -109,13 +110,13 @@ final class Writer {
             + " If the other node's machine has just failed, try again in half a minute");
   }
 
-  private static boolean isForWantOfPassword(SQLException e) {
+  private static boolean isAuthenticationFailure(SQLException e) {
     String state = String.valueOf(e.getSQLState());
     return state.startsWith("28") || state.equals("08004");
   }
 
   CommitResult commit(Batch batch) {
-    turn.lock();
+    commitLock.lock();
     try {
       if (!givenUp.isDone()) {
         connections.checkOpen();
@@ -126,37 +127,38 @@ final class Writer {
       }
       return write(batch);
     } finally {
-      turn.unlock();
+      commitLock.unlock();
     }
   }
 
   private CommitResult write(Batch batch) {
-    UUID number = UUID.randomUUID();
-    long began = System.nanoTime();
+    UUID commitId = UUID.randomUUID();
+    long startNanos = System.nanoTime();
     while (true) {
-      Session open = session(number);
-      if (lastCommit.equals(number)) { // the commit succeeded, and only the response was lost
+      LockedSession current = session(commitId);
+      if (lastCommit.equals(commitId)) { // the commit succeeded, and only the response was lost
         return new CommitResult.Committed();
       }
       try {
-        return write(open.connection(), batch, number);
+        return write(current.connection(), batch, commitId);
       } catch (SQLException e) {
-        if (takesTurns && lastBegun.equals(number)) {
+        if (isFailoverEnabled && lastStarted.equals(commitId)) {
           throw new StoreException(
-              refuse(e).getMessage()
+              failPermanently(e).getMessage()
                   + ". This change may have been committed: check before retrying",
               e);
         }
-        lose(open, e, began);
+        handleSessionFailure(current, e, startNanos);
       } catch (CorruptDataException e) { // the stored heads are corrupt; nothing was written
         throw e;
       } catch (RuntimeException | Error e) { // e.g. out of memory; a transaction may be open
-        throw refuse(e);
+        throw failPermanently(e);
       }
     }
   }
 
-  private CommitResult write(Connection connection, Batch batch, UUID number) throws SQLException {
+  private CommitResult write(Connection connection, Batch batch, UUID commitId)
+      throws SQLException {
     Map<DocumentId, Frontier> heads = heads(connection, batch.headMoves());
     for (HeadMove move : batch.headMoves()) {
       Frontier actual = heads.getOrDefault(move.document(), Frontier.EMPTY);
@@ -164,11 +166,11 @@ final class Writer {
         return new CommitResult.HeadsMoved(move.document(), actual);
       }
     }
-    Changes changes = new Changes(batch);
+    RowChanges changes = new RowChanges(batch);
     if (!changes.isEmpty()) {
-      lastBegun = number;
-      changes.write(connection, layout, number);
-      lastCommit = number;
+      lastStarted = commitId;
+      changes.write(connection, layout, commitId);
+      lastCommit = commitId;
     }
     return new CommitResult.Committed();
   }
@@ -177,13 +179,14 @@ final class Writer {
    * Discards a lost session so that the commit can be retried. Throws instead if the failure was
    * not a network failure, or if failover is enabled.
    */
-  private void lose(Session lost, SQLException cause, long beganNanos) {
-    if (takesTurns || Connections.isAlive(lost.connection())) {
-      throw refuse(cause);
+  private void handleSessionFailure(
+      LockedSession failedSession, SQLException cause, long startNanos) {
+    if (isFailoverEnabled || ConnectionPool.isAlive(failedSession.connection())) {
+      throw failPermanently(cause);
     }
-    Connections.discard(lost.connection());
+    ConnectionPool.discard(failedSession.connection());
     session = null;
-    connections.lost(cause, beganNanos);
+    connections.reportConnectionLoss(cause, startNanos);
   }
 
   private Map<DocumentId, Frontier> heads(Connection connection, List<HeadMove> moves)
@@ -214,24 +217,24 @@ final class Writer {
    * the last transaction: the database contains either the id of that transaction or the id of the
    * preceding one.
    *
-   * @param number the id of the transaction that is about to be written
+   * @param commitId the id of the transaction that is about to be written
    * @throws StoreException if the server is unreachable, or if the database contains neither id; in
    *     the second case the store rejects all further commits
    */
-  private Session session(UUID number) {
-    Session known = session;
-    if (known != null) {
-      return known;
+  private LockedSession session(UUID commitId) {
+    LockedSession existing = session;
+    if (existing != null) {
+      return existing;
     }
-    Session opened = reopen(number);
+    LockedSession opened = reopen(commitId);
     UUID found = opened.lastCommit();
     session = opened;
     if (connections.isClosed()) { // the closing thread may not have seen the new session
       opened.close();
     }
     connections.checkOpen();
-    if (!found.equals(lastBegun) && !found.equals(lastCommit)) {
-      throw refuse(
+    if (!found.equals(lastStarted) && !found.equals(lastCommit)) {
+      throw failPermanently(
           new StoreException(
               "the database is not in the state in which this store left it: another process"
                   + " has written to it, or the server has lost commits"));
@@ -240,33 +243,36 @@ final class Writer {
     return opened;
   }
 
-  private Session reopen(UUID number) {
+  private LockedSession reopen(UUID commitId) {
     try {
-      return connections.patiently(() -> Session.open(connections, layout));
-    } catch (AwayException e) {
-      throw number.equals(lastBegun)
-          ? new AwayException(
+      return connections.runWithRetry(() -> LockedSession.open(connections, layout));
+    } catch (StoreUnavailableException e) {
+      throw commitId.equals(lastStarted)
+          ? new StoreUnavailableException(
               e.getMessage() + ". This change may have been committed: check before retrying")
           : e;
     } catch (SQLException e) {
       connections.checkOpen();
-      throw refuse(Session.IN_USE.equals(e.getSQLState()) ? inUse(layout) : e);
+      throw failPermanently(LockedSession.IN_USE.equals(e.getSQLState()) ? inUse(layout) : e);
     } catch (RuntimeException e) {
       connections.checkOpen();
-      throw refuse(e);
+      throw failPermanently(e);
     }
   }
 
   /** Sends a heartbeat on the session, and relinquishes the schema if the session has ended. */
-  void beat() {
-    turn.lock();
+  void sendHeartbeat() {
+    commitLock.lock();
     try {
-      Session open = session;
-      if (!connections.isClosed() && open != null && !Connections.isAlive(open.connection())) {
-        StoreException unused = refuse(new SQLException("its connection to PostgreSQL is lost"));
+      LockedSession current = session;
+      if (!connections.isClosed()
+          && current != null
+          && !ConnectionPool.isAlive(current.connection())) {
+        StoreException unused =
+            failPermanently(new SQLException("its connection to PostgreSQL is lost"));
       }
     } finally {
-      turn.unlock();
+      commitLock.unlock();
     }
   }
 
@@ -275,19 +281,19 @@ final class Writer {
     return givenUp.minimalCompletionStage();
   }
 
-  private StoreException refuse(Throwable cause) {
-    String words =
-        takesTurns
+  private StoreException failPermanently(Throwable cause) {
+    String template =
+        isFailoverEnabled
             ? "this node has given up the schema %s (%s), and a standby may have taken over"
             : "the store in schema %s is read-only because a write failed (%s): repair the"
                 + " database, then open the store again";
-    String message = words.formatted(layout.name(), cause.getMessage());
+    String message = template.formatted(layout.name(), cause.getMessage());
     StoreException reason = new StoreException(message, cause);
     failure = reason;
     abort();
     if (!connections.isClosed()) {
       LOG.error("{}", message);
-      if (takesTurns) {
+      if (isFailoverEnabled) {
         connections.close(); // later reads would return another node's data
         givenUp.complete(message);
       }
@@ -300,23 +306,23 @@ final class Writer {
    * and fails.
    */
   void close() {
-    if (!isTurnWithin(CLOSING_SECONDS)) {
+    if (!tryLockCommits(CLOSE_TIMEOUT_SECONDS)) {
       abort();
       return;
     }
     try {
-      Session open = session;
-      if (open != null) {
-        open.close();
+      LockedSession current = session;
+      if (current != null) {
+        current.close();
       }
     } finally {
-      turn.unlock();
+      commitLock.unlock();
     }
   }
 
-  private boolean isTurnWithin(long seconds) {
+  private boolean tryLockCommits(long seconds) {
     try {
-      return turn.tryLock() || turn.tryLock(seconds, TimeUnit.SECONDS);
+      return commitLock.tryLock() || commitLock.tryLock(seconds, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -325,9 +331,9 @@ final class Writer {
 
   /** Aborts the session, even during an operation. Thread-safe. */
   private void abort() {
-    Session open = session;
-    if (open != null) {
-      open.abort();
+    LockedSession current = session;
+    if (current != null) {
+      current.abort();
     }
   }
 }

@@ -24,18 +24,18 @@ import org.jspecify.annotations.Nullable;
  * The row changes of one batch, grouped by table. Each row appears only once, as a single upsert
  * statement requires.
  */
-final class Changes {
+final class RowChanges {
   private final NavigableMap<byte[], Optional<byte[]>> heads = rows();
   private final NavigableMap<byte[], Optional<byte[]>> indexes = rows();
   private final NavigableMap<byte[], Optional<byte[]>> states = rows();
   private final NavigableMap<byte[], Optional<SignedBlock>> blocks = rows();
 
-  Changes(Batch batch) {
+  RowChanges(Batch batch) {
     for (SignedBlock block : batch.blocks()) {
       blocks.merge(
           block.block().cid().digest().bytes(),
           Optional.of(block),
-          (old, added) -> old.filter(one -> one.signature().isPresent()).or(() -> added));
+          (old, added) -> old.filter(existing -> existing.signature().isPresent()).or(() -> added));
     }
     for (HeadMove move : batch.headMoves()) {
       heads.put(
@@ -64,15 +64,15 @@ final class Changes {
   /**
    * Writes all changes in one transaction and one round trip.
    *
-   * @param number the id that identifies this transaction in the database afterwards
+   * @param commitId the id that identifies this transaction in the database afterwards
    */
-  void write(Connection session, Layout layout, UUID number) throws SQLException {
+  void write(Connection session, Layout layout, UUID commitId) throws SQLException {
     Script script = new Script(layout);
     script.putBlocks(blocks);
     script.put(Layout.HEADS, heads);
     script.put(Layout.INDEXES, indexes);
     script.put(Layout.STATES, states);
-    script.run(session, number);
+    script.run(session, commitId);
   }
 
   /** Collects SQL statements and their parameters, and executes them as one transaction. */
@@ -155,14 +155,14 @@ final class Changes {
       }
     }
 
-    void run(Connection session, UUID number) throws SQLException {
+    void run(Connection session, UUID commitId) throws SQLException {
       sql.append("UPDATE ").append(layout.table("store")).append(" SET last_commit = ?;COMMIT");
       try (PreparedStatement statement = session.prepareStatement(sql.toString())) {
-        int at = 1;
+        int parameterIndex = 1;
         for (byte[][] parameter : parameters) {
-          statement.setArray(at++, session.createArrayOf("bytea", parameter));
+          statement.setArray(parameterIndex++, session.createArrayOf("bytea", parameter));
         }
-        statement.setObject(at, number);
+        statement.setObject(parameterIndex, commitId);
         boolean unused = statement.execute();
       }
     }

@@ -17,16 +17,16 @@ import java.util.function.Supplier;
  * store during a scan. If the connection is lost before any row has been delivered, the call is
  * retried on another connection.
  */
-final class Reader implements StoreTables.Records<String> {
-  private static final int TRIES = 3;
+final class RowReader implements StoreTables.Records<String> {
+  private static final int MAX_ATTEMPTS = 3;
 
   /** The number of rows that are fetched in one round trip. */
   private static final int PAGE_ROWS = 64;
 
-  private final Connections connections;
+  private final ConnectionPool connections;
   private final Layout layout;
 
-  Reader(Connections connections, Layout layout) {
+  RowReader(ConnectionPool connections, Layout layout) {
     this.connections = connections;
     this.layout = layout;
   }
@@ -38,19 +38,19 @@ final class Reader implements StoreTables.Records<String> {
     /**
      * Returns true if the query can be retried, which is the case until a row has been delivered.
      */
-    default boolean mayRepeat() {
+    default boolean canRetry() {
       return true;
     }
   }
 
   /** Converts a result row to a value. */
-  interface Row<T> {
-    T of(ResultSet row) throws SQLException;
+  interface RowMapper<T> {
+    T map(ResultSet row) throws SQLException;
   }
 
   @Override
-  public Optional<byte[]> get(String table, byte[] key, Supplier<String> what) {
-    return get(table, "value", key, what, row -> row.getBytes(1));
+  public Optional<byte[]> get(String table, byte[] key, Supplier<String> description) {
+    return get(table, "value", key, description, row -> row.getBytes(1));
   }
 
   /**
@@ -58,15 +58,15 @@ final class Reader implements StoreTables.Records<String> {
    * row.
    */
   <T> Optional<T> get(
-      String table, String columns, byte[] key, Supplier<String> what, Row<T> value) {
+      String table, String columns, byte[] key, Supplier<String> description, RowMapper<T> value) {
     String sql = "SELECT " + columns + " FROM " + layout.table(table) + " WHERE key = ?";
     return run(
-        what,
+        description,
         connection -> {
           try (PreparedStatement statement = connection.prepareStatement(sql)) {
             statement.setBytes(1, key);
             try (ResultSet rows = statement.executeQuery()) {
-              return rows.next() ? Optional.of(value.of(rows)) : Optional.empty();
+              return rows.next() ? Optional.of(value.map(rows)) : Optional.empty();
             }
           }
         });
@@ -77,10 +77,10 @@ final class Reader implements StoreTables.Records<String> {
       String table,
       byte[] prefix,
       byte[] from,
-      Supplier<String> what,
+      Supplier<String> description,
       BiPredicate<byte[], byte[]> visitor) {
     byte[] first = Arrays.compareUnsigned(prefix, from) > 0 ? prefix : from;
-    scan(table, "ORDER BY key", what, visitor, first, Layout.after(prefix));
+    scan(table, "ORDER BY key", description, visitor, first, Layout.prefixUpperBound(prefix));
   }
 
   @Override
@@ -88,19 +88,21 @@ final class Reader implements StoreTables.Records<String> {
       String table,
       byte[] prefix,
       byte[] before,
-      Supplier<String> what,
+      Supplier<String> description,
       BiPredicate<byte[], byte[]> visitor) {
-    scan(table, "ORDER BY key DESC", what, visitor, prefix, before);
+    scan(table, "ORDER BY key DESC", description, visitor, prefix, before);
   }
 
   private void scan(
       String table,
       String order,
-      Supplier<String> what,
+      Supplier<String> description,
       BiPredicate<byte[], byte[]> visitor,
       byte[]... bounds) {
     String sql = "SELECT key, value FROM " + layout.table(table) + " WHERE key >= ? AND key < ? ";
-    run(what, new Scan(sql + order, row -> visitor.test(row.getBytes(1), row.getBytes(2)), bounds));
+    run(
+        description,
+        new Scan(sql + order, row -> visitor.test(row.getBytes(1), row.getBytes(2)), bounds));
   }
 
   /** Returns the disk space used by the tables and their indexes. */
@@ -136,9 +138,10 @@ final class Reader implements StoreTables.Records<String> {
   }
 
   /** Visits all rows of one snapshot, in unspecified order. */
-  void scanAll(String table, String columns, Supplier<String> what, Row<Boolean> visitor) {
+  void scanAll(
+      String table, String columns, Supplier<String> description, RowMapper<Boolean> visitor) {
     run(
-        what,
+        description,
         new Scan("SELECT " + columns + " FROM " + layout.table(table), visitor, new byte[0][]));
   }
 
@@ -149,11 +152,11 @@ final class Reader implements StoreTables.Records<String> {
    */
   private static final class Scan implements Query<Boolean> {
     private final String sql;
-    private final Row<Boolean> visitor;
+    private final RowMapper<Boolean> visitor;
     private final byte[][] bounds;
-    private boolean hasBegun;
+    private boolean hasDeliveredRows;
 
-    Scan(String sql, Row<Boolean> visitor, byte[][] bounds) {
+    Scan(String sql, RowMapper<Boolean> visitor, byte[][] bounds) {
       this.sql = sql;
       this.visitor = visitor;
       this.bounds = bounds;
@@ -194,46 +197,46 @@ final class Reader implements StoreTables.Records<String> {
 
     private void visit(ResultSet rows) throws SQLException {
       while (rows.next()) {
-        hasBegun = true;
-        if (!visitor.of(rows)) {
+        hasDeliveredRows = true;
+        if (!visitor.map(rows)) {
           return;
         }
       }
     }
 
     @Override
-    public boolean mayRepeat() {
-      return !hasBegun;
+    public boolean canRetry() {
+      return !hasDeliveredRows;
     }
   }
 
-  private <T> T run(Supplier<String> what, Query<T> query) {
+  private <T> T run(Supplier<String> description, Query<T> query) {
     connections.checkOpen();
     try {
-      for (int left = TRIES - 1; true; left--) {
-        Connection connection = connections.take();
-        long began = System.nanoTime();
+      for (int retriesLeft = MAX_ATTEMPTS - 1; true; retriesLeft--) {
+        Connection connection = connections.acquire();
+        long startNanos = System.nanoTime();
         try {
           T result = query.run(connection);
-          connections.giveBack(connection);
+          connections.release(connection);
           return result;
         } catch (SQLException e) {
-          boolean isLost = !Connections.isAlive(connection);
-          Connections.discard(connection);
+          boolean isLost = !ConnectionPool.isAlive(connection);
+          ConnectionPool.discard(connection);
           if (isLost) {
-            connections.lost(e, began);
+            connections.reportConnectionLoss(e, startNanos);
           }
-          if (!isLost || !query.mayRepeat() || left == 0) {
+          if (!isLost || !query.canRetry() || retriesLeft == 0) {
             throw e;
           }
         } catch (RuntimeException | Error e) {
-          Connections.discard(connection);
+          ConnectionPool.discard(connection);
           throw e;
         }
       }
     } catch (SQLException e) {
       connections.checkOpen();
-      throw new StoreException(what.get() + " cannot be read: " + e.getMessage(), e);
+      throw new StoreException(description.get() + " cannot be read: " + e.getMessage(), e);
     }
   }
 }

@@ -14,7 +14,7 @@ import java.util.UUID;
  *
  * @param lastCommit the id of the last committed transaction at the time the lock was acquired
  */
-record Session(Connection connection, UUID lastCommit) {
+record LockedSession(Connection connection, UUID lastCommit) {
   /** The SQL state that the server returns if a lock is not acquired within the timeout. */
   static final String IN_USE = "55P03";
 
@@ -25,7 +25,7 @@ record Session(Connection connection, UUID lastCommit) {
   private static final long LOCK_WAIT_SECONDS_MAX = 5;
 
   /** The network timeout while closing, when the server may be unreachable. */
-  private static final int CLOSING_MILLIS = 1_000;
+  private static final int CLOSE_TIMEOUT_MILLIS = 1_000;
 
   /**
    * Acquires the lock, and creates the tables if they do not exist.
@@ -33,22 +33,23 @@ record Session(Connection connection, UUID lastCommit) {
    * @throws SQLException with the state {@link #IN_USE} if another session holds the lock
    * @throws StoreException if the configuration or the format of the database is unsuitable
    */
-  static Session open(Connections connections, Layout layout) throws SQLException {
+  static LockedSession open(ConnectionPool connections, Layout layout) throws SQLException {
     Connection connection = connections.connect();
     try {
       lock(connection, layout, lockWaitSeconds(connections));
-      return locked(connection, layout);
+      return fromLockedConnection(connection, layout);
     } catch (SQLException | RuntimeException | Error e) {
-      Connections.discard(connection);
+      ConnectionPool.discard(connection);
       throw e;
     }
   }
 
   /** Creates the session for a connection that has already acquired the lock. */
-  static Session locked(Connection connection, Layout layout) throws SQLException {
+  static LockedSession fromLockedConnection(Connection connection, Layout layout)
+      throws SQLException {
     setLockWait(connection, 0); // no timeout, e.g. while an administrator locks a table
     prepare(connection, layout);
-    return new Session(connection, lastCommit(connection, layout));
+    return new LockedSession(connection, lastCommit(connection, layout));
   }
 
   /** Acquires the lock if the lock is free, and returns true on success. */
@@ -66,8 +67,8 @@ record Session(Connection connection, UUID lastCommit) {
     return "pleach " + layout.name();
   }
 
-  private static long lockWaitSeconds(Connections connections) {
-    return Math.max(1, Math.min(LOCK_WAIT_SECONDS_MAX, connections.patienceSeconds()));
+  private static long lockWaitSeconds(ConnectionPool connections) {
+    return Math.max(1, Math.min(LOCK_WAIT_SECONDS_MAX, connections.reconnectTimeoutSeconds()));
   }
 
   private static void lock(Connection connection, Layout layout, long seconds) throws SQLException {
@@ -87,7 +88,7 @@ record Session(Connection connection, UUID lastCommit) {
 
   private static void prepare(Connection connection, Layout layout) throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet found = statement.executeQuery(layout.look())) {
+        ResultSet found = statement.executeQuery(layout.inspectionQuery())) {
       found.next();
       if (!found.getBoolean("is_durable")) {
         throw new StoreException(
@@ -95,7 +96,7 @@ record Session(Connection connection, UUID lastCommit) {
                 + " acknowledged commits: enable fsync in postgresql.conf");
       }
       if (!found.getBoolean("has_store")) {
-        boolean unused = statement.execute(layout.create(found.getBoolean("has_schema")));
+        boolean unused = statement.execute(layout.createStatements(found.getBoolean("has_schema")));
       }
     }
   }
@@ -130,11 +131,11 @@ record Session(Connection connection, UUID lastCommit) {
    */
   void close() {
     try (Statement statement = connection.createStatement()) {
-      connection.setNetworkTimeout(Runnable::run, CLOSING_MILLIS);
+      connection.setNetworkTimeout(Runnable::run, CLOSE_TIMEOUT_MILLIS);
       boolean unused = statement.execute("SELECT pg_advisory_unlock_all()");
     } catch (SQLException e) {
       // The session has already ended, or ends when the connection is closed.
     }
-    Connections.discard(connection);
+    ConnectionPool.discard(connection);
   }
 }
