@@ -47,26 +47,30 @@ public final class Libp2pTransportProvider implements TransportProvider {
             .withListen(setup.listen().toArray(new PeerAddress[0]))
             .withAgentVersion(setup.agent());
     return Libp2pTransports.create(
-        setup.identity(), chosen(options, setup.settings()), setup.entropy(), setup.ticker());
+        setup.identity(),
+        applySettings(options, setup.settings()),
+        setup.entropy(),
+        setup.ticker());
   }
 
-  private static Libp2pOptions chosen(Libp2pOptions preset, Settings settings) {
+  private static Libp2pOptions applySettings(Libp2pOptions preset, Settings settings) {
     Stream<String> limits = Arrays.stream(Libp2pOptions.Limit.values()).map(Enum::name);
     settings.allowOnly(
         Stream.concat(limits, Stream.of(CERTIFICATE, KEY, RELAY, GOSSIP, MDNS, ORIGIN, ANNOUNCE))
             .toArray(String[]::new));
-    Libp2pOptions limited = preset;
+    Libp2pOptions withLimits = preset;
     for (Libp2pOptions.Limit limit : Libp2pOptions.Limit.values()) {
-      limited = limited.withLimit(limit, settings.number(limit.name(), limit.preset()));
+      withLimits = withLimits.withLimit(limit, settings.number(limit.name(), limit.preset()));
     }
-    Libp2pOptions served = settings.isOn(RELAY, false) ? limited.asRelay() : limited;
-    Libp2pOptions heard = settings.isOn(GOSSIP, true) ? served : served.withoutGossip();
-    Libp2pOptions found = settings.isOn(MDNS, true) ? heard : heard.withoutMdns();
+    Libp2pOptions withRelay = settings.isOn(RELAY, false) ? withLimits.asRelay() : withLimits;
+    Libp2pOptions withGossip = settings.isOn(GOSSIP, true) ? withRelay : withRelay.withoutGossip();
+    Libp2pOptions withMdns = settings.isOn(MDNS, true) ? withGossip : withGossip.withoutMdns();
     Libp2pOptions options =
-        found
-            .withOrigins(each(settings, ORIGIN).map(WebOrigin::new).toArray(WebOrigin[]::new))
+        withMdns
+            .withOrigins(
+                splitSetting(settings, ORIGIN).map(WebOrigin::new).toArray(WebOrigin[]::new))
             .withAnnounce(
-                each(settings, ANNOUNCE).map(PeerAddress::new).toArray(PeerAddress[]::new));
+                splitSetting(settings, ANNOUNCE).map(PeerAddress::new).toArray(PeerAddress[]::new));
     if (settings.find(CERTIFICATE).isEmpty() && settings.find(KEY).isEmpty()) {
       return options;
     }
@@ -75,7 +79,7 @@ public final class Libp2pTransportProvider implements TransportProvider {
             Paths.get(settings.require(CERTIFICATE)), Paths.get(settings.require(KEY))));
   }
 
-  private static Stream<String> each(Settings settings, String name) {
+  private static Stream<String> splitSetting(Settings settings, String name) {
     return settings.find(name).stream().flatMap(all -> Stream.of(all.split("\\|", -1)));
   }
 }

@@ -33,8 +33,9 @@ class AnnounceTest {
     "tcp://[2001:db8::1]:4001, /ip6/2001:db8::1/tcp/4001",
     "/dns4/node.example/tcp/443/tls/ws, /dns4/node.example/tcp/443/tls/ws"
   })
-  void address_becomesAMultiaddr(String given, String meant) {
-    assertThat(announcing(given).withoutMdns().announce()).containsExactly(new PeerAddress(meant));
+  void withAnnounce_urlOrMultiaddr_convertsToMultiaddr(String given, String expected) {
+    assertThat(announcing(given).withoutMdns().announce())
+        .containsExactly(new PeerAddress(expected));
   }
 
   @ParameterizedTest
@@ -48,21 +49,20 @@ class AnnounceTest {
     "/ip4/0.0.0.0/tcp/4001, that others dial",
     "/dns/node.example/tcp/0, that others dial"
   })
-  void addressThatNobodyCouldDial_isRefusedWithWhatToWrite(String given, String remedy) {
+  void withAnnounce_undialableAddress_throwsWithRemedy(String given, String remedy) {
     assertThatThrownBy(() -> announcing(given))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("'" + given + "'", remedy);
   }
 
   @Test
-  void announced_isWhatTheTransportAndIdentifyName_andTheLocalNetworkGetsTheSocket()
-      throws Exception {
-    try (Node alice = Node.started(1, announcing(PUBLIC));
-        Node bob = Node.started(2)) {
+  void announcedAddress_replacesSocketAddress_exceptOnLocalNetwork() throws Exception {
+    try (TestNode alice = TestNode.started(1, announcing(PUBLIC));
+        TestNode bob = TestNode.started(2)) {
       assertThat(alice.transport.listenAddresses())
           .containsExactly(new PeerAddress(PUBLIC + "/p2p/" + alice.id()));
       Multiaddr socket = alice.host.listeningHere().get(0);
-      assertThat(Node.get(bob.transport.dial(new PeerAddress(socket.toString()))))
+      assertThat(TestNode.get(bob.transport.dial(new PeerAddress(socket.toString()))))
           .isEqualTo(alice.id());
       await().until(() -> bob.host.identified(alice.id()).isPresent());
       assertThat(bob.host.identified(alice.id()).orElseThrow().listenAddresses())
@@ -74,15 +74,15 @@ class AnnounceTest {
   }
 
   @Test
-  void peerIdAtTheEnd_hasToBeOurs() {
-    String named;
-    try (Node alice = Node.started(1)) {
-      named = PUBLIC + "/p2p/" + alice.id();
+  void announcedAddress_withPeerId_requiresOwnPeerId() {
+    String withPeerId;
+    try (TestNode alice = TestNode.started(1)) {
+      withPeerId = PUBLIC + "/p2p/" + alice.id();
     }
-    try (Node alice = Node.started(1, announcing(named))) {
-      assertThat(alice.transport.listenAddresses()).containsExactly(new PeerAddress(named));
+    try (TestNode alice = TestNode.started(1, announcing(withPeerId))) {
+      assertThat(alice.transport.listenAddresses()).containsExactly(new PeerAddress(withPeerId));
     }
-    assertThatThrownBy(() -> Node.started(2, announcing(named)))
-        .hasMessageContainingAll(named, "omit /p2p/");
+    assertThatThrownBy(() -> TestNode.started(2, announcing(withPeerId)))
+        .hasMessageContainingAll(withPeerId, "omit /p2p/");
   }
 }

@@ -39,20 +39,20 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("integration")
 class BadInputTest {
-  private static final Libp2pOptions QUICK =
+  private static final Libp2pOptions SHORT_TIMEOUT =
       Libp2pOptions.defaults().withLimit(Limit.SET_UP_MILLIS_MAX, 1_000);
 
-  private Node alice;
-  private Node bob;
-  private Node.Heard atAlice;
-  private Node.Heard atBob;
+  private TestNode alice;
+  private TestNode bob;
+  private TestNode.RecordedConnection atAlice;
+  private TestNode.RecordedConnection atBob;
 
   @BeforeEach
   void connect() throws Exception {
-    alice = Node.started(1);
-    bob = Node.started(2, QUICK);
+    alice = TestNode.started(1);
+    bob = TestNode.started(2, SHORT_TIMEOUT);
     atAlice = alice.dial(bob);
-    atBob = Node.await(bob.connected);
+    atBob = TestNode.await(bob.connected);
   }
 
   /**
@@ -60,9 +60,9 @@ class BadInputTest {
    * untrusted peer remains.
    */
   @AfterEach
-  void honestPeersGoOn() throws Exception {
-    try (Node first = alice;
-        Node second = bob) {
+  void assertHonestPeersUnaffected() throws Exception {
+    try (TestNode first = alice;
+        TestNode second = bob) {
       await().until(() -> second.host.connectionsBeingSetUp() == 0);
       await().until(() -> second.host.connections() == 1);
       atAlice.connection.send(new byte[] {1});
@@ -72,59 +72,60 @@ class BadInputTest {
   }
 
   @Test
-  void garbage_isOneLineAndTheEnd() throws Exception {
+  void randomBytes_logOneLineAndCloseConnection() throws Exception {
     byte[] garbage = new byte[100_000];
     new Random(1).nextBytes(garbage);
-    try (Socket stranger = stranger()) {
-      sendAll(stranger, garbage);
-      assertEnds(stranger);
+    try (Socket client = connectRawSocket()) {
+      sendAll(client, garbage);
+      assertClosedByPeer(client);
     }
-    assertThat(Node.await(bob.faultQueue))
+    assertThat(TestNode.await(bob.faultQueue))
         .startsWith("closed the connection with an unauthenticated peer at /127.0.0.1:")
         .contains("multistream");
     assertThat(bob.faultQueue).isEmpty();
   }
 
   @Test
-  void httpRequest_isOneLineAndTheEnd() throws Exception {
-    try (Socket stranger = stranger()) {
-      sendAll(stranger, "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.UTF_8));
-      assertEnds(stranger);
+  void httpRequest_isLoggedAndClosesConnection() throws Exception {
+    try (Socket client = connectRawSocket()) {
+      sendAll(client, "GET / HTTP/1.1\r\nHost: x\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+      assertClosedByPeer(client);
     }
-    assertThat(Node.await(bob.faultQueue)).contains("closed the connection");
+    assertThat(TestNode.await(bob.faultQueue)).contains("closed the connection");
   }
 
   /** N4: a half-open handshake is closed at the set-up timeout, which is one second here. */
   @Test
-  void n4_halfOpenHandshake_endsAtTheLimit() throws Exception {
-    try (Socket stranger = stranger()) {
-      sendAll(stranger, multistream("/multistream/1.0.0", "/noise"));
-      assertEnds(stranger);
+  void n4_halfOpenHandshake_isClosedAtTimeout() throws Exception {
+    try (Socket client = connectRawSocket()) {
+      sendAll(client, multistream("/multistream/1.0.0", "/noise"));
+      assertClosedByPeer(client);
     }
-    assertThat(Node.await(bob.faultQueue)).contains("connection set-up took longer than 1000 ms");
+    assertThat(TestNode.await(bob.faultQueue))
+        .contains("connection set-up took longer than 1000 ms");
   }
 
   @Test
-  void n4_giantHandshakeMessage_isRefusedAtItsLength() throws Exception {
-    try (Socket stranger = stranger()) {
-      sendAll(stranger, multistream("/multistream/1.0.0", "/noise"));
-      sendAll(stranger, new byte[] {0x10, 0x01}); // 4,097
-      assertEnds(stranger);
+  void n4_oversizedHandshakeMessage_isRejectedAtItsPrefix() throws Exception {
+    try (Socket client = connectRawSocket()) {
+      sendAll(client, multistream("/multistream/1.0.0", "/noise"));
+      sendAll(client, new byte[] {0x10, 0x01}); // 4,097
+      assertClosedByPeer(client);
     }
-    assertThat(Node.await(bob.faultQueue))
+    assertThat(TestNode.await(bob.faultQueue))
         .contains("noise message 4097 is above the limit of 4096");
   }
 
   @Test
-  void n4_endlessProposals_areRefused() throws Exception {
-    try (Socket stranger = stranger()) {
-      sendAll(stranger, multistream("/multistream/1.0.0"));
+  void n4_tooManyProposals_areRejected() throws Exception {
+    try (Socket client = connectRawSocket()) {
+      sendAll(client, multistream("/multistream/1.0.0"));
       for (int i = 0; i < 17; i++) {
-        sendAll(stranger, multistream("/none"));
+        sendAll(client, multistream("/none"));
       }
-      assertEnds(stranger);
+      assertClosedByPeer(client);
     }
-    assertThat(Node.await(bob.faultQueue)).contains("more than 16 multistream proposals");
+    assertThat(TestNode.await(bob.faultQueue)).contains("more than 16 multistream proposals");
   }
 
   /**
@@ -132,78 +133,80 @@ class BadInputTest {
    * the same address.
    */
   @Test
-  void n4_silentStrangers_keepNobodyOut() throws Exception {
-    List<Socket> strangers = new ArrayList<>();
-    try (Node host =
-            Node.started(3, Libp2pOptions.defaults().withLimit(Limit.SET_UP_CONNECTIONS_MAX, 4));
-        Node carol = Node.started(4)) {
+  void n4_silentConnections_doNotBlockHonestPeer() throws Exception {
+    List<Socket> clients = new ArrayList<>();
+    try (TestNode host =
+            TestNode.started(
+                3, Libp2pOptions.defaults().withLimit(Limit.SET_UP_CONNECTIONS_MAX, 4));
+        TestNode carol = TestNode.started(4)) {
       for (int i = 1; i <= 4; i++) {
-        strangers.add(stranger(host));
-        int there = i;
-        await().until(() -> host.host.connectionsBeingSetUp() == there);
+        clients.add(connectRawSocket(host));
+        int expectedCount = i;
+        await().until(() -> host.host.connectionsBeingSetUp() == expectedCount);
       }
-      strangers.add(stranger(host));
-      assertEnds(strangers.get(0));
-      assertThat(Node.await(host.faultQueue))
+      clients.add(connectRawSocket(host));
+      assertClosedByPeer(clients.get(0));
+      assertThat(TestNode.await(host.faultQueue))
           .contains("4 are being set up", "raise SET_UP_CONNECTIONS_MAX");
       assertThat(host.host.connectionsBeingSetUp()).isEqualTo(4);
       carol.dial(host);
     } finally {
-      for (Socket stranger : strangers) {
-        stranger.close();
+      for (Socket client : clients) {
+        client.close();
       }
     }
   }
 
   @Test
-  void peerBeyondTheLimit_isTurnedAway_andTheLogNamesTheRemedy() throws Exception {
-    try (Node host = Node.started(3, Libp2pOptions.defaults().withLimit(Limit.CONNECTIONS_MAX, 1));
-        Node carol = Node.started(4);
-        Node dave = Node.started(5)) {
+  void connectionAboveLimit_isRejectedAndRemedyIsLogged() throws Exception {
+    try (TestNode host =
+            TestNode.started(3, Libp2pOptions.defaults().withLimit(Limit.CONNECTIONS_MAX, 1));
+        TestNode carol = TestNode.started(4);
+        TestNode dave = TestNode.started(5)) {
       carol.dial(host);
 
       assertThatThrownBy(() -> dave.dial(host)).hasMessageContaining("cannot dial");
-      assertThat(Node.await(host.faultQueue)).contains("1 are open", "raise CONNECTIONS_MAX");
+      assertThat(TestNode.await(host.faultQueue)).contains("1 are open", "raise CONNECTIONS_MAX");
       assertThat(host.host.link(carol.id())).isPresent();
     }
   }
 
   @Test
-  void wrongPeerAtTheAddress_isNamed() {
+  void dial_wrongPeerAtAddress_errorContainsExpectedPeer() {
     String wrong = bob.address().text().replaceAll("/p2p/.*", "/p2p/" + alice.id());
-    try (Node carol = Node.started(3)) {
-      assertThatThrownBy(() -> Node.get(carol.transport.dial(new PeerAddress(wrong))))
+    try (TestNode carol = TestNode.started(3)) {
+      assertThatThrownBy(() -> TestNode.get(carol.transport.dial(new PeerAddress(wrong))))
           .hasMessageContaining("expected peer " + alice.id());
     }
   }
 
   /** The server accepts the connection and sends nothing, so the dial must time out. */
   @Test
-  void silentServer_endsTheDial() throws Exception {
+  void dial_silentServer_timesOut() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        Node carol = Node.started(3, QUICK)) {
+        TestNode carol = TestNode.started(3, SHORT_TIMEOUT)) {
       PeerAddress address =
           new PeerAddress("/ip4/127.0.0.1/tcp/" + silent.getLocalPort() + "/p2p/" + alice.id());
-      assertThatThrownBy(() -> Node.get(carol.transport.dial(address)))
+      assertThatThrownBy(() -> TestNode.get(carol.transport.dial(address)))
           .hasMessageContaining("connection set-up took longer than 1000 ms");
       assertThat(carol.host.connections()).isZero();
     }
   }
 
   @Test
-  void serverOfAnotherProtocol_endsTheDial() throws Exception {
+  void dial_serverWithOtherProtocol_fails() throws Exception {
     try (ServerSocket ssh = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        Node carol = Node.started(3)) {
-      Thread server = new Thread(() -> greet(ssh));
+        TestNode carol = TestNode.started(3)) {
+      Thread server = new Thread(() -> sendSshBanner(ssh));
       server.start();
       PeerAddress address = new PeerAddress("/ip4/127.0.0.1/tcp/" + ssh.getLocalPort());
-      assertThatThrownBy(() -> Node.get(carol.transport.dial(address)))
+      assertThatThrownBy(() -> TestNode.get(carol.transport.dial(address)))
           .hasMessageContaining("multistream");
       server.join();
     }
   }
 
-  private static void greet(ServerSocket server) {
+  private static void sendSshBanner(ServerSocket server) {
     try (Socket client = server.accept()) {
       client.getOutputStream().write("SSH-2.0-OpenSSH_9.2\r\n".getBytes(StandardCharsets.UTF_8));
       while (client.getInputStream().read() >= 0) {
@@ -219,11 +222,11 @@ class BadInputTest {
   /** B5: a frame above the size limit is rejected as soon as its prefix arrives. */
   @Test
   void b5_oversizedFrame_isRefusedAtItsPrefix() throws Exception {
-    try (Node mallory = mallory()) {
+    try (TestNode mallory = mallory()) {
       Link link = link(mallory);
       byte[] prefix = ByteBuffer.allocate(3).put(new byte[] {(byte) 0xfe, (byte) 0xff, 3}).array();
-      onStream(link, SyncStream.ID, prefix); // 65,534 + 3
-      assertThat(Node.await(bob.faultQueue))
+      sendOnNewStream(link, SyncStream.ID, prefix); // 65,534 + 3
+      assertThat(TestNode.await(bob.faultQueue))
           .contains("frame size 65537 is above the limit of 65536");
       await().until(() -> mallory.host.connections() == 0);
     }
@@ -231,45 +234,46 @@ class BadInputTest {
 
   @Test
   void emptyFrame_isRefused() throws Exception {
-    try (Node mallory = mallory()) {
-      onStream(link(mallory), SyncStream.ID, new byte[] {0});
-      assertThat(Node.await(bob.faultQueue)).contains("empty frame");
+    try (TestNode mallory = mallory()) {
+      sendOnNewStream(link(mallory), SyncStream.ID, new byte[] {0});
+      assertThat(TestNode.await(bob.faultQueue)).contains("empty frame");
     }
   }
 
   @Test
-  void unknownProtocol_failsTheStreamAlone() throws Exception {
-    try (Node mallory = mallory()) {
+  void unknownProtocol_failsOnlyTheStream() throws Exception {
+    try (TestNode mallory = mallory()) {
       Link link = link(mallory);
-      Collector none = onStream(link, "/none/1", new byte[10]);
-      await().until(() -> none.ended.isPresent());
-      assertThat(none.ended).contains("the peer does not support /none/1");
-      assertThat(Node.get(mallory.ping(bob.id()))).isPositive();
+      StreamRecorder collector = sendOnNewStream(link, "/none/1", new byte[10]);
+      await().until(() -> collector.ended.isPresent());
+      assertThat(collector.ended).contains("the peer does not support /none/1");
+      assertThat(TestNode.get(mallory.ping(bob.id()))).isPositive();
     }
   }
 
   @Test
   void secondSyncStream_isRefused() throws Exception {
-    try (Node mallory = mallory()) {
+    try (TestNode mallory = mallory()) {
       Link link = link(mallory);
-      onStream(link, SyncStream.ID, new byte[] {1, 7});
-      Node.Heard atBobNow = Node.await(bob.connected);
+      sendOnNewStream(link, SyncStream.ID, new byte[] {1, 7});
+      TestNode.RecordedConnection atBobNow = TestNode.await(bob.connected);
       assertThat(atBobNow.nextFrame()).containsExactly(7);
-      onStream(link, SyncStream.ID, new byte[] {1, 8});
-      assertThat(Node.await(bob.faultQueue)).contains("more than 1 streams of " + SyncStream.ID);
-      onStream(link, "/ignored", new byte[0]);
+      sendOnNewStream(link, SyncStream.ID, new byte[] {1, 8});
+      assertThat(TestNode.await(bob.faultQueue))
+          .contains("more than 1 streams of " + SyncStream.ID);
+      sendOnNewStream(link, "/ignored", new byte[0]);
       assertThat(atBobNow.frames).isEmpty();
     }
   }
 
   /** N3: unused streams are capped at the limit, and the connection stays open. */
   @Test
-  void n3_streamFlood_isHeld() throws Exception {
-    try (Node mallory = mallory()) {
+  void n3_streamFlood_isLimited() throws Exception {
+    try (TestNode mallory = mallory()) {
       Link link = link(mallory);
-      List<Collector> flood = new ArrayList<>();
+      List<StreamRecorder> flood = new ArrayList<>();
       for (int i = 0; i < 40; i++) {
-        flood.add(onStream(link, Ping.ID, new byte[0]));
+        flood.add(sendOnNewStream(link, Ping.ID, new byte[0]));
       }
       await().until(() -> flood.stream().filter(c -> c.ended.isPresent()).count() >= 38);
       assertThat(bob.host.link(mallory.id()).orElseThrow().openStreams()).isLessThanOrEqualTo(16);
@@ -277,33 +281,33 @@ class BadInputTest {
   }
 
   @Test
-  void identifyBomb_failsTheStreamAlone() throws Exception {
-    try (Node mallory = mallory()) {
+  void oversizedIdentifyPush_failsOnlyTheStream() throws Exception {
+    try (TestNode mallory = mallory()) {
       Link link = link(mallory);
-      onStream(link, Identify.PUSH_ID, Varint.prefixed(new byte[9_000]));
-      assertThat(Node.await(bob.faultQueue))
+      sendOnNewStream(link, Identify.PUSH_ID, Varint.prefixed(new byte[9_000]));
+      assertThat(TestNode.await(bob.faultQueue))
           .contains("identify message size 9002 is above the limit of 8192");
-      assertThat(Node.get(mallory.ping(bob.id()))).isPositive();
+      assertThat(TestNode.get(mallory.ping(bob.id()))).isPositive();
     }
   }
 
   @Test
   void pushFlood_isRefused() throws Exception {
-    try (Node mallory = mallory()) {
+    try (TestNode mallory = mallory()) {
       Link link = link(mallory);
       byte[] push = Varint.prefixed(Identify.NOTHING.encode());
-      onStream(link, Identify.PUSH_ID, push);
-      onStream(link, Identify.PUSH_ID, push);
-      assertThat(Node.await(bob.faultQueue)).contains("identify pushes in 5000 ms");
-      assertThat(Node.get(mallory.ping(bob.id()))).isPositive();
+      sendOnNewStream(link, Identify.PUSH_ID, push);
+      sendOnNewStream(link, Identify.PUSH_ID, push);
+      assertThat(TestNode.await(bob.faultQueue)).contains("identify pushes in 5000 ms");
+      assertThat(TestNode.get(mallory.ping(bob.id()))).isPositive();
     }
   }
 
   /**
    * Creates a node that uses only its switch, so that a test can send arbitrary bytes on streams.
    */
-  private static Node mallory() {
-    Node mallory = new Node(66, Libp2pOptions.defaults());
+  private static TestNode mallory() {
+    TestNode mallory = new TestNode(66, Libp2pOptions.defaults());
     mallory.host.start(
         new Switch.Listener() {
           @Override
@@ -315,27 +319,29 @@ class BadInputTest {
     return mallory;
   }
 
-  private Link link(Node mallory) throws Exception {
+  private Link link(TestNode mallory) throws Exception {
     Multiaddr address = Multiaddr.parse(bob.address().text());
-    return Node.get(mallory.host.dial(address, java.util.Optional.of(bob.id())));
+    return TestNode.get(mallory.host.dial(address, java.util.Optional.of(bob.id())));
   }
 
-  private static Collector onStream(Link link, String protocol, byte[] bytes) throws Exception {
-    Collector collector = new Collector();
+  private static StreamRecorder sendOnNewStream(Link link, String protocol, byte[] bytes)
+      throws Exception {
+    StreamRecorder collector = new StreamRecorder();
     CompletableFuture<Boolean> opened = new CompletableFuture<>();
     link.execute(
         () ->
             opened.complete(
-                link.open(List.of(protocol), false, stream -> collector.holding(stream, bytes))));
-    assertThat(Node.get(opened)).isTrue();
+                link.open(
+                    List.of(protocol), false, stream -> collector.sendAndStayOpen(stream, bytes))));
+    assertThat(TestNode.get(opened)).isTrue();
     return collector;
   }
 
-  private Socket stranger() throws IOException {
-    return stranger(bob);
+  private Socket connectRawSocket() throws IOException {
+    return connectRawSocket(bob);
   }
 
-  private static Socket stranger(Node to) throws IOException {
+  private static Socket connectRawSocket(TestNode to) throws IOException {
     TcpTarget target = to.host.listening().get(0).tcpTarget().orElseThrow();
     Socket socket = new Socket(target.host(), target.port());
     socket.setSoTimeout(30_000);
@@ -353,7 +359,7 @@ class BadInputTest {
   }
 
   /** Asserts that the other side closes the connection. Any data before the close is ignored. */
-  private static void assertEnds(Socket socket) {
+  private static void assertClosedByPeer(Socket socket) {
     try {
       while (socket.getInputStream().read() >= 0) {
         // Discard the final bytes.

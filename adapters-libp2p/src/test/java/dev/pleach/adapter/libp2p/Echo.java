@@ -13,7 +13,7 @@ public final class Echo implements StreamHandler {
   static final String ID = "/pleach/test/echo/1";
 
   private final WireStream stream;
-  private final ByteQueue held = new ByteQueue();
+  private final ByteQueue buffered = new ByteQueue();
   private boolean remoteClosed;
 
   public Echo(WireStream stream) {
@@ -25,35 +25,35 @@ public final class Echo implements StreamHandler {
 
   @Override
   public void data(ByteBuffer bytes) {
-    held.add(bytes);
-    pump();
+    buffered.add(bytes);
+    sendBuffered();
   }
 
-  private void pump() {
+  private void sendBuffered() {
     boolean more = true;
-    while (more && !held.isEmpty()) {
-      byte[] piece = held.take((int) Math.min(held.size(), 65_536));
-      more = stream.write(ByteBuffer.wrap(piece));
-      stream.consumed(piece.length);
+    while (more && !buffered.isEmpty()) {
+      byte[] chunk = buffered.take((int) Math.min(buffered.size(), 65_536));
+      more = stream.write(ByteBuffer.wrap(chunk));
+      stream.consumed(chunk.length);
     }
-    if (remoteClosed && held.isEmpty()) {
+    if (remoteClosed && buffered.isEmpty()) {
       stream.closeWrite();
     }
   }
 
   @Override
   public void writable() {
-    pump();
+    sendBuffered();
   }
 
   @Override
   public void remoteClosed() {
     remoteClosed = true;
-    pump();
+    sendBuffered();
   }
 
   @Override
   public void ended(String reason) {
-    held.clear();
+    buffered.clear();
   }
 }

@@ -29,28 +29,28 @@ class GoGossipInteropTest {
   private static final Topic TOPIC = new Topic("hedges");
 
   @Test
-  void messages_bothWays() throws Exception {
+  void publish_withGoPeer_deliversInBothDirections() throws Exception {
     assumeTrue(Files.isExecutable(PEER), "go-libp2p is not built: run .ci/interop-setup with Go");
-    Set<String> heard = ConcurrentHashMap.newKeySet();
+    Set<String> received = ConcurrentHashMap.newKeySet();
     Process go = new ProcessBuilder(PEER.toAbsolutePath().toString(), TOPIC.text()).start();
-    try (Node ours = Node.started(1);
+    try (TestNode ours = TestNode.started(1);
         BufferedReader out = go.inputReader();
         BufferedWriter in = go.outputWriter()) {
       Broadcaster broadcaster = ours.transport.broadcaster().orElseThrow();
-      broadcaster.subscribe(TOPIC, (from, bytes) -> heard.add(from + " " + bytes.length));
+      broadcaster.subscribe(TOPIC, (from, bytes) -> received.add(from + " " + bytes.length));
       String id = out.readLine().replaceAll(".*/p2p/", "");
-      tell(in, "dial " + ours.address());
+      sendCommand(in, "dial " + ours.address());
       for (int size : new int[] {1, 600, Broadcaster.MESSAGE_BYTES_MAX}) {
         await()
             .until(
                 () -> {
-                  tell(in, "publish " + size);
-                  return heard.contains(id + " " + size);
+                  sendCommand(in, "publish " + size);
+                  return received.contains(id + " " + size);
                 });
         String line;
         do {
           broadcaster.publish(TOPIC, new byte[size]);
-          tell(in, "publish 2"); // Ensure that the Go peer prints a line.
+          sendCommand(in, "publish 2"); // Ensure that the Go peer prints a line.
           line = out.readLine();
         } while (!line.equals("message " + ours.id() + " " + size));
       }
@@ -61,7 +61,7 @@ class GoGossipInteropTest {
     }
   }
 
-  private static void tell(BufferedWriter in, String line) {
+  private static void sendCommand(BufferedWriter in, String line) {
     try {
       in.write(line + "\n");
       in.flush();

@@ -27,24 +27,24 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 @Tag("integration")
 class GossipTest {
-  private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
+  private static final Libp2pOptions DEFAULTS = Libp2pOptions.defaults();
   private static final Topic TOPIC = new Topic("hedges");
 
   /** Records the messages that one node receives on the topic, as {@code peer: text}. */
-  private static final class Ear implements Broadcaster.Listener {
-    final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private static final class RecordingListener implements Broadcaster.Listener {
+    final BlockingQueue<String> received = new LinkedBlockingQueue<>();
 
-    Ear(Node node) {
+    RecordingListener(TestNode node) {
       broadcaster(node).subscribe(TOPIC, this);
     }
 
     @Override
     public void message(PeerId from, byte[] message) {
-      heard.add(from + ": " + new String(message, StandardCharsets.UTF_8));
+      received.add(from + ": " + new String(message, StandardCharsets.UTF_8));
     }
   }
 
-  private static Broadcaster broadcaster(Node node) {
+  private static Broadcaster broadcaster(TestNode node) {
     return node.transport.broadcaster().orElseThrow();
   }
 
@@ -52,56 +52,57 @@ class GossipTest {
    * Publishes the message until it is received, because newly connected peers do not yet know each
    * other's subscriptions.
    */
-  private static void assertHeard(Node from, String text, Ear... ears) {
+  private static void assertDelivered(TestNode from, String text, RecordingListener... listeners) {
     String expected = from.id() + ": " + text;
     await()
         .until(
             () -> {
               broadcaster(from).publish(TOPIC, text.getBytes(StandardCharsets.UTF_8));
-              return Arrays.stream(ears).allMatch(ear -> ear.heard.contains(expected));
+              return Arrays.stream(listeners)
+                  .allMatch(listener -> listener.received.contains(expected));
             });
   }
 
   @Test
-  void peersConnectedByARelay_hearEachOther_andDoNotHoldIt() throws Exception {
-    try (Node relay = Node.started(1, USUAL.asRelay());
-        Node bob = Node.listening(2, USUAL, relay.address().text() + "/p2p-circuit");
-        Node alice = Node.started(3)) {
-      Ear atBob = new Ear(bob);
-      Ear atAlice = new Ear(alice);
+  void relayedPeers_exchangeMessages_andGossipDoesNotKeepRelayLinkOpen() throws Exception {
+    try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
+        TestNode bob = TestNode.listening(2, DEFAULTS, relay.address().text() + "/p2p-circuit");
+        TestNode alice = TestNode.started(3)) {
+      RecordingListener atBob = new RecordingListener(bob);
+      RecordingListener atAlice = new RecordingListener(alice);
       await().until(bob.host::isReserved);
-      Node.Heard connection = alice.dial(bob);
+      TestNode.RecordedConnection connection = alice.dial(bob);
       assertThat(alice.host.link(bob.id()).orElseThrow().isRelayed()).isTrue();
-      assertHeard(alice, "hello", atBob);
-      assertHeard(bob, "hello to you", atAlice);
+      assertDelivered(alice, "hello", atBob);
+      assertDelivered(bob, "hello to you", atAlice);
       connection.connection.close("enough");
       await().until(() -> alice.host.connections() == 0); // Includes the connection to the relay.
     }
   }
 
   @Test
-  void peersThatKnowNothingButTheirRelay_hearEachOther() throws Exception {
-    try (Node relay = Node.started(1, USUAL.asRelay());
-        Node bob = Node.listening(2, USUAL, relay.address().text() + "/p2p-circuit");
-        Node alice = Node.listening(3, USUAL, relay.address().text() + "/p2p-circuit")) {
-      Ear atBob = new Ear(bob);
-      Ear atAlice = new Ear(alice);
-      assertHeard(alice, "who is here?", atBob);
-      assertHeard(bob, "I am", atAlice);
+  void peersConnectedOnlyToTheirRelay_exchangeMessages() throws Exception {
+    try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
+        TestNode bob = TestNode.listening(2, DEFAULTS, relay.address().text() + "/p2p-circuit");
+        TestNode alice = TestNode.listening(3, DEFAULTS, relay.address().text() + "/p2p-circuit")) {
+      RecordingListener atBob = new RecordingListener(bob);
+      RecordingListener atAlice = new RecordingListener(alice);
+      assertDelivered(alice, "who is here?", atBob);
+      assertDelivered(bob, "I am", atAlice);
       assertThat(alice.host.link(bob.id())).isEmpty();
     }
   }
 
   @Test
-  void gossipIsOff_otherSideGoesOnWithout() throws Exception {
-    try (Node alice = Node.started(1);
-        Node silent = Node.started(2, USUAL.withoutGossip());
-        Node bob = Node.started(3)) {
+  void peerWithGossipDisabled_doesNotAffectOtherPeers() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode silent = TestNode.started(2, DEFAULTS.withoutGossip());
+        TestNode bob = TestNode.started(3)) {
       assertThat(silent.transport.broadcaster()).isEmpty();
-      Ear ear = new Ear(bob);
+      RecordingListener listener = new RecordingListener(bob);
       silent.dial(alice);
       alice.dial(bob);
-      assertHeard(alice, "hello", ear);
+      assertDelivered(alice, "hello", listener);
       assertThat(alice.host.identified(silent.id()).orElseThrow().protocols())
           .doesNotContainAnyElementsOf(Gossip.PROTOCOLS);
       assertThat(alice.faults).isEmpty();
@@ -110,20 +111,20 @@ class GossipTest {
 
   /** A subscriber that does not read loses messages, but no other subscriber does. */
   @Test
-  void peerThatStopsReading_isNotWaitedFor() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2);
-        Node deaf = stranger()) {
-      Ear ear = new Ear(bob);
+  void peerThatStopsReading_doesNotBlockOtherPeers() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2);
+        TestNode stalledPeer = rawNode()) {
+      RecordingListener listener = new RecordingListener(bob);
       alice.dial(bob);
-      Collector stopped = new Collector();
+      StreamRecorder stopped = new StreamRecorder();
       stopped.consumes = false;
-      deaf.host.answer(
+      stalledPeer.host.answer(
           link ->
               new dev.pleach.adapter.libp2p.internal.stream.StreamProtocol(
                   Gossip.PROTOCOLS.get(0), 1, 0, stopped::silent));
-      Link link = link(deaf, alice);
-      say(
+      Link link = link(stalledPeer, alice);
+      sendOnGossipStream(
           link,
           Varint.prefixed(new byte[] {0x0a, 0x0a, 8, 1, 0x12, 6, 'h', 'e', 'd', 'g', 'e', 's'}));
       byte[] large = new byte[Broadcaster.MESSAGE_BYTES_MAX];
@@ -135,31 +136,31 @@ class GossipTest {
               });
       for (int i = 0; i < 300; i++) {
         broadcaster(alice).publish(TOPIC, large);
-        Node.await(ear.heard);
+        TestNode.await(listener.received);
       }
-      assertHeard(alice, "still here", ear);
-      assertThat(Node.get(deaf.ping(alice.id()))).isPositive();
+      assertDelivered(alice, "still here", listener);
+      assertThat(TestNode.get(stalledPeer.ping(alice.id()))).isPositive();
     }
   }
 
   @Test
-  void bytesThatAreNoGossip_endTheStreamAlone() throws Exception {
-    try (Node alice = Node.started(1);
-        Node mallory = stranger()) {
+  void invalidRpc_failsOnlyTheStream() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode mallory = rawNode()) {
       Link link = link(mallory, alice);
-      Collector stream = say(link, Varint.prefixed(new byte[] {0x0b, 0x0c}));
-      assertThat(Node.await(alice.faultQueue)).contains("protobuf group");
+      StreamRecorder stream = sendOnGossipStream(link, Varint.prefixed(new byte[] {0x0b, 0x0c}));
+      assertThat(TestNode.await(alice.faultQueue)).contains("protobuf group");
       await().until(() -> stream.ended.isPresent());
-      assertThat(Node.get(mallory.ping(alice.id()))).isPositive();
+      assertThat(TestNode.get(mallory.ping(alice.id()))).isPositive();
     }
   }
 
   /**
    * Creates a node that uses only its switch, so that a test can send arbitrary bytes on streams.
    */
-  private static Node stranger() {
-    Node stranger = new Node(66, USUAL.withoutGossip());
-    stranger.host.start(
+  private static TestNode rawNode() {
+    TestNode node = new TestNode(66, DEFAULTS.withoutGossip());
+    node.host.start(
         new Switch.Listener() {
           @Override
           public void linked(Link link) {}
@@ -167,16 +168,17 @@ class GossipTest {
           @Override
           public void unlinked(Link link, String reason) {}
         });
-    return stranger;
+    return node;
   }
 
-  private static Link link(Node from, Node to) throws Exception {
-    return Node.get(from.host.dial(Multiaddr.parse(to.address().text()), Optional.of(to.id())));
+  private static Link link(TestNode from, TestNode to) throws Exception {
+    return TestNode.get(from.host.dial(Multiaddr.parse(to.address().text()), Optional.of(to.id())));
   }
 
-  private static Collector say(Link link, byte[] bytes) {
-    Collector stream = new Collector();
-    link.execute(() -> link.open(Gossip.PROTOCOLS, false, opened -> stream.holding(opened, bytes)));
+  private static StreamRecorder sendOnGossipStream(Link link, byte[] bytes) {
+    StreamRecorder stream = new StreamRecorder();
+    link.execute(
+        () -> link.open(Gossip.PROTOCOLS, false, opened -> stream.sendAndStayOpen(opened, bytes)));
     return stream;
   }
 }

@@ -24,26 +24,26 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(300)
 class JsGossipInteropTest {
   private static final Topic TOPIC = new Topic("hedges");
-  private static final String NAMED = JsPeer.quoted(TOPIC);
-  private static final String ANYWHERE = "/ip4/127.0.0.1/tcp/0";
+  private static final String QUOTED_TOPIC = JsPeer.quoted(TOPIC);
+  private static final String ANY_PORT = "/ip4/127.0.0.1/tcp/0";
 
-  private final Set<String> heard = ConcurrentHashMap.newKeySet();
-  private Node ours;
+  private final Set<String> received = ConcurrentHashMap.newKeySet();
+  private TestNode ours;
 
   @BeforeEach
   void start() {
-    ours = Node.started(1);
-    broadcaster(ours).subscribe(TOPIC, (from, bytes) -> heard.add(from + " " + sha256(bytes)));
+    ours = TestNode.started(1);
+    broadcaster(ours).subscribe(TOPIC, (from, bytes) -> received.add(from + " " + sha256(bytes)));
   }
 
   @AfterEach
   void stop() {
-    try (Node closed = ours) {
+    try (TestNode closed = ours) {
       assertThat(closed.faults).isEmpty();
     }
   }
 
-  private static Broadcaster broadcaster(Node node) {
+  private static Broadcaster broadcaster(TestNode node) {
     return node.transport.broadcaster().orElseThrow();
   }
 
@@ -56,7 +56,7 @@ class JsGossipInteropTest {
   }
 
   /** Publishes a message until the js-libp2p peer has received it. */
-  private static void assertJsHears(JsPeer js, Node author, int size) {
+  private static void assertJsReceives(JsPeer js, TestNode author, int size) {
     byte[] message = new byte[size];
     String expected = "message " + author.id() + " " + TOPIC + " " + size + " " + sha256(message);
     await()
@@ -68,13 +68,15 @@ class JsGossipInteropTest {
   }
 
   /** Makes the js-libp2p peer publish a message until the Java node has received it. */
-  private void assertWeHear(JsPeer js, int size) {
+  private void assertJavaReceives(JsPeer js, int size) {
     await()
         .until(
             () -> {
               String hash =
-                  run(js, "publish", "topic", NAMED, "size", "" + size).get("sha256").toString();
-              return heard.contains(js.id() + " " + hash);
+                  run(js, "publish", "topic", QUOTED_TOPIC, "size", "" + size)
+                      .get("sha256")
+                      .toString();
+              return received.contains(js.id() + " " + hash);
             });
   }
 
@@ -88,19 +90,19 @@ class JsGossipInteropTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void messages_bothWays_whoeverDials(boolean weDial) throws Exception {
-    try (JsPeer js = JsPeer.start(ANYWHERE, "meshed")) {
-      js.run("subscribe", "topic", NAMED);
+  void publish_eitherSideDials_deliversInBothDirections(boolean weDial) throws Exception {
+    try (JsPeer js = JsPeer.start(ANY_PORT, "meshed")) {
+      js.run("subscribe", "topic", QUOTED_TOPIC);
       if (weDial) {
-        Node.get(ours.transport.dial(new PeerAddress(js.address())));
+        TestNode.get(ours.transport.dial(new PeerAddress(js.address())));
       } else {
         js.run("dial", "addr", JsPeer.quoted(ours.address()));
       }
       for (int size : new int[] {1, 600, Broadcaster.MESSAGE_BYTES_MAX}) {
-        assertJsHears(js, ours, size);
-        assertWeHear(js, size);
+        assertJsReceives(js, ours, size);
+        assertJavaReceives(js, size);
       }
-      Map<String, Object> seen = js.run("gossip", "topic", NAMED);
+      Map<String, Object> seen = js.run("gossip", "topic", QUOTED_TOPIC);
       assertThat(seen.get("listeners")).asList().containsExactly(ours.id().toString());
       assertThat(seen.get("mesh")).asList().containsExactly(ours.id().toString());
     }
@@ -111,25 +113,25 @@ class JsGossipInteropTest {
    * only if both sides use the same message ids.
    */
   @Test
-  void jsOutsideTheMesh_offersAndRequestsAreUnderstood() throws Exception {
-    try (JsPeer js = JsPeer.start(ANYWHERE, "unmeshed");
-        Node behind = Node.started(2)) {
-      js.run("subscribe", "topic", NAMED);
-      behind.dial(ours);
-      Node.get(ours.transport.dial(new PeerAddress(js.address())));
+  void jsOutsideTheMesh_exchangesMessagesByOffersAndRequests() throws Exception {
+    try (JsPeer js = JsPeer.start(ANY_PORT, "unmeshed");
+        TestNode indirectNode = TestNode.started(2)) {
+      js.run("subscribe", "topic", QUOTED_TOPIC);
+      indirectNode.dial(ours);
+      TestNode.get(ours.transport.dial(new PeerAddress(js.address())));
       for (int i = 1; i < 5; i++) {
-        assertJsHears(js, behind, i);
-        assertWeHear(js, i);
+        assertJsReceives(js, indirectNode, i);
+        assertJavaReceives(js, i);
       }
-      assertThat(run(js, "gossip", "topic", NAMED).get("mesh")).asList().isEmpty();
-      double later =
+      assertThat(run(js, "gossip", "topic", QUOTED_TOPIC).get("mesh")).asList().isEmpty();
+      double targetHeartbeats =
           number(js, "beats") + 5; // js-libp2p waits three seconds for an offered message.
-      await().until(() -> number(js, "beats") >= later);
+      await().until(() -> number(js, "beats") >= targetHeartbeats);
       assertThat(number(js, "lowestScore")).isZero();
     }
   }
 
   private static double number(JsPeer js, String name) {
-    return Double.parseDouble(run(js, "gossip", "topic", NAMED).get(name).toString());
+    return Double.parseDouble(run(js, "gossip", "topic", QUOTED_TOPIC).get(name).toString());
   }
 }

@@ -35,19 +35,19 @@ import org.junit.jupiter.api.Timeout;
 class JsInteropTest {
   private static final int BULK = 16 * 1024 * 1024;
 
-  private Node ours;
+  private TestNode ours;
   private JsPeer js;
 
   @BeforeEach
   void start() throws Exception {
     js = JsPeer.start();
-    ours = Node.started(1);
+    ours = TestNode.started(1);
     ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
   }
 
   @AfterEach
   void stop() throws Exception {
-    try (Node first = ours;
+    try (TestNode first = ours;
         JsPeer second = js) {
       if (second != null && first != null) {
         assertThat(first.faults).isEmpty();
@@ -57,22 +57,22 @@ class JsInteropTest {
 
   private Link dialJs() throws Exception {
     Multiaddr address = Multiaddr.parse(js.address());
-    Link link = Node.get(ours.host.dial(address, Optional.of(PeerId.parse(js.id()))));
-    assertThat(Node.await(js.events)).isEqualTo("open " + ours.id());
+    Link link = TestNode.get(ours.host.dial(address, Optional.of(PeerId.parse(js.id()))));
+    assertThat(TestNode.await(js.events)).isEqualTo("open " + ours.id());
     return link;
   }
 
   private void dialOurs() throws Exception {
     String address = JsPeer.quoted(ours.address());
     assertThat(js.run("dial", "addr", address)).containsEntry("peer", ours.id().toString());
-    assertThat(Node.await(js.events)).isEqualTo("open " + ours.id());
+    assertThat(TestNode.await(js.events)).isEqualTo("open " + ours.id());
   }
 
-  private String us() {
+  private String quotedOwnId() {
     return JsPeer.quoted(ours.id());
   }
 
-  private PeerId them() {
+  private PeerId jsPeerId() {
     return PeerId.parse(js.id());
   }
 
@@ -91,19 +91,19 @@ class JsInteropTest {
   }
 
   private void pingAndIdentify() throws Exception {
-    await().until(() -> ours.host.link(them()).isPresent());
-    assertThat(Node.get(ours.ping(them()))).isPositive();
-    js.run("ping", "peer", us());
-    await().until(() -> ours.host.identified(them()).isPresent());
-    Identify said = ours.host.identified(them()).orElseThrow();
-    assertThat(said.protocols()).contains(Ping.ID, Identify.ID, Echo.ID, SyncStream.ID);
-    assertThat(said.agentVersion().orElseThrow()).contains("js-libp2p");
-    assertThat(said.listenAddresses()).contains(parse(js.address().replaceAll("/p2p/.*", "")));
-    await().until(() -> known().contains("pleach"));
-    assertThat(known()).contains(Ping.ID, Identify.ID, Identify.PUSH_ID, Echo.ID);
-    boolean weDialled = ours.host.link(them()).orElseThrow().isDialer();
-    assertThat(known().contains(SyncStream.ID)).isNotEqualTo(weDialled);
-    assertThat(known()).contains(ours.host.listening().get(0).toString());
+    await().until(() -> ours.host.link(jsPeerId()).isPresent());
+    assertThat(TestNode.get(ours.ping(jsPeerId()))).isPositive();
+    js.run("ping", "peer", quotedOwnId());
+    await().until(() -> ours.host.identified(jsPeerId()).isPresent());
+    Identify identify = ours.host.identified(jsPeerId()).orElseThrow();
+    assertThat(identify.protocols()).contains(Ping.ID, Identify.ID, Echo.ID, SyncStream.ID);
+    assertThat(identify.agentVersion().orElseThrow()).contains("js-libp2p");
+    assertThat(identify.listenAddresses()).contains(parse(js.address().replaceAll("/p2p/.*", "")));
+    await().until(() -> jsPeerStoreEntry().contains("pleach"));
+    assertThat(jsPeerStoreEntry()).contains(Ping.ID, Identify.ID, Identify.PUSH_ID, Echo.ID);
+    boolean weDialled = ours.host.link(jsPeerId()).orElseThrow().isDialer();
+    assertThat(jsPeerStoreEntry().contains(SyncStream.ID)).isNotEqualTo(weDialled);
+    assertThat(jsPeerStoreEntry()).contains(ours.host.listening().get(0).toString());
   }
 
   private static Multiaddr parse(String text) {
@@ -115,9 +115,9 @@ class JsInteropTest {
   }
 
   /** Returns what js-libp2p has stored about the Java node after identify. */
-  private String known() {
+  private String jsPeerStoreEntry() {
     try {
-      return js.run("known", "peer", us()).toString();
+      return js.run("known", "peer", quotedOwnId()).toString();
     } catch (Exception e) {
       throw new AssertionError(e);
     }
@@ -155,19 +155,21 @@ class JsInteropTest {
   @Test
   void t19_jsDials_andWeEchoOverIt_64BytesAnd16MiB() throws Exception {
     dialOurs();
-    await().until(() -> ours.host.link(them()).isPresent());
+    await().until(() -> ours.host.link(jsPeerId()).isPresent());
     for (int size : new int[] {64, BULK}) {
-      assertOurEcho(ours.host.link(them()).orElseThrow(), size);
+      assertOurEcho(ours.host.link(jsPeerId()).orElseThrow(), size);
     }
   }
 
   private void assertOurEcho(Link link, int size) throws Exception {
     byte[] bytes = new byte[size];
     new Random(size).nextBytes(bytes);
-    Collector echo = new Collector();
+    StreamRecorder echo = new StreamRecorder();
     link.execute(
         () ->
-            assertThat(link.open(List.of(Echo.ID), false, s -> echo.asking(s, bytes.clone())))
+            assertThat(
+                    link.open(
+                        List.of(Echo.ID), false, s -> echo.sendAndAwaitEcho(s, bytes.clone())))
                 .isTrue());
     await().until(() -> echo.remoteClosed || echo.ended.isPresent());
     assertThat(echo.ended).isEmpty();
@@ -175,22 +177,23 @@ class JsInteropTest {
   }
 
   private void assertJsEcho(int size) throws Exception {
-    Map<String, Object> result = js.run("echo", "peer", us(), "size", "" + size, "piece", "65536");
+    Map<String, Object> result =
+        js.run("echo", "peer", quotedOwnId(), "size", "" + size, "piece", "65536");
     assertThat(result).containsEntry("same", "true").containsEntry("received", "" + size);
   }
 
   /** T14: opening and closing many streams in sequence leaks no stream on either side. */
   @Test
-  void t14_manyStreamsInTurn_leaveNone() throws Exception {
+  void t14_manySequentialStreams_leakNoStream() throws Exception {
     dialOurs();
-    js.run("openClose", "peer", us(), "count", "300");
-    await().until(() -> ours.host.link(them()).orElseThrow().openStreams() == 0);
+    js.run("openClose", "peer", quotedOwnId(), "count", "300");
+    await().until(() -> ours.host.link(jsPeerId()).orElseThrow().openStreams() == 0);
     await().until(() -> streamsAtJs().equals("[]"));
   }
 
   private String streamsAtJs() {
     try {
-      return String.valueOf(js.run("connections", "peer", us()).get("streams"));
+      return String.valueOf(js.run("connections", "peer", quotedOwnId()).get("streams"));
     } catch (Exception e) {
       throw new AssertionError(e);
     }
@@ -200,15 +203,15 @@ class JsInteropTest {
    * T6: a burst of streams directly after the set-up does not make js-libp2p close the connection.
    */
   @Test
-  void t6_burstOfStreams_rightAfterTheSetUp() throws Exception {
+  void t6_burstOfStreamsAfterSetUp_allSucceed() throws Exception {
     Link link = dialJs();
-    Collector[] echoes = new Collector[30];
+    StreamRecorder[] echoes = new StreamRecorder[30];
     link.execute(
         () -> {
           for (int i = 0; i < echoes.length; i++) {
-            Collector echo = new Collector();
+            StreamRecorder echo = new StreamRecorder();
             echoes[i] = echo;
-            link.open(List.of(Echo.ID), false, s -> echo.asking(s, new byte[100]));
+            link.open(List.of(Echo.ID), false, s -> echo.sendAndAwaitEcho(s, new byte[100]));
           }
         });
     await()
@@ -221,51 +224,52 @@ class JsInteropTest {
 
   /** T2: if the Java side stops consuming, js-libp2p sends no more than the flow control window. */
   @Test
-  void t2_weStopReading_jsIsHeldAtTheWindow() throws Exception {
-    Collector deaf = new Collector();
-    deaf.consumes = false;
-    ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, deaf::silent));
+  void t2_weStopReading_jsIsLimitedByTheWindow() throws Exception {
+    StreamRecorder stalled = new StreamRecorder();
+    stalled.consumes = false;
+    ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, stalled::silent));
     dialOurs();
     CompletableFuture<Map<String, Object>> echo =
-        js.begin("echo", "peer", us(), "size", "" + BULK, "piece", "65536");
+        js.runAsync("echo", "peer", quotedOwnId(), "size", "" + BULK, "piece", "65536");
     int negotiated = 20 + Echo.ID.length() + 2;
     int window = Yamux.WINDOW_BYTES - negotiated;
-    await().until(() -> deaf.received.size() >= window);
-    js.run("ping", "peer", us()); // The connection works, and no more data has arrived.
-    assertThat(deaf.received.size()).isEqualTo(window);
+    await().until(() -> stalled.received.size() >= window);
+    js.run("ping", "peer", quotedOwnId()); // The connection works, and no more data has arrived.
+    assertThat(stalled.received.size()).isEqualTo(window);
     assertThat(echo).isNotDone();
   }
 
   // ---- the Pleach sync protocol with a js-libp2p peer
 
   @Test
-  void transport_dialsJsThatSpeaksSync_framesBothWays() throws Exception {
-    assertThat(Node.get(ours.transport.dial(new PeerAddress(js.address())))).isEqualTo(them());
-    Node.Heard heard = Node.await(ours.connected);
+  void transport_dialsJsWithSyncProtocol_exchangesFrames() throws Exception {
+    assertThat(TestNode.get(ours.transport.dial(new PeerAddress(js.address()))))
+        .isEqualTo(jsPeerId());
+    TestNode.RecordedConnection recorded = TestNode.await(ours.connected);
     for (int size : new int[] {1, 127, 128, 16_384, 65_533}) {
       byte[] frame = new byte[size];
       new Random(size).nextBytes(frame);
-      heard.connection.send(frame.clone());
-      assertThat(heard.nextFrame()).isEqualTo(frame);
+      recorded.connection.send(frame.clone());
+      assertThat(recorded.nextFrame()).isEqualTo(frame);
     }
     for (int i = 0; i < 256; i++) { // 16 MiB in each direction.
-      if (!heard.connection.send(new byte[65_533])) {
-        Node.await(heard.writable);
+      if (!recorded.connection.send(new byte[65_533])) {
+        TestNode.await(recorded.writable);
       }
     }
     for (int i = 0; i < 256; i++) {
-      assertThat(heard.nextFrame()).hasSize(65_533);
+      assertThat(recorded.nextFrame()).hasSize(65_533);
     }
   }
 
   @Test
-  void transport_isDialledByJsThatSpeaksSync() throws Exception {
+  void transport_dialledByJsWithSyncProtocol_exchangesFrames() throws Exception {
     dialOurs();
     CompletableFuture<Map<String, Object>> echo =
-        js.begin("sync", "peer", us(), "sizes", "[1,127,128,16384,65533]");
-    Node.Heard heard = Node.await(ours.connected);
+        js.runAsync("sync", "peer", quotedOwnId(), "sizes", "[1,127,128,16384,65533]");
+    TestNode.RecordedConnection recorded = TestNode.await(ours.connected);
     for (int i = 0; i < 5; i++) {
-      heard.connection.send(heard.nextFrame());
+      recorded.connection.send(recorded.nextFrame());
     }
     assertThat(echo.get(60, TimeUnit.SECONDS)).containsEntry("same", "true");
   }
@@ -287,25 +291,25 @@ class JsInteropTest {
       other.events.clear();
       assertThat(js.events.poll(seconds, TimeUnit.SECONDS)).isNotEqualTo("close " + ours.id());
       assertThat(other.events.poll(1, TimeUnit.SECONDS)).isNull();
-      assertThat(Node.get(ours.ping(them()))).isPositive();
-      assertThat(Node.get(ours.ping(PeerId.parse(other.id())))).isPositive();
-      assertThat(ours.host.link(them()).orElseThrow().openStreams()).isLessThanOrEqualTo(1);
+      assertThat(TestNode.get(ours.ping(jsPeerId()))).isPositive();
+      assertThat(TestNode.get(ours.ping(PeerId.parse(other.id())))).isPositive();
+      assertThat(ours.host.link(jsPeerId()).orElseThrow().openStreams()).isLessThanOrEqualTo(1);
     }
   }
 
   @Test
-  void jsHangsUp_andWeHearIt() throws Exception {
+  void jsClosesConnection_javaSideDetectsClose() throws Exception {
     Link link = dialJs();
-    js.run("hangUp", "peer", us());
+    js.run("hangUp", "peer", quotedOwnId());
     await().until(() -> ours.host.connections() == 0);
     assertThat(link.isSecured()).isTrue();
   }
 
   /** T16: the Java side closes the connection, and js-libp2p reports the close. */
   @Test
-  void t16_weHangUp_andJsHearsIt() throws Exception {
+  void t16_javaSideClosesConnection_jsDetectsClose() throws Exception {
     Link link = dialJs();
     link.close("enough");
-    assertThat(Node.await(js.events)).isEqualTo("close " + ours.id());
+    assertThat(TestNode.await(js.events)).isEqualTo("close " + ours.id());
   }
 }

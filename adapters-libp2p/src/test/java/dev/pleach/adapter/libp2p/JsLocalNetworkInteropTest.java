@@ -17,16 +17,18 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class JsLocalNetworkInteropTest {
   @Test
-  void jsAndWe_readEachOthersAnnouncements() throws IOException {
+  void mdnsAnnouncements_areReadByBothImplementations() throws IOException {
     List<String> js = JsPeer.command("mdns.mjs", "/ip4/10.9.0.2/tcp/4001");
-    try (LocalNetwork network = LocalNetwork.orSkip();
-        Guest other = new Guest(network, 2, js);
-        Guest alice = Guest.java(network, 1, Neighbour.class, "/ip4/0.0.0.0/tcp/4001", "hedges")) {
-      assertThat(other.hear()).isEqualTo("found " + alice.name() + " /ip4/10.9.0.1/tcp/4001");
-      try (Guest third = Guest.java(network, 3, Eavesdropper.class, "/ip4/10.9.0.3/tcp/1")) {
+    try (LocalNetwork network = LocalNetwork.createOrSkip();
+        HostProcess other = new HostProcess(network, 2, js);
+        HostProcess alice =
+            HostProcess.java(network, 1, DiscoveryPeer.class, "/ip4/0.0.0.0/tcp/4001", "hedges")) {
+      assertThat(other.readLine()).isEqualTo("found " + alice.name() + " /ip4/10.9.0.1/tcp/4001");
+      try (HostProcess third =
+          HostProcess.java(network, 3, Eavesdropper.class, "/ip4/10.9.0.3/tcp/1")) {
         String line = third.name();
         while (!line.contains(other.name())) {
-          line = third.hear();
+          line = third.readLine();
         }
         assertThat(line).isEqualTo("/ip4/10.9.0.2/tcp/4001/p2p/" + other.name());
       }

@@ -34,9 +34,9 @@ final class JsPeer implements AutoCloseable {
   private final Process process;
   private final BufferedWriter in;
   private final AtomicInteger ids = new AtomicInteger();
-  private final Map<String, CompletableFuture<Map<String, Object>>> open =
+  private final Map<String, CompletableFuture<Map<String, Object>>> pendingCommands =
       new ConcurrentHashMap<>();
-  private final CompletableFuture<Map<String, Object>> greeting = new CompletableFuture<>();
+  private final CompletableFuture<Map<String, Object>> startupInfo = new CompletableFuture<>();
 
   /**
    * The events that the peer has reported: {@code open <peer>} and {@code close <peer>} for its
@@ -113,28 +113,28 @@ final class JsPeer implements AutoCloseable {
     Thread reader = new Thread(peer::read, "js-peer");
     reader.setDaemon(true);
     reader.start();
-    peer.greeting.get(60, TimeUnit.SECONDS);
+    peer.startupInfo.get(60, TimeUnit.SECONDS);
     return peer;
   }
 
   String id() {
-    return String.valueOf(greeting.join().get("peerId"));
+    return String.valueOf(startupInfo.join().get("peerId"));
   }
 
   String address() {
-    return String.valueOf(((List<?>) greeting.join().get("addrs")).get(0));
+    return String.valueOf(((List<?>) startupInfo.join().get("addrs")).get(0));
   }
 
   /**
    * Runs a command and waits for its result. The arguments alternate between names and JSON values.
    */
   Map<String, Object> run(String command, String... arguments) throws Exception {
-    Map<String, Object> result = begin(command, arguments).get(180, TimeUnit.SECONDS);
+    Map<String, Object> result = runAsync(command, arguments).get(180, TimeUnit.SECONDS);
     assertThat(result).describedAs(command).doesNotContainKey("error");
     return result;
   }
 
-  CompletableFuture<Map<String, Object>> begin(String command, String... arguments)
+  CompletableFuture<Map<String, Object>> runAsync(String command, String... arguments)
       throws IOException {
     String id = "\"" + ids.incrementAndGet() + "\"";
     StringBuilder line = new StringBuilder("{\"id\":" + id + ",\"do\":\"" + command + "\"");
@@ -142,7 +142,7 @@ final class JsPeer implements AutoCloseable {
       line.append(",\"").append(arguments[i]).append("\":").append(arguments[i + 1]);
     }
     CompletableFuture<Map<String, Object>> result = new CompletableFuture<>();
-    open.put(id.replace("\"", ""), result);
+    pendingCommands.put(id.replace("\"", ""), result);
     synchronized (in) {
       in.write(line.append("}\n").toString());
       in.flush();
@@ -157,19 +157,21 @@ final class JsPeer implements AutoCloseable {
   private void read() {
     try (BufferedReader out = process.inputReader()) {
       for (String line = out.readLine(); line != null; line = out.readLine()) {
-        Map<String, Object> said = parse(line);
-        if (said.containsKey("peerId")) {
-          greeting.complete(said);
-        } else if (said.containsKey("event")) {
-          events.add(said.get("event") + " " + said.get("peer"));
+        Map<String, Object> output = parse(line);
+        if (output.containsKey("peerId")) {
+          startupInfo.complete(output);
+        } else if (output.containsKey("event")) {
+          events.add(output.get("event") + " " + output.get("peer"));
         } else {
-          open.remove(String.valueOf(said.get("id"))).complete(said);
+          pendingCommands.remove(String.valueOf(output.get("id"))).complete(output);
         }
       }
     } catch (IOException e) {
-      greeting.completeExceptionally(e);
+      startupInfo.completeExceptionally(e);
     }
-    open.values().forEach(f -> f.completeExceptionally(new IOException("the js peer ended")));
+    pendingCommands
+        .values()
+        .forEach(f -> f.completeExceptionally(new IOException("the js peer ended")));
   }
 
   private static Map<String, Object> parse(String line) throws IOException {

@@ -17,33 +17,34 @@ import org.junit.jupiter.api.Timeout;
 @Tag("interop")
 @Timeout(300)
 class JsRelayInteropTest {
-  private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
+  private static final Libp2pOptions DEFAULTS = Libp2pOptions.defaults();
   private static final String CIRCUIT = "/p2p-circuit";
 
-  private static void assertEchoed(Node.Heard heard, int size) throws InterruptedException {
+  private static void assertEchoed(TestNode.RecordedConnection recorded, int size)
+      throws InterruptedException {
     byte[] frame = new byte[size];
     new Random(size).nextBytes(frame);
-    heard.connection.send(frame.clone());
-    assertThat(heard.nextFrame()).isEqualTo(frame);
+    recorded.connection.send(frame.clone());
+    assertThat(recorded.nextFrame()).isEqualTo(frame);
   }
 
   @Test
   void jsListensAtOurRelay_andWeDialIt() throws Exception {
-    try (Node relay = Node.started(1, USUAL.asRelay());
+    try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
         JsPeer js = JsPeer.start(relay.address().text() + CIRCUIT);
-        Node ours = Node.started(2)) {
+        TestNode ours = TestNode.started(2)) {
       PeerAddress address = new PeerAddress(relay.address().text() + CIRCUIT + "/p2p/" + js.id());
-      await().until(() -> reaches(ours, address));
-      Node.Heard heard = Node.await(ours.connected);
+      await().until(() -> canDial(ours, address));
+      TestNode.RecordedConnection recorded = TestNode.await(ours.connected);
       for (int i = 0; i < 64; i++) {
-        assertEchoed(heard, 65_533);
+        assertEchoed(recorded, 65_533);
       }
     }
   }
 
-  private static boolean reaches(Node ours, PeerAddress address) {
+  private static boolean canDial(TestNode ours, PeerAddress address) {
     try {
-      return Node.get(ours.transport.dial(address)) instanceof PeerId;
+      return TestNode.get(ours.transport.dial(address)) instanceof PeerId;
     } catch (Exception notYetReserved) {
       return false;
     }
@@ -51,8 +52,8 @@ class JsRelayInteropTest {
 
   @Test
   void weListenAtOurRelay_andJsDialsUs() throws Exception {
-    try (Node relay = Node.started(1, USUAL.asRelay());
-        Node ours = Node.listening(2, USUAL, relay.address().text() + CIRCUIT);
+    try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
+        TestNode ours = TestNode.listening(2, DEFAULTS, relay.address().text() + CIRCUIT);
         JsPeer js = JsPeer.start()) {
       ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
       await().until(ours.host::isReserved);
@@ -71,17 +72,17 @@ class JsRelayInteropTest {
   @Test
   void weListenAtAJsRelay_andReachEachOther() throws Exception {
     try (JsPeer relay = JsPeer.start();
-        Node bob = Node.listening(1, USUAL, relay.address() + CIRCUIT);
-        Node alice = Node.started(2)) {
+        TestNode bob = TestNode.listening(1, DEFAULTS, relay.address() + CIRCUIT);
+        TestNode alice = TestNode.started(2)) {
       await().until(() -> bob.host.isReserved() || !bob.faults.isEmpty());
       assertThat(bob.faults).isEmpty();
-      Node.Heard atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
       atAlice.connection.send(new byte[50_000]);
-      assertThat(Node.await(bob.connected).nextFrame()).hasSize(50_000);
+      assertThat(TestNode.await(bob.connected).nextFrame()).hasSize(50_000);
       atAlice.connection.send(new byte[60_000]);
       atAlice.connection.send(new byte[60_000]);
-      Node.await(atAlice.closed);
-      assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
+      TestNode.await(atAlice.closed);
+      assertThat(TestNode.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
     }
   }
 }

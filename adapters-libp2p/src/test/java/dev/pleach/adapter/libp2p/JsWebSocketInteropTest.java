@@ -34,15 +34,15 @@ class JsWebSocketInteropTest {
   private static final String LISTEN = "/ip4/127.0.0.1/tcp/0/ws";
   private static final int BULK = 16 * 1024 * 1024;
 
-  private static Node ours() {
-    Node node = Node.listening(1, Libp2pOptions.defaults(), LISTEN);
+  private static TestNode startNode() {
+    TestNode node = TestNode.listening(1, Libp2pOptions.defaults(), LISTEN);
     node.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
     return node;
   }
 
   @Test
   void jsDialsUs_andSendsInBulk() throws Exception {
-    try (Node ours = ours();
+    try (TestNode ours = startNode();
         JsPeer js = JsPeer.start(LISTEN)) {
       assertThat(js.run("dial", "addr", JsPeer.quoted(ours.address())))
           .containsEntry("peer", ours.id().toString());
@@ -52,25 +52,25 @@ class JsWebSocketInteropTest {
 
   @Test
   void weDialJs_andItSendsInBulk() throws Exception {
-    try (Node ours = ours();
+    try (TestNode ours = startNode();
         JsPeer js = JsPeer.start(LISTEN)) {
       assertThat(js.address()).contains("/ws/p2p/");
-      assertThat(Node.get(ours.transport.dial(new PeerAddress(js.address()))))
+      assertThat(TestNode.get(ours.transport.dial(new PeerAddress(js.address()))))
           .isEqualTo(PeerId.parse(js.id()));
       assertEchoes(js, ours);
-      Node.Heard heard = Node.await(ours.connected);
+      TestNode.RecordedConnection recorded = TestNode.await(ours.connected);
       for (int i = 0; i < 256; i++) { // 16 MiB in each direction.
-        if (!heard.connection.send(new byte[65_533])) {
-          Node.await(heard.writable);
+        if (!recorded.connection.send(new byte[65_533])) {
+          TestNode.await(recorded.writable);
         }
       }
       for (int i = 0; i < 256; i++) {
-        assertThat(heard.nextFrame()).hasSize(65_533);
+        assertThat(recorded.nextFrame()).hasSize(65_533);
       }
     }
   }
 
-  private static void assertEchoes(JsPeer js, Node ours) throws Exception {
+  private static void assertEchoes(JsPeer js, TestNode ours) throws Exception {
     String us = JsPeer.quoted(ours.id());
     js.run("ping", "peer", us);
     // Use chunks as large as the window, so that js-libp2p sends frames that are longer than usual.
@@ -87,9 +87,9 @@ class JsWebSocketInteropTest {
             .findFirst();
     assumeTrue(browser.isPresent(), "Chromium skipped: it is not installed (Debian: chromium)");
     byte[] script = JsPeer.bundle("page.mjs", folder.resolve("page.js"));
-    BlockingQueue<String> said = new LinkedBlockingQueue<>();
-    HttpServer web = serve(script, said);
-    try (Node ours = ours()) {
+    BlockingQueue<String> pageResults = new LinkedBlockingQueue<>();
+    HttpServer web = serve(script, pageResults);
+    try (TestNode ours = startNode()) {
       String page = "http://127.0.0.1:" + web.getAddress().getPort() + "/#" + ours.address().text();
       Process process =
           new ProcessBuilder(
@@ -104,7 +104,8 @@ class JsWebSocketInteropTest {
               .redirectOutput(folder.resolve("chromium.log").toFile())
               .start();
       try {
-        assertThat(said.poll(120, TimeUnit.SECONDS)).isEqualTo("echoed 1048576 by " + ours.id());
+        assertThat(pageResults.poll(120, TimeUnit.SECONDS))
+            .isEqualTo("echoed 1048576 by " + ours.id());
       } finally {
         process.descendants().forEach(ProcessHandle::destroy);
         process.destroy();
@@ -115,7 +116,8 @@ class JsWebSocketInteropTest {
     }
   }
 
-  private static HttpServer serve(byte[] script, BlockingQueue<String> said) throws IOException {
+  private static HttpServer serve(byte[] script, BlockingQueue<String> pageResults)
+      throws IOException {
     HttpServer web = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     web.createContext(
         "/",
@@ -124,7 +126,7 @@ class JsWebSocketInteropTest {
               InputStream in = exchange.getRequestBody()) {
             boolean isScript = exchange.getRequestURI().getPath().equals("/page.js");
             if (exchange.getRequestMethod().equals("POST")) {
-              said.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+              pageResults.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             }
             byte[] page =
                 "<!doctype html><script type=module src=/page.js></script>"

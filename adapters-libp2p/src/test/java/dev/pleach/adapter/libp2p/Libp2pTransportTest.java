@@ -37,11 +37,11 @@ class Libp2pTransportTest {
 
   @Test
   @Tag("smoke")
-  void frames_arriveWholeAndInOrder_bothWays() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
-      Node.Heard atAlice = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
+  void frames_arriveIntactAndInOrder_inBothDirections() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       assertThat(atAlice.connection.remote()).isEqualTo(bob.id());
       assertThat(atBob.connection.remote()).isEqualTo(alice.id());
       assertThat(atAlice.connection.isDialler()).isTrue();
@@ -59,10 +59,10 @@ class Libp2pTransportTest {
   }
 
   @Test
-  void frame_ofNoneOrTooManyBytes_isTheCallersMistake() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
-      Node.Heard atAlice = alice.dial(bob);
+  void send_emptyOrOversizedFrame_throws() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
       assertThat(atAlice.connection.frameBytesMax()).isEqualTo(65_533);
       for (int size : new int[] {0, 65_534}) {
         assertThatThrownBy(() -> atAlice.connection.send(new byte[size]))
@@ -74,29 +74,29 @@ class Libp2pTransportTest {
 
   /** T19: sends 16 MiB in both directions at the same time, and respects backpressure. */
   @Test
-  void t19_bulk_bothWays() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
-      Node.Heard atAlice = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
-      Thread there = new Thread(() -> sendBulk(atAlice, 256));
-      Thread back = new Thread(() -> sendBulk(atBob, 256));
-      there.start();
-      back.start();
+  void t19_bulkTransfer_worksInBothDirections() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
+      Thread forward = new Thread(() -> sendBulk(atAlice, 256));
+      Thread reverse = new Thread(() -> sendBulk(atBob, 256));
+      forward.start();
+      reverse.start();
       expectBulk(atBob, 256);
       expectBulk(atAlice, 256);
-      there.join();
-      back.join();
+      forward.join();
+      reverse.join();
     }
   }
 
-  private static void sendBulk(Node.Heard from, int frames) {
+  private static void sendBulk(TestNode.RecordedConnection from, int frames) {
     try {
       for (int i = 0; i < frames; i++) {
         byte[] frame = new byte[65_533];
         Arrays.fill(frame, (byte) i);
         if (!from.connection.send(frame)) {
-          Node.await(from.writable);
+          TestNode.await(from.writable);
         }
       }
     } catch (InterruptedException e) {
@@ -104,9 +104,10 @@ class Libp2pTransportTest {
     }
   }
 
-  private static void expectBulk(Node.Heard at, int frames) throws InterruptedException {
+  private static void expectBulk(TestNode.RecordedConnection receiver, int frames)
+      throws InterruptedException {
     for (int i = 0; i < frames; i++) {
-      byte[] frame = at.nextFrame();
+      byte[] frame = receiver.nextFrame();
       assertThat(frame).hasSize(65_533);
       assertThat(frame[65_532]).isEqualTo((byte) i);
     }
@@ -117,11 +118,11 @@ class Libp2pTransportTest {
    */
   @Test
   void t2_receiverThatDoesNotConsume_blocksTheSender() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
       bob.consumes = false;
-      Node.Heard atAlice = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       int sent = 1;
       while (atAlice.connection.send(new byte[60_000])) {
         sent++;
@@ -137,42 +138,42 @@ class Libp2pTransportTest {
       for (int i = 4; i < sent; i++) {
         atBob.nextFrame();
       }
-      Node.await(atAlice.writable);
+      TestNode.await(atAlice.writable);
       assertThat(atAlice.closed).isEmpty();
     }
   }
 
   @Test
-  void callerWhoDoesNotWait_isCutOffAtTheBound() throws Exception {
+  void send_callerIgnoresBackpressure_closesConnectionAtLimit() throws Exception {
     Libp2pOptions small =
         Libp2pOptions.defaults()
             .withLimit(Limit.FRAMES_UNSENT_BYTES_HIGH, 100_000)
             .withLimit(Limit.FRAMES_UNSENT_BYTES_MAX, 1_000_000);
-    try (Node alice = Node.started(1, small);
-        Node bob = Node.started(2)) {
+    try (TestNode alice = TestNode.started(1, small);
+        TestNode bob = TestNode.started(2)) {
       bob.consumes = false;
-      Node.Heard atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
       for (int i = 0; i < 100 && atAlice.closed.isEmpty(); i++) {
         atAlice.connection.send(new byte[50_000]);
       }
-      assertThat(Node.await(atAlice.closed)).contains("did not wait");
-      Node.await(Node.await(bob.connected).closed);
+      assertThat(TestNode.await(atAlice.closed)).contains("did not wait");
+      TestNode.await(TestNode.await(bob.connected).closed);
     }
   }
 
   @Test
   void manySmallFrames_waitForASlowListener_withoutLoss() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
-      Node.Heard atAlice = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       Thread sender =
           new Thread(
               () -> {
                 try {
                   for (int i = 0; i < 200_000; i++) {
                     if (!atAlice.connection.send(new byte[] {(byte) i, (byte) (i >> 8)})) {
-                      Node.await(atAlice.writable);
+                      TestNode.await(atAlice.writable);
                     }
                   }
                 } catch (InterruptedException e) {
@@ -188,19 +189,19 @@ class Libp2pTransportTest {
   }
 
   @Test
-  void close_isHeardOnBothSides_once() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
-      Node.Heard atAlice = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
+  void close_notifiesBothSidesOnce() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       atAlice.connection.close("enough");
       atAlice.connection.close("again");
-      assertThat(Node.await(atAlice.closed)).isEqualTo("enough");
-      Node.await(atBob.closed);
+      assertThat(TestNode.await(atAlice.closed)).isEqualTo("enough");
+      TestNode.await(atBob.closed);
       assertThat(atAlice.connection.send(new byte[1])).isTrue(); // Has no effect.
-      Node.Heard again = alice.dial(bob);
+      TestNode.RecordedConnection again = alice.dial(bob);
       again.connection.send(new byte[] {5});
-      assertThat(Node.await(bob.connected).nextFrame()).containsExactly(5);
+      assertThat(TestNode.await(bob.connected).nextFrame()).containsExactly(5);
       assertThat(atAlice.closed).isEmpty();
       assertThat(atBob.closed).isEmpty();
     }
@@ -211,9 +212,9 @@ class Libp2pTransportTest {
    * themselves to end.
    */
   @Test
-  void transportClosedByItsListener_endsBothEnds() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = new Node(2, LOOPBACK)) {
+  void close_calledFromListener_closesBothEnds() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = new TestNode(2, LOOPBACK)) {
       CompletableFuture<String> closed = new CompletableFuture<>();
       bob.transport.start(
           connection ->
@@ -231,17 +232,17 @@ class Libp2pTransportTest {
                   closed.complete(reason);
                 }
               });
-      Node.Heard atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
       atAlice.connection.send(new byte[1]);
-      assertThat(Node.get(closed)).isEqualTo("the transport closes");
-      Node.await(atAlice.closed);
+      assertThat(TestNode.get(closed)).isEqualTo("the transport closes");
+      TestNode.await(atAlice.closed);
     }
   }
 
   @Test
   void listenerThatThrows_isCalledAgain() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = new Node(2, LOOPBACK)) {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = new TestNode(2, LOOPBACK)) {
       BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
       bob.transport.start(
           connection ->
@@ -258,39 +259,40 @@ class Libp2pTransportTest {
                 @Override
                 public void closed(String reason) {}
               });
-      Node.Heard atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
       atAlice.connection.send(new byte[] {1});
       atAlice.connection.send(new byte[] {2});
-      assertThat(Node.await(frames)).containsExactly(1);
-      assertThat(Node.await(frames)).containsExactly(2);
+      assertThat(TestNode.await(frames)).containsExactly(1);
+      assertThat(TestNode.await(frames)).containsExactly(2);
     }
   }
 
   @Test
-  void dial_whoeverGoesOnFromItMayWaitForTheNext() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2);
-        Node carol = Node.started(3)) {
+  void dial_dependentStageBlocksOnAnotherDial_completes() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2);
+        TestNode carol = TestNode.started(3)) {
       CompletionStage<PeerId> both =
           alice
               .transport
               .dial(bob.address())
               .thenApply(
                   peer -> alice.transport.dial(carol.address()).toCompletableFuture().join());
-      assertThat(Node.get(both)).isEqualTo(carol.id());
+      assertThat(TestNode.get(both)).isEqualTo(carol.id());
     }
   }
 
   @Test
-  void dial_ofAnOpenConnection_completesWithoutASecondOne() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
+  void dial_alreadyConnected_reusesConnection() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
       alice.dial(bob);
-      Node.await(bob.connected);
-      assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
-      assertThat(Node.get(bob.transport.dial(alice.address()))).isEqualTo(alice.id());
+      TestNode.await(bob.connected);
+      assertThat(TestNode.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
+      assertThat(TestNode.get(bob.transport.dial(alice.address()))).isEqualTo(alice.id());
       String withoutPeer = bob.address().text().replaceAll("/p2p/.*", "");
-      assertThat(Node.get(alice.transport.dial(new PeerAddress(withoutPeer)))).isEqualTo(bob.id());
+      assertThat(TestNode.get(alice.transport.dial(new PeerAddress(withoutPeer))))
+          .isEqualTo(bob.id());
       assertThat(alice.connected).isEmpty();
       assertThat(bob.connected).isEmpty();
       assertThat(alice.open).hasSize(1);
@@ -305,17 +307,17 @@ class Libp2pTransportTest {
   @Test
   void t21_simultaneousDials_leaveOneConnection() throws Exception {
     for (int round = 0; round < 20; round++) {
-      try (Node alice = Node.started(2 * round + 1);
-          Node bob = Node.started(2 * round + 2)) {
-        CompletionStage<PeerId> there = alice.transport.dial(bob.address());
-        CompletionStage<PeerId> back = bob.transport.dial(alice.address());
-        assertThat(Node.get(there)).isEqualTo(bob.id());
-        assertThat(Node.get(back)).isEqualTo(alice.id());
+      try (TestNode alice = TestNode.started(2 * round + 1);
+          TestNode bob = TestNode.started(2 * round + 2)) {
+        CompletionStage<PeerId> forward = alice.transport.dial(bob.address());
+        CompletionStage<PeerId> reverse = bob.transport.dial(alice.address());
+        assertThat(TestNode.get(forward)).isEqualTo(bob.id());
+        assertThat(TestNode.get(reverse)).isEqualTo(alice.id());
         // The dials are complete, so the surviving connection has been reported. The other
         // connection may still be closing, and the two sides may briefly use different connections.
-        await().until(() -> holdTheSame(alice, bob));
-        Node.Heard atAlice = alice.open.get(0);
-        Node.Heard atBob = bob.open.get(0);
+        await().until(() -> shareOneConnection(alice, bob));
+        TestNode.RecordedConnection atAlice = alice.open.get(0);
+        TestNode.RecordedConnection atBob = bob.open.get(0);
         atAlice.connection.send(new byte[] {1});
         atBob.connection.send(new byte[] {2});
         assertThat(atBob.nextFrame()).containsExactly(1);
@@ -332,9 +334,9 @@ class Libp2pTransportTest {
    * Returns whether both nodes use the same connection. Each side dialled one of the two
    * connections, so exactly one end of the same connection is the dialer.
    */
-  private static boolean holdTheSame(Node alice, Node bob) {
-    List<Node.Heard> atAlice = List.copyOf(alice.open);
-    List<Node.Heard> atBob = List.copyOf(bob.open);
+  private static boolean shareOneConnection(TestNode alice, TestNode bob) {
+    List<TestNode.RecordedConnection> atAlice = List.copyOf(alice.open);
+    List<TestNode.RecordedConnection> atBob = List.copyOf(bob.open);
     return atAlice.size() == 1
         && atBob.size() == 1
         && atAlice.get(0).connection.isDialler() != atBob.get(0).connection.isDialler();
@@ -343,50 +345,50 @@ class Libp2pTransportTest {
   /** Simulates a restart, after which all devices behind one address reconnect at the same time. */
   @Test
   @Tag("long")
-  void dials_ofManyAtOnce_fromOneAddress_allSucceed() throws Exception {
-    Libp2pOptions patient =
+  void dial_manyConcurrentlyFromOneAddress_allSucceed() throws Exception {
+    Libp2pOptions longTimeouts =
         Libp2pOptions.defaults()
             .withoutMdns()
             .withLimit(Limit.SET_UP_MILLIS_MAX, 30_000)
             .withLimit(Limit.DIAL_MILLIS_MAX, 30_000);
-    List<Node> devices = new ArrayList<>();
-    try (Node host = Node.started(1, patient)) {
+    List<TestNode> devices = new ArrayList<>();
+    try (TestNode host = TestNode.started(1, longTimeouts)) {
       for (int i = 0; i < 50; i++) {
-        devices.add(Node.started(2 + i, patient));
+        devices.add(TestNode.started(2 + i, longTimeouts));
       }
       List<CompletionStage<PeerId>> dials =
           devices.stream().map(device -> device.transport.dial(host.address())).toList();
       for (CompletionStage<PeerId> dial : dials) {
-        assertThat(Node.get(dial)).isEqualTo(host.id());
+        assertThat(TestNode.get(dial)).isEqualTo(host.id());
       }
       assertThat(host.faults).isEmpty();
     } finally {
-      devices.forEach(Node::close);
+      devices.forEach(TestNode::close);
     }
   }
 
   @Test
-  void dial_ofTheWrongPeer_failsAndNamesBoth() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2);
-        Node carol = Node.started(3)) {
+  void dial_wrongPeer_failsWithBothPeerIds() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2);
+        TestNode carol = TestNode.started(3)) {
       String wrong = bob.address().text().replaceAll("/p2p/.*", "/p2p/" + carol.id());
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(wrong))))
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(new PeerAddress(wrong))))
           .isInstanceOf(ExecutionException.class)
           .hasCauseInstanceOf(TransportException.class)
           .hasMessageContaining("expected peer " + carol.id() + ", but " + bob.id() + " answered");
-      assertThat(Node.await(alice.faultQueue)).contains("UNAUTHENTICATED");
+      assertThat(TestNode.await(alice.faultQueue)).contains("UNAUTHENTICATED");
       assertThat(bob.connected).isEmpty();
     }
   }
 
   @Test
-  void dial_ofOurselves_fails() throws Exception {
-    try (Node alice = Node.started(1)) {
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(alice.address())))
+  void dial_ownAddress_fails() throws Exception {
+    try (TestNode alice = TestNode.started(1)) {
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(alice.address())))
           .hasMessageContaining("the address belongs to this node");
       String withoutPeer = alice.address().text().replaceAll("/p2p/.*", "");
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(withoutPeer))))
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(new PeerAddress(withoutPeer))))
           .hasMessageContaining("the other end is this node itself");
     }
   }
@@ -401,34 +403,34 @@ class Libp2pTransportTest {
         "/ip4/127.0.0.1/tcp/1/p2p/QmYyQSo1c1Ym7orWxLYvCrM2EmxFTANf8wXmmE7DWjhx5N",
         "/ip4/999.0.0.1/tcp/1",
       })
-  void dial_ofABadAddress_failsAndNamesIt(String address) throws Exception {
-    try (Node alice = Node.started(1)) {
+  void dial_invalidAddress_failsWithAddressInMessage(String address) throws Exception {
+    try (TestNode alice = TestNode.started(1)) {
       assertThat(alice.transport.canDial(new PeerAddress(address))).isFalse();
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(address))))
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(new PeerAddress(address))))
           .hasCauseInstanceOf(TransportException.class)
           .hasMessageContaining(address);
     }
   }
 
   @Test
-  void dial_ofAClosedPort_fails() throws Exception {
-    try (Node alice = Node.started(1)) {
-      PeerAddress gone;
-      try (Node bob = Node.started(2)) {
-        gone = bob.address();
+  void dial_closedPort_fails() throws Exception {
+    try (TestNode alice = TestNode.started(1)) {
+      PeerAddress closedAddress;
+      try (TestNode bob = TestNode.started(2)) {
+        closedAddress = bob.address();
       }
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(gone)))
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(closedAddress)))
           .hasCauseInstanceOf(TransportException.class)
-          .hasMessageContaining("cannot dial " + gone.text() + ": Connection refused");
+          .hasMessageContaining("cannot dial " + closedAddress.text() + ": Connection refused");
       assertThat(alice.host.connections()).isZero();
     }
   }
 
   @Test
-  void start_onATakenPort_failsAndNamesTheAddress() {
-    try (Node alice = Node.started(1);
-        Node bob =
-            new Node(
+  void start_portInUse_failsWithAddressInMessage() {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob =
+            new TestNode(
                 2,
                 Libp2pOptions.defaults()
                     .withListen(
@@ -441,18 +443,18 @@ class Libp2pTransportTest {
 
   @Test
   void ping_andIdentify_work() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
       alice.dial(bob);
-      assertThat(Node.get(alice.ping(bob.id()))).isPositive();
-      assertThat(Node.get(bob.ping(alice.id()))).isPositive();
-      Identify said = alice.host.identified(bob.id()).orElseThrow();
-      assertThat(said.listenAddresses()).isEqualTo(bob.host.listening());
-      assertThat(said.protocols())
+      assertThat(TestNode.get(alice.ping(bob.id()))).isPositive();
+      assertThat(TestNode.get(bob.ping(alice.id()))).isPositive();
+      Identify identify = alice.host.identified(bob.id()).orElseThrow();
+      assertThat(identify.listenAddresses()).isEqualTo(bob.host.listening());
+      assertThat(identify.protocols())
           .containsAll(Gossip.PROTOCOLS)
           .contains(Ping.ID, Identify.ID, Identify.PUSH_ID, SyncStream.ID)
           .hasSize(6);
-      assertThat(said.agentVersion()).contains("pleach");
+      assertThat(identify.agentVersion()).contains("pleach");
       await().until(() -> bob.host.identified(alice.id()).isPresent());
       assertThat(bob.host.identified(alice.id()).orElseThrow().protocols())
           .describedAs(
@@ -469,22 +471,22 @@ class Libp2pTransportTest {
    */
   @Test
   void close_leavesNoThreadAndNoDescriptor() throws Exception {
-    fullCircle();
+    connectSendAndClose();
     long before = descriptors();
-    int circles = 8;
-    for (int i = 0; i < circles; i++) {
-      fullCircle();
+    int cycles = 8;
+    for (int i = 0; i < cycles; i++) {
+      connectSendAndClose();
       assertThat(ourThreads()).isEmpty();
     }
-    assertThat(descriptors()).isLessThan(before + circles);
+    assertThat(descriptors()).isLessThan(before + cycles);
   }
 
-  private static void fullCircle() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
-      Node.Heard atAlice = alice.dial(bob);
+  private static void connectSendAndClose() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
       atAlice.connection.send(new byte[10]);
-      Node.await(bob.connected).nextFrame();
+      TestNode.await(bob.connected).nextFrame();
     }
   }
 
@@ -504,8 +506,8 @@ class Libp2pTransportTest {
 
   /** The JDK reports every wildcard address as "::", regardless of the requested address family. */
   @Test
-  void everyInterface_isNamedByItsIpv4Address() {
-    try (Node node = Node.listening(1, Libp2pOptions.defaults(), "/ip4/0.0.0.0/tcp/0")) {
+  void listenAddresses_ipv4Wildcard_returnsOnlyIpv4Addresses() {
+    try (TestNode node = TestNode.listening(1, Libp2pOptions.defaults(), "/ip4/0.0.0.0/tcp/0")) {
       assertThat(node.transport.listenAddresses())
           .isNotEmpty()
           .allMatch(address -> address.text().startsWith("/ip4/"))

@@ -41,7 +41,7 @@ class LimitsTest {
   // ---- connections
 
   @Test
-  void pendingConnections_upToTheMaximum_theOldestGoes() {
+  void pendingLinks_aboveLimit_evictsOldest() {
     PendingLinks<String> pending = new PendingLinks<>(2);
     assertThat(pending.add("one")).isEmpty();
     assertThat(pending.add("two")).isEmpty();
@@ -54,7 +54,7 @@ class LimitsTest {
   }
 
   @Test
-  void connections_upToTheMaximum() throws WireFault {
+  void linkTable_full_rejectsOnlyInboundConnections() throws WireFault {
     LinkTable<String> table = new LinkTable<>(peer(0), 2, 10);
     table.admit(peer(1), "one", true, false, 0);
     table.admit(peer(2), "two", true, false, 0);
@@ -73,7 +73,7 @@ class LimitsTest {
    * peer id.
    */
   @Property(tries = 50)
-  void t21_bothSidesKeepTheSame(
+  void t21_simultaneousDials_bothSidesChooseSameConnection(
       @ForAll @IntRange(max = 9) int a, @ForAll @IntRange(min = 10, max = 19) int b)
       throws WireFault {
     for (boolean[] firstIsDialledByA :
@@ -86,14 +86,14 @@ class LimitsTest {
         dialledByA = firstIsDialledByA[1] != second;
         atB.admit(peer(a), dialledByA ? "by a" : "by b", !dialledByA, false, 0);
       }
-      String kept = peer(a).compareTo(peer(b)) < 0 ? "by a" : "by b";
-      assertThat(atA.get(peer(b))).contains(kept);
-      assertThat(atB.get(peer(a))).contains(kept);
+      String expected = peer(a).compareTo(peer(b)) < 0 ? "by a" : "by b";
+      assertThat(atA.get(peer(b))).contains(expected);
+      assertThat(atB.get(peer(a))).contains(expected);
     }
   }
 
   @Test
-  void directConnection_staysRatherThanARelayedOne() throws WireFault {
+  void linkTable_directAndRelayed_prefersDirect() throws WireFault {
     for (boolean weDialled : new boolean[] {true, false}) {
       LinkTable<String> table = new LinkTable<>(peer(0), 9, 10);
       table.admit(peer(1), "relayed", weDialled, true, 0);
@@ -109,7 +109,7 @@ class LimitsTest {
    * relayed.
    */
   @Test
-  void peerThatDialsAgainLater_hasLostTheOlderConnection() throws WireFault {
+  void linkTable_peerDialsAgainLater_replacesOlderConnection() throws WireFault {
     for (boolean weDialled : new boolean[] {true, false}) {
       LinkTable<String> table = new LinkTable<>(peer(0), 9, 10);
       table.admit(peer(1), "direct", weDialled, false, 0);
@@ -120,7 +120,7 @@ class LimitsTest {
   }
 
   @Test
-  void secondConnection_ofTheSameDialer() throws WireFault {
+  void linkTable_sameDialerTwice_prefersNewInboundAndOldOutbound() throws WireFault {
     LinkTable<String> table = new LinkTable<>(peer(0), 9, 10);
     table.admit(peer(1), "old", false, false, 0);
     assertThat(table.admit(peer(1), "new", false, false, 0))
@@ -139,7 +139,7 @@ class LimitsTest {
   // ---- options
 
   @Test
-  void options_areChecked() {
+  void options_invalidValues_areRejected() {
     Libp2pOptions options = Libp2pOptions.defaults();
     assertThat(options.limit(Limit.SET_UP_MILLIS_MAX)).isEqualTo(10_000);
     assertThat(options.withLimit(Limit.SET_UP_MILLIS_MAX, 5).limit(Limit.SET_UP_MILLIS_MAX))
@@ -155,8 +155,8 @@ class LimitsTest {
   // ---- identify
 
   @Test
-  void identifyLists_upToTheirLimits() throws WireFault {
-    Consumer<Protobuf.Writer> most =
+  void identify_listsAboveLimit_areRejected() throws WireFault {
+    Consumer<Protobuf.Writer> atLimit =
         out -> {
           for (int i = 0; i < Identify.ADDRESSES_MAX; i++) {
             out.bytes(2, new byte[] {4, 1, 2, 3, 4});
@@ -166,20 +166,22 @@ class LimitsTest {
           }
           out.bytes(3 + 100, new byte[9]); // An unknown field, which is skipped.
         };
-    Identify read = Identify.decode(Protobuf.write(most));
+    Identify read = Identify.decode(Protobuf.write(atLimit));
     assertThat(read.listenAddresses()).hasSize(64);
     assertThat(read.protocols()).hasSize(128);
     assertThatThrownBy(
-            () -> Identify.decode(Protobuf.write(most.andThen(out -> out.bytes(2, new byte[5])))))
+            () ->
+                Identify.decode(Protobuf.write(atLimit.andThen(out -> out.bytes(2, new byte[5])))))
         .hasMessage("more than 64 identify addresses");
     assertThatThrownBy(
-            () -> Identify.decode(Protobuf.write(most.andThen(out -> out.bytes(3, new byte[5])))))
+            () ->
+                Identify.decode(Protobuf.write(atLimit.andThen(out -> out.bytes(3, new byte[5])))))
         .hasMessage("more than 128 identify protocols");
     assertThatThrownBy(() -> read.merge(read)).hasMessage("more than 64 identify addresses");
   }
 
   @Test
-  void identifyFields_upToTheirSizes() throws WireFault {
+  void identify_oversizedFields_areRejected() throws WireFault {
     Identify.decode(Protobuf.write(out -> out.bytes(3, new byte[256])));
     assertThatThrownBy(() -> Identify.decode(Protobuf.write(out -> out.bytes(3, new byte[257]))))
         .hasMessageContaining("limit of 256");
@@ -188,7 +190,7 @@ class LimitsTest {
   }
 
   @Test
-  void addressesOfUnknownKinds_areDroppedAlone() throws WireFault {
+  void identify_unknownAddressProtocol_dropsOnlyThatAddress() throws WireFault {
     Identify read =
         Identify.decode(
             Protobuf.write(
@@ -202,7 +204,7 @@ class LimitsTest {
   }
 
   @Property(tries = 3_000)
-  void protobuf_ofAnything_isReadOrRefused(@ForAll @Size(max = 64) byte[] bytes) {
+  void decode_arbitraryBytes_succeedsOrThrowsWireFault(@ForAll @Size(max = 64) byte[] bytes) {
     try {
       assertThat(Identify.decode(bytes).encode()).isNotNull();
       assertThat(NoisePayload.decode(bytes).muxers()).isNotNull();
@@ -212,7 +214,7 @@ class LimitsTest {
   }
 
   @Test
-  void push_changesWhatItMentions() throws WireFault {
+  void identifyPush_replacesOnlyPresentFields() throws WireFault {
     Identify known =
         new Identify(
             Optional.empty(),
@@ -232,7 +234,7 @@ class LimitsTest {
   // ---- frames
 
   @Test
-  void frames_upTo65536BytesWithTheirPrefix() throws WireFault {
+  void syncFrame_above65536BytesWithPrefix_isRejected() throws WireFault {
     PrefixedMessages frames = new PrefixedMessages("frame", SyncStream.FRAME_BYTES_MAX);
     frames.add(ByteBuffer.wrap(Varint.prefixed(new byte[SyncStream.BODY_BYTES_MAX])));
     assertThat(frames.next().orElseThrow()).hasSize(65_533);
@@ -241,9 +243,9 @@ class LimitsTest {
   }
 
   @Property
-  void messages_cutAnyhow_comeOutWhole(
+  void messageDecoder_anyFragmentation_returnsIntactMessages(
       @ForAll List<@Size(max = 300) byte[]> messages,
-      @ForAll @IntRange(min = 1, max = 50) int piece)
+      @ForAll @IntRange(min = 1, max = 50) int fragmentSize)
       throws WireFault {
     byte[] all = new byte[0];
     for (byte[] message : messages) {
@@ -251,8 +253,8 @@ class LimitsTest {
     }
     PrefixedMessages reader = new PrefixedMessages("message", 400);
     List<byte[]> read = new ArrayList<>();
-    for (int from = 0; from < all.length; from += piece) {
-      reader.add(ByteBuffer.wrap(all, from, Math.min(piece, all.length - from)));
+    for (int from = 0; from < all.length; from += fragmentSize) {
+      reader.add(ByteBuffer.wrap(all, from, Math.min(fragmentSize, all.length - from)));
       for (Optional<byte[]> m = reader.next(); m.isPresent(); m = reader.next()) {
         read.add(m.get());
       }
@@ -263,16 +265,16 @@ class LimitsTest {
 
   /** Compares the queue with the simplest model, an array. */
   @Property
-  void byteQueue_isAQueue(
-      @ForAll long seed, @ForAll @IntRange(min = 1, max = 10_000) int pieceMax) {
+  void byteQueue_randomOperations_matchesArrayModel(
+      @ForAll long seed, @ForAll @IntRange(min = 1, max = 10_000) int fragmentMax) {
     Random random = new Random(seed);
     ByteQueue queue = new ByteQueue();
-    byte[] all = new byte[100 * pieceMax];
+    byte[] all = new byte[100 * fragmentMax];
     random.nextBytes(all);
     int in = 0;
     java.io.ByteArrayOutputStream out = new java.io.ByteArrayOutputStream();
     for (int i = 0; i < 100; i++) {
-      int size = random.nextInt(pieceMax);
+      int size = random.nextInt(fragmentMax);
       queue.add(ByteBuffer.wrap(Arrays.copyOfRange(all, in, in + size)));
       in += size;
       if (!queue.isEmpty()) {

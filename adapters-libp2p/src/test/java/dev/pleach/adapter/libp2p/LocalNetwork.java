@@ -14,7 +14,7 @@ import java.util.Optional;
  * No traffic leaves the network, and closing this object removes the network.
  */
 final class LocalNetwork implements AutoCloseable {
-  private static final String BUILD =
+  private static final String SETUP_SCRIPT =
       """
       set -e
       mkdir -p /run/netns
@@ -33,17 +33,17 @@ final class LocalNetwork implements AutoCloseable {
       """;
 
   /** The process that keeps the namespaces alive. It exits when its input is closed. */
-  private final Process holder;
+  private final Process namespaceProcess;
 
-  private LocalNetwork(Process holder) {
-    this.holder = holder;
+  private LocalNetwork(Process namespaceProcess) {
+    this.namespaceProcess = namespaceProcess;
   }
 
   /** Creates the network, or skips the test with a message that explains what is missing. */
-  static LocalNetwork orSkip() throws IOException {
-    Process holder;
+  static LocalNetwork createOrSkip() throws IOException {
+    Process namespaceProcess;
     try {
-      holder =
+      namespaceProcess =
           new ProcessBuilder(
                   "unshare",
                   "--net",
@@ -51,25 +51,26 @@ final class LocalNetwork implements AutoCloseable {
                   "bash",
                   "-c",
                   "bash -c \"$0\" 2>&1 && echo ready && exec cat",
-                  BUILD)
+                  SETUP_SCRIPT)
               .redirectErrorStream(true)
               .start();
     } catch (IOException e) {
       return abort("local network test skipped: " + e.getMessage());
     }
-    BufferedReader out = holder.inputReader(StandardCharsets.UTF_8);
+    BufferedReader out = namespaceProcess.inputReader(StandardCharsets.UTF_8);
     String line = Optional.ofNullable(out.readLine()).orElse("no output");
     if (!line.equals("ready")) {
-      holder.destroy();
+      namespaceProcess.destroy();
       abort("local network test skipped: it needs root and ip (Debian: iproute2): " + line);
     }
-    return new LocalNetwork(holder);
+    return new LocalNetwork(namespaceProcess);
   }
 
   /** Returns a command line that runs the given command on a host. */
-  List<String> on(int host, List<String> command) {
+  List<String> commandOnHost(int host, List<String> command) {
     List<String> all = new ArrayList<>();
-    all.addAll(List.of("nsenter", "--target", String.valueOf(holder.pid()), "--net", "--mount"));
+    all.addAll(
+        List.of("nsenter", "--target", String.valueOf(namespaceProcess.pid()), "--net", "--mount"));
     all.addAll(List.of("ip", "netns", "exec", "host" + host));
     all.addAll(command);
     return all;
@@ -77,6 +78,6 @@ final class LocalNetwork implements AutoCloseable {
 
   @Override
   public void close() {
-    holder.destroy();
+    namespaceProcess.destroy();
   }
 }

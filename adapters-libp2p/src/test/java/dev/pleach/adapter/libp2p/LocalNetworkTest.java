@@ -16,39 +16,41 @@ class LocalNetworkTest {
   private static LocalNetwork network;
 
   @BeforeAll
-  static void build() throws IOException {
-    network = LocalNetwork.orSkip();
+  static void createNetwork() throws IOException {
+    network = LocalNetwork.createOrSkip();
   }
 
   @AfterAll
-  static void end() {
+  static void closeNetwork() {
     if (network != null) {
       network.close();
     }
   }
 
-  private static Guest neighbour(int host, String listen, String topic) throws IOException {
-    return Guest.java(network, host, Neighbour.class, listen, topic);
+  private static HostProcess startPeer(int host, String listen, String topic) throws IOException {
+    return HostProcess.java(network, host, DiscoveryPeer.class, listen, topic);
   }
 
   @Test
-  void peersOfOneTopic_findEachOther_andNobodyElse() throws IOException {
-    try (Guest stranger = neighbour(3, "/ip4/0.0.0.0/tcp/4001", "garden");
-        Guest alice = neighbour(1, "/ip4/0.0.0.0/tcp/4001", "hedges")) {
-      assertThat(stranger.hear()).isEqualTo("reachable true");
-      assertThat(alice.hear()).isEqualTo("reachable true");
-      try (Guest bob = neighbour(2, "/ip4/10.9.0.2/tcp/4002", "hedges")) {
-        assertThat(bob.hear()).isEqualTo("reachable true");
-        assertThat(alice.hear())
+  void discovery_findsOnlyPeersOfTheSameTopic() throws IOException {
+    try (HostProcess otherTopicPeer = startPeer(3, "/ip4/0.0.0.0/tcp/4001", "garden");
+        HostProcess alice = startPeer(1, "/ip4/0.0.0.0/tcp/4001", "hedges")) {
+      assertThat(otherTopicPeer.readLine()).isEqualTo("reachable true");
+      assertThat(alice.readLine()).isEqualTo("reachable true");
+      try (HostProcess bob = startPeer(2, "/ip4/10.9.0.2/tcp/4002", "hedges")) {
+        assertThat(bob.readLine()).isEqualTo("reachable true");
+        assertThat(alice.readLine())
             .isEqualTo("found " + bob.name() + " /ip4/10.9.0.2/tcp/4002/p2p/" + bob.name());
-        assertThat(bob.hear())
+        assertThat(bob.readLine())
             .isEqualTo("found " + alice.name() + " /ip4/10.9.0.1/tcp/4001/p2p/" + alice.name());
       }
-      assertThat(alice.hear()).as("after Bob's mDNS goodbye").startsWith("lost ");
-      try (Guest third = neighbour(3, "/ip4/0.0.0.0/tcp/4003", "garden")) {
-        assertThat(third.hear()).isEqualTo("reachable true");
-        assertThat(third.hear()).as("on one machine").startsWith("found " + stranger.name());
-        assertThat(stranger.hear())
+      assertThat(alice.readLine()).as("after Bob's mDNS goodbye").startsWith("lost ");
+      try (HostProcess third = startPeer(3, "/ip4/0.0.0.0/tcp/4003", "garden")) {
+        assertThat(third.readLine()).isEqualTo("reachable true");
+        assertThat(third.readLine())
+            .as("on one machine")
+            .startsWith("found " + otherTopicPeer.name());
+        assertThat(otherTopicPeer.readLine())
             .as("no peer was found earlier")
             .startsWith("found " + third.name());
       }

@@ -27,18 +27,18 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 @Tag("integration")
 class RelayTest {
-  private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
+  private static final Libp2pOptions DEFAULTS = Libp2pOptions.defaults();
 
   /** The id of a peer that does not exist. */
-  private static final String GONE = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
+  private static final String UNKNOWN_PEER = "12D3KooWD3eckifWpRn9wQpMG9R9hX3sD158z7EqHWmweQAJU5SA";
 
-  private static Node relay(Libp2pOptions options) {
-    return Node.started(1, options.asRelay());
+  private static TestNode relay(Libp2pOptions options) {
+    return TestNode.started(1, options.asRelay());
   }
 
   /** Starts a node that listens only on the relay. */
-  private static Node hidden(int seed, Node relay) {
-    Node node = Node.listening(seed, USUAL, relay.address().text() + "/p2p-circuit");
+  private static TestNode startBehindRelay(int seed, TestNode relay) {
+    TestNode node = TestNode.listening(seed, DEFAULTS, relay.address().text() + "/p2p-circuit");
     await()
         .until(
             () ->
@@ -48,14 +48,14 @@ class RelayTest {
   }
 
   @Test
-  void hiddenPeer_isReachedThroughTheRelay_andProvesItself() throws Exception {
-    try (Node relay = relay(USUAL);
-        Node bob = hidden(2, relay);
-        Node alice = Node.started(3)) {
+  void peerBehindRelay_isReachedAndAuthenticated() throws Exception {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
       assertThat(bob.address().text())
           .isEqualTo(relay.address().text() + "/p2p-circuit/p2p/" + bob.id());
-      Node.Heard atAlice = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       assertThat(atAlice.connection.remote()).isEqualTo(bob.id());
       assertThat(atBob.connection.remote()).isEqualTo(alice.id());
       assertThat(atAlice.connection.route()).isEqualTo(Route.RELAYED);
@@ -70,9 +70,9 @@ class RelayTest {
       }
       assertThat(relay.connected).describedAs("no node has dialled the relay as a peer").isEmpty();
       atAlice.connection.close("enough");
-      Node.await(atBob.closed);
-      assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
-      Node.await(alice.connected).connection.close("enough");
+      TestNode.await(atBob.closed);
+      assertThat(TestNode.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
+      TestNode.await(alice.connected).connection.close("enough");
       await().until(() -> alice.host.connections() == 0); // Includes the connection to the relay.
       assertThat(bob.host.isReserved()).isTrue();
     }
@@ -80,13 +80,13 @@ class RelayTest {
 
   /** T2 across a relay: the relay buffers no more than the flow control windows. */
   @Test
-  void receiverThatStops_stopsTheSender() throws Exception {
-    try (Node relay = relay(USUAL);
-        Node bob = hidden(2, relay);
-        Node alice = Node.started(3)) {
+  void receiverThatDoesNotConsume_blocksTheSender() throws Exception {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
       bob.consumes = false;
-      Node.Heard atAlice = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       int sent = 1;
       while (atAlice.connection.send(new byte[60_000])) {
         sent++;
@@ -100,54 +100,56 @@ class RelayTest {
       for (int i = 4; i < sent; i++) {
         atBob.nextFrame();
       }
-      Node.await(atAlice.writable);
+      TestNode.await(atAlice.writable);
     }
   }
 
   @Test
-  void peerThatIsNotAtItsAddress_isFoundAtTheRelay() throws Exception {
-    try (Node relay = relay(USUAL);
-        Node bob = hidden(2, relay);
-        Node alice = hidden(3, relay)) {
-      String gone;
-      try (Node other = Node.started(4)) {
-        gone = other.address().text().replaceAll("/p2p/.*", "/p2p/" + bob.id());
+  void dial_directAddressFails_fallsBackToRelay() throws Exception {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = startBehindRelay(3, relay)) {
+      String staleAddress;
+      try (TestNode other = TestNode.started(4)) {
+        staleAddress = other.address().text().replaceAll("/p2p/.*", "/p2p/" + bob.id());
       }
-      assertThat(Node.get(alice.transport.dial(new PeerAddress(gone)))).isEqualTo(bob.id());
-      String nobody = gone.replace(bob.id().toString(), GONE);
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(nobody))))
-          .hasMessageContaining("cannot dial " + nobody + ": Connection refused");
+      assertThat(TestNode.get(alice.transport.dial(new PeerAddress(staleAddress))))
+          .isEqualTo(bob.id());
+      String unknownPeerAddress = staleAddress.replace(bob.id().toString(), UNKNOWN_PEER);
+      assertThatThrownBy(
+              () -> TestNode.get(alice.transport.dial(new PeerAddress(unknownPeerAddress))))
+          .hasMessageContaining("cannot dial " + unknownPeerAddress + ": Connection refused");
     }
   }
 
   @Test
-  void relay_isAPeerToo_forWhoeverDialsIt() throws Exception {
-    try (Node relay = relay(USUAL);
-        Node bob = hidden(2, relay)) {
+  void dial_relayItself_opensSyncConnection() throws Exception {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode bob = startBehindRelay(2, relay)) {
       assertThat(bob.connected).isEmpty();
       bob.dial(relay).connection.send(new byte[] {7});
-      assertThat(Node.await(relay.connected).nextFrame()).containsExactly(7);
+      assertThat(TestNode.await(relay.connected).nextFrame()).containsExactly(7);
       assertThat(relay.host.connections()).isEqualTo(1);
     }
   }
 
   @Test
   void peerWithoutAReservation_isNotReached() throws Exception {
-    try (Node relay = relay(USUAL);
-        Node bob = Node.started(2);
-        Node alice = Node.started(3)) {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode bob = TestNode.started(2);
+        TestNode alice = TestNode.started(3)) {
       PeerAddress address =
           new PeerAddress(relay.address().text() + "/p2p-circuit/p2p/" + bob.id());
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(address)))
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(address)))
           .hasMessageContaining(address.text())
           .hasMessageContaining("the peer has no reservation at the relay");
     }
   }
 
   @Test
-  void peerThatIsNoRelay_isNamedOnce() throws Exception {
-    try (Node noRelay = Node.started(1);
-        Node bob = hidden(2, noRelay)) {
+  void listen_onPeerThatIsNotARelay_logsReason() throws Exception {
+    try (TestNode noRelay = TestNode.started(1);
+        TestNode bob = startBehindRelay(2, noRelay)) {
       assertThat(bob.faults.toString())
           .contains("not reachable through the relay " + noRelay.address().text())
           .contains("the peer is not a relay; start a Pleach node with --relay to make it one");
@@ -156,17 +158,17 @@ class RelayTest {
   }
 
   @Test
-  void relayThatComesBack_isUsedAgain() throws Exception {
-    Node relay = relay(USUAL);
+  void restartedRelay_isUsedAgain() throws Exception {
+    TestNode relay = relay(DEFAULTS);
     String socket = relay.address().text().replaceAll("/p2p/.*", "");
-    try (Node bob = hidden(2, relay);
-        Node alice = Node.started(3)) {
+    try (TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
       relay.close();
       await().until(() -> !bob.host.isReserved());
-      try (Node again = Node.listening(1, USUAL.asRelay(), socket)) {
+      try (TestNode again = TestNode.listening(1, DEFAULTS.asRelay(), socket)) {
         assertThat(again.address()).isEqualTo(relay.address());
         await().until(bob.host::isReserved);
-        assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
+        assertThat(TestNode.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
       }
     }
   }
@@ -176,10 +178,10 @@ class RelayTest {
    * moment.
    */
   @Test
-  void relayThatWeLeave_isDialledAgainForWhoeverNeedsIt() throws Exception {
-    try (Node relay = relay(USUAL);
-        Node bob = hidden(2, relay);
-        Node alice = Node.started(3)) {
+  void dial_whileRelayLinkIsClosing_redialsRelay() throws Exception {
+    try (TestNode relay = relay(DEFAULTS);
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
       alice.dial(bob).connection.close("enough");
       Link toRelay = alice.host.link(relay.id()).orElseThrow();
       CountDownLatch dialled = new CountDownLatch(1);
@@ -188,20 +190,20 @@ class RelayTest {
       toRelay.close("nobody needs it");
       CompletionStage<PeerId> again = alice.transport.dial(bob.address());
       dialled.countDown();
-      assertThat(Node.get(again)).isEqualTo(bob.id());
+      assertThat(TestNode.get(again)).isEqualTo(bob.id());
     }
   }
 
   // ---- limits
 
   @Test
-  void reservations_upToTheirMaximum() throws Exception {
+  void reservation_aboveLimit_isRefused() throws Exception {
     for (Limit limit :
         new Limit[] {Limit.RELAY_RESERVATIONS_MAX, Limit.RELAY_RESERVATIONS_PER_IP_MAX}) {
-      try (Node relay = relay(USUAL.withLimit(limit, 2));
-          Node first = hidden(2, relay);
-          Node second = hidden(3, relay);
-          Node third = hidden(4, relay)) {
+      try (TestNode relay = relay(DEFAULTS.withLimit(limit, 2));
+          TestNode first = startBehindRelay(2, relay);
+          TestNode second = startBehindRelay(3, relay);
+          TestNode third = startBehindRelay(4, relay)) {
         assertThat(first.host.isReserved() && second.host.isReserved()).isTrue();
         assertThat(third.host.isReserved()).isFalse();
         assertThat(third.faults.toString()).contains("the relay accepts no more reservations");
@@ -210,55 +212,55 @@ class RelayTest {
   }
 
   @Test
-  void connectionsOfOnePeer_upToTheirMaximum() throws Exception {
-    List<Node> diallers = new ArrayList<>();
-    try (Node relay = relay(USUAL.withLimit(Limit.RELAYED_PER_PEER_MAX, 2));
-        Node bob = hidden(2, relay)) {
+  void relayedConnection_abovePerPeerLimit_isRefused() throws Exception {
+    List<TestNode> diallers = new ArrayList<>();
+    try (TestNode relay = relay(DEFAULTS.withLimit(Limit.RELAYED_PER_PEER_MAX, 2));
+        TestNode bob = startBehindRelay(2, relay)) {
       for (int i = 0; i < 3; i++) {
-        diallers.add(Node.started(3 + i));
+        diallers.add(TestNode.started(3 + i));
       }
-      Node.Heard first = diallers.get(0).dial(bob);
+      TestNode.RecordedConnection first = diallers.get(0).dial(bob);
       diallers.get(1).dial(bob);
-      assertThatThrownBy(() -> Node.get(diallers.get(2).transport.dial(bob.address())))
+      assertThatThrownBy(() -> TestNode.get(diallers.get(2).transport.dial(bob.address())))
           .hasMessageContaining("the relay has too many connections");
       first.connection.close("enough");
-      await().until(() -> reaches(diallers.get(2), bob));
+      await().until(() -> canDial(diallers.get(2), bob));
     } finally {
-      diallers.forEach(Node::close);
+      diallers.forEach(TestNode::close);
     }
   }
 
-  private static boolean reaches(Node from, Node to) {
+  private static boolean canDial(TestNode from, TestNode to) {
     try {
-      return Node.get(from.transport.dial(to.address())).equals(to.id());
+      return TestNode.get(from.transport.dial(to.address())).equals(to.id());
     } catch (Exception notYet) {
       return false;
     }
   }
 
   @Test
-  void bytesOfOneConnection_upToTheirMaximum() throws Exception {
-    try (Node relay = relay(USUAL.withLimit(Limit.RELAYED_BYTES_MAX, 100_000));
-        Node bob = hidden(2, relay);
-        Node alice = Node.started(3)) {
-      Node.Heard atAlice = alice.dial(bob);
+  void relayedConnection_aboveByteLimit_isClosed() throws Exception {
+    try (TestNode relay = relay(DEFAULTS.withLimit(Limit.RELAYED_BYTES_MAX, 100_000));
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
+      TestNode.RecordedConnection atAlice = alice.dial(bob);
       atAlice.connection.send(new byte[60_000]);
-      Node.Heard atBob = Node.await(bob.connected);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       assertThat(atBob.nextFrame()).hasSize(60_000);
       atAlice.connection.send(new byte[60_000]);
-      Node.await(atAlice.closed);
-      Node.await(atBob.closed);
+      TestNode.await(atAlice.closed);
+      TestNode.await(atBob.closed);
       assertThat(atBob.frames).isEmpty();
-      assertThat(Node.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
+      assertThat(TestNode.get(alice.transport.dial(bob.address()))).isEqualTo(bob.id());
     }
   }
 
   @Test
-  void timeOfOneConnection_upToItsMaximum() throws Exception {
-    try (Node relay = relay(USUAL.withLimit(Limit.RELAYED_SECONDS_MAX, 1));
-        Node bob = hidden(2, relay);
-        Node alice = Node.started(3)) {
-      Node.await(alice.dial(bob).closed);
+  void relayedConnection_aboveTimeLimit_isClosed() throws Exception {
+    try (TestNode relay = relay(DEFAULTS.withLimit(Limit.RELAYED_SECONDS_MAX, 1));
+        TestNode bob = startBehindRelay(2, relay);
+        TestNode alice = TestNode.started(3)) {
+      TestNode.await(alice.dial(bob).closed);
       assertThat(bob.host.isReserved()).isTrue();
     }
   }

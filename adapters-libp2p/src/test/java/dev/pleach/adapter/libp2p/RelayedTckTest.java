@@ -17,11 +17,11 @@ import org.junit.jupiter.api.Tag;
 /** Tests the transport contract between peers that reach each other only through a relay. */
 @Tag("long")
 class RelayedTckTest extends TransportTck {
-  private static Node relay;
+  private static TestNode relay;
 
   @BeforeAll
   static void startRelay() {
-    relay = Node.started(999, Libp2pOptions.defaults().asRelay());
+    relay = TestNode.started(999, Libp2pOptions.defaults().asRelay());
   }
 
   @AfterAll
@@ -32,11 +32,12 @@ class RelayedTckTest extends TransportTck {
   @Override
   protected Transport create(SigningKey key) {
     PeerAddress listen = new PeerAddress(relay.address().text() + "/p2p-circuit");
-    return new Reserved(new Node(key, Libp2pOptions.defaults().withListen(listen)));
+    return new ReservationAwaitingTransport(
+        new TestNode(key, Libp2pOptions.defaults().withListen(listen)));
   }
 
   /** Wraps a transport so that {@code start} returns only after the relay reservation is made. */
-  private record Reserved(Node node) implements Transport {
+  private record ReservationAwaitingTransport(TestNode node) implements Transport {
     @Override
     public PeerId self() {
       return node.transport.self();

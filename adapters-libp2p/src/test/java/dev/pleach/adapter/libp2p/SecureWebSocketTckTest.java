@@ -14,16 +14,16 @@ import org.junit.jupiter.api.io.TempDir;
 class SecureWebSocketTckTest extends TransportTck {
   @TempDir private static Path folder;
   private static Libp2pOptions.TlsFiles files;
-  private static Certificates trust;
+  private static TestCertificates trust;
 
   @BeforeAll
-  static void certify() throws Exception {
-    files = Certificates.make(folder);
-    trust = Certificates.trust(folder);
+  static void trustNewCertificate() throws Exception {
+    files = TestCertificates.generate(folder);
+    trust = TestCertificates.trust(folder);
   }
 
   @AfterAll
-  static void forget() {
+  static void restoreTrustStore() {
     trust.close();
   }
 

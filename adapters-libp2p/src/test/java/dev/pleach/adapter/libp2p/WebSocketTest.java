@@ -35,15 +35,15 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @Tag("integration")
 class WebSocketTest {
-  private static final Libp2pOptions QUICK =
+  private static final Libp2pOptions SHORT_TIMEOUT =
       Libp2pOptions.defaults().withLimit(Limit.SET_UP_MILLIS_MAX, 1_000);
-  private static final Libp2pOptions PATIENT = Libp2pOptions.defaults();
+  private static final Libp2pOptions DEFAULTS = Libp2pOptions.defaults();
   private static final String ANY = "/ip4/127.0.0.1/tcp/0/ws";
 
   @Test
   void node_listensOnTcpAndWebSocketAtOnce() throws Exception {
-    try (Node alice =
-        Node.listening(1, PATIENT, "/ip4/127.0.0.1/tcp/0", ANY, "/ip6/::1/tcp/0/ws")) {
+    try (TestNode alice =
+        TestNode.listening(1, DEFAULTS, "/ip4/127.0.0.1/tcp/0", ANY, "/ip6/::1/tcp/0/ws")) {
       assertThat(alice.transport.listenAddresses())
           .extracting(address -> address.text().replaceAll("/tcp/[0-9]+", ""))
           .containsExactly(
@@ -52,10 +52,10 @@ class WebSocketTest {
               "/ip6/::1/ws/p2p/" + alice.id());
       int seed = 2;
       for (PeerAddress address : alice.transport.listenAddresses()) {
-        try (Node bob = Node.started(seed++)) {
-          assertThat(Node.get(bob.transport.dial(address))).isEqualTo(alice.id());
-          Node.await(bob.connected).connection.send(new byte[] {7});
-          assertThat(Node.await(alice.connected).nextFrame()).containsExactly(7);
+        try (TestNode bob = TestNode.started(seed++)) {
+          assertThat(TestNode.get(bob.transport.dial(address))).isEqualTo(alice.id());
+          TestNode.await(bob.connected).connection.send(new byte[] {7});
+          assertThat(TestNode.await(alice.connected).nextFrame()).containsExactly(7);
         }
       }
     }
@@ -66,11 +66,11 @@ class WebSocketTest {
    * default limit of WebSocket libraries.
    */
   @Test
-  void t3_fullMessages_pass() throws Exception {
-    try (Node alice = Node.listening(1, PATIENT, ANY);
-        Node bob = Node.started(2)) {
-      Node.Heard atBob = bob.dial(alice);
-      Node.Heard atAlice = Node.await(alice.connected);
+  void t3_maximumSizeMessages_areDelivered() throws Exception {
+    try (TestNode alice = TestNode.listening(1, DEFAULTS, ANY);
+        TestNode bob = TestNode.started(2)) {
+      TestNode.RecordedConnection atBob = bob.dial(alice);
+      TestNode.RecordedConnection atAlice = TestNode.await(alice.connected);
       for (int i = 0; i < 64; i++) {
         byte[] frame = new byte[65_533];
         Arrays.fill(frame, (byte) i);
@@ -85,56 +85,56 @@ class WebSocketTest {
   // ---- invalid inbound requests
 
   @Test
-  void browser_isToldWhatThisIs() throws Exception {
-    try (Node alice = Node.listening(1, PATIENT, ANY)) {
-      String answer = ask(alice, "GET /health HTTP/1.1\r\nHost: x\r\n\r\n");
-      assertThat(answer)
+  void plainHttpRequest_receives426WithExplanation() throws Exception {
+    try (TestNode alice = TestNode.listening(1, DEFAULTS, ANY)) {
+      String response = exchange(alice, "GET /health HTTP/1.1\r\nHost: x\r\n\r\n");
+      assertThat(response)
           .startsWith("HTTP/1.1 426 Upgrade Required\r\n")
           .endsWith("\r\n\r\na libp2p peer: WebSocket, version 13\n");
-      assertEmptied(alice);
+      assertNoConnections(alice);
       assertThat(alice.faults).isEmpty();
     }
   }
 
   @Test
-  void garbage_andEndlessHeads_areRefused() throws Exception {
-    try (Node alice = Node.listening(1, PATIENT, ANY)) {
-      assertThat(ask(alice, "\0\1\2\3\r\n\r\n")).startsWith("HTTP/1.1 426");
-      assertThat(ask(alice, "GET / HTTP/1.1\r\nA: " + "a".repeat(9_000) + "\r\n\r\n"))
+  void invalidRequestOrOversizedHeaders_areRejected() throws Exception {
+    try (TestNode alice = TestNode.listening(1, DEFAULTS, ANY)) {
+      assertThat(exchange(alice, "\0\1\2\3\r\n\r\n")).startsWith("HTTP/1.1 426");
+      assertThat(exchange(alice, "GET / HTTP/1.1\r\nA: " + "a".repeat(9_000) + "\r\n\r\n"))
           .startsWith("HTTP/1.1 426");
-      assertEmptied(alice);
+      assertNoConnections(alice);
     }
   }
 
   @Test
-  void silentStranger_isCutOffAtTheSetUpLimit() throws Exception {
-    try (Node alice = Node.listening(1, QUICK, ANY)) {
-      assertThat(ask(alice, "GET / HTTP/1.1\r\n")).isEmpty();
-      assertThat(Node.await(alice.faultQueue))
+  void incompleteRequest_isClosedAtSetUpTimeout() throws Exception {
+    try (TestNode alice = TestNode.listening(1, SHORT_TIMEOUT, ANY)) {
+      assertThat(exchange(alice, "GET / HTTP/1.1\r\n")).isEmpty();
+      assertThat(TestNode.await(alice.faultQueue))
           .contains("connection set-up took longer than 1000 ms");
-      assertEmptied(alice);
+      assertNoConnections(alice);
     }
   }
 
   @Test
   void textFrame_isRefused() throws Exception {
-    try (Node alice = Node.listening(1, PATIENT, ANY)) {
-      Closed closed = new Closed();
-      WebSocket stranger = open(alice, "/any/path?at=all", closed);
-      Node.get(stranger.sendText("hello", true));
-      Node.get(closed.done);
-      assertThat(Node.await(alice.faultQueue)).contains("received a WebSocket text frame");
-      assertEmptied(alice);
+    try (TestNode alice = TestNode.listening(1, DEFAULTS, ANY)) {
+      CloseListener closed = new CloseListener();
+      WebSocket client = open(alice, "/any/path?at=all", closed);
+      TestNode.get(client.sendText("hello", true));
+      TestNode.get(closed.done);
+      assertThat(TestNode.await(alice.faultQueue)).contains("received a WebSocket text frame");
+      assertNoConnections(alice);
     }
   }
 
   @Test
-  void frames_upTo262144Bytes_areRead() throws Exception {
-    try (Node alice = Node.listening(1, PATIENT, ANY)) {
+  void frame_above262144Bytes_isRejected() throws Exception {
+    try (TestNode alice = TestNode.listening(1, DEFAULTS, ANY)) {
       String header = "\u0082\u00ff\0\0\0\0\0\4\0\1"; // Binary, masked, 262,145 bytes.
-      assertThat(ask(alice, opening(""), header)).startsWith("HTTP/1.1 101");
-      assertThat(Node.await(alice.faultQueue)).contains("262144");
-      assertEmptied(alice);
+      assertThat(exchange(alice, upgradeRequest(""), header)).startsWith("HTTP/1.1 101");
+      assertThat(TestNode.await(alice.faultQueue)).contains("262144");
+      assertNoConnections(alice);
     }
   }
 
@@ -144,28 +144,31 @@ class WebSocketTest {
       "User-Agent: Mozilla/5.0 (X11; Linux x86_64) AppleWebKit/537.36 Chrome/140.0.0.0\r\n";
 
   @Test
-  void pages_ofNamedOriginsAlone_mayCome() throws Exception {
-    Libp2pOptions some =
-        PATIENT.withOrigins(
+  void browser_originsConfigured_onlyListedOriginsConnect() throws Exception {
+    Libp2pOptions restricted =
+        DEFAULTS.withOrigins(
             new WebOrigin("https://Ours.example/todos"), new WebOrigin("http://localhost:5173"));
-    try (Node alice = Node.listening(1, some, ANY)) {
-      for (String ours : List.of("https://ours.example", "http://localhost:5173")) {
-        assertComes(alice, CHROMIUM + "Origin: " + ours + "\r\n");
+    try (TestNode alice = TestNode.listening(1, restricted, ANY)) {
+      for (String allowed : List.of("https://ours.example", "http://localhost:5173")) {
+        assertAccepted(alice, CHROMIUM + "Origin: " + allowed + "\r\n");
       }
       for (String other :
           List.of("https://other.example", "http://ours.example", "http://localhost", "null")) {
         String line = "pages of the origin " + other + " may not come unless --origin names it";
-        assertThat(ask(alice, opening(CHROMIUM + "Origin: " + other + "\r\n")))
+        assertThat(exchange(alice, upgradeRequest(CHROMIUM + "Origin: " + other + "\r\n")))
             .startsWith("HTTP/1.1 403 Forbidden\r\n")
             .endsWith("\r\n\r\n" + line + "\n");
-        assertThat(Node.await(alice.faultQueue)).startsWith("closed the").endsWith(": " + line);
+        assertThat(TestNode.await(alice.faultQueue)).startsWith("closed the").endsWith(": " + line);
       }
-      assertThat(ask(alice, opening(CHROMIUM))).as("no origin").startsWith("HTTP/1.1 403");
-      assertThat(Node.await(alice.faultQueue)).contains("the origin null may not come");
-      assertThat(ask(alice, opening(CHROMIUM + "Origin: " + "x".repeat(7_000) + "\r\n")))
+      assertThat(exchange(alice, upgradeRequest(CHROMIUM)))
+          .as("no origin")
           .startsWith("HTTP/1.1 403");
-      assertThat(Node.await(alice.faultQueue)).hasSizeLessThan(500);
-      assertEmptied(alice);
+      assertThat(TestNode.await(alice.faultQueue)).contains("the origin null may not come");
+      assertThat(
+              exchange(alice, upgradeRequest(CHROMIUM + "Origin: " + "x".repeat(7_000) + "\r\n")))
+          .startsWith("HTTP/1.1 403");
+      assertThat(TestNode.await(alice.faultQueue)).hasSizeLessThan(500);
+      assertNoConnections(alice);
     }
   }
 
@@ -174,10 +177,10 @@ class WebSocketTest {
    * Host header.
    */
   @Test
-  void programs_mayCome_whateverTheirOrigin() throws Exception {
-    Libp2pOptions some = PATIENT.withOrigins(new WebOrigin("https://ours.example"));
-    try (Node alice = Node.listening(1, some, ANY);
-        Node bob = Node.started(2)) {
+  void nonBrowserClient_anyOrigin_connects() throws Exception {
+    Libp2pOptions restricted = DEFAULTS.withOrigins(new WebOrigin("https://ours.example"));
+    try (TestNode alice = TestNode.listening(1, restricted, ANY);
+        TestNode bob = TestNode.started(2)) {
       bob.dial(alice);
       for (String program :
           List.of(
@@ -185,25 +188,27 @@ class WebSocketTest {
               "Origin: https://proxy.example\r\n",
               "User-Agent: undici\r\nSec-Fetch-Mode: websocket\r\n",
               "User-Agent: Java-http-client/17\r\nOrigin: null\r\n")) {
-        assertComes(alice, program);
+        assertAccepted(alice, program);
       }
     }
   }
 
   @Test
-  void pages_ofAllOrigins_mayComeByDefault() throws Exception {
-    try (Node alice = Node.listening(1, PATIENT, ANY)) {
-      assertComes(alice, CHROMIUM + "Origin: https://other.example\r\n");
-      assertComes(alice, CHROMIUM + "Origin: null\r\n");
+  void browser_noOriginsConfigured_anyOriginConnects() throws Exception {
+    try (TestNode alice = TestNode.listening(1, DEFAULTS, ANY)) {
+      assertAccepted(alice, CHROMIUM + "Origin: https://other.example\r\n");
+      assertAccepted(alice, CHROMIUM + "Origin: null\r\n");
     }
   }
 
-  private static void assertComes(Node node, String headers) throws IOException {
+  private static void assertAccepted(TestNode node, String headers) throws IOException {
     String close = "\u0088\u0080\0\0\0\0";
-    assertThat(ask(node, opening(headers), close)).as(headers).startsWith("HTTP/1.1 101");
+    assertThat(exchange(node, upgradeRequest(headers), close))
+        .as(headers)
+        .startsWith("HTTP/1.1 101");
   }
 
-  private static String opening(String headers) {
+  private static String upgradeRequest(String headers) {
     return "GET / HTTP/1.1\r\nHost: x\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n"
         + headers
         + "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n";
@@ -212,37 +217,37 @@ class WebSocketTest {
   /**
    * Sends each part after the response to the previous part has started, and returns all responses.
    */
-  private static String ask(Node node, String... parts) throws IOException {
+  private static String exchange(TestNode node, String... parts) throws IOException {
     try (Socket socket = new Socket()) {
       socket.setSoTimeout(30_000);
       socket.connect(new InetSocketAddress("127.0.0.1", port(node)));
-      StringBuilder answers = new StringBuilder();
+      StringBuilder responses = new StringBuilder();
       for (int i = 0; i < parts.length; i++) {
-        answers.append(i == 0 ? "" : (char) socket.getInputStream().read());
+        responses.append(i == 0 ? "" : (char) socket.getInputStream().read());
         socket.getOutputStream().write(parts[i].getBytes(StandardCharsets.ISO_8859_1));
       }
       byte[] rest = socket.getInputStream().readAllBytes();
-      return answers + new String(rest, StandardCharsets.ISO_8859_1);
+      return responses + new String(rest, StandardCharsets.ISO_8859_1);
     }
   }
 
-  private static WebSocket open(Node node, String path, Closed closed) throws Exception {
-    return Node.get(
+  private static WebSocket open(TestNode node, String path, CloseListener closed) throws Exception {
+    return TestNode.get(
         HttpClient.newHttpClient()
             .newWebSocketBuilder()
             .buildAsync(URI.create("ws://127.0.0.1:" + port(node) + path), closed));
   }
 
-  private static int port(Node node) {
+  private static int port(TestNode node) {
     return node.host.listening().get(0).tcpTarget().map(TcpTarget::port).orElseThrow();
   }
 
-  private static void assertEmptied(Node node) {
+  private static void assertNoConnections(TestNode node) {
     await().until(() -> node.host.connections() == 0 && node.host.connectionsBeingSetUp() == 0);
   }
 
   /** Completes a future when a WebSocket closes. */
-  private static final class Closed implements WebSocket.Listener {
+  private static final class CloseListener implements WebSocket.Listener {
     private final CompletableFuture<String> done = new CompletableFuture<>();
 
     @Override
@@ -260,29 +265,29 @@ class WebSocketTest {
   // ---- servers that are not libp2p WebSocket servers
 
   @Test
-  void dial_ofAWebServer_saysWhatItAnswered() throws Exception {
+  void dial_plainWebServer_failsWithHttpStatus() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
-        Node alice = Node.started(1)) {
-      CompletableFuture<String> asked =
+        TestNode alice = TestNode.started(1)) {
+      CompletableFuture<String> receivedRequest =
           CompletableFuture.supplyAsync(
-              () -> answer(server, "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"));
+              () -> respond(server, "HTTP/1.1 404 Not Found\r\nContent-Length: 0\r\n\r\n"));
       String address = "/ip4/127.0.0.1/tcp/" + server.getLocalPort() + "/ws/http-path/a%20b";
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(address))))
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(new PeerAddress(address))))
           .hasMessageContaining(address)
           .hasMessageContaining(
               "the server responded with 404 Not Found and did not open a WebSocket");
-      assertThat(Node.get(asked))
+      assertThat(TestNode.get(receivedRequest))
           .startsWith("GET /a%20b HTTP/1.1\r\n")
           .containsIgnoringCase("host: 127.0.0.1:" + server.getLocalPort() + "\r\n");
-      assertEmptied(alice);
+      assertNoConnections(alice);
     }
   }
 
-  private static String answer(ServerSocket server, String answer) {
+  private static String respond(ServerSocket server, String response) {
     try (Socket client = server.accept()) {
       byte[] request = new byte[8_192];
       int size = client.getInputStream().read(request);
-      client.getOutputStream().write(answer.getBytes(StandardCharsets.UTF_8));
+      client.getOutputStream().write(response.getBytes(StandardCharsets.UTF_8));
       while (client.getInputStream().read() >= 0) {
         // Read until the client closes the connection.
       }
@@ -293,38 +298,38 @@ class WebSocketTest {
   }
 
   @Test
-  void dial_ofATcpPeerByWebSocket_fails() throws Exception {
-    try (Node alice = Node.started(1);
-        Node bob = Node.started(2)) {
+  void dial_tcpPeerAsWebSocket_fails() throws Exception {
+    try (TestNode alice = TestNode.started(1);
+        TestNode bob = TestNode.started(2)) {
       PeerAddress wrong = new PeerAddress(bob.address().text().replace("/p2p/", "/ws/p2p/"));
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(wrong)))
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(wrong)))
           .hasMessageContaining(wrong.text());
-      assertEmptied(alice);
+      assertNoConnections(alice);
     }
   }
 
   // ---- TLS
 
   @Test
-  void certificate_mustBeTrusted_andOfTheName(@TempDir Path folder) throws Exception {
-    Libp2pOptions own = PATIENT.withTls(Certificates.make(folder));
-    try (Node alice = Node.listening(1, own, "/ip4/127.0.0.1/tcp/0/wss");
-        Node bob = Node.started(2)) {
-      assertThatThrownBy(() -> Node.get(bob.transport.dial(alice.address())))
+  void certificate_mustBeTrustedAndMatchHostName(@TempDir Path folder) throws Exception {
+    Libp2pOptions own = DEFAULTS.withTls(TestCertificates.generate(folder));
+    try (TestNode alice = TestNode.listening(1, own, "/ip4/127.0.0.1/tcp/0/wss");
+        TestNode bob = TestNode.started(2)) {
+      assertThatThrownBy(() -> TestNode.get(bob.transport.dial(alice.address())))
           .hasMessageContaining("the server's certificate is not trusted");
-      try (Certificates trust = Certificates.trust(folder);
-          Node carol = Node.started(3)) {
+      try (TestCertificates trust = TestCertificates.trust(folder);
+          TestNode carol = TestNode.started(3)) {
         assertThat(trust).isNotNull();
         String address = alice.address().text();
         for (String name : new String[] {"node.test", "other.test"}) {
           PeerAddress named = new PeerAddress(address.replace("/wss", "/tls/sni/" + name + "/ws"));
           CompletionStage<?> dialled = carol.transport.dial(named);
           if (name.equals("node.test")) {
-            assertThat(Node.get(dialled)).isEqualTo(alice.id());
-            Node.await(carol.connected).connection.close("enough");
-            assertEmptied(carol);
+            assertThat(TestNode.get(dialled)).isEqualTo(alice.id());
+            TestNode.await(carol.connected).connection.close("enough");
+            assertNoConnections(carol);
           } else {
-            assertThatThrownBy(() -> Node.get(dialled)).hasMessageContaining("other.test");
+            assertThatThrownBy(() -> TestNode.get(dialled)).hasMessageContaining("other.test");
           }
         }
       }
@@ -332,9 +337,9 @@ class WebSocketTest {
   }
 
   @Test
-  void listen_overTlsWithoutACertificate_saysWhatIsMissing() {
-    try (Node alice =
-        new Node(1, PATIENT.withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0/wss")))) {
+  void listen_tlsWithoutCertificate_failsWithMissingSetting() {
+    try (TestNode alice =
+        new TestNode(1, DEFAULTS.withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0/wss")))) {
       assertThatThrownBy(() -> alice.transport.start(alice))
           .isInstanceOf(TransportException.class)
           .hasMessageStartingWith("cannot listen on /ip4/127.0.0.1/tcp/0/wss: ")

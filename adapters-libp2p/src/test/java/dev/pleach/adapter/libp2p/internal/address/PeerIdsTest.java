@@ -3,7 +3,7 @@ package dev.pleach.adapter.libp2p.internal.address;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.adapter.libp2p.Vectors;
+import dev.pleach.adapter.libp2p.TestVectors;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.PublicKey;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class PeerIdsTest {
   @Test
   void ed25519Vector_encodesAndDerives() throws IOException, WireFault {
-    Map<String, Object> vectors = Vectors.read("libp2p/peer-ids.json");
+    Map<String, Object> vectors = TestVectors.read("libp2p/peer-ids.json");
     byte[] privateKey = key(vectors, "ED25519 private key");
     byte[] publicKey = key(vectors, "ED25519 public key");
     byte[] seed = Arrays.copyOfRange(privateKey, 4, 36);
@@ -33,7 +33,7 @@ class PeerIdsTest {
 
   @Test
   void otherKeys_areRefusedByName() throws IOException {
-    Map<String, Object> vectors = Vectors.read("libp2p/peer-ids.json");
+    Map<String, Object> vectors = TestVectors.read("libp2p/peer-ids.json");
     for (String name : new String[] {"rsa", "ECDSA", "secp256k1"}) {
       byte[] key = key(vectors, name + " public key");
       assertThatThrownBy(() -> PeerIds.decodeKey(key)).hasMessageContaining("not an Ed25519 key");
@@ -42,7 +42,7 @@ class PeerIdsTest {
 
   @Test
   void textExamples_areRead() throws IOException, WireFault {
-    Map<String, Object> vectors = Vectors.read("libp2p/peer-ids.json");
+    Map<String, Object> vectors = TestVectors.read("libp2p/peer-ids.json");
     for (Object text : (Iterable<?>) vectors.get("peer_id_text_examples")) {
       byte[] multihash = PeerIds.parseMultihash(text.toString());
       String printed = PeerIds.printMultihash(multihash);
@@ -74,9 +74,9 @@ class PeerIdsTest {
   }
 
   private static byte[] key(Map<String, Object> vectors, String name) {
-    return Vectors.list(vectors, "keys").stream()
+    return TestVectors.list(vectors, "keys").stream()
         .filter(key -> name.equals(key.get("key")))
-        .map(key -> Vectors.hex(key, "hex"))
+        .map(key -> TestVectors.hex(key, "hex"))
         .findFirst()
         .orElseThrow();
   }

@@ -3,7 +3,7 @@ package dev.pleach.adapter.libp2p.internal.noise;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.adapter.libp2p.Vectors;
+import dev.pleach.adapter.libp2p.TestVectors;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import java.io.IOException;
 import java.util.List;
@@ -19,32 +19,33 @@ class NoiseXxTest {
   @Test
   void vectorOfCacophony_playsOnBothSides() throws IOException, WireFault {
     Map<String, Object> vector =
-        Vectors.list(Vectors.read("libp2p/noise/cacophony-25519_ChaChaPoly_SHA256.json"), "vectors")
+        TestVectors.list(
+                TestVectors.read("libp2p/noise/cacophony-25519_ChaChaPoly_SHA256.json"), "vectors")
             .stream()
             .filter(v -> "Noise_XX_25519_ChaChaPoly_SHA256".equals(v.get("protocol_name")))
             .findFirst()
             .orElseThrow();
     NoiseXx initiator = side(vector, "init");
     NoiseXx responder = side(vector, "resp");
-    List<Map<String, Object>> messages = Vectors.list(vector, "messages");
+    List<Map<String, Object>> messages = TestVectors.list(vector, "messages");
     for (int i = 0; i < 3; i++) {
       NoiseXx writer = i == 1 ? responder : initiator;
       NoiseXx reader = i == 1 ? initiator : responder;
-      byte[] message = writer.write(Vectors.hex(messages.get(i), "payload"));
-      assertThat(message).isEqualTo(Vectors.hex(messages.get(i), "ciphertext"));
-      assertThat(reader.read(message)).isEqualTo(Vectors.hex(messages.get(i), "payload"));
+      byte[] message = writer.write(TestVectors.hex(messages.get(i), "payload"));
+      assertThat(message).isEqualTo(TestVectors.hex(messages.get(i), "ciphertext"));
+      assertThat(reader.read(message)).isEqualTo(TestVectors.hex(messages.get(i), "payload"));
     }
-    assertThat(initiator.handshakeHash()).isEqualTo(Vectors.hex(vector, "handshake_hash"));
-    assertThat(responder.handshakeHash()).isEqualTo(Vectors.hex(vector, "handshake_hash"));
+    assertThat(initiator.handshakeHash()).isEqualTo(TestVectors.hex(vector, "handshake_hash"));
+    assertThat(responder.handshakeHash()).isEqualTo(TestVectors.hex(vector, "handshake_hash"));
     CipherKey[] initiatorKeys = initiator.split();
     CipherKey[] responderKeys = responder.split();
     for (int i = 3; i < messages.size(); i++) {
       CipherKey sealer = (i % 2 == 0 ? initiatorKeys : responderKeys)[0];
       CipherKey opener = (i % 2 == 0 ? responderKeys : initiatorKeys)[1];
-      byte[] plain = Vectors.hex(messages.get(i), "payload");
+      byte[] plain = TestVectors.hex(messages.get(i), "payload");
       byte[] sealed = new byte[plain.length + CipherKey.TAG_BYTES];
       sealer.seal(new byte[0], plain, 0, plain.length, sealed, 0);
-      assertThat(sealed).isEqualTo(Vectors.hex(messages.get(i), "ciphertext"));
+      assertThat(sealed).isEqualTo(TestVectors.hex(messages.get(i), "ciphertext"));
       byte[] opened = new byte[plain.length];
       opener.open(new byte[0], sealed, 0, sealed.length, opened, 0);
       assertThat(opened).isEqualTo(plain);
@@ -54,9 +55,9 @@ class NoiseXxTest {
   private static NoiseXx side(Map<String, Object> vector, String who) {
     return new NoiseXx(
         who.equals("init"),
-        Vectors.hex(vector, who + "_prologue"),
-        X25519.ofSecret(Vectors.hex(vector, who + "_static")),
-        X25519.ofSecret(Vectors.hex(vector, who + "_ephemeral")));
+        TestVectors.hex(vector, who + "_prologue"),
+        X25519.ofSecret(TestVectors.hex(vector, who + "_static")),
+        X25519.ofSecret(TestVectors.hex(vector, who + "_ephemeral")));
   }
 
   @Test

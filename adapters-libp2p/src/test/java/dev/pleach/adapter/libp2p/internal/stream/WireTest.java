@@ -3,10 +3,10 @@ package dev.pleach.adapter.libp2p.internal.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.adapter.libp2p.Collector;
 import dev.pleach.adapter.libp2p.Echo;
 import dev.pleach.adapter.libp2p.Libp2pOptions;
-import dev.pleach.adapter.libp2p.PingAsker;
+import dev.pleach.adapter.libp2p.PingClient;
+import dev.pleach.adapter.libp2p.StreamRecorder;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
@@ -179,7 +179,7 @@ class WireTest {
     byte[] scratch = new byte[Wire.POLL_BYTES_MAX];
     int seen = 0;
     boolean flipped = false;
-    Collector collector = new Collector();
+    StreamRecorder collector = new StreamRecorder();
     for (int round = 0; round < 20; round++) {
       Wire from = round % 2 == 0 ? left.wire : right.wire;
       Wire to = round % 2 == 0 ? right.wire : left.wire;
@@ -193,7 +193,9 @@ class WireTest {
       }
       if (round == 6) {
         left.wire.open(
-            List.of("/echo"), true, s -> collector.on(s, "hello".getBytes(StandardCharsets.UTF_8)));
+            List.of("/echo"),
+            true,
+            s -> collector.sendAndClose(s, "hello".getBytes(StandardCharsets.UTF_8)));
       }
     }
     // The corruption is detected immediately, or causes a length that is never reached. Corrupted
@@ -226,10 +228,10 @@ class WireTest {
     new Random(seed).nextBytes(there);
     byte[] back = there.clone();
     back[0]++;
-    Collector a = new Collector();
-    Collector b = new Collector();
-    left.wire.open(List.of("/echo"), false, s -> a.on(s, there));
-    right.wire.open(List.of("/none", "/echo"), false, s -> b.on(s, back));
+    StreamRecorder a = new StreamRecorder();
+    StreamRecorder b = new StreamRecorder();
+    left.wire.open(List.of("/echo"), false, s -> a.sendAndClose(s, there));
+    right.wire.open(List.of("/none", "/echo"), false, s -> b.sendAndClose(s, back));
     pipe.drive();
     assertThat(a.received()).isEqualTo(there);
     assertThat(b.received()).isEqualTo(back);
@@ -244,10 +246,10 @@ class WireTest {
     FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
     listener.offer("/echo", 9, Echo::new);
     pipe.drive();
-    Collector none = new Collector();
-    Collector echo = new Collector();
-    dialer.wire.open(List.of("/none"), false, s -> none.on(s, new byte[] {1}));
-    dialer.wire.open(List.of("/echo"), false, s -> echo.on(s, new byte[] {1}));
+    StreamRecorder none = new StreamRecorder();
+    StreamRecorder echo = new StreamRecorder();
+    dialer.wire.open(List.of("/none"), false, s -> none.sendAndClose(s, new byte[] {1}));
+    dialer.wire.open(List.of("/echo"), false, s -> echo.sendAndClose(s, new byte[] {1}));
     pipe.drive();
     assertThat(none.ended).contains("the peer does not support /none");
     assertThat(echo.received()).containsExactly(1);
@@ -281,7 +283,7 @@ class WireTest {
     FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
     pipe.drive();
     for (int i = 0; i < 3; i++) {
-      dialer.wire.open(List.of(Ping.ID), false, s -> new Collector().silent(s));
+      dialer.wire.open(List.of(Ping.ID), false, s -> new StreamRecorder().silent(s));
     }
     pipe.drive();
     assertThat(listener.failed)
@@ -299,9 +301,9 @@ class WireTest {
     listener.offer(Ping.ID, 2, Ping::new);
     FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 60_000);
     pipe.drive();
-    Collector flood = new Collector();
+    StreamRecorder flood = new StreamRecorder();
     flood.consumes = false;
-    dialer.wire.open(List.of(Ping.ID), false, s -> flood.on(s, new byte[4_000_000]));
+    dialer.wire.open(List.of(Ping.ID), false, s -> flood.sendAndClose(s, new byte[4_000_000]));
     pipe.drive();
     pipe.pass(1_000);
     // Both windows are full: one with pings and one with responses.
@@ -313,7 +315,7 @@ class WireTest {
   void negotiation_upTo10Seconds() {
     FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
     pipe.drive();
-    StreamHandler.Factory never = s -> new Collector().silent(s);
+    StreamHandler.Factory never = s -> new StreamRecorder().silent(s);
     dialer.wire.open(List.of("/echo"), false, never);
     // The listener never receives the proposal, because only the dialer's clock advances.
     dialer.wire.tick(9_999);
@@ -392,7 +394,7 @@ class WireTest {
   private static CompletableFuture<Long> ping(End end) {
     CompletableFuture<Long> answer = new CompletableFuture<>();
     end.wire.open(
-        List.of(Ping.ID), true, s -> new PingAsker(s, new byte[32], () -> 0, 10_000, answer));
+        List.of(Ping.ID), true, s -> new PingClient(s, new byte[32], () -> 0, 10_000, answer));
     return answer;
   }
 }

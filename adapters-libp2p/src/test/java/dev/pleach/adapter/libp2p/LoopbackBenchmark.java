@@ -19,35 +19,35 @@ import java.util.concurrent.CompletableFuture;
  * that are opened, echoed and closed, and the frames of the transport port. Results are comparable
  * only within one run.
  */
-final class Figures {
+final class LoopbackBenchmark {
   private static final int ECHOES = 20_000;
   private static final int STREAMS = 3_000;
   private static final int SINK_MIB = 256;
   private static final int IN_FLIGHT_MIB = 4;
   private static final String SINK = "/pleach/test/sink/1";
 
-  private Figures() {}
+  private LoopbackBenchmark() {}
 
   /** Runs the measurements three times. The first run is the warm-up. */
   public static void main(String[] arguments) throws Exception {
-    try (Node alice = new Node(1, Libp2pOptions.defaults());
-        Node bob = Node.started(2)) {
+    try (TestNode alice = new TestNode(1, Libp2pOptions.defaults());
+        TestNode bob = TestNode.started(2)) {
       bob.host.answer(link -> new StreamProtocol(Echo.ID, 9, 0, Echo::new));
       bob.host.answer(link -> new StreamProtocol(SINK, 9, 0, Sink::new));
       alice.transport.start(alice);
-      Node.Heard toBob = alice.dial(bob);
-      Node.Heard atBob = Node.await(bob.connected);
+      TestNode.RecordedConnection toBob = alice.dial(bob);
+      TestNode.RecordedConnection atBob = TestNode.await(bob.connected);
       Link link = alice.host.link(bob.id()).orElseThrow();
       for (int run = 1; run <= Integer.getInteger("runs", 3); run++) {
         report(
             run, "echo 64 B, round trips/s", ECHOES, () -> onStream(link, Echo.ID, PingPong::new));
-        report(run, "sink, MiB/s", SINK_MIB, () -> onStream(link, SINK, Pour::new));
+        report(run, "sink, MiB/s", SINK_MIB, () -> onStream(link, SINK, BulkSender::new));
         report(run, "open+echo+close, streams/s", STREAMS, () -> open(link, STREAMS));
         report(run, "port: echo 64 B, round trips/s", ECHOES, () -> portEcho(toBob, atBob));
         report(run, "port: 64 KiB frames, MiB/s", SINK_MIB, () -> portSink(toBob, atBob));
       }
       if (arguments.length > 0) {
-        js(bob);
+        measureAgainstJs(bob);
       }
     }
   }
@@ -56,20 +56,21 @@ final class Figures {
     void run() throws Exception;
   }
 
-  private static void report(int run, String what, int count, Work work) throws Exception {
+  private static void report(int run, String label, int count, Work work) throws Exception {
     long start = System.nanoTime();
     work.run();
     double rate = count * 1e9 / (System.nanoTime() - start);
-    System.out.printf(Locale.ROOT, "run %d  %-34s %10.0f%n", run, what, rate);
+    System.out.printf(Locale.ROOT, "run %d  %-34s %10.0f%n", run, label, rate);
   }
 
-  private interface Maker {
-    StreamHandler make(WireStream stream, CompletableFuture<Boolean> done);
+  private interface HandlerFactory {
+    StreamHandler create(WireStream stream, CompletableFuture<Boolean> done);
   }
 
-  private static void onStream(Link link, String protocol, Maker maker) throws Exception {
+  private static void onStream(Link link, String protocol, HandlerFactory factory)
+      throws Exception {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
-    link.execute(() -> link.open(List.of(protocol), true, stream -> maker.make(stream, done)));
+    link.execute(() -> link.open(List.of(protocol), true, stream -> factory.create(stream, done)));
     done.get();
   }
 
@@ -79,22 +80,27 @@ final class Figures {
    */
   private static void open(Link link, int count) throws Exception {
     for (int i = 0; i < count; i++) {
-      Collector one = new Collector();
+      StreamRecorder recorder = new StreamRecorder();
       CompletableFuture<Boolean> closed = new CompletableFuture<>();
       link.execute(
           () ->
-              link.open(List.of(Echo.ID), true, s -> new Closing(one.on(s, new byte[64]), closed)));
+              link.open(
+                  List.of(Echo.ID),
+                  true,
+                  s -> new CloseNotifier(recorder.sendAndClose(s, new byte[64]), closed)));
       closed.get();
     }
   }
 
-  private static void portEcho(Node.Heard there, Node.Heard here) throws Exception {
+  private static void portEcho(
+      TestNode.RecordedConnection senderEnd, TestNode.RecordedConnection receiverEnd)
+      throws Exception {
     Thread echo =
         new Thread(
             () -> {
               try {
                 for (int i = 0; i < ECHOES; i++) {
-                  here.connection.send(here.nextFrame());
+                  receiverEnd.connection.send(receiverEnd.nextFrame());
                 }
               } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -102,20 +108,22 @@ final class Figures {
             });
     echo.start();
     for (int i = 0; i < ECHOES; i++) {
-      there.connection.send(new byte[64]);
-      there.nextFrame();
+      senderEnd.connection.send(new byte[64]);
+      senderEnd.nextFrame();
     }
     echo.join();
   }
 
-  private static void portSink(Node.Heard there, Node.Heard here) throws Exception {
+  private static void portSink(
+      TestNode.RecordedConnection senderEnd, TestNode.RecordedConnection receiverEnd)
+      throws Exception {
     Thread sender =
         new Thread(
             () -> {
               try {
                 for (int i = 0; i < SINK_MIB * 16; i++) {
-                  if (!there.connection.send(new byte[65_533])) {
-                    Node.await(there.writable);
+                  if (!senderEnd.connection.send(new byte[65_533])) {
+                    TestNode.await(senderEnd.writable);
                   }
                 }
               } catch (InterruptedException e) {
@@ -124,21 +132,25 @@ final class Figures {
             });
     sender.start();
     for (int i = 0; i < SINK_MIB * 16; i++) {
-      here.nextFrame();
+      receiverEnd.nextFrame();
     }
     sender.join();
-    there.writable.clear();
+    senderEnd.writable.clear();
   }
 
   /** Measures both directions against a js-libp2p peer. */
-  private static void js(Node ours) throws Exception {
+  private static void measureAgainstJs(TestNode ours) throws Exception {
     try (JsPeer js = JsPeer.start()) {
       Multiaddr address = Multiaddr.parse(js.address());
       Optional<PeerId> id = Optional.of(PeerId.parse(js.id()));
-      Link link = Node.get(ours.host.dial(address, id));
-      Node.await(js.events);
+      Link link = TestNode.get(ours.host.dial(address, id));
+      TestNode.await(js.events);
       for (int run = 1; run <= 2; run++) {
-        report(run, "ours -> js: echo 64 B", 5_000, () -> onStream(link, Echo.ID, Figures::fewer));
+        report(
+            run,
+            "ours -> js: echo 64 B",
+            5_000,
+            () -> onStream(link, Echo.ID, LoopbackBenchmark::shortPingPong));
         report(run, "js -> ours: echo 64 B", 5_000, () -> jsEchoes(js, ours));
         report(
             run,
@@ -157,17 +169,17 @@ final class Figures {
     }
   }
 
-  private static StreamHandler fewer(WireStream stream, CompletableFuture<Boolean> done) {
+  private static StreamHandler shortPingPong(WireStream stream, CompletableFuture<Boolean> done) {
     return new PingPong(stream, done, 5_000);
   }
 
-  private static void jsEchoes(JsPeer js, Node ours) throws Exception {
+  private static void jsEchoes(JsPeer js, TestNode ours) throws Exception {
     js.run("pingPong", "peer", JsPeer.quoted(ours.id()), "count", "5000");
   }
 
   /** Repeatedly sends 64 bytes and waits for their echo. */
-  private static final class PingPong extends Quiet {
-    private int left;
+  private static final class PingPong extends BaseHandler {
+    private int remaining;
     private int missing;
 
     PingPong(WireStream stream, CompletableFuture<Boolean> done) {
@@ -176,7 +188,7 @@ final class Figures {
 
     PingPong(WireStream stream, CompletableFuture<Boolean> done, int count) {
       super(stream, done);
-      this.left = count;
+      this.remaining = count;
     }
 
     @Override
@@ -189,7 +201,7 @@ final class Figures {
     public void data(ByteBuffer bytes) {
       missing -= bytes.remaining();
       stream.consumed(bytes.remaining());
-      if (missing == 0 && --left > 0) {
+      if (missing == 0 && --remaining > 0) {
         opened();
       } else if (missing == 0) {
         stream.closeWrite();
@@ -199,11 +211,11 @@ final class Figures {
   }
 
   /** Sends messages of 64 KiB, with at most four MiB unacknowledged. */
-  private static final class Pour extends Quiet {
+  private static final class BulkSender extends BaseHandler {
     private int sent;
     private int acknowledgedMib;
 
-    Pour(WireStream stream, CompletableFuture<Boolean> done) {
+    BulkSender(WireStream stream, CompletableFuture<Boolean> done) {
       super(stream, done);
     }
 
@@ -228,7 +240,7 @@ final class Figures {
   }
 
   /** Discards all received bytes and responds with one byte per MiB. */
-  private static final class Sink extends Quiet {
+  private static final class Sink extends BaseHandler {
     private int received;
 
     Sink(WireStream stream) {
@@ -246,11 +258,11 @@ final class Figures {
     }
   }
 
-  private static class Quiet implements StreamHandler {
+  private static class BaseHandler implements StreamHandler {
     final WireStream stream;
     final CompletableFuture<Boolean> done;
 
-    Quiet(WireStream stream, CompletableFuture<Boolean> done) {
+    BaseHandler(WireStream stream, CompletableFuture<Boolean> done) {
       this.stream = stream;
       this.done = done;
     }
@@ -275,7 +287,7 @@ final class Figures {
   }
 
   /** Completes a future when the other side has closed the stream. */
-  private record Closing(StreamHandler handler, CompletableFuture<Boolean> closed)
+  private record CloseNotifier(StreamHandler handler, CompletableFuture<Boolean> closed)
       implements StreamHandler {
     @Override
     public void opened() throws WireFault {

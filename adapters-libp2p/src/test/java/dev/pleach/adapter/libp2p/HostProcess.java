@@ -13,28 +13,28 @@ import java.util.concurrent.TimeUnit;
  * Runs a program on one host of a {@link LocalNetwork}. The program's first output line is its
  * name.
  */
-final class Guest implements AutoCloseable {
+final class HostProcess implements AutoCloseable {
   private final Process process;
   private final BufferedReader out;
   private final String name;
 
-  Guest(LocalNetwork network, int host, List<String> command) throws IOException {
+  HostProcess(LocalNetwork network, int host, List<String> command) throws IOException {
     process =
-        new ProcessBuilder(network.on(host, command))
+        new ProcessBuilder(network.commandOnHost(host, command))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     out = process.inputReader(StandardCharsets.UTF_8);
-    name = hear();
+    name = readLine();
   }
 
-  static Guest java(LocalNetwork network, int host, Class<?> main, String... arguments)
+  static HostProcess java(LocalNetwork network, int host, Class<?> main, String... arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(List.of("-Xmx128m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
     command.addAll(List.of(arguments));
-    return new Guest(network, host, command);
+    return new HostProcess(network, host, command);
   }
 
   String name() {
@@ -42,7 +42,7 @@ final class Guest implements AutoCloseable {
   }
 
   /** Returns the next output line of the program. */
-  String hear() throws IOException {
+  String readLine() throws IOException {
     return Optional.ofNullable(out.readLine()).orElse("the end");
   }
 

@@ -16,33 +16,33 @@ import java.util.concurrent.CompletableFuture;
  * its side only after the response, because js-libp2p misses a FIN that arrives before its handler
  * has started to read.
  */
-public final class PingAsker implements StreamHandler {
+public final class PingClient implements StreamHandler {
   private final WireStream stream;
-  private final byte[] question;
+  private final byte[] payload;
   private final Ticker ticker;
   private final long millisMax;
-  private final CompletableFuture<Long> answer;
+  private final CompletableFuture<Long> result;
   private final ByteQueue received = new ByteQueue();
   private final long startedNanos;
 
   /** Creates a handler that sends the given 32 random bytes. */
-  public PingAsker(
+  public PingClient(
       WireStream stream,
-      byte[] question,
+      byte[] payload,
       Ticker ticker,
       long millisMax,
-      CompletableFuture<Long> answer) {
+      CompletableFuture<Long> result) {
     this.stream = stream;
-    this.question = question.clone();
+    this.payload = payload.clone();
     this.ticker = ticker;
     this.millisMax = millisMax;
-    this.answer = answer;
+    this.result = result;
     this.startedNanos = ticker.nanos();
   }
 
   @Override
   public void opened() {
-    stream.write(ByteBuffer.wrap(question.clone()));
+    stream.write(ByteBuffer.wrap(payload.clone()));
   }
 
   @Override
@@ -53,17 +53,17 @@ public final class PingAsker implements StreamHandler {
       throw WireFault.malformed("ping: more than " + Ping.BYTES + " bytes were returned");
     }
     if (received.size() == Ping.BYTES) {
-      if (!Arrays.equals(question, received.take(Ping.BYTES))) {
+      if (!Arrays.equals(payload, received.take(Ping.BYTES))) {
         throw WireFault.malformed("ping: the response differs from the request");
       }
-      answer.complete(ticker.nanos() - startedNanos);
+      result.complete(ticker.nanos() - startedNanos);
       stream.closeWrite();
     }
   }
 
   @Override
   public void remoteClosed() throws WireFault {
-    if (!answer.isDone()) {
+    if (!result.isDone()) {
       throw WireFault.malformed("ping: closed without an answer");
     }
   }
@@ -77,6 +77,6 @@ public final class PingAsker implements StreamHandler {
 
   @Override
   public void ended(String reason) {
-    answer.completeExceptionally(new TransportException("ping: " + reason));
+    result.completeExceptionally(new TransportException("ping: " + reason));
   }
 }

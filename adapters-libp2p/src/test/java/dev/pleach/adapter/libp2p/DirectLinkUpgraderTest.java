@@ -30,57 +30,57 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(180)
 @Tag("integration")
-class DirectLinksTest {
-  private static final Libp2pOptions USUAL = Libp2pOptions.defaults();
+class DirectLinkUpgraderTest {
+  private static final Libp2pOptions DEFAULTS = Libp2pOptions.defaults();
   private static final Predicate<InetAddress> ANY = ip -> true;
 
-  private static Node node(int seed, Libp2pOptions options, Predicate<InetAddress> reach) {
-    Node node = new Node(seed, options, InetAddress::getAllByName, reach);
+  private static TestNode node(int seed, Libp2pOptions options, Predicate<InetAddress> isDialable) {
+    TestNode node = new TestNode(seed, options, InetAddress::getAllByName, isDialable);
     node.transport.start(node);
     return node;
   }
 
-  private static Libp2pOptions atRelay(Node relay) {
-    return USUAL.withListen(new PeerAddress(relay.address().text() + "/p2p-circuit"));
+  private static Libp2pOptions atRelay(TestNode relay) {
+    return DEFAULTS.withListen(new PeerAddress(relay.address().text() + "/p2p-circuit"));
   }
 
-  private static boolean isDirect(Node from, Node to) {
+  private static boolean isDirect(TestNode from, TestNode to) {
     return from.host.link(to.id()).filter(link -> !link.isRelayed()).isPresent();
   }
 
   @Test
-  void diallerWithAPublicAddress_isDialledThere_andTheRelayIsLeft() throws Exception {
-    try (Node relay = Node.started(1, USUAL.asRelay());
-        Node bob = node(2, atRelay(relay), ANY);
-        Node alice = Node.started(3)) {
+  void relayedDialer_withPublicAddress_isUpgradedToDirectLink() throws Exception {
+    try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
+        TestNode bob = node(2, atRelay(relay), ANY);
+        TestNode alice = TestNode.started(3)) {
       await().until(bob.host::isReserved);
-      Node.Heard first = alice.dial(bob);
+      TestNode.RecordedConnection first = alice.dial(bob);
       await().until(() -> isDirect(alice, bob) && isDirect(bob, alice));
-      Node.await(first.closed);
-      Node.await(alice.connected).connection.send(new byte[] {7});
-      Node.await(Node.await(bob.connected).closed);
-      assertThat(Node.await(bob.connected).nextFrame()).containsExactly(7);
+      TestNode.await(first.closed);
+      TestNode.await(alice.connected).connection.send(new byte[] {7});
+      TestNode.await(TestNode.await(bob.connected).closed);
+      assertThat(TestNode.await(bob.connected).nextFrame()).containsExactly(7);
     }
   }
 
   /** An untrusted peer cannot make a node dial the node's own machine. */
   @Test
   void addressesThatAreNotPublic_areNotDialled() throws Exception {
-    Set<InetAddress> judged = ConcurrentHashMap.newKeySet();
-    Predicate<InetAddress> usual =
+    Set<InetAddress> checked = ConcurrentHashMap.newKeySet();
+    Predicate<InetAddress> recordingFilter =
         ip -> {
-          judged.add(ip);
+          checked.add(ip);
           return Reach.isPublic(ip);
         };
-    try (Node relay = Node.started(1, USUAL.asRelay());
-        Node bob = node(2, atRelay(relay), usual);
-        Node alice = Node.started(3)) {
+    try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
+        TestNode bob = node(2, atRelay(relay), recordingFilter);
+        TestNode alice = TestNode.started(3)) {
       await().until(bob.host::isReserved);
-      judged.clear();
-      Node.Heard first = alice.dial(bob);
-      await().until(() -> judged.contains(InetAddress.getLoopbackAddress()));
+      checked.clear();
+      TestNode.RecordedConnection first = alice.dial(bob);
+      await().until(() -> checked.contains(InetAddress.getLoopbackAddress()));
       first.connection.send(new byte[] {7});
-      assertThat(Node.await(bob.connected).nextFrame()).containsExactly(7);
+      assertThat(TestNode.await(bob.connected).nextFrame()).containsExactly(7);
       assertThat(isDirect(alice, bob)).isFalse();
     }
   }
@@ -92,26 +92,27 @@ class DirectLinksTest {
   /**
    * Asks a relay to dial the peer at the given addresses, and returns the response in hexadecimal.
    */
-  private static String asked(Node relay, Node peer, List<String> addresses) throws Exception {
+  private static String requestDialBack(TestNode relay, TestNode peer, List<String> addresses)
+      throws Exception {
     peer.dial(relay);
     StringBuilder inner =
         new StringBuilder("0a26" + HexFormat.of().formatHex(peer.id().multihash()));
     for (String address : addresses) {
-      String named = HexFormat.of().formatHex(Multiaddr.parse(address).encode());
-      inner.append("12").append(length(named.length() / 2)).append(named);
+      String addressHex = HexFormat.of().formatHex(Multiaddr.parse(address).encode());
+      inner.append("12").append(length(addressHex.length() / 2)).append(addressHex);
     }
     String dial = "0a" + length(inner.length() / 2) + inner;
     byte[] message = HexFormat.of().parseHex("0800" + "12" + length(dial.length() / 2) + dial);
-    Collector answer = new Collector();
+    StreamRecorder response = new StreamRecorder();
     Link link = peer.host.link(relay.id()).orElseThrow();
     link.execute(
         () ->
             link.open(
                 List.of(AutoNat.ID),
                 false,
-                stream -> answer.holding(stream, Varint.prefixed(message))));
-    await().until(() -> answer.remoteClosed);
-    return HexFormat.of().formatHex(answer.received()).substring(2);
+                stream -> response.sendAndStayOpen(stream, Varint.prefixed(message))));
+    await().until(() -> response.remoteClosed);
+    return HexFormat.of().formatHex(response.received()).substring(2);
   }
 
   private static String length(int size) {
@@ -119,36 +120,39 @@ class DirectLinksTest {
   }
 
   @Test
-  void relay_triesAPeersOwnAddressAlone() throws Exception {
-    try (Node relay = node(1, USUAL.asRelay().withListen(Node.LOOPBACK), ANY);
-        Node bob = Node.started(2)) {
+  void autoNat_dialsOnlyTheRequestersIpAddress() throws Exception {
+    try (TestNode relay = node(1, DEFAULTS.asRelay().withListen(TestNode.LOOPBACK), ANY);
+        TestNode bob = TestNode.started(2)) {
       String own = bob.address().text().replaceAll("/p2p/.*", "");
-      assertThat(asked(relay, bob, List.of(own))).startsWith("0801").contains("0800" + "1a08");
+      assertThat(requestDialBack(relay, bob, List.of(own)))
+          .startsWith("0801")
+          .contains("0800" + "1a08");
       assertThat(bob.host.link(relay.id()).orElseThrow().isDialer()).isTrue();
     }
-    try (Node relay = node(1, USUAL.asRelay().withListen(Node.LOOPBACK), ANY);
-        Node bob = Node.started(2)) {
-      String others = bob.address().text().replaceAll("/p2p/.*", "").replace("0.0.1", "0.0.2");
-      assertThat(asked(relay, bob, List.of(others))).isEqualTo(REFUSED);
+    try (TestNode relay = node(1, DEFAULTS.asRelay().withListen(TestNode.LOOPBACK), ANY);
+        TestNode bob = TestNode.started(2)) {
+      String foreignAddress =
+          bob.address().text().replaceAll("/p2p/.*", "").replace("0.0.1", "0.0.2");
+      assertThat(requestDialBack(relay, bob, List.of(foreignAddress))).isEqualTo(REFUSED);
     }
   }
 
   /** The number of dialled addresses from an untrusted peer does not exceed the limits. */
   @Test
-  void addressesThatAreDialled_upToTheirMaximum() throws Exception {
+  void autoNat_moreAddressesThanLimit_dialsOnlyUpToLimit() throws Exception {
     for (Limit limit :
         new Limit[] {Limit.DIRECT_ADDRESSES_MAX, Limit.DIRECT_DIALS_PER_MINUTE_MAX}) {
-      Libp2pOptions one =
-          USUAL
+      Libp2pOptions options =
+          DEFAULTS
               .asRelay()
-              .withListen(Node.LOOPBACK)
+              .withListen(TestNode.LOOPBACK)
               .withLimit(limit, 1)
               .withLimit(Limit.SET_UP_MILLIS_MAX, 1_000);
-      try (Node relay = node(1, one, ANY);
-          Node bob = Node.started(2);
+      try (TestNode relay = node(1, options, ANY);
+          TestNode bob = TestNode.started(2);
           ServerSocket first = new ServerSocket(0, 2, InetAddress.getLoopbackAddress());
           ServerSocket second = new ServerSocket(0, 2, InetAddress.getLoopbackAddress())) {
-        asked(relay, bob, List.of(address(first), address(second)));
+        requestDialBack(relay, bob, List.of(address(first), address(second)));
         try (Socket dialled = first.accept()) {
           assertThat(dialled.isConnected()).isTrue();
         }
@@ -163,11 +167,11 @@ class DirectLinksTest {
   }
 
   @Test
-  void relay_triesNothingOnLoopback() throws Exception {
-    try (Node relay = Node.started(1, USUAL.asRelay());
-        Node bob = Node.started(2)) {
+  void autoNat_loopbackAddress_isRefused() throws Exception {
+    try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
+        TestNode bob = TestNode.started(2)) {
       String own = bob.address().text().replaceAll("/p2p/.*", "");
-      assertThat(asked(relay, bob, List.of(own))).isEqualTo(REFUSED);
+      assertThat(requestDialBack(relay, bob, List.of(own))).isEqualTo(REFUSED);
     }
   }
 }

@@ -13,14 +13,14 @@ import java.util.Base64;
  * Generates loopback certificates with the JDK's keytool, and temporarily makes the JDK trust one
  * of them.
  */
-final class Certificates implements AutoCloseable {
-  private static final String TRUSTED = "javax.net.ssl.trustStore";
+final class TestCertificates implements AutoCloseable {
+  private static final String TRUST_STORE_PROPERTY = "javax.net.ssl.trustStore";
   private static final String PASSWORD = "pleach-test";
 
-  private Certificates() {}
+  private TestCertificates() {}
 
   /** Generates a certificate for 127.0.0.1 and for the host name {@code node.test}. */
-  static Libp2pOptions.TlsFiles make(Path folder) throws Exception {
+  static Libp2pOptions.TlsFiles generate(Path folder) throws Exception {
     Process keytool =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
@@ -56,25 +56,25 @@ final class Certificates implements AutoCloseable {
     return folder.resolve("store.p12").toString();
   }
 
-  private static Path pem(Path file, String what, byte[] bytes) throws Exception {
+  private static Path pem(Path file, String label, byte[] bytes) throws Exception {
     String text =
         Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(bytes);
     return Files.writeString(
-        file, "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n");
+        file, "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n");
   }
 
   /**
    * Makes the JDK trust only the certificate in the folder, until the returned object is closed.
    */
-  static Certificates trust(Path folder) {
-    System.setProperty(TRUSTED, store(folder));
-    System.setProperty(TRUSTED + "Password", PASSWORD);
-    return new Certificates();
+  static TestCertificates trust(Path folder) {
+    System.setProperty(TRUST_STORE_PROPERTY, store(folder));
+    System.setProperty(TRUST_STORE_PROPERTY + "Password", PASSWORD);
+    return new TestCertificates();
   }
 
   @Override
   public void close() {
-    System.clearProperty(TRUSTED);
-    System.clearProperty(TRUSTED + "Password");
+    System.clearProperty(TRUST_STORE_PROPERTY);
+    System.clearProperty(TRUST_STORE_PROPERTY + "Password");
   }
 }

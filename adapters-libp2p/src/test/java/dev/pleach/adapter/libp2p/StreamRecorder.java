@@ -10,7 +10,7 @@ import java.util.Optional;
  * Creates stream handlers for tests that send the given bytes as the window allows and record the
  * received bytes.
  */
-public final class Collector {
+public final class StreamRecorder {
   final ByteQueue received = new ByteQueue();
   private long expected = -1;
   public volatile boolean consumes = true;
@@ -22,35 +22,35 @@ public final class Collector {
   }
 
   /** Returns a handler that sends the bytes and closes its side. */
-  public StreamHandler on(WireStream stream, byte[] bytes) {
-    return new End(stream, bytes, true);
+  public StreamHandler sendAndClose(WireStream stream, byte[] bytes) {
+    return new Handler(stream, bytes, true);
   }
 
   /**
    * Returns a handler that sends the bytes and closes its side after it has received the same
    * number of bytes.
    */
-  StreamHandler asking(WireStream stream, byte[] bytes) {
+  StreamHandler sendAndAwaitEcho(WireStream stream, byte[] bytes) {
     expected = bytes.length;
-    return new End(stream, bytes, false);
+    return new Handler(stream, bytes, false);
   }
 
   /** Returns a handler that sends the bytes and leaves its side open. */
-  StreamHandler holding(WireStream stream, byte[] bytes) {
-    return new End(stream, bytes, false);
+  StreamHandler sendAndStayOpen(WireStream stream, byte[] bytes) {
+    return new Handler(stream, bytes, false);
   }
 
   /** Returns a handler that sends nothing and leaves its side open. */
   public StreamHandler silent(WireStream stream) {
-    return new End(stream, new byte[0], false);
+    return new Handler(stream, new byte[0], false);
   }
 
-  private final class End implements StreamHandler {
+  private final class Handler implements StreamHandler {
     private final WireStream stream;
     private final byte[] bytes;
     private final boolean closes;
 
-    End(WireStream stream, byte[] bytes, boolean closes) {
+    Handler(WireStream stream, byte[] bytes, boolean closes) {
       this.stream = stream;
       this.bytes = bytes;
       this.closes = closes;
@@ -67,9 +67,9 @@ public final class Collector {
     }
 
     @Override
-    public void data(ByteBuffer piece) {
-      int size = piece.remaining();
-      received.add(piece);
+    public void data(ByteBuffer fragment) {
+      int size = fragment.remaining();
+      received.add(fragment);
       if (consumes) {
         stream.consumed(size);
       }

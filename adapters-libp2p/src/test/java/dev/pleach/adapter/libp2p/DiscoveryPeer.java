@@ -15,30 +15,31 @@ import java.io.IOException;
  * The program prints its peer id, and then one line for each peer that it finds or loses, until its
  * input ends.
  */
-final class Neighbour {
-  private Neighbour() {}
+final class DiscoveryPeer {
+  private DiscoveryPeer() {}
 
   public static void main(String[] arguments) throws IOException {
     byte[] seed = new byte[32];
     Entropy.system().fill(seed);
     Libp2pOptions options = Libp2pOptions.defaults().withListen(new PeerAddress(arguments[0]));
     try (Transport transport = Libp2pTransports.create(SigningKey.ofSeed(seed), options)) {
-      transport.start(connection -> new Nobody());
-      say(transport.self().toString());
-      var unused = transport.discovery().orElseThrow().join(new Topic(arguments[1]), new Teller());
+      transport.start(connection -> new NoOpListener());
+      printLine(transport.self().toString());
+      var unused =
+          transport.discovery().orElseThrow().join(new Topic(arguments[1]), new PrintingListener());
       while (System.in.read() >= 0) {
         // Wait until the input ends.
       }
     }
   }
 
-  private static void say(String line) {
+  private static void printLine(String line) {
     System.out.println(line);
     System.out.flush();
   }
 
   /** Ignores connection events, because only discovery is tested. */
-  private static final class Nobody implements ConnectionListener {
+  private static final class NoOpListener implements ConnectionListener {
     @Override
     public void frame(byte[] frame) {}
 
@@ -49,20 +50,20 @@ final class Neighbour {
     public void closed(String reason) {}
   }
 
-  private static final class Teller implements PeerDiscovery.Listener {
+  private static final class PrintingListener implements PeerDiscovery.Listener {
     @Override
     public void found(PeerId peer, PeerAddress address) {
-      say("found " + peer + " " + address);
+      printLine("found " + peer + " " + address);
     }
 
     @Override
     public void lost(PeerId peer) {
-      say("lost " + peer);
+      printLine("lost " + peer);
     }
 
     @Override
     public void reachable(boolean isReachable, String reason) {
-      say("reachable " + isReachable + reason);
+      printLine("reachable " + isReachable + reason);
     }
   }
 }

@@ -19,8 +19,8 @@ import java.util.Optional;
  * Locates and reads the public test vectors. Tests that need the vectors are skipped if the vectors
  * are absent.
  */
-public final class Vectors {
-  private Vectors() {}
+public final class TestVectors {
+  private TestVectors() {}
 
   /** Reads a JSON file from the test vector folder. */
   @SuppressWarnings("unchecked")

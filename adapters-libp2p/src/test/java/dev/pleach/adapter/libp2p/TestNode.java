@@ -29,28 +29,29 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** A loopback transport for tests, which records all events that its listener receives. */
-final class Node implements TransportListener, AutoCloseable {
+final class TestNode implements TransportListener, AutoCloseable {
   /** The timeout for any loopback operation, long enough for a busy machine. */
-  static final int PATIENCE_SECONDS = 30;
+  static final int TIMEOUT_SECONDS = 30;
 
   static final PeerAddress LOOPBACK = new PeerAddress("/ip4/127.0.0.1/tcp/0");
 
   /** Records the listener events of one connection. */
-  final class Heard implements ConnectionListener {
+  final class RecordedConnection implements ConnectionListener {
     final Connection connection;
     final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
     final BlockingQueue<String> writable = new LinkedBlockingQueue<>();
     final BlockingQueue<String> closed = new LinkedBlockingQueue<>();
 
-    Heard(Connection connection) {
+    RecordedConnection(Connection connection) {
       this.connection = connection;
     }
 
     @Override
     public void frame(byte[] frame) {
-      boolean takes = consumes; // Read first: the test may change it after seeing the frame.
+      boolean shouldConsume =
+          consumes; // Read first: the test may change it after seeing the frame.
       frames.add(frame);
-      if (takes) {
+      if (shouldConsume) {
         connection.consumed(frame.length);
       }
     }
@@ -76,24 +77,24 @@ final class Node implements TransportListener, AutoCloseable {
   final BlockingQueue<String> faultQueue = new LinkedBlockingQueue<>();
   final Switch host;
   final Transport transport;
-  final BlockingQueue<Heard> connected = new LinkedBlockingQueue<>();
-  final List<Heard> open = new CopyOnWriteArrayList<>();
+  final BlockingQueue<RecordedConnection> connected = new LinkedBlockingQueue<>();
+  final List<RecordedConnection> open = new CopyOnWriteArrayList<>();
   volatile boolean consumes = true;
 
-  Node(int seed, Libp2pOptions options) {
+  TestNode(int seed, Libp2pOptions options) {
     this(seed, options, InetAddress::getAllByName);
   }
 
-  Node(SigningKey key, Libp2pOptions options) {
+  TestNode(SigningKey key, Libp2pOptions options) {
     this(key, options, InetAddress::getAllByName);
   }
 
-  Node(int seed, Libp2pOptions options, Names names) {
-    this(key(seed), options, names);
+  TestNode(int seed, Libp2pOptions options, Names resolver) {
+    this(key(seed), options, resolver);
   }
 
-  Node(int seed, Libp2pOptions options, Names names, Predicate<InetAddress> reach) {
-    this(key(seed), options, names, reach);
+  TestNode(int seed, Libp2pOptions options, Names resolver, Predicate<InetAddress> isDialable) {
+    this(key(seed), options, resolver, isDialable);
   }
 
   private static SigningKey key(int seed) {
@@ -102,11 +103,12 @@ final class Node implements TransportListener, AutoCloseable {
     return SigningKey.ofSeed(bytes);
   }
 
-  private Node(SigningKey key, Libp2pOptions options, Names names) {
-    this(key, options, names, Reach::isPublic);
+  private TestNode(SigningKey key, Libp2pOptions options, Names resolver) {
+    this(key, options, resolver, Reach::isPublic);
   }
 
-  private Node(SigningKey key, Libp2pOptions options, Names names, Predicate<InetAddress> reach) {
+  private TestNode(
+      SigningKey key, Libp2pOptions options, Names resolver, Predicate<InetAddress> isDialable) {
     this.key = key;
     this.host =
         new Switch(
@@ -118,33 +120,33 @@ final class Node implements TransportListener, AutoCloseable {
               faults.add(line);
               faultQueue.add(line);
             },
-            names,
-            reach);
+            resolver,
+            isDialable);
     this.transport = new Libp2pTransport(host, options);
   }
 
   /** Returns a started node that listens on any loopback port. */
-  static Node started(int seed) {
+  static TestNode started(int seed) {
     return started(seed, Libp2pOptions.defaults());
   }
 
-  static Node started(int seed, Libp2pOptions options) {
+  static TestNode started(int seed, Libp2pOptions options) {
     return listening(seed, options, "/ip4/127.0.0.1/tcp/0");
   }
 
-  static Node listening(int seed, Libp2pOptions options, String... addresses) {
+  static TestNode listening(int seed, Libp2pOptions options, String... addresses) {
     PeerAddress[] all = Stream.of(addresses).map(PeerAddress::new).toArray(PeerAddress[]::new);
-    Node node = new Node(seed, options.withListen(all));
+    TestNode node = new TestNode(seed, options.withListen(all));
     node.transport.start(node);
     return node;
   }
 
   /** Pings a peer. The result completes with the round-trip time in nanoseconds. */
   CompletionStage<Long> ping(PeerId peer) {
-    CompletableFuture<Long> answer = new CompletableFuture<>();
+    CompletableFuture<Long> result = new CompletableFuture<>();
     Link link = host.link(peer).orElseThrow();
-    byte[] question = new byte[Ping.BYTES];
-    new SecureRandom().nextBytes(question);
+    byte[] payload = new byte[Ping.BYTES];
+    new SecureRandom().nextBytes(payload);
     boolean isAlive =
         link.execute(
             () ->
@@ -153,10 +155,10 @@ final class Node implements TransportListener, AutoCloseable {
                             List.of(Ping.ID),
                             true,
                             stream ->
-                                new PingAsker(stream, question, System::nanoTime, 10_000, answer)))
+                                new PingClient(stream, payload, System::nanoTime, 10_000, result)))
                     .isTrue());
     assertThat(isAlive).isTrue();
-    return answer;
+    return result;
   }
 
   PeerId id() {
@@ -169,26 +171,26 @@ final class Node implements TransportListener, AutoCloseable {
 
   @Override
   public ConnectionListener connected(Connection connection) {
-    Heard heard = new Heard(connection);
-    open.add(heard);
-    connected.add(heard);
-    return heard;
+    RecordedConnection recorded = new RecordedConnection(connection);
+    open.add(recorded);
+    connected.add(recorded);
+    return recorded;
   }
 
   /** Dials the other node and returns the local end of the connection. */
-  Heard dial(Node other) throws Exception {
+  RecordedConnection dial(TestNode other) throws Exception {
     assertThat(get(transport.dial(other.address()))).isEqualTo(other.id());
     return await(connected);
   }
 
   static <T> T await(BlockingQueue<T> queue) throws InterruptedException {
-    T next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
-    assertThat(next).describedAs("an element within %s s", PATIENCE_SECONDS).isNotNull();
+    T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    assertThat(next).describedAs("an element within %s s", TIMEOUT_SECONDS).isNotNull();
     return next;
   }
 
   static <T> T get(CompletionStage<T> stage) throws Exception {
-    return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return stage.toCompletableFuture().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   @Override

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests dialling by host name, with a fake resolver that maps names to loopback addresses. */
 @Timeout(120)
 @Tag("integration")
-class NamesTest {
+class HostNameDialTest {
   private static final InetAddress[] BOTH = {ip("127.0.0.1"), ip("::1")};
 
   private static InetAddress ip(String literal) {
@@ -26,8 +26,8 @@ class NamesTest {
     }
   }
 
-  private static Node asking() {
-    Node node = new Node(1, Libp2pOptions.defaults(), name -> BOTH.clone());
+  private static TestNode nodeWithFakeResolver() {
+    TestNode node = new TestNode(1, Libp2pOptions.defaults(), name -> BOTH.clone());
     node.transport.start(node);
     return node;
   }
@@ -42,21 +42,22 @@ class NamesTest {
     "/ip4/127.0.0.1, dns4",
     "/ip6/::1, dns6",
   })
-  void name_leadsToThePeer_whereverItListens(String listens, String kind) throws Exception {
-    try (Node alice = asking();
-        Node bob = Node.listening(2, Libp2pOptions.defaults(), listens + "/tcp/0")) {
-      String named = bob.address().text().replace(listens, "/" + kind + "/node.test");
-      assertThat(Node.get(alice.transport.dial(new PeerAddress(named)))).isEqualTo(bob.id());
+  void dial_hostName_reachesPeerOnEitherAddress(String listenIp, String kind) throws Exception {
+    try (TestNode alice = nodeWithFakeResolver();
+        TestNode bob = TestNode.listening(2, Libp2pOptions.defaults(), listenIp + "/tcp/0")) {
+      String dnsAddress = bob.address().text().replace(listenIp, "/" + kind + "/node.test");
+      assertThat(TestNode.get(alice.transport.dial(new PeerAddress(dnsAddress))))
+          .isEqualTo(bob.id());
       await().until(() -> alice.host.connections() == 1 && bob.host.connections() == 1);
     }
   }
 
   @Test
-  void name_ofOneFamily_leavesTheOtherAlone() throws Exception {
-    try (Node alice = asking();
-        Node bob = Node.listening(2, Libp2pOptions.defaults(), "/ip4/127.0.0.1/tcp/0")) {
-      String named = bob.address().text().replace("/ip4/127.0.0.1", "/dns6/node.test");
-      assertThatThrownBy(() -> Node.get(alice.transport.dial(new PeerAddress(named))))
+  void dial_dns6Name_doesNotTryIpv4() throws Exception {
+    try (TestNode alice = nodeWithFakeResolver();
+        TestNode bob = TestNode.listening(2, Libp2pOptions.defaults(), "/ip4/127.0.0.1/tcp/0")) {
+      String dnsAddress = bob.address().text().replace("/ip4/127.0.0.1", "/dns6/node.test");
+      assertThatThrownBy(() -> TestNode.get(alice.transport.dial(new PeerAddress(dnsAddress))))
           .hasMessageContaining("refused")
           .hasMessageNotContaining("127.0.0.1");
       assertThat(alice.host.connections()).isZero();
