@@ -1,6 +1,6 @@
 package dev.pleach.adapter.libp2p;
 
-import dev.pleach.adapter.libp2p.internal.address.Announced;
+import dev.pleach.adapter.libp2p.internal.address.AnnouncedAddressParser;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.WebOrigin;
 import java.nio.file.Path;
@@ -358,7 +358,7 @@ public record Libp2pOptions(
   }
 
   private static PeerAddress asMultiaddr(PeerAddress given) {
-    return new PeerAddress(Announced.parse(given.text()).toString());
+    return new PeerAddress(AnnouncedAddressParser.parse(given.text()).toString());
   }
 
   /** Returns the value of a limit. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
-import dev.pleach.adapter.libp2p.internal.address.Reach;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.nat.AutoNat;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
@@ -70,7 +70,7 @@ class DirectLinkUpgraderTest {
     Predicate<InetAddress> recordingFilter =
         ip -> {
           checked.add(ip);
-          return Reach.isPublic(ip);
+          return IpAddresses.isPublic(ip);
         };
     try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
         TestNode bob = node(2, atRelay(relay), recordingFilter);

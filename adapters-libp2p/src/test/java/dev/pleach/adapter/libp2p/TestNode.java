@@ -2,7 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.adapter.libp2p.internal.address.Reach;
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
@@ -104,7 +104,7 @@ final class TestNode implements TransportListener, AutoCloseable {
   }
 
   private TestNode(SigningKey key, Libp2pOptions options, Names resolver) {
-    this(key, options, resolver, Reach::isPublic);
+    this(key, options, resolver, IpAddresses::isPublic);
   }
 
   private TestNode(

@@ -1,7 +1,7 @@
 package dev.pleach.browser.page;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
-import dev.pleach.adapter.libp2p.internal.address.Reach;
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
@@ -60,7 +60,7 @@ final class PageTransports {
             Ticker.system(),
             LOG::warn,
             new PageSockets(),
-            Reach::isPublic);
+            IpAddresses::isPublic);
     Libp2pTransport transport = new Libp2pTransport(host, options);
     PageNetwork.dialBy(transport::networkChanged);
     return transport;

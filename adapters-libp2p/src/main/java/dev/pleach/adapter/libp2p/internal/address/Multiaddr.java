@@ -31,7 +31,7 @@ public final class Multiaddr {
               + "((/ws|/wss|/tls(/sni)?/ws)(/http-path)?)?(/p2p)?");
 
   /** One part of an address: a protocol and its binary value. */
-  private record Part(AddressPart kind, byte[] value) {}
+  private record Part(MultiaddrProtocol kind, byte[] value) {}
 
   private final List<Part> parts;
   private final byte[] bytes;
@@ -50,19 +50,19 @@ public final class Multiaddr {
       throw WireFault.malformed("multiaddr does not start with '/'");
     }
     String trimmed = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;
-    String[] words = trimmed.split("/", -1);
+    String[] segments = trimmed.split("/", -1);
     List<Part> parts = new ArrayList<>();
-    for (int i = 1; i < words.length; ) {
-      String name = words[i++];
-      AddressPart kind =
-          AddressPart.ofName(name)
+    for (int i = 1; i < segments.length; ) {
+      String name = segments[i++];
+      MultiaddrProtocol kind =
+          MultiaddrProtocol.ofName(name)
               .orElseThrow(() -> WireFault.malformed("multiaddr part '" + name + "' is unknown"));
       byte[] value = new byte[0];
-      if (kind.value != AddressPart.Value.NONE) {
-        if (i == words.length) {
+      if (kind.value != MultiaddrProtocol.Value.NONE) {
+        if (i == segments.length) {
           throw WireFault.malformed("multiaddr part '" + name + "' has no value");
         }
-        value = AddressText.parse(kind, words[i++]);
+        value = MultiaddrValueCodec.parse(kind, segments[i++]);
       }
       parts.add(new Part(kind, value));
     }
@@ -78,8 +78,8 @@ public final class Multiaddr {
     List<Part> parts = new ArrayList<>();
     while (in.hasRemaining()) {
       long code = Varint.read(in);
-      AddressPart kind =
-          AddressPart.ofCode(code)
+      MultiaddrProtocol kind =
+          MultiaddrProtocol.ofCode(code)
               .orElseThrow(() -> WireFault.malformed("multiaddr code " + code + " is unknown"));
       long size = kind.value.size >= 0 ? kind.value.size : Varint.read(in);
       if (size > in.remaining()) {
@@ -87,7 +87,7 @@ public final class Multiaddr {
       }
       byte[] value = new byte[(int) size];
       in.get(value);
-      AddressText.check(kind, value);
+      MultiaddrValueCodec.check(kind, value);
       parts.add(new Part(kind, value));
     }
     return of(parts);
@@ -98,7 +98,7 @@ public final class Multiaddr {
    * fails. An address with a newer protocol is not an error of the peer, but this node cannot use
    * the address.
    */
-  public static Optional<Multiaddr> ifKnown(byte[] bytes) {
+  public static Optional<Multiaddr> tryDecode(byte[] bytes) {
     try {
       return Optional.of(decode(bytes));
     } catch (WireFault unknown) {
@@ -136,9 +136,9 @@ public final class Multiaddr {
   public static Multiaddr ofTcp(InetSocketAddress socket) {
     byte[] ip = socket.getAddress().getAddress();
     byte[] port = {(byte) (socket.getPort() >> 8), (byte) socket.getPort()};
-    AddressPart family = ip.length == 4 ? AddressPart.IP4 : AddressPart.IP6;
+    MultiaddrProtocol family = ip.length == 4 ? MultiaddrProtocol.IP4 : MultiaddrProtocol.IP6;
     try {
-      return of(List.of(new Part(family, ip), new Part(AddressPart.TCP, port)));
+      return of(List.of(new Part(family, ip), new Part(MultiaddrProtocol.TCP, port)));
     } catch (WireFault impossible) {
       throw new IllegalStateException("an IP address and a port always fit", impossible);
     }
@@ -155,7 +155,7 @@ public final class Multiaddr {
    */
   public Optional<byte[]> peerMultihash() {
     Part last = parts.get(parts.size() - 1);
-    return last.kind == AddressPart.P2P ? Optional.of(last.value.clone()) : Optional.empty();
+    return last.kind == MultiaddrProtocol.P2P ? Optional.of(last.value.clone()) : Optional.empty();
   }
 
   /** Returns this address without a trailing peer id. */
@@ -169,15 +169,15 @@ public final class Multiaddr {
    * be dialled over TCP.
    */
   public Optional<Multiaddr> relay() {
-    int circuit = parts.indexOf(part(AddressPart.P2P_CIRCUIT).orElse(parts.get(0)));
-    boolean endsThere = circuit == parts.size() - (peerMultihash().isPresent() ? 2 : 1);
-    if (circuit == 0 || !endsThere) {
+    int circuit = parts.indexOf(part(MultiaddrProtocol.P2P_CIRCUIT).orElse(parts.get(0)));
+    boolean endsAtCircuit = circuit == parts.size() - (peerMultihash().isPresent() ? 2 : 1);
+    if (circuit == 0 || !endsAtCircuit) {
       return Optional.empty();
     }
     try {
       Multiaddr relay = of(parts.subList(0, circuit));
-      boolean isNamed = relay.peerMultihash().flatMap(PeerIds::keyOf).isPresent();
-      return isNamed && relay.tcpTarget().isPresent() ? Optional.of(relay) : Optional.empty();
+      boolean hasPeerKey = relay.peerMultihash().flatMap(PeerIds::keyOf).isPresent();
+      return hasPeerKey && relay.tcpTarget().isPresent() ? Optional.of(relay) : Optional.empty();
     } catch (WireFault impossible) {
       throw new IllegalStateException("a prefix of a valid address must be valid", impossible);
     }
@@ -187,19 +187,19 @@ public final class Multiaddr {
    * Returns a copy of this address with another host and port. This address must have a {@link
    * #tcpTarget}.
    */
-  public Multiaddr at(InetSocketAddress socket) throws WireFault {
-    List<Part> moved = new ArrayList<>(ofTcp(socket).parts);
-    int tcp = parts.indexOf(part(AddressPart.TCP).orElseThrow());
-    moved.addAll(parts.subList(tcp + 1, parts.size()));
-    return of(moved);
+  public Multiaddr withHostAndPort(InetSocketAddress socket) throws WireFault {
+    List<Part> newParts = new ArrayList<>(ofTcp(socket).parts);
+    int tcp = parts.indexOf(part(MultiaddrProtocol.TCP).orElseThrow());
+    newParts.addAll(parts.subList(tcp + 1, parts.size()));
+    return of(newParts);
   }
 
-  private Optional<Part> part(AddressPart kind) {
+  private Optional<Part> part(MultiaddrProtocol kind) {
     return parts.stream().filter(part -> part.kind == kind).findFirst();
   }
 
-  private Optional<String> text(AddressPart kind) {
-    return part(kind).map(part -> AddressText.print(kind, part.value));
+  private Optional<String> text(MultiaddrProtocol kind) {
+    return part(kind).map(part -> MultiaddrValueCodec.print(kind, part.value));
   }
 
   /**
@@ -213,14 +213,14 @@ public final class Multiaddr {
     if (!TCP_TARGET.matcher(kinds).matches()) {
       return Optional.empty();
     }
-    Part host = parts.get(parts.get(0).kind == AddressPart.IP6ZONE ? 1 : 0);
-    String name = AddressText.print(host.kind, host.value);
-    String zone = text(AddressPart.IP6ZONE).map(id -> "%" + id).orElse("");
-    int port = Integer.parseInt(text(AddressPart.TCP).orElseThrow());
+    Part host = parts.get(parts.get(0).kind == MultiaddrProtocol.IP6ZONE ? 1 : 0);
+    String name = MultiaddrValueCodec.print(host.kind, host.value);
+    String zone = text(MultiaddrProtocol.IP6ZONE).map(id -> "%" + id).orElse("");
+    int port = Integer.parseInt(text(MultiaddrProtocol.TCP).orElseThrow());
     return Optional.of(new TcpTarget(name + zone, family(host.kind), port, webSocket(name)));
   }
 
-  private static TcpTarget.Family family(AddressPart host) {
+  private static TcpTarget.Family family(MultiaddrProtocol host) {
     return switch (host) {
       case DNS -> TcpTarget.Family.ANY;
       case DNS4 -> TcpTarget.Family.IP4;
@@ -230,17 +230,20 @@ public final class Multiaddr {
   }
 
   private Optional<TcpTarget.WebSocket> webSocket(String host) {
-    boolean secure = part(AddressPart.WSS).isPresent() || part(AddressPart.TLS).isPresent();
-    if (!secure && part(AddressPart.WS).isEmpty()) {
+    boolean secure =
+        part(MultiaddrProtocol.WSS).isPresent() || part(MultiaddrProtocol.TLS).isPresent();
+    if (!secure && part(MultiaddrProtocol.WS).isEmpty()) {
       return Optional.empty();
     }
     String path =
-        part(AddressPart.HTTP_PATH)
+        part(MultiaddrProtocol.HTTP_PATH)
             .map(part -> new String(part.value, StandardCharsets.UTF_8))
             .orElse("");
     return Optional.of(
         new TcpTarget.WebSocket(
-            secure, text(AddressPart.SNI).orElse(host), path.startsWith("/") ? path : "/" + path));
+            secure,
+            text(MultiaddrProtocol.SNI).orElse(host),
+            path.startsWith("/") ? path : "/" + path));
   }
 
   @Override
@@ -259,8 +262,8 @@ public final class Multiaddr {
     StringBuilder text = new StringBuilder();
     for (Part part : parts) {
       text.append('/').append(part.kind.text);
-      if (part.kind.value != AddressPart.Value.NONE) {
-        text.append('/').append(AddressText.print(part.kind, part.value));
+      if (part.kind.value != MultiaddrProtocol.Value.NONE) {
+        text.append('/').append(MultiaddrValueCodec.print(part.kind, part.value));
       }
     }
     return text.toString();

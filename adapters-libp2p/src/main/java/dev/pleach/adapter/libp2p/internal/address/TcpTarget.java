@@ -40,14 +40,14 @@ public record TcpTarget(String host, Family family, int port, Optional<WebSocket
   public record WebSocket(boolean secure, String server, String path) {}
 
   /** Returns whether the host is an IP literal. */
-  public boolean literal() {
+  public boolean isLiteral() {
     return family == Family.LITERAL;
   }
 
   /** Returns the IP address if the host is a literal. Makes no DNS lookup. */
   public Optional<InetAddress> ip() {
     try {
-      return literal() ? Optional.of(InetAddress.getByName(host)) : Optional.empty();
+      return isLiteral() ? Optional.of(InetAddress.getByName(host)) : Optional.empty();
     } catch (UnknownHostException e) {
       return Optional.empty(); // The zone refers to a missing network interface.
     }

@@ -2,8 +2,8 @@ package dev.pleach.adapter.libp2p.internal.host;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
-import dev.pleach.adapter.libp2p.internal.address.Reach;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.nat.HolePunch;
@@ -163,7 +163,7 @@ final class DirectLinks {
   static Optional<InetAddress> ip(Multiaddr address) {
     return address
         .tcpTarget()
-        .filter(TcpTarget::literal)
+        .filter(TcpTarget::isLiteral)
         .map(target -> new InetSocketAddress(target.host(), target.port()).getAddress());
   }
 
@@ -173,7 +173,7 @@ final class DirectLinks {
         .filter(target -> target.webSocket().isEmpty())
         .forEach(target -> punch(relayed, target));
     if (isAtHome(relayed, addresses)) {
-      chosen(addresses, Reach::isBesideUs)
+      chosen(addresses, IpAddresses::isOnLocalSubnet)
           .forEach(
               address -> {
                 var unused = host.connect(address, Optional.of(relayed.remote()));

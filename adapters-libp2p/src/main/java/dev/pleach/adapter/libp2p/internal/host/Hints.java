@@ -81,7 +81,7 @@ final class Hints {
    * resolves to loopback.
    */
   boolean isAsFarAs(TcpTarget target, TcpTarget own) {
-    Distance ours = own.literal() ? nearest(own) : Distance.WORLD;
+    Distance ours = own.isLiteral() ? nearest(own) : Distance.WORLD;
     return distance(target).compareTo(ours) >= 0;
   }
 

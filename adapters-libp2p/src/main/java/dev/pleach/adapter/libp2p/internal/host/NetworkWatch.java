@@ -1,6 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.host;
 
-import dev.pleach.adapter.libp2p.internal.address.Reach;
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.PeerId;
 import java.net.InetAddress;
@@ -57,7 +57,7 @@ final class NetworkWatch {
 
   private static Set<InetAddress> ours(Set<InetAddress> otherwise) {
     try {
-      return Reach.interfaces().stream()
+      return IpAddresses.interfaces().stream()
           .flatMap(each -> Collections.list(each.getInetAddresses()).stream())
           .filter(ip -> !isOfNoNetwork(ip))
           .collect(Collectors.toUnmodifiableSet());

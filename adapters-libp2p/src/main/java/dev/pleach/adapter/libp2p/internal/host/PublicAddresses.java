@@ -97,7 +97,7 @@ final class PublicAddresses {
     }
     try {
       int port = own.tcpTarget().orElseThrow().port();
-      return Optional.of(own.at(new InetSocketAddress(ip, port)));
+      return Optional.of(own.withHostAndPort(new InetSocketAddress(ip, port)));
     } catch (WireFault impossible) {
       throw new IllegalStateException("an address of unchanged length must be valid", impossible);
     }

@@ -2,10 +2,10 @@ package dev.pleach.adapter.libp2p.internal.host;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
-import dev.pleach.adapter.libp2p.internal.address.Announced;
+import dev.pleach.adapter.libp2p.internal.address.AnnouncedAddressParser;
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
-import dev.pleach.adapter.libp2p.internal.address.Reach;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.gossip.Gossip;
@@ -120,7 +120,14 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       Entropy entropy,
       Ticker ticker,
       Consumer<String> faults) {
-    this(identity, options, entropy, ticker, faults, InetAddress::getAllByName, Reach::isPublic);
+    this(
+        identity,
+        options,
+        entropy,
+        ticker,
+        faults,
+        InetAddress::getAllByName,
+        IpAddresses::isPublic);
   }
 
   public Switch(
@@ -153,7 +160,9 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     this.self = new PeerId(identity.publicKey());
     this.options = options;
     this.announced =
-        options.announce().stream().map(one -> Announced.of(one.text(), self)).toList();
+        options.announce().stream()
+            .map(one -> AnnouncedAddressParser.parseWithoutPeerId(one.text(), self))
+            .toList();
     this.entropy = entropy;
     this.ticker = ticker;
     this.faultLog = new FaultLog(ticker, faults);

@@ -137,7 +137,7 @@ public record Identify(
         case 2 -> addAddress(field.bytes("identify address", Multiaddr.BYTES_MAX));
         case 3 -> addProtocol(field.bytes("identify protocol", PROTOCOL_BYTES_MAX));
         case 4 ->
-            observed = Multiaddr.ifKnown(field.bytes("observed address", Multiaddr.BYTES_MAX));
+            observed = Multiaddr.tryDecode(field.bytes("observed address", Multiaddr.BYTES_MAX));
         case 5 -> protocolVersion = text(field.bytes("protocol version", TEXT_BYTES_MAX));
         case 6 -> agentVersion = text(field.bytes("agent version", TEXT_BYTES_MAX));
         default -> {
@@ -151,7 +151,7 @@ public record Identify(
       if (++addressesSeen > ADDRESSES_MAX) {
         throw WireFault.tooMany("identify addresses", ADDRESSES_MAX);
       }
-      Multiaddr.ifKnown(bytes).ifPresent(addresses::add);
+      Multiaddr.tryDecode(bytes).ifPresent(addresses::add);
     }
 
     private void addProtocol(byte[] bytes) throws WireFault {

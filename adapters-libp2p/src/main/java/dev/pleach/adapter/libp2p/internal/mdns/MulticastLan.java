@@ -1,7 +1,7 @@
 package dev.pleach.adapter.libp2p.internal.mdns;
 
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
-import dev.pleach.adapter.libp2p.internal.address.Reach;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -184,7 +184,9 @@ final class MulticastLan implements Lan {
   public boolean contains(InetAddress ip) {
     return joined.keySet().stream()
         .flatMap(network -> network.getInterfaceAddresses().stream())
-        .anyMatch(ours -> Reach.shares(ours.getAddress(), ip, ours.getNetworkPrefixLength()));
+        .anyMatch(
+            ours ->
+                IpAddresses.haveSamePrefix(ours.getAddress(), ip, ours.getNetworkPrefixLength()));
   }
 
   @Override

@@ -58,7 +58,9 @@ public final class AutoNat {
                 1,
                 peer ->
                     each(
-                        peer, 2, address -> Multiaddr.ifKnown(address).ifPresent(addresses::add))));
+                        peer,
+                        2,
+                        address -> Multiaddr.tryDecode(address).ifPresent(addresses::add))));
     return addresses;
   }
 
@@ -113,7 +115,7 @@ public final class AutoNat {
                     if (number == 1) {
                       status[0] = (int) field.number("AutoNAT status");
                     } else if (number == 3) {
-                      Multiaddr.ifKnown(field.bytes(WHAT, Multiaddr.BYTES_MAX))
+                      Multiaddr.tryDecode(field.bytes(WHAT, Multiaddr.BYTES_MAX))
                           .ifPresent(reached::add);
                     }
                     return number == 1 || number == 3;

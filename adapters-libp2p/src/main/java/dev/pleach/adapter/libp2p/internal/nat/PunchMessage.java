@@ -34,7 +34,7 @@ record PunchMessage(int type, List<Multiaddr> addresses) {
           if (number == 1) {
             type[0] = (int) field.number("hole punching message type");
           } else if (number == 2) {
-            Multiaddr.ifKnown(field.bytes("address", Multiaddr.BYTES_MAX))
+            Multiaddr.tryDecode(field.bytes("address", Multiaddr.BYTES_MAX))
                 .ifPresent(addresses::add);
           }
           return number == 1 || number == 2;

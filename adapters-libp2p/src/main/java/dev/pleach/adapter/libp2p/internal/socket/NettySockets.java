@@ -2,8 +2,8 @@ package dev.pleach.adapter.libp2p.internal.socket;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
+import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
-import dev.pleach.adapter.libp2p.internal.address.Reach;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
@@ -106,7 +106,7 @@ public final class NettySockets implements Sockets {
   public void listen(List<Multiaddr> addresses, Function<Carrier, Link> accepted) {
     try {
       for (Multiaddr address : addresses) {
-        bound.add(address.withoutPeer().at(bind(address, accepted)));
+        bound.add(address.withoutPeer().withHostAndPort(bind(address, accepted)));
       }
     } catch (WireFault e) {
       throw new IllegalStateException("a bound address must be valid", e);
@@ -125,7 +125,7 @@ public final class NettySockets implements Sockets {
       try {
         for (InetSocketAddress socket :
             reachable(new InetSocketAddress(target.host(), target.port()))) {
-          all.add(address.at(socket));
+          all.add(address.withHostAndPort(socket));
         }
       } catch (WireFault e) {
         throw new IllegalStateException("a bound address must be valid", e);
@@ -143,7 +143,7 @@ public final class NettySockets implements Sockets {
     TcpTarget target =
         address
             .tcpTarget()
-            .filter(TcpTarget::literal)
+            .filter(TcpTarget::isLiteral)
             .orElseThrow(
                 () ->
                     new TransportException(
@@ -202,7 +202,7 @@ public final class NettySockets implements Sockets {
     }
     List<InetSocketAddress> all = new ArrayList<>();
     try {
-      for (NetworkInterface each : Reach.interfaces()) {
+      for (NetworkInterface each : IpAddresses.interfaces()) {
         for (InetAddress ip : Collections.list(each.getInetAddresses())) {
           boolean sameFamily = ip.getAddress().length == bound.getAddress().getAddress().length;
           if (sameFamily && !ip.isLinkLocalAddress()) {
@@ -248,7 +248,7 @@ public final class NettySockets implements Sockets {
             NettySockets.this.later(millis, task);
           }
         };
-    if (target.literal()) {
+    if (target.isLiteral()) {
       InetSocketAddress only = new InetSocketAddress(target.host(), target.port());
       new DialRace(List.of(only), track, failed).next();
       return;

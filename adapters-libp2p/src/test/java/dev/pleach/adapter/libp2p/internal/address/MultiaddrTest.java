@@ -30,7 +30,7 @@ class MultiaddrTest {
     "/ip4/1.2.3.4/udp/5/quic-v1, 0401020304" + "91020005" + "cd03",
     "/memory/a, 89060161",
   })
-  void parse_givesTheBinaryForm(String text, String hex) throws WireFault {
+  void parse_validAddress_encodesToExpectedBytes(String text, String hex) throws WireFault {
     Multiaddr address = Multiaddr.parse(text);
     assertThat(HexFormat.of().formatHex(address.encode())).isEqualTo(hex);
     assertThat(Multiaddr.decode(address.encode())).isEqualTo(address).hasToString(text);
@@ -46,7 +46,7 @@ class MultiaddrTest {
         "/ip4/1.2.3.4/tcp/443/tls/sni/example.org/ws/http-path/a%2Fb%20c",
         "/ip4/1.2.3.4/udp/9/webrtc-direct/certhash/uEiAkH5a4DPGKUuOBjYw0CgwjvcJCJMD2K_1aluKR_tpevQ",
       })
-  void toString_givesTheTextThatWasParsed(String text) throws WireFault {
+  void toString_returnsTheParsedString(String text) throws WireFault {
     assertThat(Multiaddr.parse(text)).hasToString(text);
     assertThat(Multiaddr.decode(Multiaddr.parse(text).encode())).hasToString(text);
   }
@@ -72,12 +72,12 @@ class MultiaddrTest {
         "/ip4/1.2.3.4/tcp/1/p2p/12D3KooW",
         "/dns4//tcp/1",
       })
-  void parse_ofNonsense_isRefused(String text) {
+  void parse_invalidAddress_throws(String text) {
     assertThatThrownBy(() -> Multiaddr.parse(text)).isInstanceOf(WireFault.class);
   }
 
   @Test
-  void parse_ofOldAndLongForms_givesTheSameAddress() throws WireFault {
+  void parse_legacyAndLongForms_returnsEqualAddress() throws WireFault {
     assertThat(Multiaddr.parse("/ip6/0:0:0:0:0:0:0:1/tcp/1/ipfs/" + PEER + "/"))
         .isEqualTo(Multiaddr.parse("/ip6/::1/tcp/1/p2p/" + PEER));
     assertThat(Multiaddr.parse("/ip6/::ffff:1.2.3.4/tcp/1"))
@@ -85,14 +85,14 @@ class MultiaddrTest {
   }
 
   @Test
-  void parts_upToSixteen_pass() throws WireFault {
+  void parse_moreThan16Parts_throws() throws WireFault {
     assertThat(Multiaddr.parse("/ws".repeat(16))).hasToString("/ws".repeat(16));
     assertThatThrownBy(() -> Multiaddr.parse("/ws".repeat(17)))
         .hasMessage("more than 16 parts in a multiaddr");
   }
 
   @Test
-  void bytes_upTo512_pass() throws WireFault {
+  void address_above512Bytes_isRejected() throws WireFault {
     // Two names, each with a code, a length (1 and 2 bytes) and a value, make 512 bytes in total.
     String fits = "/dns/" + "a".repeat(255) + "/dns/" + "b".repeat(251);
     assertThat(Multiaddr.parse(fits).encode()).hasSize(512);
@@ -102,14 +102,14 @@ class MultiaddrTest {
   }
 
   @Test
-  void text_upTo1024Chars_isRead() {
+  void parse_moreThan1024Characters_throws() {
     String path = "/http-path/" + "%61".repeat(337);
     assertThat(path + "ab").hasSize(1_024);
     assertThatThrownBy(() -> Multiaddr.parse(path + "abc")).hasMessageContaining("limit of 1024");
   }
 
   @Test
-  void tcpTarget_ofWhatTcpCanDial() throws WireFault {
+  void tcpTarget_tcpAddress_returnsHostAndPort() throws WireFault {
     assertThat(Multiaddr.parse("/ip4/1.2.3.4/tcp/65535/p2p/" + PEER).tcpTarget())
         .contains(tcp("1.2.3.4", Family.LITERAL, 65_535));
     assertThat(Multiaddr.parse("/dns/example.org/tcp/80").tcpTarget())
@@ -136,8 +136,8 @@ class MultiaddrTest {
     "/ip4/1.2.3.4/tcp/80/ws/http-path/a%2Fb, false, 1.2.3.4, /a/b",
     "/ip4/1.2.3.4/tcp/80/ws/http-path/%2Fa, false, 1.2.3.4, /a",
   })
-  void tcpTarget_ofAWebSocket(String address, boolean secure, String server, String path)
-      throws WireFault {
+  void tcpTarget_webSocketAddress_returnsWebSocketSettings(
+      String address, boolean secure, String server, String path) throws WireFault {
     assertThat(Multiaddr.parse(address).tcpTarget().orElseThrow().webSocket())
         .contains(new TcpTarget.WebSocket(secure, server, path));
   }
@@ -155,21 +155,24 @@ class MultiaddrTest {
         "/p2p/" + PEER,
         "/ip4/1.2.3.4/tcp/1/p2p/" + PEER + "/p2p-circuit/p2p/" + PEER,
       })
-  void tcpTarget_ofOtherAddresses_isNone(String address) throws WireFault {
+  void tcpTarget_otherAddress_returnsEmpty(String address) throws WireFault {
     assertThat(Multiaddr.parse(address).tcpTarget()).isEmpty();
   }
 
   @Test
-  void at_keepsWhatStandsBehindThePort() throws Exception {
+  void withHostAndPort_preservesPartsAfterThePort() throws Exception {
     InetSocketAddress socket = new InetSocketAddress(InetAddress.getByName("::1"), 9);
-    assertThat(Multiaddr.parse("/ip4/0.0.0.0/tcp/0/tls/ws/p2p/" + PEER).withoutPeer().at(socket))
+    assertThat(
+            Multiaddr.parse("/ip4/0.0.0.0/tcp/0/tls/ws/p2p/" + PEER)
+                .withoutPeer()
+                .withHostAndPort(socket))
         .hasToString("/ip6/::1/tcp/9/tls/ws");
-    assertThat(Multiaddr.parse("/ip4/0.0.0.0/tcp/0").withoutPeer().at(socket))
+    assertThat(Multiaddr.parse("/ip4/0.0.0.0/tcp/0").withoutPeer().withHostAndPort(socket))
         .hasToString("/ip6/::1/tcp/9");
   }
 
   @Property
-  void ofTcp_readsBack(
+  void ofTcp_roundTripsThroughString(
       @ForAll @Size(4) byte[] ip4,
       @ForAll @Size(16) byte[] ip6,
       @ForAll @IntRange(max = 65_535) int port)
@@ -184,7 +187,7 @@ class MultiaddrTest {
 
   /** Any input results in either an address that round-trips or a {@link WireFault}. */
   @Property(tries = 5_000)
-  void decode_ofAnything_givesAnAddressOrAFault(@ForAll @Size(max = 64) byte[] bytes) {
+  void decode_arbitraryBytes_roundTripsOrThrowsWireFault(@ForAll @Size(max = 64) byte[] bytes) {
     try {
       Multiaddr address = Multiaddr.decode(bytes);
       assertThat(Multiaddr.parse(address.toString())).isEqualTo(address);
@@ -194,7 +197,7 @@ class MultiaddrTest {
   }
 
   @Property(tries = 2_000)
-  void parse_ofAnything_givesAnAddressOrAFault(@ForAll String text) {
+  void parse_arbitraryString_succeedsOrThrowsWireFault(@ForAll String text) {
     for (String candidate : new String[] {text, "/" + text, "/dns/" + text, "/ip6/" + text}) {
       try {
         assertThat(Multiaddr.parse(candidate).encode()).isNotEmpty();

@@ -32,7 +32,7 @@ class PeerIdsTest {
   }
 
   @Test
-  void otherKeys_areRefusedByName() throws IOException {
+  void decodeKey_otherKeyTypes_throws() throws IOException {
     Map<String, Object> vectors = TestVectors.read("libp2p/peer-ids.json");
     for (String name : new String[] {"rsa", "ECDSA", "secp256k1"}) {
       byte[] key = key(vectors, name + " public key");
@@ -41,7 +41,7 @@ class PeerIdsTest {
   }
 
   @Test
-  void textExamples_areRead() throws IOException, WireFault {
+  void parseMultihash_specificationExamples_roundTrip() throws IOException, WireFault {
     Map<String, Object> vectors = TestVectors.read("libp2p/peer-ids.json");
     for (Object text : (Iterable<?>) vectors.get("peer_id_text_examples")) {
       byte[] multihash = PeerIds.parseMultihash(text.toString());
@@ -54,7 +54,7 @@ class PeerIdsTest {
 
   /** IPNS names use base36. */
   @Test
-  void base36_isRead() throws WireFault {
+  void parseMultihash_base36_succeeds() throws WireFault {
     byte[] multihash =
         PeerIds.parseMultihash("k51qzi5uqu5dhlxz4gos5ph4wivip9rgsg6tywpypccb403b0st1nvzhw8as9q");
     assertThat(PeerIds.keyOf(multihash)).isPresent();
@@ -64,7 +64,7 @@ class PeerIdsTest {
   }
 
   @Test
-  void parse_ofOtherCids_isRefused() {
+  void parseMultihash_otherCidsOrInvalidInput_throws() {
     assertThatThrownBy(
             () -> PeerIds.parseMultihash("b" + Multibase.base32(new byte[] {1, 0x71, 0x12, 0x20})))
         .hasMessageContaining("not version 1 of a libp2p key");

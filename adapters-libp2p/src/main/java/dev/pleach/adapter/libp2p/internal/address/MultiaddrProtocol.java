@@ -9,7 +9,7 @@ import java.util.Optional;
  * The protocols that can occur in a multiaddr. Each has a code and a name from the multicodec
  * table, and a format for its value in binary and string form.
  */
-enum AddressPart {
+enum MultiaddrProtocol {
   IP4(4, "ip4", Value.IP4),
   TCP(6, "tcp", Value.PORT),
   IP6(41, "ip6", Value.IP6),
@@ -51,8 +51,8 @@ enum AddressPart {
     }
   }
 
-  private static final Map<Long, AddressPart> BY_CODE = new HashMap<>();
-  private static final Map<String, AddressPart> BY_NAME = new HashMap<>();
+  private static final Map<Long, MultiaddrProtocol> BY_CODE = new HashMap<>();
+  private static final Map<String, MultiaddrProtocol> BY_NAME = new HashMap<>();
 
   static {
     Arrays.stream(values()).forEach(part -> BY_CODE.put((long) part.code, part));
@@ -64,17 +64,17 @@ enum AddressPart {
   final String text;
   final Value value;
 
-  AddressPart(int code, String text, Value value) {
+  MultiaddrProtocol(int code, String text, Value value) {
     this.code = code;
     this.text = text;
     this.value = value;
   }
 
-  static Optional<AddressPart> ofCode(long code) {
+  static Optional<MultiaddrProtocol> ofCode(long code) {
     return Optional.ofNullable(BY_CODE.get(code));
   }
 
-  static Optional<AddressPart> ofName(String name) {
+  static Optional<MultiaddrProtocol> ofName(String name) {
     return Optional.ofNullable(BY_NAME.get(name));
   }
 }

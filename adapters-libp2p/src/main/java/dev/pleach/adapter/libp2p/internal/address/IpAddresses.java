@@ -16,9 +16,9 @@ import java.util.List;
  * that this node shares with the peer. Otherwise the peer could make this node connect to internal
  * machines.
  */
-public final class Reach {
+public final class IpAddresses {
   /** The prefixes of the networks whose addresses are not public (RFC 6890 and others). */
-  private static final String[] SPECIAL = {
+  private static final String[] NON_PUBLIC_NETWORKS = {
     "0.0.0.0/8",
     "10.0.0.0/8",
     "100.64.0.0/10",
@@ -40,25 +40,25 @@ public final class Reach {
     "8000::/1"
   };
 
-  private Reach() {}
+  private IpAddresses() {}
 
   /** Returns whether the address belongs to the public internet. */
   public static boolean isPublic(InetAddress ip) {
-    return Arrays.stream(SPECIAL).noneMatch(network -> isIn(ip, network));
+    return Arrays.stream(NON_PUBLIC_NETWORKS).noneMatch(network -> isInNetwork(ip, network));
   }
 
-  private static boolean isIn(InetAddress ip, String network) {
+  private static boolean isInNetwork(InetAddress ip, String network) {
     int slash = network.indexOf('/');
     try {
       InetAddress base = InetAddress.getByName(network.substring(0, slash));
-      return shares(ip, base, Integer.parseInt(network.substring(slash + 1)));
+      return haveSamePrefix(ip, base, Integer.parseInt(network.substring(slash + 1)));
     } catch (java.net.UnknownHostException impossible) {
       throw new IllegalStateException("an IP literal must be valid", impossible);
     }
   }
 
   /** Returns whether both addresses have the same network prefix of the given number of bits. */
-  public static boolean shares(InetAddress one, InetAddress other, int bits) {
+  public static boolean haveSamePrefix(InetAddress one, InetAddress other, int bits) {
     byte[] a = one.getAddress();
     byte[] b = other.getAddress();
     if (a.length != b.length) {
@@ -77,13 +77,13 @@ public final class Reach {
    * Returns whether the address is a private address on one of this machine's networks, other than
    * the machine's own address.
    */
-  public static boolean isBesideUs(InetAddress ip) {
-    boolean isPrivate = ip.isSiteLocalAddress() || isIn(ip, "fc00::/7");
+  public static boolean isOnLocalSubnet(InetAddress ip) {
+    boolean isPrivate = ip.isSiteLocalAddress() || isInNetwork(ip, "fc00::/7");
     try {
       return isPrivate
           && interfaces().stream()
               .flatMap(each -> each.getInterfaceAddresses().stream())
-              .anyMatch(ours -> isBeside(ip, ours));
+              .anyMatch(ours -> isOnSubnet(ip, ours));
     } catch (SocketException e) {
       return false;
     }
@@ -98,8 +98,8 @@ public final class Reach {
     return all == null ? List.of() : Collections.list(all);
   }
 
-  private static boolean isBeside(InetAddress ip, InterfaceAddress ours) {
+  private static boolean isOnSubnet(InetAddress ip, InterfaceAddress ours) {
     return !ip.equals(ours.getAddress())
-        && shares(ip, ours.getAddress(), ours.getNetworkPrefixLength());
+        && haveSamePrefix(ip, ours.getAddress(), ours.getNetworkPrefixLength());
   }
 }

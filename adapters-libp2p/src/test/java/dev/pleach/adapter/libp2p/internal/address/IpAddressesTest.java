@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the classification of IP addresses by {@link Reach}. No address is dialled. */
-class ReachTest {
+/** Tests the classification of IP addresses by {@link IpAddresses}. No address is dialled. */
+class IpAddressesTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -39,8 +39,8 @@ class ReachTest {
         "fe80::1",
         "ff02::fb"
       })
-  void specialAddresses_areNotPublic(String ip) throws UnknownHostException {
-    assertThat(Reach.isPublic(InetAddress.getByName(ip))).isFalse();
+  void isPublic_specialPurposeAddress_returnsFalse(String ip) throws UnknownHostException {
+    assertThat(IpAddresses.isPublic(InetAddress.getByName(ip))).isFalse();
   }
 
   @ParameterizedTest
@@ -57,8 +57,8 @@ class ReachTest {
         "2a00::1",
         "3fff::1"
       })
-  void others_are(String ip) throws UnknownHostException {
-    assertThat(Reach.isPublic(InetAddress.getByName(ip))).isTrue();
+  void isPublic_globalAddress_returnsTrue(String ip) throws UnknownHostException {
+    assertThat(IpAddresses.isPublic(InetAddress.getByName(ip))).isTrue();
   }
 
   /**
@@ -67,18 +67,19 @@ class ReachTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"127.0.0.1", "127.0.0.2", "::1", "1.1.1.1", "169.254.169.254"})
-  void onlyPrivateNetworks_areSharedWithStrangers(String ip) throws UnknownHostException {
-    assertThat(Reach.isBesideUs(InetAddress.getByName(ip))).isFalse();
+  void isOnLocalSubnet_loopbackPublicOrLinkLocal_returnsFalse(String ip)
+      throws UnknownHostException {
+    assertThat(IpAddresses.isOnLocalSubnet(InetAddress.getByName(ip))).isFalse();
   }
 
   @Test
-  void prefix_isComparedBitByBit() throws Exception {
+  void haveSamePrefix_comparesBitByBit() throws Exception {
     InetAddress ours = InetAddress.getByName("10.1.128.7");
-    assertThat(Reach.shares(ours, InetAddress.getByName("10.1.255.1"), 17)).isTrue();
-    assertThat(Reach.shares(ours, InetAddress.getByName("10.1.127.1"), 17)).isFalse();
-    assertThat(Reach.shares(ours, InetAddress.getByName("10.1.127.1"), 16)).isTrue();
-    assertThat(Reach.shares(ours, InetAddress.getByName("10.1.128.7"), 32)).isTrue();
-    assertThat(Reach.shares(ours, InetAddress.getByName("10.1.128.6"), 32)).isFalse();
-    assertThat(Reach.shares(ours, InetAddress.getByName("2001:db8::1"), 0)).isFalse();
+    assertThat(IpAddresses.haveSamePrefix(ours, InetAddress.getByName("10.1.255.1"), 17)).isTrue();
+    assertThat(IpAddresses.haveSamePrefix(ours, InetAddress.getByName("10.1.127.1"), 17)).isFalse();
+    assertThat(IpAddresses.haveSamePrefix(ours, InetAddress.getByName("10.1.127.1"), 16)).isTrue();
+    assertThat(IpAddresses.haveSamePrefix(ours, InetAddress.getByName("10.1.128.7"), 32)).isTrue();
+    assertThat(IpAddresses.haveSamePrefix(ours, InetAddress.getByName("10.1.128.6"), 32)).isFalse();
+    assertThat(IpAddresses.haveSamePrefix(ours, InetAddress.getByName("2001:db8::1"), 0)).isFalse();
   }
 }

@@ -12,11 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /** Converts the values of multiaddr parts between their string form and their binary form. */
-final class AddressText {
-  private AddressText() {}
+final class MultiaddrValueCodec {
+  private MultiaddrValueCodec() {}
 
   /** Parses the string form of a value and returns its binary form. */
-  static byte[] parse(AddressPart kind, String text) throws WireFault {
+  static byte[] parse(MultiaddrProtocol kind, String text) throws WireFault {
     byte[] value =
         switch (kind.value) {
           case NONE -> new byte[0];
@@ -35,7 +35,7 @@ final class AddressText {
   /**
    * Throws {@link WireFault} if the value has no string form, such as a name that contains a slash.
    */
-  static void check(AddressPart kind, byte[] value) throws WireFault {
+  static void check(MultiaddrProtocol kind, byte[] value) throws WireFault {
     switch (kind.value) {
       case TEXT -> checkName(kind, value);
       case PEER -> PeerIds.checkMultihash(value);
@@ -50,7 +50,7 @@ final class AddressText {
   }
 
   /** Returns the string form of a value that has passed {@link #check}. */
-  static String print(AddressPart kind, byte[] value) {
+  static String print(MultiaddrProtocol kind, byte[] value) {
     return switch (kind.value) {
       case NONE -> "";
       case PORT -> String.valueOf((value[0] & 0xff) << 8 | value[1] & 0xff);
@@ -65,18 +65,18 @@ final class AddressText {
   }
 
   private static byte[] parsePort(String text) throws WireFault {
-    int port = number(text, 65_535, "port");
+    int port = parseDecimal(text, 65_535, "port");
     return new byte[] {(byte) (port >> 8), (byte) port};
   }
 
   private static byte[] parseIp4(String text) throws WireFault {
-    String[] words = text.split("\\.", -1);
-    if (words.length != 4) {
+    String[] octets = text.split("\\.", -1);
+    if (octets.length != 4) {
       throw WireFault.malformed("'" + text + "' is not an IPv4 address");
     }
     byte[] ip = new byte[4];
     for (int i = 0; i < 4; i++) {
-      ip[i] = (byte) number(words[i], 255, "IPv4 byte");
+      ip[i] = (byte) parseDecimal(octets[i], 255, "IPv4 byte");
     }
     return ip;
   }
@@ -85,10 +85,10 @@ final class AddressText {
    * Parses a decimal number without a sign or leading zeros, because other parsers read "010" as
    * octal.
    */
-  private static int number(String text, int max, String what) throws WireFault {
-    boolean plain = text.matches("0|[1-9][0-9]{0,4}");
-    if (!plain || Integer.parseInt(text) > max) {
-      throw WireFault.malformed("'" + text + "' is not a " + what);
+  private static int parseDecimal(String text, int max, String description) throws WireFault {
+    boolean isCanonical = text.matches("0|[1-9][0-9]{0,4}");
+    if (!isCanonical || Integer.parseInt(text) > max) {
+      throw WireFault.malformed("'" + text + "' is not a " + description);
     }
     return Integer.parseInt(text);
   }
@@ -101,18 +101,18 @@ final class AddressText {
     }
     try {
       byte[] ip = InetAddress.getByName(text).getAddress();
-      return ip.length == 16 ? ip : mapped(ip);
+      return ip.length == 16 ? ip : toIp4Mapped(ip);
     } catch (UnknownHostException e) {
       throw fault;
     }
   }
 
   /** Restores the form ::ffff:a.b.c.d, which the JDK converts to an IPv4 address. */
-  private static byte[] mapped(byte[] ip4) {
+  private static byte[] toIp4Mapped(byte[] ip4) {
     return ByteBuffer.allocate(16).position(10).putShort((short) 0xffff).put(ip4).array();
   }
 
-  private static void checkName(AddressPart kind, byte[] value) throws WireFault {
+  private static void checkName(MultiaddrProtocol kind, byte[] value) throws WireFault {
     String text = utf8(value);
     boolean printable = text.chars().noneMatch(c -> c == '/' || c <= ' ' || c == 127);
     if (text.isEmpty() || text.length() > 255 || !printable) {
