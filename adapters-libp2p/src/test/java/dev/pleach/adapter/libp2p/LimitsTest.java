@@ -7,9 +7,9 @@ import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.bytes.ByteQueue;
-import dev.pleach.adapter.libp2p.internal.bytes.PrefixedMessages;
 import dev.pleach.adapter.libp2p.internal.bytes.Protobuf;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
+import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.host.LinkTable;
 import dev.pleach.adapter.libp2p.internal.host.PendingLinks;
@@ -235,7 +235,7 @@ class LimitsTest {
 
   @Test
   void syncFrame_above65536BytesWithPrefix_isRejected() throws WireFault {
-    PrefixedMessages frames = new PrefixedMessages("frame", SyncStream.FRAME_BYTES_MAX);
+    VarintMessageDecoder frames = new VarintMessageDecoder("frame", SyncStream.FRAME_BYTES_MAX);
     frames.add(ByteBuffer.wrap(Varint.prefixed(new byte[SyncStream.BODY_BYTES_MAX])));
     assertThat(frames.next().orElseThrow()).hasSize(65_533);
     frames.add(ByteBuffer.wrap(Varint.prefixed(new byte[65_534]), 0, 3));
@@ -251,7 +251,7 @@ class LimitsTest {
     for (byte[] message : messages) {
       all = PeerIds.concat(all, Varint.prefixed(message));
     }
-    PrefixedMessages reader = new PrefixedMessages("message", 400);
+    VarintMessageDecoder reader = new VarintMessageDecoder("message", 400);
     List<byte[]> read = new ArrayList<>();
     for (int from = 0; from < all.length; from += fragmentSize) {
       reader.add(ByteBuffer.wrap(all, from, Math.min(fragmentSize, all.length - from)));

@@ -1,8 +1,8 @@
 package dev.pleach.adapter.libp2p;
 
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
-import dev.pleach.adapter.libp2p.internal.bytes.LengthFrames;
-import dev.pleach.adapter.libp2p.internal.bytes.PrefixedMessages;
+import dev.pleach.adapter.libp2p.internal.bytes.Uint16FrameDecoder;
+import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.noise.NoisePayload;
@@ -89,7 +89,7 @@ public final class WireDecoders {
           if (isInitiator) {
             byte[] unused = handshake.write(new byte[0]);
           }
-          LengthFrames frames = new LengthFrames();
+          Uint16FrameDecoder frames = new Uint16FrameDecoder();
           while (!in.isEmpty() && !handshake.isDone()) {
             ByteBuffer piece = ByteBuffer.wrap(in.take(1 + in.below(128)));
             Optional<ByteBuffer> frame = frames.next(piece, 4_096);
@@ -162,7 +162,7 @@ public final class WireDecoders {
 
   /** Decodes the input as length-prefixed messages. */
   public static void prefixed(byte[] data) {
-    PrefixedMessages messages = new PrefixedMessages("fuzzed", 4_096);
+    VarintMessageDecoder messages = new VarintMessageDecoder("fuzzed", 4_096);
     refusing(
         () -> {
           messages.add(ByteBuffer.wrap(data));

@@ -19,9 +19,9 @@ public final class ByteQueue {
    * The maximum capacity that an empty queue retains. Each of thousands of idle connections has
    * several queues.
    */
-  private static final int KEPT_BYTES_MAX = 512;
+  private static final int RETAINED_BYTES_MAX = 512;
 
-  private final Deque<ByteBuffer> full = new ArrayDeque<>();
+  private final Deque<ByteBuffer> chunks = new ArrayDeque<>();
   private byte[] tail = new byte[0];
   private int tailFrom;
   private int tailTo;
@@ -39,16 +39,16 @@ public final class ByteQueue {
    * Appends the bytes. A buffer that fills most of its array is stored without copying, so the
    * caller must not change the array afterwards.
    */
-  public void add(ByteBuffer piece) {
-    int count = piece.remaining();
+  public void add(ByteBuffer buffer) {
+    int count = buffer.remaining();
     size += count;
-    if (count >= COPY_BELOW_BYTES && fillsItsArray(piece)) {
+    if (count >= COPY_BELOW_BYTES && fillsItsArray(buffer)) {
       closeTail();
-      full.add(piece.slice());
-      piece.position(piece.limit());
+      chunks.add(buffer.slice());
+      buffer.position(buffer.limit());
       return;
     }
-    while (piece.hasRemaining()) {
+    while (buffer.hasRemaining()) {
       if (tailTo == tail.length) {
         closeTail();
         // The capacity grows with the queue size, so a few small buffers use little memory.
@@ -56,21 +56,21 @@ public final class ByteQueue {
         tailFrom = 0;
         tailTo = 0;
       }
-      int step = Math.min(piece.remaining(), tail.length - tailTo);
-      piece.get(tail, tailTo, step);
+      int step = Math.min(buffer.remaining(), tail.length - tailTo);
+      buffer.get(tail, tailTo, step);
       tailTo += step;
     }
   }
 
   /** Returns whether storing the buffer retains at most twice its size in memory. */
   @SuppressWarnings("ByteBufferBackingArray") // Only the length of the array is read.
-  private static boolean fillsItsArray(ByteBuffer piece) {
-    return piece.hasArray() && 2 * piece.remaining() >= piece.array().length;
+  private static boolean fillsItsArray(ByteBuffer buffer) {
+    return buffer.hasArray() && 2 * buffer.remaining() >= buffer.array().length;
   }
 
   private void closeTail() {
     if (tailTo > tailFrom) {
-      full.add(ByteBuffer.wrap(tail, tailFrom, tailTo - tailFrom).slice());
+      chunks.add(ByteBuffer.wrap(tail, tailFrom, tailTo - tailFrom).slice());
     }
     tail = new byte[0];
     tailFrom = 0;
@@ -78,16 +78,16 @@ public final class ByteQueue {
   }
 
   /** Removes the first {@code count} bytes from the queue and copies them into {@code out}. */
-  public void take(byte[] out, int at, int count) {
+  public void take(byte[] out, int offset, int count) {
     if (count > size) {
       throw new IllegalArgumentException(
           count + " bytes were requested, but the queue has only " + size);
     }
     size -= count;
-    int to = at + count;
-    int from = at;
+    int to = offset + count;
+    int from = offset;
     while (from < to) {
-      ByteBuffer head = full.peek();
+      ByteBuffer head = chunks.peek();
       if (head == null) {
         System.arraycopy(tail, tailFrom, out, from, to - from);
         tailFrom += to - from;
@@ -97,10 +97,10 @@ public final class ByteQueue {
       head.get(out, from, step);
       from += step;
       if (!head.hasRemaining()) {
-        full.remove();
+        chunks.remove();
       }
     }
-    if (size == 0 && tail.length > KEPT_BYTES_MAX) {
+    if (size == 0 && tail.length > RETAINED_BYTES_MAX) {
       clear();
     } else if (size == 0) { // The tail array is not shared, so it can be reused.
       tailFrom = 0;
@@ -111,11 +111,11 @@ public final class ByteQueue {
   /** Returns the byte at {@code index} without removing it. */
   public byte peek(int index) {
     int rest = index;
-    for (ByteBuffer piece : full) {
-      if (rest < piece.remaining()) {
-        return piece.get(piece.position() + rest);
+    for (ByteBuffer buffer : chunks) {
+      if (rest < buffer.remaining()) {
+        return buffer.get(buffer.position() + rest);
       }
-      rest -= piece.remaining();
+      rest -= buffer.remaining();
     }
     if (rest >= tailTo - tailFrom) {
       throw new IndexOutOfBoundsException(index);
@@ -130,7 +130,7 @@ public final class ByteQueue {
   }
 
   public void clear() {
-    full.clear();
+    chunks.clear();
     tail = new byte[0];
     tailFrom = 0;
     tailTo = 0;

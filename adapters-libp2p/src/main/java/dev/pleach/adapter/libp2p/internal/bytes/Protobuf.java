@@ -52,10 +52,10 @@ public final class Protobuf {
     }
 
     /** Returns the value of a length-delimited field: bytes, a string or a nested message. */
-    public byte[] bytes(String what, int bytesMax) throws WireFault {
-      expect(what, LEN);
+    public byte[] bytes(String description, int bytesMax) throws WireFault {
+      expect(description, LEN);
       if (number > bytesMax) {
-        throw WireFault.tooLarge(what + " size", number, bytesMax);
+        throw WireFault.tooLarge(description + " size", number, bytesMax);
       }
       return Arrays.copyOfRange(message, end - (int) number, end);
     }
@@ -64,14 +64,14 @@ public final class Protobuf {
      * Returns the value of an integer or enum field. A value above {@code Long.MAX_VALUE} is
      * returned as a negative number.
      */
-    public long number(String what) throws WireFault {
-      expect(what, VARINT);
+    public long number(String description) throws WireFault {
+      expect(description, VARINT);
       return number;
     }
 
-    private void expect(String what, int type) throws WireFault {
+    private void expect(String description, int type) throws WireFault {
       if (wireType != type) {
-        throw WireFault.malformed(what + " has wire type " + wireType);
+        throw WireFault.malformed(description + " has wire type " + wireType);
       }
     }
   }

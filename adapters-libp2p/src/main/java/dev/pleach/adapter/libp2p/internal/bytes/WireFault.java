@@ -48,16 +48,17 @@ public final class WireFault extends Exception {
     return new WireFault(Kind.MALFORMED, text);
   }
 
-  public static WireFault tooLarge(String what, long value, long max) {
-    return new WireFault(Kind.TOO_LARGE, what + " " + value + " is above the limit of " + max);
+  public static WireFault tooLarge(String description, long value, long max) {
+    return new WireFault(
+        Kind.TOO_LARGE, description + " " + value + " is above the limit of " + max);
   }
 
-  public static WireFault tooMany(String what, long max) {
-    return new WireFault(Kind.TOO_MANY, "more than " + max + " " + what);
+  public static WireFault tooMany(String description, long max) {
+    return new WireFault(Kind.TOO_MANY, "more than " + max + " " + description);
   }
 
-  public static WireFault timeout(String what, long millis) {
-    return new WireFault(Kind.TIMEOUT, what + " took longer than " + millis + " ms");
+  public static WireFault timeout(String description, long millis) {
+    return new WireFault(Kind.TIMEOUT, description + " took longer than " + millis + " ms");
   }
 
   public Kind kind() {

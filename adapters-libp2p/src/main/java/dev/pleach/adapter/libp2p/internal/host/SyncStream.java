@@ -1,7 +1,7 @@
 package dev.pleach.adapter.libp2p.internal.host;
 
-import dev.pleach.adapter.libp2p.internal.bytes.PrefixedMessages;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
+import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
 import dev.pleach.adapter.libp2p.internal.stream.WireStream;
@@ -46,7 +46,7 @@ public final class SyncStream implements StreamHandler {
 
   private final WireStream stream;
   private final Receiver receiver;
-  private final PrefixedMessages frames = new PrefixedMessages("frame", FRAME_BYTES_MAX);
+  private final VarintMessageDecoder frames = new VarintMessageDecoder("frame", FRAME_BYTES_MAX);
   private boolean remoteClosed;
 
   SyncStream(WireStream stream, Receiver receiver) {

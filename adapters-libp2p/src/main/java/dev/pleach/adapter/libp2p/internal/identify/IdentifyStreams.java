@@ -1,8 +1,8 @@
 package dev.pleach.adapter.libp2p.internal.identify;
 
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
-import dev.pleach.adapter.libp2p.internal.bytes.PrefixedMessages;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
+import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
 import dev.pleach.adapter.libp2p.internal.stream.WireStream;
@@ -54,8 +54,8 @@ public final class IdentifyStreams {
   public static final class Hearer implements StreamHandler {
     private final WireStream stream;
     private final Consumer<Identify> heard;
-    private final PrefixedMessages messages =
-        new PrefixedMessages("identify message", Identify.MESSAGE_BYTES_MAX);
+    private final VarintMessageDecoder messages =
+        new VarintMessageDecoder("identify message", Identify.MESSAGE_BYTES_MAX);
     private Identify sum = Identify.NOTHING;
     private int count;
 

@@ -1,8 +1,8 @@
 package dev.pleach.adapter.libp2p.internal.nat;
 
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
-import dev.pleach.adapter.libp2p.internal.bytes.PrefixedMessages;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
+import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.OneMessage;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
@@ -33,8 +33,8 @@ public final class HolePunch {
     final WireStream stream;
     final Supplier<List<Multiaddr>> own;
     final Dialling dialling;
-    private final PrefixedMessages received =
-        new PrefixedMessages("hole punching message", OneMessage.BYTES_MAX);
+    private final VarintMessageDecoder received =
+        new VarintMessageDecoder("hole punching message", OneMessage.BYTES_MAX);
 
     End(WireStream stream, Supplier<List<Multiaddr>> own, Dialling dialling) {
       this.stream = stream;

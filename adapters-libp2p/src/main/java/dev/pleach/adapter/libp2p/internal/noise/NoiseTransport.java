@@ -1,6 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.noise;
 
-import dev.pleach.adapter.libp2p.internal.bytes.LengthFrames;
+import dev.pleach.adapter.libp2p.internal.bytes.Uint16FrameDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -20,7 +20,7 @@ public final class NoiseTransport {
 
   private final CipherKey sending;
   private final CipherKey receiving;
-  private final LengthFrames frames = new LengthFrames();
+  private final Uint16FrameDecoder frames = new Uint16FrameDecoder();
 
   NoiseTransport(CipherKey sending, CipherKey receiving) {
     this.sending = sending;

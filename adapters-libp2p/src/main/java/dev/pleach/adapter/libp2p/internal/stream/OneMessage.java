@@ -1,7 +1,7 @@
 package dev.pleach.adapter.libp2p.internal.stream;
 
-import dev.pleach.adapter.libp2p.internal.bytes.PrefixedMessages;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
+import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -15,7 +15,7 @@ public abstract class OneMessage implements StreamHandler {
 
   protected final WireStream stream;
   private final String what;
-  private final PrefixedMessages received;
+  private final VarintMessageDecoder received;
   private Optional<StreamHandler> next = Optional.empty();
   private boolean taken;
   private long sinceMillis = Long.MIN_VALUE;
@@ -28,7 +28,7 @@ public abstract class OneMessage implements StreamHandler {
   protected OneMessage(WireStream stream, String what) {
     this.stream = stream;
     this.what = what;
-    this.received = new PrefixedMessages(what, BYTES_MAX);
+    this.received = new VarintMessageDecoder(what, BYTES_MAX);
   }
 
   /** Handles the message. */
@@ -47,7 +47,7 @@ public abstract class OneMessage implements StreamHandler {
   protected final void handOver(StreamHandler handler) throws WireFault {
     next = Optional.of(handler);
     handler.opened();
-    byte[] rest = received.rest();
+    byte[] rest = received.takeRemaining();
     if (rest.length > 0) {
       handler.data(ByteBuffer.wrap(rest));
     }

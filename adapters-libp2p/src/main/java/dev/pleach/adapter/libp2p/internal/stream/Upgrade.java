@@ -1,6 +1,6 @@
 package dev.pleach.adapter.libp2p.internal.stream;
 
-import dev.pleach.adapter.libp2p.internal.bytes.LengthFrames;
+import dev.pleach.adapter.libp2p.internal.bytes.Uint16FrameDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.noise.NoiseHandshake;
 import dev.pleach.adapter.libp2p.internal.noise.NoiseTransport;
@@ -38,7 +38,7 @@ public final class Upgrade {
   private final Optional<PeerId> expected;
   private final NoiseHandshake handshake;
   private final int bytesMax;
-  private final LengthFrames frames = new LengthFrames();
+  private final Uint16FrameDecoder frames = new Uint16FrameDecoder();
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
   private Phase phase = Phase.SECURITY;

@@ -14,18 +14,18 @@ import net.jqwik.api.constraints.IntRange;
 /** Tests {@link Protobuf} by comparing it with Google's protobuf library. */
 class ProtobufProperties {
   @Property
-  void fields_areWrittenAsGoogleWritesThem_andReadBackAmongUnknownOnes(
+  void write_matchesGoogleLibrary_andReadSkipsUnknownFields(
       @ForAll @IntRange(min = 3, max = (1 << 29) - 1) int field,
       @ForAll long number,
       @ForAll byte[] bytes)
       throws IOException, WireFault {
-    ByteArrayOutputStream theirs = new ByteArrayOutputStream();
-    CodedOutputStream out = CodedOutputStream.newInstance(theirs);
+    ByteArrayOutputStream googleBytes = new ByteArrayOutputStream();
+    CodedOutputStream out = CodedOutputStream.newInstance(googleBytes);
     out.writeUInt64(1, number);
     out.writeByteArray(field, bytes);
     out.flush();
-    assertThat(Protobuf.write(ours -> ours.number(1, number).bytes(field, bytes)))
-        .isEqualTo(theirs.toByteArray());
+    assertThat(Protobuf.write(writer -> writer.number(1, number).bytes(field, bytes)))
+        .isEqualTo(googleBytes.toByteArray());
     out.writeFixed64(2, number);
     out.writeFixed32(2, field);
     out.writeByteArray(2, bytes);
@@ -34,17 +34,20 @@ class ProtobufProperties {
 
     List<Object> read = new ArrayList<>();
     Protobuf.read(
-        theirs.toByteArray(),
-        (at, value) ->
-            at != 2 && read.add(at == field ? value.bytes("b", bytes.length) : value.number("n")));
+        googleBytes.toByteArray(),
+        (fieldNumber, value) ->
+            fieldNumber != 2
+                && read.add(
+                    fieldNumber == field ? value.bytes("b", bytes.length) : value.number("n")));
 
     assertThat(read).containsExactly(number, bytes, ~number);
   }
 
   @Property(tries = 5_000)
-  void anyBytes_areReadOrAFault(@ForAll byte[] message) {
+  void read_arbitraryBytes_succeedsOrThrowsWireFault(@ForAll byte[] message) {
     try {
-      Protobuf.read(message, (at, value) -> at % 2 == 0 && value.bytes("b", 64).length > 0);
+      Protobuf.read(
+          message, (fieldNumber, value) -> fieldNumber % 2 == 0 && value.bytes("b", 64).length > 0);
     } catch (WireFault e) {
       assertThat(e.text()).isNotEmpty();
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the encoding and decoding of {@link Varint}. */
 class VarintTest {
   @Property
-  void read_givesWhatWasWritten(@ForAll @LongRange(min = 0) long value) throws WireFault {
+  void read_returnsTheWrittenValue(@ForAll @LongRange(min = 0) long value) throws WireFault {
     ByteBuffer buffer = ByteBuffer.allocate(Varint.BYTES_MAX);
     Varint.write(value, buffer);
     buffer.flip();
@@ -23,25 +23,25 @@ class VarintTest {
   }
 
   @Test
-  void read_ofNineBytes_passes() throws WireFault {
+  void read_nineBytes_succeeds() throws WireFault {
     assertThat(Varint.read(bytes("ffffffffffffffff7f"))).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void read_ofTenBytes_isRefused() {
+  void read_tenBytes_throws() {
     assertThatThrownBy(() -> Varint.read(bytes("ffffffffffffffffff01")))
         .isInstanceOf(WireFault.class)
         .hasMessageContaining("more than 9 bytes");
   }
 
   @Test
-  void read_ofNotMinimal_isRefused() {
+  void read_nonMinimalEncoding_throws() {
     assertThatThrownBy(() -> Varint.read(bytes("8000"))).isInstanceOf(WireFault.class);
     assertThatThrownBy(() -> Varint.read(bytes("ff80808000"))).isInstanceOf(WireFault.class);
   }
 
   @Test
-  void tryRead_ofCutOff_leavesThePosition() throws WireFault {
+  void tryRead_truncatedInput_leavesPositionUnchanged() throws WireFault {
     ByteBuffer in = bytes("ffff");
     assertThat(Varint.tryRead(in)).isEqualTo(Varint.INCOMPLETE);
     assertThat(in.position()).isZero();

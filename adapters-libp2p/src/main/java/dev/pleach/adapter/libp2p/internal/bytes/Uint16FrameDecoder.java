@@ -9,14 +9,14 @@ import java.util.Optional;
  * fragments. A frame that is entirely contained in the input is not copied. At most one frame is
  * buffered.
  */
-public final class LengthFrames {
+public final class Uint16FrameDecoder {
   private static final int PREFIX_BYTES = 2;
   private static final int FIRST_CAPACITY = 512;
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] EMPTY = {};
 
-  private byte[] held = NOTHING;
-  private int heldBytes;
+  private byte[] buffer = EMPTY;
+  private int bufferedBytes;
 
   /**
    * Returns the body of the next frame, which is valid until the next call. Returns an empty
@@ -25,13 +25,13 @@ public final class LengthFrames {
    * @throws WireFault if the declared length of the frame exceeds {@code bytesMax}
    */
   public Optional<ByteBuffer> next(ByteBuffer in, int bytesMax) throws WireFault {
-    if (heldBytes == 0 && in.remaining() >= PREFIX_BYTES) {
-      int size = check(in.getShort(in.position()) & 0xffff, bytesMax);
+    if (bufferedBytes == 0 && in.remaining() >= PREFIX_BYTES) {
+      int size = checkSize(in.getShort(in.position()) & 0xffff, bytesMax);
       if (in.remaining() >= PREFIX_BYTES + size) {
         ByteBuffer body = in.position(in.position() + PREFIX_BYTES).slice().limit(size);
         in.position(in.position() + size);
         if (size < FIRST_CAPACITY) {
-          held = NOTHING; // Or each idle connection would retain its largest buffer.
+          buffer = EMPTY; // Or each idle connection would retain its largest buffer.
         }
         return Optional.of(body);
       }
@@ -39,15 +39,15 @@ public final class LengthFrames {
     if (!fill(in, PREFIX_BYTES)) {
       return Optional.empty();
     }
-    int size = check((held[0] & 0xff) << 8 | held[1] & 0xff, bytesMax);
+    int size = checkSize((buffer[0] & 0xff) << 8 | buffer[1] & 0xff, bytesMax);
     if (!fill(in, PREFIX_BYTES + size)) {
       return Optional.empty();
     }
-    heldBytes = 0;
-    return Optional.of(ByteBuffer.wrap(held, PREFIX_BYTES, size));
+    bufferedBytes = 0;
+    return Optional.of(ByteBuffer.wrap(buffer, PREFIX_BYTES, size));
   }
 
-  private static int check(int size, int bytesMax) throws WireFault {
+  private static int checkSize(int size, int bytesMax) throws WireFault {
     if (size > bytesMax) {
       throw WireFault.tooLarge("noise message", size, bytesMax);
     }
@@ -59,13 +59,13 @@ public final class LengthFrames {
    * not with the declared length.
    */
   private boolean fill(ByteBuffer in, int wanted) {
-    int count = Math.min(in.remaining(), Math.max(0, wanted - heldBytes));
-    if (held.length < heldBytes + count) {
-      int doubled = Math.max(FIRST_CAPACITY, 2 * held.length);
-      held = Arrays.copyOf(held, Math.max(heldBytes + count, Math.min(doubled, wanted)));
+    int count = Math.min(in.remaining(), Math.max(0, wanted - bufferedBytes));
+    if (buffer.length < bufferedBytes + count) {
+      int doubled = Math.max(FIRST_CAPACITY, 2 * buffer.length);
+      buffer = Arrays.copyOf(buffer, Math.max(bufferedBytes + count, Math.min(doubled, wanted)));
     }
-    in.get(held, heldBytes, count);
-    heldBytes += count;
-    return heldBytes >= wanted;
+    in.get(buffer, bufferedBytes, count);
+    bufferedBytes += count;
+    return bufferedBytes >= wanted;
   }
 }

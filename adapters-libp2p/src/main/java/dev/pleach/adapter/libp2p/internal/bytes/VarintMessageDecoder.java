@@ -8,8 +8,8 @@ import java.util.Optional;
  * memory is allocated for a declared length; bytes are buffered as they arrive. A message that is
  * too long is rejected as soon as its prefix has arrived.
  */
-public final class PrefixedMessages {
-  private final String what;
+public final class VarintMessageDecoder {
+  private final String description;
   private final int bytesMax;
   private final ByteQueue received = new ByteQueue();
 
@@ -18,8 +18,8 @@ public final class PrefixedMessages {
    *
    * @param bytesMax the maximum size of a message, including its prefix
    */
-  public PrefixedMessages(String what, int bytesMax) {
-    this.what = what;
+  public VarintMessageDecoder(String description, int bytesMax) {
+    this.description = description;
     this.bytesMax = bytesMax;
   }
 
@@ -33,7 +33,7 @@ public final class PrefixedMessages {
   }
 
   /** Removes and returns the remaining buffered bytes, which belong to another protocol. */
-  public byte[] rest() {
+  public byte[] takeRemaining() {
     return received.take((int) received.size());
   }
 
@@ -58,11 +58,11 @@ public final class PrefixedMessages {
     if (length == Varint.INCOMPLETE) {
       return Optional.empty();
     }
-    long whole = prefix.position() + Math.min(length, Long.MAX_VALUE - prefix.position());
-    if (whole > bytesMax) {
-      throw WireFault.tooLarge(what + " size", whole, bytesMax);
+    long totalSize = prefix.position() + Math.min(length, Long.MAX_VALUE - prefix.position());
+    if (totalSize > bytesMax) {
+      throw WireFault.tooLarge(description + " size", totalSize, bytesMax);
     }
-    if (received.size() < whole) {
+    if (received.size() < totalSize) {
       return Optional.empty();
     }
     received.take(prefix.position());

@@ -6,12 +6,12 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import org.junit.jupiter.api.Test;
 
-/** Tests that {@link PrefixedMessages} rejects very large declared lengths. */
-class PrefixedMessagesTest {
+/** Tests that {@link VarintMessageDecoder} rejects very large declared lengths. */
+class VarintMessageDecoderTest {
   @Test
-  void b10_lengthNearTheGreatestNumber_isRefusedLikeAnyOtherThatIsTooLong() {
+  void b10_lengthNearLongMaxValue_isRejectedAsTooLarge() {
     for (String length : new String[] {"ffffffffffffffff7f", "f6ffffffffffffff7f", "8120"}) {
-      PrefixedMessages messages = new PrefixedMessages("message", 4_096);
+      VarintMessageDecoder messages = new VarintMessageDecoder("message", 4_096);
       messages.add(ByteBuffer.wrap(HexFormat.of().parseHex(length + "00000000000000000000")));
       assertThatThrownBy(messages::next)
           .as(length)
