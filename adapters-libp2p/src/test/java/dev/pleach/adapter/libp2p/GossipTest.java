@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
-import dev.pleach.adapter.libp2p.internal.gossip.Gossip;
+import dev.pleach.adapter.libp2p.internal.gossip.GossipBroadcaster;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.port.Broadcaster;
@@ -104,7 +104,7 @@ class GossipTest {
       alice.dial(bob);
       assertDelivered(alice, "hello", listener);
       assertThat(alice.host.identified(silent.id()).orElseThrow().protocols())
-          .doesNotContainAnyElementsOf(Gossip.PROTOCOLS);
+          .doesNotContainAnyElementsOf(GossipBroadcaster.PROTOCOLS);
       assertThat(alice.faults).isEmpty();
     }
   }
@@ -122,7 +122,7 @@ class GossipTest {
       stalledPeer.host.answer(
           link ->
               new dev.pleach.adapter.libp2p.internal.stream.StreamProtocol(
-                  Gossip.PROTOCOLS.get(0), 1, 0, stopped::silent));
+                  GossipBroadcaster.PROTOCOLS.get(0), 1, 0, stopped::silent));
       Link link = link(stalledPeer, alice);
       sendOnGossipStream(
           link,
@@ -178,7 +178,11 @@ class GossipTest {
   private static StreamRecorder sendOnGossipStream(Link link, byte[] bytes) {
     StreamRecorder stream = new StreamRecorder();
     link.execute(
-        () -> link.open(Gossip.PROTOCOLS, false, opened -> stream.sendAndStayOpen(opened, bytes)));
+        () ->
+            link.open(
+                GossipBroadcaster.PROTOCOLS,
+                false,
+                opened -> stream.sendAndStayOpen(opened, bytes)));
     return stream;
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
-import dev.pleach.adapter.libp2p.internal.gossip.Gossip;
+import dev.pleach.adapter.libp2p.internal.gossip.GossipBroadcaster;
 import dev.pleach.adapter.libp2p.internal.host.SyncStream;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
@@ -451,7 +451,7 @@ class Libp2pTransportTest {
       Identify identify = alice.host.identified(bob.id()).orElseThrow();
       assertThat(identify.listenAddresses()).isEqualTo(bob.host.listening());
       assertThat(identify.protocols())
-          .containsAll(Gossip.PROTOCOLS)
+          .containsAll(GossipBroadcaster.PROTOCOLS)
           .contains(Ping.ID, Identify.ID, Identify.PUSH_ID, SyncStream.ID)
           .hasSize(6);
       assertThat(identify.agentVersion()).contains("pleach");

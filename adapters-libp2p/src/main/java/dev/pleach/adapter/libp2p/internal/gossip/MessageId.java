@@ -24,8 +24,8 @@ record MessageId(PeerId author, long seqno) implements Comparable<MessageId> {
       Comparator.comparing(MessageId::author).thenComparingLong(MessageId::seqno);
 
   byte[] encode(boolean isShort) {
-    ByteBuffer whole = ByteBuffer.allocate(BYTES).put(author.multihash()).putLong(seqno);
-    return isShort ? Arrays.copyOfRange(whole.array(), OMITTED_BYTES, BYTES) : whole.array();
+    ByteBuffer fullId = ByteBuffer.allocate(BYTES).put(author.multihash()).putLong(seqno);
+    return isShort ? Arrays.copyOfRange(fullId.array(), OMITTED_BYTES, BYTES) : fullId.array();
   }
 
   /**
@@ -33,12 +33,12 @@ record MessageId(PeerId author, long seqno) implements Comparable<MessageId> {
    * networks use.
    */
   static Optional<MessageId> decode(byte[] bytes) {
-    byte[] whole = isShort(bytes) ? PeerIds.concat(new byte[] {0x00, 0x24}, bytes) : bytes;
-    if (whole.length != BYTES) {
+    byte[] fullId = isShort(bytes) ? PeerIds.concat(new byte[] {0x00, 0x24}, bytes) : bytes;
+    if (fullId.length != BYTES) {
       return Optional.empty();
     }
-    long seqno = ByteBuffer.wrap(whole).getLong(BYTES - SEQNO_BYTES);
-    return PeerIds.keyOf(Arrays.copyOf(whole, BYTES - SEQNO_BYTES))
+    long seqno = ByteBuffer.wrap(fullId).getLong(BYTES - SEQNO_BYTES);
+    return PeerIds.keyOf(Arrays.copyOf(fullId, BYTES - SEQNO_BYTES))
         .map(key -> new MessageId(new PeerId(key), seqno));
   }
 

@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  * @param hasShortIds whether ids are encoded in the short form of {@link MessageId}
  */
 record Rpc(
-    List<Subscribed> subscriptions,
+    List<SubscriptionChange> subscriptions,
     List<byte[]> messages,
     List<Have> have,
     List<MessageId> want,
@@ -38,7 +38,7 @@ record Rpc(
   static final int TOPIC_BYTES_MAX = 1_024;
 
   /** A notice that the sender has subscribed to or unsubscribed from a topic. */
-  record Subscribed(boolean listens, String topic) {}
+  record SubscriptionChange(boolean subscribe, String topic) {}
 
   /** The ids of the messages of one topic that the sender has (IHAVE). */
   record Have(String topic, List<MessageId> ids) {}
@@ -65,7 +65,7 @@ record Rpc(
 
   /** Collects the entries of an RPC. */
   static final class Builder {
-    final List<Subscribed> subscriptions = new ArrayList<>();
+    final List<SubscriptionChange> subscriptions = new ArrayList<>();
     final List<byte[]> messages = new ArrayList<>();
     final List<Have> have = new ArrayList<>();
     final List<MessageId> want = new ArrayList<>();
@@ -83,7 +83,7 @@ record Rpc(
   byte[] encode() {
     return Protobuf.write(
         out -> {
-          for (Subscribed subscribed : subscriptions) {
+          for (SubscriptionChange subscribed : subscriptions) {
             out.bytes(1, encode(subscribed));
           }
           messages.forEach(message -> out.bytes(2, message));
@@ -94,25 +94,25 @@ record Rpc(
   }
 
   private void encodeControl(Protobuf.Writer out) {
-    for (Have some : have) {
-      Consumer<Protobuf.Writer> topic = fields -> fields.bytes(1, utf8(some.topic));
-      out.bytes(1, Protobuf.write(topic.andThen(fields -> encode(some.ids, 2, fields))));
+    for (Have item : have) {
+      Consumer<Protobuf.Writer> topic = fields -> fields.bytes(1, utf8(item.topic));
+      out.bytes(1, Protobuf.write(topic.andThen(fields -> encode(item.ids, 2, fields))));
     }
     if (!want.isEmpty()) {
       out.bytes(2, Protobuf.write(fields -> encode(want, 1, fields)));
     }
     graft.forEach(topic -> out.bytes(3, Protobuf.write(fields -> fields.bytes(1, utf8(topic)))));
-    for (Prune some : prune) {
+    for (Prune item : prune) {
       out.bytes(
           4,
           Protobuf.write(
-              fields -> fields.bytes(1, utf8(some.topic)).number(3, some.backoffSeconds)));
+              fields -> fields.bytes(1, utf8(item.topic)).number(3, item.backoffSeconds)));
     }
   }
 
-  private static byte[] encode(Subscribed subscribed) {
+  private static byte[] encode(SubscriptionChange subscribed) {
     return Protobuf.write(
-        out -> out.number(1, subscribed.listens ? 1 : 0).bytes(2, utf8(subscribed.topic)));
+        out -> out.number(1, subscribed.subscribe ? 1 : 0).bytes(2, utf8(subscribed.topic)));
   }
 
   private void encode(List<MessageId> ids, int field, Protobuf.Writer out) {
@@ -133,21 +133,21 @@ record Rpc(
 
   private static final class Reader {
     private final Builder read = new Builder();
-    private int idsHad;
+    private int haveIdCount;
 
     boolean readRpc(int number, Protobuf.Field field) throws WireFault {
       switch (number) {
         case 1 -> {
-          OneTopic said = OneTopic.read(field, 2, 1);
-          add(read.subscriptions, new Subscribed(said.number != 0, said.topic), said);
+          TopicEntryReader parsed = TopicEntryReader.read(field, 2, 1);
+          add(read.subscriptions, new SubscriptionChange(parsed.number != 0, parsed.topic), parsed);
         }
         case 2 -> {
           if (read.messages.size() == ENTRIES_MAX) {
             return false;
           }
-          read.messages.add(any(field));
+          read.messages.add(readBytes(field));
         }
-        case 3 -> Protobuf.read(any(field), this::readControl);
+        case 3 -> Protobuf.read(readBytes(field), this::readControl);
         default -> {
           return false;
         }
@@ -157,15 +157,17 @@ record Rpc(
 
     private boolean readControl(int number, Protobuf.Field field) throws WireFault {
       switch (number) {
-        case 1 -> readHave(any(field));
-        case 2 -> Protobuf.read(any(field), (inner, id) -> inner == 1 && addId(read.want, any(id)));
+        case 1 -> readHave(readBytes(field));
+        case 2 ->
+            Protobuf.read(
+                readBytes(field), (inner, id) -> inner == 1 && addId(read.want, readBytes(id)));
         case 3 -> {
-          OneTopic said = OneTopic.read(field, 1, 3);
-          add(read.graft, said.topic, said);
+          TopicEntryReader parsed = TopicEntryReader.read(field, 1, 3);
+          add(read.graft, parsed.topic, parsed);
         }
         case 4 -> {
-          OneTopic said = OneTopic.read(field, 1, 3);
-          add(read.prune, new Prune(said.topic, said.number), said);
+          TopicEntryReader parsed = TopicEntryReader.read(field, 1, 3);
+          add(read.prune, new Prune(parsed.topic, parsed.number), parsed);
         }
         default -> {
           return false;
@@ -174,26 +176,26 @@ record Rpc(
       return true;
     }
 
-    private static <T> void add(List<T> list, T entry, OneTopic said) {
-      if (list.size() < ENTRIES_MAX && said.isUsable) {
+    private static <T> void add(List<T> list, T entry, TopicEntryReader parsed) {
+      if (list.size() < ENTRIES_MAX && parsed.isUsable) {
         list.add(entry);
       }
     }
 
     private void readHave(byte[] bytes) throws WireFault {
-      OneTopic said = new OneTopic(1, 3);
+      TopicEntryReader parsed = new TopicEntryReader(1, 3);
       List<MessageId> ids = new ArrayList<>();
       Protobuf.read(
           bytes,
           (number, field) -> {
             if (number != 2) {
-              return said.read(number, field);
+              return parsed.read(number, field);
             }
-            return idsHad < ENTRIES_MAX && addId(ids, any(field));
+            return haveIdCount < ENTRIES_MAX && addId(ids, readBytes(field));
           });
-      idsHad += ids.size();
+      haveIdCount += ids.size();
       if (!ids.isEmpty()) {
-        add(read.have, new Have(said.topic, ids), said);
+        add(read.have, new Have(parsed.topic, ids), parsed);
       }
     }
 
@@ -206,33 +208,34 @@ record Rpc(
     }
   }
 
-  private static byte[] any(Protobuf.Field field) throws WireFault {
+  private static byte[] readBytes(Protobuf.Field field) throws WireFault {
     return field.bytes("gossip field", Integer.MAX_VALUE);
   }
 
   /** Reads an entry that consists of only a topic and a number. */
-  private static final class OneTopic implements Protobuf.FieldReader {
+  private static final class TopicEntryReader implements Protobuf.FieldReader {
     private final int topicField;
     private final int numberField;
     private String topic = "";
     private long number;
     private boolean isUsable = true;
 
-    OneTopic(int topicField, int numberField) {
+    TopicEntryReader(int topicField, int numberField) {
       this.topicField = topicField;
       this.numberField = numberField;
     }
 
-    static OneTopic read(Protobuf.Field entry, int topicField, int numberField) throws WireFault {
-      OneTopic read = new OneTopic(topicField, numberField);
-      Protobuf.read(any(entry), read);
+    static TopicEntryReader read(Protobuf.Field entry, int topicField, int numberField)
+        throws WireFault {
+      TopicEntryReader read = new TopicEntryReader(topicField, numberField);
+      Protobuf.read(readBytes(entry), read);
       return read;
     }
 
     @Override
     public boolean read(int field, Protobuf.Field value) throws WireFault {
       if (field == topicField) {
-        byte[] bytes = any(value);
+        byte[] bytes = readBytes(value);
         isUsable = bytes.length <= TOPIC_BYTES_MAX;
         topic = isUsable ? new String(bytes, StandardCharsets.UTF_8) : "";
         return true;

@@ -86,9 +86,9 @@ final class SignedMessage {
   static Optional<SignedMessage> decode(byte[] bytes) throws WireFault {
     Fields fields = new Fields();
     Protobuf.read(bytes, fields);
-    byte[] from = need(fields.from, "from");
-    byte[] seqno = need(fields.seqno, "seqno");
-    byte[] signature = need(fields.signature, "signature");
+    byte[] from = require(fields.from, "from");
+    byte[] seqno = require(fields.seqno, "seqno");
+    byte[] signature = require(fields.signature, "signature");
     if (seqno.length != MessageId.SEQNO_BYTES) {
       throw WireFault.malformed("gossip: a seqno of " + seqno.length + " bytes");
     }
@@ -105,7 +105,7 @@ final class SignedMessage {
     return Optional.of(new SignedMessage(id, topic, data, fields.encode(), signature));
   }
 
-  private static byte[] need(Optional<byte[]> field, String name) throws WireFault {
+  private static byte[] require(Optional<byte[]> field, String name) throws WireFault {
     return field.orElseThrow(() -> WireFault.malformed("gossip: a message without " + name));
   }
 

@@ -6,7 +6,7 @@ import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
-import dev.pleach.adapter.libp2p.internal.gossip.Gossip;
+import dev.pleach.adapter.libp2p.internal.gossip.GossipBroadcaster;
 import dev.pleach.adapter.libp2p.internal.mdns.Mdns;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
@@ -45,7 +45,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   private final Switch host;
   private final Libp2pOptions options;
-  private final Optional<Gossip> gossip;
+  private final Optional<GossipBroadcaster> gossip;
   private final Optional<Mdns> mdns;
 
   private final List<CallbackThreads> ownThreads = new ArrayList<>();
@@ -149,7 +149,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
       throw new IllegalStateException("the transport of " + self() + " has already been started");
     }
     host.start(this);
-    gossip.ifPresent(Gossip::start);
+    gossip.ifPresent(GossipBroadcaster::start);
   }
 
   @Override
@@ -496,7 +496,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     mdns.ifPresent(Mdns::close);
     List.copyOf(byPeer.values()).forEach(connection -> connection.close("the transport closes"));
     host.close();
-    gossip.ifPresent(Gossip::close);
+    gossip.ifPresent(GossipBroadcaster::close);
     ownThreads.forEach(CallbackThreads::close);
   }
 }

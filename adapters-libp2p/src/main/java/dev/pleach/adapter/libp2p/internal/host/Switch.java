@@ -8,7 +8,7 @@ import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
-import dev.pleach.adapter.libp2p.internal.gossip.Gossip;
+import dev.pleach.adapter.libp2p.internal.gossip.GossipBroadcaster;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.identify.IdentifyStreams;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
@@ -238,11 +238,12 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /** Creates the gossip broadcaster of this host, which uses all of the host's links. */
-  Gossip gossip(Function<String, Executor> threads) {
+  GossipBroadcaster gossip(Function<String, Executor> threads) {
     int carriedMax = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
-    Gossip gossip = new Gossip(identity, carriedMax, entropy, ticker, this::later, threads);
-    Gossip.PROTOCOLS.forEach(id -> answer(link -> gossip.protocol(id, link)));
-    whenIdentified(gossip::identified);
+    GossipBroadcaster gossip =
+        new GossipBroadcaster(identity, carriedMax, entropy, ticker, this::later, threads);
+    GossipBroadcaster.PROTOCOLS.forEach(id -> answer(link -> gossip.protocol(id, link)));
+    whenIdentified(gossip::onIdentified);
     return gossip;
   }
 

@@ -6,92 +6,92 @@ import org.junit.jupiter.api.Test;
 
 /** Tests gossip through one hub that many peers have dialled and that is their only neighbour. */
 class HubTest {
-  private static final int MANY = Router.FEW_MAX + 10;
+  private static final int MANY = GossipRouter.UNTHROTTLED_NEIGHBOURS_MAX + 10;
 
-  private final Village village = new Village(MANY + 1, 1);
-  private final Village.Villager hub = village.all.get(0);
-  private final Village.Villager last = village.all.get(MANY);
+  private final GossipNetwork network = new GossipNetwork(MANY + 1, 1);
+  private final GossipNetwork.SimulatedNode hub = network.nodes.get(0);
+  private final GossipNetwork.SimulatedNode last = network.nodes.get(MANY);
 
   private void allDialTheHub() {
     for (int i = 1; i <= MANY; i++) {
-      village.link(i, 0);
+      network.link(i, 0);
     }
   }
 
-  private void allListenToHints() {
-    village.all.forEach(villager -> villager.router.subscribeToHints(Village.TOPIC));
+  private void allSubscribeToHints() {
+    network.nodes.forEach(node -> node.router.subscribeToHints(GossipNetwork.TOPIC));
     allDialTheHub();
   }
 
-  private void say(int count) {
+  private void publish(int count) {
     for (int i = 0; i < count; i++) {
-      village.all.get(1).publish("here " + i);
+      network.nodes.get(1).publish("here " + i);
     }
-    village.run();
+    network.deliverAll();
   }
 
   @Test
-  void topicOfHints_isNamedToThoseWhoListenThere_andOtherTopicsToAll() {
+  void hintTopic_isAnnouncedOnlyToItsSubscribers_otherTopicsToAll() {
     hub.router.subscribeToHints("before");
     hub.router.subscribe("news");
     allDialTheHub();
     hub.router.subscribeToHints("after");
-    village.run();
-    assertThat(last.faces.get(hub).topics()).containsExactly("news");
+    network.deliverAll();
+    assertThat(last.neighbours.get(hub).topics()).containsExactly("news");
 
     last.router.subscribeToHints("before");
     last.router.subscribeToHints("later");
-    village.run();
+    network.deliverAll();
     hub.router.subscribeToHints("later");
-    village.run();
-    assertThat(last.faces.get(hub).topics()).containsExactly("news", "before", "later");
+    network.deliverAll();
+    assertThat(last.neighbours.get(hub).topics()).containsExactly("news", "before", "later");
 
     hub.router.unsubscribe("before");
-    village.run();
-    assertThat(last.faces.get(hub).topics()).containsExactly("news", "later");
+    network.deliverAll();
+    assertThat(last.neighbours.get(hub).topics()).containsExactly("news", "later");
   }
 
   @Test
-  void whomTheHubDials_isToldOfAllTopics() {
+  void peerDialledByHub_receivesAllSubscriptions() {
     hub.router.subscribeToHints("before");
     for (int i = 1; i < MANY; i++) {
-      village.link(i, 0);
+      network.link(i, 0);
     }
-    village.link(0, MANY);
+    network.link(0, MANY);
 
-    assertThat(last.faces.get(hub).topics()).containsExactly("before");
+    assertThat(last.neighbours.get(hub).topics()).containsExactly("before");
   }
 
   @Test
   void hints_reachEachNeighbourAtABoundedRate() {
-    allListenToHints();
+    allSubscribeToHints();
 
-    say(Neighbour.HINTS_AT_ONCE_MAX + 2);
-    village.beat(Neighbour.HINT_BEATS);
-    assertThat(last.heard).hasSize(Neighbour.HINTS_AT_ONCE_MAX);
+    publish(Neighbour.HINT_BURST_MAX + 2);
+    network.runHeartbeats(Neighbour.HINT_INTERVAL_HEARTBEATS);
+    assertThat(last.received).hasSize(Neighbour.HINT_BURST_MAX);
 
-    say(2);
-    assertThat(last.heard).hasSize(Neighbour.HINTS_AT_ONCE_MAX + 1);
-    assertThat(hub.heard).hasSize(Neighbour.HINTS_AT_ONCE_MAX + 4);
+    publish(2);
+    assertThat(last.received).hasSize(Neighbour.HINT_BURST_MAX + 1);
+    assertThat(hub.received).hasSize(Neighbour.HINT_BURST_MAX + 4);
   }
 
   @Test
-  void hints_reachAllOfFewNeighbours() {
-    village.all.forEach(villager -> villager.router.subscribeToHints(Village.TOPIC));
-    village.link(1, 0).link(MANY, 0);
+  void hints_fewNeighbours_areNotThrottled() {
+    network.nodes.forEach(node -> node.router.subscribeToHints(GossipNetwork.TOPIC));
+    network.link(1, 0).link(MANY, 0);
 
-    say(Neighbour.HINTS_AT_ONCE_MAX + 2);
+    publish(Neighbour.HINT_BURST_MAX + 2);
 
-    assertThat(last.heard).hasSize(Neighbour.HINTS_AT_ONCE_MAX + 2);
+    assertThat(last.received).hasSize(Neighbour.HINT_BURST_MAX + 2);
   }
 
   @Test
-  void otherMessages_reachAll() {
-    village.listening();
+  void regularMessages_manyNeighbours_areNotThrottled() {
+    network.subscribeAll();
     allDialTheHub();
 
-    say(Neighbour.HINTS_AT_ONCE_MAX + 2);
+    publish(Neighbour.HINT_BURST_MAX + 2);
 
-    assertThat(last.heard).hasSize(Neighbour.HINTS_AT_ONCE_MAX + 2);
+    assertThat(last.received).hasSize(Neighbour.HINT_BURST_MAX + 2);
   }
 }

@@ -24,25 +24,26 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the wire format of gossip RPCs and messages, and its limits. */
 class RpcTest {
-  private static final SigningKey ALICE = Village.key(1);
+  private static final SigningKey ALICE = GossipNetwork.key(1);
   private static final PeerId ALICES_ID = new PeerId(ALICE.publicKey());
 
   // ---- RPCs
 
   @Property
-  void anyRpc_comesBack(@ForAll long seed, @ForAll boolean hasShortIds) throws WireFault {
+  void rpc_roundTripsThroughEncoding(@ForAll long seed, @ForAll boolean hasShortIds)
+      throws WireFault {
     Random random = new Random(seed);
-    Rpc.Builder say = new Rpc.Builder();
+    Rpc.Builder builder = new Rpc.Builder();
     for (int i = random.nextInt(4); i > 0; i--) {
-      say.subscriptions.add(new Rpc.Subscribed(random.nextBoolean(), topic(random)));
-      say.messages.add(new byte[random.nextInt(300)]);
-      say.have.add(new Rpc.Have(topic(random), List.of(id(random), id(random))));
-      say.want.add(id(random));
-      say.graft.add(topic(random));
-      say.prune.add(new Rpc.Prune(topic(random), random.nextInt(100)));
+      builder.subscriptions.add(new Rpc.SubscriptionChange(random.nextBoolean(), topic(random)));
+      builder.messages.add(new byte[random.nextInt(300)]);
+      builder.have.add(new Rpc.Have(topic(random), List.of(id(random), id(random))));
+      builder.want.add(id(random));
+      builder.graft.add(topic(random));
+      builder.prune.add(new Rpc.Prune(topic(random), random.nextInt(100)));
     }
-    say.hasShortIds = hasShortIds && !say.want.isEmpty();
-    Rpc rpc = say.build();
+    builder.hasShortIds = hasShortIds && !builder.want.isEmpty();
+    Rpc rpc = builder.build();
     Rpc read = Rpc.decode(rpc.encode());
     assertThat(read.encode()).isEqualTo(rpc.encode());
     assertThat(read.hasShortIds()).isEqualTo(rpc.hasShortIds());
@@ -57,11 +58,11 @@ class RpcTest {
   }
 
   @Property(tries = 3_000)
-  void anyBytes_areReadOrRefused(@ForAll @Size(max = 64) byte[] bytes) {
+  void decode_arbitraryBytes_succeedsOrThrowsWireFault(@ForAll @Size(max = 64) byte[] bytes) {
     try {
       assertThat(Rpc.decode(bytes).encode()).isNotNull();
       SignedMessage.decode(bytes);
-      new RpcFrames().add(ByteBuffer.wrap(bytes));
+      new RpcFrameDecoder().add(ByteBuffer.wrap(bytes));
     } catch (WireFault expected) {
       assertThat(expected.text()).isNotEmpty();
     }
@@ -71,14 +72,14 @@ class RpcTest {
    * Corrupts a few bytes of a valid RPC, so that the decoder gets further than with random input.
    */
   @Property(tries = 3_000)
-  void damagedRpc_isReadOrRefused(@ForAll long seed) {
+  void decode_corruptedRpc_succeedsOrThrowsWireFault(@ForAll long seed) {
     Random random = new Random(seed);
-    Rpc.Builder say = new Rpc.Builder();
-    say.subscriptions.add(new Rpc.Subscribed(true, "hedges"));
-    say.messages.add(SignedMessage.sign(ALICE, 7, "hedges", new byte[9]).encode());
-    say.have.add(new Rpc.Have("hedges", List.of(id(random))));
-    say.prune.add(new Rpc.Prune("hedges", 7));
-    byte[] bytes = say.build().encode();
+    Rpc.Builder builder = new Rpc.Builder();
+    builder.subscriptions.add(new Rpc.SubscriptionChange(true, "hedges"));
+    builder.messages.add(SignedMessage.sign(ALICE, 7, "hedges", new byte[9]).encode());
+    builder.have.add(new Rpc.Have("hedges", List.of(id(random))));
+    builder.prune.add(new Rpc.Prune("hedges", 7));
+    byte[] bytes = builder.build().encode();
     for (int i = 0; i < 3; i++) {
       bytes[random.nextInt(bytes.length)] = (byte) random.nextInt();
     }
@@ -92,54 +93,55 @@ class RpcTest {
   }
 
   @Test
-  void entries_areTakenUpTo5000OfAKind() throws WireFault {
-    Rpc.Builder say = new Rpc.Builder();
+  void decode_moreThan5000EntriesOfAKind_skipsTheRest() throws WireFault {
+    Rpc.Builder builder = new Rpc.Builder();
     List<MessageId> ids = new ArrayList<>();
     for (int i = 0; i < Rpc.ENTRIES_MAX; i++) {
       ids.add(new MessageId(ALICES_ID, i));
     }
-    say.want.addAll(ids);
-    say.have.add(new Rpc.Have("a", ids));
-    ids.forEach(id -> say.subscriptions.add(new Rpc.Subscribed(true, "" + id.seqno())));
-    ids.forEach(id -> say.messages.add(new byte[1]));
-    ids.forEach(id -> say.graft.add("" + id.seqno()));
-    ids.forEach(id -> say.prune.add(new Rpc.Prune("" + id.seqno(), 1)));
-    byte[] most = say.build().encode();
-    assertThat(Rpc.decode(most).encode()).isEqualTo(most);
-    say.want.add(ids.get(0));
-    say.have.add(new Rpc.Have("b", ids));
-    say.subscriptions.add(new Rpc.Subscribed(true, "one more"));
-    say.messages.add(new byte[1]);
-    say.graft.add("one more");
-    say.prune.add(new Rpc.Prune("one more", 1));
-    assertThat(Rpc.decode(say.build().encode()).encode()).isEqualTo(most);
+    builder.want.addAll(ids);
+    builder.have.add(new Rpc.Have("a", ids));
+    ids.forEach(id -> builder.subscriptions.add(new Rpc.SubscriptionChange(true, "" + id.seqno())));
+    ids.forEach(id -> builder.messages.add(new byte[1]));
+    ids.forEach(id -> builder.graft.add("" + id.seqno()));
+    ids.forEach(id -> builder.prune.add(new Rpc.Prune("" + id.seqno(), 1)));
+    byte[] atLimit = builder.build().encode();
+    assertThat(Rpc.decode(atLimit).encode()).isEqualTo(atLimit);
+    builder.want.add(ids.get(0));
+    builder.have.add(new Rpc.Have("b", ids));
+    builder.subscriptions.add(new Rpc.SubscriptionChange(true, "one more"));
+    builder.messages.add(new byte[1]);
+    builder.graft.add("one more");
+    builder.prune.add(new Rpc.Prune("one more", 1));
+    assertThat(Rpc.decode(builder.build().encode()).encode()).isEqualTo(atLimit);
   }
 
   @Test
-  void topics_haveUpTo1024Bytes() throws WireFault {
-    Rpc.Builder say = new Rpc.Builder();
-    say.graft.add("a".repeat(1_024));
-    say.graft.add("a".repeat(1_025));
-    assertThat(Rpc.decode(say.build().encode()).graft()).containsExactly("a".repeat(1_024));
+  void decode_topicAbove1024Bytes_isSkipped() throws WireFault {
+    Rpc.Builder builder = new Rpc.Builder();
+    builder.graft.add("a".repeat(1_024));
+    builder.graft.add("a".repeat(1_025));
+    assertThat(Rpc.decode(builder.build().encode()).graft()).containsExactly("a".repeat(1_024));
   }
 
   @Property(tries = 100)
-  void rpcAboveAMebibyte_isPassedOver(
-      @ForAll @IntRange(min = 1, max = 400_000) int piece, @ForAll @IntRange(max = 2) int above)
+  void frameDecoder_rpcAboveOneMebibyte_isSkipped(
+      @ForAll @IntRange(min = 1, max = 400_000) int fragmentSize,
+      @ForAll @IntRange(max = 2) int above)
       throws WireFault {
-    Rpc.Builder say = new Rpc.Builder();
-    say.graft.add("hedges");
-    byte[] small = say.build().encode();
-    byte[] large = new byte[RpcFrames.BYTES_MAX - 1 + above];
+    Rpc.Builder builder = new Rpc.Builder();
+    builder.graft.add("hedges");
+    byte[] small = builder.build().encode();
+    byte[] large = new byte[RpcFrameDecoder.BYTES_MAX - 1 + above];
     int body = large.length - 4;
     System.arraycopy(
         new byte[] {0x7a, (byte) (body | 0x80), (byte) (body >> 7 | 0x80)}, 0, large, 0, 3);
     large[3] = (byte) (body >> 14);
     byte[] all = PeerIds.concat(Varint.prefixed(large), Varint.prefixed(small));
-    RpcFrames frames = new RpcFrames();
+    RpcFrameDecoder frames = new RpcFrameDecoder();
     List<Rpc> read = new ArrayList<>();
-    for (int from = 0; from < all.length; from += piece) {
-      int to = Math.min(all.length, from + piece);
+    for (int from = 0; from < all.length; from += fragmentSize) {
+      int to = Math.min(all.length, from + fragmentSize);
       read.addAll(frames.add(ByteBuffer.wrap(Arrays.copyOfRange(all, from, to))));
     }
     assertThat(read).hasSize(above == 2 ? 1 : 2);
@@ -149,7 +151,7 @@ class RpcTest {
   // ---- messages
 
   @Test
-  void ids_inBothForms() throws WireFault {
+  void messageId_fullAndShortForm_roundTrip() throws WireFault {
     MessageId id = new MessageId(ALICES_ID, 0x0102_0304_0506_0708L);
     assertThat(id.encode(false)).hasSize(46).startsWith(ALICES_ID.multihash()).endsWith(7, 8);
     assertThat(id.encode(true)).hasSize(44).startsWith(PeerIds.encodeKey(ALICE.publicKey()));
@@ -160,7 +162,7 @@ class RpcTest {
   }
 
   /** Encodes a message from Alice, with fields that a test can vary before they are signed. */
-  private static byte[] message(int data, int seqno, boolean isSigned, SigningKey named) {
+  private static byte[] message(int data, int seqno, boolean isSigned, SigningKey includedKey) {
     byte[] fields =
         Protobuf.write(
             out ->
@@ -173,11 +175,11 @@ class RpcTest {
     return PeerIds.concat(
         fields,
         Protobuf.write(
-            out -> out.bytes(5, signature).bytes(6, PeerIds.encodeKey(named.publicKey()))));
+            out -> out.bytes(5, signature).bytes(6, PeerIds.encodeKey(includedKey.publicKey()))));
   }
 
   @Test
-  void messageWithItsKey_isAuthentic_andLosesTheKeyOnTheWay() throws WireFault {
+  void messageWithKey_isAuthentic_alsoAfterReencodingWithoutKey() throws WireFault {
     SignedMessage read = SignedMessage.decode(message(9, 8, true, ALICE)).orElseThrow();
     assertThat(read.isAuthentic()).isTrue();
     assertThat(read.topic()).isEqualTo("hedges");
@@ -189,10 +191,10 @@ class RpcTest {
   }
 
   @Test
-  void messageThatNobodyWouldPassOn_isAFault() {
+  void decode_invalidMessage_throwsWireFault() {
     assertThatThrownBy(() -> SignedMessage.decode(message(9, 7, true, ALICE)))
         .hasMessage("gossip: a seqno of 7 bytes");
-    assertThatThrownBy(() -> SignedMessage.decode(message(9, 8, true, Village.key(2))))
+    assertThatThrownBy(() -> SignedMessage.decode(message(9, 8, true, GossipNetwork.key(2))))
         .hasMessage("gossip: the key of a message is not the author's key");
     assertThatThrownBy(() -> SignedMessage.decode(new byte[0]))
         .hasMessage("gossip: a message without from");
@@ -202,10 +204,10 @@ class RpcTest {
    * Other implementations may send longer messages and use other types of key. Neither is a fault.
    */
   @Test
-  void messagesOfOthers_areOfNoUse_ifTooLongOrByAnotherKindOfKey() throws WireFault {
-    int most = Broadcaster.MESSAGE_BYTES_MAX;
-    assertThat(SignedMessage.decode(message(most, 8, true, ALICE))).isPresent();
-    assertThat(SignedMessage.decode(message(most + 1, 8, true, ALICE))).isEmpty();
+  void decode_oversizedMessageOrOtherKeyType_returnsEmpty() throws WireFault {
+    int atLimit = Broadcaster.MESSAGE_BYTES_MAX;
+    assertThat(SignedMessage.decode(message(atLimit, 8, true, ALICE))).isPresent();
+    assertThat(SignedMessage.decode(message(atLimit + 1, 8, true, ALICE))).isEmpty();
     byte[] byRsa =
         Protobuf.write(
             out ->

@@ -28,10 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements the {@link Broadcaster} port with a {@link Router} and one {@link Peering} per
- * neighbour. The router runs on a single serial executor, separate from the threads of the links.
+ * Implements the {@link Broadcaster} port with a {@link GossipRouter} and one {@link
+ * GossipConnection} per neighbour. The router runs on a single serial executor, separate from the
+ * threads of the links.
  */
-public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, AutoCloseable {
+public final class GossipBroadcaster
+    implements Broadcaster, GossipConnection.Owner, GossipRouter.Output, AutoCloseable {
   /**
    * The protocol ids that this node offers and requests, in order of preference. Peers that support
    * version 1.2 also support these versions.
@@ -44,85 +46,87 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
    */
   static final int UNSIGNED_BYTES_MAX = 8 * 1024 * 1024;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Gossip.class);
-  private static final String NAMES_ITSELF_JS = "js-libp2p";
-  private static final long BEAT_NANOS = TimeUnit.MILLISECONDS.toNanos(Router.BEAT_MILLIS);
+  private static final Logger LOG = LoggerFactory.getLogger(GossipBroadcaster.class);
+  private static final String JS_AGENT_PREFIX = "js-libp2p";
+  private static final long HEARTBEAT_NANOS =
+      TimeUnit.MILLISECONDS.toNanos(GossipRouter.HEARTBEAT_MILLIS);
 
   /** Runs a task after a delay. The task never runs if the host is closed. */
   public interface Timer {
-    void later(long millis, Runnable task);
+    void schedule(long millis, Runnable task);
   }
 
   private final Ticker ticker;
   private final Timer timer;
-  private final Router router;
+  private final GossipRouter router;
 
   private final Executor listenerThreads;
-  private final Lane lane;
-  private final Map<Link, Peering> peerings = new ConcurrentHashMap<>();
+  private final Lane executor;
+  private final Map<Link, GossipConnection> connections = new ConcurrentHashMap<>();
   private final AtomicLong unsignedBytes = new AtomicLong();
   private volatile boolean isClosed;
 
   // Accessed only on the serial executor.
-  private final Map<String, Set<Listening>> listening = new HashMap<>();
-  private final Map<Neighbour, Peering> byNeighbour = new HashMap<>();
+  private final Map<String, Set<ListenerQueue>> subscriptions = new HashMap<>();
+  private final Map<Neighbour, GossipConnection> byNeighbour = new HashMap<>();
 
   /**
    * Creates a broadcaster.
    *
-   * @param carriedMax the maximum number of topics whose messages are forwarded without a local
-   *     subscription; 0 unless this node is a relay
+   * @param maxRelayedTopics the maximum number of topics whose messages are forwarded without a
+   *     local subscription; 0 unless this node is a relay
    * @param threads returns an executor for a thread name; the caller remains responsible for
    *     shutting the executors down
    */
-  public Gossip(
+  public GossipBroadcaster(
       SigningKey identity,
-      int carriedMax,
+      int maxRelayedTopics,
       Entropy entropy,
       Ticker ticker,
       Timer timer,
       Function<String, Executor> threads) {
-    this.lane = new Lane(threads.apply("pleach-libp2p-gossip"), e -> LOG.error("gossip failed", e));
+    this.executor =
+        new Lane(threads.apply("pleach-libp2p-gossip"), e -> LOG.error("gossip failed", e));
     this.listenerThreads = threads.apply("pleach-libp2p-topic");
     this.ticker = ticker;
     this.timer = timer;
     byte[] seed = new byte[Long.BYTES];
     entropy.fill(seed);
     long unixNanos = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
-    Random chance = new Random(ByteBuffer.wrap(seed).getLong());
-    this.router = new Router(identity, unixNanos, carriedMax, chance, this);
+    Random random = new Random(ByteBuffer.wrap(seed).getLong());
+    this.router = new GossipRouter(identity, unixNanos, maxRelayedTopics, random, this);
   }
 
   // ---- Broadcaster methods
 
   @Override
   public Subscription subscribe(Topic topic, Listener listener) {
-    return listen(topic, listener, router::subscribe);
+    return addListener(topic, listener, router::subscribe);
   }
 
   @Override
   public Subscription subscribeToHints(Topic topic, Listener listener) {
-    return listen(topic, listener, router::subscribeToHints);
+    return addListener(topic, listener, router::subscribeToHints);
   }
 
-  private Subscription listen(Topic topic, Listener listener, Consumer<String> subscribe) {
-    Listening own = new Listening(listener, listenerThreads);
-    lane.run(() -> add(topic.text(), own, subscribe));
+  private Subscription addListener(Topic topic, Listener listener, Consumer<String> subscribe) {
+    ListenerQueue subscription = new ListenerQueue(listener, listenerThreads);
+    executor.run(() -> add(topic.text(), subscription, subscribe));
     return () -> {
-      own.close();
-      lane.run(() -> remove(topic.text(), own));
+      subscription.close();
+      executor.run(() -> remove(topic.text(), subscription));
     };
   }
 
-  private void add(String topic, Listening own, Consumer<String> subscribe) {
-    listening.computeIfAbsent(topic, name -> new LinkedHashSet<>()).add(own);
+  private void add(String topic, ListenerQueue subscription, Consumer<String> subscribe) {
+    subscriptions.computeIfAbsent(topic, name -> new LinkedHashSet<>()).add(subscription);
     subscribe.accept(topic);
   }
 
-  private void remove(String topic, Listening own) {
-    Set<Listening> left = listening.getOrDefault(topic, Collections.emptySet());
-    if (left.remove(own) && left.isEmpty()) {
-      listening.remove(topic);
+  private void remove(String topic, ListenerQueue subscription) {
+    Set<ListenerQueue> remaining = subscriptions.getOrDefault(topic, Collections.emptySet());
+    if (remaining.remove(subscription) && remaining.isEmpty()) {
+      subscriptions.remove(topic);
       router.unsubscribe(topic);
     }
   }
@@ -139,7 +143,7 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
       return;
     }
     byte[] copy = message.clone();
-    lane.run(
+    executor.run(
         () -> {
           unsignedBytes.addAndGet(-size);
           router.publish(topic.text(), copy);
@@ -150,53 +154,53 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
 
   /** Returns the inbound handler for one of {@link #PROTOCOLS} on a link. */
   public StreamProtocol protocol(String id, Link link) {
-    return new StreamProtocol(id, 1, 0, stream -> peering(link).hear(stream));
+    return new StreamProtocol(id, 1, 0, stream -> connectionFor(link).acceptInboundStream(stream));
   }
 
   /** Handles a peer's identify message, and starts gossip if the peer supports it. */
-  public void identified(Link link, Identify said) {
-    if (!Collections.disjoint(said.protocols(), PROTOCOLS)) {
-      Peering peering = peering(link);
-      if (said.agentVersion().orElse("").startsWith(NAMES_ITSELF_JS)) {
-        lane.run(peering.neighbour()::useShortIds);
+  public void onIdentified(Link link, Identify received) {
+    if (!Collections.disjoint(received.protocols(), PROTOCOLS)) {
+      GossipConnection connection = connectionFor(link);
+      if (received.agentVersion().orElse("").startsWith(JS_AGENT_PREFIX)) {
+        executor.run(connection.neighbour()::useShortIds);
       }
-      peering.speak();
+      connection.openOutboundStream();
     }
   }
 
-  private Peering peering(Link link) {
-    return peerings.computeIfAbsent(
+  private GossipConnection connectionFor(Link link) {
+    return connections.computeIfAbsent(
         link,
         key -> {
-          Peering made = new Peering(link, this);
-          lane.run(
+          GossipConnection created = new GossipConnection(link, this);
+          executor.run(
               () -> {
-                byNeighbour.put(made.neighbour(), made);
-                router.join(made.neighbour());
+                byNeighbour.put(created.neighbour(), created);
+                router.addNeighbour(created.neighbour());
               });
-          return made;
+          return created;
         });
   }
 
   @Override
-  public void heard(Peering from, List<Rpc> said, Runnable then) {
-    lane.run(
+  public void onRpcsReceived(GossipConnection from, List<Rpc> received, Runnable onProcessed) {
+    executor.run(
         () -> {
           try {
-            said.forEach(rpc -> router.receive(from.neighbour(), rpc));
+            received.forEach(rpc -> router.receive(from.neighbour(), rpc));
           } finally {
-            then.run();
+            onProcessed.run();
           }
         });
   }
 
   @Override
-  public void ended(Peering peering) {
-    peerings.remove(peering.link(), peering);
-    lane.run(
+  public void ended(GossipConnection connection) {
+    connections.remove(connection.link(), connection);
+    executor.run(
         () -> {
-          byNeighbour.remove(peering.neighbour());
-          router.leave(peering.neighbour());
+          byNeighbour.remove(connection.neighbour());
+          router.removeNeighbour(connection.neighbour());
         });
   }
 
@@ -204,31 +208,34 @@ public final class Gossip implements Broadcaster, Peering.Owner, Router.Output, 
 
   @Override
   public boolean send(Neighbour to, Rpc rpc) {
-    Peering peering = byNeighbour.get(to);
-    return peering == null || peering.send(rpc);
+    GossipConnection connection = byNeighbour.get(to);
+    return connection == null || connection.send(rpc);
   }
 
   @Override
   public void deliver(PeerId from, String topic, byte[] message) {
-    listening.getOrDefault(topic, Set.of()).forEach(own -> own.offer(from, message));
+    subscriptions
+        .getOrDefault(topic, Set.of())
+        .forEach(subscription -> subscription.offer(from, message));
   }
 
   // ---- heartbeats
 
   /** Starts the heartbeats. */
   public void start() {
-    beatAt(ticker.nanos() + BEAT_NANOS);
+    scheduleHeartbeat(ticker.nanos() + HEARTBEAT_NANOS);
   }
 
-  private void beatAt(long dueNanos) {
+  private void scheduleHeartbeat(long dueNanos) {
     long millis = TimeUnit.NANOSECONDS.toMillis(dueNanos - ticker.nanos());
-    timer.later(
+    timer.schedule(
         Math.max(0, millis),
         () -> {
           if (!isClosed) {
-            lane.run(router::beat);
+            executor.run(router::onHeartbeat);
             // There is one heartbeat per second, but those missed during a pause are skipped.
-            beatAt(Math.max(dueNanos, ticker.nanos() - BEAT_NANOS) + BEAT_NANOS);
+            scheduleHeartbeat(
+                Math.max(dueNanos, ticker.nanos() - HEARTBEAT_NANOS) + HEARTBEAT_NANOS);
           }
         });
   }

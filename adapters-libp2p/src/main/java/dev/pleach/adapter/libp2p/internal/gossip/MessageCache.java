@@ -13,7 +13,7 @@ import java.util.Set;
  * Caches recent gossip messages and their ids. The ids prevent a message from being accepted twice.
  * The messages are retained for a few heartbeats, for neighbours that have missed them.
  */
-final class MessageMemory {
+final class MessageCache {
   /**
    * The maximum number of cached ids, regardless of their age. A message propagates for only a few
    * seconds.
@@ -21,25 +21,25 @@ final class MessageMemory {
   static final int IDS_MAX = 32_768;
 
   /** The number of heartbeats for which a message can be requested. */
-  static final int KEPT_BEATS = 5;
+  static final int CACHED_HEARTBEATS = 5;
 
   /**
    * The number of heartbeats at which a message is offered. A request in response to the last offer
    * still finds the message.
    */
-  static final int OFFERED_BEATS = 3;
+  static final int OFFERED_HEARTBEATS = 3;
 
   /** The maximum total size of the cached messages. The oldest messages are evicted first. */
-  static final int KEPT_BYTES_MAX = 8 * 1024 * 1024;
+  static final int CACHED_BYTES_MAX = 8 * 1024 * 1024;
 
-  private record Kept(MessageId id, String topic, byte[] encoded, long beat) {}
+  private record Entry(MessageId id, String topic, byte[] encoded, long onHeartbeat) {}
 
   private final Set<MessageId> ids = new LinkedHashSet<>();
-  private final Map<MessageId, Kept> kept = new LinkedHashMap<>();
-  private long keptBytes;
-  private long beat;
+  private final Map<MessageId, Entry> entries = new LinkedHashMap<>();
+  private long cachedBytes;
+  private long heartbeat;
 
-  boolean knows(MessageId id) {
+  boolean contains(MessageId id) {
     return ids.contains(id);
   }
 
@@ -51,38 +51,38 @@ final class MessageMemory {
       oldest.next();
       oldest.remove();
     }
-    kept.put(id, new Kept(id, topic, encoded, beat));
-    keptBytes += encoded.length;
-    forgetOldest();
+    entries.put(id, new Entry(id, topic, encoded, heartbeat));
+    cachedBytes += encoded.length;
+    evictOldest();
   }
 
   /** Advances to the next heartbeat and evicts expired messages. */
-  void beat() {
-    beat++;
-    forgetOldest();
+  void onHeartbeat() {
+    heartbeat++;
+    evictOldest();
   }
 
-  private void forgetOldest() {
-    Iterator<Kept> oldest = kept.values().iterator();
+  private void evictOldest() {
+    Iterator<Entry> oldest = entries.values().iterator();
     while (oldest.hasNext()) {
-      Kept next = oldest.next();
-      if (keptBytes <= KEPT_BYTES_MAX && beat - next.beat < KEPT_BEATS) {
+      Entry next = oldest.next();
+      if (cachedBytes <= CACHED_BYTES_MAX && heartbeat - next.onHeartbeat < CACHED_HEARTBEATS) {
         return;
       }
-      keptBytes -= next.encoded.length;
+      cachedBytes -= next.encoded.length;
       oldest.remove();
     }
   }
 
   Optional<byte[]> find(MessageId id) {
-    return Optional.ofNullable(kept.get(id)).map(Kept::encoded);
+    return Optional.ofNullable(entries.get(id)).map(Entry::encoded);
   }
 
   /** Returns the ids of the messages to offer at this heartbeat, by topic. */
   Map<String, List<MessageId>> offers() {
     Map<String, List<MessageId>> offers = new LinkedHashMap<>();
-    for (Kept message : kept.values()) {
-      if (beat - message.beat < OFFERED_BEATS) {
+    for (Entry message : entries.values()) {
+      if (heartbeat - message.onHeartbeat < OFFERED_HEARTBEATS) {
         offers.computeIfAbsent(message.topic, topic -> new ArrayList<>()).add(message.id);
       }
     }

@@ -12,7 +12,7 @@ import java.util.List;
  * skipped without being buffered, because other implementations allow larger RPCs and the following
  * RPCs are still useful.
  */
-final class RpcFrames {
+final class RpcFrameDecoder {
   /** The maximum size of an RPC that is decoded. go-libp2p has the same limit. */
   static final int BYTES_MAX = 1024 * 1024;
 
@@ -20,23 +20,23 @@ final class RpcFrames {
 
   private final ByteQueue body = new ByteQueue();
   private final ByteBuffer prefix = ByteBuffer.allocate(PREFIX_BYTES_MAX);
-  private long left;
-  private boolean isKept;
+  private long remainingBytes;
+  private boolean isBuffered;
 
   /** Adds received bytes and returns the RPCs that are now complete. Empty RPCs are omitted. */
   List<Rpc> add(ByteBuffer bytes) throws WireFault {
-    List<Rpc> whole = new ArrayList<>();
+    List<Rpc> complete = new ArrayList<>();
     while (bytes.hasRemaining()) {
-      if (left == 0) {
+      if (remainingBytes == 0) {
         readPrefix(bytes);
       } else {
         readBody(bytes);
-        if (left == 0 && isKept) {
-          whole.add(Rpc.decode(body.take((int) body.size())));
+        if (remainingBytes == 0 && isBuffered) {
+          complete.add(Rpc.decode(body.take((int) body.size())));
         }
       }
     }
-    return whole;
+    return complete;
   }
 
   private void readPrefix(ByteBuffer bytes) throws WireFault {
@@ -44,17 +44,17 @@ final class RpcFrames {
     long length = Varint.tryRead(prefix.duplicate().flip());
     if (length != Varint.INCOMPLETE) {
       prefix.clear();
-      left = length;
-      isKept = length <= BYTES_MAX;
+      remainingBytes = length;
+      isBuffered = length <= BYTES_MAX;
     }
   }
 
   private void readBody(ByteBuffer bytes) {
-    int size = (int) Math.min(left, bytes.remaining());
-    if (isKept) {
+    int size = (int) Math.min(remainingBytes, bytes.remaining());
+    if (isBuffered) {
       body.add(bytes.slice().limit(size));
     }
     bytes.position(bytes.position() + size);
-    left -= size;
+    remainingBytes -= size;
   }
 }

@@ -12,37 +12,37 @@ import org.slf4j.LoggerFactory;
  * Queues messages for one listener, and delivers them one at a time on a thread other than the
  * router's thread.
  */
-final class Listening {
+final class ListenerQueue {
   /**
    * The maximum total size of the messages queued for a slow listener. Further messages are dropped
    * for that listener.
    */
-  static final int WAITING_BYTES_MAX = 4 * 1024 * 1024;
+  static final int QUEUED_BYTES_MAX = 4 * 1024 * 1024;
 
   /** The memory overhead of one queued message, in addition to its own bytes. */
   static final int ENTRY_BYTES = 256;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Listening.class);
+  private static final Logger LOG = LoggerFactory.getLogger(ListenerQueue.class);
 
   private final Broadcaster.Listener listener;
-  private final Lane lane;
-  private final AtomicLong waitingBytes = new AtomicLong();
+  private final Lane executor;
+  private final AtomicLong queuedBytes = new AtomicLong();
   private volatile boolean closed;
 
-  Listening(Broadcaster.Listener listener, Executor threads) {
+  ListenerQueue(Broadcaster.Listener listener, Executor threads) {
     this.listener = listener;
-    this.lane = new Lane(threads, e -> LOG.error("a listener of a topic failed", e));
+    this.executor = new Lane(threads, e -> LOG.error("a listener of a topic failed", e));
   }
 
   void offer(PeerId from, byte[] message) {
     int size = message.length + ENTRY_BYTES;
-    if (waitingBytes.addAndGet(size) > WAITING_BYTES_MAX) {
-      waitingBytes.addAndGet(-size);
+    if (queuedBytes.addAndGet(size) > QUEUED_BYTES_MAX) {
+      queuedBytes.addAndGet(-size);
       return;
     }
-    lane.run(
+    executor.run(
         () -> {
-          waitingBytes.addAndGet(-size);
+          queuedBytes.addAndGet(-size);
           if (!closed) {
             listener.message(from, message.clone());
           }

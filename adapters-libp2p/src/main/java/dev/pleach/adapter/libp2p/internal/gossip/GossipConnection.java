@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>{@link #send} may be called from any thread. All other methods must be called on the thread of
  * the link.
  */
-final class Peering {
+final class GossipConnection {
   /** The number of unsent bytes above which messages are dropped. */
   static final int UNSENT_BYTES_HIGH = 4 * 1024 * 1024;
 
@@ -33,9 +33,9 @@ final class Peering {
   /** Receives the events of a gossip connection, on the thread of its link. */
   interface Owner {
     /** Handles RPCs from the peer. The owner must run the task after it has processed the RPCs. */
-    void heard(Peering from, List<Rpc> said, Runnable then);
+    void onRpcsReceived(GossipConnection from, List<Rpc> rpcs, Runnable onProcessed);
 
-    void ended(Peering peering);
+    void ended(GossipConnection connection);
   }
 
   private final Link link;
@@ -43,11 +43,11 @@ final class Peering {
   private final Neighbour neighbour;
   private final Queue<byte[]> unsent = new ConcurrentLinkedQueue<>();
   private final AtomicLong unsentBytes = new AtomicLong();
-  private boolean isAsked;
-  private Optional<Speaker> speaker = Optional.empty();
+  private boolean isStreamRequested;
+  private Optional<RpcWriter> writer = Optional.empty();
   private boolean hasEnded;
 
-  Peering(Link link, Owner owner) {
+  GossipConnection(Link link, Owner owner) {
     this.link = link;
     this.owner = owner;
     this.neighbour = new Neighbour(link.remote(), link.isDialer());
@@ -62,18 +62,18 @@ final class Peering {
   }
 
   /** Opens the outbound stream, unless it has been requested already. */
-  void speak() {
-    if (!isAsked) {
-      isAsked = true;
-      if (!link.open(Gossip.PROTOCOLS, false, Speaker::new)) {
+  void openOutboundStream() {
+    if (!isStreamRequested) {
+      isStreamRequested = true;
+      if (!link.open(GossipBroadcaster.PROTOCOLS, false, RpcWriter::new)) {
         end();
       }
     }
   }
 
   /** Returns the handler for the stream that the peer has opened. */
-  StreamHandler hear(WireStream stream) {
-    return new Hearer(stream);
+  StreamHandler acceptInboundStream(WireStream stream) {
+    return new RpcReader(stream);
   }
 
   /**
@@ -92,35 +92,35 @@ final class Peering {
     }
     unsentBytes.addAndGet(bytes.length);
     unsent.add(bytes);
-    link.execute(() -> speaker.ifPresent(Speaker::sendOn));
+    link.execute(() -> writer.ifPresent(RpcWriter::sendQueued));
     return true;
   }
 
   private void end() {
     if (!hasEnded) {
       hasEnded = true;
-      speaker.ifPresent(open -> open.stream.reset());
+      writer.ifPresent(open -> open.stream.reset());
       unsent.clear();
       owner.ended(this);
     }
   }
 
   /** Writes the queued RPCs to the outbound stream. */
-  private final class Speaker implements StreamHandler {
+  private final class RpcWriter implements StreamHandler {
     private final WireStream stream;
     private boolean isWritable = true;
 
-    Speaker(WireStream stream) {
+    RpcWriter(WireStream stream) {
       this.stream = stream;
     }
 
     @Override
     public void opened() {
-      speaker = Optional.of(this);
-      sendOn();
+      writer = Optional.of(this);
+      sendQueued();
     }
 
-    void sendOn() {
+    void sendQueued() {
       byte[] next = isWritable ? unsent.poll() : null;
       while (next != null) {
         unsentBytes.addAndGet(-next.length);
@@ -132,7 +132,7 @@ final class Peering {
     @Override
     public void writable() {
       isWritable = true;
-      sendOn();
+      sendQueued();
     }
 
     @Override
@@ -157,17 +157,17 @@ final class Peering {
   }
 
   /** Reads RPCs from the inbound stream. */
-  private final class Hearer implements StreamHandler {
+  private final class RpcReader implements StreamHandler {
     private final WireStream stream;
-    private final RpcFrames frames = new RpcFrames();
+    private final RpcFrameDecoder frames = new RpcFrameDecoder();
 
-    Hearer(WireStream stream) {
+    RpcReader(WireStream stream) {
       this.stream = stream;
     }
 
     @Override
     public void opened() {
-      speak();
+      openOutboundStream();
     }
 
     /**
@@ -177,11 +177,12 @@ final class Peering {
     @Override
     public void data(ByteBuffer bytes) throws WireFault {
       int size = bytes.remaining();
-      List<Rpc> said = frames.add(bytes);
-      if (said.isEmpty()) {
+      List<Rpc> rpcs = frames.add(bytes);
+      if (rpcs.isEmpty()) {
         stream.consumed(size);
       } else {
-        owner.heard(Peering.this, said, () -> link.execute(() -> stream.consumed(size)));
+        owner.onRpcsReceived(
+            GossipConnection.this, rpcs, () -> link.execute(() -> stream.consumed(size)));
       }
     }
 
