@@ -46,7 +46,8 @@ public final class Libp2pTransports {
     Optional<Mdns> mdns =
         options.mdns() && Mdns.isOfUse(options.listen())
             ? Optional.of(
-                Mdns.create(new PeerId(identity.publicKey()), host::listeningHere, entropy, ticker))
+                Mdns.create(
+                    new PeerId(identity.publicKey()), host::localListenAddresses, entropy, ticker))
             : Optional.empty();
     return new Libp2pTransport(host, options, mdns);
   }

@@ -61,7 +61,7 @@ class AnnounceTest {
         TestNode bob = TestNode.started(2)) {
       assertThat(alice.transport.listenAddresses())
           .containsExactly(new PeerAddress(PUBLIC + "/p2p/" + alice.id()));
-      Multiaddr socket = alice.host.listeningHere().get(0);
+      Multiaddr socket = alice.host.localListenAddresses().get(0);
       assertThat(TestNode.get(bob.transport.dial(new PeerAddress(socket.toString()))))
           .isEqualTo(alice.id());
       await().until(() -> bob.host.identified(alice.id()).isPresent());

@@ -311,10 +311,10 @@ class BadInputTest {
     mallory.host.start(
         new Switch.Listener() {
           @Override
-          public void linked(Link link) {}
+          public void onLinkOpened(Link link) {}
 
           @Override
-          public void unlinked(Link link, String reason) {}
+          public void onLinkClosed(Link link, String reason) {}
         });
     return mallory;
   }

@@ -119,7 +119,7 @@ class GossipTest {
       alice.dial(bob);
       StreamRecorder stopped = new StreamRecorder();
       stopped.consumes = false;
-      stalledPeer.host.answer(
+      stalledPeer.host.registerProtocol(
           link ->
               new dev.pleach.adapter.libp2p.internal.stream.StreamProtocol(
                   GossipBroadcaster.PROTOCOLS.get(0), 1, 0, stopped::silent));
@@ -163,10 +163,10 @@ class GossipTest {
     node.host.start(
         new Switch.Listener() {
           @Override
-          public void linked(Link link) {}
+          public void onLinkOpened(Link link) {}
 
           @Override
-          public void unlinked(Link link, String reason) {}
+          public void onLinkClosed(Link link, String reason) {}
         });
     return node;
   }

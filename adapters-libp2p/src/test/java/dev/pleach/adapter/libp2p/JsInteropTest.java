@@ -42,7 +42,7 @@ class JsInteropTest {
   void start() throws Exception {
     js = JsPeer.start();
     ours = TestNode.started(1);
-    ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
+    ours.host.registerProtocol(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
   }
 
   @AfterEach
@@ -227,7 +227,7 @@ class JsInteropTest {
   void t2_weStopReading_jsIsLimitedByTheWindow() throws Exception {
     StreamRecorder stalled = new StreamRecorder();
     stalled.consumes = false;
-    ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, stalled::silent));
+    ours.host.registerProtocol(link -> new StreamProtocol(Echo.ID, 64, 0, stalled::silent));
     dialOurs();
     CompletableFuture<Map<String, Object>> echo =
         js.runAsync("echo", "peer", quotedOwnId(), "size", "" + BULK, "piece", "65536");

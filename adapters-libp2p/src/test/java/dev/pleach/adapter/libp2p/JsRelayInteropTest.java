@@ -55,7 +55,7 @@ class JsRelayInteropTest {
     try (TestNode relay = TestNode.started(1, DEFAULTS.asRelay());
         TestNode ours = TestNode.listening(2, DEFAULTS, relay.address().text() + CIRCUIT);
         JsPeer js = JsPeer.start()) {
-      ours.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
+      ours.host.registerProtocol(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
       await().until(ours.host::isReserved);
       assertThat(js.run("dial", "addr", JsPeer.quoted(ours.address())))
           .containsEntry("peer", ours.id().toString());

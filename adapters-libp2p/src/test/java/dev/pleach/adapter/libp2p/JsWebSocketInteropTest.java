@@ -36,7 +36,7 @@ class JsWebSocketInteropTest {
 
   private static TestNode startNode() {
     TestNode node = TestNode.listening(1, Libp2pOptions.defaults(), LISTEN);
-    node.host.answer(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
+    node.host.registerProtocol(link -> new StreamProtocol(Echo.ID, 64, 0, Echo::new));
     return node;
   }
 

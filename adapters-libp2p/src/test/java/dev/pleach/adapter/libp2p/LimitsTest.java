@@ -58,8 +58,8 @@ class LimitsTest {
     LinkTable<String> table = new LinkTable<>(peer(0), 2, 10);
     table.admit(peer(1), "one", true, false, 0);
     table.admit(peer(2), "two", true, false, 0);
-    assertThat(table.admit(peer(3), "three", false, false, 0).stays()).isFalse();
-    assertThat(table.admit(peer(4), "ours", true, false, 0).stays()).isTrue();
+    assertThat(table.admit(peer(3), "three", false, false, 0).isAccepted()).isFalse();
+    assertThat(table.admit(peer(4), "ours", true, false, 0).isAccepted()).isTrue();
     table.remove(peer(4), "ours");
     table.remove(peer(1), "another");
     assertThat(table.get(peer(1))).contains("one");
@@ -98,9 +98,9 @@ class LimitsTest {
       LinkTable<String> table = new LinkTable<>(peer(0), 9, 10);
       table.admit(peer(1), "relayed", weDialled, true, 0);
       assertThat(table.admit(peer(1), "direct", !weDialled, false, 0))
-          .isEqualTo(new LinkTable.Verdict<>(true, Optional.of("relayed")));
+          .isEqualTo(new LinkTable.Admission<>(true, Optional.of("relayed")));
       assertThat(table.admit(peer(1), "relayed again", weDialled, true, 0))
-          .isEqualTo(new LinkTable.Verdict<>(false, Optional.of("direct")));
+          .isEqualTo(new LinkTable.Admission<>(false, Optional.of("direct")));
     }
   }
 
@@ -113,9 +113,9 @@ class LimitsTest {
     for (boolean weDialled : new boolean[] {true, false}) {
       LinkTable<String> table = new LinkTable<>(peer(0), 9, 10);
       table.admit(peer(1), "direct", weDialled, false, 0);
-      assertThat(table.admit(peer(1), "relayed", false, true, 10).stays()).isFalse();
+      assertThat(table.admit(peer(1), "relayed", false, true, 10).isAccepted()).isFalse();
       assertThat(table.admit(peer(1), "relayed", false, true, 11))
-          .isEqualTo(new LinkTable.Verdict<>(true, Optional.of("direct")));
+          .isEqualTo(new LinkTable.Admission<>(true, Optional.of("direct")));
     }
   }
 
@@ -124,10 +124,10 @@ class LimitsTest {
     LinkTable<String> table = new LinkTable<>(peer(0), 9, 10);
     table.admit(peer(1), "old", false, false, 0);
     assertThat(table.admit(peer(1), "new", false, false, 0))
-        .isEqualTo(new LinkTable.Verdict<>(true, Optional.of("old")));
+        .isEqualTo(new LinkTable.Admission<>(true, Optional.of("old")));
     table.admit(peer(2), "old", true, false, 0);
     assertThat(table.admit(peer(2), "new", true, false, 0))
-        .isEqualTo(new LinkTable.Verdict<>(false, Optional.of("old")));
+        .isEqualTo(new LinkTable.Admission<>(false, Optional.of("old")));
   }
 
   private static PeerId peer(int seed) {

@@ -32,8 +32,8 @@ final class LoopbackBenchmark {
   public static void main(String[] arguments) throws Exception {
     try (TestNode alice = new TestNode(1, Libp2pOptions.defaults());
         TestNode bob = TestNode.started(2)) {
-      bob.host.answer(link -> new StreamProtocol(Echo.ID, 9, 0, Echo::new));
-      bob.host.answer(link -> new StreamProtocol(SINK, 9, 0, Sink::new));
+      bob.host.registerProtocol(link -> new StreamProtocol(Echo.ID, 9, 0, Echo::new));
+      bob.host.registerProtocol(link -> new StreamProtocol(SINK, 9, 0, Sink::new));
       alice.transport.start(alice);
       TestNode.RecordedConnection toBob = alice.dial(bob);
       TestNode.RecordedConnection atBob = TestNode.await(bob.connected);

@@ -38,10 +38,10 @@ final class Stranger {
       host.start(
           new Switch.Listener() {
             @Override
-            public void linked(Link link) {}
+            public void onLinkOpened(Link link) {}
 
             @Override
-            public void unlinked(Link link, String reason) {}
+            public void onLinkClosed(Link link, String reason) {}
           });
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         String[] words = line.split(" ");

@@ -56,7 +56,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    */
   private final Executor dialThreads;
 
-  private final Hints hints;
+  private final AddressHintFilter hintFilter;
 
   private final AtomicReference<@Nullable TransportListener> listener = new AtomicReference<>();
   private final Map<Link, SyncConnection> byLink = new ConcurrentHashMap<>();
@@ -66,7 +66,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    * For each peer, completes when the listener has been notified that the latest connection closed.
    * The next connection is reported only after that.
    */
-  private final Map<PeerId, CompletableFuture<Void>> ends = new ConcurrentHashMap<>();
+  private final Map<PeerId, CompletableFuture<Void>> closeNotifications = new ConcurrentHashMap<>();
 
   private final Map<PeerId, Set<CompletableFuture<PeerId>>> waiters = new ConcurrentHashMap<>();
 
@@ -94,12 +94,13 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
       Switch host, Libp2pOptions options, Optional<Mdns> mdns, Optional<Executor> shared) {
     Function<String, Executor> threads = name -> shared.orElseGet(() -> ownThreads(name));
     this.dialThreads = threads.apply("pleach-libp2p-dial");
-    this.hints = new Hints(InetAddress::getAllByName, threads.apply("pleach-libp2p-hint"));
+    this.hintFilter =
+        new AddressHintFilter(InetAddress::getAllByName, threads.apply("pleach-libp2p-hint"));
     this.host = host;
     this.options = options;
-    this.gossip = options.gossip() ? Optional.of(host.gossip(threads)) : Optional.empty();
+    this.gossip = options.gossip() ? Optional.of(host.createGossip(threads)) : Optional.empty();
     this.mdns = mdns;
-    host.answerDialers(
+    host.registerProtocolOnInboundLinks(
         link ->
             new StreamProtocol(
                 SyncStream.ID, 1, 0, stream -> new SyncStream(stream, receiver(link))));
@@ -113,11 +114,11 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   private SyncStream.Receiver receiver(Link link) {
     SyncConnection connection = byLink.get(link);
-    return connection == null ? new Nobody(link) : connection;
+    return connection == null ? new RejectingReceiver(link) : connection;
   }
 
   /** Rejects a sync stream whose connection has just closed. */
-  private record Nobody(Link link) implements SyncStream.Receiver {
+  private record RejectingReceiver(Link link) implements SyncStream.Receiver {
     @Override
     public void opened(SyncStream stream) {
       link.fail(new WireFault(WireFault.Kind.CLOSED, "the connection is closed"));
@@ -144,8 +145,8 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   }
 
   @Override
-  public void start(TransportListener heard) {
-    if (!listener.compareAndSet(null, heard)) {
+  public void start(TransportListener transportListener) {
+    if (!listener.compareAndSet(null, transportListener)) {
       throw new IllegalStateException("the transport of " + self() + " has already been started");
     }
     host.start(this);
@@ -171,19 +172,19 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   }
 
   private Optional<Multiaddr> dialable(PeerAddress address) {
-    return parse(address).filter(Libp2pTransport::leadsToAPeer).filter(host::canDial);
+    return parse(address).filter(Libp2pTransport::isPeerAddress).filter(host::canDial);
   }
 
   @Override
   public boolean canFollow(PeerAddress hint) {
-    return dialable(hint).filter(this::mayFollow).isPresent();
+    return dialable(hint).filter(this::mayDialHint).isPresent();
   }
 
   /**
    * Returns whether an address hint may be dialled. An address at a relay to which this node is
    * already connected is always allowed.
    */
-  private boolean mayFollow(Multiaddr address) {
+  private boolean mayDialHint(Multiaddr address) {
     Multiaddr first = address.relay().orElse(address);
     boolean isAtOurRelay =
         address.relay().isPresent()
@@ -194,23 +195,27 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                 .flatMap(host::link)
                 .isPresent();
     return isAtOurRelay
-        || first.tcpTarget().filter(hints::mayFollow).filter(this::isAsFarAsWeAre).isPresent();
+        || first
+            .tcpTarget()
+            .filter(hintFilter::mayDial)
+            .filter(this::isAsFarAsAnnouncedAddresses)
+            .isPresent();
   }
 
   /**
    * Compares the target with the announced addresses. Behind a proxy all peers appear to be on this
    * machine, so the announced addresses are a better reference.
    */
-  private boolean isAsFarAsWeAre(TcpTarget target) {
+  private boolean isAsFarAsAnnouncedAddresses(TcpTarget target) {
     return options.announce().stream()
         .flatMap(own -> parse(own).flatMap(Multiaddr::tcpTarget).stream())
-        .allMatch(own -> hints.isAsFarAs(target, own));
+        .allMatch(own -> hintFilter.isAsFarAs(target, own));
   }
 
   /** Returns whether the transport can dial the address or listen on it. */
   public static boolean hasForm(PeerAddress address) {
     return parse(address)
-        .filter(parsed -> leadsToAPeer(parsed) || parsed.relay().isPresent())
+        .filter(parsed -> isPeerAddress(parsed) || parsed.relay().isPresent())
         .isPresent();
   }
 
@@ -222,43 +227,43 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     }
   }
 
-  private static boolean leadsToAPeer(Multiaddr address) {
+  private static boolean isPeerAddress(Multiaddr address) {
     boolean isCircuit = address.relay().isPresent() && address.peerMultihash().isPresent();
-    return (isCircuit || address.tcpTarget().isPresent()) && canMeet(address);
+    return (isCircuit || address.tcpTarget().isPresent()) && hasSupportedKeyType(address);
   }
 
   /**
    * Returns whether the peer id, if present, contains an Ed25519 key, the only supported type. An
    * address without a peer id accepts any peer that responds.
    */
-  private static boolean canMeet(Multiaddr address) {
+  private static boolean hasSupportedKeyType(Multiaddr address) {
     return address.peerMultihash().map(id -> PeerIds.keyOf(id).isPresent()).orElse(true);
   }
 
   @Override
   public CompletionStage<PeerId> dial(PeerAddress address) {
     CompletableFuture<PeerId> result = new CompletableFuture<>();
-    CompletableFuture<PeerId> named = new CompletableFuture<>();
-    Lane lane = new Lane(dialThreads, e -> LOG.error("a dial of {} failed", address, e));
+    CompletableFuture<PeerId> callerResult = new CompletableFuture<>();
+    Lane executor = new Lane(dialThreads, e -> LOG.error("a dial of {} failed", address, e));
     var unused =
         result.whenComplete(
             (peer, e) ->
-                lane.run(
+                executor.run(
                     () -> {
                       if (peer != null) {
-                        named.complete(peer);
+                        callerResult.complete(peer);
                       } else {
-                        named.completeExceptionally(
+                        callerResult.completeExceptionally(
                             new TransportException(
                                 "cannot dial " + address + ": " + e.getMessage()));
                       }
                     }));
     try {
-      begin(dialTarget(address), result);
+      startDial(dialTarget(address), result);
     } catch (TransportException e) {
       result.completeExceptionally(e);
     }
-    return named;
+    return callerResult;
   }
 
   private Multiaddr dialTarget(PeerAddress address) {
@@ -271,7 +276,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     } catch (WireFault e) {
       throw new TransportException(e.text());
     }
-    if (!leadsToAPeer(target)) {
+    if (!isPeerAddress(target)) {
       throw new TransportException(
           "the address must be /ip…|dns…/tcp/…, optionally with /ws, /wss or"
               + " /p2p-circuit, and the peer must have an Ed25519 key");
@@ -279,7 +284,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     return target;
   }
 
-  private void begin(Multiaddr target, CompletableFuture<PeerId> result) {
+  private void startDial(Multiaddr target, CompletableFuture<PeerId> result) {
     Optional<PeerId> expected = target.peerMultihash().flatMap(PeerIds::keyOf).map(PeerId::new);
     if (expected.isPresent() && expected.get().equals(self())) {
       throw new TransportException("the address belongs to this node");
@@ -292,7 +297,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                 new TransportException("the dial took longer than " + millis + " ms")));
     Optional<Link> known = expected.flatMap(host::link);
     if (known.isPresent()) {
-      follow(known.get(), result);
+      completeWhenOpen(known.get(), result);
       return;
     }
     var unused =
@@ -303,28 +308,28 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                     boolean isWrapped = e instanceof CompletionException && e.getCause() != null;
                     result.completeExceptionally(isWrapped ? e.getCause() : e);
                   } else {
-                    follow(link, result);
+                    completeWhenOpen(link, result);
                   }
                 });
   }
 
-  private void follow(Link link, CompletableFuture<PeerId> result) {
+  private void completeWhenOpen(Link link, CompletableFuture<PeerId> result) {
     SyncConnection connection = byLink.get(link);
     if (connection == null && isForRelaying(link)) {
       link.execute(
           () -> {
-            SyncConnection meanwhile = byLink.get(link);
-            follow(meanwhile == null ? openSync(link) : meanwhile, result);
+            SyncConnection current = byLink.get(link);
+            completeWhenOpen(current == null ? openSync(link) : current, result);
           });
     } else if (connection == null) {
       // The link has already closed, or was just authenticated on another thread and has not been
       // reported yet.
-      awaitTheOther(
+      awaitInboundConnection(
           link.remote(),
           result,
           new TransportException(link.name() + ": the connection is closed"));
     } else {
-      follow(connection, result);
+      completeWhenOpen(connection, result);
     }
   }
 
@@ -332,7 +337,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    * Completes the result when the connection opens, or when the connection that replaced it during
    * opening does.
    */
-  private void follow(SyncConnection connection, CompletableFuture<PeerId> result) {
+  private void completeWhenOpen(SyncConnection connection, CompletableFuture<PeerId> result) {
     var unused =
         connection
             .opened()
@@ -346,9 +351,9 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
                       e == null ? new TransportException("the connection is closed") : e;
                   Optional<Link> current = host.link(connection.remote());
                   if (current.isPresent() && !current.get().equals(connection.link())) {
-                    follow(current.get(), result);
+                    completeWhenOpen(current.get(), result);
                   } else {
-                    awaitTheOther(connection.remote(), result, failure);
+                    awaitInboundConnection(connection.remote(), result, failure);
                   }
                 });
   }
@@ -358,7 +363,8 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    * same time, the peer may close the outbound connection before the surviving inbound connection
    * arrives.
    */
-  private void awaitTheOther(PeerId peer, CompletableFuture<PeerId> result, Throwable failure) {
+  private void awaitInboundConnection(
+      PeerId peer, CompletableFuture<PeerId> result, Throwable failure) {
     waiters.compute(
         peer,
         (id, old) -> {
@@ -366,9 +372,9 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
           all.add(result);
           return all;
         });
-    SyncConnection come = byPeer.get(peer);
-    if (come != null) {
-      tellWaiters(come);
+    SyncConnection existing = byPeer.get(peer);
+    if (existing != null) {
+      notifyWaiters(existing);
     }
     host.later(
         options.limit(Limit.SIMULTANEOUS_DIAL_MILLIS_MAX),
@@ -379,7 +385,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
         });
   }
 
-  private void tellWaiters(SyncConnection connection) {
+  private void notifyWaiters(SyncConnection connection) {
     var unused =
         connection
             .opened()
@@ -395,7 +401,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   // ---- links
 
   @Override
-  public void linked(Link link) {
+  public void onLinkOpened(Link link) {
     if (!isForRelaying(link)) {
       openSync(link);
     }
@@ -414,12 +420,12 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   private SyncConnection openSync(Link link) {
     SyncConnection connection = new SyncConnection(link, this, options);
     if (byLink.put(link, connection) == null) {
-      hints.linked(link.socketAddress());
+      hintFilter.onConnected(link.socketAddress());
     }
     if (link.isDialer()) {
-      boolean asked =
+      boolean isOpened =
           link.open(List.of(SyncStream.ID), false, stream -> new SyncStream(stream, connection));
-      if (!asked) {
+      if (!isOpened) {
         connection.ended("the connection is closed");
       }
     }
@@ -428,14 +434,14 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   @Override
   public void networkChanged() {
-    TransportListener heard = listener.get();
-    if (heard != null) {
-      heard.networkChanged();
+    TransportListener transportListener = listener.get();
+    if (transportListener != null) {
+      transportListener.networkChanged();
     }
   }
 
   @Override
-  public void unlinked(Link link, String reason) {
+  public void onLinkClosed(Link link, String reason) {
     SyncConnection connection = byLink.get(link);
     if (connection != null) {
       connection.finish(reason);
@@ -444,14 +450,14 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   @Override
   public void opened(SyncConnection connection) {
-    TransportListener heard = listener.get();
-    if (heard == null) {
+    TransportListener transportListener = listener.get();
+    if (transportListener == null) {
       throw new IllegalStateException("a connection was opened before the transport was started");
     }
     PeerId peer = connection.remote();
     CompletableFuture<Void> end = new CompletableFuture<>();
     Optional<SyncConnection> old;
-    Optional<CompletableFuture<Void>> endBefore;
+    Optional<CompletableFuture<Void>> previousEnd;
     synchronized (byPeer) {
       // Of two competing connections, the one being closed may open its stream last. It must not
       // replace the other one.
@@ -460,28 +466,29 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
         return;
       }
       old = Optional.ofNullable(byPeer.put(peer, connection));
-      endBefore = Optional.ofNullable(ends.put(peer, end));
+      previousEnd = Optional.ofNullable(closeNotifications.put(peer, end));
     }
     old.ifPresent(other -> other.close("a newer connection to this peer stays"));
-    Runnable over =
+    Runnable onClosed =
         () -> {
-          ends.remove(peer, end);
+          closeNotifications.remove(peer, end);
           end.complete(null);
         };
-    if (endBefore.isEmpty()) {
-      connection.report(heard, over); // Report now, so nothing is lost if it closes immediately.
+    if (previousEnd.isEmpty()) {
+      connection.report(
+          transportListener, onClosed); // Report now, so nothing is lost if it closes immediately.
     } else {
-      Runnable report = () -> connection.report(heard, over);
-      var unused = endBefore.get().thenRun(() -> connection.link().execute(report));
+      Runnable report = () -> connection.report(transportListener, onClosed);
+      var unused = previousEnd.get().thenRun(() -> connection.link().execute(report));
     }
-    tellWaiters(connection);
+    notifyWaiters(connection);
   }
 
   @Override
   public void ending(SyncConnection connection) {
-    host.retire(connection.link());
+    host.removeFromTable(connection.link());
     if (byLink.remove(connection.link(), connection)) {
-      hints.unlinked(connection.link().socketAddress());
+      hintFilter.onDisconnected(connection.link().socketAddress());
     }
     byPeer.remove(connection.remote(), connection);
   }

@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param <L> the type of the connections
  */
 public final class LinkTable<L> {
-  private record Entry<L>(L link, boolean weDialled, boolean relayed, long sinceMillis) {}
+  private record Entry<L>(L link, boolean isOutbound, boolean relayed, long sinceMillis) {}
 
   private final PeerId self;
   private final int max;
@@ -47,36 +47,36 @@ public final class LinkTable<L> {
   /**
    * The decision about a connection whose peer has been authenticated.
    *
-   * @param stays whether the connection is accepted
+   * @param isAccepted whether the connection is accepted
    * @param other the other connection to the same peer. It must be closed if the new connection is
    *     accepted, and it survives otherwise. Empty if the new connection is rejected because the
    *     table is full.
    */
-  public record Verdict<L>(boolean stays, Optional<L> other) {}
+  public record Admission<L>(boolean isAccepted, Optional<L> other) {}
 
   /** Decides whether to accept a new connection, and stores the connection if it is accepted. */
-  public synchronized Verdict<L> admit(
-      PeerId peer, L link, boolean weDialled, boolean relayed, long nowMillis) {
+  public synchronized Admission<L> admit(
+      PeerId peer, L link, boolean isOutbound, boolean relayed, long nowMillis) {
     Entry<L> old = links.get(peer);
-    if (old == null && !weDialled && links.size() >= max) {
-      return new Verdict<>(false, Optional.empty());
+    if (old == null && !isOutbound && links.size() >= max) {
+      return new Admission<>(false, Optional.empty());
     }
     boolean isLost =
-        old != null && !weDialled && nowMillis - old.sinceMillis > simultaneousMillisMax;
-    boolean stays =
+        old != null && !isOutbound && nowMillis - old.sinceMillis > simultaneousMillisMax;
+    boolean isAccepted =
         old == null
             || isLost
-            || (old.relayed == relayed ? replaces(peer, old.weDialled, weDialled) : old.relayed);
-    if (old != null && !stays) {
-      return new Verdict<>(false, Optional.of(old.link));
+            || (old.relayed == relayed ? replaces(peer, old.isOutbound, isOutbound) : old.relayed);
+    if (old != null && !isAccepted) {
+      return new Admission<>(false, Optional.of(old.link));
     }
-    links.put(peer, new Entry<>(link, weDialled, relayed, nowMillis));
-    return new Verdict<>(true, Optional.ofNullable(old).map(Entry::link));
+    links.put(peer, new Entry<>(link, isOutbound, relayed, nowMillis));
+    return new Admission<>(true, Optional.ofNullable(old).map(Entry::link));
   }
 
-  private boolean replaces(PeerId peer, boolean oldIsOurs, boolean newIsOurs) {
+  private boolean replaces(PeerId peer, boolean oldIsOutbound, boolean newIsOutbound) {
     boolean weAreSmaller = self.compareTo(peer) < 0;
-    return oldIsOurs == newIsOurs ? !newIsOurs : newIsOurs == weAreSmaller;
+    return oldIsOutbound == newIsOutbound ? !newIsOutbound : newIsOutbound == weAreSmaller;
   }
 
   /** Removes a connection if it is still the current connection to its peer. */

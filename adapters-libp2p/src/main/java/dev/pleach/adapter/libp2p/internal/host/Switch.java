@@ -62,7 +62,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private static final int SECRET_BYTES = 64;
 
   /** The maximum number of addresses that a relay sends to a peer that makes a reservation. */
-  private static final int ADDRESSES_TOLD_MAX = 16;
+  private static final int RELAY_ADDRESSES_MAX = 16;
 
   /** Receives link events, on the event loops of the links. */
   public interface Listener {
@@ -70,10 +70,10 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
      * Reports that the peer is authenticated and that the link is the current link to the peer.
      * Streams can now be opened.
      */
-    void linked(Link link);
+    void onLinkOpened(Link link);
 
     /** Reports that a previously reported link has closed. */
-    void unlinked(Link link, String reason);
+    void onLinkClosed(Link link, String reason);
 
     /** Reports that the device has moved to another network. */
     default void networkChanged() {}
@@ -86,7 +86,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private final Ticker ticker;
   private final FaultLog faultLog;
   private final Sockets sockets;
-  private final Capacity capacity;
+  private final ConnectionLimits limits;
   private final PendingLinks<Link> pending;
   private final LinkTable<Link> table;
   private final List<Function<Link, Optional<StreamProtocol>>> protocols =
@@ -97,21 +97,21 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private final AtomicLong streamsFailed = new AtomicLong();
   private final List<Multiaddr> announced;
   private final RelayClient relays;
-  private final DirectLinks directLinks;
-  private final PublicAddresses publicAddresses;
-  private volatile Listener listener = NOBODY;
-  private volatile BiConsumer<Link, Identify> whenIdentified = (link, said) -> {};
-  private final NetworkWatch networks;
-  private volatile List<Multiaddr> listenedAtRelays = List.of();
+  private final DirectLinkUpgrader upgrader;
+  private final PublicAddressDiscovery publicAddresses;
+  private volatile Listener listener = NO_OP_LISTENER;
+  private volatile BiConsumer<Link, Identify> identifyListener = (link, identify) -> {};
+  private final NetworkMonitor networkMonitor;
+  private volatile List<Multiaddr> relayAddresses = List.of();
   private volatile boolean closed;
 
-  private static final Listener NOBODY =
+  private static final Listener NO_OP_LISTENER =
       new Listener() {
         @Override
-        public void linked(Link link) {}
+        public void onLinkOpened(Link link) {}
 
         @Override
-        public void unlinked(Link link, String reason) {}
+        public void onLinkClosed(Link link, String reason) {}
       };
 
   public Switch(
@@ -137,8 +137,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       Ticker ticker,
       Consumer<String> faults,
       Names names,
-      Predicate<InetAddress> reach) {
-    this(identity, options, entropy, ticker, faults, new NettySockets(options, names), reach);
+      Predicate<InetAddress> isDialable) {
+    this(identity, options, entropy, ticker, faults, new NettySockets(options, names), isDialable);
   }
 
   /**
@@ -146,7 +146,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
    *
    * @param faults receives one log line for each protocol violation by an untrusted peer
    * @param sockets the socket layer, which is closed with the host
-   * @param reach selects the IP addresses that may be dialled when an untrusted peer supplies them
+   * @param isDialable selects the IP addresses that may be dialled when an untrusted peer supplies
+   *     them
    */
   public Switch(
       SigningKey identity,
@@ -155,7 +156,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       Ticker ticker,
       Consumer<String> faults,
       Sockets sockets,
-      Predicate<InetAddress> reach) {
+      Predicate<InetAddress> isDialable) {
     this.identity = identity;
     this.self = new PeerId(identity.publicKey());
     this.options = options;
@@ -167,17 +168,17 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     this.ticker = ticker;
     this.faultLog = new FaultLog(ticker, faults);
     this.sockets = sockets;
-    this.capacity = new Capacity(options, sockets.socketsMax(), ticker, faults);
-    this.pending = new PendingLinks<>(capacity.beingSetUp().max());
+    this.limits = new ConnectionLimits(options, sockets.socketsMax(), ticker, faults);
+    this.pending = new PendingLinks<>(limits.beingSetUp().max());
     this.table =
-        new LinkTable<>(self, capacity.proven().max(), options.limit(Limit.DIAL_MILLIS_MAX));
+        new LinkTable<>(self, limits.authenticated().max(), options.limit(Limit.DIAL_MILLIS_MAX));
     this.relays = new RelayClient(this, Switch::unixSeconds);
     Quota dials = new Quota(options.limit(Limit.DIRECT_DIALS_PER_MINUTE_MAX), ticker);
-    this.networks = new NetworkWatch(this, options.limit(Limit.DIAL_MILLIS_MAX));
-    this.directLinks = new DirectLinks(this, sockets, options, ticker, reach, dials);
-    this.publicAddresses = new PublicAddresses(this, sockets, options, reach, dials);
-    answerBasics();
-    answerRelays();
+    this.networkMonitor = new NetworkMonitor(this, options.limit(Limit.DIAL_MILLIS_MAX));
+    this.upgrader = new DirectLinkUpgrader(this, sockets, options, ticker, isDialable, dials);
+    this.publicAddresses = new PublicAddressDiscovery(this, sockets, options, isDialable, dials);
+    registerPingAndIdentify();
+    registerRelayProtocols();
   }
 
   private static long unixSeconds() {
@@ -185,13 +186,14 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /** Registers the circuit relay protocols. A circuit is never relayed through another circuit. */
-  private void answerRelays() {
+  private void registerRelayProtocols() {
     int streams = options.limit(Limit.INBOUND_STREAMS_MAX);
     protocols.add(link -> link.isRelayed() ? Optional.empty() : relays.protocol(link, streams));
-    protocols.add(directLinks::protocol);
+    protocols.add(upgrader::protocol);
     if (options.relay()) {
       RelayServer server =
-          new RelayServer(identity, options, this::link, this::named, Switch::unixSeconds);
+          new RelayServer(
+              identity, options, this::link, this::addressesWithPeerId, Switch::unixSeconds);
       protocols.add(
           link -> link.isRelayed() ? Optional.empty() : Optional.of(server.protocol(link)));
       protocols.add(publicAddresses::protocol);
@@ -199,37 +201,38 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /** Returns this node's own listen addresses, each with its peer id. */
-  private List<Multiaddr> named() {
-    List<Multiaddr> named = new ArrayList<>();
+  private List<Multiaddr> addressesWithPeerId() {
+    List<Multiaddr> addresses = new ArrayList<>();
     for (Multiaddr address : announced.isEmpty() ? sockets.listening() : announced) {
-      if (address.tcpTarget().isPresent() && named.size() < ADDRESSES_TOLD_MAX) {
-        named.add(parse(address + "/p2p/" + self));
+      if (address.tcpTarget().isPresent() && addresses.size() < RELAY_ADDRESSES_MAX) {
+        addresses.add(parse(address + "/p2p/" + self));
       }
     }
-    return named;
+    return addresses;
   }
 
   /** Registers ping, identify and identify push. */
-  private void answerBasics() {
+  private void registerPingAndIdentify() {
     long idle = options.limit(Limit.STREAM_IDLE_MILLIS_MAX);
     int streams = options.limit(Limit.IDENTIFY_STREAMS_MAX);
     int pings = options.limit(Limit.PING_STREAMS_MAX);
-    answer(link -> new StreamProtocol(Ping.ID, pings, idle, Ping::new));
-    answer(
+    registerProtocol(link -> new StreamProtocol(Ping.ID, pings, idle, Ping::new));
+    registerProtocol(
         link ->
             new StreamProtocol(
                 Identify.ID,
                 streams,
                 idle,
-                stream -> new IdentifyStreams.Teller(stream, () -> describe(link))));
-    answer(
+                stream -> new IdentifyStreams.Teller(stream, () -> buildIdentify(link))));
+    registerProtocol(
         link -> {
-          PushGate gate = new PushGate(options.limit(Limit.PUSH_INTERVAL_MILLIS_MIN), ticker);
+          PushGate limiter = new PushGate(options.limit(Limit.PUSH_INTERVAL_MILLIS_MIN), ticker);
           return new StreamProtocol(
               Identify.PUSH_ID,
               streams,
               idle,
-              stream -> gate.guard(new IdentifyStreams.Hearer(stream, push -> onPush(link, push))));
+              stream ->
+                  limiter.guard(new IdentifyStreams.Hearer(stream, push -> onPush(link, push))));
         });
   }
 
@@ -238,34 +241,34 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /** Creates the gossip broadcaster of this host, which uses all of the host's links. */
-  GossipBroadcaster gossip(Function<String, Executor> threads) {
-    int carriedMax = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
+  GossipBroadcaster createGossip(Function<String, Executor> threads) {
+    int maxRelayedTopics = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
     GossipBroadcaster gossip =
-        new GossipBroadcaster(identity, carriedMax, entropy, ticker, this::later, threads);
-    GossipBroadcaster.PROTOCOLS.forEach(id -> answer(link -> gossip.protocol(id, link)));
-    whenIdentified(gossip::onIdentified);
+        new GossipBroadcaster(identity, maxRelayedTopics, entropy, ticker, this::later, threads);
+    GossipBroadcaster.PROTOCOLS.forEach(id -> registerProtocol(link -> gossip.protocol(id, link)));
+    addIdentifyListener(gossip::onIdentified);
     return gossip;
   }
 
   /** Registers an inbound protocol on all future links. The function receives the link. */
-  public void answer(Function<Link, StreamProtocol> protocol) {
+  public void registerProtocol(Function<Link, StreamProtocol> protocol) {
     protocols.add(link -> Optional.of(protocol.apply(link)));
   }
 
   /** Registers a protocol that is advertised and accepted only on links that the peer dialled. */
-  void answerDialers(Function<Link, StreamProtocol> protocol) {
+  void registerProtocolOnInboundLinks(Function<Link, StreamProtocol> protocol) {
     protocols.add(link -> link.isDialer() ? Optional.empty() : Optional.of(protocol.apply(link)));
   }
 
-  public void start(Listener heard) {
-    listener = heard;
+  public void start(Listener newListener) {
+    listener = newListener;
     List<Multiaddr> wanted = options.listen().stream().map(a -> parse(a.text())).toList();
     List<Multiaddr> atRelays = wanted.stream().filter(a -> a.relay().isPresent()).toList();
     List<Multiaddr> own = wanted.stream().filter(a -> a.relay().isEmpty()).toList();
     sockets.listen(own, carrier -> accepted(carrier, Optional.empty()));
-    listenedAtRelays = atRelays;
+    relayAddresses = atRelays;
     if (sockets.changesNetworks()) {
-      networks.begin();
+      networkMonitor.start();
     }
     relays.listen(atRelays.stream().flatMap(a -> a.relay().stream()).toList());
   }
@@ -277,7 +280,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /** Returns the links to all authenticated peers. */
-  List<Link> proven() {
+  List<Link> authenticatedLinks() {
     return table.all();
   }
 
@@ -289,7 +292,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   /** Handles a new reservation, through which peers can now dial this node at a relay. */
   @Override
   public void reserved() {
-    networks.callBack();
+    networkMonitor.redialPeers();
   }
 
   /** Returns whether this node dialled the peer to use it as a relay, possibly only for that. */
@@ -304,16 +307,16 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   /** Returns the addresses that peers can dial, with the actual ports and without the peer id. */
   public List<Multiaddr> listening() {
-    List<Multiaddr> here = listeningHere();
-    return announced.isEmpty() || here.isEmpty()
-        ? here
-        : Stream.concat(announced.stream(), listenedAtRelays.stream()).toList();
+    List<Multiaddr> localAddresses = localListenAddresses();
+    return announced.isEmpty() || localAddresses.isEmpty()
+        ? localAddresses
+        : Stream.concat(announced.stream(), relayAddresses.stream()).toList();
   }
 
   /** Returns the addresses for the local network, which ignore the announced addresses. */
-  public List<Multiaddr> listeningHere() {
+  public List<Multiaddr> localListenAddresses() {
     List<Multiaddr> all = new ArrayList<>(sockets.listening());
-    all.addAll(listenedAtRelays);
+    all.addAll(relayAddresses);
     all.addAll(publicAddresses.confirmed());
     return all;
   }
@@ -345,13 +348,13 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   @Override
   public Link accepted(Carrier carrier, Optional<PeerId> expected) {
     Link link = link(carrier, false, expected);
-    pending.add(link).ifPresent(this::crowdOut);
+    pending.add(link).ifPresent(this::evictPendingLink);
     return link;
   }
 
-  private void crowdOut(Link oldest) {
-    WireFault why = capacity.beingSetUp().turnAway();
-    oldest.execute(() -> oldest.lost(why));
+  private void evictPendingLink(Link oldest) {
+    WireFault reason = limits.beingSetUp().reject();
+    oldest.execute(() -> oldest.lost(reason));
   }
 
   /** Logs a problem that the operator may want to know about. */
@@ -401,8 +404,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return dialled;
   }
 
-  private static <T> CompletableFuture<T> failed(String why) {
-    return CompletableFuture.failedFuture(new TransportException(why));
+  private static <T> CompletableFuture<T> failed(String reason) {
+    return CompletableFuture.failedFuture(new TransportException(reason));
   }
 
   // ---- Link.Host methods
@@ -426,7 +429,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   private Map<String, StreamProtocol> protocolsOf(Link link) {
     Map<String, StreamProtocol> all = new HashMap<>();
     protocols.stream()
-        .flatMap(maker -> maker.apply(link).stream())
+        .flatMap(factory -> factory.apply(link).stream())
         .forEach(protocol -> all.put(protocol.id(), protocol));
     return all;
   }
@@ -439,20 +442,20 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   @Override
   public void secured(Link link) throws WireFault {
     pending.remove(link);
-    LinkTable.Verdict<Link> verdict =
+    LinkTable.Admission<Link> admission =
         table.admit(link.remote(), link, link.isDialer(), link.isRelayed(), nowMillis());
-    Optional<Link> other = verdict.other();
-    if (!verdict.stays()) {
-      settleDial(link, other.orElseThrow(capacity.proven()::turnAway));
+    Optional<Link> other = admission.other();
+    if (!admission.isAccepted()) {
+      completeDial(link, other.orElseThrow(limits.authenticated()::reject));
       throw new WireFault(WireFault.Kind.CLOSED, "another connection to this peer stays");
     }
     other.ifPresent(old -> old.close("a newer connection to this peer stays"));
-    askWhoTheyAre(link);
-    listener.linked(link);
-    settleDial(link, link);
+    requestIdentify(link);
+    listener.onLinkOpened(link);
+    completeDial(link, link);
   }
 
-  private void settleDial(Link link, Link result) {
+  private void completeDial(Link link, Link result) {
     CompletableFuture<Link> dialled = dials.remove(link);
     if (dialled != null) {
       dialled.complete(result);
@@ -475,13 +478,13 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       table.remove(link.remote(), link);
       if (table.get(link.remote()).isEmpty()) {
         identified.remove(link.remote());
-        publicAddresses.forget(link.remote());
+        publicAddresses.removePeer(link.remote());
       }
-      listener.unlinked(link, fault.text());
+      listener.onLinkClosed(link, fault.text());
     }
-    boolean hasVanished =
+    boolean hasTimedOut =
         link.isSecured() && fault.kind() == WireFault.Kind.TIMEOUT; // This is normal for phones.
-    if (fault.kind() != WireFault.Kind.CLOSED && !hasVanished) {
+    if (fault.kind() != WireFault.Kind.CLOSED && !hasTimedOut) {
       faultLog.say("closed the connection with " + link.name() + ": " + fault);
     }
     CompletableFuture<Link> dialled = dials.remove(link);
@@ -497,29 +500,29 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   // ---- identify
 
-  private void askWhoTheyAre(Link link) {
+  private void requestIdentify(Link link) {
     link.open(
         List.of(Identify.ID),
         true,
         stream ->
             new IdentifyStreams.Hearer(
                 stream,
-                said -> {
-                  identified.put(link.remote(), said);
-                  whenIdentified.accept(link, said);
-                  directLinks.improve(link, said);
-                  publicAddresses.learn(link, said, sockets.listening());
+                identify -> {
+                  identified.put(link.remote(), identify);
+                  identifyListener.accept(link, identify);
+                  upgrader.tryUpgrade(link, identify);
+                  publicAddresses.onIdentified(link, identify, sockets.listening());
                 }));
   }
 
   private void onPush(Link link, Identify push) {
     identified.computeIfPresent(link.remote(), (id, known) -> known.changedBy(push));
-    whenIdentified.accept(link, push);
+    identifyListener.accept(link, push);
   }
 
   /** Adds an identify callback, which runs on the link's event loop. Call before starting. */
-  void whenIdentified(BiConsumer<Link, Identify> heard) {
-    whenIdentified = whenIdentified.andThen(heard);
+  void addIdentifyListener(BiConsumer<Link, Identify> newListener) {
+    identifyListener = identifyListener.andThen(newListener);
   }
 
   /** Returns the identify information of a peer, as long as the peer is connected. */
@@ -527,12 +530,14 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     return Optional.ofNullable(identified.get(peer));
   }
 
-  private Identify describe(Link asker) {
+  private Identify buildIdentify(Link requester) {
     return new Identify(
         Optional.of((Value.ByteString) Value.of(PeerIds.encodeKey(identity.publicKey()))),
         listening(),
-        List.copyOf(protocolsOf(asker).keySet()),
-        asker.isRelayed() ? Optional.empty() : Optional.of(Multiaddr.ofTcp(asker.socketAddress())),
+        List.copyOf(protocolsOf(requester).keySet()),
+        requester.isRelayed()
+            ? Optional.empty()
+            : Optional.of(Multiaddr.ofTcp(requester.socketAddress())),
         Optional.of("ipfs/0.1.0"),
         Optional.of(options.agentVersion()));
   }
@@ -545,7 +550,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   /** Removes a link that is about to close from the connection table. */
-  void retire(Link link) {
+  void removeFromTable(Link link) {
     table.remove(link.remote(), link);
   }
 

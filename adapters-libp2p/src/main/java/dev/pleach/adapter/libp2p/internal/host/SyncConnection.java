@@ -51,11 +51,11 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
   private final CompletableFuture<PeerId> opened = new CompletableFuture<>();
 
   private final SendQueue unsent;
-  private final AtomicBoolean sendWanted = new AtomicBoolean();
+  private final AtomicBoolean isSendScheduled = new AtomicBoolean();
 
   private final AtomicLong unconsumedBytes = new AtomicLong();
   private final AtomicLong consumedBytes = new AtomicLong();
-  private final AtomicBoolean grantWanted = new AtomicBoolean();
+  private final AtomicBoolean isGrantScheduled = new AtomicBoolean();
 
   private final AtomicBoolean ended = new AtomicBoolean();
 
@@ -126,8 +126,8 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
     return unsent.send(
         frame,
         () -> {
-          if (sendWanted.compareAndSet(false, true)) {
-            link.execute(this::sendOn);
+          if (isSendScheduled.compareAndSet(false, true)) {
+            link.execute(this::sendQueued);
           }
         });
   }
@@ -141,8 +141,8 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
       throw new IllegalArgumentException("consumed more than was received: " + frameBytes);
     }
     consumedBytes.addAndGet(frameBytes);
-    if (grantWanted.compareAndSet(false, true)) {
-      link.execute(this::grant);
+    if (isGrantScheduled.compareAndSet(false, true)) {
+      link.execute(this::grantWindow);
     }
   }
 
@@ -164,20 +164,20 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
    * Reports the connection to the listener, and delivers the frames that have already arrived. The
    * owner calls this method once, on the event loop.
    *
-   * @param then runs after the listener has been notified of the close, or when it is certain that
-   *     the connection will never be reported
+   * @param onClosed runs after the listener has been notified of the close, or when it is certain
+   *     that the connection will never be reported
    */
-  void report(TransportListener heard, Runnable then) {
+  void report(TransportListener callback, Runnable onClosed) {
     if (ended.get()) {
-      then.run();
+      onClosed.run();
       return;
     }
-    afterEnd = then;
+    afterEnd = onClosed;
     try {
-      listener = Optional.of(heard.connected(this));
+      listener = Optional.of(callback.connected(this));
       opened.complete(remote());
     } catch (RuntimeException | Error e) {
-      failed(e);
+      logListenerFailure(e);
       close("the listener failed: " + e);
     }
     resume();
@@ -187,20 +187,20 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
    * Calls the listener, if there is one. An exception from the listener is logged and does not
    * close the connection.
    */
-  private void tell(Consumer<ConnectionListener> call) {
+  private void notifyListener(Consumer<ConnectionListener> call) {
     try {
       listener.ifPresent(call);
     } catch (RuntimeException | Error e) {
-      failed(e);
+      logListenerFailure(e);
     }
   }
 
-  private void failed(Throwable cause) {
+  private void logListenerFailure(Throwable cause) {
     LOG.error("a listener of the connection with {} failed", remote(), cause);
   }
 
-  private void sendOn() {
-    sendWanted.set(false);
+  private void sendQueued() {
+    isSendScheduled.set(false);
     SyncStream open = stream;
     if (open == null) {
       return;
@@ -213,18 +213,18 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
       streamWritable = open.send(frame.get());
     }
     if (unsent.isWritableAgain()) {
-      tell(ConnectionListener::writable);
+      notifyListener(ConnectionListener::writable);
     }
   }
 
   @Override
   public void writable() {
     streamWritable = true;
-    sendOn();
+    sendQueued();
   }
 
-  private void grant() {
-    grantWanted.set(false);
+  private void grantWindow() {
+    isGrantScheduled.set(false);
     SyncStream open = stream;
     if (open != null) {
       open.consumed((int) consumedBytes.getAndSet(0));
@@ -239,7 +239,7 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
   @Override
   public void frame(byte[] body) {
     unconsumedBytes.addAndGet(body.length);
-    tell(heard -> heard.frame(body));
+    notifyListener(callback -> callback.frame(body));
   }
 
   private void resume() {
@@ -267,15 +267,15 @@ final class SyncConnection implements Connection, SyncStream.Receiver {
     if (ended.compareAndSet(false, true)) {
       unsent.end();
       owner.ending(this);
-      if (!link.execute(() -> tellTheEnd(reason))) {
-        tellTheEnd(reason); // The event loop has stopped, so no other thread calls the listener.
+      if (!link.execute(() -> notifyClosed(reason))) {
+        notifyClosed(reason); // The event loop has stopped, so no other thread calls the listener.
       }
       opened.completeExceptionally(new TransportException(remote() + ": " + reason));
     }
   }
 
-  private void tellTheEnd(String reason) {
-    tell(heard -> heard.closed(reason));
+  private void notifyClosed(String reason) {
+    notifyListener(callback -> callback.closed(reason));
     listener = Optional.empty();
     afterEnd.run();
   }

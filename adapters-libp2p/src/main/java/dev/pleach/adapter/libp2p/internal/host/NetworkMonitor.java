@@ -15,73 +15,75 @@ import java.util.stream.Collectors;
  * polling the device's IP addresses. Closes the links on the previous network, because no other
  * event reports the change and those links would stay silent indefinitely. Thread-safe.
  */
-final class NetworkWatch {
+final class NetworkMonitor {
   /** The polling interval. One poll costs less than a tenth of a millisecond per interface. */
-  private static final int LOOK_MILLIS = 1_000;
+  private static final int POLL_MILLIS = 1_000;
 
   /**
    * The delay between closing the links and reporting the change, so that listeners see the closes
    * before they dial again.
    */
-  private static final int SETTLE_MILLIS = 100;
+  private static final int NOTIFY_DELAY_MILLIS = 100;
 
   private final Switch host;
   private final int dialMillisMax;
-  private Set<InetAddress> known = Set.of();
+  private Set<InetAddress> knownAddresses = Set.of();
 
   /**
    * The peers that had dialled this node over a network that is no longer available. They have not
    * noticed yet.
    */
-  private final Set<PeerId> forsaken = ConcurrentHashMap.newKeySet();
+  private final Set<PeerId> peersToRedial = ConcurrentHashMap.newKeySet();
 
-  NetworkWatch(Switch host, int dialMillisMax) {
+  NetworkMonitor(Switch host, int dialMillisMax) {
     this.host = host;
     this.dialMillisMax = dialMillisMax;
   }
 
-  void begin() {
-    known = ours(known);
-    host.later(LOOK_MILLIS, this::look);
+  void start() {
+    knownAddresses = localAddresses(knownAddresses);
+    host.later(POLL_MILLIS, this::poll);
   }
 
-  private void look() {
-    Set<InetAddress> now = ours(known);
-    if (!now.equals(known)) {
-      known = now;
-      host.proven().stream().filter(link -> !isOn(now, link)).forEach(this::leave);
-      host.later(SETTLE_MILLIS, host::networkChanged);
+  private void poll() {
+    Set<InetAddress> current = localAddresses(knownAddresses);
+    if (!current.equals(knownAddresses)) {
+      knownAddresses = current;
+      host.authenticatedLinks().stream()
+          .filter(link -> !usesCurrentNetwork(current, link))
+          .forEach(this::closeLink);
+      host.later(NOTIFY_DELAY_MILLIS, host::networkChanged);
     }
-    host.later(LOOK_MILLIS, this::look);
+    host.later(POLL_MILLIS, this::poll);
   }
 
-  private static Set<InetAddress> ours(Set<InetAddress> otherwise) {
+  private static Set<InetAddress> localAddresses(Set<InetAddress> fallback) {
     try {
       return IpAddresses.interfaces().stream()
           .flatMap(each -> Collections.list(each.getInetAddresses()).stream())
-          .filter(ip -> !isOfNoNetwork(ip))
+          .filter(ip -> !isLoopbackOrLinkLocal(ip))
           .collect(Collectors.toUnmodifiableSet());
     } catch (SocketException e) {
-      return otherwise;
+      return fallback;
     }
   }
 
-  private static boolean isOn(Set<InetAddress> ours, Link link) {
+  private static boolean usesCurrentNetwork(Set<InetAddress> localAddresses, Link link) {
     InetAddress local = link.localAddress().getAddress();
-    return isOfNoNetwork(local) || ours.contains(local);
+    return isLoopbackOrLinkLocal(local) || localAddresses.contains(local);
   }
 
   /**
    * Returns whether the address is a loopback or link-local address. Such addresses appear and
    * disappear with containers and cables, and do not indicate the route to other networks.
    */
-  private static boolean isOfNoNetwork(InetAddress ip) {
+  private static boolean isLoopbackOrLinkLocal(InetAddress ip) {
     return ip.isLoopbackAddress() || ip.isLinkLocalAddress();
   }
 
-  private void leave(Link link) {
+  private void closeLink(Link link) {
     if (!link.isDialer()) {
-      forsaken.add(link.remote());
+      peersToRedial.add(link.remote());
     }
     link.close("this device has left the network");
   }
@@ -91,9 +93,9 @@ final class NetworkWatch {
    * those peers may be reachable there too. A peer that still considers the old link new refuses
    * another link, so each peer is dialled a second time after a delay.
    */
-  void callBack() {
-    for (PeerId peer : forsaken) {
-      if (forsaken.remove(peer)) {
+  void redialPeers() {
+    for (PeerId peer : peersToRedial) {
+      if (peersToRedial.remove(peer)) {
         dial(peer);
         host.later(dialMillisMax, () -> dial(peer));
       }

@@ -26,28 +26,28 @@ import java.util.function.Predicate;
  * peer reports the IP address at which it observes this node. If that peer supports AutoNAT, as
  * relays do, it tests whether this node can be dialled at that address. Thread-safe.
  */
-final class PublicAddresses {
+final class PublicAddressDiscovery {
   private static final int STREAMS_MAX = 2;
 
   private final Switch host;
   private final Sockets sockets;
-  private final Predicate<InetAddress> reach;
-  private final Quota dials;
+  private final Predicate<InetAddress> isDialable;
+  private final Quota dialLimiter;
   private final int addressesMax;
 
   /** The address at which each connected peer has successfully dialled this node. */
   private final Map<PeerId, Multiaddr> confirmed = new ConcurrentHashMap<>();
 
-  PublicAddresses(
+  PublicAddressDiscovery(
       Switch host,
       Sockets sockets,
       Libp2pOptions options,
-      Predicate<InetAddress> reach,
-      Quota dials) {
+      Predicate<InetAddress> isDialable,
+      Quota dialLimiter) {
     this.host = host;
     this.sockets = sockets;
-    this.reach = reach;
-    this.dials = dials;
+    this.isDialable = isDialable;
+    this.dialLimiter = dialLimiter;
     this.addressesMax = options.limit(Limit.DIRECT_ADDRESSES_MAX);
   }
 
@@ -59,40 +59,44 @@ final class PublicAddresses {
    * Removes the address that a disconnected peer had confirmed, because the address may no longer
    * be valid.
    */
-  void forget(PeerId peer) {
+  void removePeer(PeerId peer) {
     confirmed.remove(peer);
   }
 
   /**
    * Handles a peer's identify message, and asks the peer to test the candidate public addresses.
    */
-  void learn(Link link, Identify said, List<Multiaddr> own) {
-    Optional<InetAddress> seen = said.observed().flatMap(DirectLinks::ip).filter(reach);
-    if (seen.isEmpty() || !link.isDialer() || !said.protocols().contains(AutoNat.ID)) {
+  void onIdentified(Link link, Identify identify, List<Multiaddr> own) {
+    Optional<InetAddress> observedIp =
+        identify.observed().flatMap(DirectLinkUpgrader::literalIp).filter(isDialable);
+    if (observedIp.isEmpty() || !link.isDialer() || !identify.protocols().contains(AutoNat.ID)) {
       return;
     }
-    List<Multiaddr> possible =
+    List<Multiaddr> candidates =
         own.stream()
-            .flatMap(address -> at(address, seen.get()).stream())
+            .flatMap(address -> withIp(address, observedIp.get()).stream())
             .distinct()
             .limit(addressesMax)
             .toList();
-    if (!possible.isEmpty() && possible.stream().noneMatch(own::contains)) {
+    if (!candidates.isEmpty() && candidates.stream().noneMatch(own::contains)) {
       link.open(
           List.of(AutoNat.ID),
           false,
           stream ->
               new AutoNat.Asker(
-                  stream, host.self(), possible, right -> confirmed.put(link.remote(), right)));
+                  stream,
+                  host.self(),
+                  candidates,
+                  confirmedAddress -> confirmed.put(link.remote(), confirmedAddress)));
     }
   }
 
   /** Returns a listen address with its IP address replaced by the given one. */
-  private static Optional<Multiaddr> at(Multiaddr own, InetAddress ip) {
-    Optional<InetAddress> here = DirectLinks.ip(own);
-    if (here.isEmpty()
-        || here.get().isLoopbackAddress()
-        || here.get().getAddress().length != ip.getAddress().length) {
+  private static Optional<Multiaddr> withIp(Multiaddr own, InetAddress ip) {
+    Optional<InetAddress> localIp = DirectLinkUpgrader.literalIp(own);
+    if (localIp.isEmpty()
+        || localIp.get().isLoopbackAddress()
+        || localIp.get().getAddress().length != ip.getAddress().length) {
       return Optional.empty();
     }
     try {
@@ -114,31 +118,33 @@ final class PublicAddresses {
                 AutoNat.ID,
                 STREAMS_MAX,
                 0,
-                stream -> new AutoNat.Answerer(stream, link, asked -> dial(link, asked))));
+                stream -> new AutoNat.Answerer(stream, link, requested -> dial(link, requested))));
   }
 
   /**
    * Dials a peer at the requested addresses, but only at those with the IP address from which the
    * peer has connected.
    */
-  private CompletableFuture<AutoNat.Answer> dial(Link link, List<Multiaddr> asked) {
-    Optional<InetAddress> from = Optional.of(link.socketAddress().getAddress()).filter(reach);
-    List<Multiaddr> chosen =
-        asked.stream()
-            .filter(address -> from.isPresent() && from.equals(DirectLinks.ip(address)))
+  private CompletableFuture<AutoNat.Answer> dial(Link link, List<Multiaddr> requested) {
+    Optional<InetAddress> from = Optional.of(link.socketAddress().getAddress()).filter(isDialable);
+    List<Multiaddr> selected =
+        requested.stream()
+            .filter(
+                address -> from.isPresent() && from.equals(DirectLinkUpgrader.literalIp(address)))
             .limit(addressesMax)
-            .filter(address -> dials.take())
+            .filter(address -> dialLimiter.take())
             .toList();
-    if (chosen.isEmpty()) {
+    if (selected.isEmpty()) {
       return CompletableFuture.completedFuture(
           new AutoNat.Answer(AutoNat.DIAL_REFUSED, Optional.empty()));
     }
-    List<Try> tries = chosen.stream().map(address -> new Try(address, link.remote())).toList();
+    List<Probe> probes =
+        selected.stream().map(address -> new Probe(address, link.remote())).toList();
     return CompletableFuture.allOf(
-            tries.stream().map(each -> each.reached).toArray(CompletableFuture[]::new))
+            probes.stream().map(each -> each.reached).toArray(CompletableFuture[]::new))
         .thenApply(
             all ->
-                tries.stream()
+                probes.stream()
                     .filter(each -> each.reached.join())
                     .findFirst()
                     .map(each -> AutoNat.Answer.reached(each.address))
@@ -149,11 +155,11 @@ final class PublicAddresses {
    * A test connection that closes as soon as the peer is authenticated, because another connection
    * to the peer exists.
    */
-  private final class Try implements Link.Host {
+  private final class Probe implements Link.Host {
     final Multiaddr address;
     final CompletableFuture<Boolean> reached = new CompletableFuture<>();
 
-    Try(Multiaddr address, PeerId peer) {
+    Probe(Multiaddr address, PeerId peer) {
       this.address = address;
       sockets.connect(
           address.tcpTarget().orElseThrow(),

@@ -19,33 +19,34 @@ import org.junit.jupiter.params.provider.CsvSource;
 /**
  * Tests which address hints from untrusted peers may be dialled. No address is actually dialled.
  */
-class HintsTest {
-  private static final String OUTSIDE = "198.51.100.7";
-  private static final String AT_HOME = "192.168.1.2";
-  private static final String HERE = "127.0.0.1";
+class AddressHintFilterTest {
+  private static final String PUBLIC_IP = "198.51.100.7";
+  private static final String PRIVATE_IP = "192.168.1.2";
+  private static final String LOOPBACK_IP = "127.0.0.1";
 
   private final Queue<Runnable> lookUps = new ArrayDeque<>();
-  private final Hints hints = new Hints(HintsTest::lookUp, lookUps::add);
+  private final AddressHintFilter filter =
+      new AddressHintFilter(AddressHintFilterTest::lookUp, lookUps::add);
 
   private static InetAddress[] lookUp(String name) throws UnknownHostException {
     return switch (name) {
       case "home.example" ->
-          new InetAddress[] {InetAddress.getByName(OUTSIDE), InetAddress.getByName(AT_HOME)};
-      case "node.example" -> new InetAddress[] {InetAddress.getByName(OUTSIDE)};
+          new InetAddress[] {InetAddress.getByName(PUBLIC_IP), InetAddress.getByName(PRIVATE_IP)};
+      case "node.example" -> new InetAddress[] {InetAddress.getByName(PUBLIC_IP)};
       case "nobody.example" -> throw new UnknownHostException(name);
       default -> new InetAddress[] {InetAddress.getByName(name)};
     };
   }
 
-  private boolean mayFollow(String host, String... peers) {
+  private boolean mayDial(String host, String... peers) {
     try {
       TcpTarget target = Multiaddr.parse(host + "/tcp/4001").tcpTarget().orElseThrow();
       List<InetSocketAddress> sockets =
           Arrays.stream(peers).map(peer -> new InetSocketAddress(peer, 1)).toList();
-      sockets.forEach(hints::linked);
-      boolean may = hints.mayFollow(target);
-      sockets.forEach(hints::unlinked);
-      return may;
+      sockets.forEach(filter::onConnected);
+      boolean isAllowed = filter.mayDial(target);
+      sockets.forEach(filter::onDisconnected);
+      return isAllowed;
     } catch (WireFault e) {
       throw new AssertionError(e);
     }
@@ -67,11 +68,11 @@ class HintsTest {
     "/ip6/fe80::1, false, false, false",
     "/ip4/224.0.0.1, false, false, false",
   })
-  void address_isFollowed_ifItIsNoNearerThanTheFarthestPeer(
-      String host, boolean withOneOutside, boolean withAllAtHome, boolean withAllHere) {
-    assertThat(mayFollow(host, HERE, AT_HOME, OUTSIDE)).isEqualTo(withOneOutside);
-    assertThat(mayFollow(host, HERE, AT_HOME)).isEqualTo(withAllAtHome);
-    assertThat(mayFollow(host, HERE)).isEqualTo(withAllHere);
+  void mayDial_requiresAtLeastDistanceOfFarthestPeer(
+      String host, boolean withPublicPeer, boolean withPrivatePeers, boolean withLoopbackPeers) {
+    assertThat(mayDial(host, LOOPBACK_IP, PRIVATE_IP, PUBLIC_IP)).isEqualTo(withPublicPeer);
+    assertThat(mayDial(host, LOOPBACK_IP, PRIVATE_IP)).isEqualTo(withPrivatePeers);
+    assertThat(mayDial(host, LOOPBACK_IP)).isEqualTo(withLoopbackPeers);
   }
 
   @ParameterizedTest
@@ -82,25 +83,25 @@ class HintsTest {
     "/ip4/192.168.1.2, /ip4/10.1.2.3, true",
     "/ip4/192.168.1.2, /ip4/127.0.0.1, false"
   })
-  void address_isNoNearerThanTheAnnouncedOne(String own, String host, boolean isFollowed)
+  void isAsFarAs_comparesWithAnnouncedAddress(String own, String host, boolean expected)
       throws WireFault {
     TcpTarget ours = Multiaddr.parse(own + "/tcp/443").tcpTarget().orElseThrow();
-    TcpTarget told = Multiaddr.parse(host + "/tcp/4001").tcpTarget().orElseThrow();
-    assertThat(hints.isAsFarAs(told, ours)).isEqualTo(isFollowed);
+    TcpTarget hint = Multiaddr.parse(host + "/tcp/4001").tcpTarget().orElseThrow();
+    assertThat(filter.isAsFarAs(hint, ours)).isEqualTo(expected);
   }
 
   @Test
-  void name_isFollowedOnceItIsKnownWhereItLeads() {
-    assertThat(mayFollow("/dns4/node.example", OUTSIDE)).isFalse();
-    assertThat(mayFollow("/dns4/home.example", OUTSIDE)).isFalse();
-    assertThat(mayFollow("/dns/nobody.example", OUTSIDE)).isFalse();
+  void mayDial_hostName_isAllowedOnlyAfterResolution() {
+    assertThat(mayDial("/dns4/node.example", PUBLIC_IP)).isFalse();
+    assertThat(mayDial("/dns4/home.example", PUBLIC_IP)).isFalse();
+    assertThat(mayDial("/dns/nobody.example", PUBLIC_IP)).isFalse();
     assertThat(lookUps).hasSize(3);
     lookUps.forEach(Runnable::run);
-    assertThat(mayFollow("/dns4/node.example", OUTSIDE)).isTrue();
-    assertThat(mayFollow("/dns4/home.example", OUTSIDE))
+    assertThat(mayDial("/dns4/node.example", PUBLIC_IP)).isTrue();
+    assertThat(mayDial("/dns4/home.example", PUBLIC_IP))
         .as("one address of the name is private")
         .isFalse();
-    assertThat(mayFollow("/dns/nobody.example", OUTSIDE)).isFalse();
+    assertThat(mayDial("/dns/nobody.example", PUBLIC_IP)).isFalse();
     assertThat(lookUps).as("looked up once").hasSize(3);
   }
 }

@@ -15,15 +15,15 @@ import java.util.function.Consumer;
  * needs descriptors. When a limit is reached, a log line with the remedy is written at most once a
  * minute. Thread-safe.
  */
-final class Capacity {
-  static final int LINE_APART_SECONDS = 60;
+final class ConnectionLimits {
+  static final int LOG_INTERVAL_SECONDS = 60;
 
   /** One socket in this many is reserved for connections that are being set up. */
-  private static final int SET_UP_PART = 8;
+  private static final int SET_UP_DIVISOR = 8;
 
   private final Ticker ticker;
   private final Consumer<String> log;
-  private final Bound proven;
+  private final Bound authenticated;
   private final Bound beingSetUp;
 
   /**
@@ -31,22 +31,22 @@ final class Capacity {
    *
    * @param socketsMax the number of sockets that the process can spare
    */
-  Capacity(Libp2pOptions options, int socketsMax, Ticker ticker, Consumer<String> log) {
+  ConnectionLimits(Libp2pOptions options, int socketsMax, Ticker ticker, Consumer<String> log) {
     this.ticker = ticker;
     this.log = log;
     this.beingSetUp =
         new Bound(
             options,
             Limit.SET_UP_CONNECTIONS_MAX,
-            Math.max(1, socketsMax / SET_UP_PART),
+            Math.max(1, socketsMax / SET_UP_DIVISOR),
             "are being set up");
-    this.proven =
+    this.authenticated =
         new Bound(options, Limit.CONNECTIONS_MAX, socketsMax - beingSetUp.max, "are open");
   }
 
   /** Returns the limit on connections whose peer is authenticated. */
-  Bound proven() {
-    return proven;
+  Bound authenticated() {
+    return authenticated;
   }
 
   /** Returns the limit on inbound connections whose peer is not yet authenticated. */
@@ -57,9 +57,9 @@ final class Capacity {
   /** One connection limit, with the number of connections that it has rejected. */
   final class Bound {
     private final int max;
-    private final String why;
-    private long turnedAway;
-    private OptionalLong saidNanos = OptionalLong.empty();
+    private final String explanation;
+    private long rejectedCount;
+    private OptionalLong lastLoggedNanos = OptionalLong.empty();
 
     private Bound(Libp2pOptions options, Limit limit, int sockets, String state) {
       this.max = Math.min(options.limit(limit), sockets);
@@ -67,7 +67,7 @@ final class Capacity {
           max == options.limit(limit)
               ? "raise " + limit + ", for example with --transport libp2p," + limit + "=" + 2L * max
               : "let the process open more files, with 'ulimit -n', or with LimitNOFILE under systemd";
-      this.why = max + " " + state + ", which is the maximum; " + remedy;
+      this.explanation = max + " " + state + ", which is the maximum; " + remedy;
     }
 
     int max() {
@@ -78,21 +78,22 @@ final class Capacity {
      * Counts a connection that is closed because of this limit, and returns the fault with which to
      * close its link.
      */
-    WireFault turnAway() {
-      Optional<String> line = count();
+    WireFault reject() {
+      Optional<String> line = countRejection();
       line.ifPresent(log);
-      return new WireFault(WireFault.Kind.CLOSED, "too many connections: " + why);
+      return new WireFault(WireFault.Kind.CLOSED, "too many connections: " + explanation);
     }
 
-    private synchronized Optional<String> count() {
+    private synchronized Optional<String> countRejection() {
       long now = ticker.nanos();
-      turnedAway++;
-      if (saidNanos.isPresent()
-          && now - saidNanos.getAsLong() < TimeUnit.SECONDS.toNanos(LINE_APART_SECONDS)) {
+      rejectedCount++;
+      if (lastLoggedNanos.isPresent()
+          && now - lastLoggedNanos.getAsLong() < TimeUnit.SECONDS.toNanos(LOG_INTERVAL_SECONDS)) {
         return Optional.empty();
       }
-      saidNanos = OptionalLong.of(now);
-      return Optional.of("connections are being rejected, " + turnedAway + " so far: " + why);
+      lastLoggedNanos = OptionalLong.of(now);
+      return Optional.of(
+          "connections are being rejected, " + rejectedCount + " so far: " + explanation);
     }
   }
 }

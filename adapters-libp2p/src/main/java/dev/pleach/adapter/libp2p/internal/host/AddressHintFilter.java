@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * to an external peer must not be directed to servers on its own network or machine. An address is
  * therefore dialled only if it is at least as far away as the farthest connected peer. Thread-safe.
  */
-final class Hints {
+final class AddressHintFilter {
   /** The network distance of an address, ordered from nearest to farthest. */
   private enum Distance {
     /**
@@ -35,9 +35,9 @@ final class Hints {
    */
   private static final int NAMES_MAX = 256;
 
-  private final Names names;
-  private final Executor lookUps;
-  private final Map<String, Distance> known =
+  private final Names resolver;
+  private final Executor lookupExecutor;
+  private final Map<String, Distance> distanceCache =
       new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Distance> eldest) {
@@ -46,31 +46,31 @@ final class Hints {
       };
 
   /** The number of connected peers at each distance. */
-  private final List<AtomicInteger> peers =
+  private final List<AtomicInteger> peerCounts =
       Arrays.stream(Distance.values()).map(any -> new AtomicInteger()).toList();
 
-  Hints(Names names, Executor lookUps) {
-    this.names = names;
-    this.lookUps = lookUps;
+  AddressHintFilter(Names resolver, Executor lookupExecutor) {
+    this.resolver = resolver;
+    this.lookupExecutor = lookupExecutor;
   }
 
   /** Records that a peer has connected. */
-  void linked(InetSocketAddress peer) {
-    peers.get(distance(peer.getAddress()).ordinal()).incrementAndGet();
+  void onConnected(InetSocketAddress peer) {
+    peerCounts.get(distance(peer.getAddress()).ordinal()).incrementAndGet();
   }
 
-  void unlinked(InetSocketAddress peer) {
-    peers.get(distance(peer.getAddress()).ordinal()).decrementAndGet();
+  void onDisconnected(InetSocketAddress peer) {
+    peerCounts.get(distance(peer.getAddress()).ordinal()).decrementAndGet();
   }
 
   /**
    * Returns whether an address may be dialled. A host name is first resolved in the background, so
    * the first call for a name returns false.
    */
-  boolean mayFollow(TcpTarget target) {
+  boolean mayDial(TcpTarget target) {
     Distance farthest =
         Arrays.stream(Distance.values())
-            .filter(distance -> peers.get(distance.ordinal()).get() > 0)
+            .filter(distance -> peerCounts.get(distance.ordinal()).get() > 0)
             .reduce(Distance.MACHINE, (one, other) -> one.compareTo(other) > 0 ? one : other);
     return distance(target).compareTo(farthest) >= 0;
   }
@@ -89,15 +89,15 @@ final class Hints {
     if (target.family() == TcpTarget.Family.LITERAL) {
       return nearest(target);
     }
-    synchronized (known) {
-      Distance distance = known.get(target.host());
+    synchronized (distanceCache) {
+      Distance distance = distanceCache.get(target.host());
       if (distance != null) {
         return distance;
       }
-      known.put(target.host(), Distance.LINK);
+      distanceCache.put(target.host(), Distance.LINK);
     }
     try {
-      lookUps.execute(() -> lookUp(target));
+      lookupExecutor.execute(() -> lookUp(target));
     } catch (RejectedExecutionException e) {
       // The transport is closed, so no more addresses are dialled.
     }
@@ -106,16 +106,16 @@ final class Hints {
 
   private void lookUp(TcpTarget target) {
     Distance distance = nearest(target);
-    synchronized (known) {
-      known.put(target.host(), distance);
+    synchronized (distanceCache) {
+      distanceCache.put(target.host(), distance);
     }
   }
 
   /** Returns the distance of the nearest address of a host. */
   private Distance nearest(TcpTarget target) {
     try {
-      return Arrays.stream(names.lookUp(target.host()))
-          .map(Hints::distance)
+      return Arrays.stream(resolver.lookUp(target.host()))
+          .map(AddressHintFilter::distance)
           .min(Distance::compareTo)
           .orElse(Distance.LINK);
     } catch (UnknownHostException e) {

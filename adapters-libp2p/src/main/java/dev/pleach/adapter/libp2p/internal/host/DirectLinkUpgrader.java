@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * link, by the rules of {@link LinkTable}. If no direct link results, the relayed link remains.
  * Thread-safe.
  */
-final class DirectLinks {
-  private static final Logger LOG = LoggerFactory.getLogger(DirectLinks.class);
+final class DirectLinkUpgrader {
+  private static final Logger LOG = LoggerFactory.getLogger(DirectLinkUpgrader.class);
 
   /**
    * The pause between two rounds of attempts. Retrying helps because routers are reconfigured and
@@ -43,24 +43,24 @@ final class DirectLinks {
   private final Switch host;
   private final Sockets sockets;
   private final Ticker ticker;
-  private final Predicate<InetAddress> reach;
-  private final Quota dials;
+  private final Predicate<InetAddress> isDialable;
+  private final Quota dialLimiter;
   private final int addressesMax;
   private final int attemptsMax;
   private final int attemptMillisMax;
 
-  DirectLinks(
+  DirectLinkUpgrader(
       Switch host,
       Sockets sockets,
       Libp2pOptions options,
       Ticker ticker,
-      Predicate<InetAddress> reach,
-      Quota dials) {
+      Predicate<InetAddress> isDialable,
+      Quota dialLimiter) {
     this.host = host;
     this.sockets = sockets;
     this.ticker = ticker;
-    this.reach = reach;
-    this.dials = dials;
+    this.isDialable = isDialable;
+    this.dialLimiter = dialLimiter;
     this.addressesMax = options.limit(Limit.DIRECT_ADDRESSES_MAX);
     this.attemptsMax = options.limit(Limit.DIRECT_ATTEMPTS_MAX);
     this.attemptMillisMax = options.limit(Limit.DIRECT_ATTEMPT_MILLIS_MAX);
@@ -86,35 +86,37 @@ final class DirectLinks {
    * Starts the upgrade to a direct connection after the peer's identify message, if the peer
    * dialled this node through a relay.
    */
-  void improve(Link link, Identify said) {
+  void tryUpgrade(Link link, Identify identify) {
     if (!link.isRelayed() || link.isDialer()) {
       return;
     }
     Optional<PeerId> peer = Optional.of(link.remote());
     CompletableFuture<?>[] attempts =
-        chosen(said.listenAddresses(), reach)
+        selectAddresses(identify.listenAddresses(), isDialable)
             .map(address -> host.connect(address, peer))
             .toArray(CompletableFuture[]::new);
-    if (said.protocols().contains(HolePunch.ID)) {
+    if (identify.protocols().contains(HolePunch.ID)) {
       var unused =
           CompletableFuture.allOf(attempts)
-              .whenComplete((all, e) -> link.execute(() -> ask(link, attemptsMax, true)));
+              .whenComplete(
+                  (all, e) -> link.execute(() -> requestHolePunch(link, attemptsMax, true)));
     }
   }
 
   /** Requests a simultaneous dial from the peer, and retries if no direct link results. */
-  private void ask(Link link, int attempts, boolean isFirstRow) {
+  private void requestHolePunch(Link link, int attempts, boolean isFirstRound) {
     if (!host.link(link.remote()).equals(Optional.of(link))) {
       return;
     }
     if (attempts == 0) {
-      if (isFirstRow) {
+      if (isFirstRound) {
         LOG.info("could not connect directly to {}: the connection remains relayed", link.remote());
       }
-      host.later(PAUSE_MILLIS, () -> link.execute(() -> ask(link, attemptsMax, false)));
+      host.later(
+          PAUSE_MILLIS, () -> link.execute(() -> requestHolePunch(link, attemptsMax, false)));
       return;
     }
-    boolean asked =
+    boolean isOpened =
         link.open(
             List.of(HolePunch.ID),
             false,
@@ -126,8 +128,10 @@ final class DirectLinks {
                         host.later(afterMillis, () -> dial(link, addresses)),
                     ticker,
                     attemptMillisMax));
-    if (asked) {
-      host.later(attemptMillisMax, () -> link.execute(() -> ask(link, attempts - 1, isFirstRow)));
+    if (isOpened) {
+      host.later(
+          attemptMillisMax,
+          () -> link.execute(() -> requestHolePunch(link, attempts - 1, isFirstRound)));
     }
   }
 
@@ -135,7 +139,7 @@ final class DirectLinks {
   private List<Multiaddr> ownAddresses(Link relayed) {
     List<Multiaddr> own = new ArrayList<>(observed(relayed).stream().toList());
     host.listening().stream()
-        .filter(address -> ip(address).filter(ip -> !ip.isLoopbackAddress()).isPresent())
+        .filter(address -> literalIp(address).filter(ip -> !ip.isLoopbackAddress()).isPresent())
         .forEach(own::add);
     return own.subList(0, Math.min(own.size(), addressesMax));
   }
@@ -148,19 +152,20 @@ final class DirectLinks {
   }
 
   /** Selects the addresses to dial from those that an untrusted peer supplied. */
-  private Stream<Multiaddr> chosen(List<Multiaddr> addresses, Predicate<InetAddress> which) {
+  private Stream<Multiaddr> selectAddresses(
+      List<Multiaddr> addresses, Predicate<InetAddress> ipFilter) {
     return addresses.stream()
-        .filter(address -> ip(address).filter(which).isPresent())
+        .filter(address -> literalIp(address).filter(ipFilter).isPresent())
         .distinct()
         .limit(addressesMax)
-        .filter(address -> dials.take());
+        .filter(address -> dialLimiter.take());
   }
 
   /**
    * Returns the IP address of a peer's own socket. Host names are ignored, because they could
    * resolve to any address.
    */
-  static Optional<InetAddress> ip(Multiaddr address) {
+  static Optional<InetAddress> literalIp(Multiaddr address) {
     return address
         .tcpTarget()
         .filter(TcpTarget::isLiteral)
@@ -168,12 +173,12 @@ final class DirectLinks {
   }
 
   private void dial(Link relayed, List<Multiaddr> addresses) {
-    chosen(addresses, reach)
+    selectAddresses(addresses, isDialable)
         .flatMap(address -> address.tcpTarget().stream())
         .filter(target -> target.webSocket().isEmpty())
         .forEach(target -> punch(relayed, target));
-    if (isAtHome(relayed, addresses)) {
-      chosen(addresses, IpAddresses::isOnLocalSubnet)
+    if (isOnSameNetwork(relayed, addresses)) {
+      selectAddresses(addresses, IpAddresses::isOnLocalSubnet)
           .forEach(
               address -> {
                 var unused = host.connect(address, Optional.of(relayed.remote()));
@@ -185,11 +190,11 @@ final class DirectLinks {
    * Returns whether the relay is on the local network, or observes the peer at the same address as
    * this node.
    */
-  private boolean isAtHome(Link relayed, List<Multiaddr> addresses) {
-    Optional<InetAddress> seen = observed(relayed).flatMap(DirectLinks::ip);
-    return seen.isPresent()
-        && (seen.get().isSiteLocalAddress()
-            || addresses.stream().anyMatch(address -> ip(address).equals(seen)));
+  private boolean isOnSameNetwork(Link relayed, List<Multiaddr> addresses) {
+    Optional<InetAddress> observedIp = observed(relayed).flatMap(DirectLinkUpgrader::literalIp);
+    return observedIp.isPresent()
+        && (observedIp.get().isSiteLocalAddress()
+            || addresses.stream().anyMatch(address -> literalIp(address).equals(observedIp)));
   }
 
   /**
