@@ -295,7 +295,7 @@ class BadInputTest {
   void pushFlood_isRefused() throws Exception {
     try (TestNode mallory = mallory()) {
       Link link = link(mallory);
-      byte[] push = Varint.prefixed(Identify.NOTHING.encode());
+      byte[] push = Varint.prefixed(Identify.EMPTY.encode());
       sendOnNewStream(link, Identify.PUSH_ID, push);
       sendOnNewStream(link, Identify.PUSH_ID, push);
       assertThat(TestNode.await(bob.faultQueue)).contains("identify pushes in 5000 ms");

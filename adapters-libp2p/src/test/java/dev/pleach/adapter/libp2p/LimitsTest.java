@@ -225,7 +225,7 @@ class LimitsTest {
             Optional.of("agent"));
     Identify push =
         Identify.decode(Protobuf.write(out -> out.bytes(3, "/b".getBytes(StandardCharsets.UTF_8))));
-    Identify changed = known.changedBy(push);
+    Identify changed = known.withPush(push);
     assertThat(changed.protocols()).containsExactly("/b");
     assertThat(changed.listenAddresses()).isEqualTo(known.listenAddresses());
     assertThat(changed.agentVersion()).contains("agent");

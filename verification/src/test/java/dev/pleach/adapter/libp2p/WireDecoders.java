@@ -156,7 +156,7 @@ public final class WireDecoders {
         () -> {
           Identify first = Identify.decode(data);
           Identify again = Identify.decode(first.encode());
-          Identify unused = first.merge(again).changedBy(again);
+          Identify unused = first.merge(again).withPush(again);
         });
   }
 

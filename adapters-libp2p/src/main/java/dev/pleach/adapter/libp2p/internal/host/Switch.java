@@ -12,7 +12,7 @@ import dev.pleach.adapter.libp2p.internal.gossip.GossipBroadcaster;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.identify.IdentifyStreams;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
-import dev.pleach.adapter.libp2p.internal.identify.PushGate;
+import dev.pleach.adapter.libp2p.internal.identify.PushRateLimiter;
 import dev.pleach.adapter.libp2p.internal.nat.Quota;
 import dev.pleach.adapter.libp2p.internal.relay.RelayClient;
 import dev.pleach.adapter.libp2p.internal.relay.RelayServer;
@@ -223,16 +223,17 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
                 Identify.ID,
                 streams,
                 idle,
-                stream -> new IdentifyStreams.Teller(stream, () -> buildIdentify(link))));
+                stream -> new IdentifyStreams.Sender(stream, () -> buildIdentify(link))));
     registerProtocol(
         link -> {
-          PushGate limiter = new PushGate(options.limit(Limit.PUSH_INTERVAL_MILLIS_MIN), ticker);
+          PushRateLimiter limiter =
+              new PushRateLimiter(options.limit(Limit.PUSH_INTERVAL_MILLIS_MIN), ticker);
           return new StreamProtocol(
               Identify.PUSH_ID,
               streams,
               idle,
               stream ->
-                  limiter.guard(new IdentifyStreams.Hearer(stream, push -> onPush(link, push))));
+                  limiter.wrap(new IdentifyStreams.Receiver(stream, push -> onPush(link, push))));
         });
   }
 
@@ -505,7 +506,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
         List.of(Identify.ID),
         true,
         stream ->
-            new IdentifyStreams.Hearer(
+            new IdentifyStreams.Receiver(
                 stream,
                 identify -> {
                   identified.put(link.remote(), identify);
@@ -516,7 +517,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   private void onPush(Link link, Identify push) {
-    identified.computeIfPresent(link.remote(), (id, known) -> known.changedBy(push));
+    identified.computeIfPresent(link.remote(), (id, known) -> known.withPush(push));
     identifyListener.accept(link, push);
   }
 

@@ -48,7 +48,7 @@ public record Identify(
   private static final int TEXT_BYTES_MAX = 256;
   private static final int KEY_BYTES_MAX = 2_048;
 
-  public static final Identify NOTHING =
+  public static final Identify EMPTY =
       new Identify(
           Optional.empty(),
           List.of(),
@@ -97,7 +97,7 @@ public record Identify(
    * Returns this information as updated by a push. Fields that are present in the push replace the
    * current values, and lists are replaced entirely.
    */
-  public Identify changedBy(Identify push) {
+  public Identify withPush(Identify push) {
     return new Identify(
         publicKey,
         push.listenAddresses.isEmpty() ? listenAddresses : push.listenAddresses,
@@ -107,10 +107,10 @@ public record Identify(
         push.agentVersion.or(() -> agentVersion));
   }
 
-  private static <T> List<T> join(List<T> first, List<T> second, int max, String what)
+  private static <T> List<T> join(List<T> first, List<T> second, int max, String description)
       throws WireFault {
     if (first.size() + second.size() > max) {
-      throw WireFault.tooMany(what, max);
+      throw WireFault.tooMany(description, max);
     }
     List<T> joined = new ArrayList<>(first);
     joined.addAll(second);

@@ -23,11 +23,11 @@ public final class IdentifyStreams {
    * Sends this node's identify message and closes the stream. Used by the responder of an identify
    * request and by the initiator of a push.
    */
-  public static final class Teller implements StreamHandler {
+  public static final class Sender implements StreamHandler {
     private final WireStream stream;
     private final Supplier<Identify> self;
 
-    public Teller(WireStream stream, Supplier<Identify> self) {
+    public Sender(WireStream stream, Supplier<Identify> self) {
       this.stream = stream;
       this.self = self;
     }
@@ -51,17 +51,17 @@ public final class IdentifyStreams {
    * Receives the peer's identify messages. Used by the initiator of an identify request and by the
    * receiver of a push.
    */
-  public static final class Hearer implements StreamHandler {
+  public static final class Receiver implements StreamHandler {
     private final WireStream stream;
-    private final Consumer<Identify> heard;
+    private final Consumer<Identify> onReceived;
     private final VarintMessageDecoder messages =
         new VarintMessageDecoder("identify message", Identify.MESSAGE_BYTES_MAX);
-    private Identify sum = Identify.NOTHING;
+    private Identify merged = Identify.EMPTY;
     private int count;
 
-    public Hearer(WireStream stream, Consumer<Identify> heard) {
+    public Receiver(WireStream stream, Consumer<Identify> onReceived) {
       this.stream = stream;
-      this.heard = heard;
+      this.onReceived = onReceived;
     }
 
     @Override
@@ -74,7 +74,7 @@ public final class IdentifyStreams {
         if (++count > Identify.MESSAGES_MAX) {
           throw WireFault.tooMany("identify messages", Identify.MESSAGES_MAX);
         }
-        sum = sum.merge(Identify.decode(message.get()));
+        merged = merged.merge(Identify.decode(message.get()));
         message = messages.next();
       }
     }
@@ -85,7 +85,7 @@ public final class IdentifyStreams {
         throw WireFault.malformed("identify: the message is truncated");
       }
       checkKey(stream.remote());
-      heard.accept(sum);
+      onReceived.accept(merged);
       stream.closeWrite();
     }
 
@@ -94,8 +94,8 @@ public final class IdentifyStreams {
      * use.
      */
     private void checkKey(PeerId remote) throws WireFault {
-      if (sum.publicKey().isPresent()
-          && !PeerIds.decodeKey(sum.publicKey().orElseThrow().bytes()).equals(remote.key())) {
+      if (merged.publicKey().isPresent()
+          && !PeerIds.decodeKey(merged.publicKey().orElseThrow().bytes()).equals(remote.key())) {
         throw new WireFault(
             WireFault.Kind.UNAUTHENTICATED,
             "identify: the key differs from the key of the connection");

@@ -360,11 +360,11 @@ class WireTest {
             Optional.of(Multiaddr.parse("/ip4/10.0.0.1/tcp/2")),
             Optional.of("ipfs/0.1.0"),
             Optional.of("pleach"));
-    listener.offer(Identify.ID, 1, s -> new IdentifyStreams.Teller(s, () -> self));
+    listener.offer(Identify.ID, 1, s -> new IdentifyStreams.Sender(s, () -> self));
     FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 3);
     pipe.drive();
     List<Identify> heard = new ArrayList<>();
-    dialer.wire.open(List.of(Identify.ID), true, s -> new IdentifyStreams.Hearer(s, heard::add));
+    dialer.wire.open(List.of(Identify.ID), true, s -> new IdentifyStreams.Receiver(s, heard::add));
     pipe.drive();
     assertThat(heard).containsExactly(self);
     assertThat(dialer.wire.openStreams() + listener.wire.openStreams()).isZero();
@@ -380,11 +380,11 @@ class WireTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    listener.offer(Identify.ID, 1, s -> new IdentifyStreams.Teller(s, () -> liar));
+    listener.offer(Identify.ID, 1, s -> new IdentifyStreams.Sender(s, () -> liar));
     FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 3);
     pipe.drive();
     List<Identify> heard = new ArrayList<>();
-    dialer.wire.open(List.of(Identify.ID), true, s -> new IdentifyStreams.Hearer(s, heard::add));
+    dialer.wire.open(List.of(Identify.ID), true, s -> new IdentifyStreams.Receiver(s, heard::add));
     pipe.drive();
     assertThat(heard).isEmpty();
     assertThat(dialer.failed)

@@ -8,27 +8,27 @@ import java.nio.ByteBuffer;
 /**
  * Allows one identify push per interval, because processing a peer's identify messages costs work.
  */
-public final class PushGate {
+public final class PushRateLimiter {
   private final long intervalNanosMin;
   private final Ticker ticker;
-  private boolean any;
+  private boolean hasPrevious;
   private long lastNanos;
 
-  public PushGate(long intervalMillisMin, Ticker ticker) {
+  public PushRateLimiter(long intervalMillisMin, Ticker ticker) {
     this.intervalNanosMin = intervalMillisMin * 1_000_000;
     this.ticker = ticker;
   }
 
   /** Wraps a handler so that its stream is rejected if it opens too soon after the previous one. */
-  public StreamHandler guard(StreamHandler handler) {
+  public StreamHandler wrap(StreamHandler handler) {
     return new StreamHandler() {
       @Override
       public void opened() throws WireFault {
         long now = ticker.nanos();
-        if (any && now - lastNanos < intervalNanosMin) {
+        if (hasPrevious && now - lastNanos < intervalNanosMin) {
           throw WireFault.tooMany("identify pushes in " + intervalNanosMin / 1_000_000 + " ms", 1);
         }
-        any = true;
+        hasPrevious = true;
         lastNanos = now;
         handler.opened();
       }
