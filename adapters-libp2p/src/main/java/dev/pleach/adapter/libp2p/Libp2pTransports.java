@@ -2,7 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
-import dev.pleach.adapter.libp2p.internal.mdns.Mdns;
+import dev.pleach.adapter.libp2p.internal.mdns.MdnsDiscovery;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
@@ -43,10 +43,10 @@ public final class Libp2pTransports {
   public static Transport create(
       SigningKey identity, Libp2pOptions options, Entropy entropy, Ticker ticker) {
     Switch host = new Switch(identity, options, entropy, ticker, LOG::warn);
-    Optional<Mdns> mdns =
-        options.mdns() && Mdns.isOfUse(options.listen())
+    Optional<MdnsDiscovery> mdns =
+        options.mdns() && MdnsDiscovery.isUseful(options.listen())
             ? Optional.of(
-                Mdns.create(
+                MdnsDiscovery.create(
                     new PeerId(identity.publicKey()), host::localListenAddresses, entropy, ticker))
             : Optional.empty();
     return new Libp2pTransport(host, options, mdns);

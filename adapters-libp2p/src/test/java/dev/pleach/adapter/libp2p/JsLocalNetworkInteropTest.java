@@ -2,7 +2,7 @@ package dev.pleach.adapter.libp2p;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.adapter.libp2p.internal.mdns.Eavesdropper;
+import dev.pleach.adapter.libp2p.internal.mdns.MdnsQueryTool;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +25,7 @@ class JsLocalNetworkInteropTest {
             HostProcess.java(network, 1, DiscoveryPeer.class, "/ip4/0.0.0.0/tcp/4001", "hedges")) {
       assertThat(other.readLine()).isEqualTo("found " + alice.name() + " /ip4/10.9.0.1/tcp/4001");
       try (HostProcess third =
-          HostProcess.java(network, 3, Eavesdropper.class, "/ip4/10.9.0.3/tcp/1")) {
+          HostProcess.java(network, 3, MdnsQueryTool.class, "/ip4/10.9.0.3/tcp/1")) {
         String line = third.name();
         while (!line.contains(other.name())) {
           line = third.readLine();

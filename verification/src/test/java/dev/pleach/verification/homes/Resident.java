@@ -8,7 +8,7 @@ import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
-import dev.pleach.adapter.libp2p.internal.mdns.Mdns;
+import dev.pleach.adapter.libp2p.internal.mdns.MdnsDiscovery;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
@@ -58,10 +58,10 @@ final class Resident {
     Libp2pOptions options = arguments[0].equals("relay") ? usual.asRelay() : usual;
     Switch host =
         new Switch(keys.peerKey(), options, Entropy.system(), Ticker.system(), System.err::println);
-    Optional<Mdns> mdns =
+    Optional<MdnsDiscovery> mdns =
         arguments[0].equals("neighbour")
             ? Optional.of(
-                Mdns.create(
+                MdnsDiscovery.create(
                     new PeerId(keys.peerKey().publicKey()),
                     host::listening,
                     Entropy.system(),

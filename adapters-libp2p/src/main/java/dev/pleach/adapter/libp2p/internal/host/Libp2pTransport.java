@@ -7,7 +7,7 @@ import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.gossip.GossipBroadcaster;
-import dev.pleach.adapter.libp2p.internal.mdns.Mdns;
+import dev.pleach.adapter.libp2p.internal.mdns.MdnsDiscovery;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.port.Broadcaster;
@@ -46,7 +46,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
   private final Switch host;
   private final Libp2pOptions options;
   private final Optional<GossipBroadcaster> gossip;
-  private final Optional<Mdns> mdns;
+  private final Optional<MdnsDiscovery> mdns;
 
   private final List<CallbackThreads> ownThreads = new ArrayList<>();
 
@@ -80,7 +80,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    *
    * @param mdns discovers peers on the local network; closed with the transport
    */
-  public Libp2pTransport(Switch host, Libp2pOptions options, Optional<Mdns> mdns) {
+  public Libp2pTransport(Switch host, Libp2pOptions options, Optional<MdnsDiscovery> mdns) {
     this(host, options, mdns, Optional.empty());
   }
 
@@ -91,7 +91,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
    *     responsible for shutting it down
    */
   public Libp2pTransport(
-      Switch host, Libp2pOptions options, Optional<Mdns> mdns, Optional<Executor> shared) {
+      Switch host, Libp2pOptions options, Optional<MdnsDiscovery> mdns, Optional<Executor> shared) {
     Function<String, Executor> threads = name -> shared.orElseGet(() -> ownThreads(name));
     this.dialThreads = threads.apply("pleach-libp2p-dial");
     this.hintFilter =
@@ -500,7 +500,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
 
   @Override
   public void close() {
-    mdns.ifPresent(Mdns::close);
+    mdns.ifPresent(MdnsDiscovery::close);
     List.copyOf(byPeer.values()).forEach(connection -> connection.close("the transport closes"));
     host.close();
     gossip.ifPresent(GossipBroadcaster::close);

@@ -34,7 +34,7 @@ record Announcement(String name, long ttlSeconds, List<String> addresses, Set<Lo
 
   private static final String ADDRESS = "dnsaddr=";
   private static final String TAGS = "pleach=";
-  private static final int TAGS_IN_A_TEXT = (DnsMessage.TEXT_BYTES_MAX - TAGS.length()) / 8;
+  private static final int TAGS_PER_STRING = (DnsMessage.TEXT_BYTES_MAX - TAGS.length()) / 8;
 
   /** Copies the collections. */
   Announcement {
@@ -58,31 +58,33 @@ record Announcement(String name, long ttlSeconds, List<String> addresses, Set<Lo
   }
 
   DnsMessage message() {
-    String whole = name + "." + SERVICE;
-    List<DnsMessage.Item> records = new ArrayList<>();
-    records.add(new DnsMessage.Item(SERVICE, DnsMessage.PTR, ttlSeconds, List.of(whole)));
-    List<String> texts = texts();
-    if (!texts.isEmpty()) {
-      records.add(new DnsMessage.Item(whole, DnsMessage.TXT, ttlSeconds, texts));
+    String fullName = name + "." + SERVICE;
+    List<DnsMessage.ResourceRecord> records = new ArrayList<>();
+    records.add(
+        new DnsMessage.ResourceRecord(SERVICE, DnsMessage.PTR, ttlSeconds, List.of(fullName)));
+    List<String> strings = txtStrings();
+    if (!strings.isEmpty()) {
+      records.add(new DnsMessage.ResourceRecord(fullName, DnsMessage.TXT, ttlSeconds, strings));
     }
-    return DnsMessage.answer(records);
+    return DnsMessage.response(records);
   }
 
-  private List<String> texts() {
-    List<String> texts = new ArrayList<>();
+  private List<String> txtStrings() {
+    List<String> strings = new ArrayList<>();
     addresses.stream()
         .map(address -> ADDRESS + address)
         .filter(text -> text.length() <= DnsMessage.TEXT_BYTES_MAX)
         .limit(ADDRESSES_MAX)
-        .forEach(texts::add);
-    List<Long> told = tags.stream().sorted().limit(TAGS_MAX).toList();
-    for (int from = 0; from < told.size(); from += TAGS_IN_A_TEXT) {
-      List<Long> some = told.subList(from, Math.min(told.size(), from + TAGS_IN_A_TEXT));
-      ByteBuffer bytes = ByteBuffer.allocate(8 * some.size());
-      some.forEach(bytes::putLong);
-      texts.add(TAGS + new String(bytes.array(), StandardCharsets.ISO_8859_1));
+        .forEach(strings::add);
+    List<Long> includedTags = tags.stream().sorted().limit(TAGS_MAX).toList();
+    for (int from = 0; from < includedTags.size(); from += TAGS_PER_STRING) {
+      List<Long> group =
+          includedTags.subList(from, Math.min(includedTags.size(), from + TAGS_PER_STRING));
+      ByteBuffer bytes = ByteBuffer.allocate(8 * group.size());
+      group.forEach(bytes::putLong);
+      strings.add(TAGS + new String(bytes.array(), StandardCharsets.ISO_8859_1));
     }
-    return texts;
+    return strings;
   }
 
   /**
@@ -90,28 +92,28 @@ record Announcement(String name, long ttlSeconds, List<String> addresses, Set<Lo
    * services.
    */
   static List<Announcement> read(DnsMessage message) {
-    Map<String, List<String>> texts = new HashMap<>();
-    for (DnsMessage.Item item : message.records()) {
+    Map<String, List<String>> strings = new HashMap<>();
+    for (DnsMessage.ResourceRecord item : message.records()) {
       if (item.type() == DnsMessage.TXT) { // Some peers send one record per address.
-        texts.computeIfAbsent(item.name(), name -> new ArrayList<>()).addAll(item.texts());
+        strings.computeIfAbsent(item.name(), name -> new ArrayList<>()).addAll(item.strings());
       }
     }
     List<Announcement> all = new ArrayList<>();
-    for (DnsMessage.Item item : message.records()) {
-      String whole = item.texts().isEmpty() ? "" : item.texts().get(0);
+    for (DnsMessage.ResourceRecord item : message.records()) {
+      String fullName = item.strings().isEmpty() ? "" : item.strings().get(0);
       boolean isPeer = item.type() == DnsMessage.PTR && item.name().equals(SERVICE);
-      if (isPeer && whole.endsWith("." + SERVICE)) {
-        String name = whole.substring(0, whole.length() - SERVICE.length() - 1);
-        all.add(of(name, item.ttlSeconds(), texts.getOrDefault(whole, List.of())));
+      if (isPeer && fullName.endsWith("." + SERVICE)) {
+        String name = fullName.substring(0, fullName.length() - SERVICE.length() - 1);
+        all.add(of(name, item.ttlSeconds(), strings.getOrDefault(fullName, List.of())));
       }
     }
     return all;
   }
 
-  private static Announcement of(String name, long ttlSeconds, List<String> texts) {
+  private static Announcement of(String name, long ttlSeconds, List<String> strings) {
     List<String> addresses = new ArrayList<>();
     Set<Long> tags = new HashSet<>();
-    for (String text : texts) {
+    for (String text : strings) {
       if (text.startsWith(ADDRESS) && addresses.size() < ADDRESSES_MAX) {
         addresses.add(text.substring(ADDRESS.length()));
       } else if (text.startsWith(TAGS)) {

@@ -16,7 +16,7 @@ import java.util.Locale;
  * @param questions the question section
  * @param records the answers and additional records
  */
-record DnsMessage(boolean isResponse, List<Question> questions, List<Item> records) {
+record DnsMessage(boolean isResponse, List<Question> questions, List<ResourceRecord> records) {
   /** The maximum size of a message, from RFC 6762. */
   static final int BYTES_MAX = 9_000;
 
@@ -30,23 +30,23 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
   static final int TXT = 16;
   static final int ANY = 255;
 
-  private static final int HEAD_BYTES = 12;
+  private static final int HEADER_BYTES = 12;
   private static final int LABEL_BYTES_MAX = 63;
   private static final int IS_RESPONSE = 0x8000;
 
   /** The flags of an authoritative response. RFC 6762 requires both bits. */
-  private static final int ANSWERS = 0x8400;
+  private static final int AUTHORITATIVE_RESPONSE = 0x8400;
 
   /** The opcode and response code bits, which are always 0 in multicast DNS. */
-  private static final int OTHER_USES = 0x780f;
+  private static final int OPCODE_AND_RCODE_MASK = 0x780f;
 
-  private static final int INTERNET = 1;
+  private static final int CLASS_IN = 1;
 
   /**
    * The cache-flush bit, set on TXT records. The record replaces earlier records with the same
    * name.
    */
-  private static final int ALONE = 0x8000;
+  private static final int CACHE_FLUSH = 0x8000;
 
   /**
    * A DNS question.
@@ -62,10 +62,10 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
    * @param name the name to which the record belongs
    * @param type {@link #PTR} or {@link #TXT}
    * @param ttlSeconds how long the record is valid; 0 withdraws the record
-   * @param texts the strings of the record, with one character per byte. A PTR record has one
+   * @param strings the strings of the record, with one character per byte. A PTR record has one
    *     string, the name to which it points.
    */
-  record Item(String name, int type, long ttlSeconds, List<String> texts) {}
+  record ResourceRecord(String name, int type, long ttlSeconds, List<String> strings) {}
 
   /** Copies the lists. */
   DnsMessage {
@@ -73,11 +73,11 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
     records = List.copyOf(records);
   }
 
-  static DnsMessage ask(String name) {
+  static DnsMessage query(String name) {
     return new DnsMessage(false, List.of(new Question(name, PTR)), List.of());
   }
 
-  static DnsMessage answer(List<Item> records) {
+  static DnsMessage response(List<ResourceRecord> records) {
     return new DnsMessage(true, List.of(), records);
   }
 
@@ -85,23 +85,23 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
 
   byte[] encode() {
     ByteBuffer out = ByteBuffer.allocate(BYTES_MAX);
-    out.putShort((short) 0).putShort((short) (isResponse ? ANSWERS : 0));
+    out.putShort((short) 0).putShort((short) (isResponse ? AUTHORITATIVE_RESPONSE : 0));
     out.putShort((short) questions.size()).putShort((short) records.size()).putInt(0);
     for (Question question : questions) {
       putName(out, question.name);
-      out.putShort((short) question.type).putShort((short) INTERNET);
+      out.putShort((short) question.type).putShort((short) CLASS_IN);
     }
-    for (Item item : records) {
+    for (ResourceRecord item : records) {
       putName(out, item.name);
       out.putShort((short) item.type);
-      out.putShort((short) (item.type == TXT ? INTERNET | ALONE : INTERNET));
+      out.putShort((short) (item.type == TXT ? CLASS_IN | CACHE_FLUSH : CLASS_IN));
       out.putInt((int) item.ttlSeconds);
       int lengthAt = out.position();
       out.putShort((short) 0);
       if (item.type == PTR) {
-        putName(out, item.texts.get(0));
+        putName(out, item.strings.get(0));
       } else {
-        item.texts.forEach(text -> putText(out, text));
+        item.strings.forEach(text -> putString(out, text));
       }
       out.putShort(lengthAt, (short) (out.position() - lengthAt - 2));
     }
@@ -112,12 +112,12 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
 
   private static void putName(ByteBuffer out, String name) {
     for (String label : name.split("\\.")) {
-      putText(out, label);
+      putString(out, label);
     }
     out.put((byte) 0);
   }
 
-  private static void putText(ByteBuffer out, String text) {
+  private static void putString(ByteBuffer out, String text) {
     byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
     out.put((byte) bytes.length).put(bytes);
   }
@@ -129,44 +129,45 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
       throw WireFault.tooLarge("mDNS message size", bytes.length, BYTES_MAX);
     }
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    need(in, HEAD_BYTES);
+    requireBytes(in, HEADER_BYTES);
     in.getShort();
     int flags = in.getShort();
-    int asked = in.getShort() & 0xffff;
-    int told = (in.getShort() & 0xffff) + (in.getShort() & 0xffff) + (in.getShort() & 0xffff);
-    if ((flags & OTHER_USES) != 0) {
+    int questionCount = in.getShort() & 0xffff;
+    int recordCount =
+        (in.getShort() & 0xffff) + (in.getShort() & 0xffff) + (in.getShort() & 0xffff);
+    if ((flags & OPCODE_AND_RCODE_MASK) != 0) {
       throw WireFault.malformed("not a multicast DNS message");
     }
-    if (asked + told > ITEMS_MAX) {
+    if (questionCount + recordCount > ITEMS_MAX) {
       throw WireFault.tooMany("records in an mDNS message", ITEMS_MAX);
     }
     List<Question> questions = new ArrayList<>();
-    for (int i = 0; i < asked; i++) {
+    for (int i = 0; i < questionCount; i++) {
       String name = name(in);
-      need(in, 4);
+      requireBytes(in, 4);
       questions.add(new Question(name, in.getShort() & 0xffff));
       in.getShort();
     }
-    List<Item> records = new ArrayList<>();
-    for (int i = 0; i < told; i++) {
+    List<ResourceRecord> records = new ArrayList<>();
+    for (int i = 0; i < recordCount; i++) {
       readRecord(in, records);
     }
     return new DnsMessage((flags & IS_RESPONSE) != 0, questions, records);
   }
 
-  private static void readRecord(ByteBuffer in, List<Item> records) throws WireFault {
+  private static void readRecord(ByteBuffer in, List<ResourceRecord> records) throws WireFault {
     String name = name(in);
-    need(in, 10);
+    requireBytes(in, 10);
     int type = in.getShort() & 0xffff;
     in.getShort();
     long ttl = in.getInt() & 0xffffffffL;
     int length = in.getShort() & 0xffff;
-    need(in, length);
+    requireBytes(in, length);
     int end = in.position() + length;
     if (type == PTR) {
-      records.add(new Item(name, type, ttl, List.of(name(in))));
+      records.add(new ResourceRecord(name, type, ttl, List.of(name(in))));
     } else if (type == TXT) {
-      records.add(new Item(name, type, ttl, texts(in, end)));
+      records.add(new ResourceRecord(name, type, ttl, texts(in, end)));
     }
     if (in.position() > end) {
       throw WireFault.malformed("an mDNS record is longer than its declared length");
@@ -175,14 +176,14 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
   }
 
   private static List<String> texts(ByteBuffer in, int end) throws WireFault {
-    List<String> texts = new ArrayList<>();
+    List<String> strings = new ArrayList<>();
     while (in.position() < end) {
       byte[] text = new byte[in.get() & 0xff];
-      need(in, text.length);
+      requireBytes(in, text.length);
       in.get(text);
-      texts.add(new String(text, StandardCharsets.ISO_8859_1));
+      strings.add(new String(text, StandardCharsets.ISO_8859_1));
     }
-    return texts;
+    return strings;
   }
 
   /**
@@ -192,14 +193,14 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
   private static String name(ByteBuffer in) throws WireFault {
     StringBuilder name = new StringBuilder();
     int from = in.position();
-    int behind = -1;
+    int resumePosition = -1;
     while (true) {
-      need(in, 1);
+      requireBytes(in, 1);
       int length = in.get() & 0xff;
       if (length == 0) {
         break;
       } else if (length <= LABEL_BYTES_MAX) {
-        need(in, length);
+        requireBytes(in, length);
         byte[] label = new byte[length];
         in.get(label);
         name.append(name.length() == 0 ? "" : ".");
@@ -208,21 +209,21 @@ record DnsMessage(boolean isResponse, List<Question> questions, List<Item> recor
           throw WireFault.tooLarge("mDNS name size", name.length() + 2L, NAME_BYTES_MAX);
         }
       } else {
-        need(in, 1);
+        requireBytes(in, 1);
         int to = (length & LABEL_BYTES_MAX) << 8 | in.get() & 0xff;
         if (length < 0xc0 || to >= from) {
           throw WireFault.malformed("a name pointer in an mDNS message does not point backwards");
         }
-        behind = behind < 0 ? in.position() : behind;
+        resumePosition = resumePosition < 0 ? in.position() : resumePosition;
         from = to;
         in.position(to);
       }
     }
-    in.position(behind < 0 ? in.position() : behind);
+    in.position(resumePosition < 0 ? in.position() : resumePosition);
     return name.toString().toLowerCase(Locale.ROOT);
   }
 
-  private static void need(ByteBuffer in, int count) throws WireFault {
+  private static void requireBytes(ByteBuffer in, int count) throws WireFault {
     if (in.remaining() < count) {
       throw WireFault.malformed("an mDNS message is truncated");
     }

@@ -28,7 +28,7 @@ interface Lan extends AutoCloseable {
    * Returns the reason why no peer on the local networks can be reached, or an empty optional if
    * peers may be reachable.
    */
-  Optional<String> trouble();
+  Optional<String> failureReason();
 
   @Override
   void close();

@@ -48,7 +48,7 @@ final class MulticastLan implements Lan {
   private final InetSocketAddress group;
   private final Map<NetworkInterface, MembershipKey> joined = new HashMap<>();
   private Optional<DatagramChannel> channel = Optional.empty();
-  private Optional<String> trouble = Optional.empty();
+  private Optional<String> failureReason = Optional.empty();
 
   MulticastLan(Supplier<List<Multiaddr>> listening) {
     this.listening = listening;
@@ -64,7 +64,7 @@ final class MulticastLan implements Lan {
   public void send(byte[] message) {
     try {
       join(networks());
-      trouble =
+      failureReason =
           joined.isEmpty()
               ? Optional.of("this node does not listen on any local network")
               : Optional.empty();
@@ -91,10 +91,10 @@ final class MulticastLan implements Lan {
 
   private void fail(IOException e) {
     String reason = "the local network cannot be used: " + e.getMessage();
-    if (!trouble.equals(Optional.of(reason))) {
+    if (!failureReason.equals(Optional.of(reason))) {
       LOG.info("{}; trying again", reason);
     }
-    trouble = Optional.of(reason);
+    failureReason = Optional.of(reason);
     closeChannel();
   }
 
@@ -105,7 +105,7 @@ final class MulticastLan implements Lan {
       Optional<InetAddress> ip = address.tcpTarget().flatMap(TcpTarget::ip);
       if (ip.isPresent() && !ip.get().isLoopbackAddress()) {
         NetworkInterface network = NetworkInterface.getByInetAddress(ip.get());
-        if (network != null && !all.contains(network) && isForMany(network)) {
+        if (network != null && !all.contains(network) && isMulticastCapable(network)) {
           all.add(network);
         }
       }
@@ -113,7 +113,7 @@ final class MulticastLan implements Lan {
     return all;
   }
 
-  private static boolean isForMany(NetworkInterface network) throws SocketException {
+  private static boolean isMulticastCapable(NetworkInterface network) throws SocketException {
     return network.isUp()
         && network.supportsMulticast()
         && !network.isLoopback()
@@ -121,9 +121,9 @@ final class MulticastLan implements Lan {
   }
 
   private void join(List<NetworkInterface> networks) throws IOException {
-    for (NetworkInterface gone : List.copyOf(joined.keySet())) {
-      if (!networks.contains(gone)) {
-        Optional.ofNullable(joined.remove(gone)).ifPresent(MembershipKey::drop);
+    for (NetworkInterface previous : List.copyOf(joined.keySet())) {
+      if (!networks.contains(previous)) {
+        Optional.ofNullable(joined.remove(previous)).ifPresent(MembershipKey::drop);
       }
     }
     if (networks.isEmpty()) {
@@ -164,11 +164,13 @@ final class MulticastLan implements Lan {
       selector.select(millis);
       selector.selectedKeys().clear();
       ByteBuffer in = ByteBuffer.allocate(DnsMessage.BYTES_MAX);
-      boolean isFromNear =
+      boolean isFromLocalNetwork =
           channel.isPresent()
               && channel.get().receive(in) instanceof InetSocketAddress from
               && contains(from.getAddress());
-      return isFromNear ? Optional.of(Arrays.copyOf(in.array(), in.position())) : Optional.empty();
+      return isFromLocalNetwork
+          ? Optional.of(Arrays.copyOf(in.array(), in.position()))
+          : Optional.empty();
     } catch (IOException e) {
       fail(e);
       return Optional.empty();
@@ -190,8 +192,8 @@ final class MulticastLan implements Lan {
   }
 
   @Override
-  public Optional<String> trouble() {
-    return trouble;
+  public Optional<String> failureReason() {
+    return failureReason;
   }
 
   boolean isOpen() {

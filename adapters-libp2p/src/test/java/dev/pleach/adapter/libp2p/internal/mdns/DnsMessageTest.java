@@ -27,38 +27,40 @@ class DnsMessageTest {
     return HexFormat.of().parseHex(text.replace(" ", ""));
   }
 
-  private static void assertRefused(byte[] bytes, String why) {
+  private static void assertRefused(byte[] bytes, String reason) {
     assertThatThrownBy(() -> DnsMessage.decode(bytes))
         .isInstanceOf(WireFault.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
   @Example
-  void question_hasTheBytesOfTheStandard() throws WireFault {
-    byte[] bytes = DnsMessage.ask(SERVICE).encode();
+  void encode_query_matchesStandardEncoding() throws WireFault {
+    byte[] bytes = DnsMessage.query(SERVICE).encode();
     assertThat(bytes).isEqualTo(hex("0000 0000 0001 0000 0000 0000" + SERVICE_HEX + "000c 0001"));
-    assertThat(DnsMessage.decode(bytes)).isEqualTo(DnsMessage.ask(SERVICE));
+    assertThat(DnsMessage.decode(bytes)).isEqualTo(DnsMessage.query(SERVICE));
   }
 
   /** The response contains a record of another type, upper-case characters and compressed names. */
   @Example
-  void answer_withPointers_isRead() throws WireFault {
-    String whole =
+  void decode_responseWithPointers_succeeds() throws WireFault {
+    String response =
         "0000 8400 0000 0001 0000 0002"
             + "045f503250045f756470056c6f63616c00" // _P2P._udp.local at offset 12
             + "000c 0001 00000078 0004 01 61 c00c" // PTR a.(12), at offset 39
             + "c027 0021 8001 00000078 0007 0000 0000 0fa1 00" // SRV
             + "c027 0010 8001 00000078 0005 01 78 02 79 7a"; // TXT
-    assertThat(DnsMessage.decode(hex(whole)))
+    assertThat(DnsMessage.decode(hex(response)))
         .isEqualTo(
-            DnsMessage.answer(
+            DnsMessage.response(
                 List.of(
-                    new DnsMessage.Item(SERVICE, DnsMessage.PTR, 120, List.of("a." + SERVICE)),
-                    new DnsMessage.Item("a." + SERVICE, DnsMessage.TXT, 120, List.of("x", "yz")))));
+                    new DnsMessage.ResourceRecord(
+                        SERVICE, DnsMessage.PTR, 120, List.of("a." + SERVICE)),
+                    new DnsMessage.ResourceRecord(
+                        "a." + SERVICE, DnsMessage.TXT, 120, List.of("x", "yz")))));
   }
 
   @Example
-  void pointerThatDoesNotLeadBack_isRefused() {
+  void decode_pointerNotBackwards_throws() {
     for (String name : List.of("c00c", "c00e", "01 61 c00c", "4061")) {
       assertRefused(
           hex("0000 0000 0001 0000 0000 0000" + name + "000c 0001 00"), "point backwards");
@@ -66,11 +68,12 @@ class DnsMessageTest {
   }
 
   @Example
-  void limits_holdAndNoMore() throws WireFault {
-    List<DnsMessage.Item> most =
+  void decode_acceptsAtLimitAndRejectsAboveLimit() throws WireFault {
+    List<DnsMessage.ResourceRecord> atLimit =
         Collections.nCopies(
-            DnsMessage.ITEMS_MAX, new DnsMessage.Item("a", DnsMessage.TXT, 1, List.of("b")));
-    byte[] full = DnsMessage.answer(most).encode();
+            DnsMessage.ITEMS_MAX,
+            new DnsMessage.ResourceRecord("a", DnsMessage.TXT, 1, List.of("b")));
+    byte[] full = DnsMessage.response(atLimit).encode();
     assertThat(DnsMessage.decode(full).records()).hasSize(DnsMessage.ITEMS_MAX);
     ByteBuffer.wrap(full).putShort(6, (short) (DnsMessage.ITEMS_MAX + 1));
     assertRefused(full, "more than 64");
@@ -78,18 +81,18 @@ class DnsMessageTest {
     String label = "a".repeat(49) + ".";
     String longest = label.repeat(5) + "abc";
     assertThat(longest).hasSize(DnsMessage.NAME_BYTES_MAX - 2);
-    byte[] named = DnsMessage.ask(longest).encode();
-    assertThat(DnsMessage.decode(named).questions().get(0).name()).isEqualTo(longest);
-    assertRefused(DnsMessage.ask(longest + "d").encode(), "256");
+    byte[] query = DnsMessage.query(longest).encode();
+    assertThat(DnsMessage.decode(query).questions().get(0).name()).isEqualTo(longest);
+    assertRefused(DnsMessage.query(longest + "d").encode(), "256");
   }
 
   @Example
-  void messageOfOrdinaryDns_isRefused() {
+  void decode_unicastDnsMessage_throws() {
     assertRefused(hex("0000 0003 0000 0000 0000 0000"), "multicast");
   }
 
   @Property
-  void anyBytes_areReadOrRefused(@ForAll @Size(max = 120) byte[] tail) {
+  void decode_arbitraryBytes_succeedsOrThrowsWireFault(@ForAll @Size(max = 120) byte[] tail) {
     byte[] head = hex("0000 8400 0001 0003 0000 0000");
     byte[] bytes = ByteBuffer.allocate(12 + tail.length).put(head).put(tail).array();
     try {
@@ -100,10 +103,10 @@ class DnsMessageTest {
   }
 
   @Property
-  void answer_thatIsCutOff_isRefused(@ForAll byte at) throws WireFault {
-    byte[] whole =
+  void decode_truncatedResponse_throws(@ForAll byte lengthSeed) throws WireFault {
+    byte[] response =
         new Announcement("a", 120, List.of("/ip4/10.0.0.1/tcp/1"), Set.of(1L)).message().encode();
-    int length = (at & 0xff) % whole.length;
-    assertRefused(Arrays.copyOf(whole, length), "");
+    int length = (lengthSeed & 0xff) % response.length;
+    assertRefused(Arrays.copyOf(response, length), "");
   }
 }

@@ -14,12 +14,12 @@ import java.util.concurrent.TimeUnit;
 public final class FakeLan implements Lan {
   private static final byte[] WAKE = {};
 
-  private final List<FakeLan> all;
+  private final List<FakeLan> hosts;
   private final BlockingQueue<byte[]> arrived = new LinkedBlockingQueue<>();
 
-  private FakeLan(List<FakeLan> all) {
-    this.all = all;
-    all.add(this);
+  private FakeLan(List<FakeLan> hosts) {
+    this.hosts = hosts;
+    hosts.add(this);
   }
 
   /** Creates an empty network, represented as the list of the hosts that listen on it. */
@@ -33,7 +33,7 @@ public final class FakeLan implements Lan {
 
   @Override
   public void send(byte[] message) {
-    all.forEach(one -> one.arrived.add(message));
+    hosts.forEach(host -> host.arrived.add(message));
   }
 
   @Override
@@ -57,12 +57,12 @@ public final class FakeLan implements Lan {
   }
 
   @Override
-  public Optional<String> trouble() {
+  public Optional<String> failureReason() {
     return Optional.empty();
   }
 
   @Override
   public void close() {
-    all.remove(this);
+    hosts.remove(this);
   }
 }

@@ -27,8 +27,8 @@ class MdnsDiscoveryTckTest extends DiscoveryTck {
     Libp2pOptions options =
         Libp2pOptions.defaults().withListen(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
     Switch host = new Switch(key, options, Entropy.system(), Ticker.system(), fault -> {});
-    Mdns mdns =
-        new Mdns(
+    MdnsDiscovery mdns =
+        new MdnsDiscovery(
             new PeerId(key.publicKey()),
             host::listening,
             Entropy.system(),

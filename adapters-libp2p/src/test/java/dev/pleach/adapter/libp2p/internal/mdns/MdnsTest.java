@@ -1,8 +1,8 @@
 package dev.pleach.adapter.libp2p.internal.mdns;
 
-import static dev.pleach.adapter.libp2p.internal.mdns.Timetable.Word.ANNOUNCE;
-import static dev.pleach.adapter.libp2p.internal.mdns.Timetable.Word.ASK;
-import static dev.pleach.adapter.libp2p.internal.mdns.Timetable.Word.GOODBYE;
+import static dev.pleach.adapter.libp2p.internal.mdns.AnnouncementSchedule.Action.ANNOUNCE;
+import static dev.pleach.adapter.libp2p.internal.mdns.AnnouncementSchedule.Action.GOODBYE;
+import static dev.pleach.adapter.libp2p.internal.mdns.AnnouncementSchedule.Action.QUERY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.libp2p.Libp2pOptions;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 class MdnsTest {
   private static final PeerId ALICE = peer(1);
   private static final PeerId BOB = peer(2);
-  private static final String HERE = "/ip4/10.0.0.2/tcp/4001/p2p/";
+  private static final String LOCAL_ADDRESS = "/ip4/10.0.0.2/tcp/4001/p2p/";
 
   private static PeerId peer(int number) {
     byte[] key = new byte[32];
@@ -36,33 +36,35 @@ class MdnsTest {
     return new PeerId(PublicKey.of(key));
   }
 
-  private static Neighbours ofAlice() {
-    return new Neighbours(ALICE, ip -> ip.getHostAddress().startsWith("10."));
+  private static LocalPeerTable tableOfAlice() {
+    return new LocalPeerTable(ALICE, ip -> ip.getHostAddress().startsWith("10."));
   }
 
-  private static Announcement told(String name, String... addresses) {
+  private static Announcement announcement(String name, String... addresses) {
     return new Announcement(name, 120, List.of(addresses), Set.of());
   }
 
-  private static Announcement again(Announcement told) throws WireFault {
-    List<Announcement> read = Announcement.read(DnsMessage.decode(told.message().encode()));
+  private static Announcement roundTrip(Announcement announcement) throws WireFault {
+    List<Announcement> read = Announcement.read(DnsMessage.decode(announcement.message().encode()));
     assertThat(read).hasSize(1);
     return read.get(0);
   }
 
   @Test
-  void announcement_isReadAgain_withAsManyTopicsAsThereMayBe() throws WireFault {
+  void announcement_roundTripsUpToTheTagLimit() throws WireFault {
     Set<Long> tags = LongStream.range(-5, 507).boxed().collect(Collectors.toSet());
-    Announcement most = new Announcement("abc", 120, List.of(HERE + BOB, HERE + ALICE), tags);
+    Announcement atLimit =
+        new Announcement("abc", 120, List.of(LOCAL_ADDRESS + BOB, LOCAL_ADDRESS + ALICE), tags);
     assertThat(tags).hasSize(Announcement.TAGS_MAX);
-    assertThat(again(most)).isEqualTo(most);
+    assertThat(roundTrip(atLimit)).isEqualTo(atLimit);
     tags.add(1_000L);
-    Announcement more = new Announcement("abc", 120, List.of(HERE + BOB, HERE + ALICE), tags);
-    assertThat(again(more)).isEqualTo(most);
+    Announcement more =
+        new Announcement("abc", 120, List.of(LOCAL_ADDRESS + BOB, LOCAL_ADDRESS + ALICE), tags);
+    assertThat(roundTrip(more)).isEqualTo(atLimit);
   }
 
   @Test
-  void tag_tellsATopicToThoseWhoKnowIt_andNothingElse() {
+  void tag_dependsOnTopicAndName() {
     Topic topic = new Topic("hedges");
     assertThat(Announcement.tag(topic, "abc")).isEqualTo(Announcement.tag(topic, "abc"));
     assertThat(Announcement.tag(topic, "abd")).isNotEqualTo(Announcement.tag(topic, "abc"));
@@ -71,119 +73,129 @@ class MdnsTest {
   }
 
   @Test
-  void messageOfAnotherService_tellsOfNobody() {
+  void read_messageOfAnotherService_returnsEmpty() {
     DnsMessage printer =
-        DnsMessage.answer(
+        DnsMessage.response(
             List.of(
-                new DnsMessage.Item(
+                new DnsMessage.ResourceRecord(
                     "_ipp._tcp.local", DnsMessage.PTR, 120, List.of("x._ipp._tcp.local"))));
     assertThat(Announcement.read(printer)).isEmpty();
   }
 
   @Test
-  void neighbour_isWhoCanBeDialledOnThisNetwork() {
-    Neighbours neighbours = ofAlice();
-    String away = "/ip4/51.0.0.1/tcp/25/p2p/" + BOB;
-    String named = "/dns4/example.org/tcp/443/p2p/" + BOB;
-    assertThat(neighbours.hear(told("a", away, named, "/ip4/10.0.0.2/tcp/1"), 0)).isFalse();
-    assertThat(neighbours.hear(told("a", HERE + BOB, HERE + peer(3)), 0)).isFalse();
-    assertThat(neighbours.hear(told("a", HERE + ALICE), 0)).as("this node itself").isFalse();
-    assertThat(neighbours.hear(told("a", "/quic", away, HERE + BOB), 0)).isTrue();
-    assertThat(neighbours.all().get(BOB).addresses()).containsExactly(new PeerAddress(HERE + BOB));
+  void peerTable_acceptsOnlyPeersDialableOnLocalNetwork() {
+    LocalPeerTable table = tableOfAlice();
+    String remoteAddress = "/ip4/51.0.0.1/tcp/25/p2p/" + BOB;
+    String dnsAddress = "/dns4/example.org/tcp/443/p2p/" + BOB;
+    assertThat(table.update(announcement("a", remoteAddress, dnsAddress, "/ip4/10.0.0.2/tcp/1"), 0))
+        .isFalse();
+    assertThat(table.update(announcement("a", LOCAL_ADDRESS + BOB, LOCAL_ADDRESS + peer(3)), 0))
+        .isFalse();
+    assertThat(table.update(announcement("a", LOCAL_ADDRESS + ALICE), 0))
+        .as("this node itself")
+        .isFalse();
+    assertThat(table.update(announcement("a", "/quic", remoteAddress, LOCAL_ADDRESS + BOB), 0))
+        .isTrue();
+    assertThat(table.all().get(BOB).addresses())
+        .containsExactly(new PeerAddress(LOCAL_ADDRESS + BOB));
   }
 
   @Test
-  void neighbour_staysAsLongAsItIsHeardOf() {
-    Neighbours neighbours = ofAlice();
-    assertThat(neighbours.hear(told("a", HERE + BOB), 0)).isTrue();
-    assertThat(neighbours.hear(told("a", HERE + BOB), 60_000)).as("no change").isFalse();
-    assertThat(neighbours.nextMillis()).isEqualTo(180_000);
-    assertThat(neighbours.forget(179_999)).isFalse();
-    assertThat(neighbours.forget(180_000)).isTrue();
-    assertThat(neighbours.all()).isEmpty();
+  void peerTable_entryExpiresUnlessRefreshed() {
+    LocalPeerTable table = tableOfAlice();
+    assertThat(table.update(announcement("a", LOCAL_ADDRESS + BOB), 0)).isTrue();
+    assertThat(table.update(announcement("a", LOCAL_ADDRESS + BOB), 60_000))
+        .as("no change")
+        .isFalse();
+    assertThat(table.nextExpiryMillis()).isEqualTo(180_000);
+    assertThat(table.evict(179_999)).isFalse();
+    assertThat(table.evict(180_000)).isTrue();
+    assertThat(table.all()).isEmpty();
   }
 
   @Test
-  void goodbyeOfTheNameBeforeARestart_doesNoHarm() {
-    Neighbours neighbours = ofAlice();
-    neighbours.hear(told("before", HERE + BOB), 0);
-    neighbours.hear(told("after", HERE + BOB), 1);
-    assertThat(neighbours.forget("before")).isFalse();
-    assertThat(neighbours.forget("after")).isTrue();
+  void peerTable_goodbyeForNameBeforeRestart_isIgnored() {
+    LocalPeerTable table = tableOfAlice();
+    table.update(announcement("before", LOCAL_ADDRESS + BOB), 0);
+    table.update(announcement("after", LOCAL_ADDRESS + BOB), 1);
+    assertThat(table.evict("before")).isFalse();
+    assertThat(table.evict("after")).isTrue();
   }
 
   @Test
-  void neighbours_haveAMost() {
-    Neighbours neighbours = ofAlice();
-    IntStream.range(0, Neighbours.PEERS_MAX).forEach(i -> hearSomebody(neighbours, i));
-    hearSomebody(neighbours, Neighbours.PEERS_MAX);
-    assertThat(neighbours.all()).hasSize(Neighbours.PEERS_MAX);
+  void peerTable_aboveLimit_ignoresNewPeers() {
+    LocalPeerTable table = tableOfAlice();
+    IntStream.range(0, LocalPeerTable.PEERS_MAX).forEach(i -> addPeer(table, i));
+    addPeer(table, LocalPeerTable.PEERS_MAX);
+    assertThat(table.all()).hasSize(LocalPeerTable.PEERS_MAX);
   }
 
-  private static void hearSomebody(Neighbours neighbours, int number) {
+  private static void addPeer(LocalPeerTable table, int number) {
     byte[] key = new byte[32];
     key[1] = (byte) (number >> 8);
     key[2] = (byte) number;
     key[3] = 1;
-    neighbours.hear(told("n" + number, HERE + new PeerId(PublicKey.of(key))), 0);
+    table.update(announcement("n" + number, LOCAL_ADDRESS + new PeerId(PublicKey.of(key))), 0);
   }
 
   @Test
-  void timetable_saysNewThingsThrice_andThenAsOftenAsTheyHold() {
-    Timetable timetable = new Timetable();
-    assertThat(timetable.due(0)).isEmpty();
-    timetable.asked(0);
-    assertThat(timetable.due(0)).as("nothing to announce").isEmpty();
-    timetable.renew(0);
+  void schedule_announcesChangeThreeTimes_thenRepeatsWithinTtl() {
+    AnnouncementSchedule schedule = new AnnouncementSchedule();
+    assertThat(schedule.due(0)).isEmpty();
+    schedule.onQuery(0);
+    assertThat(schedule.due(0)).as("nothing to announce").isEmpty();
+    schedule.restart(0);
     for (long at : new long[] {0, 1_000, 3_000}) {
-      assertThat(timetable.nextMillis()).isEqualTo(at);
-      assertThat(timetable.due(at)).containsExactly(ANNOUNCE, ASK);
-      assertThat(timetable.due(at)).isEmpty();
+      assertThat(schedule.nextMillis()).isEqualTo(at);
+      assertThat(schedule.due(at)).containsExactly(ANNOUNCE, QUERY);
+      assertThat(schedule.due(at)).isEmpty();
     }
-    assertThat(timetable.nextMillis()).isEqualTo(43_000);
-    assertThat(timetable.due(43_000)).containsExactly(ANNOUNCE);
-    timetable.rest();
-    assertThat(timetable.due(43_001)).containsExactly(GOODBYE);
-    assertThat(timetable.nextMillis()).isEqualTo(Long.MAX_VALUE);
+    assertThat(schedule.nextMillis()).isEqualTo(43_000);
+    assertThat(schedule.due(43_000)).containsExactly(ANNOUNCE);
+    schedule.stop();
+    assertThat(schedule.due(43_001)).containsExactly(GOODBYE);
+    assertThat(schedule.nextMillis()).isEqualTo(Long.MAX_VALUE);
   }
 
   @Test
-  void questions_areAnsweredOnceASecond() {
-    Timetable timetable = new Timetable();
-    timetable.renew(0);
-    timetable.due(3_000);
-    timetable.asked(3_100);
-    timetable.asked(3_200);
-    assertThat(timetable.due(3_999)).isEmpty();
-    assertThat(timetable.due(4_000)).containsExactly(ANNOUNCE);
-    timetable.asked(9_000);
-    assertThat(timetable.due(9_000)).containsExactly(ANNOUNCE);
+  void schedule_respondsToQueriesAtMostOncePerSecond() {
+    AnnouncementSchedule schedule = new AnnouncementSchedule();
+    schedule.restart(0);
+    schedule.due(3_000);
+    schedule.onQuery(3_100);
+    schedule.onQuery(3_200);
+    assertThat(schedule.due(3_999)).isEmpty();
+    assertThat(schedule.due(4_000)).containsExactly(ANNOUNCE);
+    schedule.onQuery(9_000);
+    assertThat(schedule.due(9_000)).containsExactly(ANNOUNCE);
   }
 
   @Test
-  void nodeOnLoopback_speaksToNobody() throws WireFault {
+  void multicastLan_onlyLoopback_opensNoSocket() throws WireFault {
     List<Multiaddr> loopback = List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/1"));
     try (MulticastLan lan = new MulticastLan(() -> loopback)) {
-      lan.send(DnsMessage.ask(Announcement.SERVICE).encode());
-      assertThat(lan.trouble()).contains("this node does not listen on any local network");
+      lan.send(DnsMessage.query(Announcement.SERVICE).encode());
+      assertThat(lan.failureReason()).contains("this node does not listen on any local network");
       assertThat(lan.isOpen()).isFalse();
     }
   }
 
   @Test
-  void discovery_isThereWhereSomebodyOnANetworkCanDial_unlessItIsOff() {
-    assertThat(finds("/ip4/0.0.0.0/tcp/0", true)).isTrue();
-    assertThat(finds("/ip4/10.0.0.1/tcp/0/ws", true)).isTrue();
-    assertThat(finds("/ip4/0.0.0.0/tcp/0", false)).isFalse();
-    assertThat(finds("/ip4/127.0.0.1/tcp/0", true)).isFalse();
-    assertThat(finds(HERE + BOB + "/p2p-circuit", true)).as("listens only on a relay").isFalse();
+  void discovery_requiresNonLoopbackListenAddressAndMdnsEnabled() {
+    assertThat(hasDiscovery("/ip4/0.0.0.0/tcp/0", true)).isTrue();
+    assertThat(hasDiscovery("/ip4/10.0.0.1/tcp/0/ws", true)).isTrue();
+    assertThat(hasDiscovery("/ip4/0.0.0.0/tcp/0", false)).isFalse();
+    assertThat(hasDiscovery("/ip4/127.0.0.1/tcp/0", true)).isFalse();
+    assertThat(hasDiscovery(LOCAL_ADDRESS + BOB + "/p2p-circuit", true))
+        .as("listens only on a relay")
+        .isFalse();
   }
 
   /**
    * Returns whether the transport has discovery. The transport is created but not started, so it
    * opens no socket.
    */
-  private static boolean finds(String listen, boolean isOn) {
+  private static boolean hasDiscovery(String listen, boolean isOn) {
     Libp2pOptions options = Libp2pOptions.defaults().withListen(new PeerAddress(listen));
     SigningKey key = SigningKey.ofSeed(new byte[32]);
     try (Transport transport =

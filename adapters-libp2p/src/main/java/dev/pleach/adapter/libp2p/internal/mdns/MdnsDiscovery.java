@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
  * while at least one topic is joined. The work runs on a dedicated thread, which starts when the
  * first topic is joined.
  */
-public final class Mdns implements PeerDiscovery, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Mdns.class);
+public final class MdnsDiscovery implements PeerDiscovery, AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(MdnsDiscovery.class);
   private static final int CLOSE_SECONDS_MAX = 10;
   private static final int NAME_BYTES = 20; // 32 characters, the minimum for libp2p.
 
@@ -45,7 +45,7 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
   private final PeerId self;
   private final Ticker ticker;
   private final String name;
-  private final Supplier<Lan> lans;
+  private final Supplier<Lan> lanFactory;
   private final JoinableThreads threads = new JoinableThreads("pleach-mdns");
   private final CallbackThreads listeners = new CallbackThreads("pleach-mdns-listener");
   private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
@@ -53,21 +53,21 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
   private Optional<Lan> lan = Optional.empty(); // guarded by this
 
   // Accessed only on the mDNS thread.
-  private final List<Gathered> gatherings = new ArrayList<>();
-  private final Timetable timetable = new Timetable();
+  private final List<JoinedTopic> joinedTopics = new ArrayList<>();
+  private final AnnouncementSchedule schedule = new AnnouncementSchedule();
   private long second;
-  private int heardInSecond;
+  private int receivedInSecond;
 
-  Mdns(
+  MdnsDiscovery(
       PeerId self,
       Supplier<List<Multiaddr>> listening,
       Entropy entropy,
       Ticker ticker,
-      Supplier<Lan> lans) {
+      Supplier<Lan> lanFactory) {
     this.self = self;
     this.listening = listening;
     this.ticker = ticker;
-    this.lans = lans;
+    this.lanFactory = lanFactory;
     byte[] random = new byte[NAME_BYTES];
     entropy.fill(random);
     this.name = Multibase.base32(random);
@@ -79,13 +79,13 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
    * @param listening supplies the listen addresses without the peer id; called repeatedly, because
    *     devices change networks
    */
-  public static Mdns create(
+  public static MdnsDiscovery create(
       PeerId self, Supplier<List<Multiaddr>> listening, Entropy entropy, Ticker ticker) {
-    return new Mdns(self, listening, entropy, ticker, () -> new MulticastLan(listening));
+    return new MdnsDiscovery(self, listening, entropy, ticker, () -> new MulticastLan(listening));
   }
 
   /** Returns whether a peer on a local network could dial one of the listen addresses. */
-  public static boolean isOfUse(List<PeerAddress> listen) {
+  public static boolean isUseful(List<PeerAddress> listen) {
     return listen.stream()
         .flatMap(address -> ip(address).stream())
         .anyMatch(ip -> !ip.isLoopbackAddress());
@@ -107,9 +107,9 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
 
   @Override
   public Gathering join(Topic topic, Listener listener) {
-    Gathered gathered = new Gathered(topic, listener);
-    run(() -> enter(gathered));
-    return gathered;
+    JoinedTopic joined = new JoinedTopic(topic, listener);
+    run(() -> addTopic(joined));
+    return joined;
   }
 
   private void run(Runnable task) {
@@ -118,14 +118,14 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
         return;
       }
       tasks.add(task);
-      lan.ifPresentOrElse(Lan::wake, this::begin);
+      lan.ifPresentOrElse(Lan::wake, this::startThread);
     }
   }
 
-  private void begin() {
-    Lan opened = lans.get();
+  private void startThread() {
+    Lan opened = lanFactory.get();
     lan = Optional.of(opened);
-    threads.newThread(() -> speak(opened)).start();
+    threads.newThread(() -> runLoop(opened)).start();
   }
 
   private long now() {
@@ -134,81 +134,84 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
 
   // ---- on the mDNS thread
 
-  private void speak(Lan there) {
-    Neighbours neighbours = new Neighbours(self, there::contains);
-    try (there) {
+  private void runLoop(Lan network) {
+    LocalPeerTable localPeers = new LocalPeerTable(self, network::contains);
+    try (network) {
       while (!closed.get()) {
-        turn(there, neighbours);
+        runIteration(network, localPeers);
       }
-      if (!gatherings.isEmpty()) {
-        there.send(message(Timetable.Word.GOODBYE, neighbours));
+      if (!joinedTopics.isEmpty()) {
+        network.send(message(AnnouncementSchedule.Action.GOODBYE, localPeers));
       }
     } catch (RuntimeException e) {
       LOG.error("discovery on the local network has stopped because of an internal error", e);
     }
   }
 
-  private void turn(Lan there, Neighbours neighbours) {
+  private void runIteration(Lan network, LocalPeerTable localPeers) {
     boolean isChanged = false;
     for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
       task.run();
       isChanged = true;
     }
-    for (Timetable.Word word : timetable.due(now())) {
-      there.send(message(word, neighbours));
+    for (AnnouncementSchedule.Action action : schedule.due(now())) {
+      network.send(message(action, localPeers));
     }
-    isChanged |= neighbours.forget(now());
+    isChanged |= localPeers.evict(now());
     if (isChanged) {
-      tell(there, neighbours);
+      notifyChanges(network, localPeers);
     }
-    long next = Math.min(timetable.nextMillis(), neighbours.nextMillis());
-    Optional<byte[]> message = there.receive(Math.max(1, next - now()));
-    if (message.isPresent() && hear(message.get(), neighbours)) {
-      tell(there, neighbours);
+    long next = Math.min(schedule.nextMillis(), localPeers.nextExpiryMillis());
+    Optional<byte[]> message = network.receive(Math.max(1, next - now()));
+    if (message.isPresent() && handleMessage(message.get(), localPeers)) {
+      notifyChanges(network, localPeers);
     }
   }
 
-  private byte[] message(Timetable.Word word, Neighbours neighbours) {
+  private byte[] message(AnnouncementSchedule.Action action, LocalPeerTable localPeers) {
     DnsMessage message =
-        switch (word) {
-          case ASK -> DnsMessage.ask(Announcement.SERVICE);
-          case ANNOUNCE -> ourselves(neighbours).message();
+        switch (action) {
+          case QUERY -> DnsMessage.query(Announcement.SERVICE);
+          case ANNOUNCE -> ownAnnouncement(localPeers).message();
           case GOODBYE -> new Announcement(name, 0, List.of(), Set.of()).message();
         };
     return message.encode();
   }
 
-  private Announcement ourselves(Neighbours neighbours) {
+  private Announcement ownAnnouncement(LocalPeerTable localPeers) {
     List<String> addresses =
         listening.get().stream()
-            .filter(address -> address.tcpTarget().filter(neighbours::isNear).isPresent())
+            .filter(address -> address.tcpTarget().filter(localPeers::isOnLocalNetwork).isPresent())
             .map(address -> address + "/p2p/" + self)
             .toList();
     Set<Long> tags =
-        gatherings.stream()
+        joinedTopics.stream()
             .map(one -> Announcement.tag(one.topic, name))
             .collect(Collectors.toSet());
-    return new Announcement(name, Timetable.HOLDS_SECONDS, addresses, tags);
+    return new Announcement(name, AnnouncementSchedule.TTL_SECONDS, addresses, tags);
   }
 
-  private boolean hear(byte[] bytes, Neighbours neighbours) {
+  private boolean handleMessage(byte[] bytes, LocalPeerTable localPeers) {
     long now = now();
-    heardInSecond = now / 1_000 == second ? heardInSecond + 1 : 1;
+    receivedInSecond = now / 1_000 == second ? receivedInSecond + 1 : 1;
     second = now / 1_000;
-    if (heardInSecond > MESSAGES_PER_SECOND_MAX) {
+    if (receivedInSecond > MESSAGES_PER_SECOND_MAX) {
       return false;
     }
     try {
       DnsMessage message = DnsMessage.decode(bytes);
       if (!message.isResponse()) {
-        message.questions().forEach(question -> answer(question, now));
+        message.questions().forEach(question -> handleQuestion(question, now));
         return false;
       }
       boolean isChanged = false;
-      for (Announcement told : Announcement.read(message)) {
+      for (Announcement announcement : Announcement.read(message)) {
         // Peers without a shared topic are not stored, so they use no resources.
-        boolean isOfUs = gatherings.stream().anyMatch(one -> one.isSharedBy(told));
-        isChanged |= isOfUs ? neighbours.hear(told, now) : neighbours.forget(told.name());
+        boolean sharesTopic = joinedTopics.stream().anyMatch(one -> one.isSharedBy(announcement));
+        isChanged |=
+            sharesTopic
+                ? localPeers.update(announcement, now)
+                : localPeers.evict(announcement.name());
       }
       return isChanged;
     } catch (WireFault e) {
@@ -217,30 +220,30 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
     }
   }
 
-  private void answer(DnsMessage.Question question, long now) {
+  private void handleQuestion(DnsMessage.Question question, long now) {
     boolean isForNames = question.type() == DnsMessage.PTR || question.type() == DnsMessage.ANY;
     if (isForNames && question.name().equals(Announcement.SERVICE)) {
-      timetable.asked(now);
+      schedule.onQuery(now);
     }
   }
 
-  private void tell(Lan there, Neighbours neighbours) {
-    Optional<String> trouble = there.trouble();
-    gatherings.forEach(one -> one.tell(neighbours, trouble));
+  private void notifyChanges(Lan network, LocalPeerTable localPeers) {
+    Optional<String> failure = network.failureReason();
+    joinedTopics.forEach(one -> one.notifyChanges(localPeers, failure));
   }
 
-  private void enter(Gathered gathered) {
-    if (!gathered.left.get()) {
-      gatherings.add(gathered);
-      timetable.renew(now());
+  private void addTopic(JoinedTopic joined) {
+    if (!joined.hasLeft.get()) {
+      joinedTopics.add(joined);
+      schedule.restart(now());
     }
   }
 
-  private void leave(Gathered gathered) {
-    if (gatherings.remove(gathered) && gatherings.isEmpty()) {
-      timetable.rest();
+  private void removeTopic(JoinedTopic joined) {
+    if (joinedTopics.remove(joined) && joinedTopics.isEmpty()) {
+      schedule.stop();
     } else {
-      timetable.renew(now());
+      schedule.restart(now());
     }
   }
 
@@ -248,49 +251,50 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
    * The discovery state for one joined topic. Used only on the mDNS thread, except for {@link
    * #close}.
    */
-  private final class Gathered implements Gathering {
+  private final class JoinedTopic implements Gathering {
     private final Topic topic;
     private final Listener listener;
-    private final Lane lane =
+    private final Lane executor =
         new Lane(listeners, e -> LOG.error("a listener for peers on the local network failed", e));
     private final Map<PeerId, List<PeerAddress>> found = new HashMap<>();
-    private final AtomicBoolean left = new AtomicBoolean();
-    private Optional<String> said = Optional.empty();
+    private final AtomicBoolean hasLeft = new AtomicBoolean();
+    private Optional<String> reportedFailure = Optional.empty();
 
-    Gathered(Topic topic, Listener listener) {
+    JoinedTopic(Topic topic, Listener listener) {
       this.topic = topic;
       this.listener = listener;
     }
 
-    boolean isSharedBy(Announcement told) {
-      return told.tags().contains(Announcement.tag(topic, told.name()));
+    boolean isSharedBy(Announcement announcement) {
+      return announcement.tags().contains(Announcement.tag(topic, announcement.name()));
     }
 
     /** Notifies the listener of the changes since the previous call. */
-    void tell(Neighbours neighbours, Optional<String> trouble) {
-      String reason = trouble.orElse("");
-      if (!said.equals(Optional.of(reason))) {
-        said = Optional.of(reason);
-        call(() -> listener.reachable(trouble.isEmpty(), reason));
+    void notifyChanges(LocalPeerTable localPeers, Optional<String> failure) {
+      String reason = failure.orElse("");
+      if (!reportedFailure.equals(Optional.of(reason))) {
+        reportedFailure = Optional.of(reason);
+        call(() -> listener.reachable(failure.isEmpty(), reason));
       }
-      Map<PeerId, List<PeerAddress>> there = new HashMap<>();
-      neighbours
+      Map<PeerId, List<PeerAddress>> network = new HashMap<>();
+      localPeers
           .all()
           .forEach(
-              (peer, neighbour) -> {
-                if (isSharedBy(neighbour.told())) {
-                  there.put(peer, neighbour.addresses());
+              (peer, localPeer) -> {
+                if (isSharedBy(localPeer.announcement())) {
+                  network.put(peer, localPeer.addresses());
                 }
               });
       Map.copyOf(found)
           .forEach(
               (peer, addresses) -> {
-                if (!addresses.equals(there.get(peer))) { // The peer left or changed its addresses.
+                if (!addresses.equals(
+                    network.get(peer))) { // The peer left or changed its addresses.
                   found.remove(peer);
                   call(() -> listener.lost(peer));
                 }
               });
-      there.forEach(
+      network.forEach(
           (peer, addresses) -> {
             if (found.putIfAbsent(peer, addresses) == null) {
               call(() -> listener.found(peer, addresses));
@@ -299,9 +303,9 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
     }
 
     private void call(Runnable call) {
-      lane.run(
+      executor.run(
           () -> {
-            if (!left.get()) {
+            if (!hasLeft.get()) {
               call.run();
             }
           });
@@ -309,8 +313,8 @@ public final class Mdns implements PeerDiscovery, AutoCloseable {
 
     @Override
     public void close() {
-      if (left.compareAndSet(false, true)) {
-        run(() -> leave(this));
+      if (hasLeft.compareAndSet(false, true)) {
+        run(() -> removeTopic(this));
       }
     }
   }

@@ -22,60 +22,61 @@ import java.util.function.Predicate;
  * caller passes times in milliseconds. An address is accepted only if it is on the local network,
  * so that a peer cannot make this node dial other networks.
  */
-final class Neighbours {
+final class LocalPeerTable {
   /** The maximum number of peers. Further peers are ignored until others are removed. */
   static final int PEERS_MAX = 1_024;
 
   /**
    * A peer on the local network.
    *
-   * @param told the peer's latest announcement
+   * @param announcement the peer's latest announcement
    * @param addresses the addresses at which the peer can be dialled; at least one
-   * @param untilMillis the time at which the entry expires
+   * @param expiresMillis the time at which the entry expires
    */
-  record Neighbour(Announcement told, List<PeerAddress> addresses, long untilMillis) {}
+  record LocalPeer(Announcement announcement, List<PeerAddress> addresses, long expiresMillis) {}
 
   private final PeerId self;
-  private final Predicate<InetAddress> isNear;
-  private final Map<PeerId, Neighbour> all = new LinkedHashMap<>();
+  private final Predicate<InetAddress> isOnLocalNetwork;
+  private final Map<PeerId, LocalPeer> all = new LinkedHashMap<>();
 
-  Neighbours(PeerId self, Predicate<InetAddress> isNear) {
+  LocalPeerTable(PeerId self, Predicate<InetAddress> isOnLocalNetwork) {
     this.self = self;
-    this.isNear = isNear;
+    this.isOnLocalNetwork = isOnLocalNetwork;
   }
 
   /** Removes the peer that announced the given name, and returns whether there was one. */
-  boolean forget(String name) {
-    return all.values().removeIf(one -> one.told.name().equals(name));
+  boolean evict(String name) {
+    return all.values().removeIf(one -> one.announcement.name().equals(name));
   }
 
   /** Records an announcement, and returns whether the table has changed. */
-  boolean hear(Announcement told, long now) {
+  boolean update(Announcement announcement, long now) {
     List<PeerAddress> addresses = new ArrayList<>();
-    Set<PeerId> named = new HashSet<>();
-    for (String text : told.addresses()) {
+    Set<PeerId> peerIds = new HashSet<>();
+    for (String text : announcement.addresses()) {
       Optional<PeerId> peer = peerAt(text);
-      peer.ifPresent(named::add);
+      peer.ifPresent(peerIds::add);
       peer.ifPresent(id -> addresses.add(new PeerAddress(text)));
     }
-    if (named.size() != 1) {
+    if (peerIds.size() != 1) {
       return false; // No dialable peer, or several peers with one name.
     }
-    PeerId peer = named.iterator().next();
+    PeerId peer = peerIds.iterator().next();
     if (peer.equals(self) || (!all.containsKey(peer) && all.size() >= PEERS_MAX)) {
       return false;
     }
-    long until = now + Math.min(told.ttlSeconds(), Timetable.HOLDS_SECONDS) * 1_000;
-    Optional<Neighbour> before =
-        Optional.ofNullable(all.put(peer, new Neighbour(told, addresses, until)));
-    return before.filter(one -> one.told.equals(told)).isEmpty();
+    long until =
+        now + Math.min(announcement.ttlSeconds(), AnnouncementSchedule.TTL_SECONDS) * 1_000;
+    Optional<LocalPeer> before =
+        Optional.ofNullable(all.put(peer, new LocalPeer(announcement, addresses, until)));
+    return before.filter(one -> one.announcement.equals(announcement)).isEmpty();
   }
 
   /** Returns the peer id in an address, if the address is one that this node may dial. */
   private Optional<PeerId> peerAt(String text) {
     try {
       Multiaddr address = Multiaddr.parse(text);
-      return address.tcpTarget().filter(this::isNear).isPresent()
+      return address.tcpTarget().filter(this::isOnLocalNetwork).isPresent()
           ? address.peerMultihash().flatMap(PeerIds::keyOf).map(PeerId::new)
           : Optional.empty();
     } catch (WireFault e) {
@@ -83,28 +84,28 @@ final class Neighbours {
     }
   }
 
-  boolean isNear(TcpTarget target) {
-    return target.ip().filter(isNear).isPresent();
+  boolean isOnLocalNetwork(TcpTarget target) {
+    return target.ip().filter(isOnLocalNetwork).isPresent();
   }
 
   /** Removes the peers whose announcements have expired, and returns whether there were any. */
-  boolean forget(long now) {
-    boolean isAny = false;
-    for (Iterator<Neighbour> each = all.values().iterator(); each.hasNext(); ) {
-      if (each.next().untilMillis <= now) {
+  boolean evict(long now) {
+    boolean hasRemoved = false;
+    for (Iterator<LocalPeer> each = all.values().iterator(); each.hasNext(); ) {
+      if (each.next().expiresMillis <= now) {
         each.remove();
-        isAny = true;
+        hasRemoved = true;
       }
     }
-    return isAny;
+    return hasRemoved;
   }
 
   /** Returns the time at which the next entry expires. */
-  long nextMillis() {
-    return all.values().stream().mapToLong(Neighbour::untilMillis).min().orElse(Long.MAX_VALUE);
+  long nextExpiryMillis() {
+    return all.values().stream().mapToLong(LocalPeer::expiresMillis).min().orElse(Long.MAX_VALUE);
   }
 
-  Map<PeerId, Neighbour> all() {
+  Map<PeerId, LocalPeer> all() {
     return all;
   }
 }

@@ -11,77 +11,77 @@ import java.util.List;
  * that, the announcement is repeated three times per TTL. Queries are sent with the first three
  * announcements. Later queries are unnecessary, because every peer receives every response.
  */
-final class Timetable {
+final class AnnouncementSchedule {
   /** The TTL of an announcement. js-libp2p uses the same value. */
-  static final long HOLDS_SECONDS = 120;
+  static final long TTL_SECONDS = 120;
 
-  private static final long AGAIN_MILLIS = HOLDS_SECONDS * 1_000 / 3;
-  private static final long[] FIRST_MILLIS = {0, 1_000, 3_000};
+  private static final long REPEAT_MILLIS = TTL_SECONDS * 1_000 / 3;
+  private static final long[] INITIAL_DELAYS_MILLIS = {0, 1_000, 3_000};
 
   /** The minimum interval between two responses, as RFC 6762 requires. */
-  static final long ANSWERS_APART_MILLIS = 1_000;
+  static final long RESPONSE_INTERVAL_MILLIS = 1_000;
 
   private static final long NEVER = Long.MAX_VALUE;
 
   /** A type of message to send. */
-  enum Word {
-    ASK,
+  enum Action {
+    QUERY,
     ANNOUNCE,
     GOODBYE
   }
 
-  private final List<Long> questions = new ArrayList<>();
+  private final List<Long> queryTimes = new ArrayList<>();
   private boolean isLeaving;
   private long announceAt = NEVER;
-  private long announcedAt = -ANSWERS_APART_MILLIS;
+  private long announcedAt = -RESPONSE_INTERVAL_MILLIS;
 
   /**
    * Restarts the schedule, because the announcement has changed and there may be new peers to
    * discover.
    */
-  void renew(long now) {
+  void restart(long now) {
     isLeaving = false;
-    questions.clear();
-    for (long wait : FIRST_MILLIS) {
-      questions.add(now + wait);
+    queryTimes.clear();
+    for (long wait : INITIAL_DELAYS_MILLIS) {
+      queryTimes.add(now + wait);
     }
     announceAt = now;
   }
 
   /** Stops the schedule after one goodbye message. */
-  void rest() {
+  void stop() {
     isLeaving = true;
-    questions.clear();
+    queryTimes.clear();
     announceAt = NEVER;
   }
 
   /** Schedules an announcement in response to a query. */
-  void asked(long now) {
+  void onQuery(long now) {
     if (announceAt != NEVER) {
-      announceAt = Math.min(announceAt, Math.max(now, announcedAt + ANSWERS_APART_MILLIS));
+      announceAt = Math.min(announceAt, Math.max(now, announcedAt + RESPONSE_INTERVAL_MILLIS));
     }
   }
 
   /** Returns the messages that are due. Each scheduled message is returned once. */
-  List<Word> due(long now) {
-    List<Word> words = new ArrayList<>();
+  List<Action> due(long now) {
+    List<Action> actions = new ArrayList<>();
     if (isLeaving) {
       isLeaving = false;
-      words.add(Word.GOODBYE);
+      actions.add(Action.GOODBYE);
     }
-    boolean isAsking = questions.removeIf(at -> at <= now);
-    if (isAsking || announceAt <= now) {
-      words.add(Word.ANNOUNCE);
+    boolean isQueryDue = queryTimes.removeIf(at -> at <= now);
+    if (isQueryDue || announceAt <= now) {
+      actions.add(Action.ANNOUNCE);
       announcedAt = now;
-      announceAt = now + AGAIN_MILLIS;
+      announceAt = now + REPEAT_MILLIS;
     }
-    if (isAsking) {
-      words.add(Word.ASK);
+    if (isQueryDue) {
+      actions.add(Action.QUERY);
     }
-    return words;
+    return actions;
   }
 
   long nextMillis() {
-    return Math.min(announceAt, questions.stream().mapToLong(at -> at).min().orElse(NEVER));
+    return Math.min(announceAt, queryTimes.stream().mapToLong(at -> at).min().orElse(NEVER));
   }
 }

@@ -9,8 +9,8 @@ import java.util.Optional;
  * Sends mDNS queries on the network of the address in its argument, and prints the announced
  * addresses.
  */
-public final class Eavesdropper {
-  private Eavesdropper() {}
+public final class MdnsQueryTool {
+  private MdnsQueryTool() {}
 
   public static void main(String[] arguments) throws WireFault {
     List<Multiaddr> listening = List.of(Multiaddr.parse(arguments[0]));
@@ -18,12 +18,13 @@ public final class Eavesdropper {
       Optional<byte[]> message = Optional.empty();
       while (!System.out.checkError()) {
         if (message.isEmpty()) {
-          lan.send(DnsMessage.ask(Announcement.SERVICE).encode());
+          lan.send(DnsMessage.query(Announcement.SERVICE).encode());
         }
         message = lan.receive(1_000);
         if (message.isPresent()) {
           Announcement.read(DnsMessage.decode(message.get()))
-              .forEach(told -> System.out.println(String.join(" ", told.addresses())));
+              .forEach(
+                  announcement -> System.out.println(String.join(" ", announcement.addresses())));
         }
       }
     }
