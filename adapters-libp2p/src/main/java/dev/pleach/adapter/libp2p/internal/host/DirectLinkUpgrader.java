@@ -7,7 +7,7 @@ import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.nat.HolePunch;
-import dev.pleach.adapter.libp2p.internal.nat.Quota;
+import dev.pleach.adapter.libp2p.internal.nat.RateLimiter;
 import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
@@ -44,7 +44,7 @@ final class DirectLinkUpgrader {
   private final Sockets sockets;
   private final Ticker ticker;
   private final Predicate<InetAddress> isDialable;
-  private final Quota dialLimiter;
+  private final RateLimiter dialLimiter;
   private final int addressesMax;
   private final int attemptsMax;
   private final int attemptMillisMax;
@@ -55,7 +55,7 @@ final class DirectLinkUpgrader {
       Libp2pOptions options,
       Ticker ticker,
       Predicate<InetAddress> isDialable,
-      Quota dialLimiter) {
+      RateLimiter dialLimiter) {
     this.host = host;
     this.sockets = sockets;
     this.ticker = ticker;
@@ -75,7 +75,7 @@ final class DirectLinkUpgrader {
                 1,
                 attemptMillisMax,
                 stream ->
-                    new HolePunch.Answerer(
+                    new HolePunch.Responder(
                         stream,
                         () -> ownAddresses(link),
                         (addresses, afterMillis) -> dial(link, addresses))))
@@ -121,7 +121,7 @@ final class DirectLinkUpgrader {
             List.of(HolePunch.ID),
             false,
             stream ->
-                new HolePunch.Asker(
+                new HolePunch.Initiator(
                     stream,
                     () -> ownAddresses(link),
                     (addresses, afterMillis) ->
@@ -158,7 +158,7 @@ final class DirectLinkUpgrader {
         .filter(address -> literalIp(address).filter(ipFilter).isPresent())
         .distinct()
         .limit(addressesMax)
-        .filter(address -> dialLimiter.take());
+        .filter(address -> dialLimiter.tryAcquire());
   }
 
   /**

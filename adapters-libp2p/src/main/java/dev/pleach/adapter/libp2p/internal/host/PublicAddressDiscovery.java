@@ -6,7 +6,7 @@ import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.nat.AutoNat;
-import dev.pleach.adapter.libp2p.internal.nat.Quota;
+import dev.pleach.adapter.libp2p.internal.nat.RateLimiter;
 import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
@@ -32,7 +32,7 @@ final class PublicAddressDiscovery {
   private final Switch host;
   private final Sockets sockets;
   private final Predicate<InetAddress> isDialable;
-  private final Quota dialLimiter;
+  private final RateLimiter dialLimiter;
   private final int addressesMax;
 
   /** The address at which each connected peer has successfully dialled this node. */
@@ -43,7 +43,7 @@ final class PublicAddressDiscovery {
       Sockets sockets,
       Libp2pOptions options,
       Predicate<InetAddress> isDialable,
-      Quota dialLimiter) {
+      RateLimiter dialLimiter) {
     this.host = host;
     this.sockets = sockets;
     this.isDialable = isDialable;
@@ -83,7 +83,7 @@ final class PublicAddressDiscovery {
           List.of(AutoNat.ID),
           false,
           stream ->
-              new AutoNat.Asker(
+              new AutoNat.Client(
                   stream,
                   host.self(),
                   candidates,
@@ -118,25 +118,25 @@ final class PublicAddressDiscovery {
                 AutoNat.ID,
                 STREAMS_MAX,
                 0,
-                stream -> new AutoNat.Answerer(stream, link, requested -> dial(link, requested))));
+                stream -> new AutoNat.Server(stream, link, requested -> dial(link, requested))));
   }
 
   /**
    * Dials a peer at the requested addresses, but only at those with the IP address from which the
    * peer has connected.
    */
-  private CompletableFuture<AutoNat.Answer> dial(Link link, List<Multiaddr> requested) {
+  private CompletableFuture<AutoNat.Response> dial(Link link, List<Multiaddr> requested) {
     Optional<InetAddress> from = Optional.of(link.socketAddress().getAddress()).filter(isDialable);
     List<Multiaddr> selected =
         requested.stream()
             .filter(
                 address -> from.isPresent() && from.equals(DirectLinkUpgrader.literalIp(address)))
             .limit(addressesMax)
-            .filter(address -> dialLimiter.take())
+            .filter(address -> dialLimiter.tryAcquire())
             .toList();
     if (selected.isEmpty()) {
       return CompletableFuture.completedFuture(
-          new AutoNat.Answer(AutoNat.DIAL_REFUSED, Optional.empty()));
+          new AutoNat.Response(AutoNat.DIAL_REFUSED, Optional.empty()));
     }
     List<Probe> probes =
         selected.stream().map(address -> new Probe(address, link.remote())).toList();
@@ -147,8 +147,8 @@ final class PublicAddressDiscovery {
                 probes.stream()
                     .filter(each -> each.reached.join())
                     .findFirst()
-                    .map(each -> AutoNat.Answer.reached(each.address))
-                    .orElse(new AutoNat.Answer(AutoNat.DIAL_ERROR, Optional.empty())));
+                    .map(each -> AutoNat.Response.reached(each.address))
+                    .orElse(new AutoNat.Response(AutoNat.DIAL_ERROR, Optional.empty())));
   }
 
   /**

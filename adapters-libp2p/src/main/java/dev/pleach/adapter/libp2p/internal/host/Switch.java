@@ -13,7 +13,7 @@ import dev.pleach.adapter.libp2p.internal.identify.Identify;
 import dev.pleach.adapter.libp2p.internal.identify.IdentifyStreams;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
 import dev.pleach.adapter.libp2p.internal.identify.PushRateLimiter;
-import dev.pleach.adapter.libp2p.internal.nat.Quota;
+import dev.pleach.adapter.libp2p.internal.nat.RateLimiter;
 import dev.pleach.adapter.libp2p.internal.relay.RelayClient;
 import dev.pleach.adapter.libp2p.internal.relay.RelayServer;
 import dev.pleach.adapter.libp2p.internal.socket.Names;
@@ -173,7 +173,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     this.table =
         new LinkTable<>(self, limits.authenticated().max(), options.limit(Limit.DIAL_MILLIS_MAX));
     this.relays = new RelayClient(this, Switch::unixSeconds);
-    Quota dials = new Quota(options.limit(Limit.DIRECT_DIALS_PER_MINUTE_MAX), ticker);
+    RateLimiter dials = new RateLimiter(options.limit(Limit.DIRECT_DIALS_PER_MINUTE_MAX), ticker);
     this.networkMonitor = new NetworkMonitor(this, options.limit(Limit.DIAL_MILLIS_MAX));
     this.upgrader = new DirectLinkUpgrader(this, sockets, options, ticker, isDialable, dials);
     this.publicAddresses = new PublicAddressDiscovery(this, sockets, options, isDialable, dials);

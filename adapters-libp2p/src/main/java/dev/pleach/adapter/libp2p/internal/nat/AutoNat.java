@@ -23,7 +23,7 @@ public final class AutoNat {
   public static final String ID = "/libp2p/autonat/1.0.0";
 
   private static final int DIAL = 0;
-  private static final int ANSWER = 1;
+  private static final int DIAL_RESPONSE = 1;
   private static final int OK = 0;
 
   /** The status for a peer that was dialled but not reached. */
@@ -32,7 +32,7 @@ public final class AutoNat {
   /** The status for a request that contained no address that the server is willing to dial. */
   public static final int DIAL_REFUSED = 101;
 
-  private static final String WHAT = "AutoNAT message";
+  private static final String DESCRIPTION = "AutoNAT message";
 
   private AutoNat() {}
 
@@ -47,17 +47,17 @@ public final class AutoNat {
     return Protobuf.write(out -> out.number(1, DIAL).bytes(2, dial));
   }
 
-  static List<Multiaddr> requested(byte[] message) throws WireFault {
+  static List<Multiaddr> decodeRequest(byte[] message) throws WireFault {
     List<Multiaddr> addresses = new ArrayList<>();
-    each(
+    forEachField(
         message,
         2,
         dial ->
-            each(
+            forEachField(
                 dial,
                 1,
                 peer ->
-                    each(
+                    forEachField(
                         peer,
                         2,
                         address -> Multiaddr.tryDecode(address).ifPresent(addresses::add))));
@@ -69,12 +69,12 @@ public final class AutoNat {
   }
 
   /** Passes the bytes of each occurrence of one field to the reader. */
-  private static void each(byte[] message, int wanted, Reader reader) throws WireFault {
+  private static void forEachField(byte[] message, int wanted, Reader reader) throws WireFault {
     Protobuf.read(
         message,
         (number, field) -> {
           if (number == wanted) {
-            reader.read(field.bytes(WHAT, OneMessage.BYTES_MAX));
+            reader.read(field.bytes(DESCRIPTION, OneMessage.BYTES_MAX));
           }
           return number == wanted;
         });
@@ -86,10 +86,10 @@ public final class AutoNat {
    * @param status the status code; {@link #DIAL_ERROR} or another error code if there is no address
    * @param reached the address at which the peer was reached
    */
-  public record Answer(int status, Optional<Multiaddr> reached) {
+  public record Response(int status, Optional<Multiaddr> reached) {
     /** Returns the response for a peer that was reached at the given address. */
-    public static Answer reached(Multiaddr address) {
-      return new Answer(OK, Optional.of(address));
+    public static Response reached(Multiaddr address) {
+      return new Response(OK, Optional.of(address));
     }
 
     byte[] encode() {
@@ -99,13 +99,13 @@ public final class AutoNat {
                 out.number(1, status);
                 reached.ifPresent(address -> out.bytes(3, address.encode()));
               });
-      return Protobuf.write(out -> out.number(1, ANSWER).bytes(3, answer));
+      return Protobuf.write(out -> out.number(1, DIAL_RESPONSE).bytes(3, answer));
     }
 
-    static Answer decode(byte[] message) throws WireFault {
+    static Response decode(byte[] message) throws WireFault {
       int[] status = {DIAL_ERROR};
       List<Multiaddr> reached = new ArrayList<>();
-      each(
+      forEachField(
           message,
           3,
           answer ->
@@ -115,18 +115,18 @@ public final class AutoNat {
                     if (number == 1) {
                       status[0] = (int) field.number("AutoNAT status");
                     } else if (number == 3) {
-                      Multiaddr.tryDecode(field.bytes(WHAT, Multiaddr.BYTES_MAX))
+                      Multiaddr.tryDecode(field.bytes(DESCRIPTION, Multiaddr.BYTES_MAX))
                           .ifPresent(reached::add);
                     }
                     return number == 1 || number == 3;
                   }));
-      return new Answer(
+      return new Response(
           status[0], status[0] == OK ? reached.stream().findFirst() : Optional.empty());
     }
   }
 
   /** Asks the peer whether this node can be dialled at one of the given addresses. */
-  public static final class Asker extends OneMessage {
+  public static final class Client extends OneMessage {
     private final PeerId self;
     private final List<Multiaddr> addresses;
     private final Consumer<Multiaddr> reached;
@@ -136,9 +136,9 @@ public final class AutoNat {
      *
      * @param reached receives the address at which this node was reached, if there is one
      */
-    public Asker(
+    public Client(
         WireStream stream, PeerId self, List<Multiaddr> addresses, Consumer<Multiaddr> reached) {
-      super(stream, WHAT);
+      super(stream, DESCRIPTION);
       this.self = self;
       this.addresses = addresses;
       this.reached = reached;
@@ -152,32 +152,34 @@ public final class AutoNat {
     @Override
     protected void take(byte[] message) throws WireFault {
       stream.closeWrite();
-      Answer.decode(message).reached().filter(addresses::contains).ifPresent(reached);
+      Response.decode(message).reached().filter(addresses::contains).ifPresent(reached);
     }
   }
 
   /** Dials the requesting peer back and sends the result. */
-  public static final class Answerer extends OneMessage {
+  public static final class Server extends OneMessage {
     private final Link link;
-    private final Function<List<Multiaddr>, CompletableFuture<Answer>> dialling;
+    private final Function<List<Multiaddr>, CompletableFuture<Response>> dialBack;
 
-    public Answerer(
+    public Server(
         WireStream stream,
         Link link,
-        Function<List<Multiaddr>, CompletableFuture<Answer>> dialling) {
-      super(stream, WHAT);
+        Function<List<Multiaddr>, CompletableFuture<Response>> dialBack) {
+      super(stream, DESCRIPTION);
       this.link = link;
-      this.dialling = dialling;
+      this.dialBack = dialBack;
     }
 
     @Override
     protected void take(byte[] message) throws WireFault {
       var unused =
-          dialling.apply(requested(message)).thenAccept(said -> link.execute(() -> answer(said)));
+          dialBack
+              .apply(decodeRequest(message))
+              .thenAccept(response -> link.execute(() -> respond(response)));
     }
 
-    private void answer(Answer said) {
-      say(said.encode());
+    private void respond(Response response) {
+      say(response.encode());
       stream.closeWrite();
     }
   }

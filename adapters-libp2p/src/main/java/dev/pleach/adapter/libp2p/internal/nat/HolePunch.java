@@ -24,32 +24,32 @@ public final class HolePunch {
   private HolePunch() {}
 
   /** Dials the peer after the agreed delay. */
-  public interface Dialling {
+  public interface Dialer {
     void dial(List<Multiaddr> addresses, long afterMillis);
   }
 
   /** The behaviour that the initiator and the responder share. */
-  private abstract static class End implements StreamHandler {
+  private abstract static class Endpoint implements StreamHandler {
     final WireStream stream;
-    final Supplier<List<Multiaddr>> own;
-    final Dialling dialling;
+    final Supplier<List<Multiaddr>> ownAddresses;
+    final Dialer dialer;
     private final VarintMessageDecoder received =
         new VarintMessageDecoder("hole punching message", OneMessage.BYTES_MAX);
 
-    End(WireStream stream, Supplier<List<Multiaddr>> own, Dialling dialling) {
+    Endpoint(WireStream stream, Supplier<List<Multiaddr>> ownAddresses, Dialer dialer) {
       this.stream = stream;
-      this.own = own;
-      this.dialling = dialling;
+      this.ownAddresses = ownAddresses;
+      this.dialer = dialer;
     }
 
-    abstract void take(PunchMessage message) throws WireFault;
+    abstract void onMessage(HolePunchMessage message) throws WireFault;
 
-    final void say(int type, List<Multiaddr> addresses) {
-      byte[] message = new PunchMessage(type, addresses).encode();
+    final void send(int type, List<Multiaddr> addresses) {
+      byte[] message = new HolePunchMessage(type, addresses).encode();
       stream.write(ByteBuffer.wrap(Varint.prefixed(message)));
     }
 
-    static void expect(int type, PunchMessage message) throws WireFault {
+    static void expect(int type, HolePunchMessage message) throws WireFault {
       if (message.type() != type) {
         throw WireFault.malformed(
             "hole punching: received message type "
@@ -66,7 +66,7 @@ public final class HolePunch {
       received.add(bytes);
       Optional<byte[]> message = received.next();
       while (message.isPresent()) {
-        take(PunchMessage.decode(message.get()));
+        onMessage(HolePunchMessage.decode(message.get()));
         message = received.next();
       }
     }
@@ -78,7 +78,7 @@ public final class HolePunch {
   }
 
   /** The side that starts the exchange, which is the peer that was dialled through the relay. */
-  public static final class Asker extends End {
+  public static final class Initiator extends Endpoint {
     private final Ticker ticker;
     private final long millisMax;
     private final long startedNanos;
@@ -86,31 +86,31 @@ public final class HolePunch {
     /**
      * Creates the handler for one attempt.
      *
-     * @param own supplies the addresses at which this node may be reachable
+     * @param ownAddresses supplies the addresses at which this node may be reachable
      * @param millisMax the timeout for the peer's response
      */
-    public Asker(
+    public Initiator(
         WireStream stream,
-        Supplier<List<Multiaddr>> own,
-        Dialling dialling,
+        Supplier<List<Multiaddr>> ownAddresses,
+        Dialer dialer,
         Ticker ticker,
         long millisMax) {
-      super(stream, own, dialling);
+      super(stream, ownAddresses, dialer);
       this.ticker = ticker;
       this.millisMax = millisMax;
       this.startedNanos = ticker.nanos();
     }
 
-    private long passedMillis() {
+    private long elapsedMillis() {
       return (ticker.nanos() - startedNanos) / 1_000_000;
     }
 
-    private long askedMillis;
+    private long connectSentMillis;
 
     @Override
     public void opened() {
-      askedMillis = passedMillis();
-      say(PunchMessage.CONNECT, own.get());
+      connectSentMillis = elapsedMillis();
+      send(HolePunchMessage.CONNECT, ownAddresses.get());
     }
 
     /**
@@ -118,39 +118,39 @@ public final class HolePunch {
      * now, and this node dials at the same time.
      */
     @Override
-    void take(PunchMessage message) throws WireFault {
-      expect(PunchMessage.CONNECT, message);
-      say(PunchMessage.SYNC, List.of());
+    void onMessage(HolePunchMessage message) throws WireFault {
+      expect(HolePunchMessage.CONNECT, message);
+      send(HolePunchMessage.SYNC, List.of());
       stream.closeWrite();
-      dialling.dial(message.addresses(), (passedMillis() - askedMillis) / 2);
+      dialer.dial(message.addresses(), (elapsedMillis() - connectSentMillis) / 2);
     }
 
     @Override
     public void tick(long nowMillis) throws WireFault {
-      if (passedMillis() > millisMax) {
+      if (elapsedMillis() > millisMax) {
         throw WireFault.timeout("hole punching", millisMax);
       }
     }
   }
 
   /** The side that responds, which is the peer that dialled through the relay. */
-  public static final class Answerer extends End {
+  public static final class Responder extends Endpoint {
     private Optional<List<Multiaddr>> addresses = Optional.empty();
 
-    public Answerer(WireStream stream, Supplier<List<Multiaddr>> own, Dialling dialling) {
-      super(stream, own, dialling);
+    public Responder(WireStream stream, Supplier<List<Multiaddr>> ownAddresses, Dialer dialer) {
+      super(stream, ownAddresses, dialer);
     }
 
     @Override
-    void take(PunchMessage message) throws WireFault {
+    void onMessage(HolePunchMessage message) throws WireFault {
       if (addresses.isEmpty()) {
-        expect(PunchMessage.CONNECT, message);
+        expect(HolePunchMessage.CONNECT, message);
         addresses = Optional.of(message.addresses());
-        say(PunchMessage.CONNECT, own.get());
+        send(HolePunchMessage.CONNECT, ownAddresses.get());
       } else {
-        expect(PunchMessage.SYNC, message);
+        expect(HolePunchMessage.SYNC, message);
         stream.closeWrite();
-        dialling.dial(addresses.get(), 0);
+        dialer.dial(addresses.get(), 0);
       }
     }
   }

@@ -27,34 +27,37 @@ class NatMessagesTest {
   }
 
   @Test
-  void messages_haveTheSpecificationsFields() throws WireFault {
+  void encode_matchesSpecification() throws WireFault {
     String address = "0433000002060fa1";
     String id = hex(PEER.multihash());
-    assertThat(hex(new PunchMessage(PunchMessage.CONNECT, List.of(address())).encode()))
+    assertThat(hex(new HolePunchMessage(HolePunchMessage.CONNECT, List.of(address())).encode()))
         .isEqualTo("0864" + "1208" + address);
-    assertThat(hex(new PunchMessage(PunchMessage.SYNC, List.of()).encode())).isEqualTo("08ac02");
+    assertThat(hex(new HolePunchMessage(HolePunchMessage.SYNC, List.of()).encode()))
+        .isEqualTo("08ac02");
     assertThat(hex(AutoNat.request(PEER, List.of(address()))))
         .isEqualTo("0800" + "1234" + "0a32" + "0a26" + id + "1208" + address);
-    assertThat(hex(AutoNat.Answer.reached(address()).encode()))
+    assertThat(hex(AutoNat.Response.reached(address()).encode()))
         .isEqualTo("0801" + "1a0c" + "0800" + "1a08" + address);
   }
 
   @Test
-  void messages_readBack() throws WireFault {
-    PunchMessage punch = new PunchMessage(PunchMessage.CONNECT, List.of(address(), address()));
-    assertThat(PunchMessage.decode(punch.encode())).isEqualTo(punch);
-    assertThat(AutoNat.requested(AutoNat.request(PEER, List.of(address()))))
+  void messages_roundTripThroughEncoding() throws WireFault {
+    HolePunchMessage punch =
+        new HolePunchMessage(HolePunchMessage.CONNECT, List.of(address(), address()));
+    assertThat(HolePunchMessage.decode(punch.encode())).isEqualTo(punch);
+    assertThat(AutoNat.decodeRequest(AutoNat.request(PEER, List.of(address()))))
         .containsExactly(address());
-    AutoNat.Answer reached = AutoNat.Answer.reached(address());
-    assertThat(AutoNat.Answer.decode(reached.encode())).isEqualTo(reached);
-    AutoNat.Answer refused = new AutoNat.Answer(AutoNat.DIAL_REFUSED, Optional.empty());
-    assertThat(AutoNat.Answer.decode(refused.encode())).isEqualTo(refused);
+    AutoNat.Response reached = AutoNat.Response.reached(address());
+    assertThat(AutoNat.Response.decode(reached.encode())).isEqualTo(reached);
+    AutoNat.Response refused = new AutoNat.Response(AutoNat.DIAL_REFUSED, Optional.empty());
+    assertThat(AutoNat.Response.decode(refused.encode())).isEqualTo(refused);
   }
 
   @Property(tries = 500)
-  void anyBytes_areAMessageOrAFault(@ForAll @Size(max = 200) byte[] bytes) {
+  void decode_arbitraryBytes_succeedsOrThrowsWireFault(@ForAll @Size(max = 200) byte[] bytes) {
     for (Decoder decoder :
-        List.<Decoder>of(PunchMessage::decode, AutoNat::requested, AutoNat.Answer::decode)) {
+        List.<Decoder>of(
+            HolePunchMessage::decode, AutoNat::decodeRequest, AutoNat.Response::decode)) {
       try {
         assertThat(decoder.decode(bytes)).isNotNull();
       } catch (WireFault refused) {
@@ -68,12 +71,12 @@ class NatMessagesTest {
   }
 
   @Test
-  void quota_isForEachMinute() {
+  void rateLimiter_resetsEveryMinute() {
     long[] nanos = {5};
-    Quota quota = new Quota(2, () -> nanos[0]);
-    assertThat(List.of(quota.take(), quota.take(), quota.take()))
+    RateLimiter limiter = new RateLimiter(2, () -> nanos[0]);
+    assertThat(List.of(limiter.tryAcquire(), limiter.tryAcquire(), limiter.tryAcquire()))
         .containsExactly(true, true, false);
     nanos[0] += 60_000_000_000L;
-    assertThat(quota.take()).isTrue();
+    assertThat(limiter.tryAcquire()).isTrue();
   }
 }

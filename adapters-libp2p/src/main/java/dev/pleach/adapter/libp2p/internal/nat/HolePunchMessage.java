@@ -13,7 +13,7 @@ import java.util.List;
  * @param addresses the addresses at which the sender may be reachable; addresses with unknown
  *     protocols are omitted
  */
-record PunchMessage(int type, List<Multiaddr> addresses) {
+record HolePunchMessage(int type, List<Multiaddr> addresses) {
   static final int CONNECT = 100;
   static final int SYNC = 300;
 
@@ -25,7 +25,7 @@ record PunchMessage(int type, List<Multiaddr> addresses) {
         });
   }
 
-  static PunchMessage decode(byte[] message) throws WireFault {
+  static HolePunchMessage decode(byte[] message) throws WireFault {
     int[] type = {-1};
     List<Multiaddr> addresses = new ArrayList<>();
     Protobuf.read(
@@ -39,6 +39,6 @@ record PunchMessage(int type, List<Multiaddr> addresses) {
           }
           return number == 1 || number == 2;
         });
-    return new PunchMessage(type[0], List.copyOf(addresses));
+    return new HolePunchMessage(type[0], List.copyOf(addresses));
   }
 }
