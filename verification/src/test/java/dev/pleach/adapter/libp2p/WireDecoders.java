@@ -98,7 +98,7 @@ public final class WireDecoders {
               frame.get().get(message);
               byte[] payload = handshake.read(message);
               NoisePayload unused = NoisePayload.decode(payload);
-              if (handshake.isOurTurn() && !handshake.isDone()) {
+              if (handshake.isReadyToWrite() && !handshake.isDone()) {
                 byte[] unusedAnswer = handshake.write(new byte[0]);
               }
             }

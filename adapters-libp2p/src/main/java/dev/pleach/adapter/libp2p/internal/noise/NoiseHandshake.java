@@ -56,7 +56,7 @@ public final class NoiseHandshake {
 
   /** Returns the next message to send, or an empty optional if this side is not due to write. */
   public Optional<byte[]> poll() throws WireFault {
-    if (!noise.isOurTurn()) {
+    if (!noise.isReadyToWrite()) {
       return Optional.empty();
     }
     // The first message contains no identity, because the message is not encrypted.
@@ -65,16 +65,16 @@ public final class NoiseHandshake {
   }
 
   public void receive(byte[] message) throws WireFault {
-    if (isDone() || noise.isOurTurn()) {
+    if (isDone() || noise.isReadyToWrite()) {
       throw WireFault.malformed("noise: message out of order");
     }
     byte[] payload = noise.read(message);
     if (noise.remoteStatic().length > 0) {
-      believe(NoisePayload.decode(payload));
+      verifyPayload(NoisePayload.decode(payload));
     }
   }
 
-  private void believe(NoisePayload payload) throws WireFault {
+  private void verifyPayload(NoisePayload payload) throws WireFault {
     PublicKey key = PeerIds.decodeKey(payload.identityKey());
     byte[] signed = PeerIds.concat(SIGNED_PREFIX, noise.remoteStatic());
     boolean valid =
@@ -121,7 +121,7 @@ public final class NoiseHandshake {
 
   /** Returns the encrypted channel of the completed handshake. */
   public NoiseTransport transport() {
-    CipherKey[] keys = noise.split();
+    CipherState[] keys = noise.split();
     return new NoiseTransport(keys[0], keys[1]);
   }
 }

@@ -23,7 +23,7 @@ import java.util.Optional;
 public final class NoiseXx {
   private static final String NAME = "Noise_XX_25519_ChaChaPoly_SHA256";
   private static final byte[] EMPTY = {};
-  private static final int SEALED_KEY_BYTES = X25519.BYTES + CipherKey.TAG_BYTES;
+  private static final int ENCRYPTED_KEY_BYTES = X25519.BYTES + CipherState.TAG_BYTES;
 
   private final boolean initiator;
   private final X25519 ownStatic;
@@ -34,7 +34,7 @@ public final class NoiseXx {
 
   private byte[] chainingKey;
   private byte[] hash;
-  private Optional<CipherKey> cipher = Optional.empty();
+  private Optional<CipherState> cipher = Optional.empty();
 
   public NoiseXx(boolean initiator, byte[] prologue, X25519 ownStatic, X25519 ownEphemeral) {
     this.initiator = initiator;
@@ -46,7 +46,7 @@ public final class NoiseXx {
   }
 
   /** Returns whether this side writes the next message. */
-  public boolean isOurTurn() {
+  public boolean isReadyToWrite() {
     return message < 3 && initiator == (message != 1);
   }
 
@@ -71,7 +71,7 @@ public final class NoiseXx {
   }
 
   public byte[] write(byte[] payload) throws WireFault {
-    if (!isOurTurn()) {
+    if (!isReadyToWrite()) {
       throw new IllegalStateException("this side does not write the next message");
     }
     byte[] out = EMPTY;
@@ -83,20 +83,20 @@ public final class NoiseXx {
       mixKey(ownEphemeral.agree(remoteEphemeral)); // ee
     }
     if (message > 0) {
-      out = PeerIds.concat(out, seal(ownStatic.publicKey()));
+      out = PeerIds.concat(out, encryptAndHash(ownStatic.publicKey()));
       mixKey(ownStatic.agree(remoteEphemeral)); // es, written by the responder, or se
     }
     message++;
-    return PeerIds.concat(out, seal(payload));
+    return PeerIds.concat(out, encryptAndHash(payload));
   }
 
   public byte[] read(byte[] in) throws WireFault {
-    if (isOurTurn() || isDone()) {
+    if (isReadyToWrite() || isDone()) {
       throw new IllegalStateException("the peer does not write the next message");
     }
     int at = 0;
     if (message < 2) {
-      remoteEphemeral = take(in, at, X25519.BYTES);
+      remoteEphemeral = slice(in, at, X25519.BYTES);
       at += X25519.BYTES;
       mixHash(remoteEphemeral);
     }
@@ -104,51 +104,51 @@ public final class NoiseXx {
       mixKey(ownEphemeral.agree(remoteEphemeral)); // ee
     }
     if (message > 0) {
-      remoteStatic = open(take(in, at, SEALED_KEY_BYTES));
-      at += SEALED_KEY_BYTES;
+      remoteStatic = decryptAndHash(slice(in, at, ENCRYPTED_KEY_BYTES));
+      at += ENCRYPTED_KEY_BYTES;
       mixKey(ownEphemeral.agree(remoteStatic)); // es, read by the initiator, or se
     }
     message++;
-    return open(Arrays.copyOfRange(in, at, in.length));
+    return decryptAndHash(Arrays.copyOfRange(in, at, in.length));
   }
 
   /** Returns the two transport keys: first the key for sending, then the key for receiving. */
-  CipherKey[] split() {
+  CipherState[] split() {
     if (!isDone()) {
       throw new IllegalStateException("the handshake is not done");
     }
     byte[][] keys = hkdf(chainingKey, EMPTY);
-    CipherKey fromInitiator = new CipherKey(keys[0]);
-    CipherKey fromResponder = new CipherKey(keys[1]);
+    CipherState fromInitiator = new CipherState(keys[0]);
+    CipherState fromResponder = new CipherState(keys[1]);
     return initiator
-        ? new CipherKey[] {fromInitiator, fromResponder}
-        : new CipherKey[] {fromResponder, fromInitiator};
+        ? new CipherState[] {fromInitiator, fromResponder}
+        : new CipherState[] {fromResponder, fromInitiator};
   }
 
-  private static byte[] take(byte[] in, int at, int length) throws WireFault {
+  private static byte[] slice(byte[] in, int at, int length) throws WireFault {
     if (in.length - at < length) {
       throw WireFault.malformed("noise: handshake message is too short");
     }
     return Arrays.copyOfRange(in, at, at + length);
   }
 
-  private byte[] seal(byte[] plain) {
+  private byte[] encryptAndHash(byte[] plain) {
     byte[] out = plain;
     if (cipher.isPresent()) {
-      out = new byte[plain.length + CipherKey.TAG_BYTES];
-      cipher.get().seal(hash, plain, 0, plain.length, out, 0);
+      out = new byte[plain.length + CipherState.TAG_BYTES];
+      cipher.get().encrypt(hash, plain, 0, plain.length, out, 0);
     }
     mixHash(out);
     return out;
   }
 
-  private byte[] open(byte[] sealed) throws WireFault {
-    byte[] plain = sealed;
+  private byte[] decryptAndHash(byte[] ciphertext) throws WireFault {
+    byte[] plain = ciphertext;
     if (cipher.isPresent()) {
-      plain = new byte[Math.max(0, sealed.length - CipherKey.TAG_BYTES)];
-      cipher.get().open(hash, sealed, 0, sealed.length, plain, 0);
+      plain = new byte[Math.max(0, ciphertext.length - CipherState.TAG_BYTES)];
+      cipher.get().decrypt(hash, ciphertext, 0, ciphertext.length, plain, 0);
     }
-    mixHash(sealed);
+    mixHash(ciphertext);
     return plain;
   }
 
@@ -159,7 +159,7 @@ public final class NoiseXx {
   private void mixKey(byte[] secret) {
     byte[][] keys = hkdf(chainingKey, secret);
     chainingKey = keys[0];
-    cipher = Optional.of(new CipherKey(keys[1]));
+    cipher = Optional.of(new CipherState(keys[1]));
   }
 
   private static byte[][] hkdf(byte[] chainingKey, byte[] secret) {

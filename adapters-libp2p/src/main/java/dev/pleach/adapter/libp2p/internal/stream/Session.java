@@ -64,10 +64,10 @@ public final class Session {
 
   /** Processes encrypted bytes. */
   void receive(ByteBuffer in) throws WireFault {
-    Optional<ByteBuffer> plain = noise.open(in);
+    Optional<ByteBuffer> plain = noise.decrypt(in);
     while (plain.isPresent()) {
       receivePlain(plain.get());
-      plain = noise.open(in);
+      plain = noise.decrypt(in);
     }
   }
 
@@ -182,7 +182,7 @@ public final class Session {
   int poll(byte[] out, int at) throws WireFault {
     int plain = yamux.poll(out, at + 2, NoiseTransport.PLAIN_BYTES_MAX);
     dispatch();
-    return plain == 0 ? 0 : noise.seal(out, at + 2, plain, out, at);
+    return plain == 0 ? 0 : noise.encrypt(out, at + 2, plain, out, at);
   }
 
   // ---- events

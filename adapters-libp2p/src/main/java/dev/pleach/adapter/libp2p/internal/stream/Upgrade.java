@@ -152,7 +152,7 @@ public final class Upgrade {
   }
 
   private boolean settleMuxer(ByteBuffer in) throws WireFault {
-    Optional<ByteBuffer> plain = transport().open(in);
+    Optional<ByteBuffer> plain = transport().decrypt(in);
     if (plain.isEmpty()) {
       return false;
     }
@@ -195,7 +195,7 @@ public final class Upgrade {
   private void saySealed(byte[] plain) {
     if (plain.length > 0) {
       byte[] sealed = new byte[plain.length + NoiseTransport.OVERHEAD_BYTES];
-      transport().seal(plain, 0, plain.length, sealed, 0);
+      transport().encrypt(plain, 0, plain.length, sealed, 0);
       out.writeBytes(sealed);
     }
   }

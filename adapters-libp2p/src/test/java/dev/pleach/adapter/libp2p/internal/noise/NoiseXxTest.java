@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the {@link NoiseXx} handshake against a published test vector and with invalid input. */
 class NoiseXxTest {
   @Test
-  void vectorOfCacophony_playsOnBothSides() throws IOException, WireFault {
+  void handshake_cacophonyVector_matchesOnBothSides() throws IOException, WireFault {
     Map<String, Object> vector =
         TestVectors.list(
                 TestVectors.read("libp2p/noise/cacophony-25519_ChaChaPoly_SHA256.json"), "vectors")
@@ -37,31 +37,31 @@ class NoiseXxTest {
     }
     assertThat(initiator.handshakeHash()).isEqualTo(TestVectors.hex(vector, "handshake_hash"));
     assertThat(responder.handshakeHash()).isEqualTo(TestVectors.hex(vector, "handshake_hash"));
-    CipherKey[] initiatorKeys = initiator.split();
-    CipherKey[] responderKeys = responder.split();
+    CipherState[] initiatorKeys = initiator.split();
+    CipherState[] responderKeys = responder.split();
     for (int i = 3; i < messages.size(); i++) {
-      CipherKey sealer = (i % 2 == 0 ? initiatorKeys : responderKeys)[0];
-      CipherKey opener = (i % 2 == 0 ? responderKeys : initiatorKeys)[1];
+      CipherState encryptor = (i % 2 == 0 ? initiatorKeys : responderKeys)[0];
+      CipherState decryptor = (i % 2 == 0 ? responderKeys : initiatorKeys)[1];
       byte[] plain = TestVectors.hex(messages.get(i), "payload");
-      byte[] sealed = new byte[plain.length + CipherKey.TAG_BYTES];
-      sealer.seal(new byte[0], plain, 0, plain.length, sealed, 0);
-      assertThat(sealed).isEqualTo(TestVectors.hex(messages.get(i), "ciphertext"));
-      byte[] opened = new byte[plain.length];
-      opener.open(new byte[0], sealed, 0, sealed.length, opened, 0);
-      assertThat(opened).isEqualTo(plain);
+      byte[] ciphertext = new byte[plain.length + CipherState.TAG_BYTES];
+      encryptor.encrypt(new byte[0], plain, 0, plain.length, ciphertext, 0);
+      assertThat(ciphertext).isEqualTo(TestVectors.hex(messages.get(i), "ciphertext"));
+      byte[] decrypted = new byte[plain.length];
+      decryptor.decrypt(new byte[0], ciphertext, 0, ciphertext.length, decrypted, 0);
+      assertThat(decrypted).isEqualTo(plain);
     }
   }
 
-  private static NoiseXx side(Map<String, Object> vector, String who) {
+  private static NoiseXx side(Map<String, Object> vector, String role) {
     return new NoiseXx(
-        who.equals("init"),
-        TestVectors.hex(vector, who + "_prologue"),
-        X25519.ofSecret(TestVectors.hex(vector, who + "_static")),
-        X25519.ofSecret(TestVectors.hex(vector, who + "_ephemeral")));
+        role.equals("init"),
+        TestVectors.hex(vector, role + "_prologue"),
+        X25519.ofSecret(TestVectors.hex(vector, role + "_static")),
+        X25519.ofSecret(TestVectors.hex(vector, role + "_ephemeral")));
   }
 
   @Test
-  void messages_withoutPayload_haveTheSizesOfTheSpecification() throws WireFault {
+  void handshakeMessages_haveTheSpecifiedSizes() throws WireFault {
     NoiseXx initiator = random(true, 1);
     NoiseXx responder = random(false, 2);
     byte[] one = initiator.write(new byte[0]);
@@ -86,8 +86,8 @@ class NoiseXxTest {
 
   /** A flipped bit anywhere in message 2 or 3 is detected no later than in that message. */
   @Property(tries = 300)
-  void flippedBit_isNoticed(@ForAll @IntRange(max = 199) int at, @ForAll @IntRange(max = 6) int bit)
-      throws WireFault {
+  void read_flippedBit_throws(
+      @ForAll @IntRange(max = 199) int at, @ForAll @IntRange(max = 6) int bit) throws WireFault {
     NoiseXx initiator = random(true, 4);
     NoiseXx responder = random(false, 5);
     responder.read(initiator.write(new byte[0]));
@@ -97,7 +97,7 @@ class NoiseXxTest {
   }
 
   @Property(tries = 500)
-  void cutMessages_areFaults(@ForAll @IntRange(max = 199) int length) throws WireFault {
+  void read_truncatedMessage_throws(@ForAll @IntRange(max = 199) int length) throws WireFault {
     NoiseXx initiator = random(true, 6);
     NoiseXx responder = random(false, 7);
     responder.read(initiator.write(new byte[0]));
@@ -106,15 +106,15 @@ class NoiseXxTest {
   }
 
   @Test
-  void seal_inPlace_givesTheSame() throws WireFault {
+  void encrypt_inPlace_matchesSeparateOutput() throws WireFault {
     byte[] key = new byte[32];
     byte[] plain = new byte[60_000];
     new Random(8).nextBytes(plain);
-    byte[] apart = new byte[plain.length + CipherKey.TAG_BYTES];
-    new CipherKey(key).seal(new byte[0], plain, 0, plain.length, apart, 0);
-    byte[] inPlace = java.util.Arrays.copyOf(plain, apart.length);
-    new CipherKey(key).seal(new byte[0], inPlace, 0, plain.length, inPlace, 0);
-    assertThat(inPlace).isEqualTo(apart);
+    byte[] separateOutput = new byte[plain.length + CipherState.TAG_BYTES];
+    new CipherState(key).encrypt(new byte[0], plain, 0, plain.length, separateOutput, 0);
+    byte[] inPlace = java.util.Arrays.copyOf(plain, separateOutput.length);
+    new CipherState(key).encrypt(new byte[0], inPlace, 0, plain.length, inPlace, 0);
+    assertThat(inPlace).isEqualTo(separateOutput);
   }
 
   private static NoiseXx random(boolean initiator, long seed) {

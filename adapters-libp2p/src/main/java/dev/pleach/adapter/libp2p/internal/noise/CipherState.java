@@ -16,7 +16,7 @@ import javax.crypto.spec.SecretKeySpec;
  * <p>The nonce is {@code 00000000 ‖ le64(n++)}. The JDK refuses to encrypt twice with the same
  * nonce, and this class stops long before the counter wraps.
  */
-final class CipherKey {
+final class CipherState {
   static final int TAG_BYTES = 16;
   private static final long MESSAGES_MAX = Long.MAX_VALUE;
 
@@ -26,7 +26,7 @@ final class CipherKey {
   private final ByteBuffer counter = ByteBuffer.wrap(nonce).order(ByteOrder.LITTLE_ENDIAN);
   private long messages;
 
-  CipherKey(byte[] key) {
+  CipherState(byte[] key) {
     this.key = new SecretKeySpec(key, "ChaCha20");
     try {
       this.cipher = Cipher.getInstance("ChaCha20-Poly1305");
@@ -39,23 +39,24 @@ final class CipherKey {
    * Encrypts {@code length} bytes and returns the length of the ciphertext, which is {@link
    * #TAG_BYTES} longer.
    */
-  int seal(byte[] ad, byte[] plain, int from, int length, byte[] out, int at) {
+  int encrypt(byte[] ad, byte[] plaintext, int from, int length, byte[] out, int at) {
     try {
       init(Cipher.ENCRYPT_MODE, ad);
-      return cipher.doFinal(plain, from, length, out, at);
+      return cipher.doFinal(plaintext, from, length, out, at);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("encryption failed", e);
     }
   }
 
   /** Decrypts a ciphertext of {@code length} bytes and returns the length of the plaintext. */
-  int open(byte[] ad, byte[] sealed, int from, int length, byte[] out, int at) throws WireFault {
+  int decrypt(byte[] ad, byte[] ciphertext, int from, int length, byte[] out, int at)
+      throws WireFault {
     if (length < TAG_BYTES) {
       throw WireFault.malformed("noise: message is shorter than its tag");
     }
     try {
       init(Cipher.DECRYPT_MODE, ad);
-      return cipher.doFinal(sealed, from, length, out, at);
+      return cipher.doFinal(ciphertext, from, length, out, at);
     } catch (AEADBadTagException e) {
       throw new WireFault(WireFault.Kind.UNAUTHENTICATED, "noise: bad tag");
     } catch (GeneralSecurityException e) {
