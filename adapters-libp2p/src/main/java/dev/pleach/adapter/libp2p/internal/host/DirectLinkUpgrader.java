@@ -112,7 +112,7 @@ final class DirectLinkUpgrader {
       if (isFirstRound) {
         LOG.info("could not connect directly to {}: the connection remains relayed", link.remote());
       }
-      host.later(
+      host.schedule(
           PAUSE_MILLIS, () -> link.execute(() -> requestHolePunch(link, attemptsMax, false)));
       return;
     }
@@ -125,11 +125,11 @@ final class DirectLinkUpgrader {
                     stream,
                     () -> ownAddresses(link),
                     (addresses, afterMillis) ->
-                        host.later(afterMillis, () -> dial(link, addresses)),
+                        host.schedule(afterMillis, () -> dial(link, addresses)),
                     ticker,
                     attemptMillisMax));
     if (isOpened) {
-      host.later(
+      host.schedule(
           attemptMillisMax,
           () -> link.execute(() -> requestHolePunch(link, attempts - 1, isFirstRound)));
     }

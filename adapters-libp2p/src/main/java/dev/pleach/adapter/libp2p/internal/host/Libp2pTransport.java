@@ -290,7 +290,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
       throw new TransportException("the address belongs to this node");
     }
     int millis = options.limit(Limit.DIAL_MILLIS_MAX);
-    host.later(
+    host.schedule(
         millis,
         () ->
             result.completeExceptionally(
@@ -376,7 +376,7 @@ public final class Libp2pTransport implements Transport, Switch.Listener, SyncCo
     if (existing != null) {
       notifyWaiters(existing);
     }
-    host.later(
+    host.schedule(
         options.limit(Limit.SIMULTANEOUS_DIAL_MILLIS_MAX),
         () -> {
           waiters.computeIfPresent(

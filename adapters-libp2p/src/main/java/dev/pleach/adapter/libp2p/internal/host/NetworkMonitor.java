@@ -42,7 +42,7 @@ final class NetworkMonitor {
 
   void start() {
     knownAddresses = localAddresses(knownAddresses);
-    host.later(POLL_MILLIS, this::poll);
+    host.schedule(POLL_MILLIS, this::poll);
   }
 
   private void poll() {
@@ -52,9 +52,9 @@ final class NetworkMonitor {
       host.authenticatedLinks().stream()
           .filter(link -> !usesCurrentNetwork(current, link))
           .forEach(this::closeLink);
-      host.later(NOTIFY_DELAY_MILLIS, host::networkChanged);
+      host.schedule(NOTIFY_DELAY_MILLIS, host::networkChanged);
     }
-    host.later(POLL_MILLIS, this::poll);
+    host.schedule(POLL_MILLIS, this::poll);
   }
 
   private static Set<InetAddress> localAddresses(Set<InetAddress> fallback) {
@@ -97,7 +97,7 @@ final class NetworkMonitor {
     for (PeerId peer : peersToRedial) {
       if (peersToRedial.remove(peer)) {
         dial(peer);
-        host.later(dialMillisMax, () -> dial(peer));
+        host.schedule(dialMillisMax, () -> dial(peer));
       }
     }
   }

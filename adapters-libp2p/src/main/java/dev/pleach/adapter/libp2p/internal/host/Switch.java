@@ -245,7 +245,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   GossipBroadcaster createGossip(Function<String, Executor> threads) {
     int maxRelayedTopics = options.relay() ? options.limit(Limit.RELAY_TOPICS_MAX) : 0;
     GossipBroadcaster gossip =
-        new GossipBroadcaster(identity, maxRelayedTopics, entropy, ticker, this::later, threads);
+        new GossipBroadcaster(identity, maxRelayedTopics, entropy, ticker, this::schedule, threads);
     GossipBroadcaster.PROTOCOLS.forEach(id -> registerProtocol(link -> gossip.protocol(id, link)));
     addIdentifyListener(gossip::onIdentified);
     return gossip;
@@ -287,12 +287,13 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   /** Dials a peer through the relays on which this node listens, without waiting for the result. */
   void dialAtRelays(PeerId peer) {
-    var unused = relays.dialAnywhere(peer, new TransportException("no relay can reach " + peer));
+    var unused =
+        relays.dialThroughOwnRelays(peer, new TransportException("no relay can reach " + peer));
   }
 
   /** Handles a new reservation, through which peers can now dial this node at a relay. */
   @Override
-  public void reserved() {
+  public void onReserved() {
     networkMonitor.redialPeers();
   }
 
@@ -360,7 +361,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   /** Logs a problem that the operator may want to know about. */
   @Override
-  public void troubled(String line) {
+  public void logProblem(String line) {
     faultLog.say(line);
   }
 
@@ -377,7 +378,8 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
     }
     return relay.isPresent()
         ? relays.dial(relay.get(), expected.get())
-        : Futures.orElse(connect(address, expected), e -> relays.dialAnywhere(expected.get(), e));
+        : Futures.orElse(
+            connect(address, expected), e -> relays.dialThroughOwnRelays(expected.get(), e));
   }
 
   /**
@@ -567,7 +569,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   /** Runs a task after a delay. */
   @Override
-  public void later(long millis, Runnable task) {
+  public void schedule(long millis, Runnable task) {
     sockets.later(millis, task);
   }
 

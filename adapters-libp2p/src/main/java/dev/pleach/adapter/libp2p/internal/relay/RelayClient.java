@@ -32,13 +32,13 @@ public final class RelayClient {
   private static final int CHECK_MILLIS = 2_000;
 
   /** The maximum backoff between requests to a relay that refuses a reservation. */
-  private static final int PAUSE_MILLIS_MAX = 30_000;
+  private static final int BACKOFF_MILLIS_MAX = 30_000;
 
   /**
    * The maximum time until a reservation is renewed. A reservation is normally renewed after half
    * of its lifetime; this value also applies if the clocks differ greatly.
    */
-  private static final long RENEWED_SECONDS_MAX = 1_800;
+  private static final long RENEWAL_SECONDS_MAX = 1_800;
 
   /** The services that the relay client needs from its host. */
   public interface Host {
@@ -55,30 +55,30 @@ public final class RelayClient {
     Link accepted(Carrier carrier, Optional<PeerId> dialler);
 
     /** Reports that this node has obtained a new reservation. */
-    void reserved();
+    void onReserved();
 
-    void later(long millis, Runnable task);
+    void schedule(long millis, Runnable task);
 
     long nowMillis();
 
     /** Logs the reason why this node cannot be reached. */
-    void troubled(String line);
+    void logProblem(String line);
   }
 
   /**
    * The state of the reservation at one relay. The fields are guarded by the instance's monitor.
    */
-  private static final class Place {
+  private static final class ReservationState {
     final Multiaddr relay;
     final PeerId id;
     Optional<Link> reserved = Optional.empty();
     long renewMillis;
-    long pauseMillis = CHECK_MILLIS;
-    long askMillis = Long.MIN_VALUE;
-    boolean asking;
-    String trouble = "";
+    long backoffMillis = CHECK_MILLIS;
+    long nextRequestMillis = Long.MIN_VALUE;
+    boolean isRequestPending;
+    String lastFailure = "";
 
-    Place(Multiaddr relay) {
+    ReservationState(Multiaddr relay) {
       this.relay = relay;
       this.id = idOf(relay);
     }
@@ -86,12 +86,12 @@ public final class RelayClient {
 
   private final Host host;
   private final LongSupplier unixSeconds;
-  private final Map<PeerId, Place> places = new ConcurrentHashMap<>();
+  private final Map<PeerId, ReservationState> reservations = new ConcurrentHashMap<>();
 
   /** The relays that this node has dialled only for relaying. */
   private final Set<PeerId> relays = ConcurrentHashMap.newKeySet();
 
-  private final AtomicBoolean checks = new AtomicBoolean();
+  private final AtomicBoolean areChecksStarted = new AtomicBoolean();
 
   public RelayClient(Host host, LongSupplier unixSeconds) {
     this.host = host;
@@ -110,92 +110,92 @@ public final class RelayClient {
   // ---- reservations and inbound connections
 
   /** Starts to maintain a reservation at each of the given relays. */
-  public void listen(List<Multiaddr> at) {
-    at.forEach(relay -> places.put(idOf(relay), new Place(relay)));
-    if (!places.isEmpty()) {
-      beginChecks();
+  public void listen(List<Multiaddr> relayAddresses) {
+    relayAddresses.forEach(relay -> reservations.put(idOf(relay), new ReservationState(relay)));
+    if (!reservations.isEmpty()) {
+      startChecks();
     }
   }
 
-  private void beginChecks() {
-    if (checks.compareAndSet(false, true)) {
+  private void startChecks() {
+    if (areChecksStarted.compareAndSet(false, true)) {
       check();
     }
   }
 
   /** Immediately retries the relays that did not respond on the previous network. */
   public void networkChanged() {
-    for (Place place : places.values()) {
-      synchronized (place) {
-        place.askMillis = Long.MIN_VALUE;
-        place.pauseMillis = CHECK_MILLIS;
+    for (ReservationState state : reservations.values()) {
+      synchronized (state) {
+        state.nextRequestMillis = Long.MIN_VALUE;
+        state.backoffMillis = CHECK_MILLIS;
       }
-      check(place);
+      check(state);
     }
   }
 
   private void check() {
-    places.values().forEach(this::check);
+    reservations.values().forEach(this::check);
     relays.stream()
-        .filter(id -> !places.containsKey(id))
+        .filter(id -> !reservations.containsKey(id))
         .flatMap(id -> host.link(id).stream())
         .filter(Link::isDialer)
         .forEach(link -> link.closeIfUnused("nothing goes through this relay any more"));
-    host.later(CHECK_MILLIS, this::check);
+    host.schedule(CHECK_MILLIS, this::check);
   }
 
-  private void check(Place place) {
-    synchronized (place) {
-      boolean isGood =
-          place.reserved.isPresent()
-              && place.reserved.equals(host.link(place.id))
-              && host.nowMillis() < place.renewMillis;
-      if (isGood || place.asking || host.nowMillis() < place.askMillis) {
+  private void check(ReservationState state) {
+    synchronized (state) {
+      boolean isValid =
+          state.reserved.isPresent()
+              && state.reserved.equals(host.link(state.id))
+              && host.nowMillis() < state.renewMillis;
+      if (isValid || state.isRequestPending || host.nowMillis() < state.nextRequestMillis) {
         return;
       }
-      place.asking = true;
+      state.isRequestPending = true;
     }
     var unused =
-        link(place.relay)
+        link(state.relay)
             .whenComplete(
                 (link, e) -> {
                   if (link == null) {
-                    refused(place, String.valueOf(e.getMessage()));
+                    onReservationFailed(state, String.valueOf(e.getMessage()));
                   } else {
-                    link.execute(() -> reserve(place, link));
+                    link.execute(() -> reserve(state, link));
                   }
                 });
   }
 
-  private void reserve(Place place, Link link) {
+  private void reserve(ReservationState state, Link link) {
     if (!link.open(
-        List.of(RelayMessage.HOP), false, stream -> new Reserving(stream, place, link))) {
-      refused(place, "the connection is closed");
+        List.of(RelayMessage.HOP), false, stream -> new ReserveRequest(stream, state, link))) {
+      onReservationFailed(state, "the connection is closed");
     }
   }
 
-  private void refused(Place place, String why) {
-    synchronized (place) {
-      place.asking = false;
-      place.reserved = Optional.empty();
-      place.askMillis = host.nowMillis() + place.pauseMillis;
-      place.pauseMillis = Math.min(2 * place.pauseMillis, PAUSE_MILLIS_MAX);
-      if (place.trouble.equals(why)) {
+  private void onReservationFailed(ReservationState state, String reason) {
+    synchronized (state) {
+      state.isRequestPending = false;
+      state.reserved = Optional.empty();
+      state.nextRequestMillis = host.nowMillis() + state.backoffMillis;
+      state.backoffMillis = Math.min(2 * state.backoffMillis, BACKOFF_MILLIS_MAX);
+      if (state.lastFailure.equals(reason)) {
         return; // Log the reason once, not at each attempt.
       }
-      place.trouble = why;
+      state.lastFailure = reason;
     }
-    host.troubled("not reachable through the relay " + place.relay + ": " + why);
+    host.logProblem("not reachable through the relay " + state.relay + ": " + reason);
   }
 
   /** Requests a reservation. */
-  private final class Reserving extends OneMessage {
-    private final Place place;
+  private final class ReserveRequest extends OneMessage {
+    private final ReservationState state;
     private final Link link;
 
-    Reserving(WireStream stream, Place place, Link link) {
+    ReserveRequest(WireStream stream, ReservationState state, Link link) {
       super(stream, "relay message");
-      this.place = place;
+      this.state = state;
       this.link = link;
     }
 
@@ -206,47 +206,47 @@ public final class RelayClient {
 
     @Override
     protected void take(byte[] bytes) throws WireFault {
-      RelayMessage answer = RelayMessage.decodeHop(bytes);
+      RelayMessage response = RelayMessage.decodeHop(bytes);
       stream.closeWrite();
-      if (answer.type() != RelayMessage.HOP_STATUS || answer.status() != RelayMessage.OK) {
-        refused(place, answer.why());
+      if (response.type() != RelayMessage.HOP_STATUS || response.status() != RelayMessage.OK) {
+        onReservationFailed(state, response.describeStatus());
         return;
       }
-      long half = (answer.expires() - unixSeconds.getAsLong()) / 2;
-      long seconds = half < 1 ? RENEWED_SECONDS_MAX : Math.min(half, RENEWED_SECONDS_MAX);
+      long half = (response.expires() - unixSeconds.getAsLong()) / 2;
+      long seconds = half < 1 ? RENEWAL_SECONDS_MAX : Math.min(half, RENEWAL_SECONDS_MAX);
       boolean isNew;
-      synchronized (place) {
-        place.asking = false;
-        place.trouble = "";
-        place.pauseMillis = CHECK_MILLIS;
-        isNew = !place.reserved.equals(Optional.of(link));
-        place.reserved = Optional.of(link);
-        place.renewMillis = host.nowMillis() + seconds * 1_000;
+      synchronized (state) {
+        state.isRequestPending = false;
+        state.lastFailure = "";
+        state.backoffMillis = CHECK_MILLIS;
+        isNew = !state.reserved.equals(Optional.of(link));
+        state.reserved = Optional.of(link);
+        state.renewMillis = host.nowMillis() + seconds * 1_000;
       }
       if (isNew) {
-        host.reserved();
+        host.onReserved();
       }
     }
 
     @Override
-    protected void failed(String why) {
-      boolean isNone = why.contains(RelayMessage.HOP);
-      refused(
-          place,
-          isNone
+    protected void failed(String reason) {
+      boolean isNotARelay = reason.contains(RelayMessage.HOP);
+      onReservationFailed(
+          state,
+          isNotARelay
               ? "the peer is not a relay; start a Pleach node with --relay to make it one"
-              : why);
+              : reason);
     }
   }
 
   /** Returns whether peers can dial this node through at least one relay. */
   public boolean isReserved() {
-    return places.values().stream().anyMatch(RelayClient::isReserved);
+    return reservations.values().stream().anyMatch(RelayClient::isReserved);
   }
 
-  private static boolean isReserved(Place place) {
-    synchronized (place) {
-      return place.reserved.isPresent();
+  private static boolean isReserved(ReservationState state) {
+    synchronized (state) {
+      return state.reserved.isPresent();
     }
   }
 
@@ -255,18 +255,18 @@ public final class RelayClient {
    * the dialling peer need not be trusted, because the peer authenticates itself.
    */
   public Optional<StreamProtocol> protocol(Link link, int streamsMax) {
-    return places.isEmpty()
+    return reservations.isEmpty()
         ? Optional.empty()
         : Optional.of(
             new StreamProtocol(
-                RelayMessage.STOP, streamsMax, 0, stream -> new Reached(stream, link)));
+                RelayMessage.STOP, streamsMax, 0, stream -> new StopHandler(stream, link)));
   }
 
   /** Handles a relay's notice that a peer is dialling this node. */
-  private final class Reached extends OneMessage {
+  private final class StopHandler extends OneMessage {
     private final Link link;
 
-    Reached(WireStream stream, Link link) {
+    StopHandler(WireStream stream, Link link) {
       super(stream, "relay message");
       this.link = link;
     }
@@ -294,7 +294,7 @@ public final class RelayClient {
       return CompletableFuture.completedFuture(known.get());
     }
     relays.add(id);
-    beginChecks();
+    startChecks();
     return host.connect(relay, Optional.of(id));
   }
 
@@ -306,11 +306,11 @@ public final class RelayClient {
             dialled ->
                 dialled.isPresent()
                     ? CompletableFuture.completedFuture(dialled.get())
-                    : dialAnew(relay, target));
+                    : redial(relay, target));
   }
 
   /** Dials again after the link to the relay closed just before the request. */
-  private CompletableFuture<Link> dialAnew(Multiaddr relay, PeerId target) {
+  private CompletableFuture<Link> redial(Multiaddr relay, PeerId target) {
     return link(relay)
         .thenCompose(link -> connect(link, target))
         .thenApply(
@@ -323,16 +323,16 @@ public final class RelayClient {
    * Dials a peer through each relay at which this node has a reservation, one relay after the
    * other.
    */
-  public CompletableFuture<Link> dialAnywhere(PeerId target, Throwable direct) {
+  public CompletableFuture<Link> dialThroughOwnRelays(PeerId target, Throwable direct) {
     CompletableFuture<Link> result = CompletableFuture.failedFuture(direct);
-    for (Place place : places.values()) {
-      if (isReserved(place) && !place.id.equals(target)) {
+    for (ReservationState state : reservations.values()) {
+      if (isReserved(state) && !state.id.equals(target)) {
         result =
             Futures.orElse(
                 result,
                 before ->
                     Futures.orElse(
-                        dial(place.relay, target), e -> CompletableFuture.failedFuture(direct)));
+                        dial(state.relay, target), e -> CompletableFuture.failedFuture(direct)));
       }
     }
     return result;
@@ -341,19 +341,19 @@ public final class RelayClient {
   /** Requests a relayed connection. The result is empty if the link to the relay is closed. */
   private CompletableFuture<Optional<Link>> connect(Link relay, PeerId target) {
     CompletableFuture<Link> dialled = new CompletableFuture<>();
-    CompletableFuture<Boolean> asked = new CompletableFuture<>();
+    CompletableFuture<Boolean> streamOpened = new CompletableFuture<>();
     boolean isAlive =
         relay.execute(
             () ->
-                asked.complete(
+                streamOpened.complete(
                     relay.open(
                         List.of(RelayMessage.HOP),
                         false,
-                        stream -> new Connecting(stream, relay, target, dialled))));
+                        stream -> new ConnectRequest(stream, relay, target, dialled))));
     if (!isAlive) {
-      asked.complete(false);
+      streamOpened.complete(false);
     }
-    return asked.thenCompose(
+    return streamOpened.thenCompose(
         isOpen ->
             isOpen
                 ? dialled.thenApply(Optional::of)
@@ -361,12 +361,12 @@ public final class RelayClient {
   }
 
   /** Requests a connection to a peer from a relay. */
-  private final class Connecting extends OneMessage {
+  private final class ConnectRequest extends OneMessage {
     private final Link relay;
     private final PeerId target;
     private final CompletableFuture<Link> result;
 
-    Connecting(WireStream stream, Link relay, PeerId target, CompletableFuture<Link> result) {
+    ConnectRequest(WireStream stream, Link relay, PeerId target, CompletableFuture<Link> result) {
       super(stream, "relay message");
       this.relay = relay;
       this.target = target;
@@ -380,21 +380,21 @@ public final class RelayClient {
 
     @Override
     protected void take(byte[] bytes) throws WireFault {
-      RelayMessage answer = RelayMessage.decodeHop(bytes);
-      if (answer.type() == RelayMessage.HOP_STATUS && answer.status() == RelayMessage.OK) {
+      RelayMessage response = RelayMessage.decodeHop(bytes);
+      if (response.type() == RelayMessage.HOP_STATUS && response.status() == RelayMessage.OK) {
         handOver(
             new StreamCarrier(
                 stream, relay, carrier -> host.dialled(carrier, Optional.of(target), result)));
       } else {
         stream.closeWrite();
-        failed(answer.why());
+        failed(response.describeStatus());
       }
     }
 
     @Override
-    protected void failed(String why) {
+    protected void failed(String reason) {
       result.completeExceptionally(
-          new TransportException("through the relay " + relay.name() + ": " + why));
+          new TransportException("through the relay " + relay.name() + ": " + reason));
     }
   }
 }

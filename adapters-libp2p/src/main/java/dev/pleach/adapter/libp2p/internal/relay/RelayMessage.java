@@ -43,23 +43,23 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
   static final int UNEXPECTED_MESSAGE = 401;
 
   /**
-   * The limits that a relay applies to one connection. A value of {@link #NONE} means unlimited and
-   * is not encoded.
+   * The limits that a relay applies to one connection. A value of {@link #UNLIMITED} means
+   * unlimited and is not encoded.
    *
    * @param seconds the maximum duration
    * @param bytes the maximum number of bytes in each direction
    */
-  record Allowance(long seconds, long bytes) {
-    static final long NONE = Integer.MAX_VALUE;
+  record CircuitLimits(long seconds, long bytes) {
+    static final long UNLIMITED = Integer.MAX_VALUE;
 
     private void write(Protobuf.Writer message, int number) {
       byte[] limit =
           Protobuf.write(
               out -> {
-                if (seconds < NONE) {
+                if (seconds < UNLIMITED) {
                   out.number(1, seconds);
                 }
-                if (bytes < NONE) {
+                if (bytes < UNLIMITED) {
                   out.number(2, bytes);
                 }
               });
@@ -81,16 +81,17 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
     return Protobuf.write(out -> out.number(1, HOP_STATUS).number(5, status));
   }
 
-  static byte[] connected(Allowance allowance) {
+  static byte[] connected(CircuitLimits limits) {
     return Protobuf.write(
         out -> {
           out.number(1, HOP_STATUS);
-          allowance.write(out, 4);
+          limits.write(out, 4);
           out.number(5, OK);
         });
   }
 
-  static byte[] reserved(long expires, List<Multiaddr> relay, byte[] voucher, Allowance allowance) {
+  static byte[] reserved(
+      long expires, List<Multiaddr> relay, byte[] voucher, CircuitLimits limits) {
     byte[] reservation =
         Protobuf.write(
             out -> {
@@ -101,16 +102,16 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
     return Protobuf.write(
         out -> {
           out.number(1, HOP_STATUS).bytes(3, reservation);
-          allowance.write(out, 4);
+          limits.write(out, 4);
           out.number(5, OK);
         });
   }
 
-  static byte[] stopConnect(PeerId dialler, Allowance allowance) {
+  static byte[] stopConnect(PeerId dialler, CircuitLimits limits) {
     return Protobuf.write(
         out -> {
           out.number(1, STOP_CONNECT).bytes(2, peer(dialler));
-          allowance.write(out, 3);
+          limits.write(out, 3);
         });
   }
 
@@ -198,7 +199,7 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
   }
 
   /** Returns a human-readable description of the status. */
-  String why() {
+  String describeStatus() {
     return switch (status) {
       case RESERVATION_REFUSED -> "the relay accepts no more reservations";
       case RESOURCE_LIMIT_EXCEEDED -> "the relay has too many connections";

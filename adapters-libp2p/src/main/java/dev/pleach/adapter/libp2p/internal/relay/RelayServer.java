@@ -37,7 +37,7 @@ public final class RelayServer {
   private final Function<PeerId, Optional<Link>> links;
   private final Supplier<List<Multiaddr>> addresses;
   private final LongSupplier unixSeconds;
-  private final RelayMessage.Allowance allowance;
+  private final RelayMessage.CircuitLimits limits;
   private final Map<PeerId, Reservation> reservations = new HashMap<>();
 
   /** The number of relayed connections that have each peer at one end. */
@@ -60,15 +60,15 @@ public final class RelayServer {
     this.links = links;
     this.addresses = addresses;
     this.unixSeconds = unixSeconds;
-    this.allowance =
-        new RelayMessage.Allowance(
+    this.limits =
+        new RelayMessage.CircuitLimits(
             options.limit(Limit.RELAYED_SECONDS_MAX), options.limit(Limit.RELAYED_BYTES_MAX));
   }
 
   /** Returns the inbound hop protocol for a direct link. */
   public StreamProtocol protocol(Link link) {
     int streams = options.limit(Limit.RELAYED_PER_PEER_MAX) + 1;
-    return new StreamProtocol(RelayMessage.HOP, streams, 0, stream -> new Asked(stream, link));
+    return new StreamProtocol(RelayMessage.HOP, streams, 0, stream -> new HopHandler(stream, link));
   }
 
   // ---- reservations
@@ -76,14 +76,14 @@ public final class RelayServer {
   private synchronized boolean reserve(Link link, long expires) {
     reservations.entrySet().removeIf(entry -> !isAlive(entry.getKey(), entry.getValue()));
     if (!reservations.containsKey(link.remote())) {
-      ByteBuffer place = place(link);
-      long there =
+      ByteBuffer source = sourceNetwork(link);
+      long countFromSource =
           reservations.values().stream()
-              .map(kept -> place(kept.link))
-              .filter(place::equals)
+              .map(existing -> sourceNetwork(existing.link))
+              .filter(source::equals)
               .count();
       if (reservations.size() >= options.limit(Limit.RELAY_RESERVATIONS_MAX)
-          || there >= options.limit(Limit.RELAY_RESERVATIONS_PER_IP_MAX)) {
+          || countFromSource >= options.limit(Limit.RELAY_RESERVATIONS_PER_IP_MAX)) {
         return false;
       }
     }
@@ -95,7 +95,7 @@ public final class RelayServer {
    * Returns the source of a link: an IPv4 address, or an IPv6 /64 network, because a household owns
    * an entire /64.
    */
-  private static ByteBuffer place(Link link) {
+  private static ByteBuffer sourceNetwork(Link link) {
     byte[] ip = link.socketAddress().getAddress().getAddress();
     return ByteBuffer.wrap(ip.length == 4 ? ip : Arrays.copyOf(ip, IP6_NETWORK_BYTES));
   }
@@ -105,14 +105,16 @@ public final class RelayServer {
         && links.apply(peer).equals(Optional.of(reservation.link));
   }
 
-  private synchronized Optional<Link> reserved(PeerId peer) {
-    Reservation kept = reservations.get(peer);
-    return kept == null || !isAlive(peer, kept) ? Optional.empty() : Optional.of(kept.link);
+  private synchronized Optional<Link> reservedLink(PeerId peer) {
+    Reservation existing = reservations.get(peer);
+    return existing == null || !isAlive(peer, existing)
+        ? Optional.empty()
+        : Optional.of(existing.link);
   }
 
   // ---- connections
 
-  private synchronized boolean enter(PeerId dialler, PeerId target) {
+  private synchronized boolean tryAddCircuit(PeerId dialler, PeerId target) {
     int max = options.limit(Limit.RELAYED_PER_PEER_MAX);
     if (circuits.getOrDefault(dialler, 0) >= max || circuits.getOrDefault(target, 0) >= max) {
       return false;
@@ -122,17 +124,17 @@ public final class RelayServer {
     return true;
   }
 
-  private synchronized void leave(PeerId dialler, PeerId target) {
+  private synchronized void removeCircuit(PeerId dialler, PeerId target) {
     for (PeerId peer : List.of(dialler, target)) {
       circuits.computeIfPresent(peer, (id, count) -> count == 1 ? null : count - 1);
     }
   }
 
   /** Handles a peer's request for a reservation or for a connection to another peer. */
-  private final class Asked extends OneMessage {
+  private final class HopHandler extends OneMessage {
     private final Link link;
 
-    Asked(WireStream stream, Link link) {
+    HopHandler(WireStream stream, Link link) {
       super(stream, "relay message");
       this.link = link;
     }
@@ -142,13 +144,13 @@ public final class RelayServer {
       RelayMessage message = RelayMessage.decodeHop(bytes);
       if (message.type() == RelayMessage.HOP_RESERVE) {
         long expires = unixSeconds.getAsLong() + options.limit(Limit.RELAY_RESERVATION_SECONDS_MAX);
-        answer(
+        respond(
             reserve(link, expires)
                 ? RelayMessage.reserved(
                     expires,
                     addresses.get(),
                     RelayMessage.voucher(identity, link.remote(), expires),
-                    allowance)
+                    limits)
                 : RelayMessage.hopStatus(RelayMessage.RESERVATION_REFUSED));
       } else if (message.type() != RelayMessage.HOP_CONNECT) {
         refuse(RelayMessage.UNEXPECTED_MESSAGE);
@@ -164,34 +166,36 @@ public final class RelayServer {
     }
 
     private void connect(PeerId peer) {
-      Optional<Link> target = reserved(peer);
+      Optional<Link> target = reservedLink(peer);
       if (target.isEmpty()) {
         refuse(RelayMessage.NO_RESERVATION);
-      } else if (!enter(link.remote(), peer)) {
+      } else if (!tryAddCircuit(link.remote(), peer)) {
         refuse(RelayMessage.RESOURCE_LIMIT_EXCEEDED);
       } else {
         Link to = target.get();
         to.execute(
             () -> {
               if (!to.open(
-                  List.of(RelayMessage.STOP), false, theirs -> new Asking(theirs, to, this))) {
-                notReached(peer);
+                  List.of(RelayMessage.STOP),
+                  false,
+                  targetStream -> new StopRequest(targetStream, to, this))) {
+                onTargetUnreachable(peer);
               }
             });
       }
     }
 
     /** Reports that the target peer could not be reached. May be called from any thread. */
-    void notReached(PeerId peer) {
-      leave(link.remote(), peer);
+    void onTargetUnreachable(PeerId peer) {
+      removeCircuit(link.remote(), peer);
       link.execute(() -> refuse(RelayMessage.CONNECTION_FAILED));
     }
 
-    void reached(Bridge bridge) {
+    void onTargetReached(StreamBridge bridge) {
       link.execute(
           () -> {
             try {
-              say(RelayMessage.connected(allowance));
+              say(RelayMessage.connected(limits));
               handOver(bridge.dialler());
             } catch (WireFault fault) {
               stream.reset();
@@ -201,49 +205,54 @@ public final class RelayServer {
     }
 
     private void refuse(int status) {
-      answer(RelayMessage.hopStatus(status));
+      respond(RelayMessage.hopStatus(status));
     }
 
-    private void answer(byte[] message) {
+    private void respond(byte[] message) {
       say(message);
       stream.closeWrite();
     }
   }
 
   /** Asks the dialled peer to accept a relayed connection. */
-  private final class Asking extends OneMessage {
+  private final class StopRequest extends OneMessage {
     private final Link link;
-    private final Asked asked;
+    private final HopHandler hopHandler;
 
-    Asking(WireStream stream, Link link, Asked asked) {
+    StopRequest(WireStream stream, Link link, HopHandler hopHandler) {
       super(stream, "relay message");
       this.link = link;
-      this.asked = asked;
+      this.hopHandler = hopHandler;
     }
 
     @Override
     public void opened() {
-      say(RelayMessage.stopConnect(asked.link.remote(), allowance));
+      say(RelayMessage.stopConnect(hopHandler.link.remote(), limits));
     }
 
     @Override
     protected void take(byte[] bytes) throws WireFault {
-      RelayMessage answer = RelayMessage.decodeStop(bytes);
-      if (answer.type() != RelayMessage.STOP_STATUS || answer.status() != RelayMessage.OK) {
-        throw new WireFault(WireFault.Kind.CLOSED, "the peer refused: status " + answer.status());
+      RelayMessage response = RelayMessage.decodeStop(bytes);
+      if (response.type() != RelayMessage.STOP_STATUS || response.status() != RelayMessage.OK) {
+        throw new WireFault(WireFault.Kind.CLOSED, "the peer refused: status " + response.status());
       }
-      PeerId dialler = asked.link.remote();
+      PeerId dialler = hopHandler.link.remote();
       PeerId target = link.remote();
-      Bridge bridge =
-          new Bridge(
-              asked.link, asked.stream(), link, stream, allowance, () -> leave(dialler, target));
+      StreamBridge bridge =
+          new StreamBridge(
+              hopHandler.link,
+              hopHandler.stream(),
+              link,
+              stream,
+              limits,
+              () -> removeCircuit(dialler, target));
       handOver(bridge.target());
-      asked.reached(bridge);
+      hopHandler.onTargetReached(bridge);
     }
 
     @Override
     protected void failed(String why) {
-      asked.notReached(link.remote());
+      hopHandler.onTargetUnreachable(link.remote());
     }
   }
 }

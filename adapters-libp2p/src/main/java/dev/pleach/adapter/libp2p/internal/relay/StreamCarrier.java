@@ -17,19 +17,19 @@ import java.util.function.Function;
  */
 final class StreamCarrier implements Carrier, StreamHandler {
   /** The number of ticks within which the peer must close its side of the stream. */
-  private static final int LAST_TICKS_MAX = 8;
+  private static final int CLOSING_TICKS_MAX = 8;
 
   private final WireStream stream;
-  private final Link below;
+  private final Link relayLink;
   private final Link link;
   private boolean open;
   private boolean writable = true;
-  private int lastTicks;
+  private int closingTicks;
 
-  StreamCarrier(WireStream stream, Link below, Function<Carrier, Link> maker) {
+  StreamCarrier(WireStream stream, Link relayLink, Function<Carrier, Link> linkFactory) {
     this.stream = stream;
-    this.below = below;
-    this.link = maker.apply(this);
+    this.relayLink = relayLink;
+    this.link = linkFactory.apply(this);
   }
 
   // ---- StreamHandler methods
@@ -57,14 +57,14 @@ final class StreamCarrier implements Carrier, StreamHandler {
   public void writable() {
     writable = true;
     // Defer the call, because the underlying link is in the middle of sending.
-    below.execute(link::pump);
+    relayLink.execute(link::pump);
   }
 
   @Override
   public void tick(long nowMillis) {
     if (open) {
       link.tick();
-    } else if (++lastTicks > LAST_TICKS_MAX) {
+    } else if (++closingTicks > CLOSING_TICKS_MAX) {
       stream.reset();
     }
   }
@@ -79,17 +79,17 @@ final class StreamCarrier implements Carrier, StreamHandler {
 
   @Override
   public InetSocketAddress socketAddress() {
-    return below.socketAddress();
+    return relayLink.socketAddress();
   }
 
   @Override
   public InetSocketAddress localAddress() {
-    return below.localAddress();
+    return relayLink.localAddress();
   }
 
   @Override
   public Optional<Link> below() {
-    return Optional.of(below);
+    return Optional.of(relayLink);
   }
 
   @Override
@@ -126,6 +126,6 @@ final class StreamCarrier implements Carrier, StreamHandler {
 
   @Override
   public boolean execute(Runnable task) {
-    return below.execute(task);
+    return relayLink.execute(task);
   }
 }

@@ -22,20 +22,22 @@ import org.junit.jupiter.api.Test;
 class RelayMessageTest {
   private static final SigningKey KEY = SigningKey.ofSeed(new byte[32]);
   private static final PeerId PEER = new PeerId(KEY.publicKey());
-  private static final RelayMessage.Allowance ALLOWANCE = new RelayMessage.Allowance(120, 131_072);
+  private static final RelayMessage.CircuitLimits LIMITS =
+      new RelayMessage.CircuitLimits(120, 131_072);
 
   @Test
-  void messages_haveTheSpecificationsFields() {
+  void encode_matchesSpecification() {
     String id = HexFormat.of().formatHex(PEER.multihash());
     assertThat(hex(RelayMessage.reserve())).isEqualTo("0800");
     assertThat(hex(RelayMessage.hopConnect(PEER))).isEqualTo("08011228" + "0a26" + id);
     assertThat(hex(RelayMessage.hopStatus(204))).isEqualTo("0802" + "28cc01");
-    assertThat(hex(RelayMessage.connected(ALLOWANCE)))
+    assertThat(hex(RelayMessage.connected(LIMITS)))
         .isEqualTo("0802" + "2206" + "0878" + "10808008" + "2864");
-    RelayMessage.Allowance none = new RelayMessage.Allowance(Integer.MAX_VALUE, Integer.MAX_VALUE);
-    assertThat(hex(RelayMessage.connected(none))).isEqualTo("0802" + "2864");
+    RelayMessage.CircuitLimits unlimited =
+        new RelayMessage.CircuitLimits(Integer.MAX_VALUE, Integer.MAX_VALUE);
+    assertThat(hex(RelayMessage.connected(unlimited))).isEqualTo("0802" + "2864");
     assertThat(hex(RelayMessage.stopStatus(100))).isEqualTo("0801" + "2064");
-    assertThat(hex(RelayMessage.stopConnect(PEER, ALLOWANCE)))
+    assertThat(hex(RelayMessage.stopConnect(PEER, LIMITS)))
         .isEqualTo("08001228" + "0a26" + id + "1a06" + "0878" + "10808008");
   }
 
@@ -44,18 +46,18 @@ class RelayMessageTest {
   }
 
   @Test
-  void messages_readBack() throws WireFault {
+  void messages_roundTripThroughEncoding() throws WireFault {
     byte[] reserved =
         RelayMessage.reserved(
             1_800_000_000,
             List.of(Multiaddr.parse("/ip4/127.0.0.1/tcp/1")),
             RelayMessage.voucher(KEY, PEER, 1_800_000_000),
-            ALLOWANCE);
+            LIMITS);
     assertThat(RelayMessage.decodeHop(reserved))
         .isEqualTo(new RelayMessage(2, Optional.empty(), 1_800_000_000, 100));
     assertThat(RelayMessage.decodeHop(RelayMessage.hopConnect(PEER)))
         .isEqualTo(new RelayMessage(1, Optional.of(PEER), 0, 0));
-    assertThat(RelayMessage.decodeStop(RelayMessage.stopConnect(PEER, ALLOWANCE)))
+    assertThat(RelayMessage.decodeStop(RelayMessage.stopConnect(PEER, LIMITS)))
         .isEqualTo(new RelayMessage(0, Optional.of(PEER), 0, 0));
     assertThat(RelayMessage.decodeStop(new byte[0]).type()).isEqualTo(-1);
   }
@@ -80,10 +82,10 @@ class RelayMessageTest {
   }
 
   @Property(tries = 2_000)
-  void anything_isReadOrRefused(@ForAll @Size(max = 64) byte[] bytes) {
+  void decode_arbitraryBytes_succeedsOrThrowsWireFault(@ForAll @Size(max = 64) byte[] bytes) {
     try {
-      assertThat(RelayMessage.decodeHop(bytes).why()).isNotEmpty();
-      assertThat(RelayMessage.decodeStop(bytes).why()).isNotEmpty();
+      assertThat(RelayMessage.decodeHop(bytes).describeStatus()).isNotEmpty();
+      assertThat(RelayMessage.decodeStop(bytes).describeStatus()).isNotEmpty();
     } catch (WireFault expected) {
       assertThat(expected.text()).isNotEmpty();
     }

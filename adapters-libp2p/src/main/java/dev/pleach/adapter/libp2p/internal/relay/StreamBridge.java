@@ -12,29 +12,30 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * window is replenished only after the other stream has accepted the bytes, so a slow receiver
  * slows the sender. The two streams may run on different threads.
  */
-final class Bridge {
-  private final RelayMessage.Allowance allowance;
-  private final AtomicBoolean over = new AtomicBoolean();
-  private final Runnable ended;
-  private final End dialler;
-  private final End target;
+final class StreamBridge {
+  private final RelayMessage.CircuitLimits limits;
+  private final AtomicBoolean isClosed = new AtomicBoolean();
+  private final Runnable onClosed;
+  private final Endpoint dialler;
+  private final Endpoint target;
 
   /**
-   * Connects two streams. The caller must install each {@link End} as the handler of its stream.
+   * Connects two streams. The caller must install each {@link Endpoint} as the handler of its
+   * stream.
    *
-   * @param ended runs once, when the connection closes
+   * @param onClosed runs once, when the connection closes
    */
-  Bridge(
+  StreamBridge(
       Link diallerLink,
       WireStream diallerStream,
       Link targetLink,
       WireStream targetStream,
-      RelayMessage.Allowance allowance,
-      Runnable ended) {
-    this.allowance = allowance;
-    this.ended = ended;
-    this.dialler = new End(diallerLink, diallerStream);
-    this.target = new End(targetLink, targetStream);
+      RelayMessage.CircuitLimits limits,
+      Runnable onClosed) {
+    this.limits = limits;
+    this.onClosed = onClosed;
+    this.dialler = new Endpoint(diallerLink, diallerStream);
+    this.target = new Endpoint(targetLink, targetStream);
   }
 
   StreamHandler dialler() {
@@ -46,56 +47,56 @@ final class Bridge {
   }
 
   private void end() {
-    if (over.compareAndSet(false, true)) {
-      ended.run();
+    if (isClosed.compareAndSet(false, true)) {
+      onClosed.run();
     }
   }
 
   /** The handler of one of the two streams. Its methods run on the thread of the stream's link. */
-  private final class End implements StreamHandler {
+  private final class Endpoint implements StreamHandler {
     private final Link link;
     private final WireStream stream;
-    private long carried;
+    private long relayedBytes;
     private long sinceMillis = Long.MIN_VALUE;
-    private int owed;
+    private int unacknowledgedBytes;
     private boolean remoteClosed;
     private boolean localClosed;
 
-    End(Link link, WireStream stream) {
+    Endpoint(Link link, WireStream stream) {
       this.link = link;
       this.stream = stream;
     }
 
-    private End other() {
+    private Endpoint other() {
       return this == dialler ? target : dialler;
     }
 
     @Override
     public void data(ByteBuffer bytes) throws WireFault {
-      carried += bytes.remaining();
-      if (carried > allowance.bytes() && allowance.bytes() < RelayMessage.Allowance.NONE) {
+      relayedBytes += bytes.remaining();
+      if (relayedBytes > limits.bytes() && limits.bytes() < RelayMessage.CircuitLimits.UNLIMITED) {
         throw WireFault.tooLarge(
-            "the number of bytes relayed in one direction", carried, allowance.bytes());
+            "the number of bytes relayed in one direction", relayedBytes, limits.bytes());
       }
-      other().link.execute(() -> other().pass(bytes));
+      other().link.execute(() -> other().forward(bytes));
     }
 
-    private void pass(ByteBuffer bytes) {
-      owed += bytes.remaining();
+    private void forward(ByteBuffer bytes) {
+      unacknowledgedBytes += bytes.remaining();
       if (stream.write(bytes)) {
-        grant();
+        grantWindow();
       }
     }
 
-    private void grant() {
-      int taken = owed;
-      owed = 0;
-      other().link.execute(() -> other().stream.consumed(taken));
+    private void grantWindow() {
+      int grantedBytes = unacknowledgedBytes;
+      unacknowledgedBytes = 0;
+      other().link.execute(() -> other().stream.consumed(grantedBytes));
     }
 
     @Override
     public void writable() {
-      grant();
+      grantWindow();
     }
 
     @Override
@@ -120,8 +121,8 @@ final class Bridge {
     @Override
     public void tick(long nowMillis) throws WireFault {
       sinceMillis = sinceMillis == Long.MIN_VALUE ? nowMillis : sinceMillis;
-      if (nowMillis - sinceMillis >= allowance.seconds() * 1_000) {
-        throw WireFault.timeout("a relayed connection", allowance.seconds() * 1_000);
+      if (nowMillis - sinceMillis >= limits.seconds() * 1_000) {
+        throw WireFault.timeout("a relayed connection", limits.seconds() * 1_000);
       }
     }
 
