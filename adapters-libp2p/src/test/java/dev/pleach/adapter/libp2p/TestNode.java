@@ -6,7 +6,7 @@ import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
-import dev.pleach.adapter.libp2p.internal.socket.Names;
+import dev.pleach.adapter.libp2p.internal.socket.NameResolver;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Connection;
@@ -89,11 +89,12 @@ final class TestNode implements TransportListener, AutoCloseable {
     this(key, options, InetAddress::getAllByName);
   }
 
-  TestNode(int seed, Libp2pOptions options, Names resolver) {
+  TestNode(int seed, Libp2pOptions options, NameResolver resolver) {
     this(key(seed), options, resolver);
   }
 
-  TestNode(int seed, Libp2pOptions options, Names resolver, Predicate<InetAddress> isDialable) {
+  TestNode(
+      int seed, Libp2pOptions options, NameResolver resolver, Predicate<InetAddress> isDialable) {
     this(key(seed), options, resolver, isDialable);
   }
 
@@ -103,12 +104,15 @@ final class TestNode implements TransportListener, AutoCloseable {
     return SigningKey.ofSeed(bytes);
   }
 
-  private TestNode(SigningKey key, Libp2pOptions options, Names resolver) {
+  private TestNode(SigningKey key, Libp2pOptions options, NameResolver resolver) {
     this(key, options, resolver, IpAddresses::isPublic);
   }
 
   private TestNode(
-      SigningKey key, Libp2pOptions options, Names resolver, Predicate<InetAddress> isDialable) {
+      SigningKey key,
+      Libp2pOptions options,
+      NameResolver resolver,
+      Predicate<InetAddress> isDialable) {
     this.key = key;
     this.host =
         new Switch(

@@ -102,8 +102,8 @@ final class SharedSockets implements AutoCloseable {
     }
 
     @Override
-    public void later(long millis, Runnable task) {
-      all.later(
+    public void schedule(long millis, Runnable task) {
+      all.schedule(
           millis,
           () -> {
             if (!isClosed) {

@@ -49,7 +49,7 @@ public final class PageSockets implements Sockets {
   }
 
   @Override
-  public void later(long millis, Runnable task) {
+  public void schedule(long millis, Runnable task) {
     var unused =
         EventLoop.schedule(
             millis,

@@ -1,7 +1,7 @@
 package dev.pleach.adapter.libp2p.internal.host;
 
 import dev.pleach.adapter.libp2p.internal.address.TcpTarget;
-import dev.pleach.adapter.libp2p.internal.socket.Names;
+import dev.pleach.adapter.libp2p.internal.socket.NameResolver;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -35,7 +35,7 @@ final class AddressHintFilter {
    */
   private static final int NAMES_MAX = 256;
 
-  private final Names resolver;
+  private final NameResolver resolver;
   private final Executor lookupExecutor;
   private final Map<String, Distance> distanceCache =
       new LinkedHashMap<>() {
@@ -49,7 +49,7 @@ final class AddressHintFilter {
   private final List<AtomicInteger> peerCounts =
       Arrays.stream(Distance.values()).map(any -> new AtomicInteger()).toList();
 
-  AddressHintFilter(Names resolver, Executor lookupExecutor) {
+  AddressHintFilter(NameResolver resolver, Executor lookupExecutor) {
     this.resolver = resolver;
     this.lookupExecutor = lookupExecutor;
   }

@@ -16,7 +16,7 @@ import dev.pleach.adapter.libp2p.internal.identify.PushRateLimiter;
 import dev.pleach.adapter.libp2p.internal.nat.RateLimiter;
 import dev.pleach.adapter.libp2p.internal.relay.RelayClient;
 import dev.pleach.adapter.libp2p.internal.relay.RelayServer;
-import dev.pleach.adapter.libp2p.internal.socket.Names;
+import dev.pleach.adapter.libp2p.internal.socket.NameResolver;
 import dev.pleach.adapter.libp2p.internal.socket.NettySockets;
 import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
@@ -136,7 +136,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
       Entropy entropy,
       Ticker ticker,
       Consumer<String> faults,
-      Names names,
+      NameResolver names,
       Predicate<InetAddress> isDialable) {
     this(identity, options, entropy, ticker, faults, new NettySockets(options, names), isDialable);
   }
@@ -570,7 +570,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   /** Runs a task after a delay. */
   @Override
   public void schedule(long millis, Runnable task) {
-    sockets.later(millis, task);
+    sockets.schedule(millis, task);
   }
 
   @Override

@@ -17,50 +17,50 @@ final class DialRace {
   static final int HEAD_START_MILLIS = 250;
 
   /** Opens the connections and schedules the timers of a race. */
-  interface Track {
+  interface Connector {
     /**
      * Starts a connection attempt. The implementation must call {@link #claim} or {@link #failed},
      * immediately or later.
      */
     void connect(InetSocketAddress to, DialRace race);
 
-    void later(long millis, Runnable task);
+    void schedule(long millis, Runnable task);
   }
 
-  private final Queue<InetSocketAddress> left;
-  private final Track track;
-  private final Consumer<String> lost;
+  private final Queue<InetSocketAddress> remaining;
+  private final Connector connector;
+  private final Consumer<String> onAllFailed;
   private final List<String> failures = new ArrayList<>();
   private int started;
-  private boolean over;
+  private boolean isFinished;
 
   /**
-   * Creates a race, which {@link #next} starts.
+   * Creates a race, which {@link #tryNext} starts.
    *
-   * @param lost receives the reasons if all addresses fail
+   * @param onAllFailed receives the reasons if all addresses fail
    */
-  DialRace(List<InetSocketAddress> addresses, Track track, Consumer<String> lost) {
-    this.left = new ArrayDeque<>(addresses);
-    this.track = track;
-    this.lost = lost;
+  DialRace(List<InetSocketAddress> addresses, Connector connector, Consumer<String> onAllFailed) {
+    this.remaining = new ArrayDeque<>(addresses);
+    this.connector = connector;
+    this.onAllFailed = onAllFailed;
   }
 
   /** Tries the next address, if there is one and no attempt has succeeded yet. */
-  synchronized void next() {
-    InetSocketAddress to = over ? null : left.poll();
+  synchronized void tryNext() {
+    InetSocketAddress to = isFinished ? null : remaining.poll();
     if (to == null) {
       return;
     }
     int number = ++started;
-    track.connect(to, this);
-    if (!left.isEmpty()) {
-      track.later(HEAD_START_MILLIS, () -> nextAfter(number));
+    connector.connect(to, this);
+    if (!remaining.isEmpty()) {
+      connector.schedule(HEAD_START_MILLIS, () -> nextAfter(number));
     }
   }
 
   private synchronized void nextAfter(int number) {
     if (started == number) { // Otherwise a failure has already started the next one.
-      next();
+      tryNext();
     }
   }
 
@@ -69,22 +69,22 @@ final class DialRace {
    * connection is not needed.
    */
   synchronized boolean claim() {
-    boolean first = !over;
-    over = true;
+    boolean first = !isFinished;
+    isFinished = true;
     return first;
   }
 
   /** Records a failed attempt. */
-  synchronized void failed(String why) {
-    failures.add(why);
-    if (over) {
+  synchronized void failed(String reason) {
+    failures.add(reason);
+    if (isFinished) {
       return;
     }
-    if (left.isEmpty() && failures.size() == started) {
-      over = true;
-      lost.accept(String.join("; ", failures));
+    if (remaining.isEmpty() && failures.size() == started) {
+      isFinished = true;
+      onAllFailed.accept(String.join("; ", failures));
     } else {
-      next();
+      tryNext();
     }
   }
 }

@@ -52,13 +52,13 @@ import java.util.function.Function;
 public final class NettySockets implements Sockets {
   private static final int THREADS_MAX = 4;
   private static final int CLOSE_MILLIS_MAX = 2_000;
-  private static final int NAMES_WAITING_MAX = 64;
+  private static final int QUEUED_LOOKUPS_MAX = 64;
 
   /**
    * The number of concurrent DNS lookups, so that one unresponsive name server delays few other
    * lookups.
    */
-  private static final int NAMES_AT_A_TIME = 4;
+  private static final int LOOKUP_THREADS = 4;
 
   /**
    * The buffer sizes above which a socket stops accepting bytes and below which it accepts bytes
@@ -77,13 +77,13 @@ public final class NettySockets implements Sockets {
           NioIoHandler.newFactory());
 
   /** Runs DNS lookups. The JDK blocks during a lookup, so lookups must not run on an event loop. */
-  private final ThreadPoolExecutor namesLookedUp =
+  private final ThreadPoolExecutor lookupExecutor =
       new ThreadPoolExecutor(
-          NAMES_AT_A_TIME,
-          NAMES_AT_A_TIME,
+          LOOKUP_THREADS,
+          LOOKUP_THREADS,
           5,
           TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(NAMES_WAITING_MAX),
+          new LinkedBlockingQueue<>(QUEUED_LOOKUPS_MAX),
           new DefaultThreadFactory("pleach-libp2p-names", true));
 
   private final List<Channel> servers = new CopyOnWriteArrayList<>();
@@ -92,14 +92,14 @@ public final class NettySockets implements Sockets {
   private final List<Multiaddr> bound = new CopyOnWriteArrayList<>();
 
   private final int connectMillisMax;
-  private final Layers layers;
-  private final Names names;
+  private final PipelineConfigurer pipelineConfigurer;
+  private final NameResolver resolver;
 
-  public NettySockets(Libp2pOptions options, Names names) {
+  public NettySockets(Libp2pOptions options, NameResolver resolver) {
     this.connectMillisMax = options.limit(Limit.DIAL_ADDRESS_MILLIS_MAX);
-    this.layers = new Layers(options.tls(), options.origins());
-    this.names = names;
-    namesLookedUp.allowCoreThreadTimeOut(true);
+    this.pipelineConfigurer = new PipelineConfigurer(options.tls(), options.origins());
+    this.resolver = resolver;
+    lookupExecutor.allowCoreThreadTimeOut(true);
   }
 
   @Override
@@ -136,7 +136,7 @@ public final class NettySockets implements Sockets {
 
   @Override
   public int socketsMax() {
-    return OpenFiles.socketsMax();
+    return OpenFileLimit.socketsMax();
   }
 
   private InetSocketAddress bind(Multiaddr address, Function<Carrier, Link> accepted) {
@@ -150,7 +150,7 @@ public final class NettySockets implements Sockets {
                         "cannot listen on "
                             + address
                             + ": the address must be /ip…/tcp/…, optionally with /ws"));
-    Consumer<ChannelPipeline> accepting = accepting(address, target);
+    Consumer<ChannelPipeline> initializer = inboundInitializer(address, target);
     ServerBootstrap bootstrap =
         new ServerBootstrap()
             .group(group)
@@ -164,7 +164,7 @@ public final class NettySockets implements Sockets {
                   @Override
                   protected void initChannel(Channel channel) {
                     if (channel.remoteAddress() instanceof InetSocketAddress) {
-                      accepting.accept(channel.pipeline());
+                      initializer.accept(channel.pipeline());
                       channel.pipeline().addLast(new SocketCarrier(channel, accepted));
                     } else { // The socket is already closed.
                       ChannelFuture unused = channel.close();
@@ -184,9 +184,9 @@ public final class NettySockets implements Sockets {
     return new InetSocketAddress(target.host(), port);
   }
 
-  private Consumer<ChannelPipeline> accepting(Multiaddr address, TcpTarget target) {
+  private Consumer<ChannelPipeline> inboundInitializer(Multiaddr address, TcpTarget target) {
     try {
-      return layers.accepting(target);
+      return pipelineConfigurer.inboundInitializer(target);
     } catch (TransportException e) {
       throw new TransportException("cannot listen on " + address + ": " + e.getMessage(), e);
     }
@@ -236,28 +236,28 @@ public final class NettySockets implements Sockets {
       TcpTarget target,
       Function<Carrier, Link> connected,
       Consumer<String> failed) {
-    DialRace.Track track =
-        new DialRace.Track() {
+    DialRace.Connector connector =
+        new DialRace.Connector() {
           @Override
           public void connect(InetSocketAddress to, DialRace race) {
-            NettySockets.this.connect(local, to, new Contender(race, target, connected), race);
+            NettySockets.this.connect(local, to, new ConnectAttempt(race, target, connected), race);
           }
 
           @Override
-          public void later(long millis, Runnable task) {
-            NettySockets.this.later(millis, task);
+          public void schedule(long millis, Runnable task) {
+            NettySockets.this.schedule(millis, task);
           }
         };
     if (target.isLiteral()) {
       InetSocketAddress only = new InetSocketAddress(target.host(), target.port());
-      new DialRace(List.of(only), track, failed).next();
+      new DialRace(List.of(only), connector, failed).tryNext();
       return;
     }
     try {
-      namesLookedUp.execute(
+      lookupExecutor.execute(
           () -> {
             try {
-              new DialRace(names.socketsOf(target), track, failed).next();
+              new DialRace(resolver.resolve(target), connector, failed).tryNext();
             } catch (UnknownHostException e) {
               failed.accept(String.valueOf(e.getMessage()));
             }
@@ -271,12 +271,12 @@ public final class NettySockets implements Sockets {
    * One connection attempt of a {@link DialRace}. The first attempt to connect receives the
    * protocol handlers.
    */
-  private final class Contender extends ChannelInboundHandlerAdapter {
+  private final class ConnectAttempt extends ChannelInboundHandlerAdapter {
     private final DialRace race;
     private final TcpTarget target;
     private final Function<Carrier, Link> connected;
 
-    Contender(DialRace race, TcpTarget target, Function<Carrier, Link> connected) {
+    ConnectAttempt(DialRace race, TcpTarget target, Function<Carrier, Link> connected) {
       this.race = race;
       this.target = target;
       this.connected = connected;
@@ -294,7 +294,7 @@ public final class NettySockets implements Sockets {
         ChannelFuture unused = context.close();
         return;
       }
-      layers.dial(context.pipeline(), target);
+      pipelineConfigurer.configureOutbound(context.pipeline(), target);
       context.pipeline().addLast(new SocketCarrier(context.channel(), connected));
       context.fireChannelActive();
       context.pipeline().remove(this);
@@ -315,7 +315,7 @@ public final class NettySockets implements Sockets {
   private void connect(
       Optional<InetSocketAddress> local,
       InetSocketAddress socket,
-      Contender contender,
+      ConnectAttempt attempt,
       DialRace race) {
     Bootstrap bootstrap =
         new Bootstrap()
@@ -325,7 +325,7 @@ public final class NettySockets implements Sockets {
             .option(ChannelOption.SO_KEEPALIVE, true)
             .option(ChannelOption.WRITE_BUFFER_WATER_MARK, WATER_MARK)
             .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, connectMillisMax)
-            .handler(contender);
+            .handler(attempt);
     try {
       ChannelFuture unused =
           bootstrap
@@ -360,7 +360,7 @@ public final class NettySockets implements Sockets {
   }
 
   @Override
-  public void later(long millis, Runnable task) {
+  public void schedule(long millis, Runnable task) {
     try {
       var unused = group.schedule(task, millis, TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException closed) {
@@ -388,7 +388,7 @@ public final class NettySockets implements Sockets {
    */
   @Override
   public void close() {
-    namesLookedUp.shutdownNow();
+    lookupExecutor.shutdownNow();
     Future<?> ended = group.shutdownGracefully(50, CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS);
     if (!isOwnThread()) {
       ended.awaitUninterruptibly(2L * CLOSE_MILLIS_MAX);

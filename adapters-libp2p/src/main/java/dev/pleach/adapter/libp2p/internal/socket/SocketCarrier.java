@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class SocketCarrier extends ChannelInboundHandlerAdapter implements Carrier {
 
   /** The maximum time for sending the final bytes before the socket is closed regardless. */
-  private static final int LAST_WORDS_MILLIS_MAX = 1_000;
+  private static final int FINAL_FLUSH_MILLIS_MAX = 1_000;
 
   private static final int READ_BYTES = 65_536;
 
@@ -38,7 +38,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
         }
       };
 
-  private static final FastThreadLocal<Ticks> TICKS = new FastThreadLocal<>();
+  private static final FastThreadLocal<TickScheduler> TICKS = new FastThreadLocal<>();
 
   private final Channel channel;
 
@@ -50,14 +50,14 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
   private final Link link;
 
   /** Creates a carrier on a connected socket, and calls the function to create its link. */
-  public SocketCarrier(Channel channel, Function<Carrier, Link> maker) {
+  public SocketCarrier(Channel channel, Function<Carrier, Link> linkFactory) {
     this.channel = channel;
-    this.remote = known(channel.remoteAddress());
-    this.local = known(channel.localAddress());
-    this.link = maker.apply(this);
+    this.remote = orUnknown(channel.remoteAddress());
+    this.local = orUnknown(channel.localAddress());
+    this.link = linkFactory.apply(this);
   }
 
-  private static InetSocketAddress known(@Nullable SocketAddress end) {
+  private static InetSocketAddress orUnknown(@Nullable SocketAddress end) {
     return end instanceof InetSocketAddress address ? address : new InetSocketAddress(0);
   }
 
@@ -65,16 +65,17 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    ticksOf(channel.eventLoop()).add(this::tick);
+    tickSchedulerOf(channel.eventLoop()).add(this::tick);
     link.pump();
   }
 
-  private static Ticks ticksOf(EventLoop loop) {
+  private static TickScheduler tickSchedulerOf(EventLoop loop) {
     if (!TICKS.isSet()) {
       TICKS.set(
-          new Ticks(
+          new TickScheduler(
               round -> {
-                var unused = loop.schedule(round, Ticks.ROUND_MILLIS, TimeUnit.MILLISECONDS);
+                var unused =
+                    loop.schedule(round, TickScheduler.ROUND_MILLIS, TimeUnit.MILLISECONDS);
               }));
     }
     return TICKS.get();
@@ -167,9 +168,9 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
   public void finish() {
     ChannelFuture unused =
         channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
-    var late =
-        channel.eventLoop().schedule(this::close, LAST_WORDS_MILLIS_MAX, TimeUnit.MILLISECONDS);
-    channel.closeFuture().addListener(closed -> late.cancel(false));
+    var timeout =
+        channel.eventLoop().schedule(this::close, FINAL_FLUSH_MILLIS_MAX, TimeUnit.MILLISECONDS);
+    channel.closeFuture().addListener(closed -> timeout.cancel(false));
   }
 
   @Override

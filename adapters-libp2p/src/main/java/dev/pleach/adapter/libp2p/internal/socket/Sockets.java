@@ -54,7 +54,7 @@ public interface Sockets {
       Consumer<String> failed);
 
   /** Runs a task after a delay. The task never runs after {@link #close}. */
-  void later(long millis, Runnable task);
+  void schedule(long millis, Runnable task);
 
   void stopListening();
 

@@ -21,17 +21,17 @@ import org.junit.jupiter.api.Test;
 class DialRaceTest {
   private final List<String> tried = new ArrayList<>();
   private final List<Runnable> timers = new ArrayList<>();
-  private final List<String> lost = new ArrayList<>();
+  private final List<String> failures = new ArrayList<>();
 
-  private final DialRace.Track track =
-      new DialRace.Track() {
+  private final DialRace.Connector connector =
+      new DialRace.Connector() {
         @Override
         public void connect(InetSocketAddress to, DialRace race) {
           tried.add(to.getAddress().getHostAddress());
         }
 
         @Override
-        public void later(long millis, Runnable task) {
+        public void schedule(long millis, Runnable task) {
           assertThat(millis).isEqualTo(250);
           timers.add(task);
         }
@@ -42,13 +42,13 @@ class DialRaceTest {
     for (String ip : ips) {
       sockets.add(new InetSocketAddress(InetAddress.getByName(ip), 1));
     }
-    DialRace race = new DialRace(sockets, track, lost::add);
-    race.next();
+    DialRace race = new DialRace(sockets, connector, failures::add);
+    race.tryNext();
     return race;
   }
 
   @Test
-  void next_isTriedAfterAQuarterSecond_andTheFirstToAnswerWins() throws Exception {
+  void nextAddress_isTriedAfter250Millis_andFirstSuccessWins() throws Exception {
     DialRace race = race("127.0.0.1", "127.0.0.2", "127.0.0.3");
     assertThat(tried).containsExactly("127.0.0.1");
     timers.get(0).run();
@@ -58,11 +58,11 @@ class DialRaceTest {
     timers.get(1).run();
     race.failed("late");
     assertThat(tried).hasSize(2);
-    assertThat(lost).isEmpty();
+    assertThat(failures).isEmpty();
   }
 
   @Test
-  void next_isTriedAtOnceAfterAFailure_andHasItsOwnHeadStart() throws Exception {
+  void nextAddress_isTriedImmediatelyAfterFailure_withItsOwnHeadStart() throws Exception {
     DialRace race = race("127.0.0.1", "127.0.0.2", "127.0.0.3");
     race.failed("refused 1");
     assertThat(tried).containsExactly("127.0.0.1", "127.0.0.2");
@@ -70,40 +70,41 @@ class DialRaceTest {
     assertThat(tried).hasSize(2);
     race.failed("refused 2");
     race.failed("refused 3");
-    assertThat(lost).containsExactly("refused 1; refused 2; refused 3");
+    assertThat(failures).containsExactly("refused 1; refused 2; refused 3");
   }
 
   @Test
-  void names_giveBothFamiliesInTurn_ip6First() throws Exception {
-    Names names = name -> ips("127.0.0.1", "127.0.0.2", "127.0.0.3", "::1");
-    assertThat(order(names, Family.ANY))
+  void resolve_alternatesFamiliesStartingWithIpv6() throws Exception {
+    NameResolver resolver = name -> ips("127.0.0.1", "127.0.0.2", "127.0.0.3", "::1");
+    assertThat(order(resolver, Family.ANY))
         .containsExactly("0:0:0:0:0:0:0:1", "127.0.0.1", "127.0.0.2", "127.0.0.3");
-    assertThat(order(names, Family.IP6)).containsExactly("0:0:0:0:0:0:0:1");
-    assertThat(order(names, Family.IP4)).containsExactly("127.0.0.1", "127.0.0.2", "127.0.0.3");
+    assertThat(order(resolver, Family.IP6)).containsExactly("0:0:0:0:0:0:0:1");
+    assertThat(order(resolver, Family.IP4)).containsExactly("127.0.0.1", "127.0.0.2", "127.0.0.3");
   }
 
   @Test
-  void names_upToSixteenAddresses_areTried() throws Exception {
+  void resolve_returnsAtMost16Addresses() throws Exception {
     String[] many = IntStream.range(1, 18).mapToObj(i -> "127.0.0." + i).toArray(String[]::new);
     assertThat(order(name -> ips(many), Family.ANY)).hasSize(16);
   }
 
   @Test
-  void names_withoutAnAddressOfTheFamily_sayWhich() {
+  void resolve_noAddressOfTheFamily_throwsWithReason() {
     assertThatThrownBy(() -> order(name -> ips("127.0.0.1"), Family.IP6))
         .hasMessage("the name node.test has no IPv6 address");
     assertThatThrownBy(() -> order(name -> ips("::1"), Family.IP4))
         .hasMessage("the name node.test has no IPv4 address");
-    Names nothing =
+    NameResolver failingResolver =
         name -> {
           throw new UnknownHostException(name);
         };
-    assertThatThrownBy(() -> order(nothing, Family.ANY))
+    assertThatThrownBy(() -> order(failingResolver, Family.ANY))
         .hasMessage("the name node.test is unknown");
   }
 
-  private static List<String> order(Names names, Family family) throws UnknownHostException {
-    return names.socketsOf(new TcpTarget("node.test", family, 1, Optional.empty())).stream()
+  private static List<String> order(NameResolver resolver, Family family)
+      throws UnknownHostException {
+    return resolver.resolve(new TcpTarget("node.test", family, 1, Optional.empty())).stream()
         .map(socket -> socket.getAddress().getHostAddress())
         .toList();
   }

@@ -27,7 +27,7 @@ import java.security.GeneralSecurityException;
  * writable until the WebSocket is open. Must be placed after the HTTP codec and aggregator in the
  * pipeline.
  */
-abstract class WebSocketBytes extends ChannelDuplexHandler {
+abstract class WebSocketByteHandler extends ChannelDuplexHandler {
   /**
    * The maximum size of a received frame. js-libp2p sends all available data in one frame, which
    * can exceed the usual 65,536 bytes.
@@ -35,32 +35,32 @@ abstract class WebSocketBytes extends ChannelDuplexHandler {
   static final int FRAME_BYTES_MAX = 262_144;
 
   /** The maximum size of the headers of a request or a response. */
-  static final int HEAD_BYTES_MAX = 8_192;
+  static final int HEADER_BYTES_MAX = 8_192;
 
   private boolean open;
 
   /** Handles the other side's HTTP message in the opening handshake. */
-  abstract void shakeHands(ChannelHandlerContext context, FullHttpMessage message);
+  abstract void handleHandshake(ChannelHandlerContext context, FullHttpMessage message);
 
   @Override
   public void channelActive(ChannelHandlerContext context) {
-    letWrite(context, false);
+    setWritable(context, false);
     context.fireChannelActive();
   }
 
   /** Marks the WebSocket as open and allows writes. */
   final void opened(ChannelHandlerContext context) {
     open = true;
-    letWrite(context, true);
+    setWritable(context, true);
   }
 
   /**
    * Sets the writability of the channel, the same signal that writers receive from a full socket.
    */
-  private static void letWrite(ChannelHandlerContext context, boolean may) {
+  private static void setWritable(ChannelHandlerContext context, boolean isWritable) {
     ChannelOutboundBuffer unsent = context.channel().unsafe().outboundBuffer();
     if (unsent != null) { // Null if the channel has closed.
-      unsent.setUserDefinedWritability(1, may);
+      unsent.setUserDefinedWritability(1, isWritable);
     }
   }
 
@@ -72,16 +72,16 @@ abstract class WebSocketBytes extends ChannelDuplexHandler {
     }
     try {
       if (message instanceof FullHttpMessage http) {
-        shakeHands(context, http);
+        handleHandshake(context, http);
       } else {
-        control(context, message);
+        handleControlFrame(context, message);
       }
     } finally {
       ReferenceCountUtil.release(message);
     }
   }
 
-  private static void control(ChannelHandlerContext context, Object message) {
+  private static void handleControlFrame(ChannelHandlerContext context, Object message) {
     if (message instanceof PingWebSocketFrame ping) {
       // A peer that does not read its pongs receives no more of them, as RFC 6455, 5.5.3, allows.
       if (context.channel().isWritable()) {
@@ -123,11 +123,11 @@ abstract class WebSocketBytes extends ChannelDuplexHandler {
       for (Throwable next = cause; next != null; next = next.getCause()) {
         root = next;
       }
-      String distrust =
+      String prefix =
           root instanceof GeneralSecurityException
               ? "the server's certificate is not trusted: "
               : "";
-      context.fireExceptionCaught(WireFault.malformed(distrust + root.getMessage()));
+      context.fireExceptionCaught(WireFault.malformed(prefix + root.getMessage()));
     } else {
       context.fireExceptionCaught(cause);
     }

@@ -11,11 +11,11 @@ import java.util.function.Consumer;
  * two seconds, which is sufficient for timeouts of ten seconds and more. Must be used only on the
  * thread of that event loop.
  */
-final class Ticks {
+final class TickScheduler {
   static final int ROUND_MILLIS = 250;
 
   /** Up to this number of links, every link is ticked in every round. */
-  static final int ALL_TOLD_MAX = 128;
+  static final int FULL_RATE_LINKS_MAX = 128;
 
   /** The number of rounds within which every link is ticked, however many links there are. */
   static final int ROUNDS_MAX = 8;
@@ -29,7 +29,7 @@ final class Ticks {
    *
    * @param nextRound runs a task after {@link #ROUND_MILLIS}
    */
-  Ticks(Consumer<Runnable> nextRound) {
+  TickScheduler(Consumer<Runnable> nextRound) {
     this.nextRound = nextRound;
   }
 
@@ -38,13 +38,13 @@ final class Ticks {
     links.add(link);
     if (!isRunning) {
       isRunning = true;
-      nextRound.accept(this::round);
+      nextRound.accept(this::runRound);
     }
   }
 
-  private void round() {
+  private void runRound() {
     int count = links.size();
-    int due = Math.max(Math.min(count, ALL_TOLD_MAX), (count + ROUNDS_MAX - 1) / ROUNDS_MAX);
+    int due = Math.max(Math.min(count, FULL_RATE_LINKS_MAX), (count + ROUNDS_MAX - 1) / ROUNDS_MAX);
     try {
       for (int i = 0; i < due; i++) {
         BooleanSupplier link = links.remove();
@@ -55,7 +55,7 @@ final class Ticks {
     } finally {
       isRunning = !links.isEmpty();
       if (isRunning) {
-        nextRound.accept(this::round);
+        nextRound.accept(this::runRound);
       }
     }
   }

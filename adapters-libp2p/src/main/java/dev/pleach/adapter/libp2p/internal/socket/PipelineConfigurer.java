@@ -21,76 +21,79 @@ import org.jspecify.annotations.Nullable;
  * Adds the TLS and WebSocket handlers that an address requires between a socket and the libp2p
  * protocols. Thread-safe.
  */
-final class Layers {
+final class PipelineConfigurer {
   private static final int LINE_BYTES_MAX = 4_096;
 
   private final Optional<Libp2pOptions.TlsFiles> files;
   private final List<WebOrigin> origins;
-  private @Nullable SslContext dialling;
+  private @Nullable SslContext clientContext;
 
-  Layers(Optional<Libp2pOptions.TlsFiles> files, List<WebOrigin> origins) {
+  PipelineConfigurer(Optional<Libp2pOptions.TlsFiles> files, List<WebOrigin> origins) {
     this.files = files;
     this.origins = origins;
   }
 
   /** Adds the handlers to the pipeline of an outbound socket that is connected to the target. */
-  void dial(ChannelPipeline line, TcpTarget target) {
+  void configureOutbound(ChannelPipeline pipeline, TcpTarget target) {
     if (target.webSocket().isEmpty()) {
       return;
     }
     TcpTarget.WebSocket webSocket = target.webSocket().get();
     if (webSocket.secure()) {
-      line.addLast(
-          dialling().newHandler(line.channel().alloc(), webSocket.server(), target.port()));
+      pipeline.addLast(
+          clientContext()
+              .newHandler(pipeline.channel().alloc(), webSocket.server(), target.port()));
     }
-    line.addLast(new HttpClientCodec(LINE_BYTES_MAX, WebSocketBytes.HEAD_BYTES_MAX, 8_192));
-    line.addLast(new HttpObjectAggregator(WebSocketBytes.HEAD_BYTES_MAX));
-    line.addLast(new DialledWebSocket(target, webSocket));
+    pipeline.addLast(
+        new HttpClientCodec(LINE_BYTES_MAX, WebSocketByteHandler.HEADER_BYTES_MAX, 8_192));
+    pipeline.addLast(new HttpObjectAggregator(WebSocketByteHandler.HEADER_BYTES_MAX));
+    pipeline.addLast(new ClientWebSocketHandler(target, webSocket));
   }
 
   /**
    * Returns the client TLS context, which uses the JDK's trust store. The context is created on
    * first use, because that reads about a hundred certificates.
    */
-  private synchronized SslContext dialling() {
-    SslContext made = dialling;
-    if (made == null) {
+  private synchronized SslContext clientContext() {
+    SslContext created = clientContext;
+    if (created == null) {
       try {
-        made = SslContextBuilder.forClient().build();
+        created = SslContextBuilder.forClient().build();
       } catch (SSLException e) {
         throw new TransportException("the JDK's trusted certificates cannot be used: " + e, e);
       }
-      dialling = made;
+      clientContext = created;
     }
-    return made;
+    return created;
   }
 
   /**
    * Returns the action that adds the handlers to each socket accepted on the given listen address.
    */
-  Consumer<ChannelPipeline> accepting(TcpTarget target) {
+  Consumer<ChannelPipeline> inboundInitializer(TcpTarget target) {
     if (target.webSocket().isEmpty()) {
-      return line -> {};
+      return pipeline -> {};
     }
     Optional<SslContext> tls =
-        target.webSocket().get().secure() ? Optional.of(listening()) : Optional.empty();
-    return line -> {
-      tls.ifPresent(context -> line.addLast(context.newHandler(line.channel().alloc())));
-      line.addLast(new HttpServerCodec(LINE_BYTES_MAX, WebSocketBytes.HEAD_BYTES_MAX, 8_192));
-      line.addLast(new HttpObjectAggregator(WebSocketBytes.HEAD_BYTES_MAX));
-      line.addLast(new AcceptedWebSocket(origins));
+        target.webSocket().get().secure() ? Optional.of(serverContext()) : Optional.empty();
+    return pipeline -> {
+      tls.ifPresent(context -> pipeline.addLast(context.newHandler(pipeline.channel().alloc())));
+      pipeline.addLast(
+          new HttpServerCodec(LINE_BYTES_MAX, WebSocketByteHandler.HEADER_BYTES_MAX, 8_192));
+      pipeline.addLast(new HttpObjectAggregator(WebSocketByteHandler.HEADER_BYTES_MAX));
+      pipeline.addLast(new ServerWebSocketHandler(origins));
     };
   }
 
-  private SslContext listening() {
-    Libp2pOptions.TlsFiles own =
+  private SslContext serverContext() {
+    Libp2pOptions.TlsFiles tlsFiles =
         files.orElseThrow(
             () ->
                 new TransportException(
                     "TLS needs the files TLS_CERTIFICATE and TLS_KEY; behind a proxy that"
                         + " terminates TLS, listen on /ws"));
-    File certificate = own.certificate().toFile();
-    File key = own.key().toFile();
+    File certificate = tlsFiles.certificate().toFile();
+    File key = tlsFiles.key().toFile();
     try {
       return SslContextBuilder.forServer(certificate, key).build();
     } catch (SSLException | IllegalArgumentException e) {

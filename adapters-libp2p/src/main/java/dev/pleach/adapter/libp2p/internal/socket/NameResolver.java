@@ -11,7 +11,7 @@ import java.util.Deque;
 import java.util.List;
 
 /** Resolves host names to IP addresses. */
-public interface Names {
+public interface NameResolver {
   /**
    * The maximum number of addresses that are tried for one name. The limit is needed because the
    * owner of a name controls how many addresses it has.
@@ -27,16 +27,16 @@ public interface Names {
    *
    * @throws UnknownHostException if there is no address; the message gives a short explanation
    */
-  default List<InetSocketAddress> socketsOf(TcpTarget target) throws UnknownHostException {
+  default List<InetSocketAddress> resolve(TcpTarget target) throws UnknownHostException {
     Deque<InetAddress> ip4 = new ArrayDeque<>();
     Deque<InetAddress> ip6 = new ArrayDeque<>();
-    Arrays.stream(all(target.host()))
+    Arrays.stream(lookUpOrExplain(target.host()))
         .filter(target.family()::allows)
         .forEach(ip -> (ip.getAddress().length == 4 ? ip4 : ip6).add(ip));
     List<InetSocketAddress> ordered = new ArrayList<>();
     while (ordered.size() < ADDRESSES_MAX && !(ip4.isEmpty() && ip6.isEmpty())) {
-      boolean six = ip4.isEmpty() || ordered.size() % 2 == 0 && !ip6.isEmpty();
-      ordered.add(new InetSocketAddress((six ? ip6 : ip4).remove(), target.port()));
+      boolean useIp6 = ip4.isEmpty() || ordered.size() % 2 == 0 && !ip6.isEmpty();
+      ordered.add(new InetSocketAddress((useIp6 ? ip6 : ip4).remove(), target.port()));
     }
     if (ordered.isEmpty()) {
       String version = target.family() == TcpTarget.Family.IP6 ? "IPv6" : "IPv4";
@@ -46,7 +46,7 @@ public interface Names {
     return ordered;
   }
 
-  private InetAddress[] all(String name) throws UnknownHostException {
+  private InetAddress[] lookUpOrExplain(String name) throws UnknownHostException {
     try {
       return lookUp(name);
     } catch (UnknownHostException e) {

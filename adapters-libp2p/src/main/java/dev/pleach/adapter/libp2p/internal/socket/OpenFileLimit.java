@@ -8,16 +8,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Computes the number of sockets available to peers from the open file limit of the process. */
-final class OpenFiles {
+final class OpenFileLimit {
   /**
    * The number of file descriptors reserved for the store, jars and other servers. If the limit is
    * small, a quarter of it is reserved.
    */
-  private static final int SPARED_MAX = 4_096;
+  private static final int RESERVED_MAX = 4_096;
 
   private static final Pattern LIMIT = Pattern.compile("Max open files +(\\d{1,9}) ");
 
-  private OpenFiles() {}
+  private OpenFileLimit() {}
 
   /**
    * Returns the number of sockets that peers may use, or {@link Integer#MAX_VALUE} if Linux does
@@ -43,6 +43,6 @@ final class OpenFiles {
       return Integer.MAX_VALUE;
     }
     int files = Integer.parseInt(found.group(1));
-    return files - Math.min(SPARED_MAX, files / 4);
+    return files - Math.min(RESERVED_MAX, files / 4);
   }
 }

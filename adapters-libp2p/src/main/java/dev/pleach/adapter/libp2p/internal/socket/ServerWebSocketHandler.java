@@ -21,8 +21,8 @@ import java.util.List;
  * Performs the server side of the WebSocket handshake. Any path is accepted, because a proxy in
  * front of the server may use its own path.
  */
-final class AcceptedWebSocket extends WebSocketBytes {
-  private static final String HINT = "a libp2p peer: WebSocket, version 13";
+final class ServerWebSocketHandler extends WebSocketByteHandler {
+  private static final String UPGRADE_REQUIRED_BODY = "a libp2p peer: WebSocket, version 13";
 
   /**
    * The length at which an origin is truncated. No valid origin is this long, because a host name
@@ -37,20 +37,20 @@ final class AcceptedWebSocket extends WebSocketBytes {
    *
    * @param origins the origins whose pages may connect; empty to allow all
    */
-  AcceptedWebSocket(List<WebOrigin> origins) {
+  ServerWebSocketHandler(List<WebOrigin> origins) {
     this.origins = origins;
   }
 
   @Override
-  void shakeHands(ChannelHandlerContext context, FullHttpMessage message) {
+  void handleHandshake(ChannelHandlerContext context, FullHttpMessage message) {
     if (!(message instanceof FullHttpRequest request) || !isUpgrade(request)) {
       // Explain to a browser, or to the health check of a proxy, what this endpoint is.
-      answer(context, HttpResponseStatus.UPGRADE_REQUIRED, HINT);
-    } else if (!mayCome(request)) {
-      String why =
+      respond(context, HttpResponseStatus.UPGRADE_REQUIRED, UPGRADE_REQUIRED_BODY);
+    } else if (!isOriginAllowed(request)) {
+      String reason =
           "pages of the origin " + origin(request) + " may not come unless --origin names it";
-      answer(context, HttpResponseStatus.FORBIDDEN, why);
-      context.fireExceptionCaught(new WireFault(WireFault.Kind.REFUSED, why));
+      respond(context, HttpResponseStatus.FORBIDDEN, reason);
+      context.fireExceptionCaught(new WireFault(WireFault.Kind.REFUSED, reason));
     } else {
       new WebSocketServerHandshaker13("", null, false, FRAME_BYTES_MAX)
           .handshake(context.channel(), request)
@@ -68,7 +68,7 @@ final class AcceptedWebSocket extends WebSocketBytes {
    * of the address they dial. Browsers are recognised by the prefix of their User-Agent header,
    * which a page cannot change.
    */
-  private boolean mayCome(FullHttpRequest request) {
+  private boolean isOriginAllowed(FullHttpRequest request) {
     boolean isBrowser =
         request.headers().get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
     return origins.isEmpty()
@@ -95,7 +95,7 @@ final class AcceptedWebSocket extends WebSocketBytes {
             .equals(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_VERSION));
   }
 
-  private static void answer(
+  private static void respond(
       ChannelHandlerContext context, HttpResponseStatus status, String line) {
     DefaultFullHttpResponse response =
         new DefaultFullHttpResponse(

@@ -17,14 +17,14 @@ import java.net.URI;
 import java.net.URISyntaxException;
 
 /** Performs the client side of the WebSocket handshake. */
-final class DialledWebSocket extends WebSocketBytes {
+final class ClientWebSocketHandler extends WebSocketByteHandler {
   private final WebSocketClientHandshaker handshaker;
 
-  DialledWebSocket(TcpTarget target, TcpTarget.WebSocket webSocket) {
-    int usual = webSocket.secure() ? 443 : 80;
+  ClientWebSocketHandler(TcpTarget target, TcpTarget.WebSocket webSocket) {
+    int defaultPort = webSocket.secure() ? 443 : 80;
     String name =
         webSocket.server().indexOf(':') < 0 ? webSocket.server() : "[" + webSocket.server() + "]";
-    String authority = name + (target.port() == usual ? "" : ":" + target.port());
+    String authority = name + (target.port() == defaultPort ? "" : ":" + target.port());
     HttpHeaders headers =
         new DefaultHttpHeaders()
             .set(HttpHeaderNames.HOST, authority)
@@ -53,15 +53,15 @@ final class DialledWebSocket extends WebSocketBytes {
   }
 
   @Override
-  void shakeHands(ChannelHandlerContext context, FullHttpMessage message) {
-    if (!(message instanceof FullHttpResponse answer)) {
+  void handleHandshake(ChannelHandlerContext context, FullHttpMessage message) {
+    if (!(message instanceof FullHttpResponse response)) {
       throw new WebSocketHandshakeException("received an HTTP request instead of a response");
     }
-    if (!answer.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
+    if (!response.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS)) {
       throw new WebSocketHandshakeException(
-          "the server responded with " + answer.status() + " and did not open a WebSocket");
+          "the server responded with " + response.status() + " and did not open a WebSocket");
     }
-    handshaker.finishHandshake(context.channel(), answer);
+    handshaker.finishHandshake(context.channel(), response);
     opened(context);
   }
 }
