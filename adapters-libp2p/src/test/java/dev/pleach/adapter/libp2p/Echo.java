@@ -1,8 +1,8 @@
 package dev.pleach.adapter.libp2p;
 
 import dev.pleach.adapter.libp2p.internal.bytes.ByteQueue;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 
 /**
@@ -12,11 +12,11 @@ import java.nio.ByteBuffer;
 public final class Echo implements StreamHandler {
   static final String ID = "/pleach/test/echo/1";
 
-  private final WireStream stream;
+  private final MuxedStream stream;
   private final ByteQueue buffered = new ByteQueue();
   private boolean remoteClosed;
 
-  public Echo(WireStream stream) {
+  public Echo(MuxedStream stream) {
     this.stream = stream;
   }
 

@@ -3,9 +3,9 @@ package dev.pleach.adapter.libp2p;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -64,7 +64,7 @@ final class LoopbackBenchmark {
   }
 
   private interface HandlerFactory {
-    StreamHandler create(WireStream stream, CompletableFuture<Boolean> done);
+    StreamHandler create(MuxedStream stream, CompletableFuture<Boolean> done);
   }
 
   private static void onStream(Link link, String protocol, HandlerFactory factory)
@@ -169,7 +169,7 @@ final class LoopbackBenchmark {
     }
   }
 
-  private static StreamHandler shortPingPong(WireStream stream, CompletableFuture<Boolean> done) {
+  private static StreamHandler shortPingPong(MuxedStream stream, CompletableFuture<Boolean> done) {
     return new PingPong(stream, done, 5_000);
   }
 
@@ -182,11 +182,11 @@ final class LoopbackBenchmark {
     private int remaining;
     private int missing;
 
-    PingPong(WireStream stream, CompletableFuture<Boolean> done) {
+    PingPong(MuxedStream stream, CompletableFuture<Boolean> done) {
       this(stream, done, ECHOES);
     }
 
-    PingPong(WireStream stream, CompletableFuture<Boolean> done, int count) {
+    PingPong(MuxedStream stream, CompletableFuture<Boolean> done, int count) {
       super(stream, done);
       this.remaining = count;
     }
@@ -215,7 +215,7 @@ final class LoopbackBenchmark {
     private int sent;
     private int acknowledgedMib;
 
-    BulkSender(WireStream stream, CompletableFuture<Boolean> done) {
+    BulkSender(MuxedStream stream, CompletableFuture<Boolean> done) {
       super(stream, done);
     }
 
@@ -243,7 +243,7 @@ final class LoopbackBenchmark {
   private static final class Sink extends BaseHandler {
     private int received;
 
-    Sink(WireStream stream) {
+    Sink(MuxedStream stream) {
       super(stream, new CompletableFuture<>());
     }
 
@@ -259,10 +259,10 @@ final class LoopbackBenchmark {
   }
 
   private static class BaseHandler implements StreamHandler {
-    final WireStream stream;
+    final MuxedStream stream;
     final CompletableFuture<Boolean> done;
 
-    BaseHandler(WireStream stream, CompletableFuture<Boolean> done) {
+    BaseHandler(MuxedStream stream, CompletableFuture<Boolean> done) {
       this.stream = stream;
       this.done = done;
     }

@@ -3,8 +3,8 @@ package dev.pleach.adapter.libp2p;
 import dev.pleach.adapter.libp2p.internal.bytes.ByteQueue;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.identify.Ping;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.TransportException;
 import java.nio.ByteBuffer;
@@ -17,7 +17,7 @@ import java.util.concurrent.CompletableFuture;
  * has started to read.
  */
 public final class PingClient implements StreamHandler {
-  private final WireStream stream;
+  private final MuxedStream stream;
   private final byte[] payload;
   private final Ticker ticker;
   private final long millisMax;
@@ -27,7 +27,7 @@ public final class PingClient implements StreamHandler {
 
   /** Creates a handler that sends the given 32 random bytes. */
   public PingClient(
-      WireStream stream,
+      MuxedStream stream,
       byte[] payload,
       Ticker ticker,
       long millisMax,

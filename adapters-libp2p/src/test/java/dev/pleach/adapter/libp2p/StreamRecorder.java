@@ -1,8 +1,8 @@
 package dev.pleach.adapter.libp2p;
 
 import dev.pleach.adapter.libp2p.internal.bytes.ByteQueue;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -22,7 +22,7 @@ public final class StreamRecorder {
   }
 
   /** Returns a handler that sends the bytes and closes its side. */
-  public StreamHandler sendAndClose(WireStream stream, byte[] bytes) {
+  public StreamHandler sendAndClose(MuxedStream stream, byte[] bytes) {
     return new Handler(stream, bytes, true);
   }
 
@@ -30,27 +30,27 @@ public final class StreamRecorder {
    * Returns a handler that sends the bytes and closes its side after it has received the same
    * number of bytes.
    */
-  StreamHandler sendAndAwaitEcho(WireStream stream, byte[] bytes) {
+  StreamHandler sendAndAwaitEcho(MuxedStream stream, byte[] bytes) {
     expected = bytes.length;
     return new Handler(stream, bytes, false);
   }
 
   /** Returns a handler that sends the bytes and leaves its side open. */
-  StreamHandler sendAndStayOpen(WireStream stream, byte[] bytes) {
+  StreamHandler sendAndStayOpen(MuxedStream stream, byte[] bytes) {
     return new Handler(stream, bytes, false);
   }
 
   /** Returns a handler that sends nothing and leaves its side open. */
-  public StreamHandler silent(WireStream stream) {
+  public StreamHandler silent(MuxedStream stream) {
     return new Handler(stream, new byte[0], false);
   }
 
   private final class Handler implements StreamHandler {
-    private final WireStream stream;
+    private final MuxedStream stream;
     private final byte[] bytes;
     private final boolean closes;
 
-    Handler(WireStream stream, byte[] bytes, boolean closes) {
+    Handler(MuxedStream stream, byte[] bytes, boolean closes) {
       this.stream = stream;
       this.bytes = bytes;
       this.closes = closes;

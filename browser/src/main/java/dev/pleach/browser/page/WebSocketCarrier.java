@@ -61,7 +61,7 @@ final class WebSocketCarrier implements Carrier {
     }
     Link made = connected.apply(this);
     link = Optional.of(made);
-    made.pump();
+    made.sendPending();
     tick(made);
   }
 
@@ -90,7 +90,7 @@ final class WebSocketCarrier implements Carrier {
     over = true;
     PageNetwork.forget(ending);
     if (link.isPresent()) {
-      link.get().lost(new WireFault(WireFault.Kind.CLOSED, "the connection was lost"));
+      link.get().onCarrierClosed(new WireFault(WireFault.Kind.CLOSED, "the connection was lost"));
     } else {
       failed.accept("the browser could not connect");
     }
@@ -118,7 +118,7 @@ final class WebSocketCarrier implements Carrier {
   }
 
   @Override
-  public Optional<Link> below() {
+  public Optional<Link> relayLink() {
     return Optional.empty();
   }
 
@@ -153,7 +153,7 @@ final class WebSocketCarrier implements Carrier {
   }
 
   @Override
-  public void finish() {
+  public void flushAndClose() {
     flush();
     close();
   }

@@ -3,8 +3,8 @@ package dev.pleach.adapter.libp2p.internal.gossip;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ final class GossipConnection {
   }
 
   /** Returns the handler for the stream that the peer has opened. */
-  StreamHandler acceptInboundStream(WireStream stream) {
+  StreamHandler acceptInboundStream(MuxedStream stream) {
     return new RpcReader(stream);
   }
 
@@ -107,10 +107,10 @@ final class GossipConnection {
 
   /** Writes the queued RPCs to the outbound stream. */
   private final class RpcWriter implements StreamHandler {
-    private final WireStream stream;
+    private final MuxedStream stream;
     private boolean isWritable = true;
 
-    RpcWriter(WireStream stream) {
+    RpcWriter(MuxedStream stream) {
       this.stream = stream;
     }
 
@@ -151,17 +151,17 @@ final class GossipConnection {
     }
 
     @Override
-    public boolean holdsLink() {
+    public boolean keepsLinkOpen() {
       return false;
     }
   }
 
   /** Reads RPCs from the inbound stream. */
   private final class RpcReader implements StreamHandler {
-    private final WireStream stream;
+    private final MuxedStream stream;
     private final RpcFrameDecoder frames = new RpcFrameDecoder();
 
-    RpcReader(WireStream stream) {
+    RpcReader(MuxedStream stream) {
       this.stream = stream;
     }
 
@@ -198,7 +198,7 @@ final class GossipConnection {
     }
 
     @Override
-    public boolean holdsLink() {
+    public boolean keepsLinkOpen() {
       return false;
     }
   }

@@ -9,8 +9,8 @@ import dev.pleach.adapter.libp2p.internal.nat.AutoNat;
 import dev.pleach.adapter.libp2p.internal.nat.RateLimiter;
 import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.adapter.libp2p.internal.stream.ProtocolStack;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
-import dev.pleach.adapter.libp2p.internal.stream.Wire;
 import dev.pleach.port.PeerId;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -168,8 +168,8 @@ final class PublicAddressDiscovery {
     }
 
     @Override
-    public Wire wire(Link link, boolean dialer, Optional<PeerId> expected) {
-      return host.wire(link, dialer, expected);
+    public ProtocolStack createStack(Link link, boolean dialer, Optional<PeerId> expected) {
+      return host.createStack(link, dialer, expected);
     }
 
     @Override
@@ -192,8 +192,8 @@ final class PublicAddressDiscovery {
     }
 
     @Override
-    public void broken(Link link, Throwable cause) {
-      host.broken(link, cause);
+    public void onInternalError(Link link, Throwable cause) {
+      host.onInternalError(link, cause);
     }
   }
 }

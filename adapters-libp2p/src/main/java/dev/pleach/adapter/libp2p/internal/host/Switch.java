@@ -22,10 +22,10 @@ import dev.pleach.adapter.libp2p.internal.socket.Sockets;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
 import dev.pleach.adapter.libp2p.internal.stream.Futures;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.adapter.libp2p.internal.stream.ProtocolStack;
 import dev.pleach.adapter.libp2p.internal.stream.Session;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
 import dev.pleach.adapter.libp2p.internal.stream.Upgrade;
-import dev.pleach.adapter.libp2p.internal.stream.Wire;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
 import dev.pleach.port.Entropy;
@@ -356,7 +356,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
 
   private void evictPendingLink(Link oldest) {
     WireFault reason = limits.beingSetUp().reject();
-    oldest.execute(() -> oldest.lost(reason));
+    oldest.execute(() -> oldest.onCarrierClosed(reason));
   }
 
   /** Logs a problem that the operator may want to know about. */
@@ -414,13 +414,13 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   // ---- Link.Host methods
 
   @Override
-  public Wire wire(Link link, boolean dialer, Optional<PeerId> expected) {
+  public ProtocolStack createStack(Link link, boolean dialer, Optional<PeerId> expected) {
     byte[] secrets = new byte[SECRET_BYTES];
     entropy.fill(secrets);
     Upgrade upgrade =
         new Upgrade(
             dialer, identity, expected, secrets, true, options.limit(Limit.SET_UP_BYTES_MAX));
-    return new Wire(
+    return new ProtocolStack(
         upgrade,
         (peer, noise, now) ->
             new Session(dialer, peer, noise, protocolsOf(link), options, link, now),
@@ -497,7 +497,7 @@ public final class Switch implements Link.Host, RelayClient.Host, AutoCloseable 
   }
 
   @Override
-  public void broken(Link link, Throwable cause) {
+  public void onInternalError(Link link, Throwable cause) {
     LOG.error("the connection with {} is closed because of an internal error", link.name(), cause);
   }
 

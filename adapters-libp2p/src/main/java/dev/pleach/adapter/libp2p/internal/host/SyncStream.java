@@ -3,8 +3,8 @@ package dev.pleach.adapter.libp2p.internal.host;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
@@ -44,12 +44,12 @@ public final class SyncStream implements StreamHandler {
     void ended(String reason);
   }
 
-  private final WireStream stream;
+  private final MuxedStream stream;
   private final Receiver receiver;
   private final VarintMessageDecoder frames = new VarintMessageDecoder("frame", FRAME_BYTES_MAX);
   private boolean remoteClosed;
 
-  SyncStream(WireStream stream, Receiver receiver) {
+  SyncStream(MuxedStream stream, Receiver receiver) {
     this.stream = stream;
     this.receiver = receiver;
   }

@@ -4,8 +4,8 @@ import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -24,10 +24,10 @@ public final class IdentifyStreams {
    * request and by the initiator of a push.
    */
   public static final class Sender implements StreamHandler {
-    private final WireStream stream;
+    private final MuxedStream stream;
     private final Supplier<Identify> self;
 
-    public Sender(WireStream stream, Supplier<Identify> self) {
+    public Sender(MuxedStream stream, Supplier<Identify> self) {
       this.stream = stream;
       this.self = self;
     }
@@ -52,14 +52,14 @@ public final class IdentifyStreams {
    * receiver of a push.
    */
   public static final class Receiver implements StreamHandler {
-    private final WireStream stream;
+    private final MuxedStream stream;
     private final Consumer<Identify> onReceived;
     private final VarintMessageDecoder messages =
         new VarintMessageDecoder("identify message", Identify.MESSAGE_BYTES_MAX);
     private Identify merged = Identify.EMPTY;
     private int count;
 
-    public Receiver(WireStream stream, Consumer<Identify> onReceived) {
+    public Receiver(MuxedStream stream, Consumer<Identify> onReceived) {
       this.stream = stream;
       this.onReceived = onReceived;
     }

@@ -1,8 +1,8 @@
 package dev.pleach.adapter.libp2p.internal.identify;
 
 import dev.pleach.adapter.libp2p.internal.bytes.ByteQueue;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 
 /**
@@ -18,10 +18,10 @@ public final class Ping implements StreamHandler {
   public static final int BYTES = 32;
 
   private final ByteQueue received = new ByteQueue();
-  private final WireStream stream;
+  private final MuxedStream stream;
   private boolean remoteClosed;
 
-  public Ping(WireStream stream) {
+  public Ping(MuxedStream stream) {
     this.stream = stream;
   }
 

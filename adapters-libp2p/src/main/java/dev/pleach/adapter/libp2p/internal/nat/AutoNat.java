@@ -4,8 +4,8 @@ import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.Protobuf;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
-import dev.pleach.adapter.libp2p.internal.stream.OneMessage;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
+import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.port.PeerId;
 import java.util.ArrayList;
 import java.util.List;
@@ -74,7 +74,7 @@ public final class AutoNat {
         message,
         (number, field) -> {
           if (number == wanted) {
-            reader.read(field.bytes(DESCRIPTION, OneMessage.BYTES_MAX));
+            reader.read(field.bytes(DESCRIPTION, SingleMessageHandler.BYTES_MAX));
           }
           return number == wanted;
         });
@@ -126,7 +126,7 @@ public final class AutoNat {
   }
 
   /** Asks the peer whether this node can be dialled at one of the given addresses. */
-  public static final class Client extends OneMessage {
+  public static final class Client extends SingleMessageHandler {
     private final PeerId self;
     private final List<Multiaddr> addresses;
     private final Consumer<Multiaddr> reached;
@@ -137,7 +137,7 @@ public final class AutoNat {
      * @param reached receives the address at which this node was reached, if there is one
      */
     public Client(
-        WireStream stream, PeerId self, List<Multiaddr> addresses, Consumer<Multiaddr> reached) {
+        MuxedStream stream, PeerId self, List<Multiaddr> addresses, Consumer<Multiaddr> reached) {
       super(stream, DESCRIPTION);
       this.self = self;
       this.addresses = addresses;
@@ -146,23 +146,23 @@ public final class AutoNat {
 
     @Override
     public void opened() {
-      say(request(self, addresses));
+      send(request(self, addresses));
     }
 
     @Override
-    protected void take(byte[] message) throws WireFault {
+    protected void onMessage(byte[] message) throws WireFault {
       stream.closeWrite();
       Response.decode(message).reached().filter(addresses::contains).ifPresent(reached);
     }
   }
 
   /** Dials the requesting peer back and sends the result. */
-  public static final class Server extends OneMessage {
+  public static final class Server extends SingleMessageHandler {
     private final Link link;
     private final Function<List<Multiaddr>, CompletableFuture<Response>> dialBack;
 
     public Server(
-        WireStream stream,
+        MuxedStream stream,
         Link link,
         Function<List<Multiaddr>, CompletableFuture<Response>> dialBack) {
       super(stream, DESCRIPTION);
@@ -171,7 +171,7 @@ public final class AutoNat {
     }
 
     @Override
-    protected void take(byte[] message) throws WireFault {
+    protected void onMessage(byte[] message) throws WireFault {
       var unused =
           dialBack
               .apply(decodeRequest(message))
@@ -179,7 +179,7 @@ public final class AutoNat {
     }
 
     private void respond(Response response) {
-      say(response.encode());
+      send(response.encode());
       stream.closeWrite();
     }
   }

@@ -4,9 +4,9 @@ import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.bytes.VarintMessageDecoder;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
-import dev.pleach.adapter.libp2p.internal.stream.OneMessage;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
+import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import dev.pleach.port.Ticker;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -30,13 +30,13 @@ public final class HolePunch {
 
   /** The behaviour that the initiator and the responder share. */
   private abstract static class Endpoint implements StreamHandler {
-    final WireStream stream;
+    final MuxedStream stream;
     final Supplier<List<Multiaddr>> ownAddresses;
     final Dialer dialer;
     private final VarintMessageDecoder received =
-        new VarintMessageDecoder("hole punching message", OneMessage.BYTES_MAX);
+        new VarintMessageDecoder("hole punching message", SingleMessageHandler.BYTES_MAX);
 
-    Endpoint(WireStream stream, Supplier<List<Multiaddr>> ownAddresses, Dialer dialer) {
+    Endpoint(MuxedStream stream, Supplier<List<Multiaddr>> ownAddresses, Dialer dialer) {
       this.stream = stream;
       this.ownAddresses = ownAddresses;
       this.dialer = dialer;
@@ -90,7 +90,7 @@ public final class HolePunch {
      * @param millisMax the timeout for the peer's response
      */
     public Initiator(
-        WireStream stream,
+        MuxedStream stream,
         Supplier<List<Multiaddr>> ownAddresses,
         Dialer dialer,
         Ticker ticker,
@@ -137,7 +137,7 @@ public final class HolePunch {
   public static final class Responder extends Endpoint {
     private Optional<List<Multiaddr>> addresses = Optional.empty();
 
-    public Responder(WireStream stream, Supplier<List<Multiaddr>> ownAddresses, Dialer dialer) {
+    public Responder(MuxedStream stream, Supplier<List<Multiaddr>> ownAddresses, Dialer dialer) {
       super(stream, ownAddresses, dialer);
     }
 

@@ -6,9 +6,9 @@ import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
 import dev.pleach.adapter.libp2p.internal.stream.Futures;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
-import dev.pleach.adapter.libp2p.internal.stream.OneMessage;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
+import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.TransportException;
 import java.util.List;
@@ -189,11 +189,11 @@ public final class RelayClient {
   }
 
   /** Requests a reservation. */
-  private final class ReserveRequest extends OneMessage {
+  private final class ReserveRequest extends SingleMessageHandler {
     private final ReservationState state;
     private final Link link;
 
-    ReserveRequest(WireStream stream, ReservationState state, Link link) {
+    ReserveRequest(MuxedStream stream, ReservationState state, Link link) {
       super(stream, "relay message");
       this.state = state;
       this.link = link;
@@ -201,11 +201,11 @@ public final class RelayClient {
 
     @Override
     public void opened() {
-      say(RelayMessage.reserve());
+      send(RelayMessage.reserve());
     }
 
     @Override
-    protected void take(byte[] bytes) throws WireFault {
+    protected void onMessage(byte[] bytes) throws WireFault {
       RelayMessage response = RelayMessage.decodeHop(bytes);
       stream.closeWrite();
       if (response.type() != RelayMessage.HOP_STATUS || response.status() != RelayMessage.OK) {
@@ -263,24 +263,25 @@ public final class RelayClient {
   }
 
   /** Handles a relay's notice that a peer is dialling this node. */
-  private final class StopHandler extends OneMessage {
+  private final class StopHandler extends SingleMessageHandler {
     private final Link link;
 
-    StopHandler(WireStream stream, Link link) {
+    StopHandler(MuxedStream stream, Link link) {
       super(stream, "relay message");
       this.link = link;
     }
 
     @Override
-    protected void take(byte[] bytes) throws WireFault {
+    protected void onMessage(byte[] bytes) throws WireFault {
       RelayMessage message = RelayMessage.decodeStop(bytes);
       if (message.type() != RelayMessage.STOP_CONNECT || message.peer().isEmpty()) {
-        say(RelayMessage.stopStatus(RelayMessage.MALFORMED_MESSAGE));
+        send(RelayMessage.stopStatus(RelayMessage.MALFORMED_MESSAGE));
         stream.closeWrite();
         return;
       }
-      say(RelayMessage.stopStatus(RelayMessage.OK));
-      handOver(new StreamCarrier(stream, link, carrier -> host.accepted(carrier, message.peer())));
+      send(RelayMessage.stopStatus(RelayMessage.OK));
+      transferTo(
+          new StreamCarrier(stream, link, carrier -> host.accepted(carrier, message.peer())));
     }
   }
 
@@ -361,12 +362,12 @@ public final class RelayClient {
   }
 
   /** Requests a connection to a peer from a relay. */
-  private final class ConnectRequest extends OneMessage {
+  private final class ConnectRequest extends SingleMessageHandler {
     private final Link relay;
     private final PeerId target;
     private final CompletableFuture<Link> result;
 
-    ConnectRequest(WireStream stream, Link relay, PeerId target, CompletableFuture<Link> result) {
+    ConnectRequest(MuxedStream stream, Link relay, PeerId target, CompletableFuture<Link> result) {
       super(stream, "relay message");
       this.relay = relay;
       this.target = target;
@@ -375,14 +376,14 @@ public final class RelayClient {
 
     @Override
     public void opened() {
-      say(RelayMessage.hopConnect(target));
+      send(RelayMessage.hopConnect(target));
     }
 
     @Override
-    protected void take(byte[] bytes) throws WireFault {
+    protected void onMessage(byte[] bytes) throws WireFault {
       RelayMessage response = RelayMessage.decodeHop(bytes);
       if (response.type() == RelayMessage.HOP_STATUS && response.status() == RelayMessage.OK) {
-        handOver(
+        transferTo(
             new StreamCarrier(
                 stream, relay, carrier -> host.dialled(carrier, Optional.of(target), result)));
       } else {

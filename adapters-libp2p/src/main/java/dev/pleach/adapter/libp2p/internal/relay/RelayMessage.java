@@ -5,7 +5,7 @@ import dev.pleach.adapter.libp2p.internal.address.PeerIds;
 import dev.pleach.adapter.libp2p.internal.bytes.Protobuf;
 import dev.pleach.adapter.libp2p.internal.bytes.Varint;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
-import dev.pleach.adapter.libp2p.internal.stream.OneMessage;
+import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import java.nio.charset.StandardCharsets;
@@ -171,7 +171,7 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
             numbers[0] = field.number("relay message type");
           } else if (number == 2) {
             Protobuf.read(
-                field.bytes("relay peer", OneMessage.BYTES_MAX),
+                field.bytes("relay peer", SingleMessageHandler.BYTES_MAX),
                 (inner, value) -> {
                   if (inner == 1) {
                     id[0] = value.bytes("relay peer id", 64);
@@ -180,7 +180,7 @@ record RelayMessage(int type, Optional<PeerId> peer, long expires, int status) {
                 });
           } else if (number == reservationField) {
             Protobuf.read(
-                field.bytes("reservation", OneMessage.BYTES_MAX),
+                field.bytes("reservation", SingleMessageHandler.BYTES_MAX),
                 (inner, value) -> {
                   if (inner == 1) {
                     numbers[1] = value.number("expiry");

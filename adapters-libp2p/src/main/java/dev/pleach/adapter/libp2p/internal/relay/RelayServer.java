@@ -5,9 +5,9 @@ import dev.pleach.adapter.libp2p.Libp2pOptions.Limit;
 import dev.pleach.adapter.libp2p.internal.address.Multiaddr;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
-import dev.pleach.adapter.libp2p.internal.stream.OneMessage;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
+import dev.pleach.adapter.libp2p.internal.stream.SingleMessageHandler;
 import dev.pleach.adapter.libp2p.internal.stream.StreamProtocol;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import java.nio.ByteBuffer;
@@ -131,16 +131,16 @@ public final class RelayServer {
   }
 
   /** Handles a peer's request for a reservation or for a connection to another peer. */
-  private final class HopHandler extends OneMessage {
+  private final class HopHandler extends SingleMessageHandler {
     private final Link link;
 
-    HopHandler(WireStream stream, Link link) {
+    HopHandler(MuxedStream stream, Link link) {
       super(stream, "relay message");
       this.link = link;
     }
 
     @Override
-    protected void take(byte[] bytes) throws WireFault {
+    protected void onMessage(byte[] bytes) throws WireFault {
       RelayMessage message = RelayMessage.decodeHop(bytes);
       if (message.type() == RelayMessage.HOP_RESERVE) {
         long expires = unixSeconds.getAsLong() + options.limit(Limit.RELAY_RESERVATION_SECONDS_MAX);
@@ -161,7 +161,7 @@ public final class RelayServer {
       }
     }
 
-    WireStream stream() {
+    MuxedStream stream() {
       return stream;
     }
 
@@ -195,8 +195,8 @@ public final class RelayServer {
       link.execute(
           () -> {
             try {
-              say(RelayMessage.connected(limits));
-              handOver(bridge.dialler());
+              send(RelayMessage.connected(limits));
+              transferTo(bridge.dialler());
             } catch (WireFault fault) {
               stream.reset();
               bridge.dialler().ended(fault.text());
@@ -209,17 +209,17 @@ public final class RelayServer {
     }
 
     private void respond(byte[] message) {
-      say(message);
+      send(message);
       stream.closeWrite();
     }
   }
 
   /** Asks the dialled peer to accept a relayed connection. */
-  private final class StopRequest extends OneMessage {
+  private final class StopRequest extends SingleMessageHandler {
     private final Link link;
     private final HopHandler hopHandler;
 
-    StopRequest(WireStream stream, Link link, HopHandler hopHandler) {
+    StopRequest(MuxedStream stream, Link link, HopHandler hopHandler) {
       super(stream, "relay message");
       this.link = link;
       this.hopHandler = hopHandler;
@@ -227,11 +227,11 @@ public final class RelayServer {
 
     @Override
     public void opened() {
-      say(RelayMessage.stopConnect(hopHandler.link.remote(), limits));
+      send(RelayMessage.stopConnect(hopHandler.link.remote(), limits));
     }
 
     @Override
-    protected void take(byte[] bytes) throws WireFault {
+    protected void onMessage(byte[] bytes) throws WireFault {
       RelayMessage response = RelayMessage.decodeStop(bytes);
       if (response.type() != RelayMessage.STOP_STATUS || response.status() != RelayMessage.OK) {
         throw new WireFault(WireFault.Kind.CLOSED, "the peer refused: status " + response.status());
@@ -246,7 +246,7 @@ public final class RelayServer {
               stream,
               limits,
               () -> removeCircuit(dialler, target));
-      handOver(bridge.target());
+      transferTo(bridge.target());
       hopHandler.onTargetReached(bridge);
     }
 

@@ -2,8 +2,8 @@ package dev.pleach.adapter.libp2p.internal.relay;
 
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.nio.ByteBuffer;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -27,9 +27,9 @@ final class StreamBridge {
    */
   StreamBridge(
       Link diallerLink,
-      WireStream diallerStream,
+      MuxedStream diallerStream,
       Link targetLink,
-      WireStream targetStream,
+      MuxedStream targetStream,
       RelayMessage.CircuitLimits limits,
       Runnable onClosed) {
     this.limits = limits;
@@ -55,14 +55,14 @@ final class StreamBridge {
   /** The handler of one of the two streams. Its methods run on the thread of the stream's link. */
   private final class Endpoint implements StreamHandler {
     private final Link link;
-    private final WireStream stream;
+    private final MuxedStream stream;
     private long relayedBytes;
     private long sinceMillis = Long.MIN_VALUE;
     private int unacknowledgedBytes;
     private boolean remoteClosed;
     private boolean localClosed;
 
-    Endpoint(Link link, WireStream stream) {
+    Endpoint(Link link, MuxedStream stream) {
       this.link = link;
       this.stream = stream;
     }

@@ -3,8 +3,8 @@ package dev.pleach.adapter.libp2p.internal.relay;
 import dev.pleach.adapter.libp2p.internal.bytes.WireFault;
 import dev.pleach.adapter.libp2p.internal.stream.Carrier;
 import dev.pleach.adapter.libp2p.internal.stream.Link;
+import dev.pleach.adapter.libp2p.internal.stream.MuxedStream;
 import dev.pleach.adapter.libp2p.internal.stream.StreamHandler;
-import dev.pleach.adapter.libp2p.internal.stream.WireStream;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -19,14 +19,14 @@ final class StreamCarrier implements Carrier, StreamHandler {
   /** The number of ticks within which the peer must close its side of the stream. */
   private static final int CLOSING_TICKS_MAX = 8;
 
-  private final WireStream stream;
+  private final MuxedStream stream;
   private final Link relayLink;
   private final Link link;
   private boolean open;
   private boolean writable = true;
   private int closingTicks;
 
-  StreamCarrier(WireStream stream, Link relayLink, Function<Carrier, Link> linkFactory) {
+  StreamCarrier(MuxedStream stream, Link relayLink, Function<Carrier, Link> linkFactory) {
     this.stream = stream;
     this.relayLink = relayLink;
     this.link = linkFactory.apply(this);
@@ -37,7 +37,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
   @Override
   public void opened() {
     open = true;
-    link.pump();
+    link.sendPending();
   }
 
   @Override
@@ -57,7 +57,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
   public void writable() {
     writable = true;
     // Defer the call, because the underlying link is in the middle of sending.
-    relayLink.execute(link::pump);
+    relayLink.execute(link::sendPending);
   }
 
   @Override
@@ -72,7 +72,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
   @Override
   public void ended(String reason) {
     open = false;
-    link.lost(new WireFault(WireFault.Kind.CLOSED, reason));
+    link.onCarrierClosed(new WireFault(WireFault.Kind.CLOSED, reason));
   }
 
   // ---- Carrier methods
@@ -88,7 +88,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
   }
 
   @Override
-  public Optional<Link> below() {
+  public Optional<Link> relayLink() {
     return Optional.of(relayLink);
   }
 
@@ -111,7 +111,7 @@ final class StreamCarrier implements Carrier, StreamHandler {
   public void flush() {} // The underlying link flushes when its current task ends.
 
   @Override
-  public void finish() {
+  public void flushAndClose() {
     open = false;
     stream.closeWrite();
   }

@@ -66,7 +66,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
   @Override
   public void channelActive(ChannelHandlerContext context) {
     tickSchedulerOf(channel.eventLoop()).add(this::tick);
-    link.pump();
+    link.sendPending();
   }
 
   private static TickScheduler tickSchedulerOf(EventLoop loop) {
@@ -105,24 +105,24 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
 
   @Override
   public void channelWritabilityChanged(ChannelHandlerContext context) {
-    link.pump();
+    link.sendPending();
   }
 
   @Override
   public void channelInactive(ChannelHandlerContext context) {
-    link.lost(new WireFault(WireFault.Kind.CLOSED, "the connection was lost"));
+    link.onCarrierClosed(new WireFault(WireFault.Kind.CLOSED, "the connection was lost"));
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (cause instanceof IOException) {
-      link.lost(
+      link.onCarrierClosed(
           new WireFault(WireFault.Kind.CLOSED, "the connection was lost: " + cause.getMessage()));
     } else if (cause instanceof WireFault fault) { // Raised by a handler closer to the socket.
       link.fail(fault);
-      link.pump();
+      link.sendPending();
     } else {
-      link.breakOff(cause);
+      link.abort(cause);
     }
   }
 
@@ -139,7 +139,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
   }
 
   @Override
-  public Optional<Link> below() {
+  public Optional<Link> relayLink() {
     return Optional.empty();
   }
 
@@ -165,7 +165,7 @@ public final class SocketCarrier extends ChannelInboundHandlerAdapter implements
   }
 
   @Override
-  public void finish() {
+  public void flushAndClose() {
     ChannelFuture unused =
         channel.writeAndFlush(channel.alloc().buffer(0)).addListener(ChannelFutureListener.CLOSE);
     var timeout =

@@ -5,9 +5,9 @@ import java.util.Optional;
 
 /**
  * The byte channel under a {@link Link}: a socket, or a stream through a relay. A carrier reports
- * events to its link by calling {@link Link#receive}, {@link Link#pump} (also when the carrier
- * opens), {@link Link#tick} and {@link Link#lost}. Only {@link #execute} may be called from any
- * thread. The other methods must be called on the thread of the link.
+ * events to its link by calling {@link Link#receive}, {@link Link#sendPending} (also when the
+ * carrier opens), {@link Link#tick} and {@link Link#onCarrierClosed}. Only {@link #execute} may be
+ * called from any thread. The other methods must be called on the thread of the link.
  */
 public interface Carrier {
   /**
@@ -21,14 +21,14 @@ public interface Carrier {
   InetSocketAddress localAddress();
 
   /** Returns the link to the relay, or an empty optional if this carrier is a socket. */
-  Optional<Link> below();
+  Optional<Link> relayLink();
 
   /** Returns whether bytes can be sent and received. */
   boolean isOpen();
 
   /**
-   * Returns whether bytes may be written now. If not, {@link Link#pump} is called when the carrier
-   * becomes writable.
+   * Returns whether bytes may be written now. If not, {@link Link#sendPending} is called when the
+   * carrier becomes writable.
    */
   boolean isWritable();
 
@@ -42,7 +42,7 @@ public interface Carrier {
    * Closes the carrier after the written bytes have been sent, or earlier if sending takes too
    * long.
    */
-  void finish();
+  void flushAndClose();
 
   /** Closes the carrier immediately. */
   void close();

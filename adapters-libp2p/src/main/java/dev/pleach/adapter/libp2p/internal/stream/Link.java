@@ -8,23 +8,23 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One libp2p connection, which moves bytes between a {@link Carrier} and a {@link Wire}. This class
- * is the only place where the two interact. All methods run on the event loop of the carrier,
- * except that {@link #execute} and {@link #close} may be called from any thread.
+ * One libp2p connection, which moves bytes between a {@link Carrier} and a {@link ProtocolStack}.
+ * This class is the only place where the two interact. All methods run on the event loop of the
+ * carrier, except that {@link #execute} and {@link #close} may be called from any thread.
  */
-public final class Link implements Wire.Events {
+public final class Link implements ProtocolStack.Events {
   /** Messages of at least this size are flushed immediately. Smaller messages are batched. */
   private static final int FLUSH_BYTES = 32_768;
 
   private static final ThreadLocal<byte[]> POLL =
-      ThreadLocal.withInitial(() -> new byte[Wire.POLL_BYTES_MAX]);
+      ThreadLocal.withInitial(() -> new byte[ProtocolStack.POLL_BYTES_MAX]);
 
   /**
    * The services that a link needs from its host. The methods are called on the link's event loop.
    */
   public interface Host {
     /** Creates the protocol stack for a new link. */
-    Wire wire(Link link, boolean dialer, Optional<PeerId> expected);
+    ProtocolStack createStack(Link link, boolean dialer, Optional<PeerId> expected);
 
     long nowMillis();
 
@@ -40,15 +40,15 @@ public final class Link implements Wire.Events {
     void ended(Link link, WireFault fault);
 
     /** Reports an internal error, as opposed to an error of the peer. */
-    void broken(Link link, Throwable cause);
+    void onInternalError(Link link, Throwable cause);
   }
 
   private final Host host;
   private final Carrier carrier;
   private final boolean dialer;
-  private final Wire wire;
+  private final ProtocolStack stack;
   private Optional<PeerId> remote = Optional.empty();
-  private boolean pumping;
+  private boolean isSending;
   private boolean closing;
   private boolean ended;
 
@@ -56,7 +56,7 @@ public final class Link implements Wire.Events {
     this.host = host;
     this.carrier = carrier;
     this.dialer = dialer;
-    this.wire = host.wire(this, dialer, expected);
+    this.stack = host.createStack(this, dialer, expected);
   }
 
   public boolean isDialer() {
@@ -91,7 +91,7 @@ public final class Link implements Wire.Events {
 
   /** Returns the link to the relay that carries this link, if there is one. */
   public Optional<Link> relay() {
-    return carrier.below();
+    return carrier.relayLink();
   }
 
   /** Returns a short description of the link for log lines. */
@@ -109,31 +109,31 @@ public final class Link implements Wire.Events {
   public boolean execute(Runnable task) {
     return carrier.execute(
         () -> {
-          guard(task);
-          pump();
+          runGuarded(task);
+          sendPending();
         });
   }
 
   /** Opens a stream. Must be called on the event loop. */
   public boolean open(List<String> proposals, boolean eager, StreamHandler.Factory handler) {
-    return wire.open(proposals, eager, handler);
+    return stack.open(proposals, eager, handler);
   }
 
   public int openStreams() {
-    return wire.openStreams();
+    return stack.openStreams();
   }
 
   /** Sends a yamux GoAway and closes the link. The reason is only used locally and is not sent. */
   public void close(String reason) {
-    execute(() -> wire.close(reason));
+    execute(() -> stack.close(reason));
   }
 
   /** Closes the link like {@link #close}, unless a stream still needs the link. */
   public void closeIfUnused(String reason) {
     execute(
         () -> {
-          if (!wire.isHeld()) {
-            wire.close(reason); // In the same task, so that no stream can open in between.
+          if (!stack.isInUse()) {
+            stack.close(reason); // In the same task, so that no stream can open in between.
           }
         });
   }
@@ -143,7 +143,7 @@ public final class Link implements Wire.Events {
    * loop.
    */
   public void fail(WireFault fault) {
-    wire.fail(fault);
+    stack.fail(fault);
   }
 
   // ---- carrier events
@@ -153,63 +153,63 @@ public final class Link implements Wire.Events {
    * thousands of links.
    */
   public void tick() {
-    guard(() -> wire.tick(host.nowMillis()));
-    pump();
+    runGuarded(() -> stack.tick(host.nowMillis()));
+    sendPending();
   }
 
   /** Processes received bytes. The buffer is fully consumed before this method returns. */
   public void receive(ByteBuffer bytes) {
     if (!closing) {
-      guard(() -> wire.receive(bytes, host.nowMillis()));
-      pump();
+      runGuarded(() -> stack.receive(bytes, host.nowMillis()));
+      sendPending();
     }
   }
 
   /** Handles a carrier that has closed or failed. A failed carrier is closed by this method. */
-  public void lost(WireFault why) {
-    end(why);
+  public void onCarrierClosed(WireFault cause) {
+    end(cause);
     carrier.close();
   }
 
   /**
    * Runs a step. An exception from the step is an internal error, and closes only this connection.
    */
-  private void guard(Runnable step) {
+  private void runGuarded(Runnable step) {
     try {
       step.run();
     } catch (RuntimeException e) {
-      breakOff(e);
+      abort(e);
     }
   }
 
   /** Closes the link because of an internal error. */
-  public void breakOff(Throwable cause) {
-    host.broken(this, cause);
+  public void abort(Throwable cause) {
+    host.onInternalError(this, cause);
     end(new WireFault(WireFault.Kind.CLOSED, "internal error: " + cause));
     carrier.close();
   }
 
   /** Sends pending output for as long as the carrier accepts it. */
-  public void pump() {
-    if (pumping || closing || !carrier.isOpen()) {
+  public void sendPending() {
+    if (isSending || closing || !carrier.isOpen()) {
       return;
     }
-    pumping = true;
+    isSending = true;
     try {
-      guard(this::write);
+      runGuarded(this::write);
       carrier.flush();
     } finally {
-      pumping = false;
+      isSending = false;
     }
-    if (wire.fault().isPresent()) {
-      finish(wire.fault().get());
+    if (stack.fault().isPresent()) {
+      finish(stack.fault().get());
     }
   }
 
   private void write() {
     byte[] scratch = POLL.get();
     while (carrier.isWritable()) {
-      int size = wire.poll(scratch);
+      int size = stack.poll(scratch);
       if (size == 0) {
         return;
       }
@@ -224,14 +224,14 @@ public final class Link implements Wire.Events {
   private void finish(WireFault fault) {
     closing = true;
     end(fault);
-    carrier.finish();
+    carrier.flushAndClose();
   }
 
   private void end(WireFault fault) {
     if (!ended) {
       ended = true;
-      WireFault first = wire.fault().orElse(fault);
-      wire.end(first.text());
+      WireFault first = stack.fault().orElse(fault);
+      stack.end(first.text());
       host.ended(this, first);
     }
   }

@@ -36,8 +36,8 @@ public final class Negotiation {
   private final Queue<String> proposals;
   private final Predicate<String> supported;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
-  private final ByteBuffer held = ByteBuffer.allocate(PREFIX_BYTES_MAX + MESSAGE_BYTES_MAX);
-  private int headerTaken;
+  private final ByteBuffer buffer = ByteBuffer.allocate(PREFIX_BYTES_MAX + MESSAGE_BYTES_MAX);
+  private int headerBytesRead;
   private int proposalsSeen;
   private Optional<String> agreed = Optional.empty();
 
@@ -56,8 +56,8 @@ public final class Negotiation {
       throw new IllegalArgumentException(proposals.size() + " proposals");
     }
     Negotiation negotiation = new Negotiation(true, proposals, id -> false);
-    negotiation.say(HEADER);
-    negotiation.say(proposals.get(0));
+    negotiation.send(HEADER);
+    negotiation.send(proposals.get(0));
     return negotiation;
   }
 
@@ -82,13 +82,13 @@ public final class Negotiation {
    * yet.
    */
   public void receive(ByteBuffer in) throws WireFault {
-    takeHeader(in);
-    while (agreed.isEmpty() && headerTaken == HEADER_BYTES.length) {
+    readHeader(in);
+    while (agreed.isEmpty() && headerBytesRead == HEADER_BYTES.length) {
       Optional<String> message = next(in);
       if (message.isEmpty()) {
         return;
       }
-      take(message.get());
+      handleMessage(message.get());
     }
   }
 
@@ -96,21 +96,21 @@ public final class Negotiation {
    * Compares the header byte by byte, so that a peer with another protocol is detected at its first
    * wrong byte.
    */
-  private void takeHeader(ByteBuffer in) throws WireFault {
-    while (headerTaken < HEADER_BYTES.length && in.hasRemaining()) {
-      if (in.get() != HEADER_BYTES[headerTaken++]) {
+  private void readHeader(ByteBuffer in) throws WireFault {
+    while (headerBytesRead < HEADER_BYTES.length && in.hasRemaining()) {
+      if (in.get() != HEADER_BYTES[headerBytesRead++]) {
         throw WireFault.malformed(
             "multistream: the first message is not the header; does its address end in /ws?");
       }
-      if (headerTaken == HEADER_BYTES.length && !dialer) {
-        say(HEADER);
+      if (headerBytesRead == HEADER_BYTES.length && !dialer) {
+        send(HEADER);
       }
     }
   }
 
-  private void take(String message) throws WireFault {
+  private void handleMessage(String message) throws WireFault {
     if (!dialer) {
-      answer(message);
+      respond(message);
     } else if (message.equals(proposals.peek())) {
       agreed = Optional.of(message);
     } else if (message.equals(NOT_AVAILABLE)) {
@@ -126,22 +126,22 @@ public final class Negotiation {
     if (next == null) {
       throw new WireFault(WireFault.Kind.UNSUPPORTED, "the peer does not support " + refused);
     }
-    say(next);
+    send(next);
   }
 
-  private void answer(String proposal) throws WireFault {
+  private void respond(String proposal) throws WireFault {
     if (++proposalsSeen > PROPOSALS_MAX) {
       throw WireFault.tooMany("multistream proposals", PROPOSALS_MAX);
     }
     if (supported.test(proposal)) {
       agreed = Optional.of(proposal);
-      say(proposal);
+      send(proposal);
     } else {
-      say(NOT_AVAILABLE);
+      send(NOT_AVAILABLE);
     }
   }
 
-  private void say(String message) {
+  private void send(String message) {
     out.writeBytes(line(message));
   }
 
@@ -155,18 +155,18 @@ public final class Negotiation {
    */
   private Optional<String> next(ByteBuffer in) throws WireFault {
     while (in.hasRemaining()) {
-      held.put(in.get());
-      ByteBuffer sofar = held.duplicate().flip();
-      long length = Varint.tryRead(sofar);
+      buffer.put(in.get());
+      ByteBuffer buffered = buffer.duplicate().flip();
+      long length = Varint.tryRead(buffered);
       if (length == Varint.INCOMPLETE) {
-        if (held.position() >= PREFIX_BYTES_MAX) {
+        if (buffer.position() >= PREFIX_BYTES_MAX) {
           throw WireFault.malformed("multistream: the length has more than 2 bytes");
         }
       } else if (length > MESSAGE_BYTES_MAX) {
         throw WireFault.tooLarge("multistream message", length, MESSAGE_BYTES_MAX);
-      } else if (sofar.remaining() == length) {
-        held.clear();
-        return Optional.of(text(sofar));
+      } else if (buffered.remaining() == length) {
+        buffer.clear();
+        return Optional.of(text(buffered));
       }
     }
     return Optional.empty();

@@ -28,17 +28,17 @@ public final class Session {
   private final NoiseTransport noise;
   private final Map<String, StreamProtocol> protocols;
   private final Libp2pOptions options;
-  private final Faults faults;
+  private final FaultListener faultListener;
   private final Yamux yamux;
-  private final Map<Integer, Slot> slots = new HashMap<>();
-  private final Queue<Slot> waiting = new ArrayDeque<>();
-  private boolean peerSaidGoodbye;
+  private final Map<Integer, StreamState> streams = new HashMap<>();
+  private final Queue<StreamState> waiting = new ArrayDeque<>();
+  private boolean hasReceivedGoAway;
   private long nowMillis;
-  private long heardMillis;
-  private long askedMillis = Long.MIN_VALUE;
+  private long lastReceivedMillis;
+  private long pingSentMillis = Long.MIN_VALUE;
 
   /** Receives the faults of streams that failed while the connection stays open. */
-  public interface Faults {
+  public interface FaultListener {
     void streamFailed(String protocol, WireFault fault);
   }
 
@@ -48,16 +48,16 @@ public final class Session {
       NoiseTransport noise,
       Map<String, StreamProtocol> protocols,
       Libp2pOptions options,
-      Faults faults,
+      FaultListener faultListener,
       long nowMillis) {
     this.remote = remote;
     this.noise = noise;
     this.protocols = protocols;
     this.options = options;
-    this.faults = faults;
+    this.faultListener = faultListener;
     this.yamux = new Yamux(dialer, options);
     this.nowMillis = nowMillis;
-    this.heardMillis = nowMillis;
+    this.lastReceivedMillis = nowMillis;
   }
 
   // ---- input
@@ -73,8 +73,8 @@ public final class Session {
 
   /** Processes muxer bytes that are already decrypted. */
   void receivePlain(ByteBuffer plain) throws WireFault {
-    heardMillis = nowMillis;
-    askedMillis = Long.MIN_VALUE;
+    lastReceivedMillis = nowMillis;
+    pingSentMillis = Long.MIN_VALUE;
     yamux.receive(plain);
     dispatch();
   }
@@ -83,28 +83,28 @@ public final class Session {
     nowMillis = millis;
     yamux.tick(millis);
     checkAlive();
-    for (Slot slot : new ArrayList<>(slots.values())) {
-      slot.run(() -> slot.tick());
+    for (StreamState state : new ArrayList<>(streams.values())) {
+      state.run(() -> state.tick());
     }
     openWaiting();
     dispatch();
-    if (peerSaidGoodbye && !isHeld()) {
-      throw goodbye();
+    if (hasReceivedGoAway && !isInUse()) {
+      throw closedByPeer();
     }
   }
 
   private void checkAlive() throws WireFault {
-    boolean silent = nowMillis - heardMillis >= options.limit(Limit.SILENCE_MILLIS_MAX);
-    if (silent && askedMillis == Long.MIN_VALUE) {
-      askedMillis = nowMillis;
+    boolean silent = nowMillis - lastReceivedMillis >= options.limit(Limit.SILENCE_MILLIS_MAX);
+    if (silent && pingSentMillis == Long.MIN_VALUE) {
+      pingSentMillis = nowMillis;
       yamux.ping((int) nowMillis);
-    } else if (silent && nowMillis - askedMillis >= options.limit(Limit.ANSWER_MILLIS_MAX)) {
+    } else if (silent && nowMillis - pingSentMillis >= options.limit(Limit.ANSWER_MILLIS_MAX)) {
       throw WireFault.timeout(
           "the response to a keep-alive ping", options.limit(Limit.ANSWER_MILLIS_MAX));
     }
   }
 
-  private static WireFault goodbye() {
+  private static WireFault closedByPeer() {
     return new WireFault(WireFault.Kind.CLOSED, "the peer closed the connection");
   }
 
@@ -120,10 +120,10 @@ public final class Session {
    *     handler is created
    */
   boolean open(List<String> proposals, boolean eager, StreamHandler.Factory handler) {
-    if (peerSaidGoodbye || waiting.size() >= options.limit(Limit.WAITING_STREAMS_MAX)) {
+    if (hasReceivedGoAway || waiting.size() >= options.limit(Limit.WAITING_STREAMS_MAX)) {
       return false;
     }
-    waiting.add(new Slot(handler, proposals, eager));
+    waiting.add(new StreamState(handler, proposals, eager));
     openWaiting();
     return true;
   }
@@ -134,9 +134,9 @@ public final class Session {
       if (id.isEmpty()) {
         return;
       }
-      Slot slot = waiting.remove();
-      slots.put(id.getAsInt(), slot);
-      slot.run(() -> slot.begin(id.getAsInt()));
+      StreamState state = waiting.remove();
+      streams.put(id.getAsInt(), state);
+      state.run(() -> state.begin(id.getAsInt()));
     }
   }
 
@@ -154,21 +154,21 @@ public final class Session {
   }
 
   /** Returns whether any stream needs the connection to stay open. */
-  boolean isHeld() {
+  boolean isInUse() {
     long others =
-        Stream.concat(slots.values().stream(), waiting.stream())
-            .filter(slot -> slot.handler.isPresent() && !slot.handler.get().holdsLink())
+        Stream.concat(streams.values().stream(), waiting.stream())
+            .filter(state -> state.handler.isPresent() && !state.handler.get().keepsLinkOpen())
             .count();
     return openStreams() > others;
   }
 
   /** Notifies every handler that its stream has ended because the connection has closed. */
   void end(String reason) {
-    List<Slot> gone = new ArrayList<>(slots.values());
-    gone.addAll(waiting);
-    slots.clear();
+    List<StreamState> endedStreams = new ArrayList<>(streams.values());
+    endedStreams.addAll(waiting);
+    streams.clear();
     waiting.clear();
-    gone.forEach(slot -> slot.handler.ifPresent(handler -> handler.ended(reason)));
+    endedStreams.forEach(state -> state.handler.ifPresent(handler -> handler.ended(reason)));
   }
 
   // ---- output
@@ -202,13 +202,13 @@ public final class Session {
       return;
     }
     if (event.kind() == YamuxEvent.Kind.OPENED) {
-      Slot slot = new Slot(event.stream());
-      slots.put(event.stream(), slot);
+      StreamState state = new StreamState(event.stream());
+      streams.put(event.stream(), state);
       return;
     }
-    Slot slot = slots.get(event.stream());
-    if (slot != null) {
-      slot.run(() -> slot.on(event));
+    StreamState state = streams.get(event.stream());
+    if (state != null) {
+      state.run(() -> state.on(event));
     }
   }
 
@@ -216,16 +216,16 @@ public final class Session {
     if (code != Yamux.GO_AWAY_NORMAL) {
       throw new WireFault(WireFault.Kind.CLOSED, "the peer ended the session with code " + code);
     }
-    peerSaidGoodbye = true;
-    if (!isHeld()) {
-      throw goodbye();
+    hasReceivedGoAway = true;
+    if (!isInUse()) {
+      throw closedByPeer();
     }
   }
 
   /**
    * The state of one stream, which first negotiates its protocol and then delegates to its handler.
    */
-  private final class Slot implements WireStream {
+  private final class StreamState implements MuxedStream {
     private final Negotiation negotiation;
     private final boolean eager;
     private Optional<StreamHandler> handler;
@@ -240,7 +240,7 @@ public final class Session {
     private long activeMillis = nowMillis;
 
     /** Creates an outbound stream. */
-    Slot(StreamHandler.Factory handler, List<String> proposals, boolean eager) {
+    StreamState(StreamHandler.Factory handler, List<String> proposals, boolean eager) {
       this.handler = Optional.of(handler.create(this));
       this.negotiation = Negotiation.dialer(proposals);
       this.protocol = proposals.get(0);
@@ -248,7 +248,7 @@ public final class Session {
     }
 
     /** Creates an inbound stream. */
-    Slot(int id) {
+    StreamState(int id) {
       this.id = id;
       this.handler = Optional.empty();
       this.negotiation = Negotiation.listener(this::isOffered);
@@ -261,18 +261,18 @@ public final class Session {
     }
 
     /** Runs a step. If the step fails, the stream is reset and the connection stays open. */
-    void run(Wire.Step step) {
+    void run(ProtocolStack.Step step) {
       try {
         step.run();
       } catch (WireFault fault) {
-        faults.streamFailed(protocol, fault);
+        faultListener.streamFailed(protocol, fault);
         yamux.reset(id);
-        leave(fault.text());
+        remove(fault.text());
       }
     }
 
-    private void leave(String reason) {
-      if (slots.remove(id, this)) {
+    private void remove(String reason) {
+      if (streams.remove(id, this)) {
         handler.ifPresent(h -> h.ended(reason));
       }
     }
@@ -281,11 +281,11 @@ public final class Session {
       id = streamId;
       yamux.write(id, ByteBuffer.wrap(negotiation.poll()));
       if (eager) {
-        tellOpened();
+        notifyOpened();
       }
     }
 
-    private void tellOpened() throws WireFault {
+    private void notifyOpened() throws WireFault {
       opened = true;
       handler.orElseThrow().opened();
     }
@@ -295,7 +295,7 @@ public final class Session {
       switch (event.kind()) {
         case DATA -> onData(event.bytes());
         case REMOTE_CLOSED -> onRemoteClosed();
-        case RESET -> leave("the peer reset the stream");
+        case RESET -> remove("the peer reset the stream");
         case WRITABLE -> {
           if (opened) {
             handler.orElseThrow().writable();
@@ -318,9 +318,9 @@ public final class Session {
       int before = bytes.remaining();
       negotiation.receive(bytes);
       yamux.consumed(id, before - bytes.remaining());
-      byte[] answer = negotiation.poll();
-      if (answer.length > 0) {
-        yamux.write(id, ByteBuffer.wrap(answer));
+      byte[] response = negotiation.poll();
+      if (response.length > 0) {
+        yamux.write(id, ByteBuffer.wrap(response));
       }
       if (negotiation.agreed().isPresent()) {
         agreed = true;
@@ -329,7 +329,7 @@ public final class Session {
           handler = Optional.of(accept());
         }
         if (!opened) {
-          tellOpened();
+          notifyOpened();
         }
       }
     }
@@ -339,7 +339,7 @@ public final class Session {
       if (offered == null) {
         throw new IllegalStateException("agreed on a protocol that is not offered: " + protocol);
       }
-      long open = slots.values().stream().filter(s -> s != this && s.serves(protocol)).count();
+      long open = streams.values().stream().filter(s -> s != this && s.serves(protocol)).count();
       if (open >= offered.streamsMax()) {
         throw WireFault.tooMany("streams of " + protocol, offered.streamsMax());
       }
@@ -357,17 +357,17 @@ public final class Session {
         throw WireFault.malformed("stream closed before its protocol was agreed");
       }
       handler.orElseThrow().remoteClosed();
-      leaveIfClosed();
+      removeIfClosed();
     }
 
-    private void leaveIfClosed() {
+    private void removeIfClosed() {
       if (localClosed && remoteClosed) {
-        slots.remove(id, this);
+        streams.remove(id, this);
       }
     }
 
     private boolean isAlive() {
-      return slots.get(id) == this;
+      return streams.get(id) == this;
     }
 
     void tick() throws WireFault {
@@ -408,13 +408,13 @@ public final class Session {
     public void closeWrite() {
       localClosed = true;
       yamux.closeWrite(id);
-      leaveIfClosed();
+      removeIfClosed();
     }
 
     @Override
     public void reset() {
       yamux.reset(id);
-      slots.remove(id, this);
+      streams.remove(id, this);
     }
   }
 

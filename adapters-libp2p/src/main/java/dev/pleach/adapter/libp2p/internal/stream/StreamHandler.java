@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 
 /**
  * Handles the local end of one stream. A handler is a state machine that receives events and
- * responds through its {@link WireStream}. All methods are called on the single thread of the
+ * responds through its {@link MuxedStream}. All methods are called on the single thread of the
  * connection and must not block.
  *
  * <p>A {@link WireFault} thrown by a handler resets the stream and does not affect the connection.
@@ -19,7 +19,7 @@ public interface StreamHandler {
 
   /**
    * Receives bytes, which the handler then owns. The bytes count against the peer's window until
-   * the handler calls {@link WireStream#consumed}.
+   * the handler calls {@link MuxedStream#consumed}.
    */
   void data(ByteBuffer bytes) throws WireFault;
 
@@ -36,7 +36,7 @@ public interface StreamHandler {
   default void tick(long nowMillis) throws WireFault {}
 
   /** Returns whether this stream needs the connection to stay open. */
-  default boolean holdsLink() {
+  default boolean keepsLinkOpen() {
     return true;
   }
 
@@ -50,6 +50,6 @@ public interface StreamHandler {
    * Creates the handler of one stream. The stream accepts writes once {@link #opened} is called.
    */
   interface Factory {
-    StreamHandler create(WireStream stream);
+    StreamHandler create(MuxedStream stream);
   }
 }

@@ -44,7 +44,7 @@ public final class Upgrade {
   private Phase phase = Phase.SECURITY;
   private Negotiation negotiation;
   private Optional<NoiseTransport> transport = Optional.empty();
-  private ByteBuffer rest = ByteBuffer.allocate(0);
+  private ByteBuffer remainingPlaintext = ByteBuffer.allocate(0);
   private int received;
 
   /**
@@ -91,8 +91,8 @@ public final class Upgrade {
   }
 
   /** Returns the plaintext that followed the end of the set-up in the same encrypted message. */
-  ByteBuffer rest() {
-    return rest;
+  ByteBuffer remainingPlaintext() {
+    return remainingPlaintext;
   }
 
   /** Returns the bytes to send now. */
@@ -108,9 +108,9 @@ public final class Upgrade {
     while (progress && phase != Phase.DONE) {
       progress =
           switch (phase) {
-            case SECURITY -> settleSecurity(in);
-            case HANDSHAKE -> shakeHands(in);
-            default -> settleMuxer(in);
+            case SECURITY -> negotiateSecurity(in);
+            case HANDSHAKE -> continueHandshake(in);
+            default -> negotiateMuxer(in);
           };
     }
     received += before - in.remaining();
@@ -119,18 +119,18 @@ public final class Upgrade {
     }
   }
 
-  private boolean settleSecurity(ByteBuffer in) throws WireFault {
+  private boolean negotiateSecurity(ByteBuffer in) throws WireFault {
     negotiation.receive(in);
     out.writeBytes(negotiation.poll());
     if (negotiation.agreed().isEmpty()) {
       return false;
     }
     phase = Phase.HANDSHAKE;
-    sayHandshake();
+    sendHandshakeMessage();
     return true;
   }
 
-  private boolean shakeHands(ByteBuffer in) throws WireFault {
+  private boolean continueHandshake(ByteBuffer in) throws WireFault {
     Optional<ByteBuffer> frame = frames.next(in, NoiseHandshake.MESSAGE_BYTES_MAX);
     if (frame.isEmpty()) {
       return false;
@@ -139,27 +139,27 @@ public final class Upgrade {
     frame.get().get(message);
     handshake.receive(message);
     checkRemote();
-    sayHandshake();
+    sendHandshakeMessage();
     if (handshake.isDone()) {
       transport = Optional.of(handshake.transport());
       phase = handshake.muxer().isPresent() ? Phase.DONE : Phase.MUXER;
       if (phase == Phase.MUXER) {
         negotiation = negotiate(YAMUX);
-        saySealed(negotiation.poll());
+        sendEncrypted(negotiation.poll());
       }
     }
     return true;
   }
 
-  private boolean settleMuxer(ByteBuffer in) throws WireFault {
+  private boolean negotiateMuxer(ByteBuffer in) throws WireFault {
     Optional<ByteBuffer> plain = transport().decrypt(in);
     if (plain.isEmpty()) {
       return false;
     }
     negotiation.receive(plain.get());
-    saySealed(negotiation.poll());
+    sendEncrypted(negotiation.poll());
     if (negotiation.agreed().isPresent()) {
-      rest = plain.get();
+      remainingPlaintext = plain.get();
       phase = Phase.DONE;
     }
     return true;
@@ -182,7 +182,7 @@ public final class Upgrade {
     }
   }
 
-  private void sayHandshake() throws WireFault {
+  private void sendHandshakeMessage() throws WireFault {
     Optional<byte[]> message = handshake.poll();
     if (message.isPresent()) {
       int length = message.get().length;
@@ -192,11 +192,11 @@ public final class Upgrade {
     }
   }
 
-  private void saySealed(byte[] plain) {
+  private void sendEncrypted(byte[] plain) {
     if (plain.length > 0) {
-      byte[] sealed = new byte[plain.length + NoiseTransport.OVERHEAD_BYTES];
-      transport().encrypt(plain, 0, plain.length, sealed, 0);
-      out.writeBytes(sealed);
+      byte[] ciphertext = new byte[plain.length + NoiseTransport.OVERHEAD_BYTES];
+      transport().encrypt(plain, 0, plain.length, ciphertext, 0);
+      out.writeBytes(ciphertext);
     }
   }
 }

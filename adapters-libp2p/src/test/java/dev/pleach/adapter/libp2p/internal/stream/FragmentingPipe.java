@@ -6,35 +6,35 @@ import java.util.Arrays;
 import java.util.Random;
 
 /**
- * Transfers bytes between two {@link Wire}s on one thread, without a socket. The bytes are split
- * and merged at random positions that derive from one seed. The clock advances only when the test
- * advances it.
+ * Transfers bytes between two {@link ProtocolStack}s on one thread, without a socket. The bytes are
+ * split and merged at random positions that derive from one seed. The clock advances only when the
+ * test advances it.
  */
 final class FragmentingPipe {
-  private final Wire left;
-  private final Wire right;
+  private final ProtocolStack left;
+  private final ProtocolStack right;
   private final Random random;
   private final ByteQueue toRight = new ByteQueue();
   private final ByteQueue toLeft = new ByteQueue();
-  private final byte[] scratch = new byte[Wire.POLL_BYTES_MAX];
-  private final int pieceMax;
+  private final byte[] scratch = new byte[ProtocolStack.POLL_BYTES_MAX];
+  private final int fragmentMax;
   private long millis;
-  private long carried;
+  private long transferredBytes;
 
-  FragmentingPipe(Wire left, Wire right, long seed, int pieceMax) {
+  FragmentingPipe(ProtocolStack left, ProtocolStack right, long seed, int fragmentMax) {
     this.left = left;
     this.right = right;
     this.random = new Random(seed);
-    this.pieceMax = pieceMax;
+    this.fragmentMax = fragmentMax;
   }
 
   /** Returns the number of bytes transferred so far, in both directions together. */
-  long carried() {
-    return carried;
+  long transferredBytes() {
+    return transferredBytes;
   }
 
   /** Transfers bytes until neither side has anything to send. Fails instead of looping forever. */
-  void drive() {
+  void runUntilIdle() {
     for (int round = 0; step(); round++) {
       if (round > 10_000_000) {
         throw new AssertionError("the two sides never become idle");
@@ -54,7 +54,7 @@ final class FragmentingPipe {
     return true;
   }
 
-  private void poll(Wire from, ByteQueue to) {
+  private void poll(ProtocolStack from, ByteQueue to) {
     // Like a socket, the pipe has a small buffer and accepts no more bytes when it is full.
     while (to.size() < 256 * 1024) {
       int count = from.poll(scratch);
@@ -65,9 +65,9 @@ final class FragmentingPipe {
     }
   }
 
-  private void deliver(ByteQueue from, Wire to) {
-    int size = (int) Math.min(from.size(), 1 + random.nextInt(pieceMax));
-    carried += size;
+  private void deliver(ByteQueue from, ProtocolStack to) {
+    int size = (int) Math.min(from.size(), 1 + random.nextInt(fragmentMax));
+    transferredBytes += size;
     to.receive(ByteBuffer.wrap(from.take(size)), millis);
   }
 
@@ -75,13 +75,13 @@ final class FragmentingPipe {
    * Advances the clock in steps of a quarter second, and transfers all pending bytes after each
    * step.
    */
-  void pass(long duration) {
+  void advanceTime(long duration) {
     long end = millis + duration;
     while (millis < end) {
       millis = Math.min(end, millis + 250);
       left.tick(millis);
       right.tick(millis);
-      drive();
+      runUntilIdle();
     }
   }
 

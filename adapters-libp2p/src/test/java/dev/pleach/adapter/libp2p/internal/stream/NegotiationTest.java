@@ -21,18 +21,18 @@ class NegotiationTest {
   private static final String HEADER = "/multistream/1.0.0";
 
   @Test
-  void dialer_writesHeaderAndProposalInOnePiece() {
+  void dialer_sendsHeaderAndProposalTogether() {
     assertThat(new String(Negotiation.dialer(List.of("/a")).poll(), StandardCharsets.UTF_8))
         .isEqualTo("\u0013/multistream/1.0.0\n\u0003/a\n");
   }
 
   @Test
-  void negotiation_takesTheFirstProposalThatBothHave_byteByByte() throws WireFault {
+  void negotiation_fedByteByByte_agreesOnFirstCommonProposal() throws WireFault {
     Negotiation dialer = Negotiation.dialer(List.of("/c", "/b", "/a"));
     Negotiation listener = Negotiation.listener(Set.of("/a", "/b")::contains);
     while (dialer.agreed().isEmpty()) {
-      feedSingly(listener, dialer.poll());
-      feedSingly(dialer, listener.poll());
+      feedByteByByte(listener, dialer.poll());
+      feedByteByByte(dialer, listener.poll());
     }
     assertThat(dialer.agreed()).contains("/b");
     assertThat(listener.agreed()).contains("/b");
@@ -41,7 +41,8 @@ class NegotiationTest {
   @Test
   void bytesAfterTheAgreedMessage_stayInTheInput() throws WireFault {
     Negotiation listener = Negotiation.listener("/a"::equals);
-    ByteBuffer in = ByteBuffer.wrap(PeerIds.concat(says(HEADER, "/a"), new byte[] {1, 2, 3}));
+    ByteBuffer in =
+        ByteBuffer.wrap(PeerIds.concat(encodeMessages(HEADER, "/a"), new byte[] {1, 2, 3}));
     listener.receive(in);
     assertThat(listener.agreed()).contains("/a");
     assertThat(in.remaining()).isEqualTo(3);
@@ -50,14 +51,14 @@ class NegotiationTest {
   @Test
   void ls_isAnsweredWithNa() throws WireFault {
     Negotiation listener = Negotiation.listener("/a"::equals);
-    listener.receive(ByteBuffer.wrap(says(HEADER, "ls")));
-    assertThat(listener.poll()).isEqualTo(says(HEADER, "na"));
+    listener.receive(ByteBuffer.wrap(encodeMessages(HEADER, "ls")));
+    assertThat(listener.poll()).isEqualTo(encodeMessages(HEADER, "na"));
   }
 
   @Test
   void noProposalInCommon_isUnsupported() throws WireFault {
     Negotiation dialer = Negotiation.dialer(List.of("/a"));
-    assertThatThrownBy(() -> dialer.receive(ByteBuffer.wrap(says(HEADER, "na"))))
+    assertThatThrownBy(() -> dialer.receive(ByteBuffer.wrap(encodeMessages(HEADER, "na"))))
         .isInstanceOf(WireFault.class)
         .hasMessage("the peer does not support /a");
   }
@@ -65,30 +66,31 @@ class NegotiationTest {
   @Test
   void message_of1024Bytes_passes_and1025_isRefused() throws WireFault {
     Negotiation listener = Negotiation.listener(id -> false);
-    listener.receive(ByteBuffer.wrap(says(HEADER, "/" + "a".repeat(1_022))));
-    assertThat(listener.poll()).isEqualTo(says(HEADER, "na"));
-    assertThatThrownBy(() -> listener.receive(ByteBuffer.wrap(says("/" + "a".repeat(1_023)))))
+    listener.receive(ByteBuffer.wrap(encodeMessages(HEADER, "/" + "a".repeat(1_022))));
+    assertThat(listener.poll()).isEqualTo(encodeMessages(HEADER, "na"));
+    assertThatThrownBy(
+            () -> listener.receive(ByteBuffer.wrap(encodeMessages("/" + "a".repeat(1_023)))))
         .hasMessageContaining("limit of 1024");
   }
 
   @Test
-  void proposals_upToSixteen_areAnswered() throws WireFault {
+  void proposals_moreThan16_areRejected() throws WireFault {
     Negotiation listener = Negotiation.listener(id -> false);
-    listener.receive(ByteBuffer.wrap(says(HEADER)));
+    listener.receive(ByteBuffer.wrap(encodeMessages(HEADER)));
     for (int i = 0; i < Negotiation.PROPOSALS_MAX; i++) {
-      listener.receive(ByteBuffer.wrap(says("/" + i)));
+      listener.receive(ByteBuffer.wrap(encodeMessages("/" + i)));
     }
-    assertThatThrownBy(() -> listener.receive(ByteBuffer.wrap(says("/more"))))
+    assertThatThrownBy(() -> listener.receive(ByteBuffer.wrap(encodeMessages("/more"))))
         .hasMessage("more than 16 multistream proposals");
     List<String> tooMany = IntStream.range(0, 17).mapToObj(i -> "/" + i).toList();
     assertThatThrownBy(() -> Negotiation.dialer(tooMany)).hasMessage("17 proposals");
   }
 
   @Test
-  void nonsense_isRefused() {
+  void receive_invalidInput_throws() {
     for (byte[] bytes :
         new byte[][] {
-          says("/multistream/2.0.0"),
+          encodeMessages("/multistream/2.0.0"),
           {0},
           {1, 'a'},
           {(byte) 0x80, (byte) 0x80, 1},
@@ -102,7 +104,7 @@ class NegotiationTest {
   }
 
   @Property(tries = 3_000)
-  void anything_agreesWaitsOrFails(@ForAll @Size(max = 80) byte[] bytes) {
+  void receive_arbitraryBytes_succeedsOrThrowsWireFault(@ForAll @Size(max = 80) byte[] bytes) {
     for (Negotiation side :
         List.of(Negotiation.listener(id -> true), Negotiation.dialer(List.of("/a")))) {
       try {
@@ -113,13 +115,13 @@ class NegotiationTest {
     }
   }
 
-  private static void feedSingly(Negotiation side, byte[] bytes) throws WireFault {
+  private static void feedByteByByte(Negotiation side, byte[] bytes) throws WireFault {
     for (byte b : bytes) {
       side.receive(ByteBuffer.wrap(new byte[] {b}));
     }
   }
 
-  private static byte[] says(String... messages) {
+  private static byte[] encodeMessages(String... messages) {
     byte[] all = new byte[0];
     for (String message : messages) {
       byte[] line = (message + "\n").getBytes(StandardCharsets.UTF_8);

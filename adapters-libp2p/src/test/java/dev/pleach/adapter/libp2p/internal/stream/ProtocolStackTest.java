@@ -36,24 +36,24 @@ import org.junit.jupiter.api.Test;
  * Tests complete connections over a seeded pipe that splits and merges bytes, without a socket or a
  * real clock.
  */
-class WireTest {
+class ProtocolStackTest {
   private static final Libp2pOptions LIMITS =
       Libp2pOptions.defaults().withLimit(Libp2pOptions.Limit.WAITING_STREAMS_MAX, 64);
 
   /** One end of a connection, which records its events. */
-  private static final class End implements Wire.Events {
+  private static final class Endpoint implements ProtocolStack.Events {
     final SigningKey key;
-    final Wire wire;
+    final ProtocolStack stack;
     final Map<String, StreamProtocol> protocols = new HashMap<>();
     final List<String> failed = new ArrayList<>();
     Optional<PeerId> secured = Optional.empty();
 
-    End(boolean dialer, int seed, Optional<PeerId> expected, boolean inlineMuxer) {
+    Endpoint(boolean dialer, int seed, Optional<PeerId> expected, boolean inlineMuxer) {
       byte[] secrets = new byte[64];
       new Random(seed).nextBytes(secrets);
       this.key = key(seed);
-      this.wire =
-          new Wire(
+      this.stack =
+          new ProtocolStack(
               new Upgrade(dialer, key, expected, secrets, inlineMuxer, 65_536),
               (peer, noise, now) -> new Session(dialer, peer, noise, protocols, LIMITS, this, now),
               this,
@@ -86,26 +86,26 @@ class WireTest {
     return new PeerId(key(seed).publicKey());
   }
 
-  private final End dialer = new End(true, 1, Optional.of(peer(2)), true);
-  private final End listener = new End(false, 2, Optional.empty(), true);
+  private final Endpoint dialer = new Endpoint(true, 1, Optional.of(peer(2)), true);
+  private final Endpoint listener = new Endpoint(false, 2, Optional.empty(), true);
 
   @Test
-  void bothSides_proveTheirKeys_withAndWithoutInlinedMuxer() {
+  void bothSides_authenticate_withAndWithoutInlinedMuxer() {
     for (boolean[] inline :
         new boolean[][] {{true, true}, {true, false}, {false, true}, {false, false}}) {
-      End left = new End(true, 1, Optional.of(peer(2)), inline[0]);
-      End right = new End(false, 2, Optional.empty(), inline[1]);
-      new FragmentingPipe(left.wire, right.wire, 5, 7).drive();
+      Endpoint left = new Endpoint(true, 1, Optional.of(peer(2)), inline[0]);
+      Endpoint right = new Endpoint(false, 2, Optional.empty(), inline[1]);
+      new FragmentingPipe(left.stack, right.stack, 5, 7).runUntilIdle();
       assertThat(left.secured).contains(peer(2));
       assertThat(right.secured).contains(peer(1));
-      assertThat(left.wire.fault()).isEmpty();
-      assertThat(right.wire.fault()).isEmpty();
+      assertThat(left.stack.fault()).isEmpty();
+      assertThat(right.stack.fault()).isEmpty();
     }
   }
 
   @Test
   void inlinedMuxer_savesARoundTrip() {
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 65_536);
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 65_536);
     int steps = 0;
     while (pipe.step()) {
       steps++;
@@ -115,40 +115,40 @@ class WireTest {
   }
 
   @Test
-  void wrongPeer_isRefusedByTheDialer_beforeItSaysWhoItIs() {
-    End wrong = new End(true, 1, Optional.of(peer(3)), true);
-    new FragmentingPipe(wrong.wire, listener.wire, 1, 100).drive();
-    assertThat(wrong.wire.fault().orElseThrow().kind()).isEqualTo(WireFault.Kind.UNAUTHENTICATED);
-    assertThat(wrong.wire.fault().orElseThrow().text())
+  void wrongPeer_isRejectedBeforeDialerSendsItsIdentity() {
+    Endpoint wrong = new Endpoint(true, 1, Optional.of(peer(3)), true);
+    new FragmentingPipe(wrong.stack, listener.stack, 1, 100).runUntilIdle();
+    assertThat(wrong.stack.fault().orElseThrow().kind()).isEqualTo(WireFault.Kind.UNAUTHENTICATED);
+    assertThat(wrong.stack.fault().orElseThrow().text())
         .isEqualTo("expected peer " + peer(3) + ", but " + peer(2) + " answered");
     assertThat(listener.secured).isEmpty();
   }
 
   /** N8: a node connects to itself. */
   @Test
-  void ourselves_areRefused() {
-    End mirror = new End(false, 1, Optional.empty(), true);
-    End self = new End(true, 1, Optional.empty(), true);
-    new FragmentingPipe(self.wire, mirror.wire, 1, 100).drive();
-    assertThat(self.wire.fault().orElseThrow().kind()).isEqualTo(WireFault.Kind.SELF);
+  void connectionToSelf_isRejected() {
+    Endpoint sameKeyListener = new Endpoint(false, 1, Optional.empty(), true);
+    Endpoint self = new Endpoint(true, 1, Optional.empty(), true);
+    new FragmentingPipe(self.stack, sameKeyListener.stack, 1, 100).runUntilIdle();
+    assertThat(self.stack.fault().orElseThrow().kind()).isEqualTo(WireFault.Kind.SELF);
   }
 
   /** N4: sending one byte per second must not keep a connection open. */
   @Test
-  void setUp_upTo10Seconds() {
+  void setUp_after10Seconds_timesOut() {
     for (long millis = 1_000; millis < 10_000; millis += 1_000) {
-      listener.wire.receive(
+      listener.stack.receive(
           ByteBuffer.wrap(new byte[] {(byte) 0x13}).limit(millis == 1_000 ? 1 : 0), millis);
-      listener.wire.tick(millis);
-      assertThat(listener.wire.fault()).isEmpty();
+      listener.stack.tick(millis);
+      assertThat(listener.stack.fault()).isEmpty();
     }
-    listener.wire.tick(10_000);
-    assertThat(listener.wire.fault().orElseThrow().text())
+    listener.stack.tick(10_000);
+    assertThat(listener.stack.fault().orElseThrow().text())
         .isEqualTo("connection set-up took longer than 10000 ms");
   }
 
   @Test
-  void setUp_upTo64KiB() throws WireFault {
+  void setUp_aboveByteLimit_throws() throws WireFault {
     byte[] secrets = new byte[64];
     Upgrade upgrade = new Upgrade(false, key(1), Optional.empty(), secrets, true, 120);
     ByteBuffer proposals = ByteBuffer.allocate(1_000);
@@ -163,9 +163,9 @@ class WireTest {
   }
 
   @Property(tries = 500)
-  void garbage_endsInAFaultOrSilence(@ForAll byte[] bytes, @ForAll boolean asDialer) {
-    End end = new End(asDialer, 1, Optional.empty(), true);
-    end.wire.receive(ByteBuffer.wrap(bytes), 0);
+  void arbitraryBytes_neverSecureTheConnection(@ForAll byte[] bytes, @ForAll boolean asDialer) {
+    Endpoint end = new Endpoint(asDialer, 1, Optional.empty(), true);
+    end.stack.receive(ByteBuffer.wrap(bytes), 0);
     assertThat(end.secured).isEmpty();
   }
 
@@ -173,16 +173,16 @@ class WireTest {
   @Property(tries = 200)
   void flippedBit_neverBecomesData(
       @ForAll @IntRange(max = 700) int at, @ForAll @IntRange(max = 7) int bit) {
-    End left = new End(true, 1, Optional.of(peer(2)), true);
-    End right = new End(false, 2, Optional.empty(), true);
+    Endpoint left = new Endpoint(true, 1, Optional.of(peer(2)), true);
+    Endpoint right = new Endpoint(false, 2, Optional.empty(), true);
     right.offer("/echo", 9, Echo::new);
-    byte[] scratch = new byte[Wire.POLL_BYTES_MAX];
+    byte[] scratch = new byte[ProtocolStack.POLL_BYTES_MAX];
     int seen = 0;
     boolean flipped = false;
     StreamRecorder collector = new StreamRecorder();
     for (int round = 0; round < 20; round++) {
-      Wire from = round % 2 == 0 ? left.wire : right.wire;
-      Wire to = round % 2 == 0 ? right.wire : left.wire;
+      ProtocolStack from = round % 2 == 0 ? left.stack : right.stack;
+      ProtocolStack to = round % 2 == 0 ? right.stack : left.stack;
       for (int n = from.poll(scratch); n > 0; n = from.poll(scratch)) {
         if (at >= seen && at < seen + n) {
           scratch[at - seen] ^= (byte) (1 << bit);
@@ -192,7 +192,7 @@ class WireTest {
         to.receive(ByteBuffer.wrap(Arrays.copyOf(scratch, n)), 0);
       }
       if (round == 6) {
-        left.wire.open(
+        left.stack.open(
             List.of("/echo"),
             true,
             s -> collector.sendAndClose(s, "hello".getBytes(StandardCharsets.UTF_8)));
@@ -213,49 +213,49 @@ class WireTest {
    * are fragmented.
    */
   @Property(tries = 12)
-  void t19_echo_comesBackWhole(
+  void t19_echo_returnsIntactData(
       @ForAll long seed,
-      @ForAll @IntRange(min = 1, max = 70_000) int pieceMax,
+      @ForAll @IntRange(min = 1, max = 70_000) int fragmentMax,
       @ForAll @IntRange(min = 1, max = 1_500_000) int size) {
-    int bytes = pieceMax < 50 ? Math.min(size, 20_000) : size;
-    End left = new End(true, 1, Optional.of(peer(2)), true);
-    End right = new End(false, 2, Optional.empty(), true);
+    int bytes = fragmentMax < 50 ? Math.min(size, 20_000) : size;
+    Endpoint left = new Endpoint(true, 1, Optional.of(peer(2)), true);
+    Endpoint right = new Endpoint(false, 2, Optional.empty(), true);
     left.offer("/echo", 9, Echo::new);
     right.offer("/echo", 9, Echo::new);
-    FragmentingPipe pipe = new FragmentingPipe(left.wire, right.wire, seed, pieceMax);
-    pipe.drive();
-    byte[] there = new byte[bytes];
-    new Random(seed).nextBytes(there);
-    byte[] back = there.clone();
-    back[0]++;
+    FragmentingPipe pipe = new FragmentingPipe(left.stack, right.stack, seed, fragmentMax);
+    pipe.runUntilIdle();
+    byte[] forwardBytes = new byte[bytes];
+    new Random(seed).nextBytes(forwardBytes);
+    byte[] reverseBytes = forwardBytes.clone();
+    reverseBytes[0]++;
     StreamRecorder a = new StreamRecorder();
     StreamRecorder b = new StreamRecorder();
-    left.wire.open(List.of("/echo"), false, s -> a.sendAndClose(s, there));
-    right.wire.open(List.of("/none", "/echo"), false, s -> b.sendAndClose(s, back));
-    pipe.drive();
-    assertThat(a.received()).isEqualTo(there);
-    assertThat(b.received()).isEqualTo(back);
+    left.stack.open(List.of("/echo"), false, s -> a.sendAndClose(s, forwardBytes));
+    right.stack.open(List.of("/none", "/echo"), false, s -> b.sendAndClose(s, reverseBytes));
+    pipe.runUntilIdle();
+    assertThat(a.received()).isEqualTo(forwardBytes);
+    assertThat(b.received()).isEqualTo(reverseBytes);
     assertThat(a.remoteClosed && b.remoteClosed).isTrue();
-    assertThat(left.wire.openStreams() + right.wire.openStreams()).isZero();
+    assertThat(left.stack.openStreams() + right.stack.openStreams()).isZero();
     assertThat(left.failed).isEmpty();
     assertThat(right.failed).isEmpty();
   }
 
   @Test
   void unknownProtocol_failsTheStreamAndNotTheConnection() {
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
     listener.offer("/echo", 9, Echo::new);
-    pipe.drive();
+    pipe.runUntilIdle();
     StreamRecorder none = new StreamRecorder();
     StreamRecorder echo = new StreamRecorder();
-    dialer.wire.open(List.of("/none"), false, s -> none.sendAndClose(s, new byte[] {1}));
-    dialer.wire.open(List.of("/echo"), false, s -> echo.sendAndClose(s, new byte[] {1}));
-    pipe.drive();
+    dialer.stack.open(List.of("/none"), false, s -> none.sendAndClose(s, new byte[] {1}));
+    dialer.stack.open(List.of("/echo"), false, s -> echo.sendAndClose(s, new byte[] {1}));
+    pipe.runUntilIdle();
     assertThat(none.ended).contains("the peer does not support /none");
     assertThat(echo.received()).containsExactly(1);
-    assertThat(dialer.wire.fault()).isEmpty();
-    pipe.pass(11_000);
-    assertThat(listener.wire.openStreams()).isZero();
+    assertThat(dialer.stack.fault()).isEmpty();
+    pipe.advanceTime(11_000);
+    assertThat(listener.stack.openStreams()).isZero();
   }
 
   /**
@@ -263,32 +263,32 @@ class WireTest {
    * accumulate.
    */
   @Test
-  void t1_pings_leaveNoStreamBehind() {
+  void t1_pings_leakNoStreams() {
     listener.offer(Ping.ID, 2, Ping::new);
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
-    pipe.drive();
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
+    pipe.runUntilIdle();
     for (int i = 0; i < 20; i++) {
-      CompletableFuture<Long> answer = ping(dialer);
-      pipe.drive();
-      assertThat(answer).isCompleted();
-      assertThat(dialer.wire.openStreams() + listener.wire.openStreams()).isZero();
-      pipe.pass(10_000);
+      CompletableFuture<Long> result = ping(dialer);
+      pipe.runUntilIdle();
+      assertThat(result).isCompleted();
+      assertThat(dialer.stack.openStreams() + listener.stack.openStreams()).isZero();
+      pipe.advanceTime(10_000);
     }
-    assertThat(dialer.wire.fault()).isEmpty();
+    assertThat(dialer.stack.fault()).isEmpty();
   }
 
   @Test
-  void pingStreams_upToTwo() {
+  void pingStreams_moreThanTwo_areRejected() {
     listener.offer(Ping.ID, 2, Ping::new);
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
-    pipe.drive();
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
+    pipe.runUntilIdle();
     for (int i = 0; i < 3; i++) {
-      dialer.wire.open(List.of(Ping.ID), false, s -> new StreamRecorder().silent(s));
+      dialer.stack.open(List.of(Ping.ID), false, s -> new StreamRecorder().silent(s));
     }
-    pipe.drive();
+    pipe.runUntilIdle();
     assertThat(listener.failed)
         .containsExactly("/ipfs/ping/1.0.0 more than 2 streams of /ipfs/ping/1.0.0");
-    assertThat(listener.wire.openStreams()).isEqualTo(2);
+    assertThat(listener.stack.openStreams()).isEqualTo(2);
     assertThat(ping(listener)).isNotNull();
   }
 
@@ -297,61 +297,61 @@ class WireTest {
    * responder's side.
    */
   @Test
-  void pingFlood_isHeldByTheWindow() {
+  void pingFlood_isLimitedByTheWindow() {
     listener.offer(Ping.ID, 2, Ping::new);
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 60_000);
-    pipe.drive();
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 60_000);
+    pipe.runUntilIdle();
     StreamRecorder flood = new StreamRecorder();
     flood.consumes = false;
-    dialer.wire.open(List.of(Ping.ID), false, s -> flood.sendAndClose(s, new byte[4_000_000]));
-    pipe.drive();
-    pipe.pass(1_000);
+    dialer.stack.open(List.of(Ping.ID), false, s -> flood.sendAndClose(s, new byte[4_000_000]));
+    pipe.runUntilIdle();
+    pipe.advanceTime(1_000);
     // Both windows are full: one with pings and one with responses.
-    assertThat(pipe.carried()).isLessThan(3 * 262_144);
-    assertThat(dialer.wire.fault()).isEmpty();
+    assertThat(pipe.transferredBytes()).isLessThan(3 * 262_144);
+    assertThat(dialer.stack.fault()).isEmpty();
   }
 
   @Test
-  void negotiation_upTo10Seconds() {
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
-    pipe.drive();
+  void streamNegotiation_after10Seconds_timesOut() {
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
+    pipe.runUntilIdle();
     StreamHandler.Factory never = s -> new StreamRecorder().silent(s);
-    dialer.wire.open(List.of("/echo"), false, never);
+    dialer.stack.open(List.of("/echo"), false, never);
     // The listener never receives the proposal, because only the dialer's clock advances.
-    dialer.wire.tick(9_999);
+    dialer.stack.tick(9_999);
     assertThat(dialer.failed).isEmpty();
-    dialer.wire.tick(10_000);
+    dialer.stack.tick(10_000);
     assertThat(dialer.failed).containsExactly("/echo stream negotiation took longer than 10000 ms");
   }
 
   @Test
-  void silentPeer_isAskedAndGivenUp() {
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
-    pipe.drive();
-    pipe.pass(300_000);
-    assertThat(dialer.wire.fault()).isEmpty(); // The peer responds to pings.
+  void silentPeer_isPingedAndThenTimesOut() {
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
+    pipe.runUntilIdle();
+    pipe.advanceTime(300_000);
+    assertThat(dialer.stack.fault()).isEmpty(); // The peer responds to pings.
     long now = pipe.millis();
     for (long t = 0; t <= 41_000; t += 250) {
-      dialer.wire.tick(now + t);
+      dialer.stack.tick(now + t);
     }
-    assertThat(dialer.wire.fault().orElseThrow().text())
+    assertThat(dialer.stack.fault().orElseThrow().text())
         .isEqualTo("the response to a keep-alive ping took longer than 10000 ms");
   }
 
   @Test
-  void close_saysGoodbye_andTheOtherSideEnds() {
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 100);
-    pipe.drive();
-    dialer.wire.close("done");
-    pipe.drive();
-    assertThat(listener.wire.fault().orElseThrow().text())
+  void close_sendsGoAway_andTheOtherSideCloses() {
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 100);
+    pipe.runUntilIdle();
+    dialer.stack.close("done");
+    pipe.runUntilIdle();
+    assertThat(listener.stack.fault().orElseThrow().text())
         .isEqualTo("the peer closed the connection");
   }
 
   // ---- identify
 
   @Test
-  void identify_tellsAndHears() throws WireFault {
+  void identify_deliversTheMessage() throws WireFault {
     Identify self =
         new Identify(
             Optional.of((Value.ByteString) Value.of(PeerIds.encodeKey(key(2).publicKey()))),
@@ -361,18 +361,19 @@ class WireTest {
             Optional.of("ipfs/0.1.0"),
             Optional.of("pleach"));
     listener.offer(Identify.ID, 1, s -> new IdentifyStreams.Sender(s, () -> self));
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 3);
-    pipe.drive();
-    List<Identify> heard = new ArrayList<>();
-    dialer.wire.open(List.of(Identify.ID), true, s -> new IdentifyStreams.Receiver(s, heard::add));
-    pipe.drive();
-    assertThat(heard).containsExactly(self);
-    assertThat(dialer.wire.openStreams() + listener.wire.openStreams()).isZero();
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 3);
+    pipe.runUntilIdle();
+    List<Identify> received = new ArrayList<>();
+    dialer.stack.open(
+        List.of(Identify.ID), true, s -> new IdentifyStreams.Receiver(s, received::add));
+    pipe.runUntilIdle();
+    assertThat(received).containsExactly(self);
+    assertThat(dialer.stack.openStreams() + listener.stack.openStreams()).isZero();
   }
 
   @Test
   void identify_withAnotherKey_failsTheStream() {
-    Identify liar =
+    Identify wrongKeyMessage =
         new Identify(
             Optional.of((Value.ByteString) Value.of(PeerIds.encodeKey(key(3).publicKey()))),
             List.of(),
@@ -380,21 +381,22 @@ class WireTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty());
-    listener.offer(Identify.ID, 1, s -> new IdentifyStreams.Sender(s, () -> liar));
-    FragmentingPipe pipe = new FragmentingPipe(dialer.wire, listener.wire, 1, 3);
-    pipe.drive();
-    List<Identify> heard = new ArrayList<>();
-    dialer.wire.open(List.of(Identify.ID), true, s -> new IdentifyStreams.Receiver(s, heard::add));
-    pipe.drive();
-    assertThat(heard).isEmpty();
+    listener.offer(Identify.ID, 1, s -> new IdentifyStreams.Sender(s, () -> wrongKeyMessage));
+    FragmentingPipe pipe = new FragmentingPipe(dialer.stack, listener.stack, 1, 3);
+    pipe.runUntilIdle();
+    List<Identify> received = new ArrayList<>();
+    dialer.stack.open(
+        List.of(Identify.ID), true, s -> new IdentifyStreams.Receiver(s, received::add));
+    pipe.runUntilIdle();
+    assertThat(received).isEmpty();
     assertThat(dialer.failed)
         .containsExactly("/ipfs/id/1.0.0 identify: the key differs from the key of the connection");
   }
 
-  private static CompletableFuture<Long> ping(End end) {
-    CompletableFuture<Long> answer = new CompletableFuture<>();
-    end.wire.open(
-        List.of(Ping.ID), true, s -> new PingClient(s, new byte[32], () -> 0, 10_000, answer));
-    return answer;
+  private static CompletableFuture<Long> ping(Endpoint end) {
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    end.stack.open(
+        List.of(Ping.ID), true, s -> new PingClient(s, new byte[32], () -> 0, 10_000, result));
+    return result;
   }
 }

@@ -7,44 +7,44 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /** Waits for one message on a stream, and can then transfer the stream to another handler. */
-public abstract class OneMessage implements StreamHandler {
+public abstract class SingleMessageHandler implements StreamHandler {
   /** The maximum size of the message, including its prefix. */
   public static final int BYTES_MAX = 4_096;
 
   private static final int MILLIS_MAX = 10_000;
 
-  protected final WireStream stream;
-  private final String what;
+  protected final MuxedStream stream;
+  private final String description;
   private final VarintMessageDecoder received;
   private Optional<StreamHandler> next = Optional.empty();
-  private boolean taken;
+  private boolean isMessageReceived;
   private long sinceMillis = Long.MIN_VALUE;
 
   /**
    * Creates the handler.
    *
-   * @param what the name of the message, for error messages
+   * @param description the name of the message, for error messages
    */
-  protected OneMessage(WireStream stream, String what) {
+  protected SingleMessageHandler(MuxedStream stream, String description) {
     this.stream = stream;
-    this.what = what;
-    this.received = new VarintMessageDecoder(what, BYTES_MAX);
+    this.description = description;
+    this.received = new VarintMessageDecoder(description, BYTES_MAX);
   }
 
   /** Handles the message. */
-  protected abstract void take(byte[] message) throws WireFault;
+  protected abstract void onMessage(byte[] message) throws WireFault;
 
   /** Reports that the stream has ended without being transferred to another handler. */
-  protected void failed(String why) {}
+  protected void failed(String reason) {}
 
-  protected final void say(byte[] message) {
+  protected final void send(byte[] message) {
     stream.write(ByteBuffer.wrap(Varint.prefixed(message)));
   }
 
   /**
    * Transfers the stream to another handler, together with the bytes received after the message.
    */
-  protected final void handOver(StreamHandler handler) throws WireFault {
+  protected final void transferTo(StreamHandler handler) throws WireFault {
     next = Optional.of(handler);
     handler.opened();
     byte[] rest = received.takeRemaining();
@@ -61,11 +61,11 @@ public abstract class OneMessage implements StreamHandler {
     }
     long before = received.size() + bytes.remaining();
     received.add(bytes);
-    Optional<byte[]> message = taken ? Optional.empty() : received.next();
+    Optional<byte[]> message = isMessageReceived ? Optional.empty() : received.next();
     if (message.isPresent()) {
-      taken = true;
+      isMessageReceived = true;
       stream.consumed((int) (before - received.size()));
-      take(message.get());
+      onMessage(message.get());
     }
   }
 
@@ -73,7 +73,7 @@ public abstract class OneMessage implements StreamHandler {
   public void remoteClosed() throws WireFault {
     if (next.isPresent()) {
       next.get().remoteClosed();
-    } else if (!taken) {
+    } else if (!isMessageReceived) {
       throw WireFault.malformed("the stream was closed without a message");
     } else {
       stream.closeWrite();
@@ -95,7 +95,7 @@ public abstract class OneMessage implements StreamHandler {
     }
     sinceMillis = sinceMillis == Long.MIN_VALUE ? nowMillis : sinceMillis;
     if (nowMillis - sinceMillis >= MILLIS_MAX) {
-      throw WireFault.timeout(what, MILLIS_MAX);
+      throw WireFault.timeout(description, MILLIS_MAX);
     }
   }
 

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
  * The operations that a {@link StreamHandler} can perform on its stream. Must be used only on the
  * thread of the connection. After the stream has ended, the operations have no effect.
  */
-public interface WireStream {
+public interface MuxedStream {
   /** Returns the authenticated peer at the other end. */
   PeerId remote();
 

@@ -20,7 +20,7 @@ import java.util.Optional;
  * still return final bytes. After those, the caller must close the connection and call {@link
  * #end}.
  */
-public final class Wire {
+public final class ProtocolStack {
   /**
    * The buffer size that {@link #poll} needs: one encrypted message of maximum size, with its
    * prefix.
@@ -28,7 +28,7 @@ public final class Wire {
   static final int POLL_BYTES_MAX = NoiseTransport.MESSAGE_BYTES_MAX + 2;
 
   /** Receives the events of the connection, synchronously within the call that causes them. */
-  public interface Events extends Session.Faults {
+  public interface Events extends Session.FaultListener {
     /**
      * Reports that the peer is authenticated and that streams can be opened. A fault thrown by this
      * method closes the connection.
@@ -37,7 +37,7 @@ public final class Wire {
   }
 
   /** Creates the session when the peer is authenticated. */
-  public interface Sessions {
+  public interface SessionFactory {
     Session create(PeerId remote, NoiseTransport noise, long nowMillis);
   }
 
@@ -46,7 +46,7 @@ public final class Wire {
    */
   private Optional<Upgrade> upgrade;
 
-  private final Sessions sessions;
+  private final SessionFactory sessionFactory;
   private final Events events;
   private final long startedMillis;
   private final long setUpMillisMax;
@@ -56,10 +56,14 @@ public final class Wire {
   private Optional<WireFault> fault = Optional.empty();
   private boolean ended;
 
-  public Wire(
-      Upgrade upgrade, Sessions sessions, Events events, long setUpMillisMax, long nowMillis) {
+  public ProtocolStack(
+      Upgrade upgrade,
+      SessionFactory sessionFactory,
+      Events events,
+      long setUpMillisMax,
+      long nowMillis) {
     this.upgrade = Optional.of(upgrade);
-    this.sessions = sessions;
+    this.sessionFactory = sessionFactory;
     this.events = events;
     this.setUpMillisMax = setUpMillisMax;
     this.startedMillis = nowMillis;
@@ -67,7 +71,7 @@ public final class Wire {
 
   /** Processes bytes from the network. The buffer is fully consumed before this method returns. */
   void receive(ByteBuffer in, long nowMillis) {
-    guard(
+    runGuarded(
         () -> {
           if (upgrade.isPresent()) {
             setUp(upgrade.get(), in, nowMillis);
@@ -78,23 +82,24 @@ public final class Wire {
         });
   }
 
-  private void setUp(Upgrade begun, ByteBuffer in, long nowMillis) throws WireFault {
-    begun.receive(in);
-    if (begun.isDone()) {
-      byte[] last = begun.poll();
-      Session secured = sessions.create(begun.remote(), begun.transport(), nowMillis);
+  private void setUp(Upgrade currentUpgrade, ByteBuffer in, long nowMillis) throws WireFault {
+    currentUpgrade.receive(in);
+    if (currentUpgrade.isDone()) {
+      byte[] last = currentUpgrade.poll();
+      Session secured =
+          sessionFactory.create(currentUpgrade.remote(), currentUpgrade.transport(), nowMillis);
       session = Optional.of(secured);
       upgrade = Optional.empty();
       // If an outbound connection is rejected here, the last handshake message is not sent, so the
       // peer never considers the connection authenticated.
-      events.secured(begun.remote());
-      keepPending(last);
-      secured.receivePlain(begun.rest());
+      events.secured(currentUpgrade.remote());
+      appendPending(last);
+      secured.receivePlain(currentUpgrade.remainingPlaintext());
     }
   }
 
   void tick(long nowMillis) {
-    guard(
+    runGuarded(
         () -> {
           if (session.isPresent()) {
             session.get().tick(nowMillis);
@@ -109,8 +114,8 @@ public final class Wire {
     return fault.isEmpty() && session.isPresent() && session.get().open(proposals, eager, handler);
   }
 
-  boolean isHeld() {
-    return session.isPresent() && session.get().isHeld();
+  boolean isInUse() {
+    return session.isPresent() && session.get().isInUse();
   }
 
   int openStreams() {
@@ -124,7 +129,7 @@ public final class Wire {
    */
   int poll(byte[] out) {
     if (upgrade.isPresent() && fault.isEmpty()) {
-      keepPending(upgrade.get().poll());
+      appendPending(upgrade.get().poll());
     }
     if (pendingFrom < pending.length) {
       int count = Math.min(out.length, pending.length - pendingFrom);
@@ -144,7 +149,7 @@ public final class Wire {
     }
   }
 
-  private void keepPending(byte[] more) {
+  private void appendPending(byte[] more) {
     if (more.length > 0) {
       byte[] rest = Arrays.copyOfRange(pending, pendingFrom, pending.length);
       pending = PeerIds.concat(rest, more);
@@ -187,7 +192,7 @@ public final class Wire {
     void run() throws WireFault;
   }
 
-  private void guard(Step step) {
+  private void runGuarded(Step step) {
     if (fault.isPresent()) {
       return;
     }
