@@ -136,14 +136,14 @@ public final class WireDecoders {
               case 3 -> yamux.reset(1 + in.below(6));
               default -> yamux.receive(ByteBuffer.wrap(in.take(1 + in.below(40))));
             }
-            Optional<YamuxEvent> event = yamux.event();
+            Optional<YamuxEvent> event = yamux.pollEvent();
             while (event.isPresent()) {
               if (event.get().kind() == YamuxEvent.Kind.DATA) {
                 unread.merge(event.get().stream(), event.get().bytes().remaining(), Integer::sum);
               } else if (event.get().kind() == YamuxEvent.Kind.RESET) {
                 unread.remove(event.get().stream());
               }
-              event = yamux.event();
+              event = yamux.pollEvent();
             }
             int unused = yamux.poll(out, 0, out.length);
           }

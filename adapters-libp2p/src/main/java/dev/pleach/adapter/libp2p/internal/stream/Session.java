@@ -188,10 +188,10 @@ public final class Session {
   // ---- events
 
   private void dispatch() throws WireFault {
-    Optional<YamuxEvent> next = yamux.event();
+    Optional<YamuxEvent> next = yamux.pollEvent();
     while (next.isPresent()) {
       dispatch(next.get());
-      next = yamux.event();
+      next = yamux.pollEvent();
     }
     openWaiting();
   }

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * <p>The header is big endian: version 0 (1 byte) ‖ type (1) ‖ flags (2) ‖ stream id (4) ‖ length
  * (4). The dialer uses odd stream ids from 1, and the listener uses even ids from 2.
  *
- * <p><b>Order of calls.</b> Pass received bytes to {@link #receive}, and then call {@link #event}
- * until it returns an empty optional. The commands ({@link #open}, {@link #write}, {@link
- * #closeWrite}, {@link #reset}, {@link #consumed}) queue frames, and {@link #poll} returns them.
- * Frames without data come first. The streams then follow in round-robin order, each up to its send
- * credit. {@link #tick} supplies the current time.
+ * <p><b>Order of calls.</b> Pass received bytes to {@link #receive}, and then call {@link
+ * #pollEvent} until it returns an empty optional. The commands ({@link #open}, {@link #write},
+ * {@link #closeWrite}, {@link #reset}, {@link #consumed}) queue frames, and {@link #poll} returns
+ * them. Frames without data come first. The streams then follow in round-robin order, each up to
+ * its send credit. {@link #tick} supplies the current time.
  *
  * <p><b>Flow control.</b> A stream's window is replenished when its reader has consumed the bytes,
  * not when the bytes arrive, so a slow reader slows the sender. The body of a frame is delivered in
@@ -67,14 +67,14 @@ public final class Yamux {
   /**
    * The minimum free space in which a data frame is started, if the stream has more data than fits.
    */
-  private static final int WORTHWHILE_BYTES = 4_096;
+  private static final int FRAME_SPACE_MIN = 4_096;
 
-  private record Control(int type, int flags, int stream, int length) {}
+  private record ControlFrame(int type, int flags, int stream, int length) {}
 
   private final Libp2pOptions options;
   private final Map<Integer, YamuxStream> streams = new HashMap<>();
   private final Queue<YamuxEvent> events = new ArrayDeque<>();
-  private final Queue<Control> controls = new ArrayDeque<>();
+  private final Queue<ControlFrame> controls = new ArrayDeque<>();
   private final Queue<YamuxStream> ready = new ArrayDeque<>();
   private final ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
 
@@ -83,7 +83,7 @@ public final class Yamux {
   private int inboundStreams;
   private int unacknowledged;
   private int opened;
-  private boolean answered;
+  private boolean hasPeerResponded;
   private boolean anyConsumed;
   private boolean goingAway;
   private long unread;
@@ -107,9 +107,9 @@ public final class Yamux {
   public void receive(ByteBuffer in) throws WireFault {
     while (in.hasRemaining()) {
       if (bodyLeft > 0) {
-        takeBody(in);
+        readBody(in);
       } else {
-        takeHeader(in);
+        readHeader(in);
       }
     }
   }
@@ -125,7 +125,7 @@ public final class Yamux {
   }
 
   /** Returns the next event, or an empty optional if there is none. */
-  public Optional<YamuxEvent> event() {
+  public Optional<YamuxEvent> pollEvent() {
     return Optional.ofNullable(events.poll());
   }
 
@@ -136,7 +136,7 @@ public final class Yamux {
    * prevents new streams.
    */
   public OptionalInt open() {
-    boolean early = !answered && opened >= options.limit(Limit.EARLY_STREAMS_MAX);
+    boolean early = !hasPeerResponded && opened >= options.limit(Limit.EARLY_STREAMS_MAX);
     if (early
         || goingAway
         || unacknowledged >= options.limit(Limit.UNACKNOWLEDGED_STREAMS_MAX)
@@ -148,7 +148,7 @@ public final class Yamux {
     opened++;
     unacknowledged++;
     streams.put(stream.id, stream);
-    controls.add(new Control(WINDOW_UPDATE, SYN, stream.id, 0));
+    controls.add(new ControlFrame(WINDOW_UPDATE, SYN, stream.id, 0));
     return OptionalInt.of(stream.id);
   }
 
@@ -162,7 +162,7 @@ public final class Yamux {
     if (stream == null) {
       return true;
     }
-    if (stream.finWanted) {
+    if (stream.finRequested) {
       throw new IllegalStateException("written after close");
     }
     stream.unsent.add(bytes);
@@ -181,7 +181,7 @@ public final class Yamux {
   public void closeWrite(int id) {
     YamuxStream stream = streams.get(id);
     if (stream != null) {
-      stream.finWanted = true;
+      stream.finRequested = true;
       enqueue(stream);
     }
   }
@@ -189,8 +189,8 @@ public final class Yamux {
   public void reset(int id) {
     YamuxStream stream = streams.get(id);
     if (stream != null) {
-      controls.add(new Control(WINDOW_UPDATE, RST, id, 0));
-      forget(stream);
+      controls.add(new ControlFrame(WINDOW_UPDATE, RST, id, 0));
+      removeStream(stream);
     }
   }
 
@@ -209,23 +209,23 @@ public final class Yamux {
     anyConsumed |= count > 0;
     stream.unread -= count;
     unread -= count;
-    stream.owed += count;
-    if (stream.owed >= WINDOW_BYTES / 2 && !stream.finReceived) {
-      controls.add(new Control(WINDOW_UPDATE, 0, id, stream.owed));
-      stream.receiveWindow += stream.owed;
-      stream.owed = 0;
+    stream.ungranted += count;
+    if (stream.ungranted >= WINDOW_BYTES / 2 && !stream.finReceived) {
+      controls.add(new ControlFrame(WINDOW_UPDATE, 0, id, stream.ungranted));
+      stream.receiveWindow += stream.ungranted;
+      stream.ungranted = 0;
     }
-    forgetIfFinished(stream);
+    removeIfFinished(stream);
   }
 
   /** Sends a keep-alive ping. Any data that the peer sends afterwards counts as a response. */
   public void ping(int value) {
-    controls.add(new Control(PING, SYN, 0, value));
+    controls.add(new ControlFrame(PING, SYN, 0, value));
   }
 
   public void goAway(int code) {
     goingAway = true;
-    controls.add(new Control(GO_AWAY, 0, 0, code));
+    controls.add(new ControlFrame(GO_AWAY, 0, 0, code));
   }
 
   /** Returns the lowest bit of the ids of the streams that this side opens. */
@@ -248,12 +248,12 @@ public final class Yamux {
   public int poll(byte[] out, int at, int space) {
     ByteBuffer buffer = ByteBuffer.wrap(out, at, space);
     while (!controls.isEmpty() && buffer.remaining() >= HEADER_BYTES) {
-      Control control = controls.remove();
+      ControlFrame control = controls.remove();
       putHeader(buffer, control.type, control.flags, control.stream, control.length);
     }
     while (controls.isEmpty() && !ready.isEmpty()) {
       YamuxStream stream = ready.element();
-      if (!isWorthwhile(stream, buffer)) {
+      if (!hasEnoughSpace(stream, buffer)) {
         break;
       }
       ready.remove();
@@ -263,9 +263,9 @@ public final class Yamux {
     return buffer.position() - at;
   }
 
-  private static boolean isWorthwhile(YamuxStream stream, ByteBuffer buffer) {
+  private static boolean hasEnoughSpace(YamuxStream stream, ByteBuffer buffer) {
     long wanted = Math.min(stream.unsent.size(), stream.sendCredit);
-    return buffer.remaining() >= HEADER_BYTES + Math.min(wanted, WORTHWHILE_BYTES);
+    return buffer.remaining() >= HEADER_BYTES + Math.min(wanted, FRAME_SPACE_MIN);
   }
 
   private void sendData(YamuxStream stream, ByteBuffer out) {
@@ -278,7 +278,7 @@ public final class Yamux {
       stream.unsent.take(out.array(), out.arrayOffset() + out.position(), size);
       out.position(out.position() + size);
       stream.sendCredit -= size;
-      earnAllowance();
+      increaseAllowance();
     }
     sendFin(stream, out);
     enqueue(stream);
@@ -287,7 +287,7 @@ public final class Yamux {
       stream.blocked = false;
       events.add(YamuxEvent.of(YamuxEvent.Kind.WRITABLE, stream.id));
     }
-    forgetIfFinished(stream);
+    removeIfFinished(stream);
   }
 
   /**
@@ -296,7 +296,7 @@ public final class Yamux {
    * the data.
    */
   private static void sendFin(YamuxStream stream, ByteBuffer out) {
-    boolean due = stream.finWanted && !stream.finSent && stream.unsent.isEmpty();
+    boolean due = stream.finRequested && !stream.finSent && stream.unsent.isEmpty();
     if (due && out.remaining() >= HEADER_BYTES) {
       putHeader(out, WINDOW_UPDATE, FIN, stream.id, 0);
       stream.finSent = true;
@@ -316,7 +316,7 @@ public final class Yamux {
 
   // ---- received frames
 
-  private void takeHeader(ByteBuffer in) throws WireFault {
+  private void readHeader(ByteBuffer in) throws WireFault {
     while (header.hasRemaining() && in.hasRemaining()) {
       header.put(in.get());
     }
@@ -364,7 +364,7 @@ public final class Yamux {
     }
   }
 
-  private void earnAllowance() {
+  private void increaseAllowance() {
     allowance = Math.min(ALLOWANCE_MAX, allowance + ALLOWANCE_PER_DATA_FRAME);
   }
 
@@ -373,7 +373,7 @@ public final class Yamux {
       throw WireFault.malformed("yamux: ping with stream " + id + ", flags " + flags);
     }
     if (flags == SYN) {
-      controls.add(new Control(PING, ACK, 0, value));
+      controls.add(new ControlFrame(PING, ACK, 0, value));
     }
   }
 
@@ -394,7 +394,7 @@ public final class Yamux {
     }
     YamuxStream stream = streams.get(id);
     if (stream != null) {
-      onAnswer(stream, flags);
+      onResponse(stream, flags);
     }
     if (type == DATA) {
       beginBody(stream, flags, id, length);
@@ -415,20 +415,20 @@ public final class Yamux {
             ? options.limit(Limit.INBOUND_STREAMS_MAX)
             : options.limit(Limit.INBOUND_STREAMS_UNREAD_MAX);
     if (inboundStreams >= max || goingAway) {
-      controls.add(new Control(WINDOW_UPDATE, RST, id, 0));
+      controls.add(new ControlFrame(WINDOW_UPDATE, RST, id, 0));
       return;
     }
     YamuxStream stream = new YamuxStream(id, true);
     stream.acknowledged = true;
     inboundStreams++;
     streams.put(id, stream);
-    controls.add(new Control(WINDOW_UPDATE, ACK, id, 0));
+    controls.add(new ControlFrame(WINDOW_UPDATE, ACK, id, 0));
     events.add(YamuxEvent.of(YamuxEvent.Kind.OPENED, id));
   }
 
-  private void onAnswer(YamuxStream stream, int flags) {
+  private void onResponse(YamuxStream stream, int flags) {
     if (!stream.inbound) {
-      answered = true;
+      hasPeerResponded = true;
       if ((flags & ACK) != 0 && !stream.acknowledged) {
         stream.acknowledged = true;
         unacknowledged--;
@@ -454,7 +454,7 @@ public final class Yamux {
       stream.receiveWindow -= length;
     }
     if (length > 0) {
-      earnAllowance();
+      increaseAllowance();
       bodyLeft = length;
       bodyStream = id;
       bodyFlags = flags;
@@ -463,7 +463,7 @@ public final class Yamux {
     }
   }
 
-  private void takeBody(ByteBuffer in) {
+  private void readBody(ByteBuffer in) {
     int size = Math.min(in.remaining(), bodyLeft);
     ByteBuffer piece = in.slice().limit(size);
     in.position(in.position() + size);
@@ -496,22 +496,22 @@ public final class Yamux {
       return;
     }
     if ((flags & RST) != 0) {
-      forget(stream);
+      removeStream(stream);
       events.add(YamuxEvent.of(YamuxEvent.Kind.RESET, id));
     } else if ((flags & FIN) != 0 && !stream.finReceived) {
       stream.finReceived = true;
       events.add(YamuxEvent.of(YamuxEvent.Kind.REMOTE_CLOSED, id));
-      forgetIfFinished(stream);
+      removeIfFinished(stream);
     }
   }
 
-  private void forgetIfFinished(YamuxStream stream) {
+  private void removeIfFinished(YamuxStream stream) {
     if (stream.isFinished()) {
-      forget(stream);
+      removeStream(stream);
     }
   }
 
-  private void forget(YamuxStream stream) {
+  private void removeStream(YamuxStream stream) {
     if (streams.remove(stream.id) == null) {
       return;
     }

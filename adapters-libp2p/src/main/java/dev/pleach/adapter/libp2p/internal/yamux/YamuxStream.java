@@ -25,13 +25,13 @@ final class YamuxStream {
   int unread;
 
   /** The number of bytes that have been consumed but not yet granted to the peer again. */
-  int owed;
+  int ungranted;
 
   /** Whether the peer has acknowledged the opening of the stream. */
   boolean acknowledged;
 
   /** Whether FIN is to be sent once {@link #unsent} is empty. */
-  boolean finWanted;
+  boolean finRequested;
 
   boolean finSent;
   boolean finReceived;
@@ -49,7 +49,7 @@ final class YamuxStream {
 
   /** Returns whether a frame could be sent now. */
   boolean isReady() {
-    return unsent.isEmpty() ? finWanted && !finSent : sendCredit > 0;
+    return unsent.isEmpty() ? finRequested && !finSent : sendCredit > 0;
   }
 
   boolean isFinished() {

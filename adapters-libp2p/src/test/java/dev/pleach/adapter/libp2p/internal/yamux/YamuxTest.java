@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the framing, flow control, stream lifecycle and limits of {@link Yamux}. */
 class YamuxTest {
-  private static final int ROOM = 65_519;
-  private static final byte[] BUFFER = new byte[ROOM];
+  private static final int BUFFER_BYTES = 65_519;
+  private static final byte[] BUFFER = new byte[BUFFER_BYTES];
 
   private final Yamux dialer = new Yamux(true, Libp2pOptions.defaults());
   private final Yamux listener = new Yamux(false, Libp2pOptions.defaults());
@@ -27,7 +27,7 @@ class YamuxTest {
   void open_thenWrite_sendsSynThenData() {
     int id = dialer.open().orElseThrow();
     dialer.write(id, ByteBuffer.wrap(new byte[] {7, 8}));
-    assertThat(out(dialer))
+    assertThat(pollOutput(dialer))
         .isEqualTo(
             PeerIds.concat(
                 frame(Yamux.WINDOW_UPDATE, Yamux.SYN, 1, 0),
@@ -48,17 +48,17 @@ class YamuxTest {
   @Test
   void t22_fin_followsTheDataInAFrameOfItsOwn() {
     int id = dialer.open().orElseThrow();
-    out(dialer);
+    pollOutput(dialer);
     dialer.write(id, ByteBuffer.wrap(new byte[] {1}));
     dialer.closeWrite(id);
     byte[] data = PeerIds.concat(frame(Yamux.DATA, 0, 1, 1), new byte[] {1});
-    assertThat(out(dialer))
+    assertThat(pollOutput(dialer))
         .isEqualTo(PeerIds.concat(data, frame(Yamux.WINDOW_UPDATE, Yamux.FIN, 1, 0)));
-    assertThat(out(dialer)).isEmpty();
+    assertThat(pollOutput(dialer)).isEmpty();
   }
 
   @Test
-  void finOnTheLastData_isUnderstood() throws WireFault {
+  void finOnTheLastDataFrame_closesAfterTheData() throws WireFault {
     int id = openBoth();
     listener.receive(wrap(frame(Yamux.DATA, Yamux.FIN, id, 1)));
     listener.receive(ByteBuffer.wrap(new byte[1]));
@@ -70,23 +70,23 @@ class YamuxTest {
   @Test
   void ping_isAnsweredWithItsValue() throws WireFault {
     listener.receive(wrap(frame(Yamux.PING, Yamux.SYN, 0, 0xcafe)));
-    assertThat(out(listener)).isEqualTo(frame(Yamux.PING, Yamux.ACK, 0, 0xcafe));
+    assertThat(pollOutput(listener)).isEqualTo(frame(Yamux.PING, Yamux.ACK, 0, 0xcafe));
   }
 
   /** T4: js-libp2p aborts on a ping response that it did not request, so none may be sent. */
   @Test
   void t4_pingAnswers_areNeverAnswered() throws WireFault {
     listener.receive(wrap(frame(Yamux.PING, Yamux.ACK, 0, 5)));
-    assertThat(out(listener)).isEmpty();
-    assertThat(listener.event()).isEmpty();
+    assertThat(pollOutput(listener)).isEmpty();
+    assertThat(listener.pollEvent()).isEmpty();
   }
 
   @Test
-  void ping_isAskedAgain_thoughTheLastWasNeverAnswered() {
+  void ping_previousPingUnanswered_isSentAgain() {
     dialer.ping(1);
-    assertThat(out(dialer)).isEqualTo(frame(Yamux.PING, Yamux.SYN, 0, 1));
+    assertThat(pollOutput(dialer)).isEqualTo(frame(Yamux.PING, Yamux.SYN, 0, 1));
     dialer.ping(2);
-    assertThat(out(dialer)).isEqualTo(frame(Yamux.PING, Yamux.SYN, 0, 2));
+    assertThat(pollOutput(dialer)).isEqualTo(frame(Yamux.PING, Yamux.SYN, 0, 2));
   }
 
   // ---- flow control
@@ -99,17 +99,18 @@ class YamuxTest {
   void t2_windowIsGrantedOnConsumption() throws WireFault {
     int id = openBoth();
     dialer.write(id, ByteBuffer.wrap(new byte[1_000_000]));
-    assertThat(pass(dialer, listener)).isEqualTo(Yamux.WINDOW_BYTES);
-    assertThat(pass(listener, dialer)).isZero();
-    assertThat(out(dialer)).isEmpty();
+    assertThat(transfer(dialer, listener)).isEqualTo(Yamux.WINDOW_BYTES);
+    assertThat(transfer(listener, dialer)).isZero();
+    assertThat(pollOutput(dialer)).isEmpty();
     listener.consumed(id, Yamux.WINDOW_BYTES / 2 - 1);
-    assertThat(out(listener)).isEmpty();
+    assertThat(pollOutput(listener)).isEmpty();
     listener.consumed(id, 1);
-    assertThat(out(listener)).isEqualTo(frame(Yamux.WINDOW_UPDATE, 0, id, Yamux.WINDOW_BYTES / 2));
+    assertThat(pollOutput(listener))
+        .isEqualTo(frame(Yamux.WINDOW_UPDATE, 0, id, Yamux.WINDOW_BYTES / 2));
   }
 
   @Test
-  void dataOfTheWholeWindow_passes_andOneByteMore_isAFault() throws WireFault {
+  void data_oneByteAboveTheWindow_throws() throws WireFault {
     int id = openBoth();
     listener.receive(wrap(frame(Yamux.DATA, 0, id, Yamux.WINDOW_BYTES)));
     listener.receive(ByteBuffer.wrap(new byte[Yamux.WINDOW_BYTES]));
@@ -129,46 +130,46 @@ class YamuxTest {
 
   /** T5: a frame may be as long as the window, and its body is delivered as it arrives. */
   @Test
-  void t5_longFrame_isPassedOnInPieces() throws WireFault {
+  void t5_longFrame_isDeliveredInFragments() throws WireFault {
     int id = openBoth();
     listener.receive(wrap(frame(Yamux.DATA, 0, id, Yamux.WINDOW_BYTES)));
     listener.receive(ByteBuffer.wrap(new byte[10]));
-    assertThat(listener.event().orElseThrow().bytes().remaining()).isEqualTo(10);
+    assertThat(listener.pollEvent().orElseThrow().bytes().remaining()).isEqualTo(10);
     listener.receive(ByteBuffer.wrap(new byte[1]));
-    assertThat(listener.event().orElseThrow().bytes().remaining()).isEqualTo(1);
+    assertThat(listener.pollEvent().orElseThrow().bytes().remaining()).isEqualTo(1);
   }
 
   @Test
-  void grantsBeyondTheRange_areSaturated() throws WireFault {
+  void windowUpdates_aboveIntRange_saturate() throws WireFault {
     int id = openBoth();
     for (int i = 0; i < 3; i++) {
       dialer.receive(wrap(frame(Yamux.WINDOW_UPDATE, 0, id, -1)));
     }
     dialer.write(id, ByteBuffer.wrap(new byte[300_000]));
-    assertThat(pass(dialer, new Yamux(false, Libp2pOptions.defaults()))).isZero();
+    assertThat(transfer(dialer, new Yamux(false, Libp2pOptions.defaults()))).isZero();
     assertThat(dialer.unsent(id)).isZero();
   }
 
   @Test
-  void streams_takeTurns() throws WireFault {
+  void streams_areServedRoundRobin() throws WireFault {
     int first = openBoth();
     int second = openBoth();
     dialer.write(first, ByteBuffer.wrap(new byte[200_000]));
     dialer.write(second, ByteBuffer.wrap(new byte[10]));
     List<Integer> order = new ArrayList<>();
     while (dialer.unsent(first) > 0) {
-      listener.receive(ByteBuffer.wrap(out(dialer)));
+      listener.receive(ByteBuffer.wrap(pollOutput(dialer)));
       drain(listener).forEach(e -> order.add(e.stream()));
     }
     assertThat(order.subList(0, 2)).containsExactly(first, second);
   }
 
   @Test
-  void write_saysNotNowAtTheHighMark_andWritableFollows() throws WireFault {
+  void write_atHighWaterMark_returnsFalse_andWritableFollows() throws WireFault {
     int id = openBoth();
     assertThat(dialer.write(id, ByteBuffer.wrap(new byte[262_143]))).isTrue();
     assertThat(dialer.write(id, ByteBuffer.wrap(new byte[1]))).isFalse();
-    pass(dialer, listener);
+    transfer(dialer, listener);
     assertThat(drain(dialer))
         .extracting(YamuxEvent::kind)
         .containsExactly(YamuxEvent.Kind.WRITABLE);
@@ -177,13 +178,13 @@ class YamuxTest {
   // ---- closing streams
 
   @Test
-  void stream_isForgotten_whenBothClosedAndAllIsConsumed() throws WireFault {
+  void stream_closedByBothSidesAndConsumed_isRemoved() throws WireFault {
     int id = openBoth();
     dialer.write(id, ByteBuffer.wrap(new byte[3]));
     dialer.closeWrite(id);
-    pass(dialer, listener);
+    transfer(dialer, listener);
     listener.closeWrite(id);
-    pass(listener, dialer);
+    transfer(listener, dialer);
     assertThat(dialer.openStreams()).isZero();
     assertThat(listener.openStreams()).isEqualTo(1);
     listener.consumed(id, 3);
@@ -191,26 +192,26 @@ class YamuxTest {
   }
 
   @Test
-  void reset_isSeenAndForgottenOnBothSides() throws WireFault {
+  void reset_notifiesPeerAndRemovesStreamOnBothSides() throws WireFault {
     int id = openBoth();
     dialer.write(id, ByteBuffer.wrap(new byte[3]));
     dialer.reset(id);
-    listener.receive(ByteBuffer.wrap(out(dialer)));
+    listener.receive(ByteBuffer.wrap(pollOutput(dialer)));
     assertThat(drain(listener)).extracting(YamuxEvent::kind).containsExactly(YamuxEvent.Kind.RESET);
     assertThat(dialer.openStreams() + listener.openStreams()).isZero();
   }
 
   /** T15: a very large number of streams leaks no state. */
   @Test
-  void t15_manyStreams_leaveNothing() throws WireFault {
+  void t15_manyStreams_leakNoState() throws WireFault {
     for (int i = 0; i < 100_000; i++) {
       int id = openBoth();
       dialer.write(id, ByteBuffer.wrap(new byte[1]));
       dialer.closeWrite(id);
-      pass(dialer, listener);
+      transfer(dialer, listener);
       listener.consumed(id, 1);
       listener.closeWrite(id);
-      pass(listener, dialer);
+      transfer(listener, dialer);
     }
     assertThat(dialer.openStreams() + listener.openStreams()).isZero();
   }
@@ -220,8 +221,8 @@ class YamuxTest {
     listener.receive(wrap(frame(Yamux.DATA, 0, 99, 5)));
     listener.receive(ByteBuffer.wrap(new byte[5]));
     listener.receive(wrap(frame(Yamux.WINDOW_UPDATE, Yamux.RST, 99, 0)));
-    assertThat(listener.event()).isEmpty();
-    assertThat(out(listener)).isEmpty();
+    assertThat(listener.pollEvent()).isEmpty();
+    assertThat(pollOutput(listener)).isEmpty();
   }
 
   @Test
@@ -233,7 +234,7 @@ class YamuxTest {
   }
 
   @Test
-  void nonsense_isAFault() throws WireFault {
+  void receive_invalidHeader_throws() throws WireFault {
     openBoth();
     for (byte[] bytes :
         new byte[][] {
@@ -257,7 +258,7 @@ class YamuxTest {
   // ---- limits
 
   @Test
-  void streamsBeforeTheFirstAnswer_upTo4() throws WireFault {
+  void streamsBeforeFirstResponse_areLimitedTo4() throws WireFault {
     for (int i = 0; i < 4; i++) {
       assertThat(dialer.open()).isPresent();
     }
@@ -267,7 +268,7 @@ class YamuxTest {
   }
 
   @Test
-  void unacknowledgedStreams_upTo256() throws WireFault {
+  void unacknowledgedStreams_areLimitedTo256() throws WireFault {
     dialer.open();
     dialer.receive(wrap(frame(Yamux.WINDOW_UPDATE, Yamux.ACK, 1, 0)));
     for (int i = 0; i < 256; i++) {
@@ -279,35 +280,37 @@ class YamuxTest {
   }
 
   @Test
-  void inboundStreams_upTo16BeforeAnythingWasRead() throws WireFault {
+  void inboundStreams_beforeFirstRead_areLimitedTo16() throws WireFault {
     for (int i = 0; i < 17; i++) {
       listener.receive(wrap(frame(Yamux.WINDOW_UPDATE, Yamux.SYN, 2 * i + 1, 0)));
     }
     assertThat(listener.openStreams()).isEqualTo(16);
-    assertThat(lastFrame(out(listener))).isEqualTo(frame(Yamux.WINDOW_UPDATE, Yamux.RST, 33, 0));
+    assertThat(lastFrame(pollOutput(listener)))
+        .isEqualTo(frame(Yamux.WINDOW_UPDATE, Yamux.RST, 33, 0));
   }
 
   @Test
-  void inboundStreams_upTo256() throws WireFault {
+  void inboundStreams_areLimitedTo256() throws WireFault {
     int id = openBoth();
     dialer.write(id, ByteBuffer.wrap(new byte[1]));
-    pass(dialer, listener);
+    transfer(dialer, listener);
     listener.consumed(id, 1);
     for (int i = 1; i <= 256; i++) {
-      earn(listener);
+      increaseAllowance(listener);
       listener.receive(wrap(frame(Yamux.WINDOW_UPDATE, Yamux.SYN, 2 * i + 1, 0)));
     }
     assertThat(listener.openStreams()).isEqualTo(256);
-    assertThat(lastFrame(out(listener))).isEqualTo(frame(Yamux.WINDOW_UPDATE, Yamux.RST, 513, 0));
+    assertThat(lastFrame(pollOutput(listener)))
+        .isEqualTo(frame(Yamux.WINDOW_UPDATE, Yamux.RST, 513, 0));
   }
 
   @Test
-  void controlFramesBeyondTraffic_upTo100ASecond() throws WireFault {
+  void controlFramesWithoutData_areLimitedTo100PerSecond() throws WireFault {
     listener.tick(0);
     for (int i = 0; i < 100; i++) {
       listener.receive(wrap(frame(Yamux.PING, Yamux.SYN, 0, i)));
     }
-    out(listener);
+    pollOutput(listener);
     listener.tick(1_000);
     for (int i = 0; i < 100; i++) {
       listener.receive(wrap(frame(Yamux.PING, Yamux.SYN, 0, i)));
@@ -318,7 +321,7 @@ class YamuxTest {
 
   /** Endless opening and resetting of streams is rejected like any other flood. */
   @Test
-  void rapidReset_isAFlood() {
+  void rapidReset_exceedsControlFrameLimit() {
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 1_000; i++) {
@@ -330,18 +333,18 @@ class YamuxTest {
   }
 
   @Test
-  void unsentAnswers_upTo1024() throws WireFault {
+  void unsentResponses_areLimitedTo1024() throws WireFault {
     for (int i = 0; i < 1_024; i++) {
-      earn(listener);
+      increaseAllowance(listener);
       listener.receive(wrap(frame(Yamux.PING, Yamux.SYN, 0, i)));
     }
-    earn(listener);
+    increaseAllowance(listener);
     assertThatThrownBy(() -> listener.receive(wrap(frame(Yamux.PING, Yamux.SYN, 0, 0))))
         .hasMessageContaining("unsent yamux control frames");
   }
 
   @Test
-  void unreadBytes_upTo16MiB_thenTheFullestIsReset() throws WireFault {
+  void unreadBytes_aboveLimit_resetsTheFullestStream() throws WireFault {
     Libp2pOptions small =
         Libp2pOptions.defaults().withLimit(Libp2pOptions.Limit.UNREAD_BYTES_MAX, 300_000);
     Yamux bounded = new Yamux(false, small);
@@ -362,15 +365,15 @@ class YamuxTest {
 
   private int openBoth() throws WireFault {
     int id = dialer.open().orElseThrow();
-    pass(dialer, listener);
-    pass(listener, dialer);
+    transfer(dialer, listener);
+    transfer(listener, dialer);
     return id;
   }
 
   /** Transfers all pending frames, and returns the number of data bytes in them. */
-  private static int pass(Yamux from, Yamux to) throws WireFault {
+  private static int transfer(Yamux from, Yamux to) throws WireFault {
     int data = 0;
-    for (byte[] bytes = out(from); bytes.length > 0; bytes = out(from)) {
+    for (byte[] bytes = pollOutput(from); bytes.length > 0; bytes = pollOutput(from)) {
       to.receive(ByteBuffer.wrap(bytes));
       for (YamuxEvent event : drain(to)) {
         data += event.bytes().remaining();
@@ -381,14 +384,14 @@ class YamuxTest {
 
   private static List<YamuxEvent> drain(Yamux yamux) {
     List<YamuxEvent> events = new ArrayList<>();
-    for (Optional<YamuxEvent> e = yamux.event(); e.isPresent(); e = yamux.event()) {
+    for (Optional<YamuxEvent> e = yamux.pollEvent(); e.isPresent(); e = yamux.pollEvent()) {
       events.add(e.get());
     }
     return events;
   }
 
-  private static byte[] out(Yamux yamux) {
-    return Arrays.copyOf(BUFFER, yamux.poll(BUFFER, 0, ROOM));
+  private static byte[] pollOutput(Yamux yamux) {
+    return Arrays.copyOf(BUFFER, yamux.poll(BUFFER, 0, BUFFER_BYTES));
   }
 
   private static byte[] lastFrame(byte[] frames) {
@@ -398,7 +401,7 @@ class YamuxTest {
   /**
    * Sends a data frame for a nonexistent stream, which increases the allowance of control frames.
    */
-  private static void earn(Yamux yamux) throws WireFault {
+  private static void increaseAllowance(Yamux yamux) throws WireFault {
     data(yamux, 99_999, 1);
   }
 
