@@ -9,50 +9,50 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compacts the store on request and automatically. While the store contains {@link Garbage}, this
- * class checks every minute whether a compaction is due. Thread-safe.
+ * Compacts the store on request and automatically. While the store contains {@link
+ * GarbageEstimate}, this class checks every minute whether a compaction is due. Thread-safe.
  */
 final class Compactor {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
-  private static final Duration AFTER_FAILURE = Duration.ofHours(1);
+  private static final Duration RETRY_DELAY = Duration.ofHours(1);
 
-  private final Engine engine;
-  private final Writer writer;
-  private final Scheduler thread;
+  private final RocksEngine engine;
+  private final BatchWriter writer;
+  private final Scheduler scheduler;
   private final WallClock clock;
-  private final Object oneAtATime = new Object();
+  private final Object compactionLock = new Object();
 
-  private Scheduler.Cancellation look = () -> {};
-  private volatile boolean isLooking;
+  private Scheduler.Cancellation scheduledCheck = () -> {};
+  private volatile boolean isCheckScheduled;
   private boolean isStopped;
   private volatile boolean isClosed;
 
-  Compactor(Engine engine, Writer writer, Scheduler thread, WallClock clock) {
+  Compactor(RocksEngine engine, BatchWriter writer, Scheduler scheduler, WallClock clock) {
     this.engine = engine;
     this.writer = writer;
-    this.thread = thread;
+    this.scheduler = scheduler;
     this.clock = clock;
   }
 
   void compact() {
-    if (engine.scans().isInside()) {
+    if (engine.scans().isCurrentThreadScanning()) {
       throw new IllegalStateException(
           "a scan visitor cannot compact its store: compact after the scan");
     }
-    synchronized (oneAtATime) {
-      var unused = engine.inside(this::rewrite);
+    synchronized (compactionLock) {
+      var unused = engine.whileOpen(this::rewrite);
     }
   }
 
-  private Garbage rewrite() {
-    long began = clock.millis();
+  private GarbageEstimate rewrite() {
+    long startMillis = clock.millis();
     writer.requireWritable();
-    Garbage before = writer.garbage();
+    GarbageEstimate before = writer.garbage();
     try {
       engine.rewriter().rewriteTables();
-      writer.cleared(before, began);
-      engine.rewriter().dropFormerFiles();
+      writer.recordCompaction(before, startMillis);
+      engine.rewriter().deleteObsoleteFiles();
       return before;
     } catch (RocksDBException e) {
       throw new StoreException(
@@ -66,47 +66,47 @@ final class Compactor {
    * Schedules a check if the store contains garbage. Called after the store is opened and after
    * each commit.
    */
-  void watch() {
-    if (!isLooking && !writer.garbage().isNone()) {
-      lookAfter(Garbage.SOON);
+  void scheduleCheckIfNeeded() {
+    if (!isCheckScheduled && !writer.garbage().isNone()) {
+      scheduleCheck(GarbageEstimate.SHORT_DELAY);
     }
   }
 
-  private synchronized void lookAfter(Duration delay) {
+  private synchronized void scheduleCheck(Duration delay) {
     if (!isStopped) {
-      isLooking = true;
-      look.cancel();
-      look = thread.runAfter(delay, this::look);
+      isCheckScheduled = true;
+      scheduledCheck.cancel();
+      scheduledCheck = scheduler.runAfter(delay, this::compactIfDue);
     }
   }
 
-  private void look() {
+  private void compactIfDue() {
     try {
-      Garbage garbage = writer.garbage();
+      GarbageEstimate garbage = writer.garbage();
       if (!garbage.isNone() && garbage.isDue(engine.rewriter().bytes(), clock.millis())) {
         compact();
       }
-      isLooking = false;
-      watch();
+      isCheckScheduled = false;
+      scheduleCheckIfNeeded();
     } catch (StoreException e) {
       if (!isClosed) {
         LOG.warn("{}; retrying in an hour", e.getMessage());
-        lookAfter(AFTER_FAILURE);
+        scheduleCheck(RETRY_DELAY);
       }
     }
   }
 
   /** Disables automatic compaction. */
-  synchronized void stopLooking() {
+  synchronized void stopAutoCompaction() {
     isStopped = true;
-    look.cancel();
+    scheduledCheck.cancel();
   }
 
   /** Cancels a running compaction. The garbage record remains for the next start. Idempotent. */
   synchronized void close() {
     if (!isClosed) {
       isClosed = true;
-      stopLooking();
+      stopAutoCompaction();
       engine.rewriter().cancel();
     }
   }

@@ -28,8 +28,8 @@ final class DataDirectory {
       if (parent != null) {
         Files.createDirectories(parent);
       }
-      make(directory);
-      make(store);
+      createDirectory(directory);
+      createDirectory(store);
       return store;
     } catch (IOException e) {
       throw new StoreException(
@@ -42,7 +42,7 @@ final class DataDirectory {
     }
   }
 
-  private static void make(Path directory) throws IOException {
+  private static void createDirectory(Path directory) throws IOException {
     if (Files.isSymbolicLink(directory)) {
       throw new StoreException(
           directory + " is a symbolic link, which is not followed: specify the target directory");
@@ -61,8 +61,8 @@ final class DataDirectory {
     if (ownerOnly(directory, "rwx------").length == 0) {
       return; // Windows cannot open a directory, and keeps renames in order itself
     }
-    try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
-      names.force(true);
+    try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+      channel.force(true);
     }
   }
 

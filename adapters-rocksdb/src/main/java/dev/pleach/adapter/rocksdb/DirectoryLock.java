@@ -24,13 +24,13 @@ final class DirectoryLock implements AutoCloseable {
    * The directories that this process has locked. File locks belong to the process, so opening and
    * closing the lock file a second time would release the first lock.
    */
-  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> LOCKED_DIRECTORIES = ConcurrentHashMap.newKeySet();
 
-  private final Path held;
+  private final Path lockedDirectory;
   private final FileChannel file;
 
-  private DirectoryLock(Path held, FileChannel file) {
-    this.held = held;
+  private DirectoryLock(Path lockedDirectory, FileChannel file) {
+    this.lockedDirectory = lockedDirectory;
     this.file = file;
   }
 
@@ -39,17 +39,17 @@ final class DirectoryLock implements AutoCloseable {
    *
    * @throws StoreInUseException if another store holds the lock
    */
-  static DirectoryLock take(Path directory) {
+  static DirectoryLock acquire(Path directory) {
     boolean isInterrupted = Thread.interrupted(); // an interrupt would close the channel
     try {
       Path real = directory.toRealPath();
-      if (!HELD.add(real)) {
+      if (!LOCKED_DIRECTORIES.add(real)) {
         throw inUse(directory);
       }
       try {
         return new DirectoryLock(real, lock(directory));
       } catch (IOException | RuntimeException e) {
-        HELD.remove(real);
+        LOCKED_DIRECTORIES.remove(real);
         throw e;
       }
     } catch (IOException e) {
@@ -95,6 +95,6 @@ final class DirectoryLock implements AutoCloseable {
   @Override
   public void close() throws IOException {
     file.close();
-    HELD.remove(held);
+    LOCKED_DIRECTORIES.remove(lockedDirectory);
   }
 }

@@ -17,9 +17,9 @@ import java.util.Optional;
  * <table> <caption>Records</caption>
  * <tr><th>family</th><th>key</th><th>value</th></tr>
  * <tr><td>{@code default}</td><td>{@code format}</td><td>ASCII: {@code 1}, or {@code 2} once blocks
- * were dropped; if the records are encrypted ({@link EncryptedForm}), {@code encrypted-1} and 8
+ * were dropped; if the records are encrypted ({@link EncryptingRecordCodec}), {@code encrypted-1} and 8
  * bytes in hexadecimal that identify the key</td></tr>
- * <tr><td>{@code default}</td><td>{@code garbage}</td><td>see {@link Garbage}</td></tr>
+ * <tr><td>{@code default}</td><td>{@code garbage}</td><td>see {@link GarbageEstimate}</td></tr>
  * <tr><td>{@code blocks}</td><td>SHA-256 digest of the block, 32 bytes</td><td>{@code 00} ++ block,
  * or {@code 01} ++ signature (64 bytes) ++ block</td></tr>
  * <tr><td>{@code heads}</td><td>document id, 32 bytes</td><td>digests of the heads, ascending, 32
@@ -81,11 +81,11 @@ final class Layout {
     if (value.length > 0 && value[0] == UNSIGNED) {
       return new StoredBlock(cid, Arrays.copyOfRange(value, 1, value.length), Optional.empty());
     }
-    int blockAt = 1 + Signature.BYTES;
-    if (value.length >= blockAt && value[0] == SIGNED) {
-      Signature signature = Signature.of(Arrays.copyOfRange(value, 1, blockAt));
+    int blockOffset = 1 + Signature.BYTES;
+    if (value.length >= blockOffset && value[0] == SIGNED) {
+      Signature signature = Signature.of(Arrays.copyOfRange(value, 1, blockOffset));
       return new StoredBlock(
-          cid, Arrays.copyOfRange(value, blockAt, value.length), Optional.of(signature));
+          cid, Arrays.copyOfRange(value, blockOffset, value.length), Optional.of(signature));
     }
     return new StoredBlock(cid, new byte[0], Optional.empty());
   }
@@ -111,7 +111,7 @@ final class Layout {
   }
 
   /** Returns true if a key or key prefix identifies a single view (docs/spec/store-format.md). */
-  static boolean isOfOneView(Family family, byte[] indexKey) {
+  static boolean isWithinSingleView(Family family, byte[] indexKey) {
     return family == Family.INDEXES
         && indexKey.length >= VIEW_NAME_BYTES
         && startsWith(indexKey, VIEWS);

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Reads blocks from the {@code blocks} column family. A CID that cannot refer to a block is
  * reported as absent.
  */
-record RocksBlocks(Engine engine) implements BlockStore {
+record RocksBlocks(RocksEngine engine) implements BlockStore {
   @Override
   public Optional<SignedBlock> get(Cid cid) {
     if (!cid.isBlock()) {

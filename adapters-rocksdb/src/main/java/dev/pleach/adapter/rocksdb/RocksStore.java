@@ -15,18 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Implements {@link Store} on one {@link Engine}. Reads go directly to the engine, and commits go
- * through the {@link Writer}.
+ * Implements {@link Store} on one {@link RocksEngine}. Reads go directly to the engine, and commits
+ * go through the {@link BatchWriter}.
  */
 final class RocksStore implements Store {
   private static final Logger LOG = LoggerFactory.getLogger(RocksStore.class);
 
-  private final Engine engine;
+  private final RocksEngine engine;
   private final StoreTables<Family> tables;
-  private final Writer writer;
+  private final BatchWriter writer;
   private final Compactor compactor;
 
-  RocksStore(Engine engine) {
+  RocksStore(RocksEngine engine) {
     this(
         engine,
         Scheduler.onOwnThread("pleach-compaction", e -> LOG.error("compaction failed", e)),
@@ -37,22 +37,22 @@ final class RocksStore implements Store {
    * Creates a store that runs automatic compaction on the given scheduler, timed by the given
    * clock.
    */
-  RocksStore(Engine engine, Scheduler thread, WallClock clock) {
+  RocksStore(RocksEngine engine, Scheduler scheduler, WallClock clock) {
     this.engine = engine;
     this.tables = new StoreTables<>(engine, Family.HEADS, Family.INDEXES, Family.STATES);
-    this.writer = new Writer(engine, tables, clock);
-    this.compactor = new Compactor(engine, writer, thread, clock);
-    compactor.watch();
+    this.writer = new BatchWriter(engine, tables, clock);
+    this.compactor = new Compactor(engine, writer, scheduler, clock);
+    compactor.scheduleCheckIfNeeded();
   }
 
-  void compactWhenAskedOnly() {
-    compactor.stopLooking();
+  void disableAutoCompaction() {
+    compactor.stopAutoCompaction();
   }
 
   @Override
   public CommitResult commit(Batch batch) {
-    CommitResult result = engine.inside(() -> writer.commit(batch));
-    compactor.watch();
+    CommitResult result = engine.whileOpen(() -> writer.commit(batch));
+    compactor.scheduleCheckIfNeeded();
     return result;
   }
 
@@ -63,13 +63,13 @@ final class RocksStore implements Store {
 
   @Override
   public OptionalLong bytes() {
-    return OptionalLong.of(engine.inside(engine.rewriter()::bytes));
+    return OptionalLong.of(engine.whileOpen(engine.rewriter()::bytes));
   }
 
   @Override
   public OptionalLong liveBytes() {
-    long all = engine.inside(engine.rewriter()::bytesOfRecords);
-    return OptionalLong.of(Math.max(0, all - writer.garbage().bytes()));
+    long recordBytes = engine.whileOpen(engine.rewriter()::bytesOfRecords);
+    return OptionalLong.of(Math.max(0, recordBytes - writer.garbage().bytes()));
   }
 
   @Override

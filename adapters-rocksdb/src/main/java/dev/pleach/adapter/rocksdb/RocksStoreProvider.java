@@ -23,12 +23,12 @@ public final class RocksStoreProvider implements StoreProvider {
   @Override
   public Store open(Settings settings) {
     settings.allowOnly(DIRECTORY, CACHE_BYTES, WRITE_BUFFER_BYTES, ENCRYPTION_KEY);
-    RocksStoreOptions preset = RocksStoreOptions.of(Path.of(settings.require(DIRECTORY)));
+    RocksStoreOptions defaults = RocksStoreOptions.of(Path.of(settings.require(DIRECTORY)));
     return RocksStores.open(
         new RocksStoreOptions(
-            preset.directory(),
-            settings.findLong(CACHE_BYTES).orElse(preset.cacheBytes()),
-            settings.findLong(WRITE_BUFFER_BYTES).orElse(preset.writeBufferBytes()),
+            defaults.directory(),
+            settings.findLong(CACHE_BYTES).orElse(defaults.cacheBytes()),
+            settings.findLong(WRITE_BUFFER_BYTES).orElse(defaults.writeBufferBytes()),
             settings.find(ENCRYPTION_KEY).map(StoreKey::new)));
   }
 }

@@ -21,7 +21,7 @@ public final class RocksStores {
    *     later format; the message names the directory and the remedy
    */
   public static Store open(RocksStoreOptions options) {
-    return new RocksStore(Engine.open(options));
+    return new RocksStore(RocksEngine.open(options));
   }
 
   /**
@@ -35,8 +35,8 @@ public final class RocksStores {
    * @throws StoreException if the directory contains no store, or the store cannot be read
    */
   public static Store openSnapshot(RocksStoreOptions options) {
-    RocksStore store = new RocksStore(Engine.openSnapshot(options));
-    store.compactWhenAskedOnly(); // compaction would copy all tables to the temp directory
+    RocksStore store = new RocksStore(RocksEngine.openSnapshot(options));
+    store.disableAutoCompaction(); // compaction would copy all tables to the temp directory
     return store;
   }
 }

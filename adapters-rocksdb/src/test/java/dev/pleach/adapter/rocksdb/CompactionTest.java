@@ -43,11 +43,11 @@ class CompactionTest {
   private final List<Runnable> timers = new ArrayList<>();
   private long nowMillis = 1_000_000_000;
 
-  @TempDir private Path place;
+  @TempDir private Path directory;
   private Store store;
 
   private void open(RocksStoreOptions options) {
-    Scheduler byHand =
+    Scheduler manualScheduler =
         new Scheduler() {
           @Override
           public void run(Runnable task) {
@@ -60,11 +60,11 @@ class CompactionTest {
             return () -> timers.remove(task);
           }
         };
-    store = new RocksStore(Engine.open(options), byHand, () -> nowMillis);
+    store = new RocksStore(RocksEngine.open(options), manualScheduler, () -> nowMillis);
   }
 
   private void open() {
-    open(RocksStoreOptions.of(place));
+    open(RocksStoreOptions.of(directory));
   }
 
   @AfterEach
@@ -72,14 +72,14 @@ class CompactionTest {
     store.close();
   }
 
-  private void pass(Duration time) {
+  private void advanceTime(Duration time) {
     nowMillis += time.toMillis();
     List<Runnable> due = List.copyOf(timers);
     timers.clear();
     due.forEach(Runnable::run);
   }
 
-  private byte[] noise(int length) {
+  private byte[] randomBytes(int length) {
     byte[] bytes = new byte[length];
     random.nextBytes(bytes);
     return bytes;
@@ -89,11 +89,11 @@ class CompactionTest {
     store.commit(new Batch(List.of(), List.of(), List.of(rows), List.of()));
   }
 
-  private List<String> filesWith(byte[] word) throws IOException {
+  private List<String> filesWith(byte[] marker) throws IOException {
     List<String> names = new ArrayList<>();
-    try (Stream<Path> files = Files.walk(place)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        if (Files.readString(file, ISO_8859_1).contains(new String(word, ISO_8859_1))) {
+        if (Files.readString(file, ISO_8859_1).contains(new String(marker, ISO_8859_1))) {
           names.add(file.getFileName().toString());
         }
       }
@@ -105,77 +105,78 @@ class CompactionTest {
    * Writes a document with a marker in each kind of record, and returns the batch that removes the
    * document.
    */
-  private Batch plant(List<byte[]> words) {
-    Stream.generate(() -> noise(32)).limit(6).forEach(words::add);
-    DocumentId document = DocumentId.of(words.get(0));
+  private Batch writeMarkers(List<byte[]> markers) {
+    Stream.generate(() -> randomBytes(32)).limit(6).forEach(markers::add);
+    DocumentId document = DocumentId.of(markers.get(0));
     AuthorId author = AuthorId.of(SigningKey.ofSeed(new byte[32]).publicKey());
-    Block block = Block.append(author, document, Optional.empty(), List.of(), 1, words.get(1));
+    Block block = Block.append(author, document, Optional.empty(), List.of(), 1, markers.get(1));
     Frontier heads = Frontier.of(List.of(block.cid()));
     store.commit(
         new Batch(
             List.of(new SignedBlock(block, Optional.empty())),
             List.of(new HeadMove(document, Frontier.EMPTY, heads)),
             List.of(
-                IndexRow.put("view", words.get(2), words.get(3)),
-                IndexRow.put("kept", new byte[1], words.get(4))),
-            List.of(StateRecord.put("name", words.get(5)))));
+                IndexRow.put("view", markers.get(2), markers.get(3)),
+                IndexRow.put("kept", new byte[1], markers.get(4))),
+            List.of(StateRecord.put("name", markers.get(5)))));
     return new Batch(
         List.of(),
         List.of(new HeadMove(document, heads, Frontier.EMPTY)),
         List.of(
-            IndexRow.delete("view", words.get(2)), IndexRow.put("kept", new byte[1], new byte[1])),
+            IndexRow.delete("view", markers.get(2)),
+            IndexRow.put("kept", new byte[1], new byte[1])),
         List.of(StateRecord.delete("name")),
         List.of(block.cid()));
   }
 
-  private void assertGone(List<byte[]> words) throws IOException {
-    for (byte[] word : words) {
-      assertThat(filesWith(word)).as("files with marker %d", words.indexOf(word)).isEmpty();
+  private void assertNoFileContains(List<byte[]> markers) throws IOException {
+    for (byte[] marker : markers) {
+      assertThat(filesWith(marker)).as("files with marker %d", markers.indexOf(marker)).isEmpty();
     }
   }
 
   @Test
-  void compact_leavesNoWordInTheLog() throws IOException {
+  void compact_deletedDataInWriteAheadLog_isRemoved() throws IOException {
     open();
-    List<byte[]> words = new ArrayList<>();
-    store.commit(plant(words));
-    for (byte[] word : words) {
-      assertThat(filesWith(word)).isNotEmpty();
+    List<byte[]> markers = new ArrayList<>();
+    store.commit(writeMarkers(markers));
+    for (byte[] marker : markers) {
+      assertThat(filesWith(marker)).isNotEmpty();
     }
     store.compact();
-    assertGone(words);
+    assertNoFileContains(markers);
     assertThat(store.indexes().get("kept", new byte[1])).contains(new byte[1]);
   }
 
   @Test
-  void compact_leavesNoWordInTablesManifestsAndDiaries() throws IOException {
+  void compact_deletedDataInTablesManifestsAndInfoLogs_isRemoved() throws IOException {
     open();
-    List<byte[]> words = new ArrayList<>();
-    Batch removal = plant(words);
+    List<byte[]> markers = new ArrayList<>();
+    Batch removal = writeMarkers(markers);
     store.close();
     open();
     store.compact();
-    Files.write(place.resolve("store/LOG.old.1"), words.get(2));
-    assertThat(filesWith(words.get(2)))
+    Files.write(directory.resolve("store/LOG.old.1"), markers.get(2));
+    assertThat(filesWith(markers.get(2)))
         .anyMatch(name -> name.startsWith("MANIFEST"))
         .anyMatch(name -> name.endsWith(".sst"));
     store.commit(removal);
     store.compact();
-    assertGone(words);
+    assertNoFileContains(markers);
     store.close();
     open();
     assertThat(store.indexes().get("kept", new byte[1])).contains(new byte[1]);
   }
 
   @Test
-  void compact_ofAnEncryptedStoreUnderAScan_givesTheRoomBack() throws IOException {
-    open(RocksStoreOptions.of(place).withKey(EncryptedStoreContractTest.KEY));
-    byte[] view = noise(16);
+  void compact_encryptedStoreDuringScan_reclaimsDiskSpace() throws IOException {
+    open(RocksStoreOptions.of(directory).withKey(EncryptedStoreContractTest.KEY));
+    byte[] view = randomBytes(16);
     List<IndexRow> deleted = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       byte[] key = Arrays.copyOf(view, 17);
       key[16] = (byte) i;
-      commit(IndexRow.put("view", key, noise(60_000)));
+      commit(IndexRow.put("view", key, randomBytes(60_000)));
       deleted.add(IndexRow.delete("view", key));
     }
     assertThat(store.bytes().orElseThrow()).isGreaterThan(1_200_000);
@@ -196,43 +197,43 @@ class CompactionTest {
             });
     compacted.get(0).join();
     assertThat(store.bytes().orElseThrow()).isLessThan(100_000);
-    assertGone(List.of(view));
+    assertNoFileContains(List.of(view));
   }
 
   private void putChunks(int count) {
     for (int i = 0; i < count; i++) {
-      commit(IndexRow.put("chunk", new byte[] {(byte) i}, noise(60_000)));
+      commit(IndexRow.put("chunk", new byte[] {(byte) i}, randomBytes(60_000)));
     }
   }
 
   @Test
-  void muchIsDeleted_goesByItselfWithinAMinute() {
+  void autoCompaction_muchDeleted_runsWithinAMinute() {
     open();
     putChunks(20);
     assertThat(timers).isEmpty();
     for (int i = 0; i < 20; i++) {
       commit(IndexRow.delete("chunk", new byte[] {(byte) i}));
     }
-    pass(Garbage.SOON);
+    advanceTime(GarbageEstimate.SHORT_DELAY);
     assertThat(store.bytes().orElseThrow()).isLessThan(100_000);
     assertThat(timers).isEmpty();
   }
 
   @Test
-  void oneDocumentIsRemoved_goesByItselfAfterHoursAndARestart() throws IOException {
+  void autoCompaction_oneDocumentRemoved_runsAfterHoursAndRestart() throws IOException {
     open();
     putChunks(20);
-    List<byte[]> words = new ArrayList<>();
-    Batch removal = plant(words);
+    List<byte[]> markers = new ArrayList<>();
+    Batch removal = writeMarkers(markers);
     store.compact();
     store.commit(removal);
-    pass(Garbage.SOON);
-    assertThat(filesWith(words.get(1))).isNotEmpty();
+    advanceTime(GarbageEstimate.SHORT_DELAY);
+    assertThat(filesWith(markers.get(1))).isNotEmpty();
     store.close();
-    nowMillis += Garbage.LATER.toMillis();
+    nowMillis += GarbageEstimate.LONG_DELAY.toMillis();
     open();
-    pass(Garbage.SOON);
-    assertGone(words);
+    advanceTime(GarbageEstimate.SHORT_DELAY);
+    assertNoFileContains(markers);
     store.close();
     open();
     assertThat(timers).isEmpty();

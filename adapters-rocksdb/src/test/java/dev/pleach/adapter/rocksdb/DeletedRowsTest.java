@@ -27,12 +27,12 @@ import org.rocksdb.RocksDBException;
 class DeletedRowsTest {
   private static final int DELETED = 5_000;
 
-  @TempDir private Path place;
+  @TempDir private Path tempDir;
   private Store store;
 
   @BeforeEach
   void open() {
-    store = RocksStores.open(Story.smallStore(place.resolve("store")));
+    store = RocksStores.open(UpdateSequence.smallStore(tempDir.resolve("store")));
     List<IndexRow> rows = new ArrayList<>();
     List.of("a", "m", "z").forEach(key -> rows.add(IndexRow.put("rows", bytes(key), new byte[1])));
     List<String> others =
@@ -54,41 +54,41 @@ class DeletedRowsTest {
   }
 
   /** Returns the number of tombstones that this thread skips during a scan. */
-  private long walkedOver(Runnable scan) throws RocksDBException {
+  private long countSkippedTombstones(Runnable scan) throws RocksDBException {
     try (Options options = new Options().setCreateIfMissing(true);
-        RocksDB any = RocksDB.open(options, place.resolve("any").toString())) {
-      any.setPerfLevel(PerfLevel.ENABLE_COUNT); // per thread, for all databases
-      any.getPerfContext().reset();
+        RocksDB helperDatabase = RocksDB.open(options, tempDir.resolve("any").toString())) {
+      helperDatabase.setPerfLevel(PerfLevel.ENABLE_COUNT); // per thread, for all databases
+      helperDatabase.getPerfContext().reset();
       scan.run();
-      return any.getPerfContext().getInternalDeleteSkippedCount();
+      return helperDatabase.getPerfContext().getInternalDeleteSkippedCount();
     } finally {
       store.close();
     }
   }
 
   @Test
-  void scan_doesNotWalkOverWhatWasDeletedBehindItsPrefix() throws RocksDBException {
+  void scan_tombstonesAfterPrefix_areNotVisited() throws RocksDBException {
     List<byte[]> seen = new ArrayList<>();
-    long walked =
-        walkedOver(
+    long skipped =
+        countSkippedTombstones(
             () ->
                 store
                     .indexes()
                     .scan("rows", bytes("m"), bytes("m"), (key, value) -> seen.add(key)));
     assertThat(seen).containsExactly(bytes("m"));
-    assertThat(walked).isLessThan(DELETED / 100);
+    assertThat(skipped).isLessThan(DELETED / 100);
   }
 
   @Test
-  void scanDown_doesNotWalkOverWhatWasDeletedBeforeItsPrefix() throws RocksDBException {
+  void scanDown_tombstonesBeforePrefix_areNotVisited() throws RocksDBException {
     List<byte[]> seen = new ArrayList<>();
-    long walked =
-        walkedOver(
+    long skipped =
+        countSkippedTombstones(
             () ->
                 store
                     .indexes()
                     .scanDown("rows", bytes("m"), bytes("mm"), (key, value) -> seen.add(key)));
     assertThat(seen).containsExactly(bytes("m"));
-    assertThat(walked).isLessThan(DELETED / 100);
+    assertThat(skipped).isLessThan(DELETED / 100);
   }
 }

@@ -35,16 +35,16 @@ import org.junit.jupiter.api.io.TempDir;
 class EncryptedStoreTest {
   private static final StoreKey KEY = StoreKey.of(new byte[32]);
   private static final int UPDATES = 300;
-  private static final byte[] WORD = "geheimnis".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] SECRET = "geheimnis".getBytes(StandardCharsets.UTF_8);
 
-  @TempDir private Path place;
+  @TempDir private Path tempDir;
 
   private static Store plain(Path directory) {
-    return RocksStores.open(Story.smallStore(directory));
+    return RocksStores.open(UpdateSequence.smallStore(directory));
   }
 
   private static Store encrypted(Path directory) {
-    return RocksStores.open(Story.smallStore(directory).withKey(KEY));
+    return RocksStores.open(UpdateSequence.smallStore(directory).withKey(KEY));
   }
 
   private static Map<String, String> files(Path directory) throws IOException {
@@ -72,9 +72,9 @@ class EncryptedStoreTest {
 
   /** Views need ordered keys, although their stored keys are hashed. */
   @Test
-  void anyScan_givesWhatAPlainStoreGives() {
-    try (Store plain = plain(place.resolve("plain"));
-        Store encrypted = encrypted(place.resolve("encrypted"))) {
+  void scan_randomRanges_matchesUnencryptedStore() {
+    try (Store plain = plain(tempDir.resolve("plain"));
+        Store encrypted = encrypted(tempDir.resolve("encrypted"))) {
       SplittableRandom random = new SplittableRandom(1);
       for (int i = 0; i < 200; i++) {
         String index = List.of("view", "viewed", "vie", "doc").get(random.nextInt(4));
@@ -109,88 +109,89 @@ class EncryptedStoreTest {
     return key;
   }
 
-  private static void plant(Store store) {
-    byte[] viewKey = Arrays.copyOf(new byte[16], 16 + WORD.length);
-    System.arraycopy(WORD, 0, viewKey, 16, WORD.length);
-    byte[] viewedKey = Arrays.copyOf(new byte[48], 48 + WORD.length);
-    System.arraycopy(WORD, 0, viewedKey, 48, WORD.length);
+  private static void writeSecret(Store store) {
+    byte[] viewKey = Arrays.copyOf(new byte[16], 16 + SECRET.length);
+    System.arraycopy(SECRET, 0, viewKey, 16, SECRET.length);
+    byte[] viewedKey = Arrays.copyOf(new byte[48], 48 + SECRET.length);
+    System.arraycopy(SECRET, 0, viewedKey, 48, SECRET.length);
     store.commit(
         new Batch(
             List.of(),
             List.of(),
             List.of(
-                IndexRow.put("view", viewKey, WORD),
+                IndexRow.put("view", viewKey, SECRET),
                 IndexRow.put("viewed", viewedKey, new byte[0]),
-                IndexRow.put("shown", new byte[33], WORD)),
-            List.of(StateRecord.put("view/" + new String(WORD, StandardCharsets.UTF_8), WORD))));
+                IndexRow.put("shown", new byte[33], SECRET)),
+            List.of(
+                StateRecord.put("view/" + new String(SECRET, StandardCharsets.UTF_8), SECRET))));
   }
 
-  private static boolean isAnywhere(Path directory) throws IOException {
-    String word = new String(WORD, StandardCharsets.UTF_8);
-    return files(directory).values().stream().anyMatch(text -> text.contains(word));
+  private static boolean anyFileContainsSecret(Path directory) throws IOException {
+    String secret = new String(SECRET, StandardCharsets.UTF_8);
+    return files(directory).values().stream().anyMatch(text -> text.contains(secret));
   }
 
   @Test
-  void plainStore_isEncryptedWhenOpenedWithAKey_andHoldsAllItHad() throws IOException {
-    Story story = new Story(0, 2_000);
-    try (Store store = plain(place)) {
+  void open_unencryptedStoreWithKey_encryptsAndKeepsAllData() throws IOException {
+    UpdateSequence updates = new UpdateSequence(0, 2_000);
+    try (Store store = plain(tempDir)) {
       for (int i = 0; i < UPDATES; i++) {
-        story.commit(store, i);
+        updates.commit(store, i);
       }
-      plant(store);
+      writeSecret(store);
     }
-    assertThat(isAnywhere(place)).isTrue();
+    assertThat(anyFileContainsSecret(tempDir)).isTrue();
     for (int i = 0; i < 2; i++) {
-      try (Store store = encrypted(place)) {
-        assertThat(story.count(store)).isEqualTo(UPDATES + i);
-        story.assertHolds(store, UPDATES + i);
-        story.commit(store, UPDATES + i);
-        assertThat(store.states().get("view/geheimnis")).hasValue(WORD);
+      try (Store store = encrypted(tempDir)) {
+        assertThat(updates.count(store)).isEqualTo(UPDATES + i);
+        updates.assertStored(store, UPDATES + i);
+        updates.commit(store, UPDATES + i);
+        assertThat(store.states().get("view/geheimnis")).hasValue(SECRET);
         assertThat(scan(store, "view", new byte[16], new byte[16])).hasSize(1);
       }
-      assertThat(isAnywhere(place)).isFalse();
+      assertThat(anyFileContainsSecret(tempDir)).isFalse();
     }
-    try (Stream<Path> left = Files.list(place)) {
-      assertThat(left.map(file -> file.getFileName().toString()))
+    try (Stream<Path> entries = Files.list(tempDir)) {
+      assertThat(entries.map(file -> file.getFileName().toString()))
           .containsExactlyInAnyOrder("store", "store.acknowledged", "store.lock");
     }
   }
 
   /** Tests each state in which a crash can leave the directory. */
   @Test
-  void encryptingIsCutOff_anywhere_nothingIsLost() throws IOException {
-    Story story = new Story(0, 2_000);
-    try (Store store = plain(place.resolve("data"))) {
+  void open_encryptionInterruptedAtAnyStep_losesNoData() throws IOException {
+    UpdateSequence updates = new UpdateSequence(0, 2_000);
+    try (Store store = plain(tempDir.resolve("data"))) {
       for (int i = 0; i < UPDATES; i++) {
-        story.commit(store, i);
+        updates.commit(store, i);
       }
     }
-    Path done = place.resolve("done");
-    copy(place.resolve("data"), done);
+    Path done = tempDir.resolve("done");
+    copy(tempDir.resolve("data"), done);
     encrypted(done).close();
     for (int step = 0; step < 4; step++) {
-      Path cut = place.resolve("cut" + step);
-      copy(place.resolve("data"), cut);
-      Path beside = cut.resolve(step == 0 ? "store.encrypting" : "store.encrypted");
-      copy(done, beside);
+      Path interrupted = tempDir.resolve("cut" + step);
+      copy(tempDir.resolve("data"), interrupted);
+      Path copyDirectory = interrupted.resolve(step == 0 ? "store.encrypting" : "store.encrypted");
+      copy(done, copyDirectory);
       if (step == 0) { // the copy is incomplete
-        Files.delete(beside.resolve("store").resolve("CURRENT"));
+        Files.delete(copyDirectory.resolve("store").resolve("CURRENT"));
       }
       if (step >= 2) { // some of the unencrypted files are deleted
-        Files.delete(cut.resolve("store.acknowledged"));
-        Files.delete(cut.resolve("store").resolve("CURRENT"));
+        Files.delete(interrupted.resolve("store.acknowledged"));
+        Files.delete(interrupted.resolve("store").resolve("CURRENT"));
       }
       if (step >= 3) { // the encrypted files have been moved into place
-        Encryption.delete(cut.resolve("store"));
-        copy(done.resolve("store"), cut.resolve("store"));
-        Encryption.delete(beside.resolve("store"));
+        EncryptionMigration.deleteRecursively(interrupted.resolve("store"));
+        copy(done.resolve("store"), interrupted.resolve("store"));
+        EncryptionMigration.deleteRecursively(copyDirectory.resolve("store"));
       }
-      try (Store store = encrypted(cut)) {
-        assertThat(story.count(store)).as("step %d", step).isEqualTo(UPDATES);
-        story.assertHolds(store, UPDATES);
+      try (Store store = encrypted(interrupted)) {
+        assertThat(updates.count(store)).as("step %d", step).isEqualTo(UPDATES);
+        updates.assertStored(store, UPDATES);
       }
-      assertThat(cut.resolve("store.encrypting")).doesNotExist();
-      assertThat(cut.resolve("store.encrypted")).doesNotExist();
+      assertThat(interrupted.resolve("store.encrypting")).doesNotExist();
+      assertThat(interrupted.resolve("store.encrypted")).doesNotExist();
     }
   }
 
@@ -203,36 +204,37 @@ class EncryptedStoreTest {
   }
 
   @Test
-  void withoutItsKey_orWithAnother_itIsRefused_andStays() {
-    Story story = new Story(0, 100);
-    try (Store store = encrypted(place)) {
-      story.commit(store, 0);
+  void open_missingOrWrongKey_throwsAndLeavesStoreIntact() {
+    UpdateSequence updates = new UpdateSequence(0, 100);
+    try (Store store = encrypted(tempDir)) {
+      updates.commit(store, 0);
     }
-    assertThatThrownBy(() -> plain(place))
+    assertThatThrownBy(() -> plain(tempDir))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining(place + " is encrypted");
+        .hasMessageContaining(tempDir + " is encrypted");
     byte[] other = new byte[32];
     other[0] = 1;
-    assertThatThrownBy(() -> RocksStores.open(Story.smallStore(place).withKey(StoreKey.of(other))))
+    assertThatThrownBy(
+            () -> RocksStores.open(UpdateSequence.smallStore(tempDir).withKey(StoreKey.of(other))))
         .isInstanceOf(StoreException.class)
-        .hasMessageContaining(place + " is encrypted");
-    try (Store store = encrypted(place)) {
-      story.assertHolds(store, 1);
+        .hasMessageContaining(tempDir + " is encrypted");
+    try (Store store = encrypted(tempDir)) {
+      updates.assertStored(store, 1);
     }
   }
 
   /** A record that was moved to another key is rejected like a corrupt record. */
   @Test
-  void recordThatWasMoved_isDamaged() {
+  void read_recordMovedToAnotherKey_throwsCorruptData() {
     byte[] value = {1, 2, 3};
-    EncryptedForm form = new EncryptedForm(KEY);
-    byte[] stored = form.storedValue(Family.INDEXES, new byte[] {7}, value);
-    assertThat(form.read(Family.INDEXES, new byte[] {7}, stored).value()).isEqualTo(value);
-    assertThatThrownBy(() -> form.read(Family.INDEXES, new byte[] {8}, stored))
+    EncryptingRecordCodec codec = new EncryptingRecordCodec(KEY);
+    byte[] stored = codec.storedValue(Family.INDEXES, new byte[] {7}, value);
+    assertThat(codec.read(Family.INDEXES, new byte[] {7}, stored).value()).isEqualTo(value);
+    assertThatThrownBy(() -> codec.read(Family.INDEXES, new byte[] {8}, stored))
         .isInstanceOf(CorruptDataException.class);
-    assertThatThrownBy(() -> form.read(Family.STATES, new byte[] {7}, stored))
+    assertThatThrownBy(() -> codec.read(Family.STATES, new byte[] {7}, stored))
         .isInstanceOf(CorruptDataException.class);
-    assertThatThrownBy(() -> form.read(Family.INDEXES, new byte[] {7}, new byte[5]))
+    assertThatThrownBy(() -> codec.read(Family.INDEXES, new byte[] {7}, new byte[5]))
         .isInstanceOf(CorruptDataException.class);
   }
 }

@@ -30,27 +30,27 @@ class KillTest {
 
   @Test
   @Timeout(value = 2, unit = TimeUnit.HOURS)
-  void writerIsKilled_everyAcknowledgedUpdateIsThereAndNoneIsTorn() throws Exception {
+  void writerKilled_acknowledgedUpdatesSurvive_andNoneIsTorn() throws Exception {
     SplittableRandom random = new SplittableRandom(SEED);
-    List<Story> stories = new ArrayList<>();
-    for (int i = 0; i < KillVictim.STORIES; i++) {
-      stories.add(new Story(i, KillVictim.PAYLOAD_BYTES_MAX));
+    List<UpdateSequence> sequences = new ArrayList<>();
+    for (int i = 0; i < EndlessWriterProgram.SEQUENCES; i++) {
+      sequences.add(new UpdateSequence(i, EndlessWriterProgram.PAYLOAD_BYTES_MAX));
     }
-    int[] acknowledged = new int[KillVictim.STORIES];
+    int[] acknowledged = new int[EndlessWriterProgram.SEQUENCES];
     for (int kill = 0; kill < KILLS; kill++) {
       writeUntilKilled(random.nextInt(1, 200), acknowledged);
-      try (Store store = RocksStores.open(Story.smallStore(directory))) {
+      try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
         int blocks = 0;
-        for (int i = 0; i < stories.size(); i++) {
-          int count = stories.get(i).count(store);
+        for (int i = 0; i < sequences.size(); i++) {
+          int count = sequences.get(i).count(store);
           assertThat(count)
               .as("kill %d of seed %d: updates of sequence %d", kill, SEED, i)
               .isBetween(acknowledged[i], acknowledged[i] + 1);
           acknowledged[i] = count;
-          stories.get(i).assertHolds(store, count);
+          sequences.get(i).assertStored(store, count);
           blocks += count;
         }
-        assertThat(Story.blockCount(store)).as("total number of blocks").isEqualTo(blocks);
+        assertThat(UpdateSequence.blockCount(store)).as("total number of blocks").isEqualTo(blocks);
       }
     }
   }
@@ -61,29 +61,29 @@ class KillTest {
    */
   private void writeUntilKilled(int lines, int[] acknowledged)
       throws IOException, InterruptedException {
-    Process victim = Child.start(KillVictim.class, directory.toString());
-    try (BufferedReader out = victim.inputReader(StandardCharsets.US_ASCII)) {
+    Process child = ChildProcess.start(EndlessWriterProgram.class, directory.toString());
+    try (BufferedReader out = child.inputReader(StandardCharsets.US_ASCII)) {
       for (int i = 0; i < lines; i++) {
-        note(acknowledged, String.valueOf(out.readLine()));
+        recordAcknowledgement(acknowledged, String.valueOf(out.readLine()));
       }
-      victim.toHandle().destroyForcibly(); // this variant keeps the pipe readable
+      child.toHandle().destroyForcibly(); // this variant keeps the pipe readable
       for (String rest = out.readLine(); rest != null; rest = out.readLine()) {
-        note(acknowledged, rest);
+        recordAcknowledgement(acknowledged, rest);
       }
     } finally {
-      victim.destroyForcibly();
+      child.destroyForcibly();
     }
-    assertThat(victim.waitFor(60, TimeUnit.SECONDS)).isTrue();
-    assertThat(victim.exitValue()).as("exit code of a killed process").isEqualTo(128 + 9);
+    assertThat(child.waitFor(60, TimeUnit.SECONDS)).isTrue();
+    assertThat(child.exitValue()).as("exit code of a killed process").isEqualTo(128 + 9);
   }
 
   /**
    * Parses a line of the form {@code sequence update.}, and ignores a line that the kill truncated.
    */
-  private static void note(int[] acknowledged, String line) {
+  private static void recordAcknowledgement(int[] acknowledged, String line) {
     if (line.matches("\\d \\d+\\.")) {
-      int story = line.charAt(0) - '0';
-      acknowledged[story] = Integer.parseInt(line.substring(2, line.length() - 1)) + 1;
+      int sequence = line.charAt(0) - '0';
+      acknowledged[sequence] = Integer.parseInt(line.substring(2, line.length() - 1)) + 1;
     }
   }
 }

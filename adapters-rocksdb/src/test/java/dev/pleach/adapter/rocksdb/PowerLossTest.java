@@ -26,27 +26,27 @@ import org.junit.jupiter.api.io.TempDir;
 class PowerLossTest {
   private static final int PAGE_BYTES = 4096;
   private static final int UPDATES = 8;
-  private static final String WITNESS = "store.acknowledged";
+  private static final String MARKER_FILE = "store.acknowledged";
 
   /** Each update spans up to three log blocks of 32 KiB each. */
-  private static final Story STORY = new Story(3, 100_000);
+  private static final UpdateSequence UPDATE_SEQUENCE = new UpdateSequence(3, 100_000);
 
-  @TempDir private static Path place;
-  private static int numbered;
+  @TempDir private static Path tempDir;
+  private static int directoryCounter;
 
   /** The files of the open store, indexed by the number of updates. */
-  private static final List<Image> IMAGES = new ArrayList<>();
+  private static final List<DirectoryImage> IMAGES = new ArrayList<>();
 
   private static String log = "";
 
   @BeforeAll
   static void makeImages() throws IOException {
-    Path directory = place.resolve("original");
+    Path directory = tempDir.resolve("original");
     try (Store store = RocksStores.open(RocksStoreOptions.of(directory))) {
-      IMAGES.add(Image.of(directory));
+      IMAGES.add(DirectoryImage.of(directory));
       for (int i = 0; i < UPDATES; i++) {
-        STORY.commit(store, i);
-        IMAGES.add(Image.of(directory));
+        UPDATE_SEQUENCE.commit(store, i);
+        IMAGES.add(DirectoryImage.of(directory));
       }
     }
     log = IMAGES.get(UPDATES).newest(".*\\.log");
@@ -56,8 +56,8 @@ class PowerLossTest {
    * Returns the files while the last update is in progress, with the durability marker from before
    * that update.
    */
-  private static Image underWay(int updates) {
-    return IMAGES.get(updates).with(WITNESS, IMAGES.get(updates - 1).bytes(WITNESS));
+  private static DirectoryImage duringUpdate(int updates) {
+    return IMAGES.get(updates).with(MARKER_FILE, IMAGES.get(updates - 1).bytes(MARKER_FILE));
   }
 
   private static int logBytes(int updates) {
@@ -80,22 +80,22 @@ class PowerLossTest {
   }
 
   @Test
-  void anyPageOfTheCommitUnderWayMissing_opensWithAllThatWasAcknowledged() {
+  void open_onePageOfUnfinishedCommitMissing_hasAllAcknowledgedData() {
     for (int updates : new int[] {1, UPDATES}) {
       List<Integer> pages = pages(updates - 1);
       for (int i = 0; i + 1 < pages.size(); i++) {
-        Image image = underWay(updates).zeroed(log, pages.get(i), pages.get(i + 1));
-        assertHolds(image, updates - 1, 1);
+        DirectoryImage image = duringUpdate(updates).zeroed(log, pages.get(i), pages.get(i + 1));
+        assertRecovers(image, updates - 1, 1);
       }
     }
   }
 
   @Test
-  void anySetOfPagesOfTheCommitUnderWayMissing_opensWithAllThatWasAcknowledged() {
+  void open_severalPagesOfUnfinishedCommitMissing_hasAllAcknowledgedData() {
     SplittableRandom random = new SplittableRandom(1);
     List<Integer> pages = pages(UPDATES - 1);
     for (int run = 0; run < 8; run++) {
-      Image image = underWay(UPDATES);
+      DirectoryImage image = duringUpdate(UPDATES);
       int missing = random.nextInt(pages.size() - 1);
       for (int i = 0; i + 1 < pages.size(); i++) {
         if (i == missing || random.nextBoolean()) {
@@ -103,15 +103,15 @@ class PowerLossTest {
         }
       }
       int cut = random.nextInt(pages.get(missing) + 1, logBytes(UPDATES) + 1);
-      assertHolds(image.cut(log, cut), UPDATES - 1, 3);
+      assertRecovers(image.truncated(log, cut), UPDATES - 1, 3);
     }
   }
 
   @Test
-  void anyPageOfAnAcknowledgedCommitMissing_isRefusedWithTheRemedyAndChangesNothing() {
+  void open_pageOfAcknowledgedCommitMissing_throwsWithRemedyAndChangesNothing() {
     List<Integer> pages = pages(UPDATES - 1);
     for (int i = 0; i + 1 < pages.size(); i++) {
-      assertRefused(IMAGES.get(UPDATES).zeroed(log, pages.get(i), pages.get(i + 1)), UPDATES - 1);
+      assertOpenFails(IMAGES.get(UPDATES).zeroed(log, pages.get(i), pages.get(i + 1)), UPDATES - 1);
     }
   }
 
@@ -120,38 +120,39 @@ class PowerLossTest {
    * records were forced to disk.
    */
   @Test
-  void pageOfAnEarlierCommitMissing_isRefusedWhateverTheWitness() {
+  void open_pageOfEarlierCommitMissing_throwsEvenWithStaleMarker() {
     for (int update = 0; update < UPDATES - 3; update++) {
       int page = pages(update).get(0);
-      Image image = IMAGES.get(UPDATES).zeroed(log, page, pages(update).get(1));
-      assertRefused(image.with(WITNESS, IMAGES.get(0).bytes(WITNESS)), update);
+      DirectoryImage image = IMAGES.get(UPDATES).zeroed(log, page, pages(update).get(1));
+      assertOpenFails(image.with(MARKER_FILE, IMAGES.get(0).bytes(MARKER_FILE)), update);
     }
   }
 
   @Test
-  void witnessThatNeverReachedTheDisk_isNotMissed() {
-    Image image = underWay(UPDATES).zeroed(log, logBytes(UPDATES - 1), logBytes(UPDATES));
+  void open_markerNeverReachedDisk_succeeds() {
+    DirectoryImage image =
+        duringUpdate(UPDATES).zeroed(log, logBytes(UPDATES - 1), logBytes(UPDATES));
     for (byte[] lost : new byte[][] {{}, new byte[12]}) {
-      assertHolds(image.with(WITNESS, lost), UPDATES - 1, 1);
+      assertRecovers(image.with(MARKER_FILE, lost), UPDATES - 1, 1);
     }
-    assertHolds(image.without(WITNESS), UPDATES - 1, 1);
+    assertRecovers(image.without(MARKER_FILE), UPDATES - 1, 1);
   }
 
   /**
    * Opens the store, commits and simulates another power failure, the given number of times.
    * Discarded records must never reappear.
    */
-  private static void assertHolds(Image image, int updates, int starts) {
-    Image left = image;
+  private static void assertRecovers(DirectoryImage image, int updates, int starts) {
+    DirectoryImage surviving = image;
     for (int count = updates; count < updates + starts; count++) {
-      Path directory = place.resolve("lost-" + numbered++);
-      left.writeTo(directory);
+      Path directory = tempDir.resolve("lost-" + directoryCounter++);
+      surviving.writeTo(directory);
       try (Store store = RocksStores.open(RocksStoreOptions.of(directory))) {
-        STORY.assertHolds(store, count);
-        STORY.commit(store, count);
-        left = read(directory);
+        UPDATE_SEQUENCE.assertStored(store, count);
+        UPDATE_SEQUENCE.commit(store, count);
+        surviving = read(directory);
       }
-      Image.delete(directory);
+      DirectoryImage.delete(directory);
     }
   }
 
@@ -159,22 +160,22 @@ class PowerLossTest {
    * Asserts that opening fails and changes nothing, and that the remedy recovers all updates before
    * the corruption.
    */
-  private static void assertRefused(Image image, int left) {
-    Path directory = place.resolve("refused-" + numbered++);
+  private static void assertOpenFails(DirectoryImage image, int surviving) {
+    Path directory = tempDir.resolve("refused-" + directoryCounter++);
     image.writeTo(directory);
     assertThatThrownBy(() -> RocksStores.open(RocksStoreOptions.of(directory)))
         .isInstanceOf(CorruptDataException.class)
-        .hasMessageContaining("restore a backup, or delete " + directory.resolve(WITNESS));
-    Image refused = read(directory);
+        .hasMessageContaining("restore a backup, or delete " + directory.resolve(MARKER_FILE));
+    DirectoryImage refused = read(directory);
     assertThat(image.names().stream().filter(name -> name.startsWith("store/")))
         .allMatch(name -> Arrays.equals(image.bytes(name), refused.bytes(name)));
-    Image.delete(directory);
-    assertHolds(image.without(WITNESS), left, 1);
+    DirectoryImage.delete(directory);
+    assertRecovers(image.without(MARKER_FILE), surviving, 1);
   }
 
-  private static Image read(Path directory) {
+  private static DirectoryImage read(Path directory) {
     try {
-      return Image.of(directory);
+      return DirectoryImage.of(directory);
     } catch (IOException e) {
       throw new AssertionError(e);
     }

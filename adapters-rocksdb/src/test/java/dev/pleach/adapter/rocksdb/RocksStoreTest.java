@@ -32,46 +32,46 @@ import org.rocksdb.RocksDBException;
 @Timeout(120)
 @Tag("integration")
 class RocksStoreTest {
-  @TempDir private Path place;
+  @TempDir private Path tempDir;
 
   private Store open(Path directory) {
-    return RocksStores.open(Story.smallStore(directory));
+    return RocksStores.open(UpdateSequence.smallStore(directory));
   }
 
   @Test
-  void l10_secondStoreInThisProcess_isToldWhoHoldsTheDirectory() {
-    try (Store first = open(place)) {
+  void l10_open_directoryInUseInThisProcess_throwsStoreInUse() {
+    try (Store first = open(tempDir)) {
       for (int i = 0; i < 2; i++) {
-        assertThatThrownBy(() -> open(place))
+        assertThatThrownBy(() -> open(tempDir))
             .isInstanceOf(StoreInUseException.class)
-            .hasMessageContaining(place.toString());
+            .hasMessageContaining(tempDir.toString());
       }
-      new Story(0, 10).commit(first, 0);
+      new UpdateSequence(0, 10).commit(first, 0);
     }
-    open(place).close();
+    open(tempDir).close();
   }
 
   @Test
-  void l10_secondProcess_isToldWhoHoldsTheDirectory() throws IOException {
-    Process holder = Child.start(KillVictim.class, place.toString());
+  void l10_open_directoryInUseByAnotherProcess_throwsStoreInUse() throws IOException {
+    Process holder = ChildProcess.start(EndlessWriterProgram.class, tempDir.toString());
     try {
       assertThat(holder.getInputStream().read()).isPositive();
-      assertThatThrownBy(() -> open(place))
+      assertThatThrownBy(() -> open(tempDir))
           .isInstanceOf(StoreInUseException.class)
-          .hasMessageContaining(place.toString());
+          .hasMessageContaining(tempDir.toString());
     } finally {
       holder.destroyForcibly().onExit().join();
     }
-    open(place).close();
+    open(tempDir).close();
   }
 
   @Test
-  void l11_noMoreRoom_turnsReadOnlyAndKeepsWhatWasAcknowledged() throws Exception {
+  void l11_commit_diskFull_becomesReadOnlyAndKeepsAcknowledgedData() throws Exception {
     Path shell = Path.of("/bin/bash");
     assumeTrue(Files.isExecutable(shell), "L11 is skipped: it needs /bin/bash for ulimit");
     List<String> command =
         new ArrayList<>(List.of(shell.toString(), "-c", "ulimit -f 600 && exec \"$@\"", "child"));
-    command.addAll(Child.command(FullDisk.class, place.toString()));
+    command.addAll(ChildProcess.command(FullDiskProgram.class, tempDir.toString()));
     Process child =
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     List<String> lines = new ArrayList<>();
@@ -80,21 +80,21 @@ class RocksStoreTest {
     }
     assertThat(child.waitFor(60, TimeUnit.SECONDS)).isTrue();
     assertThat(lines).hasSize(3);
-    assertThat(lines.get(0)).startsWith("failed: ").contains("read-only", place.toString());
-    assertThat(lines.get(1)).startsWith("again: ").contains("read-only", place.toString());
+    assertThat(lines.get(0)).startsWith("failed: ").contains("read-only", tempDir.toString());
+    assertThat(lines.get(1)).startsWith("again: ").contains("read-only", tempDir.toString());
     int acknowledged = Integer.parseInt(lines.get(2));
     assertThat(acknowledged).isPositive();
-    try (Store store = open(place)) {
-      Story story = new Story(0, FullDisk.PAYLOAD_BYTES_MAX);
-      int count = story.count(store);
+    try (Store store = open(tempDir)) {
+      UpdateSequence updates = new UpdateSequence(0, FullDiskProgram.PAYLOAD_BYTES_MAX);
+      int count = updates.count(store);
       assertThat(count).isBetween(acknowledged, acknowledged + 1);
-      story.assertHolds(store, count);
+      updates.assertStored(store, count);
     }
   }
 
   @Test
-  void l11_aFileStandsInTheWay_saysSo() throws IOException {
-    Path file = Files.createFile(place.resolve("file"));
+  void l11_open_pathIsAFile_throwsWithPath() throws IOException {
+    Path file = Files.createFile(tempDir.resolve("file"));
     assertThatThrownBy(() -> open(file))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining(file.toString());
@@ -104,21 +104,21 @@ class RocksStoreTest {
   }
 
   @Test
-  void l11_unwritableDirectory_saysSo() {
+  void l11_open_unwritableDirectory_throwsWithPath() {
     assertThatThrownBy(() -> open(Path.of("/proc/pleach")))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("/proc/pleach");
   }
 
   @Test
-  void l5_directories_areTheOwnersFromTheStartAndLinksAreNotFollowed() throws IOException {
-    Path directory = place.resolve("above").resolve("data");
+  void l5_open_createsOwnerOnlyDirectoriesAndRejectsSymbolicLinks() throws IOException {
+    Path directory = tempDir.resolve("above").resolve("data");
     open(directory).close();
-    for (Path made : List.of(directory, directory.resolve("store"))) {
-      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(made)))
+    for (Path created : List.of(directory, directory.resolve("store"))) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(created)))
           .isEqualTo("rwx------");
     }
-    Path link = Files.createSymbolicLink(place.resolve("link"), directory);
+    Path link = Files.createSymbolicLink(tempDir.resolve("link"), directory);
     assertThatThrownBy(() -> open(link))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("symbolic link");
@@ -129,71 +129,71 @@ class RocksStoreTest {
   }
 
   @Test
-  void formatOfALaterVersion_isRefused() throws Exception {
-    open(place).close();
+  void open_newerFormat_throws() throws Exception {
+    open(tempDir).close();
     byte[] format = "3".getBytes(StandardCharsets.US_ASCII);
-    change(database -> database.put(Layout.FORMAT_KEY, format));
-    assertThatThrownBy(() -> open(place))
+    modifyDatabase(database -> database.put(Layout.FORMAT_KEY, format));
+    assertThatThrownBy(() -> open(tempDir))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("format 3")
-        .hasMessageContaining(place.toString());
+        .hasMessageContaining(tempDir.toString());
   }
 
   @Test
-  void blocksAreDropped_buildsThatLookForThemRefuseTheStore() throws Exception {
-    try (Store store = open(place)) {
+  void commit_dropsBlocks_raisesFormatVersion() throws Exception {
+    try (Store store = open(tempDir)) {
       store.commit(
           new Batch(
               List.of(), List.of(), List.of(), List.of(), List.of(Cid.ofDagCbor(new byte[1]))));
     }
-    change(
+    modifyDatabase(
         database ->
             assertThat(database.get(Layout.FORMAT_KEY))
                 .asString(StandardCharsets.US_ASCII)
                 .isEqualTo("2"));
-    open(place).close();
+    open(tempDir).close();
   }
 
   @Test
-  void familyOfALaterVersion_isRefused() throws Exception {
-    open(place).close();
+  void open_unknownColumnFamily_throws() throws Exception {
+    open(tempDir).close();
     ColumnFamilyDescriptor later =
         new ColumnFamilyDescriptor("later".getBytes(StandardCharsets.US_ASCII));
-    change(database -> database.createColumnFamily(later).close());
-    assertThatThrownBy(() -> open(place))
+    modifyDatabase(database -> database.createColumnFamily(later).close());
+    assertThatThrownBy(() -> open(tempDir))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("later version")
-        .hasMessageContaining(place.toString());
+        .hasMessageContaining(tempDir.toString());
   }
 
-  private interface Change {
-    void on(RocksDB database) throws RocksDBException;
+  private interface Modification {
+    void applyTo(RocksDB database) throws RocksDBException;
   }
 
   /** Modifies the database directly, bypassing the store. */
-  private void change(Change change) throws RocksDBException {
-    Natives natives = new Natives();
+  private void modifyDatabase(Modification modification) throws RocksDBException {
+    NativeResources resources = new NativeResources();
     try {
-      Tuning tuning = new Tuning(Story.smallStore(place), natives);
+      RocksTuning tuning = new RocksTuning(UpdateSequence.smallStore(tempDir), resources);
       List<ColumnFamilyHandle> handles = new ArrayList<>();
       RocksDB database =
-          natives.add(
+          resources.add(
               RocksDB.open(
-                  tuning.database(),
-                  place.resolve("store").toString(),
-                  tuning.families(),
+                  tuning.databaseOptions(),
+                  tempDir.resolve("store").toString(),
+                  tuning.familyDescriptors(),
                   handles));
-      handles.forEach(natives::add);
-      change.on(database);
+      handles.forEach(resources::add);
+      modification.applyTo(database);
     } finally {
-      natives.close();
+      resources.close();
     }
   }
 
   @Test
-  void interruptedThread_opensAndKeepsTheInterrupt() {
+  void open_interruptedThread_succeedsAndPreservesInterrupt() {
     Thread.currentThread().interrupt();
-    try (Store store = open(place)) {
+    try (Store store = open(tempDir)) {
       assertThat(Thread.interrupted()).isTrue();
       assertThat(store.states().get("name")).isEmpty();
     }
@@ -201,8 +201,8 @@ class RocksStoreTest {
 
   @Test
   @Tag("smoke")
-  void commitOfAnInterruptedThread_isDoneAndTheInterruptKept() {
-    try (Store store = open(place)) {
+  void commit_interruptedThread_succeedsAndPreservesInterrupt() {
+    try (Store store = open(tempDir)) {
       for (int i = 0; i < 3; i++) {
         Thread.currentThread().interrupt();
         store.commit(Batch.ofStates(List.of(StateRecord.put("name", new byte[] {(byte) i}))));
@@ -210,14 +210,14 @@ class RocksStoreTest {
       }
       assertThat(store.states().get("name")).contains(new byte[] {2});
     }
-    try (Store store = open(place)) {
+    try (Store store = open(tempDir)) {
       assertThat(store.states().get("name")).contains(new byte[] {2});
     }
   }
 
   @Test
-  void options_refuseMoreToGatherThanTheCacheHolds() {
-    assertThatThrownBy(() -> new RocksStoreOptions(place, 1 << 20, 1 << 20))
+  void options_writeBufferTooLargeForCache_throws() {
+    assertThatThrownBy(() -> new RocksStoreOptions(tempDir, 1 << 20, 1 << 20))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("1048576");
   }

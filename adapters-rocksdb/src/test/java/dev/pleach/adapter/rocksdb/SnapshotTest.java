@@ -25,19 +25,20 @@ class SnapshotTest {
   private static final int PAYLOAD_BYTES_MAX = 60_000;
   private static final int SNAPSHOTS = 3;
 
-  @TempDir private Path place;
+  @TempDir private Path directory;
 
   @Test
-  void besideAWriter_hasAllThatWasAcknowledged_andAWholeMoment() throws InterruptedException {
-    Story written = new Story(0, PAYLOAD_BYTES_MAX);
+  void openSnapshot_concurrentWriter_isConsistentAndHasAcknowledgedData()
+      throws InterruptedException {
+    UpdateSequence written = new UpdateSequence(0, PAYLOAD_BYTES_MAX);
     AtomicInteger acknowledged = new AtomicInteger();
-    AtomicBoolean isOver = new AtomicBoolean();
-    try (Store store = RocksStores.open(Story.smallStore(place))) {
+    AtomicBoolean isStopped = new AtomicBoolean();
+    try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
       written.commit(store, 0);
       Thread writer =
           new Thread(
               () -> {
-                for (int i = 1; !isOver.get(); i++) {
+                for (int i = 1; !isStopped.get(); i++) {
                   written.commit(store, i);
                   acknowledged.set(i + 1);
                 }
@@ -46,44 +47,44 @@ class SnapshotTest {
       try {
         for (int i = 0; i < SNAPSHOTS; i++) {
           int before = acknowledged.get();
-          try (Store snapshot = RocksStores.openSnapshot(Story.smallStore(place))) {
-            Story read = new Story(0, PAYLOAD_BYTES_MAX);
+          try (Store snapshot = RocksStores.openSnapshot(UpdateSequence.smallStore(directory))) {
+            UpdateSequence read = new UpdateSequence(0, PAYLOAD_BYTES_MAX);
             int count = read.count(snapshot);
             assertThat(count).isGreaterThanOrEqualTo(before);
-            read.assertHolds(snapshot, count);
+            read.assertStored(snapshot, count);
           }
         }
       } finally {
-        isOver.set(true);
+        isStopped.set(true);
         writer.join();
       }
     }
   }
 
   @Test
-  void whatIsWrittenToIt_leavesTheDirectoryAsItWas() throws IOException {
-    Story story = new Story(0, PAYLOAD_BYTES_MAX);
-    try (Store store = RocksStores.open(Story.smallStore(place))) {
+  void commitToSnapshot_leavesOriginalDirectoryUnchanged() throws IOException {
+    UpdateSequence updates = new UpdateSequence(0, PAYLOAD_BYTES_MAX);
+    try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
       for (int i = 0; i < 40; i++) {
-        story.commit(store, i);
+        updates.commit(store, i);
       }
     }
     Map<String, String> before = files();
-    try (Store snapshot = RocksStores.openSnapshot(Story.smallStore(place))) {
+    try (Store snapshot = RocksStores.openSnapshot(UpdateSequence.smallStore(directory))) {
       for (int i = 40; i < 80; i++) {
-        story.commit(snapshot, i);
+        updates.commit(snapshot, i);
       }
-      story.assertHolds(snapshot, 80);
+      updates.assertStored(snapshot, 80);
     }
     assertThat(files()).isEqualTo(before);
-    try (Store store = RocksStores.open(Story.smallStore(place))) {
-      story.assertHolds(store, 40);
+    try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
+      updates.assertStored(store, 40);
     }
   }
 
   private Map<String, String> files() throws IOException {
     Map<String, String> files = new TreeMap<>();
-    try (Stream<Path> found = Files.walk(place)) {
+    try (Stream<Path> found = Files.walk(directory)) {
       for (Path file : found.toList()) {
         files.put(file.toString(), Files.getLastModifiedTime(file) + " " + Files.size(file));
       }
@@ -92,8 +93,9 @@ class SnapshotTest {
   }
 
   @Test
-  void ofNoStore_saysSo() {
-    assertThatThrownBy(() -> RocksStores.openSnapshot(Story.smallStore(place.resolve("none"))))
+  void openSnapshot_noStore_throwsWithPath() {
+    assertThatThrownBy(
+            () -> RocksStores.openSnapshot(UpdateSequence.smallStore(directory.resolve("none"))))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("none");
   }

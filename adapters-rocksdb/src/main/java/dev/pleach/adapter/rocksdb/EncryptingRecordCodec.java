@@ -34,7 +34,7 @@ import javax.crypto.spec.SecretKeySpec;
  * keys, the part with user data is replaced by the HMAC-SHA-256 of "key", the column family and the
  * complete key. The encrypted value of such a record is key length(2) key value.
  */
-final class EncryptedForm implements RecordForm {
+final class EncryptingRecordCodec implements RecordCodec {
   private static final int SALT_BYTES = 8;
   private static final int NONCE_BYTES = 12;
   private static final int TAG_BYTES = 16;
@@ -52,7 +52,7 @@ final class EncryptedForm implements RecordForm {
    * The indexes that contain no user data, or only data that is already encrypted. All other
    * indexes are encrypted.
    */
-  private static final Set<String> OPEN_INDEXES =
+  private static final Set<String> PLAINTEXT_INDEXES =
       Set.of(
           "doc",
           "scope",
@@ -71,20 +71,20 @@ final class EncryptedForm implements RecordForm {
 
   private final byte[] secret;
   private final String format;
-  private final SecureRandom chance = new SecureRandom();
+  private final SecureRandom random = new SecureRandom();
   private final Map<Long, SecretKeySpec> keys = new ConcurrentHashMap<>();
-  private final Cipher sealing = cipher();
+  private final Cipher encryptCipher = cipher();
   private long salt;
-  private int left;
+  private int valuesLeftForSalt;
 
-  EncryptedForm(StoreKey key) {
+  EncryptingRecordCodec(StoreKey key) {
     this.secret = key.bytes();
-    byte[] named = hmac(ascii("format"));
-    this.format = FORMAT + HexFormat.of().formatHex(named, 0, 8);
+    byte[] keyFingerprint = hmac(ascii("format"));
+    this.format = FORMAT + HexFormat.of().formatHex(keyFingerprint, 0, 8);
   }
 
   /** Returns true if the format record belongs to an encrypted store, regardless of the key. */
-  static boolean isFormat(String format) {
+  static boolean isEncryptedFormat(String format) {
     return format.startsWith(FORMAT);
   }
 
@@ -94,7 +94,7 @@ final class EncryptedForm implements RecordForm {
   }
 
   @Override
-  public OptionalInt hiddenFrom(Family family, byte[] key) {
+  public OptionalInt hashedKeyOffset(Family family, byte[] key) {
     if (family == Family.STATES) {
       return OptionalInt.of(0);
     }
@@ -107,94 +107,95 @@ final class EncryptedForm implements RecordForm {
   }
 
   /** Returns true if the value under a key is stored without encryption. */
-  private static boolean isOpen(Family family, byte[] key) {
+  private static boolean isPlaintext(Family family, byte[] key) {
     return switch (family) {
       case DEFAULT, HEADS -> true;
-      case INDEXES -> OPEN_INDEXES.contains(Layout.indexName(key));
+      case INDEXES -> PLAINTEXT_INDEXES.contains(Layout.indexName(key));
       case BLOCKS, STATES -> false;
     };
   }
 
   @Override
   public byte[] storedKey(Family family, byte[] key) {
-    OptionalInt hidden = hiddenFrom(family, key);
-    if (hidden.isEmpty() || key.length <= hidden.getAsInt()) {
+    OptionalInt hashedOffset = hashedKeyOffset(family, key);
+    if (hashedOffset.isEmpty() || key.length <= hashedOffset.getAsInt()) {
       return key;
     }
     byte[] hash = hmac(ascii("key"), family.bytes(), key);
-    return joined(Arrays.copyOf(key, hidden.getAsInt()), hash);
+    return concat(Arrays.copyOf(key, hashedOffset.getAsInt()), hash);
   }
 
   @Override
   public byte[] storedValue(Family family, byte[] key, byte[] value) {
-    if (isOpen(family, key)) {
+    if (isPlaintext(family, key)) {
       return value;
     }
-    if (hiddenFrom(family, key).isEmpty()) {
-      return seal(family, key, value);
+    if (hashedKeyOffset(family, key).isEmpty()) {
+      return encrypt(family, key, value);
     }
     byte[] length = ByteBuffer.allocate(Short.BYTES).putShort((short) key.length).array();
-    return seal(family, storedKey(family, key), joined(length, key, value));
+    return encrypt(family, storedKey(family, key), concat(length, key, value));
   }
 
   @Override
   public Row read(Family family, byte[] storedKey, byte[] storedValue) {
-    if (isOpen(family, storedKey)) {
+    if (isPlaintext(family, storedKey)) {
       return new Row(storedKey, storedValue);
     }
-    Optional<byte[]> opened = open(family, storedKey, storedValue);
-    if (opened.isEmpty() && family == Family.BLOCKS) {
+    Optional<byte[]> decrypted = decrypt(family, storedKey, storedValue);
+    if (decrypted.isEmpty() && family == Family.BLOCKS) {
       return new Row(storedKey, new byte[0]); // the caller will report this block as corrupt
     }
-    byte[] whole =
-        opened.orElseThrow(
+    byte[] plaintext =
+        decrypted.orElseThrow(
             () -> new CorruptDataException("a record of " + family + " is corrupt or forged"));
-    if (hiddenFrom(family, storedKey).isEmpty()) {
-      return new Row(storedKey, whole);
+    if (hashedKeyOffset(family, storedKey).isEmpty()) {
+      return new Row(storedKey, plaintext);
     }
-    int valueAt = Short.BYTES + (ByteBuffer.wrap(whole).getShort() & 0xffff);
+    int valueOffset = Short.BYTES + (ByteBuffer.wrap(plaintext).getShort() & 0xffff);
     return new Row(
-        Arrays.copyOfRange(whole, Short.BYTES, valueAt),
-        Arrays.copyOfRange(whole, valueAt, whole.length));
+        Arrays.copyOfRange(plaintext, Short.BYTES, valueOffset),
+        Arrays.copyOfRange(plaintext, valueOffset, plaintext.length));
   }
 
   /**
    * Encrypts a value. All calls share one cipher, because creating a cipher takes as long as
    * encrypting a small value.
    */
-  private synchronized byte[] seal(Family family, byte[] storedKey, byte[] plain) {
-    if (left == 0) {
-      salt = chance.nextLong();
-      left = VALUES_PER_KEY_MAX;
+  private synchronized byte[] encrypt(Family family, byte[] storedKey, byte[] plain) {
+    if (valuesLeftForSalt == 0) {
+      salt = random.nextLong();
+      valuesLeftForSalt = VALUES_PER_KEY_MAX;
     }
-    left--;
+    valuesLeftForSalt--;
     byte[] nonce = new byte[NONCE_BYTES];
-    chance.nextBytes(nonce);
+    random.nextBytes(nonce);
     byte[] out = new byte[SALT_BYTES + NONCE_BYTES + plain.length + TAG_BYTES];
     ByteBuffer.wrap(out).putLong(salt).put(nonce);
     try {
-      sealing.init(Cipher.ENCRYPT_MODE, key(salt), new IvParameterSpec(nonce));
-      sealing.updateAAD(family.bytes());
-      sealing.updateAAD(storedKey);
-      sealing.doFinal(plain, 0, plain.length, out, SALT_BYTES + NONCE_BYTES);
+      encryptCipher.init(Cipher.ENCRYPT_MODE, keyForSalt(salt), new IvParameterSpec(nonce));
+      encryptCipher.updateAAD(family.bytes());
+      encryptCipher.updateAAD(storedKey);
+      encryptCipher.doFinal(plain, 0, plain.length, out, SALT_BYTES + NONCE_BYTES);
       return out;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a record cannot be encrypted", e);
     }
   }
 
-  private Optional<byte[]> open(Family family, byte[] storedKey, byte[] sealed) {
+  private Optional<byte[]> decrypt(Family family, byte[] storedKey, byte[] encrypted) {
     int from = SALT_BYTES + NONCE_BYTES;
-    if (sealed.length < from + TAG_BYTES) {
+    if (encrypted.length < from + TAG_BYTES) {
       return Optional.empty();
     }
     try {
-      Cipher opening = cipher(); // a new cipher, because a cipher rejects a repeated nonce
-      IvParameterSpec nonce = new IvParameterSpec(sealed, SALT_BYTES, NONCE_BYTES);
-      opening.init(Cipher.DECRYPT_MODE, key(ByteBuffer.wrap(sealed).getLong()), nonce);
-      opening.updateAAD(family.bytes());
-      opening.updateAAD(storedKey);
-      return Optional.of(opening.doFinal(sealed, from, sealed.length - from));
+      Cipher decryptCipher = cipher(); // a new cipher, because a cipher rejects a repeated nonce
+      IvParameterSpec nonce = new IvParameterSpec(encrypted, SALT_BYTES, NONCE_BYTES);
+      decryptCipher.init(
+          Cipher.DECRYPT_MODE, keyForSalt(ByteBuffer.wrap(encrypted).getLong()), nonce);
+      decryptCipher.updateAAD(family.bytes());
+      decryptCipher.updateAAD(storedKey);
+      return Optional.of(decryptCipher.doFinal(encrypted, from, encrypted.length - from));
     } catch (AEADBadTagException e) {
       return Optional.empty();
     } catch (GeneralSecurityException e) {
@@ -206,12 +207,12 @@ final class EncryptedForm implements RecordForm {
    * Returns the cached encryption key for a salt. There is one salt for each time the store was
    * opened, or a few more.
    */
-  private SecretKeySpec key(long ofSalt) {
+  private SecretKeySpec keyForSalt(long keySalt) {
     return keys.computeIfAbsent(
-        ofSalt,
-        some ->
+        keySalt,
+        newSalt ->
             new SecretKeySpec(
-                hmac(ascii("value"), ByteBuffer.allocate(SALT_BYTES).putLong(some).array()),
+                hmac(ascii("value"), ByteBuffer.allocate(SALT_BYTES).putLong(newSalt).array()),
                 "ChaCha20"));
   }
 
@@ -231,7 +232,7 @@ final class EncryptedForm implements RecordForm {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  private static byte[] joined(byte[]... parts) {
+  private static byte[] concat(byte[]... parts) {
     ByteBuffer all = ByteBuffer.allocate(Arrays.stream(parts).mapToInt(part -> part.length).sum());
     for (byte[] part : parts) {
       all.put(part);

@@ -16,26 +16,26 @@ import java.util.Optional;
  * @param sinceMillis the wall-clock time of the first removal
  * @param bytes the estimated size; deleted data is not read, so the exact size is unknown
  */
-record Garbage(long sinceMillis, long bytes) {
+record GarbageEstimate(long sinceMillis, long bytes) {
   static final byte[] KEY = "garbage".getBytes(StandardCharsets.US_ASCII);
-  static final Garbage NONE = new Garbage(0, 0);
+  static final GarbageEstimate NONE = new GarbageEstimate(0, 0);
 
   /**
    * The compaction delay if the garbage is at least a tenth of the store. The delay lets the rest
    * of the same deletion arrive.
    */
-  static final Duration SOON = Duration.ofMinutes(1);
+  static final Duration SHORT_DELAY = Duration.ofMinutes(1);
 
   /** The compaction delay if the garbage is less than a tenth of the store. */
-  static final Duration LATER = Duration.ofHours(6);
+  static final Duration LONG_DELAY = Duration.ofHours(6);
 
-  private static final int MUCH_PART = 10;
+  private static final int LARGE_FRACTION_DIVISOR = 10;
   private static final int RECORD_BYTES = 128;
   private static final int PACK_BYTES = 8 << 10;
 
-  static Garbage read(byte[] value) {
+  static GarbageEstimate read(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
-    return value.length == 2 * Long.BYTES ? new Garbage(in.getLong(), in.getLong()) : NONE;
+    return value.length == 2 * Long.BYTES ? new GarbageEstimate(in.getLong(), in.getLong()) : NONE;
   }
 
   Optional<byte[]> value() {
@@ -69,8 +69,8 @@ record Garbage(long sinceMillis, long bytes) {
     return documents + chunks == 0 ? 0 : chunks + others;
   }
 
-  Garbage plus(long more, long nowMillis) {
-    return new Garbage(isNone() ? nowMillis : sinceMillis, bytes + more);
+  GarbageEstimate plus(long additionalBytes, long nowMillis) {
+    return new GarbageEstimate(isNone() ? nowMillis : sinceMillis, bytes + additionalBytes);
   }
 
   /**
@@ -79,6 +79,6 @@ record Garbage(long sinceMillis, long bytes) {
    */
   boolean isDue(long storeBytes, long nowMillis) {
     long age = nowMillis - sinceMillis;
-    return bytes >= storeBytes / MUCH_PART || age < 0 || age >= LATER.toMillis();
+    return bytes >= storeBytes / LARGE_FRACTION_DIVISOR || age < 0 || age >= LONG_DELAY.toMillis();
   }
 }

@@ -9,10 +9,10 @@ import java.util.Arrays;
  * @param below the exclusive upper bound, or empty if the range has no upper bound
  */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-record Range(byte[] from, byte[] below) {
+record KeyRange(byte[] from, byte[] below) {
 
   /** Returns the range of keys that begin with the prefix and are not less than {@code from}. */
-  static Range within(byte[] prefix, byte[] from) {
+  static KeyRange within(byte[] prefix, byte[] from) {
     int length = prefix.length;
     while (length > 0 && prefix[length - 1] == (byte) 0xff) {
       length--;
@@ -21,6 +21,6 @@ record Range(byte[] from, byte[] below) {
     if (length > 0) {
       below[length - 1]++;
     }
-    return new Range(from, below);
+    return new KeyRange(from, below);
   }
 }

@@ -17,10 +17,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rewrites the database files to remove deleted data, while other threads read and write. Must be
- * called within the {@link Gate}, by one thread at a time.
+ * called within the {@link CloseGuard}, by one thread at a time.
  */
-final class Rewriter {
-  private static final Logger LOG = LoggerFactory.getLogger(Rewriter.class);
+final class TableRewriter {
+  private static final Logger LOG = LoggerFactory.getLogger(TableRewriter.class);
 
   /** The disk space reserved for commits during a rewrite. */
   private static final long SPARE_BYTES = 8 << 20;
@@ -28,16 +28,20 @@ final class Rewriter {
   private final RocksDB database;
   private final List<ColumnFamilyHandle> handles;
   private final Path files;
-  private final Scans scans;
-  private final CompactRangeOptions anew;
+  private final ScanTracker scans;
+  private final CompactRangeOptions compactOptions;
 
-  Rewriter(RocksDB database, List<ColumnFamilyHandle> handles, Scans scans, Natives natives) {
+  TableRewriter(
+      RocksDB database,
+      List<ColumnFamilyHandle> handles,
+      ScanTracker scans,
+      NativeResources resources) {
     this.database = database;
     this.handles = handles;
     this.files = Path.of(database.getName());
     this.scans = scans;
-    this.anew =
-        natives
+    this.compactOptions =
+        resources
             .add(new CompactRangeOptions())
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForce)
@@ -49,16 +53,16 @@ final class Rewriter {
    * close guard is closed.
    */
   void cancel() {
-    anew.setCanceled(true);
+    compactOptions.setCanceled(true);
   }
 
   /** Flushes the write-ahead log into table files, and rewrites all table files. */
   void rewriteTables() throws RocksDBException {
-    requireRoom();
+    requireDiskSpace();
     scans.awaitRunning(); // rows visible to their snapshots would be retained
     flush(handles);
     for (ColumnFamilyHandle family : handles) {
-      database.compactRange(family, null, null, anew);
+      database.compactRange(family, null, null, compactOptions);
     }
   }
 
@@ -66,13 +70,16 @@ final class Rewriter {
    * Throws if free disk space is insufficient. Running out of space while writing a table file
    * would make the database read-only.
    */
-  private void requireRoom() throws RocksDBException {
+  private void requireDiskSpace() throws RocksDBException {
     long tables = 0;
     for (ColumnFamilyHandle family : handles) {
       tables = Math.max(tables, database.getLongProperty(family, "rocksdb.total-sst-files-size"));
     }
-    long logs = database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
-    long needed = Math.min(tables + logs, 2 * Tuning.MERGED_BYTES_MAX) + logs + SPARE_BYTES;
+    long memtableBytes = database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
+    long needed =
+        Math.min(tables + memtableBytes, 2 * RocksTuning.COMPACTION_BYTES_MAX)
+            + memtableBytes
+            + SPARE_BYTES;
     long usable = files.toFile().getUsableSpace();
     if (usable < needed) {
       throw new StoreException(
@@ -85,10 +92,10 @@ final class Rewriter {
   /**
    * Deletes the other files that may contain keys of the old table files. The caller must have
    * written to the default column family after the rewrite. Flushing that write makes RocksDB
-   * rewrite the manifest (see {@link Tuning}), which then has only the first and last keys of the
-   * current table files.
+   * rewrite the manifest (see {@link RocksTuning}), which then has only the first and last keys of
+   * the current table files.
    */
-  void dropFormerFiles() throws RocksDBException {
+  void deleteObsoleteFiles() throws RocksDBException {
     flush(List.of(handles.get(Family.DEFAULT.ordinal())));
     scans.awaitRunning(); // running scans keep old table files open
     var unused = database.getSortedWalFiles(); // waits for file deletions in progress
@@ -96,7 +103,7 @@ final class Rewriter {
     database.enableFileDeletions(); // immediately deletes all obsolete files
     list().stream()
         .filter(file -> file.getFileName().toString().startsWith("LOG"))
-        .forEach(Rewriter::empty);
+        .forEach(TableRewriter::clearInfoLog);
     try {
       DataDirectory.force(files);
     } catch (IOException e) {
@@ -108,21 +115,21 @@ final class Rewriter {
    * Deletes a RocksDB info log, because its warnings may quote keys. The newest info log is
    * truncated instead, because RocksDB keeps it open.
    */
-  private static void empty(Path diary) {
+  private static void clearInfoLog(Path infoLog) {
     try {
-      if (diary.getFileName().toString().equals("LOG")) {
-        Files.write(diary, new byte[0]);
+      if (infoLog.getFileName().toString().equals("LOG")) {
+        Files.write(infoLog, new byte[0]);
       } else {
-        Files.deleteIfExists(diary);
+        Files.deleteIfExists(infoLog);
       }
     } catch (IOException e) {
-      LOG.debug("{} could not be cleared: {}", diary, e.getMessage());
+      LOG.debug("{} could not be cleared: {}", infoLog, e.getMessage());
     }
   }
 
   private void flush(List<ColumnFamilyHandle> families) throws RocksDBException {
-    try (FlushOptions waiting = new FlushOptions().setWaitForFlush(true)) {
-      database.flush(waiting, families);
+    try (FlushOptions flushOptions = new FlushOptions().setWaitForFlush(true)) {
+      database.flush(flushOptions, families);
     }
   }
 
@@ -140,7 +147,7 @@ final class Rewriter {
       return database.getAggregatedLongProperty("rocksdb.live-sst-files-size")
           + database.getAggregatedLongProperty("rocksdb.cur-size-all-mem-tables");
     } catch (RocksDBException e) {
-      throw Failures.onRead("the size of the store", e);
+      throw RocksExceptions.onRead("the size of the store", e);
     }
   }
 

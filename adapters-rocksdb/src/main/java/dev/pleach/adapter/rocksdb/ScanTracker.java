@@ -9,23 +9,23 @@ import java.util.concurrent.ConcurrentHashMap;
  * Tracks the running scans. Each scan reads from a snapshot, and so keeps the rows and files of
  * that snapshot on disk. Thread-safe.
  */
-final class Scans {
+final class ScanTracker {
   private final Map<CompletableFuture<Void>, Thread> running = new ConcurrentHashMap<>();
 
   /** Registers a scan, and returns the action that unregisters the scan. */
   Runnable begin() {
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    running.put(over, Thread.currentThread());
+    CompletableFuture<Void> finished = new CompletableFuture<>();
+    running.put(finished, Thread.currentThread());
     return () -> {
-      running.remove(over);
-      over.complete(null);
+      running.remove(finished);
+      finished.complete(null);
     };
   }
 
   /**
    * Returns true if the current thread is running a scan, which means that the caller is a visitor.
    */
-  boolean isInside() {
+  boolean isCurrentThreadScanning() {
     return running.containsValue(Thread.currentThread());
   }
 

@@ -13,11 +13,11 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** Translates RocksDB exceptions into store exceptions. */
-final class Failures {
+final class RocksExceptions {
   /** The minimum free disk space that RocksDB needs to start. */
-  private static final long ROOM_BYTES = 1 << 20;
+  private static final long MIN_FREE_BYTES = 1 << 20;
 
-  private Failures() {}
+  private RocksExceptions() {}
 
   /**
    * Returns the exception that explains why a data directory cannot be opened. {@code files} is the
@@ -42,7 +42,7 @@ final class Failures {
 
   private static boolean isFull(Path directory) {
     try {
-      return Files.getFileStore(directory).getUsableSpace() < ROOM_BYTES;
+      return Files.getFileStore(directory).getUsableSpace() < MIN_FREE_BYTES;
     } catch (IOException e) {
       return false;
     }
@@ -52,16 +52,16 @@ final class Failures {
     List<byte[]> known = Arrays.stream(Family.values()).map(Family::bytes).toList();
     try (Options options = new Options()) {
       return RocksDB.listColumnFamilies(options, files.toString()).stream()
-          .anyMatch(name -> known.stream().noneMatch(one -> Arrays.equals(one, name)));
+          .anyMatch(name -> known.stream().noneMatch(knownName -> Arrays.equals(knownName, name)));
     } catch (RocksDBException e) {
       return false;
     }
   }
 
-  static StoreException onRead(String what, RocksDBException e) {
+  static StoreException onRead(String description, RocksDBException e) {
     return isCorruption(e)
-        ? new CorruptDataException(what + " is corrupt on disk: " + e.getMessage(), e)
-        : new StoreException(what + " cannot be read: " + e.getMessage(), e);
+        ? new CorruptDataException(description + " is corrupt on disk: " + e.getMessage(), e)
+        : new StoreException(description + " cannot be read: " + e.getMessage(), e);
   }
 
   static boolean isCorruption(RocksDBException e) {

@@ -20,20 +20,20 @@ import org.slf4j.LoggerFactory;
  * missing, so the copy is repeated. The durability marker is copied first, because the marker may
  * lag behind the log but must not be ahead of the log.
  */
-final class Snapshot implements AutoCloseable {
+final class DirectorySnapshot implements AutoCloseable {
   /** The maximum number of copy attempts. A manifest changes once per several megabytes written. */
-  private static final int TRIES_MAX = 20;
+  private static final int MAX_ATTEMPTS = 20;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Snapshot.class);
+  private static final Logger LOG = LoggerFactory.getLogger(DirectorySnapshot.class);
 
   private final Path directory;
 
   /** The shutdown hook that deletes the copy if the process exits while the snapshot is open. */
-  private final Thread atExit = new Thread(this::deleteIfPossible, "pleach-snapshot-end");
+  private final Thread shutdownHook = new Thread(this::deleteIfPossible, "pleach-snapshot-end");
 
-  private Snapshot(Path directory) {
+  private DirectorySnapshot(Path directory) {
     this.directory = directory;
-    Runtime.getRuntime().addShutdownHook(atExit);
+    Runtime.getRuntime().addShutdownHook(shutdownHook);
   }
 
   /**
@@ -41,14 +41,15 @@ final class Snapshot implements AutoCloseable {
    *
    * @throws StoreException if the directory contains no store, or the store cannot be read
    */
-  static Snapshot of(Path original) {
+  static DirectorySnapshot of(Path original) {
     try {
-      for (int i = 0; i < TRIES_MAX; i++) {
-        Snapshot taken = new Snapshot(Files.createTempDirectory("pleach-snapshot-"));
-        if (taken.take(original)) {
-          return taken;
+      for (int i = 0; i < MAX_ATTEMPTS; i++) {
+        DirectorySnapshot snapshot =
+            new DirectorySnapshot(Files.createTempDirectory("pleach-snapshot-"));
+        if (snapshot.copyFrom(original)) {
+          return snapshot;
         }
-        taken.close();
+        snapshot.close();
       }
     } catch (IOException e) {
       throw new StoreException(
@@ -65,13 +66,13 @@ final class Snapshot implements AutoCloseable {
   /**
    * Copies the original directory. Returns false if concurrent changes made the copy inconsistent.
    */
-  private boolean take(Path original) throws IOException {
+  private boolean copyFrom(Path original) throws IOException {
     Path files = original.resolve("store");
     Path copies = Files.createDirectory(directory.resolve("store"));
-    List<String> before = tablesKnown(files);
+    List<String> before = manifestVersions(files);
     try {
-      if (Files.exists(Witness.file(original))) {
-        Files.copy(Witness.file(original), Witness.file(directory));
+      if (Files.exists(DurabilityMarker.file(original))) {
+        Files.copy(DurabilityMarker.file(original), DurabilityMarker.file(directory));
       }
       for (Path file : list(files)) {
         String name = file.getFileName().toString();
@@ -84,7 +85,7 @@ final class Snapshot implements AutoCloseable {
     } catch (NoSuchFileException e) { // the file was deleted after it was listed
       return false;
     }
-    return tablesKnown(files).equals(before);
+    return manifestVersions(files).equals(before);
   }
 
   private static List<Path> list(Path files) throws IOException {
@@ -97,7 +98,7 @@ final class Snapshot implements AutoCloseable {
    * Returns the names and lengths of the manifests. A manifest changes only by growing or by
    * getting a new name.
    */
-  private static List<String> tablesKnown(Path files) throws IOException {
+  private static List<String> manifestVersions(Path files) throws IOException {
     return list(files).stream()
         .filter(file -> file.getFileName().toString().startsWith("MANIFEST"))
         .map(file -> file.getFileName() + " " + file.toFile().length())
@@ -117,7 +118,7 @@ final class Snapshot implements AutoCloseable {
 
   private void deleteIfPossible() {
     try {
-      Encryption.delete(directory);
+      EncryptionMigration.deleteRecursively(directory);
     } catch (IOException e) {
       LOG.warn("{} could not be deleted: {}", directory, e.getMessage());
     }
@@ -126,7 +127,7 @@ final class Snapshot implements AutoCloseable {
   @Override
   public void close() {
     try {
-      boolean unused = Runtime.getRuntime().removeShutdownHook(atExit);
+      boolean unused = Runtime.getRuntime().removeShutdownHook(shutdownHook);
     } catch (IllegalStateException e) {
       return; // the process is exiting, and the shutdown hook deletes the copy
     }

@@ -9,31 +9,31 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
 /** Checks and writes the format record, which identifies the {@link Layout} version of a store. */
-final class Format {
-  private static final String WHAT = "the format record";
+final class FormatRecord {
+  private static final String DESCRIPTION = "the format record";
 
-  private final Engine engine;
+  private final RocksEngine engine;
   private final Path directory;
 
-  Format(Engine engine, Path directory) {
+  FormatRecord(RocksEngine engine, Path directory) {
     this.engine = engine;
     this.directory = directory;
   }
 
   /** Writes the format record if the store is empty, and throws if the store has another format. */
   void check() throws RocksDBException {
-    Optional<byte[]> stored = engine.get(Family.DEFAULT, Layout.FORMAT_KEY, () -> WHAT);
+    Optional<byte[]> stored = engine.get(Family.DEFAULT, Layout.FORMAT_KEY, () -> DESCRIPTION);
     if (stored.isEmpty()) {
-      begin();
+      initialize();
       return;
     }
     String format = new String(stored.get(), StandardCharsets.US_ASCII);
-    RecordForm form = engine.form();
-    if (format.equals(form.format(Layout.FORMAT))
-        || format.equals(form.format(Layout.FORMAT_WITH_DROPPED))) {
+    RecordCodec codec = engine.codec();
+    if (format.equals(codec.format(Layout.FORMAT))
+        || format.equals(codec.format(Layout.FORMAT_WITH_DROPPED))) {
       return;
     }
-    if (EncryptedForm.isFormat(format)) {
+    if (EncryptingRecordCodec.isEncryptedFormat(format)) {
       throw new StoreException(
           "the store in "
               + directory
@@ -45,13 +45,13 @@ final class Format {
             .formatted(directory, format, Layout.FORMAT, Layout.FORMAT_WITH_DROPPED));
   }
 
-  private void begin() throws RocksDBException {
+  private void initialize() throws RocksDBException {
     for (Family family : Family.values()) {
       engine.scan(
           family,
           new byte[0],
           new byte[0],
-          () -> WHAT,
+          () -> DESCRIPTION,
           (key, value) -> {
             throw new CorruptDataException(
                 "the store in "
@@ -69,8 +69,8 @@ final class Format {
    * Adds the format record for a plaintext format version to a batch, in the form that the engine's
    * codec stores.
    */
-  static void write(Engine engine, WriteBatch batch, String format) throws RocksDBException {
-    byte[] value = engine.form().format(format).getBytes(StandardCharsets.US_ASCII);
+  static void write(RocksEngine engine, WriteBatch batch, String format) throws RocksDBException {
+    byte[] value = engine.codec().format(format).getBytes(StandardCharsets.US_ASCII);
     engine.put(batch, Family.DEFAULT, Layout.FORMAT_KEY, Optional.of(value));
   }
 }

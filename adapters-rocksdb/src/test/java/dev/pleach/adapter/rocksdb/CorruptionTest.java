@@ -31,106 +31,108 @@ import org.junit.jupiter.api.io.TempDir;
  * more corruptions and {@code -Dpleach.seed=N} for different ones.
  */
 @Tag("integration")
-class DamageTest {
-  private static final int DAMAGES = Integer.getInteger("pleach.damages", 30);
+class CorruptionTest {
+  private static final int CORRUPTIONS = Integer.getInteger("pleach.damages", 30);
   private static final long SEED = Long.getLong("pleach.seed", 1);
   private static final int UPDATES = 60;
-  private static final Story STORY = new Story(1, 4_000);
+  private static final UpdateSequence UPDATE_SEQUENCE = new UpdateSequence(1, 4_000);
 
-  @TempDir private static Path place;
-  private static int numbered;
-  private static Image closed = new Image(new TreeMap<>());
-  private static Image crashed = closed;
+  @TempDir private static Path tempDir;
+  private static int directoryCounter;
+  private static DirectoryImage closed = new DirectoryImage(new TreeMap<>());
+  private static DirectoryImage crashed = closed;
 
   private final SplittableRandom random = new SplittableRandom(SEED);
 
   private enum Outcome {
     /** All data is present. */
-    WHOLE,
+    INTACT,
     /** Some reads throw a store exception, and all others return correct data. */
     PARTLY_READABLE,
     /** Opening throws a store exception. */
-    REFUSED
+    OPEN_FAILS
   }
 
   @BeforeAll
   static void makeImages() throws IOException {
-    Path directory = place.resolve("original");
+    Path directory = tempDir.resolve("original");
     for (int i = 0; i < UPDATES / 2; i += 6) {
-      try (Store store = RocksStores.open(Story.smallStore(directory))) {
+      try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
         for (int k = i; k < i + 6; k++) {
-          STORY.commit(store, k);
+          UPDATE_SEQUENCE.commit(store, k);
         }
       }
     }
-    try (Store store = RocksStores.open(Story.smallStore(directory))) {
+    try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
       for (int i = UPDATES / 2; i < UPDATES; i++) {
-        STORY.commit(store, i);
+        UPDATE_SEQUENCE.commit(store, i);
       }
-      crashed = Image.of(directory);
+      crashed = DirectoryImage.of(directory);
     }
-    closed = Image.of(directory);
+    closed = DirectoryImage.of(directory);
   }
 
   @Test
-  void noDamage_everythingIsThere() {
-    assertThat(outcome("closed", closed)).isEqualTo(Outcome.WHOLE);
-    assertThat(outcome("crashed", crashed)).isEqualTo(Outcome.WHOLE);
+  void open_noCorruption_hasAllData() {
+    assertThat(outcome("closed", closed)).isEqualTo(Outcome.INTACT);
+    assertThat(outcome("crashed", crashed)).isEqualTo(Outcome.INTACT);
   }
 
   @Test
-  void logOfACrashCutShort_isRefused() {
+  void open_logTruncatedAfterCrash_throws() {
     String log = crashed.newest(".*\\.log");
     int length = crashed.bytes(log).length;
-    for (int i = 0; i < DAMAGES; i++) {
+    for (int i = 0; i < CORRUPTIONS; i++) {
       int cut = i == 0 ? length - 1 : random.nextInt(length);
-      assertThat(outcome("log cut at " + cut, crashed.cut(log, cut))).isEqualTo(Outcome.REFUSED);
+      assertThat(outcome("log cut at " + cut, crashed.truncated(log, cut)))
+          .isEqualTo(Outcome.OPEN_FAILS);
     }
   }
 
   @Test
-  void logOfACrashGone_isRefused() {
+  void open_logMissingAfterCrash_throws() {
     String log = crashed.newest(".*\\.log");
-    assertThat(outcome("log gone", crashed.without(log))).isEqualTo(Outcome.REFUSED);
+    assertThat(outcome("log gone", crashed.without(log))).isEqualTo(Outcome.OPEN_FAILS);
   }
 
   @Test
-  void logOfACrashWithAnUnacknowledgedTornTail_isWhole() {
+  void open_unacknowledgedTornWriteAtEndOfLog_hasAllData() {
     String log = crashed.newest(".*\\.log");
     byte[] bytes = crashed.bytes(log);
-    Image torn = crashed.cut(log, bytes.length + 9); // a header for a longer record
+    DirectoryImage torn = crashed.truncated(log, bytes.length + 9); // a header for a longer record
     byte[] tail = torn.bytes(log);
     System.arraycopy(bytes, 0, tail, bytes.length, 7);
     torn.files().put(log, tail);
-    assertThat(outcome("torn tail", torn)).isEqualTo(Outcome.WHOLE);
+    assertThat(outcome("torn tail", torn)).isEqualTo(Outcome.INTACT);
   }
 
   @Test
-  void bitsOfACrashsLogFlipped_areRefused() {
+  void open_bitFlippedInLogAfterCrash_throws() {
     String log = crashed.newest(".*\\.log");
     int bits = crashed.bytes(log).length * 8;
-    for (int i = 0; i < DAMAGES; i++) {
+    for (int i = 0; i < CORRUPTIONS; i++) {
       int bit = random.nextInt(bits);
-      assertThat(outcome("log bit " + bit, crashed.flipped(log, bit))).isEqualTo(Outcome.REFUSED);
+      assertThat(outcome("log bit " + bit, crashed.flipped(log, bit)))
+          .isEqualTo(Outcome.OPEN_FAILS);
     }
   }
 
   @Test
-  void anyFileCutShort_isNoticed() {
-    for (Image image : List.of(closed, crashed)) {
-      for (int i = 0; i < DAMAGES / 2; i++) {
+  void open_anyFileTruncated_losesNoDataSilently() {
+    for (DirectoryImage image : List.of(closed, crashed)) {
+      for (int i = 0; i < CORRUPTIONS / 2; i++) {
         String name = image.names().get(random.nextInt(image.names().size()));
         int cut = random.nextInt(Math.max(1, image.bytes(name).length));
-        outcome(name + " cut at " + cut, image.cut(name, cut));
+        outcome(name + " cut at " + cut, image.truncated(name, cut));
       }
     }
   }
 
   @Test
-  void bitsOfAnyFileFlipped_areNoticed() {
+  void open_bitFlippedInAnyFile_losesNoDataSilently() {
     Map<Outcome, Integer> outcomes = new EnumMap<>(Outcome.class);
-    for (Image image : List.of(closed, crashed)) {
-      for (int i = 0; i < DAMAGES; i++) {
+    for (DirectoryImage image : List.of(closed, crashed)) {
+      for (int i = 0; i < CORRUPTIONS; i++) {
         String name = image.names().get(random.nextInt(image.names().size()));
         int bits = image.bytes(name).length * 8;
         if (bits > 0) {
@@ -139,22 +141,22 @@ class DamageTest {
         }
       }
     }
-    assertThat(outcomes).containsKeys(Outcome.WHOLE, Outcome.REFUSED);
+    assertThat(outcomes).containsKeys(Outcome.INTACT, Outcome.OPEN_FAILS);
   }
 
   @Test
-  void damagedBlock_isNamedAndMendedByWritingItAgain() {
+  void corruptBlock_isReportedByCid_andRepairedByRewriting() {
     String table = closed.largest(".*\\.sst");
-    Path directory = place.resolve("mended");
+    Path directory = tempDir.resolve("mended");
     closed.flipped(table, 8 * 2_000).writeTo(directory);
-    try (Store store = RocksStores.open(Story.smallStore(directory))) {
-      List<SignedBlock> damaged =
+    try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
+      List<SignedBlock> corruptBlocks =
           IntStream.range(0, UPDATES)
-              .mapToObj(STORY::block)
+              .mapToObj(UPDATE_SEQUENCE::block)
               .filter(block -> !isReadable(store, block))
               .toList();
-      assertThat(damaged).isNotEmpty();
-      for (SignedBlock block : damaged) {
+      assertThat(corruptBlocks).isNotEmpty();
+      for (SignedBlock block : corruptBlocks) {
         Cid cid = block.block().cid();
         assertThatThrownBy(() -> store.blocks().get(cid))
             .isInstanceOf(CorruptDataException.class)
@@ -174,23 +176,24 @@ class DamageTest {
     }
   }
 
-  private static Outcome outcome(String damage, Image image) {
-    Path directory = place.resolve("damage-" + numbered++);
+  private static Outcome outcome(String corruption, DirectoryImage image) {
+    Path directory = tempDir.resolve("damage-" + directoryCounter++);
     image.writeTo(directory);
-    try (Store store = RocksStores.open(Story.smallStore(directory))) {
+    try (Store store = RocksStores.open(UpdateSequence.smallStore(directory))) {
       int unreadable = 0;
       for (int i = 0; i < UPDATES; i++) {
-        unreadable += unreadableParts(damage, store, i);
+        unreadable += unreadableParts(corruption, store, i);
       }
-      unreadable += isTyped(() -> STORY.assertHolds(store, UPDATES)) ? 1 : 0;
-      return unreadable == 0 ? Outcome.WHOLE : Outcome.PARTLY_READABLE;
+      unreadable +=
+          throwsStoreException(() -> UPDATE_SEQUENCE.assertStored(store, UPDATES)) ? 1 : 0;
+      return unreadable == 0 ? Outcome.INTACT : Outcome.PARTLY_READABLE;
     } catch (StoreException e) {
-      assertThat(e).as(damage).hasMessageContaining(directory.toString());
-      return Outcome.REFUSED;
+      assertThat(e).as(corruption).hasMessageContaining(directory.toString());
+      return Outcome.OPEN_FAILS;
     } catch (AssertionError e) {
-      throw new AssertionError("seed " + SEED + ", " + damage + ": " + e.getMessage(), e);
+      throw new AssertionError("seed " + SEED + ", " + corruption + ": " + e.getMessage(), e);
     } finally {
-      Image.delete(directory);
+      DirectoryImage.delete(directory);
     }
   }
 
@@ -198,26 +201,28 @@ class DamageTest {
    * Counts the reads that throw a store exception. Every other read must return the written data,
    * because an absent value would be silent data loss.
    */
-  private static int unreadableParts(String damage, Store store, int i) {
-    SignedBlock block = STORY.block(i);
+  private static int unreadableParts(String corruption, Store store, int i) {
+    SignedBlock block = UPDATE_SEQUENCE.block(i);
     int unreadable = 0;
-    if (isTyped(() -> assertThat(store.blocks().get(block.block().cid())).contains(block))) {
+    if (throwsStoreException(
+        () -> assertThat(store.blocks().get(block.block().cid())).contains(block))) {
       unreadable++;
     }
-    if (isTyped(() -> assertThat(store.blocks().contains(block.block().cid())).isTrue())) {
+    if (throwsStoreException(
+        () -> assertThat(store.blocks().contains(block.block().cid())).isTrue())) {
       unreadable++;
     }
-    if (isTyped(
+    if (throwsStoreException(
         () ->
-            assertThat(store.indexes().get("story-1", Story.rowKey(i)))
-                .as(damage)
+            assertThat(store.indexes().get("story-1", UpdateSequence.rowKey(i)))
+                .as(corruption)
                 .contains(block.block().cid().bytes()))) {
       unreadable++;
     }
     return unreadable;
   }
 
-  private static boolean isTyped(Runnable read) {
+  private static boolean throwsStoreException(Runnable read) {
     try {
       read.run();
       return false;

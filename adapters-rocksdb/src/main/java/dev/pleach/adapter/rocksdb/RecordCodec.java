@@ -6,10 +6,10 @@ import java.util.OptionalInt;
  * Converts the records of {@link Layout} to and from their stored form, which is either plaintext
  * or encrypted.
  */
-interface RecordForm {
+interface RecordCodec {
   /** Stores records unchanged. */
-  RecordForm PLAIN =
-      new RecordForm() {
+  RecordCodec PLAIN =
+      new RecordCodec() {
         @Override
         public byte[] storedKey(Family family, byte[] key) {
           return key;
@@ -26,7 +26,7 @@ interface RecordForm {
         }
 
         @Override
-        public OptionalInt hiddenFrom(Family family, byte[] key) {
+        public OptionalInt hashedKeyOffset(Family family, byte[] key) {
           return OptionalInt.empty();
         }
 
@@ -58,7 +58,7 @@ interface RecordForm {
    * Returns the offset from which keys with this prefix are replaced by a hash, and are therefore
    * stored out of order. Returns empty if such keys are stored unchanged.
    */
-  OptionalInt hiddenFrom(Family family, byte[] key);
+  OptionalInt hashedKeyOffset(Family family, byte[] key);
 
   /** Returns the contents of the format record for the given plaintext format version. */
   String format(String plain);

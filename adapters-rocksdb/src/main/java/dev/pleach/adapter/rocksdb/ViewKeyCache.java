@@ -23,57 +23,57 @@ import java.util.function.Consumer;
  * over the cached keys therefore finds every row of its store snapshot. Thread-safe, but only one
  * thread may write at a time.
  */
-final class HiddenKeys {
-  private static final class OfView {
+final class ViewKeyCache {
+  private static final class CachedView {
     final NavigableSet<byte[]> keys = new ConcurrentSkipListSet<>(Arrays::compareUnsigned);
-    final CompletableFuture<Void> read = new CompletableFuture<>();
+    final CompletableFuture<Void> loaded = new CompletableFuture<>();
   }
 
-  private final Map<ByteBuffer, OfView> views = new HashMap<>();
-  private final List<byte[]> put = new ArrayList<>();
-  private final List<byte[]> deleted = new ArrayList<>();
-  private final NavigableSet<byte[]> gone = new TreeSet<>(Arrays::compareUnsigned);
+  private final Map<ByteBuffer, CachedView> views = new HashMap<>();
+  private final List<byte[]> pendingPuts = new ArrayList<>();
+  private final List<byte[]> pendingDeletes = new ArrayList<>();
+  private final NavigableSet<byte[]> keysToRemove = new TreeSet<>(Arrays::compareUnsigned);
   private int scans;
 
   /** Records a key that the next batch writes or deletes. */
   synchronized void add(byte[] key, boolean isPut) {
-    (isPut ? put : deleted).add(key);
+    (isPut ? pendingPuts : pendingDeletes).add(key);
   }
 
   /** Adds the keys of the batch to the cache. Called just before the batch is written. */
-  synchronized void writing() {
-    put.forEach(gone::remove);
-    put.forEach(this::note);
+  synchronized void beforeWrite() {
+    pendingPuts.forEach(keysToRemove::remove);
+    pendingPuts.forEach(this::addToCachedView);
   }
 
   /**
    * Updates the cache after the batch has been written. The keys are added again, because a view
    * may have started loading in the meantime and missed them.
    */
-  synchronized void written() {
-    gone.addAll(deleted);
-    writing();
-    put.clear();
-    deleted.clear();
-    clean();
+  synchronized void afterWrite() {
+    keysToRemove.addAll(pendingDeletes);
+    beforeWrite();
+    pendingPuts.clear();
+    pendingDeletes.clear();
+    removeDeletedKeys();
   }
 
-  private void note(byte[] key) {
-    OfView view = views.get(viewOf(key));
+  private void addToCachedView(byte[] key) {
+    CachedView view = views.get(viewOf(key));
     if (view != null) {
       view.keys.add(key);
     }
   }
 
-  private void clean() {
-    if (scans == 0 && !gone.isEmpty()) {
-      for (byte[] key : gone) {
-        OfView view = views.get(viewOf(key));
+  private void removeDeletedKeys() {
+    if (scans == 0 && !keysToRemove.isEmpty()) {
+      for (byte[] key : keysToRemove) {
+        CachedView view = views.get(viewOf(key));
         if (view != null) {
           view.keys.remove(key);
         }
       }
-      gone.clear();
+      keysToRemove.clear();
     }
   }
 
@@ -81,8 +81,8 @@ final class HiddenKeys {
     return ByteBuffer.wrap(Arrays.copyOf(key, Layout.VIEW_NAME_BYTES));
   }
 
-  /** Registers a scan. The caller must call {@link #end} even if the scan fails. */
-  synchronized void begin() {
+  /** Registers a scan. The caller must call {@link #endScan} even if the scan fails. */
+  synchronized void beginScan() {
     scans++;
   }
 
@@ -92,37 +92,37 @@ final class HiddenKeys {
    * @param name the common prefix of the keys
    * @param reader supplies all stored keys of the view
    */
-  NavigableSet<byte[]> of(byte[] name, Consumer<Consumer<byte[]>> reader) {
+  NavigableSet<byte[]> keysOf(byte[] name, Consumer<Consumer<byte[]>> reader) {
     ByteBuffer key = viewOf(name);
-    OfView view;
+    CachedView view;
     boolean isFirst;
     synchronized (this) {
       isFirst = !views.containsKey(key);
-      view = views.computeIfAbsent(key, any -> new OfView());
+      view = views.computeIfAbsent(key, any -> new CachedView());
     }
     if (isFirst) {
       try {
         reader.accept(view.keys::add);
-        view.read.complete(null);
+        view.loaded.complete(null);
       } catch (RuntimeException e) {
         synchronized (this) {
           views.remove(key);
         }
-        view.read.completeExceptionally(e);
+        view.loaded.completeExceptionally(e);
       }
     }
     try {
-      view.read.join();
+      view.loaded.join();
     } catch (CompletionException e) {
-      throw e.getCause() instanceof StoreException known
-          ? known
+      throw e.getCause() instanceof StoreException storeException
+          ? storeException
           : new StoreException("the keys of a view cannot be read", e);
     }
     return view.keys;
   }
 
-  synchronized void end() {
+  synchronized void endScan() {
     scans--;
-    clean();
+    removeDeletedKeys();
   }
 }

@@ -34,23 +34,23 @@ import org.slf4j.LoggerFactory;
  * the pages that it could not write. The store therefore stays read-only until it is reopened, and
  * no write is retried.
  */
-final class Writer {
-  private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
+final class BatchWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
-  private final Engine engine;
+  private final RocksEngine engine;
   private final HeadStore heads;
   private final WallClock clock;
 
   /**
    * The lock is fair, because a thread that commits continuously would otherwise starve the others.
    */
-  private final Lock turn = new ReentrantLock(true);
+  private final Lock commitLock = new ReentrantLock(true);
 
   private volatile @Nullable StoreException failure;
 
-  private volatile Garbage garbage;
+  private volatile GarbageEstimate garbage;
 
-  Writer(Engine engine, HeadStore heads, WallClock clock) {
+  BatchWriter(RocksEngine engine, HeadStore heads, WallClock clock) {
     this.engine = engine;
     this.heads = heads;
     this.clock = clock;
@@ -61,20 +61,20 @@ final class Writer {
    * Reads the garbage record. An unreadable record is ignored, so that the rest of the store
    * remains usable.
    */
-  private static Garbage storedGarbage(Engine engine) {
+  private static GarbageEstimate storedGarbage(RocksEngine engine) {
     try {
       return engine
-          .get(Family.DEFAULT, Garbage.KEY, () -> "the garbage record")
-          .map(Garbage::read)
-          .orElse(Garbage.NONE);
+          .get(Family.DEFAULT, GarbageEstimate.KEY, () -> "the garbage record")
+          .map(GarbageEstimate::read)
+          .orElse(GarbageEstimate.NONE);
     } catch (StoreException e) {
       LOG.warn("{}", e.getMessage());
-      return Garbage.NONE;
+      return GarbageEstimate.NONE;
     }
   }
 
   /** Returns the estimated garbage of the batches written so far. */
-  Garbage garbage() {
+  GarbageEstimate garbage() {
     return garbage;
   }
 
@@ -90,18 +90,19 @@ final class Writer {
    * Subtracts compacted garbage from the stored estimate. The remaining garbage is dated to the
    * given start time of the compaction.
    */
-  void cleared(Garbage gone, long beganMillis) {
-    turn.lock();
+  void recordCompaction(GarbageEstimate compacted, long startMillis) {
+    commitLock.lock();
     try (WriteBatch records = new WriteBatch()) {
       requireWritable();
-      Garbage left = new Garbage(beganMillis, garbage.bytes() - gone.bytes());
-      engine.put(records, Family.DEFAULT, Garbage.KEY, left.value());
+      GarbageEstimate remaining =
+          new GarbageEstimate(startMillis, garbage.bytes() - compacted.bytes());
+      engine.put(records, Family.DEFAULT, GarbageEstimate.KEY, remaining.value());
       engine.write(records);
-      garbage = left;
+      garbage = remaining;
     } catch (RocksDBException e) {
-      throw turnReadOnly(e);
+      throw switchToReadOnly(e);
     } finally {
-      turn.unlock();
+      commitLock.unlock();
     }
   }
 
@@ -110,7 +111,7 @@ final class Writer {
   }
 
   CommitResult commit(Batch batch) {
-    turn.lock();
+    commitLock.lock();
     try (WriteBatch records = new WriteBatch()) {
       requireWritable();
       for (HeadMove move : batch.headMoves()) {
@@ -120,20 +121,20 @@ final class Writer {
         }
       }
       add(records, batch);
-      Garbage more = addGarbage(records, batch);
+      GarbageEstimate updatedGarbage = addGarbage(records, batch);
       if (records.count() > 0) {
         engine.write(records);
       }
-      garbage = more;
+      garbage = updatedGarbage;
       return new CommitResult.Committed();
     } catch (RocksDBException e) {
-      throw turnReadOnly(e);
+      throw switchToReadOnly(e);
     } finally {
-      turn.unlock();
+      commitLock.unlock();
     }
   }
 
-  private StoreException turnReadOnly(RocksDBException e) {
+  private StoreException switchToReadOnly(RocksDBException e) {
     StoreException readOnly =
         new StoreException(
             ("the store in %s is read-only because a write failed (%s): free space or repair"
@@ -164,14 +165,14 @@ final class Writer {
     }
   }
 
-  private Garbage addGarbage(WriteBatch records, Batch batch) throws RocksDBException {
-    long bytes = Garbage.bytesOf(batch);
+  private GarbageEstimate addGarbage(WriteBatch records, Batch batch) throws RocksDBException {
+    long bytes = GarbageEstimate.bytesOf(batch);
     if (bytes == 0) {
       return garbage;
     }
-    Garbage more = garbage.plus(bytes, clock.millis());
-    engine.put(records, Family.DEFAULT, Garbage.KEY, more.value());
-    return more;
+    GarbageEstimate updatedGarbage = garbage.plus(bytes, clock.millis());
+    engine.put(records, Family.DEFAULT, GarbageEstimate.KEY, updatedGarbage.value());
+    return updatedGarbage;
   }
 
   /**
@@ -211,7 +212,7 @@ final class Writer {
     for (Cid cid : dropped) {
       engine.put(records, Family.BLOCKS, Layout.blockKey(cid), Optional.empty());
     }
-    Format.write(engine, records, Layout.FORMAT_WITH_DROPPED);
-    engine.noteDropped(dropped.size());
+    FormatRecord.write(engine, records, Layout.FORMAT_WITH_DROPPED);
+    engine.recordDroppedBlocks(dropped.size());
   }
 }

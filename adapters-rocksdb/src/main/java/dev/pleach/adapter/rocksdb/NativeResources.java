@@ -7,11 +7,11 @@ import java.util.Deque;
  * Owns resources, mostly off-heap memory, and releases them in the reverse order of their creation.
  * The order matters because a later resource may point into an earlier one.
  */
-final class Natives implements AutoCloseable {
-  private final Deque<AutoCloseable> made = new ArrayDeque<>();
+final class NativeResources implements AutoCloseable {
+  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
 
   <T extends AutoCloseable> T add(T object) {
-    made.push(object);
+    resources.push(object);
     return object;
   }
 
@@ -19,9 +19,9 @@ final class Natives implements AutoCloseable {
   @Override
   public void close() {
     RuntimeException failure = null;
-    while (!made.isEmpty()) {
+    while (!resources.isEmpty()) {
       try {
-        made.pop().close();
+        resources.pop().close();
       } catch (Exception e) { // the remaining resources must still be released
         failure = new IllegalStateException("a resource of the store cannot be released", e);
       }

@@ -12,8 +12,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /** Starts a test program in a separate JVM. */
-final class Child {
-  private Child() {}
+final class ChildProcess {
+  private ChildProcess() {}
 
   static List<String> command(Class<?> program, String... arguments) {
     String classPath =
@@ -41,13 +41,13 @@ final class Child {
   private static Path libraryDirectory() {
     Path directory = Path.of("target", "native-library").toAbsolutePath();
     Path library = directory.resolve(System.mapLibraryName("rocksdbjni"));
-    String packed = Environment.getJniLibraryFileName("rocksdb");
-    try (InputStream in = RocksDB.class.getClassLoader().getResourceAsStream(packed)) {
+    String resourceName = Environment.getJniLibraryFileName("rocksdb");
+    try (InputStream in = RocksDB.class.getClassLoader().getResourceAsStream(resourceName)) {
       Files.createDirectories(directory);
       if (!Files.exists(library)) {
-        Path beside = Files.createTempFile(directory, "library", ".part");
-        Files.copy(in, beside, StandardCopyOption.REPLACE_EXISTING);
-        Files.move(beside, library, StandardCopyOption.ATOMIC_MOVE);
+        Path tempFile = Files.createTempFile(directory, "library", ".part");
+        Files.copy(in, tempFile, StandardCopyOption.REPLACE_EXISTING);
+        Files.move(tempFile, library, StandardCopyOption.ATOMIC_MOVE);
       }
       return directory;
     } catch (IOException e) {

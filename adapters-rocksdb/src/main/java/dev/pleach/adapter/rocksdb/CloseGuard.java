@@ -11,15 +11,15 @@ import java.util.concurrent.Semaphore;
  * <p>Entering never blocks, even while another thread is closing, so a reentrant call cannot
  * deadlock.
  */
-final class Gate {
+final class CloseGuard {
   private static final int USERS_MAX = Integer.MAX_VALUE;
 
-  private final String what;
+  private final String description;
   private final Semaphore users = new Semaphore(USERS_MAX);
   private volatile boolean closed;
 
-  Gate(String what) {
-    this.what = what;
+  CloseGuard(String description) {
+    this.description = description;
   }
 
   /**
@@ -28,7 +28,7 @@ final class Gate {
    */
   void enter() {
     if (closed || !users.tryAcquire()) {
-      throw new StoreException(what + " is closed");
+      throw new StoreException(description + " is closed");
     }
   }
 

@@ -16,19 +16,19 @@ import java.util.stream.Stream;
  * An in-memory copy of the files of a data directory, by path, which tests corrupt and write out
  * again.
  */
-record Image(TreeMap<String, byte[]> files) {
+record DirectoryImage(TreeMap<String, byte[]> files) {
   /**
    * Reads a directory. If the store is open, the result equals the files that a killed process
    * would leave.
    */
-  static Image of(Path directory) throws IOException {
+  static DirectoryImage of(Path directory) throws IOException {
     TreeMap<String, byte[]> files = new TreeMap<>();
     try (Stream<Path> paths = Files.walk(directory)) {
       for (Path path : paths.filter(Files::isRegularFile).toList()) {
         files.put(directory.relativize(path).toString(), Files.readAllBytes(path));
       }
     }
-    return new Image(files);
+    return new DirectoryImage(files);
   }
 
   List<String> names() {
@@ -56,17 +56,17 @@ record Image(TreeMap<String, byte[]> files) {
     return Optional.ofNullable(files.get(name)).orElseThrow().clone();
   }
 
-  Image with(String name, byte[] bytes) {
+  DirectoryImage with(String name, byte[] bytes) {
     TreeMap<String, byte[]> changed = new TreeMap<>(files);
     changed.put(name, bytes);
-    return new Image(changed);
+    return new DirectoryImage(changed);
   }
 
-  Image cut(String name, int length) {
+  DirectoryImage truncated(String name, int length) {
     return with(name, Arrays.copyOf(bytes(name), length));
   }
 
-  Image flipped(String name, int bit) {
+  DirectoryImage flipped(String name, int bit) {
     byte[] bytes = bytes(name);
     bytes[bit / 8] ^= (byte) (1 << (bit % 8));
     return with(name, bytes);
@@ -75,16 +75,16 @@ record Image(TreeMap<String, byte[]> files) {
   /**
    * Returns a copy with a range of a file set to zero, as if the disk had never written that range.
    */
-  Image zeroed(String name, int from, int to) {
+  DirectoryImage zeroed(String name, int from, int to) {
     byte[] bytes = bytes(name);
     Arrays.fill(bytes, from, to, (byte) 0);
     return with(name, bytes);
   }
 
-  Image without(String name) {
+  DirectoryImage without(String name) {
     TreeMap<String, byte[]> changed = new TreeMap<>(files);
     changed.remove(name);
-    return new Image(changed);
+    return new DirectoryImage(changed);
   }
 
   /** Writes the files into an empty directory. */

@@ -19,16 +19,16 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Only the last record can be unacknowledged. That record may be truncated, or may contain zero
  * pages that the disk had not yet written. Therefore no intact record may follow the first invalid
- * one, and the recovered records must reach the sequence number in the {@link Witness}. A store
- * that fails the check is left unchanged.
+ * one, and the recovered records must reach the sequence number in the {@link DurabilityMarker}. A
+ * store that fails the check is left unchanged.
  */
-final class Recovery {
-  private static final Logger LOG = LoggerFactory.getLogger(Recovery.class);
+final class RecoveryCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(RecoveryCheck.class);
 
   private final Path directory;
   private final Path files;
 
-  Recovery(Path directory, Path files) {
+  RecoveryCheck(Path directory, Path files) {
     this.directory = directory;
     this.files = files;
   }
@@ -39,26 +39,26 @@ final class Recovery {
    *
    * @throws CorruptDataException if acknowledged writes are lost
    */
-  void check(Witness witness) throws RocksDBException {
+  void check(DurabilityMarker durabilityMarker) throws RocksDBException {
     boolean isNew = !Files.exists(files.resolve("CURRENT"), LinkOption.NOFOLLOW_LINKS);
-    long left = isNew ? 0 : lastSequence(WALRecoveryMode.PointInTimeRecovery);
-    long behindGaps = isNew ? 0 : lastSequence(WALRecoveryMode.SkipAnyCorruptedRecords);
-    OptionalLong acknowledged = witness.acknowledged();
-    long known = Math.max(behindGaps, acknowledged.orElse(0));
-    if (left >= known) {
+    long recoverable = isNew ? 0 : lastSequence(WALRecoveryMode.PointInTimeRecovery);
+    long lastAfterGaps = isNew ? 0 : lastSequence(WALRecoveryMode.SkipAnyCorruptedRecords);
+    OptionalLong acknowledged = durabilityMarker.acknowledged();
+    long expected = Math.max(lastAfterGaps, acknowledged.orElse(0));
+    if (recoverable >= expected) {
       return;
     }
-    String lost =
+    String lossMessage =
         "the store in %s has lost acknowledged writes after record %s of %s"
-            .formatted(directory, left, known);
+            .formatted(directory, recoverable, expected);
     if (acknowledged.isPresent()) {
       throw new CorruptDataException(
-          lost
+          lossMessage
               + ": restore a backup, or delete "
-              + witness.file()
+              + durabilityMarker.file()
               + " to continue with the remaining data; peers restore the lost data that they have");
     }
-    LOG.warn("{}, and continues with the remaining data", lost);
+    LOG.warn("{}, and continues with the remaining data", lossMessage);
   }
 
   /**

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * rename. After the rename, the copy replaces the old files, however often the replacement is
  * interrupted.
  */
-final class Encryption {
-  private static final Logger LOG = LoggerFactory.getLogger(Encryption.class);
+final class EncryptionMigration {
+  private static final Logger LOG = LoggerFactory.getLogger(EncryptionMigration.class);
 
   /** The number of bytes that are collected for one write. */
   private static final int BATCH_BYTES = 4 << 20;
@@ -38,31 +38,31 @@ final class Encryption {
   private final RocksStoreOptions options;
   private final Path directory;
   private final Path files;
-  private final Path part;
-  private final Path whole;
+  private final Path partialCopy;
+  private final Path completeCopy;
 
-  Encryption(RocksStoreOptions options, Path files) {
+  EncryptionMigration(RocksStoreOptions options, Path files) {
     this.options = options;
     this.directory = options.directory();
     this.files = files;
-    this.part = directory.resolve("store.encrypting");
-    this.whole = directory.resolve("store.encrypted");
+    this.partialCopy = directory.resolve("store.encrypting");
+    this.completeCopy = directory.resolve("store.encrypted");
   }
 
   /**
    * Finishes an interrupted migration, and starts a migration if the options contain a key and the
    * store is unencrypted.
    */
-  void runIfDue() {
+  void runIfNeeded() {
     try {
-      replace();
+      installCompleteCopy();
       if (options.key().isPresent() && isPlain()) {
         LOG.info("encrypting the store in {}", directory);
         copy();
-        DataDirectory.force(part);
-        Files.move(part, whole, StandardCopyOption.ATOMIC_MOVE);
+        DataDirectory.force(partialCopy);
+        Files.move(partialCopy, completeCopy, StandardCopyOption.ATOMIC_MOVE);
         DataDirectory.force(directory);
-        replace();
+        installCompleteCopy();
       }
     } catch (IOException e) {
       throw new StoreException(
@@ -71,41 +71,45 @@ final class Encryption {
   }
 
   /** Replaces the old files with the encrypted files if the encrypted copy is complete. */
-  private void replace() throws IOException {
-    Path encrypted = whole.resolve(files.getFileName());
+  private void installCompleteCopy() throws IOException {
+    Path encrypted = completeCopy.resolve(files.getFileName());
     if (Files.isDirectory(encrypted, LinkOption.NOFOLLOW_LINKS)) {
-      Files.deleteIfExists(Witness.file(directory)); // it refers to the old files
-      delete(files);
+      Files.deleteIfExists(DurabilityMarker.file(directory)); // it refers to the old files
+      deleteRecursively(files);
       Files.move(encrypted, files, StandardCopyOption.ATOMIC_MOVE);
       DataDirectory.force(directory);
     }
-    delete(whole);
+    deleteRecursively(completeCopy);
   }
 
   private boolean isPlain() {
     if (!Files.exists(files.resolve("CURRENT"), LinkOption.NOFOLLOW_LINKS)) {
       return false;
     }
-    try (Options reading = new Options().setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
-        RocksDB database = RocksDB.openReadOnly(reading, files.toString())) {
+    try (Options readOptions =
+            new Options().setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery);
+        RocksDB database = RocksDB.openReadOnly(readOptions, files.toString())) {
       return Optional.ofNullable(database.get(Layout.FORMAT_KEY))
-          .filter(format -> !EncryptedForm.isFormat(new String(format, StandardCharsets.US_ASCII)))
+          .filter(
+              format ->
+                  !EncryptingRecordCodec.isEncryptedFormat(
+                      new String(format, StandardCharsets.US_ASCII)))
           .isPresent();
     } catch (RocksDBException e) {
-      throw Failures.onOpen(directory, files, e);
+      throw RocksExceptions.onOpen(directory, files, e);
     }
   }
 
   private void copy() throws IOException {
-    delete(part);
+    deleteRecursively(partialCopy);
     RocksStoreOptions plain =
         new RocksStoreOptions(directory, options.cacheBytes(), options.writeBufferBytes());
     RocksStoreOptions encrypted =
         new RocksStoreOptions(
-            part, options.cacheBytes(), options.writeBufferBytes(), options.key());
-    Engine from = Engine.openHeld(plain, files, () -> {});
+            partialCopy, options.cacheBytes(), options.writeBufferBytes(), options.key());
+    RocksEngine from = RocksEngine.openExclusive(plain, files, () -> {});
     try {
-      Engine to = Engine.open(encrypted);
+      RocksEngine to = RocksEngine.open(encrypted);
       try {
         for (Family family : List.of(Family.BLOCKS, Family.HEADS, Family.INDEXES, Family.STATES)) {
           copy(family, from, to);
@@ -122,7 +126,7 @@ final class Encryption {
     }
   }
 
-  private static void copy(Family family, Engine from, Engine to) {
+  private static void copy(Family family, RocksEngine from, RocksEngine to) {
     try (WriteBatch batch = new WriteBatch()) {
       from.scan(
           family,
@@ -135,11 +139,12 @@ final class Encryption {
           });
       to.write(batch);
     } catch (RocksDBException e) {
-      throw notWritten(e);
+      throw writeFailure(e);
     }
   }
 
-  private static void add(Engine to, WriteBatch batch, Family family, byte[] key, byte[] value) {
+  private static void add(
+      RocksEngine to, WriteBatch batch, Family family, byte[] key, byte[] value) {
     try {
       to.put(batch, family, key, Optional.of(value));
       if (batch.getDataSize() > BATCH_BYTES) {
@@ -147,11 +152,11 @@ final class Encryption {
         batch.clear();
       }
     } catch (RocksDBException e) {
-      throw notWritten(e);
+      throw writeFailure(e);
     }
   }
 
-  private static StoreException notWritten(RocksDBException e) {
+  private static StoreException writeFailure(RocksDBException e) {
     return new StoreException(
         "the store cannot be encrypted, and is unchanged; encryption needs disk space"
             + " for a second copy: "
@@ -160,7 +165,7 @@ final class Encryption {
   }
 
   /** Deletes a directory recursively, if the directory exists. */
-  static void delete(Path tree) throws IOException {
+  static void deleteRecursively(Path tree) throws IOException {
     if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }

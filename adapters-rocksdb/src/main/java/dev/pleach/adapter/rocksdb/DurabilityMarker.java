@@ -27,15 +27,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>After a process crash, the marker is exact. A power failure may lose marker updates that were
  * not forced to disk. Forcing every update would make commits twice as slow, so only the first
- * update and every {@value #NOTES_FOR_A_FORCE}th update after it are forced.
+ * update and every {@value #UPDATES_PER_SYNC}th update after it are forced.
  *
  * <p>The file {@code DIRECTORY/store.acknowledged} has 12 bytes, big-endian: sequence number (8),
  * CRC32C of those eight bytes (4). A malformed file is ignored.
  */
-final class Witness implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Witness.class);
+final class DurabilityMarker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(DurabilityMarker.class);
   private static final int BYTES = 12;
-  private static final int NOTES_FOR_A_FORCE = 256;
+  private static final int UPDATES_PER_SYNC = 256;
 
   private final Path file;
 
@@ -45,20 +45,20 @@ final class Witness implements AutoCloseable {
    */
   private final RandomAccessFile bytes;
 
-  private long notes;
+  private long updateCount;
 
-  private Witness(Path file, RandomAccessFile bytes) {
+  private DurabilityMarker(Path file, RandomAccessFile bytes) {
     this.file = file;
     this.bytes = bytes;
   }
 
-  static Witness open(Path directory) {
+  static DurabilityMarker open(Path directory) {
     Path file = file(directory);
     Set<OpenOption> options =
         Set.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     try {
       FileChannel.open(file, options, DataDirectory.ownerOnly(directory, "rw-------")).close();
-      return new Witness(file, new RandomAccessFile(file.toFile(), "rw"));
+      return new DurabilityMarker(file, new RandomAccessFile(file.toFile(), "rw"));
     } catch (IOException e) {
       throw new StoreException(file + " cannot be opened: " + e.getMessage(), e);
     }
@@ -99,13 +99,13 @@ final class Witness implements AutoCloseable {
    * Records the sequence number that is about to be acknowledged. Not thread-safe. A failure
    * weakens the recovery check but loses no data.
    */
-  void note(long sequence) {
+  void update(long sequence) {
     ByteBuffer record = ByteBuffer.allocate(BYTES);
     record.putLong(sequence).putInt(checksum(sequence));
     try {
       bytes.seek(0);
       bytes.write(record.array());
-      if (notes++ % NOTES_FOR_A_FORCE == 0) {
+      if (updateCount++ % UPDATES_PER_SYNC == 0) {
         bytes.getFD().sync();
       }
     } catch (IOException e) {

@@ -24,7 +24,7 @@ import org.rocksdb.WriteBufferManager;
  *
  * <ul>
  *   <li>Recovery stops at the first invalid record and discards the rest of the log. {@link
- *       Recovery} has verified beforehand that this is safe.
+ *       RecoveryCheck} has verified beforehand that this is safe.
  *   <li>Checksums are verified on every read, and table file sizes on every open.
  *   <li>One cache limits the memory for data, indexes, filters and memtables. Indexes and filters
  *       are partitioned into small blocks. With millions of documents, unpartitioned ones would
@@ -42,9 +42,9 @@ import org.rocksdb.WriteBufferManager;
  *       programs.
  * </ul>
  */
-final class Tuning {
+final class RocksTuning {
   /** The usual limit on the input size of one compaction step. */
-  static final long MERGED_BYTES_MAX = 256 << 20;
+  static final long COMPACTION_BYTES_MAX = 256 << 20;
 
   private static final int BLOOM_BITS_PER_KEY = 10;
   private static final double MEMTABLE_FILTER_SHARE = 0.01;
@@ -54,29 +54,29 @@ final class Tuning {
 
   /**
    * The size of a sliding window of rows. A table file is compacted if such a window contains at
-   * least {@link #DELETED_MIN} tombstones.
+   * least {@link #DELETION_TRIGGER_ROWS} tombstones.
    */
-  private static final int ROWS_LOOKED_AT = 4_096;
+  private static final int DELETION_WINDOW_ROWS = 4_096;
 
-  private static final int DELETED_MIN = 2_048;
+  private static final int DELETION_TRIGGER_ROWS = 2_048;
 
   private final RocksStoreOptions options;
-  private final Natives natives;
+  private final NativeResources resources;
   private final Cache cache;
 
-  Tuning(RocksStoreOptions options, Natives natives) {
+  RocksTuning(RocksStoreOptions options, NativeResources resources) {
     this.options = options;
-    this.natives = natives;
-    this.cache = natives.add(new LRUCache(options.cacheBytes()));
+    this.resources = resources;
+    this.cache = resources.add(new LRUCache(options.cacheBytes()));
   }
 
-  DBOptions database() {
+  DBOptions databaseOptions() {
     WriteBufferManager buffers =
-        natives.add(new WriteBufferManager(options.writeBufferBytes(), cache));
-    Properties unnamed = new Properties(); // the Java API has no setter for this option
-    unnamed.setProperty("max_manifest_space_amp_pct", "0");
-    return natives
-        .add(DBOptions.getDBOptionsFromProps(unnamed))
+        resources.add(new WriteBufferManager(options.writeBufferBytes(), cache));
+    Properties properties = new Properties(); // the Java API has no setter for this option
+    properties.setProperty("max_manifest_space_amp_pct", "0");
+    return resources
+        .add(DBOptions.getDBOptionsFromProps(properties))
         .setMaxManifestFileSize(1)
         .setManifestPreallocationSize(0)
         .setCreateIfMissing(true)
@@ -94,18 +94,18 @@ final class Tuning {
         .setKeepLogFileNum(LOG_FILES_MAX);
   }
 
-  List<ColumnFamilyDescriptor> families() {
+  List<ColumnFamilyDescriptor> familyDescriptors() {
     ColumnFamilyOptions family =
-        natives
-            .add(new ColumnFamilyOptions(clearing()))
+        resources
+            .add(new ColumnFamilyOptions(compactOnDeletionOptions()))
             .setWriteBufferSize(options.writeBufferBytes())
-            .setMaxCompactionBytes(MERGED_BYTES_MAX)
+            .setMaxCompactionBytes(COMPACTION_BYTES_MAX)
             .setCompressionType(CompressionType.LZ4_COMPRESSION)
             .setBottommostCompressionType(CompressionType.ZSTD_COMPRESSION)
             .setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE)
             .setMemtableWholeKeyFiltering(true)
             .setForceConsistencyChecks(true)
-            .setTableFormatConfig(tables());
+            .setTableFormatConfig(tableConfig());
     return new ArrayList<>(
         Arrays.stream(Family.values())
             .map(name -> new ColumnFamilyDescriptor(name.bytes(), family))
@@ -116,17 +116,17 @@ final class Tuning {
    * Returns options that trigger the compaction of table files with many tombstones. Only the class
    * {@code Options} accepts the collector that does this.
    */
-  private Options clearing() {
-    Options options = natives.add(new Options());
+  private Options compactOnDeletionOptions() {
+    Options options = resources.add(new Options());
     options.setTablePropertiesCollectorFactory(
         List.of(
-            natives.add(
+            resources.add(
                 TablePropertiesCollectorFactory.NewCompactOnDeletionCollectorFactory(
-                    ROWS_LOOKED_AT, DELETED_MIN, 0))));
+                    DELETION_WINDOW_ROWS, DELETION_TRIGGER_ROWS, 0))));
     return options;
   }
 
-  private BlockBasedTableConfig tables() {
+  private BlockBasedTableConfig tableConfig() {
     return new BlockBasedTableConfig()
         .setBlockCache(cache)
         .setCacheIndexAndFilterBlocks(true)
@@ -135,6 +135,6 @@ final class Tuning {
         .setPartitionFilters(true)
         .setPinTopLevelIndexAndFilter(true)
         .setPinL0FilterAndIndexBlocksInCache(true)
-        .setFilterPolicy(natives.add(new BloomFilter(BLOOM_BITS_PER_KEY)));
+        .setFilterPolicy(resources.add(new BloomFilter(BLOOM_BITS_PER_KEY)));
   }
 }

@@ -29,14 +29,14 @@ import java.util.SplittableRandom;
  * block, the new heads, an index row and an update count. The sequence is the same in every
  * process, so a test that opens a store can determine what must be present and what must be absent.
  */
-final class Story {
+final class UpdateSequence {
   private final SigningKey key;
   private final DocumentId document;
   private final String name;
   private final int payloadBytesMax;
   private final List<SignedBlock> blocks = new ArrayList<>();
 
-  Story(int number, int payloadBytesMax) {
+  UpdateSequence(int number, int payloadBytesMax) {
     this.name = "story-" + number;
     this.payloadBytesMax = payloadBytesMax;
     byte[] seed = Digest.sha256(name.getBytes(StandardCharsets.US_ASCII)).bytes();
@@ -91,7 +91,7 @@ final class Story {
    * Asserts that the store contains exactly the first {@code count} updates, and that each is
    * complete.
    */
-  void assertHolds(Store store, int count) {
+  void assertStored(Store store, int count) {
     assertThat(count(store)).as(name).isEqualTo(count);
     assertThat(store.heads().heads(document)).isEqualTo(heads(count));
     for (int i = 0; i < count; i++) {
