@@ -98,13 +98,13 @@ final class AwsSettings {
 
   private static Map<String, String> section(Path file, String name) {
     Map<String, String> found = new HashMap<>();
-    boolean isIn = false;
-    for (String line : text(file).split("\\R", -1)) {
+    boolean isInSection = false;
+    for (String line : readText(file).split("\\R", -1)) {
       String clean = line.replaceAll("(^|\\s+)[#;].*", "").stripTrailing();
       int equals = clean.indexOf('=');
       if (clean.startsWith("[")) {
-        isIn = clean.replaceAll("[\\[\\]\\s]+", " ").strip().equals(name);
-      } else if (isIn && equals > 0 && !Character.isWhitespace(clean.charAt(0))) {
+        isInSection = clean.replaceAll("[\\[\\]\\s]+", " ").strip().equals(name);
+      } else if (isInSection && equals > 0 && !Character.isWhitespace(clean.charAt(0))) {
         found.put(clean.substring(0, equals).strip(), clean.substring(equals + 1).strip());
       }
     }
@@ -115,11 +115,11 @@ final class AwsSettings {
    * Reads a text file. Editors on Windows start files with a byte order mark, and some of them
    * write UTF-16.
    */
-  private static String text(Path file) {
+  private static String readText(Path file) {
     try {
       byte[] bytes = Files.readAllBytes(file);
-      boolean isWide = bytes.length > 1 && (bytes[0] & bytes[1] & 0xff) == 0xfe;
-      Charset charset = isWide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+      boolean isUtf16 = bytes.length > 1 && (bytes[0] & bytes[1] & 0xff) == 0xfe;
+      Charset charset = isUtf16 ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
       String text = new String(bytes, charset);
       return text.startsWith("\ufeff") ? text.substring(1) : text;
     } catch (NoSuchFileException e) {

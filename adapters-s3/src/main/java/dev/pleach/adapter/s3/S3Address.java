@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param prefix the prefix of all keys; it is empty or ends with a slash
  */
 record S3Address(String bucket, String prefix, Optional<String> region, Optional<URI> endpoint) {
-  private static final Pattern FORM =
+  private static final Pattern FORMAT =
       Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(?:/([^?#]*))?(?:\\?([^#]*))?");
 
   /**
@@ -25,9 +25,9 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
    */
   static S3Address parse(String address) {
     requireNoCredentials(address);
-    Matcher parts = FORM.matcher(address.strip());
+    Matcher parts = FORMAT.matcher(address.strip());
     if (!parts.matches()) {
-      throw refused(address, "names no bucket");
+      throw invalidAddress(address, "names no bucket");
     }
     Map<String, String> options = new HashMap<>();
     for (String option : Optional.ofNullable(parts.group(3)).orElse("").split("&", -1)) {
@@ -35,7 +35,7 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
       if (pair.length == 2 && pair[0].matches("region|endpoint") && !pair[1].isEmpty()) {
         options.put(pair[0], URLDecoder.decode(pair[1], StandardCharsets.UTF_8));
       } else if (!option.isEmpty()) {
-        throw refused(
+        throw invalidAddress(
             address,
             "has the option '" + option + "', but the known options are region and endpoint");
       }
@@ -60,8 +60,8 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
           "'" + text + "' is not an endpoint, such as http://127.0.0.1:9000");
     }
     URI server = URI.create(text.replaceAll("/+$", ""));
-    boolean isUsualPort = server.getPort() == (server.getScheme().equals("https") ? 443 : 80);
-    return isUsualPort
+    boolean isDefaultPort = server.getPort() == (server.getScheme().equals("https") ? 443 : 80);
+    return isDefaultPort
         ? URI.create(server.getScheme() + "://" + server.getHost() + server.getRawPath())
         : server;
   }
@@ -79,12 +79,12 @@ record S3Address(String bucket, String prefix, Optional<String> region, Optional
     }
   }
 
-  private static IllegalArgumentException refused(String address, String why) {
+  private static IllegalArgumentException invalidAddress(String address, String reason) {
     return new IllegalArgumentException(
         "'"
             + address
             + "' "
-            + why
+            + reason
             + "; an example of an address is s3://bucket/prefix?region=eu-west-1, with"
             + " &endpoint=https://… for a service other than Amazon's");
   }

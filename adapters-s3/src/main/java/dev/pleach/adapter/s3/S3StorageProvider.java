@@ -20,7 +20,7 @@ import java.util.Map;
  */
 public final class S3StorageProvider implements RemoteStorageProvider {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(2);
 
   /** Creates the provider. Called by {@link java.util.ServiceLoader}. */
   public S3StorageProvider() {}
@@ -53,7 +53,9 @@ public final class S3StorageProvider implements RemoteStorageProvider {
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(CONNECT_TIMEOUT)
             .build();
-    Bucket bucket = new Bucket(parsed, settings, http, Clock.systemUTC(), ANSWER_TIMEOUT);
-    return new RemoteStorage(parsed.withoutRegion(), new S3Contents(bucket), new S3Records(bucket));
+    BucketClient bucket =
+        new BucketClient(parsed, settings, http, Clock.systemUTC(), RESPONSE_TIMEOUT);
+    return new RemoteStorage(
+        parsed.withoutRegion(), new S3ContentStore(bucket), new S3RecordStore(bucket));
   }
 }

@@ -48,15 +48,18 @@ class AwsSettingsTest {
     return new AwsSettings(environment, home);
   }
 
-  private void write(Charset charset, String mark, String ends) throws IOException {
+  private void write(Charset charset, String byteOrderMark, String lineEnding) throws IOException {
     Files.createDirectories(home.resolve(".aws"));
     Files.writeString(
-        home.resolve(".aws/credentials"), mark + CREDENTIALS.replace("\n", ends), charset);
-    Files.writeString(home.resolve(".aws/config"), mark + CONFIG.replace("\n", ends), charset);
+        home.resolve(".aws/credentials"),
+        byteOrderMark + CREDENTIALS.replace("\n", lineEnding),
+        charset);
+    Files.writeString(
+        home.resolve(".aws/config"), byteOrderMark + CONFIG.replace("\n", lineEnding), charset);
   }
 
   @Test
-  void profilesAreRead_howeverTheFilesWereSaved() throws IOException {
+  void profiles_anyEncodingAndLineEnding_areRead() throws IOException {
     for (Charset charset : new Charset[] {StandardCharsets.UTF_8, StandardCharsets.UTF_16LE}) {
       write(charset, "\ufeff", "\r\n");
       assertThat(settings(Map.of()).credentials())
@@ -73,7 +76,7 @@ class AwsSettingsTest {
   }
 
   @Test
-  void theEnvironmentCountsMore() throws IOException {
+  void environment_overridesProfile() throws IOException {
     write(StandardCharsets.UTF_8, "", "\n");
     AwsSettings settings =
         settings(
@@ -89,7 +92,7 @@ class AwsSettingsTest {
   }
 
   @Test
-  void withoutCredentials_theRemedyIsNamed() throws IOException {
+  void credentials_missing_throwsWithRemedy() throws IOException {
     assertThatThrownBy(settings(Map.of())::credentials)
         .isInstanceOf(StorageException.class)
         .hasMessageContaining("AWS_ACCESS_KEY_ID")

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the parsing of {@code s3://} addresses. */
 class S3AddressTest {
   @Test
-  void addressesAreReadAsPeopleTypeThem() {
+  void parse_commonAddressForms_areAccepted() {
     assertThat(S3Address.parse("s3://hedge"))
         .isEqualTo(new S3Address("hedge", "", Optional.empty(), Optional.empty()));
     assertThat(
@@ -29,7 +29,7 @@ class S3AddressTest {
   }
 
   @Test
-  void theStorageKeepsItsAddress_whenItsRegionIsAdded() {
+  void withoutRegion_omitsRegionAndKeepsEndpoint() {
     assertThat(S3Address.parse("s3://hedge/a").withoutRegion()).isEqualTo("s3://hedge/a/");
     assertThat(
             S3Address.parse("s3://hedge/a/?region=x&endpoint=http://127.0.0.1:80/").withoutRegion())
@@ -46,7 +46,7 @@ class S3AddressTest {
         "s3://hedge/a?regoin=eu-west-1",
         "s3://hedge/a?region"
       })
-  void whatIsNoAddress_isNamedBesideOneThatIs(String address) {
+  void parse_invalidAddress_throwsWithAddressAndExample(String address) {
     assertThatThrownBy(() -> S3Address.parse(address))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + address + "'")
@@ -66,7 +66,7 @@ class S3AddressTest {
   }
 
   @Test
-  void endpointThatIsNone_isNamed() {
+  void parse_invalidEndpoint_throwsWithEndpointAndExample() {
     assertThatThrownBy(() -> S3Address.parse("s3://hedge?endpoint=localhost:9000"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'localhost:9000'")

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class S3ContentStoreContractTest extends ContentStoreTck {
-  private S3Server server;
+  private S3ServerFixture server;
 
   @BeforeAll
   void start() throws Exception {
-    server = new S3Server();
+    server = new S3ServerFixture();
   }
 
   @AfterAll

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.TestInstance;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("integration")
 class S3NameSystemContractTest extends NameSystemTck {
-  private S3Server server;
+  private S3ServerFixture server;
 
   @BeforeAll
   void start() throws Exception {
-    server = new S3Server();
+    server = new S3ServerFixture();
   }
 
   @AfterAll
@@ -29,14 +29,14 @@ class S3NameSystemContractTest extends NameSystemTck {
   @Override
   protected NameSystem open(Path place) {
     NameSystem names = server.open(place.getFileName().toString()).names();
-    return S3Server.ELSEWHERE.isEmpty() ? new InTurns(names, server) : names;
+    return S3ServerFixture.EXTERNAL_BUCKET.isEmpty() ? new SerializedWrites(names, server) : names;
   }
 
   /**
    * Serializes writes. Unlike a real S3 server, the in-memory server does not compare and write
    * atomically.
    */
-  private record InTurns(NameSystem names, Object lock) implements NameSystem {
+  private record SerializedWrites(NameSystem names, Object lock) implements NameSystem {
     @Override
     public SortedMap<String, String> list(String folder) {
       return names.list(folder);
@@ -48,9 +48,9 @@ class S3NameSystemContractTest extends NameSystemTck {
     }
 
     @Override
-    public Optional<String> write(String name, byte[] bytes, Optional<String> last) {
+    public Optional<String> write(String name, byte[] bytes, Optional<String> expectedVersion) {
       synchronized (lock) {
-        return names.write(name, bytes, last);
+        return names.write(name, bytes, expectedVersion);
       }
     }
 

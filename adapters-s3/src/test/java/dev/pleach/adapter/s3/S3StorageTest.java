@@ -27,25 +27,26 @@ import org.junit.jupiter.api.Test;
 @Tag("integration")
 class S3StorageTest {
   private static final byte[] BYTES = "hornbeam".getBytes(StandardCharsets.US_ASCII);
-  private static final Reply LOST = new Reply(0, Map.of(), "");
+  private static final Reply NO_RESPONSE = new Reply(0, Map.of(), "");
 
-  private static Bucket bucket(String endpoint, Duration timeout) {
+  private static BucketClient bucket(String endpoint, Duration timeout) {
     return bucket(endpoint, timeout, Clock.systemUTC());
   }
 
-  private static Bucket bucket(String endpoint, Duration timeout, Clock clock) {
-    S3Address address = S3Address.parse("s3://" + S3Server.BUCKET + "/a?endpoint=" + endpoint);
-    AwsSettings settings = new AwsSettings(S3Server.CREDENTIALS, Path.of("no", "home"));
-    return new Bucket(address, settings, HttpClient.newHttpClient(), clock, timeout);
+  private static BucketClient bucket(String endpoint, Duration timeout, Clock clock) {
+    S3Address address =
+        S3Address.parse("s3://" + S3ServerFixture.BUCKET + "/a?endpoint=" + endpoint);
+    AwsSettings settings = new AwsSettings(S3ServerFixture.CREDENTIALS, Path.of("no", "home"));
+    return new BucketClient(address, settings, HttpClient.newHttpClient(), clock, timeout);
   }
 
-  private static Bucket bucket(S3Server server) {
+  private static BucketClient bucket(S3ServerFixture server) {
     return bucket(server.endpoint(), Duration.ofMinutes(1));
   }
 
   @Test
-  void contentThatIsDamaged_isNotThereUntilItIsPutAgain() throws Exception {
-    try (S3Server server = new S3Server();
+  void get_corruptContent_isEmptyUntilPutAgain() throws Exception {
+    try (S3ServerFixture server = new S3ServerFixture();
         RemoteStorage storage = server.open("a")) {
       Digest name = Digest.sha256(BYTES);
       String key = "contents/" + name.hex().substring(0, 2) + "/" + name.hex();
@@ -59,8 +60,8 @@ class S3StorageTest {
 
   @Test
   @Tag("smoke")
-  void recordsThatOtherToolsHavePut_areListedReadAndDeleted() throws Exception {
-    try (S3Server server = new S3Server();
+  void recordWrittenByAnotherTool_canBeListedReadAndDeleted() throws Exception {
+    try (S3ServerFixture server = new S3ServerFixture();
         RemoteStorage storage = server.open("a")) {
       String copy = "b (Ann's conflicted copy) é+%2F&<1>";
       bucket(server).put("records/f/" + copy, BYTES, Map.of());
@@ -77,8 +78,8 @@ class S3StorageTest {
   }
 
   @Test
-  void moreRecordsThanOneAnswerHolds_areAllListed() throws Exception {
-    try (S3Server server = new S3Server();
+  void list_moreThanOnePage_returnsAllRecords() throws Exception {
+    try (S3ServerFixture server = new S3ServerFixture();
         RemoteStorage storage = server.open("a")) {
       IntStream.range(0, 1_001)
           .parallel()
@@ -88,11 +89,11 @@ class S3StorageTest {
   }
 
   @Test
-  void wrongSecretAndMissingBucket_areNamed() throws Exception {
-    try (S3Server server = new S3Server()) {
-      Map<String, String> wrong = new HashMap<>(S3Server.CREDENTIALS);
+  void wrongSecretOrMissingBucket_throwsWithRemedy() throws Exception {
+    try (S3ServerFixture server = new S3ServerFixture()) {
+      Map<String, String> wrong = new HashMap<>(S3ServerFixture.CREDENTIALS);
       wrong.put("AWS_SECRET_ACCESS_KEY", "wrong-one");
-      String address = "s3://" + S3Server.BUCKET + "?endpoint=" + server.endpoint();
+      String address = "s3://" + S3ServerFixture.BUCKET + "?endpoint=" + server.endpoint();
       RemoteStorage locked = S3StorageProvider.open(address, wrong, Path.of("no", "home"));
       assertThatThrownBy(() -> locked.contents().put(BYTES))
           .isInstanceOf(StorageException.class)
@@ -104,7 +105,9 @@ class S3StorageTest {
 
       RemoteStorage missing =
           S3StorageProvider.open(
-              address.replace("hedge", "no-such"), S3Server.CREDENTIALS, Path.of("no", "home"));
+              address.replace("hedge", "no-such"),
+              S3ServerFixture.CREDENTIALS,
+              Path.of("no", "home"));
       for (Runnable call :
           List.<Runnable>of(
               () -> missing.contents().put(BYTES),
@@ -120,9 +123,9 @@ class S3StorageTest {
   }
 
   @Test
-  void serverThatIsAway_isNamed() throws Exception {
+  void list_serverUnreachable_throwsWithAddress() throws Exception {
     RemoteStorage storage;
-    try (S3Server server = new S3Server()) {
+    try (S3ServerFixture server = new S3ServerFixture()) {
       storage = server.open("a");
     }
     assertThatThrownBy(() -> storage.names().list("f"))
@@ -131,7 +134,7 @@ class S3StorageTest {
   }
 
   @Test
-  void bucketElsewhere_saysItsRegion() throws Exception {
+  void put_bucketInAnotherRegion_throwsWithRegion() throws Exception {
     Reply moved = new Reply(301, Map.of("x-amz-bucket-region", "eu-west-3"), "");
     try (ScriptedServer server = new ScriptedServer(moved);
         RemoteStorage storage = server.open()) {
@@ -142,25 +145,25 @@ class S3StorageTest {
 
   /** This happens on a device whose battery has run out. */
   @Test
-  void clockThatIsWrong_doesNoHarm() throws Exception {
-    try (S3Server server = new S3Server()) {
+  void request_localClockWrong_succeeds() throws Exception {
+    try (S3ServerFixture server = new S3ServerFixture()) {
       for (int days : List.of(-9_000, 1)) {
         Clock clock = Clock.offset(Clock.systemUTC(), Duration.ofDays(days));
-        Bucket bucket = bucket(server.endpoint(), Duration.ofMinutes(1), clock);
+        BucketClient bucket = bucket(server.endpoint(), Duration.ofMinutes(1), clock);
         assertThat(bucket.head("f").status()).isEqualTo(404);
-        assertThat(bucket.put("f" + days, BYTES, Map.of()).isGood()).isTrue();
+        assertThat(bucket.put("f" + days, BYTES, Map.of()).isSuccess()).isTrue();
       }
     }
   }
 
   @Test
-  void clockThatIsCorrectedAtTheLastTry_makesForOneMore() throws Exception {
+  void request_clockCorrectedOnLastAttempt_retriesOnceMore() throws Exception {
     Reply busy = error(503, "SlowDown");
     Reply wrongTime = error(403, "RequestTimeTooSkewed");
     try (ScriptedServer server =
         new ScriptedServer(busy, busy, wrongTime, busy, etag("1", "hornbeam"))) {
       Clock clock = Clock.offset(Clock.systemUTC(), Duration.ofDays(1));
-      Bucket bucket = bucket(server.endpoint(), Duration.ofSeconds(10), clock);
+      BucketClient bucket = bucket(server.endpoint(), Duration.ofSeconds(10), clock);
       assertThat(bucket.put("f", BYTES, Map.of()).status()).isEqualTo(503);
       assertThat(server.requests).hasSize(4);
     }
@@ -168,26 +171,27 @@ class S3StorageTest {
 
   /** The test does not depend on whether the host name that contains the bucket is reachable. */
   @Test
-  void serverThatWantsTheBucketInItsName_isAskedSo() throws Exception {
+  void request_serverRequiresVirtualHost_putsBucketInHostName() throws Exception {
     for (String code : List.of("SecondLevelDomainForbidden", "VirtualHostDomainRequired")) {
-      try (ScriptedServer server = new ScriptedServer(error(403, code), LOST, LOST, LOST)) {
+      try (ScriptedServer server =
+          new ScriptedServer(error(403, code), NO_RESPONSE, NO_RESPONSE, NO_RESPONSE)) {
         String endpoint = server.endpoint().replace("127.0.0.1", "localhost");
-        Bucket bucket = bucket(endpoint, Duration.ofSeconds(10));
+        BucketClient bucket = bucket(endpoint, Duration.ofSeconds(10));
         assertThat(bucket.base()).hasToString(endpoint + "/hedge");
         assertThatThrownBy(() -> bucket.get("f")).isInstanceOf(StorageException.class);
         assertThat(bucket.base()).hasToString(endpoint.replace("//", "//hedge."));
       }
     }
-    String whole = "https://hedge.oss-cn-hangzhou.aliyuncs.com";
-    assertThat(bucket(whole, Duration.ofSeconds(10)).base()).hasToString(whole);
+    String virtualHostUrl = "https://hedge.oss-cn-hangzhou.aliyuncs.com";
+    assertThat(bucket(virtualHostUrl, Duration.ofSeconds(10)).base()).hasToString(virtualHostUrl);
   }
 
   @Test
-  void bucketInChina_hasADomainOfItsOwn() {
+  void base_chinaRegion_usesChinaDomain() {
     S3Address address = S3Address.parse("s3://hedge?region=cn-north-1");
-    AwsSettings settings = new AwsSettings(S3Server.CREDENTIALS, Path.of("no", "home"));
-    Bucket bucket =
-        new Bucket(
+    AwsSettings settings = new AwsSettings(S3ServerFixture.CREDENTIALS, Path.of("no", "home"));
+    BucketClient bucket =
+        new BucketClient(
             address,
             settings,
             HttpClient.newHttpClient(),
@@ -197,9 +201,9 @@ class S3StorageTest {
   }
 
   @Test
-  void serverThatIsBusy_isAskedAgain() throws Exception {
+  void get_serverBusy_retries() throws Exception {
     try (ScriptedServer server =
-            new ScriptedServer(error(503, "SlowDown"), LOST, etag("1", "hornbeam"));
+            new ScriptedServer(error(503, "SlowDown"), NO_RESPONSE, etag("1", "hornbeam"));
         RemoteStorage storage = server.open()) {
       assertThat(storage.contents().get(Digest.sha256(BYTES))).contains(BYTES);
     }
@@ -207,7 +211,7 @@ class S3StorageTest {
 
   /** This happens when a connection is lost while the device sleeps. */
   @Test
-  void answerThatDoesNotEnd_isGivenUp() throws Exception {
+  void get_responseNeverEnds_timesOut() throws Exception {
     Reply stalled = new Reply(200, Map.of(), "horn", false);
     try (ScriptedServer server = new ScriptedServer(stalled, stalled, stalled)) {
       assertThatThrownBy(() -> bucket(server.endpoint(), Duration.ofMillis(300)).get("f"))
@@ -221,14 +225,16 @@ class S3StorageTest {
    * record.
    */
   @Test
-  void recordWhoseAnswerWasLost_isWritten() throws Exception {
+  void write_responseLost_detectsOwnEarlierWrite() throws Exception {
     try (ScriptedServer server =
-            new ScriptedServer(LOST, error(412, "PreconditionFailed"), etag("2", "hornbeam"));
+            new ScriptedServer(
+                NO_RESPONSE, error(412, "PreconditionFailed"), etag("2", "hornbeam"));
         RemoteStorage storage = server.open()) {
       assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).contains("2");
     }
     try (ScriptedServer server =
-            new ScriptedServer(LOST, error(412, "PreconditionFailed"), etag("2", "of another"));
+            new ScriptedServer(
+                NO_RESPONSE, error(412, "PreconditionFailed"), etag("2", "of another"));
         RemoteStorage storage = server.open()) {
       assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).isEmpty();
     }
@@ -236,7 +242,7 @@ class S3StorageTest {
 
   /** Status 409 means that nothing was written, whatever the record now contains. */
   @Test
-  void recordThatAnotherWritesAtTheSameTime_isNotTakenForOurs() throws Exception {
+  void write_concurrentWriteByAnotherClient_returnsEmpty() throws Exception {
     try (ScriptedServer server =
             new ScriptedServer(
                 error(409, "ConditionalRequestConflict"), error(412, "PreconditionFailed"));
@@ -246,11 +252,15 @@ class S3StorageTest {
   }
 
   @Test
-  void serverWithoutConditions_isAskedForThePresentRecordFirst() throws Exception {
-    Reply unknown = error(501, "NotImplemented");
+  void write_serverWithoutConditionalWrites_readsVersionFirst() throws Exception {
+    Reply notImplemented = error(501, "NotImplemented");
     try (ScriptedServer server =
             new ScriptedServer(
-                unknown, etag("1", "old"), etag("2", ""), unknown, etag("2", "hornbeam"));
+                notImplemented,
+                etag("1", "old"),
+                etag("2", ""),
+                notImplemented,
+                etag("2", "hornbeam"));
         RemoteStorage storage = server.open()) {
       assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).contains("2");
       assertThat(storage.names().write("f/a", BYTES, Optional.of("1"))).isEmpty();

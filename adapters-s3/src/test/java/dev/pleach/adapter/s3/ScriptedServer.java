@@ -26,9 +26,9 @@ final class ScriptedServer implements AutoCloseable {
    * A scripted reply.
    *
    * @param status the HTTP status, or 0 to close the connection without a response
-   * @param isWhole false to declare a longer body than is sent and leave the connection open
+   * @param isComplete false to declare a longer body than is sent and leave the connection open
    */
-  record Reply(int status, Map<String, String> headers, String body, boolean isWhole) {
+  record Reply(int status, Map<String, String> headers, String body, boolean isComplete) {
     Reply(int status, Map<String, String> headers, String body) {
       this(status, headers, body, true);
     }
@@ -54,11 +54,11 @@ final class ScriptedServer implements AutoCloseable {
           }
           reply.headers().forEach(exchange.getResponseHeaders()::set);
           byte[] body = reply.body().getBytes(StandardCharsets.UTF_8);
-          int promised = reply.isWhole() ? body.length : body.length + 1;
-          exchange.sendResponseHeaders(reply.status(), promised == 0 ? -1 : promised);
+          int declaredLength = reply.isComplete() ? body.length : body.length + 1;
+          exchange.sendResponseHeaders(reply.status(), declaredLength == 0 ? -1 : declaredLength);
           exchange.getResponseBody().write(body);
           exchange.getResponseBody().flush();
-          if (reply.isWhole()) {
+          if (reply.isComplete()) {
             exchange.close();
           }
         });
@@ -80,7 +80,7 @@ final class ScriptedServer implements AutoCloseable {
 
   RemoteStorage open() {
     return S3StorageProvider.open(
-        "s3://hedge/a?endpoint=" + endpoint(), S3Server.CREDENTIALS, Path.of("no", "home"));
+        "s3://hedge/a?endpoint=" + endpoint(), S3ServerFixture.CREDENTIALS, Path.of("no", "home"));
   }
 
   @Override

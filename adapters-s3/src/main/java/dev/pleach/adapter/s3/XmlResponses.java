@@ -14,8 +14,8 @@ import javax.xml.stream.XMLStreamReader;
 /**
  * Parses the XML responses of S3 servers, which consist of text elements, some of them in groups.
  */
-final class Xml {
-  private Xml() {}
+final class XmlResponses {
+  private XmlResponses() {}
 
   /**
    * Returns the text of the first element with the given name, or empty if there is no such element
@@ -41,7 +41,7 @@ final class Xml {
     factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
     factory.setProperty(XMLInputFactory.IS_COALESCING, true);
     List<Map<String, String>> groups = new ArrayList<>(List.of(new HashMap<>()));
-    Map<String, String> present = groups.get(0);
+    Map<String, String> current = groups.get(0);
     XMLStreamReader reader = factory.createXMLStreamReader(new ByteArrayInputStream(xml));
     String text = "";
     while (reader.hasNext()) {
@@ -51,14 +51,14 @@ final class Xml {
       } else if (event == XMLStreamConstants.START_ELEMENT) {
         text = "";
         if (reader.getLocalName().equals(group)) {
-          present = new HashMap<>();
-          groups.add(present);
+          current = new HashMap<>();
+          groups.add(current);
         }
       } else if (event == XMLStreamConstants.END_ELEMENT) {
         if (reader.getLocalName().equals(group)) {
-          present = groups.get(0);
+          current = groups.get(0);
         } else {
-          present.putIfAbsent(reader.getLocalName(), text);
+          current.putIfAbsent(reader.getLocalName(), text);
         }
       }
     }

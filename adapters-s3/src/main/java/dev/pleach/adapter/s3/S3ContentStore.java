@@ -10,11 +10,11 @@ import java.util.Optional;
  * Stores contents as S3 objects. The key of an object equals the path that the content has in
  * folder storage.
  */
-final class S3Contents implements ContentStore {
-  private final Bucket bucket;
+final class S3ContentStore implements ContentStore {
+  private final BucketClient bucket;
   private volatile boolean isClosed;
 
-  S3Contents(Bucket bucket) {
+  S3ContentStore(BucketClient bucket) {
     this.bucket = bucket;
   }
 
@@ -32,29 +32,29 @@ final class S3Contents implements ContentStore {
           "content must have at most " + BYTES_MAX + " bytes, got " + content.length);
     }
     Digest name = Digest.sha256(content);
-    Bucket.Answer answer = bucket.put(key(name), content, Map.of());
-    if (!answer.isGood()) {
-      throw bucket.refused(answer);
+    BucketClient.Response response = bucket.put(key(name), content, Map.of());
+    if (!response.isSuccess()) {
+      throw bucket.rejection(response);
     }
     return name;
   }
 
   @Override
   public Optional<byte[]> get(Digest name) {
-    Bucket.Answer answer = bucket.get(key(name));
-    if (!answer.isGood() && !answer.isMissing()) {
-      throw bucket.refused(answer);
+    BucketClient.Response response = bucket.get(key(name));
+    if (!response.isSuccess() && !response.isMissing()) {
+      throw bucket.rejection(response);
     }
-    return Optional.of(answer.body()).filter(content -> Digest.sha256(content).equals(name));
+    return Optional.of(response.body()).filter(content -> Digest.sha256(content).equals(name));
   }
 
   @Override
   public boolean has(Digest name, int length) {
-    Bucket.Answer answer = bucket.head(key(name));
-    if (!answer.isGood() && answer.status() != 404) {
-      throw bucket.refused(answer);
+    BucketClient.Response response = bucket.head(key(name));
+    if (!response.isSuccess() && response.status() != 404) {
+      throw bucket.rejection(response);
     }
-    return answer.isGood() && answer.length().orElse(length) == length;
+    return response.isSuccess() && response.length().orElse(length) == length;
   }
 
   @Override

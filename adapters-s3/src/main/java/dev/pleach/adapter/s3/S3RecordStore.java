@@ -16,13 +16,13 @@ import javax.xml.stream.XMLStreamException;
  * conditional write. If the server does not support conditional writes, this class compares the
  * ETag before writing.
  */
-final class S3Records implements NameSystem {
+final class S3RecordStore implements NameSystem {
   private static final Pattern NAME = Pattern.compile("[a-z0-9-]+/(?!\\.{1,2}$)[^/]+");
 
-  private final Bucket bucket;
+  private final BucketClient bucket;
   private volatile boolean isClosed;
 
-  S3Records(Bucket bucket) {
+  S3RecordStore(BucketClient bucket) {
     this.bucket = bucket;
   }
 
@@ -47,8 +47,8 @@ final class S3Records implements NameSystem {
       List<Map<String, String>> page = page(bucket.query(query));
       for (Map<String, String> object : page.subList(1, page.size())) {
         String name = folder + "/" + object.getOrDefault("Key", "").substring(prefix.length());
-        if (NAME.matcher(name).matches() && isShort(object)) {
-          found.put(name, Bucket.version(object.getOrDefault("ETag", "")));
+        if (NAME.matcher(name).matches() && isWithinSizeLimit(object)) {
+          found.put(name, BucketClient.version(object.getOrDefault("ETag", "")));
         }
       }
       next = Optional.ofNullable(page.get(0).get("NextContinuationToken"));
@@ -56,16 +56,16 @@ final class S3Records implements NameSystem {
     return found;
   }
 
-  private List<Map<String, String>> page(Bucket.Answer answer) {
+  private List<Map<String, String>> page(BucketClient.Response response) {
     try {
-      return Xml.groups(answer.body(), "Contents");
+      return XmlResponses.groups(response.body(), "Contents");
     } catch (XMLStreamException e) {
       throw new StorageException(
           bucket + " sent a response that is not a list: " + e.getMessage(), e);
     }
   }
 
-  private static boolean isShort(Map<String, String> object) {
+  private static boolean isWithinSizeLimit(Map<String, String> object) {
     String size = object.getOrDefault("Size", "0");
     return size.matches("\\d{1,9}") && Integer.parseInt(size) <= RECORD_BYTES_MAX;
   }
@@ -76,46 +76,47 @@ final class S3Records implements NameSystem {
     if (!NAME.matcher(name).matches()) {
       return Optional.empty();
     }
-    Bucket.Answer answer = bucket.get(key);
-    if (answer.isMissing()) {
+    BucketClient.Response response = bucket.get(key);
+    if (response.isMissing()) {
       return Optional.empty();
     }
-    if (!answer.isGood()) {
-      throw bucket.refused(answer);
+    if (!response.isSuccess()) {
+      throw bucket.rejection(response);
     }
-    return answer
+    return response
         .etag()
-        .filter(etag -> answer.body().length <= RECORD_BYTES_MAX)
-        .map(etag -> new Named(answer.body(), etag));
+        .filter(etag -> response.body().length <= RECORD_BYTES_MAX)
+        .map(etag -> new Named(response.body(), etag));
   }
 
   @Override
-  public Optional<String> write(String name, byte[] bytes, Optional<String> last) {
+  public Optional<String> write(String name, byte[] bytes, Optional<String> expectedVersion) {
     NameSystem.requireWritable(name, bytes);
     Map<String, String> condition =
-        last.map(version -> Map.of("If-Match", "\"" + version + "\""))
+        expectedVersion
+            .map(version -> Map.of("If-Match", "\"" + version + "\""))
             .orElse(Map.of("If-None-Match", "*"));
-    Bucket.Answer answer = bucket.put(key(name), bytes, condition);
-    if (answer.status() == 501) { // The server does not support conditional writes.
-      if (!read(name).map(Named::version).equals(last)) {
+    BucketClient.Response response = bucket.put(key(name), bytes, condition);
+    if (response.status() == 501) { // The server does not support conditional writes.
+      if (!read(name).map(Named::version).equals(expectedVersion)) {
         return Optional.empty();
       }
-      answer = bucket.put(key(name), bytes, Map.of());
+      response = bucket.put(key(name), bytes, Map.of());
     }
-    if (answer.isGood()) {
-      return answer.etag().or(() -> read(name).map(Named::version));
+    if (response.isSuccess()) {
+      return response.etag().or(() -> read(name).map(Named::version));
     }
-    if (answer.status() == 412 || (answer.isMissing() && last.isPresent())) {
-      return answer.isRepeated() ? whatWasWritten(name, bytes) : Optional.empty();
+    if (response.status() == 412 || (response.isMissing() && expectedVersion.isPresent())) {
+      return response.isRetryInDoubt() ? findEarlierWrite(name, bytes) : Optional.empty();
     }
-    throw bucket.refused(answer);
+    throw bucket.rejection(response);
   }
 
   /**
    * Returns the version that an earlier attempt wrote, in case the response to that attempt was
    * lost.
    */
-  private Optional<String> whatWasWritten(String name, byte[] bytes) {
+  private Optional<String> findEarlierWrite(String name, byte[] bytes) {
     return read(name).filter(record -> Arrays.equals(record.bytes(), bytes)).map(Named::version);
   }
 

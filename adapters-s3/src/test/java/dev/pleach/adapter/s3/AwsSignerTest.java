@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
  * Tests request signing against the examples in the AWS document "Authenticating Requests: Using
  * the Authorization Header".
  */
-class SignatureTest {
+class AwsSignerTest {
   private static final AwsSettings.Credentials CREDENTIALS =
       new AwsSettings.Credentials(
           "AKIAIOSFODNN7EXAMPLE", "wJalrXUtnFEMI/K7MDENG/bPxRfiCYEXAMPLEKEY", Optional.empty());
@@ -22,11 +22,11 @@ class SignatureTest {
             "host", "examplebucket.s3.amazonaws.com",
             "x-amz-date", "20130524T000000Z",
             "x-amz-content-sha256", Digest.sha256(new byte[0]).hex());
-    return Signature.of(CREDENTIALS, "us-east-1", "GET", "/", query, headers);
+    return AwsSigner.authorizationHeader(CREDENTIALS, "us-east-1", "GET", "/", query, headers);
   }
 
   @Test
-  void requestsAreSignedAsInTheManualOfS3() {
+  void authorizationHeader_matchesAwsExamples() {
     assertThat(sign("lifecycle="))
         .isEqualTo(
             "AWS4-HMAC-SHA256"
@@ -38,7 +38,7 @@ class SignatureTest {
   }
 
   @Test
-  void whatIsNoLetterOrDigit_isEscaped() {
-    assertThat(Signature.escape("aZ9-._~ +/(é)")).isEqualTo("aZ9-._~%20%2B%2F%28%C3%A9%29");
+  void escape_reservedAndNonAsciiCharacters_arePercentEncoded() {
+    assertThat(AwsSigner.escape("aZ9-._~ +/(é)")).isEqualTo("aZ9-._~%20%2B%2F%28%C3%A9%29");
   }
 }

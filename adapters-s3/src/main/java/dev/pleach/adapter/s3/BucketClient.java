@@ -28,32 +28,32 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Sends signed HTTP requests for the keys under one prefix of an S3 bucket. */
-final class Bucket {
+final class BucketClient {
   /**
    * The maximum size of a response. This is enough for 1,000 keys of 1,024 characters with their
    * metadata.
    */
-  private static final int ANSWER_BYTES_MAX = 4 << 20;
+  private static final int RESPONSE_BYTES_MAX = 4 << 20;
 
-  private static final int TRIES = 3;
-  private static final long PAUSE_MILLIS = 200;
+  private static final int MAX_ATTEMPTS = 3;
+  private static final long BACKOFF_MILLIS = 200;
 
   /**
    * The status codes of transient failures: throttling, server errors, and 409 for a concurrent
    * write.
    */
-  private static final Set<Integer> PASSING = Set.of(409, 429, 500, 502, 503, 504);
+  private static final Set<Integer> TRANSIENT_STATUSES = Set.of(409, 429, 500, 502, 503, 504);
 
   /**
    * The clock skew above which the request time is corrected. Servers accept a skew of up to 15
    * minutes.
    */
-  private static final Duration CLOCK_ERROR_MAX = Duration.ofMinutes(5);
+  private static final Duration CLOCK_SKEW_MAX = Duration.ofMinutes(5);
 
   /**
    * Matches the error codes with which different servers demand the bucket name in the host name.
    */
-  private static final Pattern WANTS_HOST =
+  private static final Pattern VIRTUAL_HOST_REQUIRED =
       Pattern.compile("SecondLevelDomainForbidden|VirtualHost|PathStyle");
 
   private static final DateTimeFormatter TIME =
@@ -66,29 +66,29 @@ final class Bucket {
   private final Duration timeout;
 
   /** The offset of the server's clock from the local clock, which may be wrong by years. */
-  private volatile Duration serverAhead = Duration.ZERO;
+  private volatile Duration serverClockOffset = Duration.ZERO;
 
   /**
    * True if the server requires the bucket name in the host name, as Alibaba and Huawei servers do.
    */
-  private volatile boolean isInHost;
+  private volatile boolean isVirtualHosted;
 
   /**
    * An HTTP response of the server.
    *
    * @param length the length of the object, if the request asked for it
    * @param date the current time according to the server
-   * @param isRepeated true if an earlier attempt of the same request had an unknown outcome
+   * @param isRetryInDoubt true if an earlier attempt of the same request had an unknown outcome
    */
-  record Answer(
+  record Response(
       int status,
       Optional<String> etag,
       byte[] body,
       OptionalLong length,
       Optional<String> region,
       Optional<Instant> date,
-      boolean isRepeated) {
-    boolean isGood() {
+      boolean isRetryInDoubt) {
+    boolean isSuccess() {
       return status / 100 == 2;
     }
 
@@ -98,7 +98,7 @@ final class Bucket {
     }
 
     String code() {
-      return Xml.text(body, "Code").orElse("");
+      return XmlResponses.text(body, "Code").orElse("");
     }
   }
 
@@ -108,7 +108,8 @@ final class Bucket {
    * @param timeout the maximum wait for the start of a response, and again for the end of the
    *     response
    */
-  Bucket(S3Address address, AwsSettings settings, HttpClient http, Clock clock, Duration timeout) {
+  BucketClient(
+      S3Address address, AwsSettings settings, HttpClient http, Clock clock, Duration timeout) {
     this.address = address;
     this.settings = settings;
     this.http = http;
@@ -120,11 +121,11 @@ final class Bucket {
     return address.prefix();
   }
 
-  Answer get(String key) {
+  Response get(String key) {
     return send("GET", address.prefix() + key, Map.of(), Map.of(), new byte[0]);
   }
 
-  Answer head(String key) {
+  Response head(String key) {
     return send("HEAD", address.prefix() + key, Map.of(), Map.of(), new byte[0]);
   }
 
@@ -133,50 +134,51 @@ final class Bucket {
    *
    * @param conditions conditional headers such as {@code If-Match}
    */
-  Answer put(String key, byte[] body, Map<String, String> conditions) {
+  Response put(String key, byte[] body, Map<String, String> conditions) {
     return send("PUT", address.prefix() + key, Map.of(), conditions, body);
   }
 
   /** Deletes an object if it exists. */
   void delete(String key) {
-    Answer answer = send("DELETE", address.prefix() + key, Map.of(), Map.of(), new byte[0]);
-    if (!answer.isGood() && !answer.isMissing()) {
-      throw refused(answer);
+    Response result = send("DELETE", address.prefix() + key, Map.of(), Map.of(), new byte[0]);
+    if (!result.isSuccess() && !result.isMissing()) {
+      throw rejection(result);
     }
   }
 
   /** Sends a GET request with the given query to the bucket itself. */
-  Answer query(Map<String, String> query) {
-    Answer answer = send("GET", "", query, Map.of(), new byte[0]);
-    if (!answer.isGood()) {
-      throw refused(answer);
+  Response query(Map<String, String> query) {
+    Response result = send("GET", "", query, Map.of(), new byte[0]);
+    if (!result.isSuccess()) {
+      throw rejection(result);
     }
-    return answer;
+    return result;
   }
 
-  private Answer send(
+  private Response send(
       String method,
       String key,
       Map<String, String> query,
       Map<String, String> headers,
       byte[] body) {
-    boolean isRepeated = false;
-    for (int tries = 1; ; tries++) {
+    boolean isRetryInDoubt = false;
+    for (int attempt = 1; ; attempt++) {
       try {
-        Answer answer = sendOnce(request(method, key, query, headers, body), isRepeated);
-        if (answer.status() == 403
-            && tries <= TRIES // A correction from the last attempt justifies one more attempt.
-            && (isClockCorrected(answer) || isHostCorrected(answer))) {
+        Response result = sendOnce(request(method, key, query, headers, body), isRetryInDoubt);
+        if (result.status() == 403
+            && attempt
+                <= MAX_ATTEMPTS // A correction from the last attempt justifies one more attempt.
+            && (correctClock(result) || switchToVirtualHost(result))) {
           continue;
         }
-        if (tries >= TRIES || !PASSING.contains(answer.status())) {
-          return answer;
+        if (attempt >= MAX_ATTEMPTS || !TRANSIENT_STATUSES.contains(result.status())) {
+          return result;
         }
-        isRepeated |= answer.status() >= 500;
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS << tries);
+        isRetryInDoubt |= result.status() >= 500;
+        TimeUnit.MILLISECONDS.sleep(BACKOFF_MILLIS << attempt);
       } catch (IOException e) {
-        isRepeated = true;
-        if (tries >= TRIES) {
+        isRetryInDoubt = true;
+        if (attempt >= MAX_ATTEMPTS) {
           throw new StorageException(address + " cannot be reached at " + base() + ": " + e, e);
         }
       } catch (InterruptedException e) {
@@ -190,33 +192,36 @@ final class Bucket {
    * Updates the clock offset from the date of a response, and returns true if the offset changed.
    * Servers reject requests whose signing time differs too much from their own time.
    */
-  private boolean isClockCorrected(Answer answer) {
-    Duration ahead =
-        answer.date().map(date -> Duration.between(clock.instant(), date)).orElse(serverAhead);
-    boolean isOther = ahead.minus(serverAhead).abs().compareTo(CLOCK_ERROR_MAX) > 0;
-    if (isOther) {
-      serverAhead = ahead;
+  private boolean correctClock(Response result) {
+    Duration offset =
+        result
+            .date()
+            .map(date -> Duration.between(clock.instant(), date))
+            .orElse(serverClockOffset);
+    boolean hasChanged = offset.minus(serverClockOffset).abs().compareTo(CLOCK_SKEW_MAX) > 0;
+    if (hasChanged) {
+      serverClockOffset = offset;
     }
-    return isOther;
+    return hasChanged;
   }
 
-  private boolean isHostCorrected(Answer answer) {
-    boolean isWanted = !isInHost && WANTS_HOST.matcher(answer.code()).find();
-    isInHost |= isWanted;
-    return isWanted;
+  private boolean switchToVirtualHost(Response result) {
+    boolean isRequired = !isVirtualHosted && VIRTUAL_HOST_REQUIRED.matcher(result.code()).find();
+    isVirtualHosted |= isRequired;
+    return isRequired;
   }
 
-  private Answer sendOnce(HttpRequest request, boolean isRepeated)
+  private Response sendOnce(HttpRequest request, boolean isRetryInDoubt)
       throws IOException, InterruptedException {
     HttpResponse<InputStream> response = http.send(request, BodyHandlers.ofInputStream());
-    return new Answer(
+    return new Response(
         response.statusCode(),
-        response.headers().firstValue("ETag").map(Bucket::version),
-        LimitedReads.read(response.body(), ANSWER_BYTES_MAX, timeout),
+        response.headers().firstValue("ETag").map(BucketClient::version),
+        LimitedReads.read(response.body(), RESPONSE_BYTES_MAX, timeout),
         response.headers().firstValueAsLong("Content-Length"),
         response.headers().firstValue("x-amz-bucket-region"),
-        response.headers().firstValue("Date").flatMap(Bucket::time),
-        isRepeated);
+        response.headers().firstValue("Date").flatMap(BucketClient::time),
+        isRetryInDoubt);
   }
 
   private static Optional<Instant> time(String date) {
@@ -243,14 +248,15 @@ final class Bucket {
       byte[] body) {
     URI base = base();
     String path = path(base, key);
-    String options = options(query);
+    String queryString = queryString(query);
     AwsSettings.Credentials credentials = settings.credentials();
     Map<String, String> signed = new TreeMap<>();
-    signed.put("x-amz-date", TIME.format(clock.instant().plus(serverAhead)));
+    signed.put("x-amz-date", TIME.format(clock.instant().plus(serverClockOffset)));
     signed.put("x-amz-content-sha256", Digest.sha256(body).hex());
     credentials.token().ifPresent(token -> signed.put("x-amz-security-token", token));
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(base.resolve(path + (options.isEmpty() ? "" : "?" + options)))
+        HttpRequest.newBuilder(
+                base.resolve(path + (queryString.isEmpty() ? "" : "?" + queryString)))
             .timeout(timeout)
             .method(
                 method,
@@ -259,7 +265,9 @@ final class Bucket {
     headers.forEach(request::header);
     signed.put("host", base.getRawAuthority()); // The HTTP client sends this header automatically.
     return request
-        .header("Authorization", Signature.of(credentials, region(), method, path, options, signed))
+        .header(
+            "Authorization",
+            AwsSigner.authorizationHeader(credentials, region(), method, path, queryString, signed))
         .build();
   }
 
@@ -270,59 +278,59 @@ final class Bucket {
   /** Returns the URL of the bucket, with the bucket name either in the path or in the host name. */
   URI base() {
     String bucket = address.bucket();
-    Optional<URI> given = address.endpoint().or(settings::endpoint);
-    if (given.isEmpty()) { // Dots in the host name would not match the TLS certificate.
+    Optional<URI> endpoint = address.endpoint().or(settings::endpoint);
+    if (endpoint.isEmpty()) { // Dots in the host name would not match the TLS certificate.
       String domain = region().startsWith("cn-") ? ".amazonaws.com.cn" : ".amazonaws.com";
       return URI.create(
           bucket.contains(".")
               ? "https://s3." + region() + domain + "/" + bucket
               : "https://" + bucket + ".s3." + region() + domain);
     }
-    URI server = given.get();
+    URI server = endpoint.get();
     if (String.valueOf(server.getHost()).startsWith(bucket + ".")) {
       return server;
     }
     return URI.create(
-        isInHost
+        isVirtualHosted
             ? server.toString().replaceFirst("//", "//" + bucket + ".")
             : server + "/" + bucket);
   }
 
   private static String path(URI base, String key) {
     String escaped =
-        Arrays.stream(key.split("/", -1)).map(Signature::escape).collect(Collectors.joining("/"));
+        Arrays.stream(key.split("/", -1)).map(AwsSigner::escape).collect(Collectors.joining("/"));
     return base.getRawPath() + (key.isEmpty() && !base.getRawPath().isEmpty() ? "" : "/" + escaped);
   }
 
-  private static String options(Map<String, String> query) {
+  private static String queryString(Map<String, String> query) {
     return new TreeMap<>(query)
         .entrySet().stream()
-            .map(e -> Signature.escape(e.getKey()) + "=" + Signature.escape(e.getValue()))
+            .map(e -> AwsSigner.escape(e.getKey()) + "=" + AwsSigner.escape(e.getValue()))
             .collect(Collectors.joining("&"));
   }
 
   /** Returns an exception that explains why the server rejected a request. */
-  StorageException refused(Answer answer) {
-    String why =
-        answer.code()
+  StorageException rejection(Response result) {
+    String reason =
+        result.code()
             + " "
-            + Xml.text(answer.body(), "Message").orElse("")
+            + XmlResponses.text(result.body(), "Message").orElse("")
             + " (status "
-            + answer.status()
+            + result.status()
             + ")";
     String remedy =
-        answer
+        result
             .region()
             .filter(region -> !region.equals(region()))
             .map(region -> ": add region=" + region + " to the address")
             .orElse(
-                answer.code().equals("NoSuchBucket")
+                result.code().equals("NoSuchBucket")
                     ? ": create the bucket first"
-                    : answer.status() == 403
+                    : result.status() == 403
                         ? ": check the credentials and their permissions"
                         : "");
     return new StorageException(
-        address + " at " + base() + " rejected the request: " + why.strip() + remedy);
+        address + " at " + base() + " rejected the request: " + reason.strip() + remedy);
   }
 
   @Override

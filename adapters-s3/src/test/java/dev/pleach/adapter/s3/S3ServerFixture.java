@@ -14,15 +14,15 @@ import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
  * pleach.s3} to {@code s3://bucket?endpoint=…} to use an external bucket instead, with the
  * credentials from the environment.
  */
-final class S3Server implements AutoCloseable {
-  static final String ELSEWHERE = System.getProperty("pleach.s3", "");
+final class S3ServerFixture implements AutoCloseable {
+  static final String EXTERNAL_BUCKET = System.getProperty("pleach.s3", "");
   static final String BUCKET = "hedge";
   static final Map<String, String> CREDENTIALS =
       Map.of("AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret");
 
   private final S3Proxy proxy;
 
-  S3Server() throws Exception {
+  S3ServerFixture() throws Exception {
     TransientNio2BlobStore store = new TransientNio2BlobStore();
     store.createContainer(BUCKET, CreateContainerOptions.NONE);
     proxy =
@@ -40,8 +40,9 @@ final class S3Server implements AutoCloseable {
 
   /** Opens the storage under a key prefix. */
   RemoteStorage open(String prefix) {
-    if (!ELSEWHERE.isEmpty()) {
-      return new S3StorageProvider().open(ELSEWHERE.replaceFirst("/?(?=\\?|$)", "/test-" + prefix));
+    if (!EXTERNAL_BUCKET.isEmpty()) {
+      return new S3StorageProvider()
+          .open(EXTERNAL_BUCKET.replaceFirst("/?(?=\\?|$)", "/test-" + prefix));
     }
     String address = "s3://" + BUCKET + "/" + prefix + "?endpoint=" + endpoint();
     return S3StorageProvider.open(address, CREDENTIALS, Path.of("no", "home"));

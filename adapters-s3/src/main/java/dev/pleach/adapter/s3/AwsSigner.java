@@ -9,10 +9,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Computes the {@code Authorization} header of a request according to AWS Signature Version 4. */
-final class Signature {
-  private static final String METHOD = "AWS4-HMAC-SHA256";
+final class AwsSigner {
+  private static final String ALGORITHM = "AWS4-HMAC-SHA256";
 
-  private Signature() {}
+  private AwsSigner() {}
 
   /**
    * Returns the value of the {@code Authorization} header.
@@ -22,7 +22,7 @@ final class Signature {
    * @param signed the headers to sign, keyed by lower-case name: {@code host}, {@code x-amz-date},
    *     {@code x-amz-content-sha256} and any other header that starts with {@code x-amz-}
    */
-  static String of(
+  static String authorizationHeader(
       AwsSettings.Credentials credentials,
       String region,
       String method,
@@ -40,14 +40,14 @@ final class Signature {
     String hash = headers.getOrDefault("x-amz-content-sha256", "");
     String request = String.join("\n", method, path, query, lines, names, hash);
     String scope = day + "/" + region + "/s3/aws4_request";
-    String text = String.join("\n", METHOD, time, scope, Digest.sha256(utf8(request)).hex());
+    String text = String.join("\n", ALGORITHM, time, scope, Digest.sha256(utf8(request)).hex());
     byte[] key = utf8("AWS4" + credentials.secret());
     for (String part : new String[] {day, region, "s3", "aws4_request"}) {
       key = hmac(key, part);
     }
     return "%s Credential=%s/%s, SignedHeaders=%s, Signature=%s"
         .formatted(
-            METHOD, credentials.id(), scope, names, HexFormat.of().formatHex(hmac(key, text)));
+            ALGORITHM, credentials.id(), scope, names, HexFormat.of().formatHex(hmac(key, text)));
   }
 
   /**
