@@ -15,8 +15,8 @@ final class Layout {
 
   /**
    * The script that creates the tables. The table {@code store} comes first, so that it is on page
-   * 2, where {@link Log} reads it. Blocks have row ids, so that each new block is appended at the
-   * end.
+   * 2, where {@link WalFile} reads it. Blocks have row ids, so that each new block is appended at
+   * the end.
    */
   static final String CREATE =
       "PRAGMA page_size = "
@@ -36,9 +36,9 @@ final class Layout {
 
   /**
    * The statement that writes a new random marker. Every transaction runs this statement; see
-   * {@link Log}.
+   * {@link WalFile}.
    */
-  static final String MARK = "UPDATE store SET former_mark = mark, mark = randomblob(8)";
+  static final String UPDATE_MARKER = "UPDATE store SET former_mark = mark, mark = randomblob(8)";
 
   static final String LIVE_BYTES =
       "SELECT (page_count - freelist_count) * page_size"
@@ -49,7 +49,7 @@ final class Layout {
   /**
    * Throws unless this version can read a file with the given application id and format version.
    */
-  static void require(Path file, long application, long format) {
+  static void requireSupported(Path file, long application, long format) {
     if (application != APPLICATION) {
       throw new StoreException(file + " is not a Pleach store: specify another file");
     }

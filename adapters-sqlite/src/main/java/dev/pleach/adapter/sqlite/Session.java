@@ -22,7 +22,7 @@ final class Session implements AutoCloseable {
    * process, so they need neither a file lock for each read nor a {@code -shm} file for shared
    * memory.
    */
-  private static final String ONE_PROCESS = Disk.IS_POSIX ? "?vfs=unix-excl" : "";
+  private static final String SINGLE_PROCESS_VFS = FileOperations.IS_POSIX ? "?vfs=unix-excl" : "";
 
   private final SQLiteConnection connection;
   private final Map<String, PreparedStatement> statements = new HashMap<>();
@@ -38,7 +38,7 @@ final class Session implements AutoCloseable {
     config.setOpenMode(SQLiteOpenMode.OPEN_URI);
     config.setOpenMode(SQLiteOpenMode.NOMUTEX);
     config.setGetGeneratedKeys(false);
-    String name = uri(file) + ONE_PROCESS;
+    String name = uri(file) + SINGLE_PROCESS_VFS;
     SQLiteConnection connection =
         new JDBC4Connection("jdbc:sqlite:" + name, name, config.toProperties());
     // Transactions are started in SQL. In auto-commit mode, the driver would try to commit after
@@ -64,16 +64,16 @@ final class Session implements AutoCloseable {
   }
 
   void update(String sql, @Nullable Object... values) throws SQLException {
-    bound(sql, values).executeUpdate();
+    prepareAndBind(sql, values).executeUpdate();
   }
 
   /** Executes a query. The rows come from one snapshot until the result set is closed. */
   ResultSet query(String sql, Object... values) throws SQLException {
-    return bound(sql, values).executeQuery();
+    return prepareAndBind(sql, values).executeQuery();
   }
 
   /** Executes a query and returns the first column of the first row, or 0 if there is no row. */
-  long number(String sql) throws SQLException {
+  long queryLong(String sql) throws SQLException {
     try (ResultSet row = query(sql)) {
       return row.next() ? row.getLong(1) : 0;
     }
@@ -91,7 +91,8 @@ final class Session implements AutoCloseable {
     return bytes;
   }
 
-  private PreparedStatement bound(String sql, @Nullable Object[] values) throws SQLException {
+  private PreparedStatement prepareAndBind(String sql, @Nullable Object[] values)
+      throws SQLException {
     PreparedStatement statement = statements.get(sql);
     if (statement == null) {
       statement = connection.prepareStatement(sql);

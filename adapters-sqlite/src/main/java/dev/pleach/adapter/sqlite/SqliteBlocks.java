@@ -18,9 +18,9 @@ import java.util.function.Consumer;
  * absent.
  */
 final class SqliteBlocks implements BlockStore {
-  private final Sessions sessions;
+  private final SessionPool sessions;
 
-  SqliteBlocks(Sessions sessions) {
+  SqliteBlocks(SessionPool sessions) {
     this.sessions = sessions;
   }
 
@@ -35,11 +35,11 @@ final class SqliteBlocks implements BlockStore {
     return find(cid, "SELECT 1 FROM blocks WHERE key = ?", row -> true).isPresent();
   }
 
-  private interface Reading<T> {
-    T of(ResultSet row) throws SQLException;
+  private interface RowMapper<T> {
+    T map(ResultSet row) throws SQLException;
   }
 
-  private <T> Optional<T> find(Cid cid, String sql, Reading<T> reading) {
+  private <T> Optional<T> find(Cid cid, String sql, RowMapper<T> mapper) {
     if (!cid.isBlock()) {
       return Optional.empty();
     }
@@ -47,7 +47,7 @@ final class SqliteBlocks implements BlockStore {
         () -> "block " + cid + " cannot be read",
         session -> {
           try (ResultSet row = session.query(sql, cid.digest().bytes())) {
-            return row.next() ? Optional.of(reading.of(row)) : Optional.empty();
+            return row.next() ? Optional.of(mapper.map(row)) : Optional.empty();
           }
         });
   }
@@ -59,14 +59,14 @@ final class SqliteBlocks implements BlockStore {
         session -> {
           try (ResultSet rows = session.query("SELECT value, signature, key FROM blocks")) {
             while (rows.next()) {
-              visitor.accept(stored(name(Session.bytes(rows, 3)), rows));
+              visitor.accept(stored(toCid(Session.bytes(rows, 3)), rows));
             }
             return true;
           }
         });
   }
 
-  private static Cid name(byte[] key) {
+  private static Cid toCid(byte[] key) {
     try {
       return Cid.ofBlock(Digest.of(key));
     } catch (IllegalArgumentException e) {

@@ -36,20 +36,21 @@ public final class SqliteStore implements Store {
 
   private final Path file;
   private final StoreLock lock;
-  private final Sessions sessions;
-  private final Writer writer;
-  private final Upkeep upkeep;
+  private final SessionPool sessions;
+  private final BatchWriter writer;
+  private final Checkpointer checkpointer;
   private final StoreTables<Table> tables;
   private final BlockStore blocks;
 
-  private SqliteStore(Path file, StoreLock lock, Sessions sessions, Upkeep.Pace pace) {
+  private SqliteStore(Path file, StoreLock lock, SessionPool sessions, Checkpointer.Delays delays) {
     this.file = file;
     this.lock = lock;
     this.sessions = sessions;
-    this.writer = new Writer(file, sessions);
-    this.tables = new StoreTables<>(new Rows(sessions), Table.HEADS, Table.INDEXES, Table.STATES);
+    this.writer = new BatchWriter(file, sessions);
+    this.tables =
+        new StoreTables<>(new RowReader(sessions), Table.HEADS, Table.INDEXES, Table.STATES);
     this.blocks = new SqliteBlocks(sessions);
-    this.upkeep = Upkeep.start(sessions, writer, pace);
+    this.checkpointer = Checkpointer.start(sessions, writer, delays);
   }
 
   /**
@@ -62,17 +63,17 @@ public final class SqliteStore implements Store {
    *     used; the message names the remedy
    */
   public static SqliteStore open(Path file) {
-    return open(file, Upkeep.Pace.USUAL);
+    return open(file, Checkpointer.Delays.DEFAULT);
   }
 
-  static SqliteStore open(Path file, Upkeep.Pace pace) {
-    Natives.load();
+  static SqliteStore open(Path file, Checkpointer.Delays delays) {
+    NativeLibraryLoader.load();
     try {
-      Path real = Disk.place(file);
-      StoreLock lock = StoreLock.take(real);
+      Path real = FileOperations.prepareRealPath(file);
+      StoreLock lock = StoreLock.acquire(real);
       try {
         StoreFile.prepare(real);
-        return new SqliteStore(real, lock, Sessions.open(real), pace);
+        return new SqliteStore(real, lock, SessionPool.open(real), delays);
       } catch (IOException | SQLException | RuntimeException | Error e) {
         lock.close();
         throw e;
@@ -81,14 +82,14 @@ public final class SqliteStore implements Store {
       throw new StoreException(
           "the store " + file + " cannot be opened (" + e + "): specify a writable file", e);
     } catch (SQLException e) {
-      throw Failures.of(file, "it cannot be opened", e);
+      throw SqliteExceptions.of(file, "it cannot be opened", e);
     }
   }
 
   @Override
   public CommitResult commit(Batch batch) {
     CommitResult result = writer.commit(batch);
-    upkeep.noteWrite();
+    checkpointer.recordWrite();
     return result;
   }
 
@@ -150,7 +151,7 @@ public final class SqliteStore implements Store {
       Thread.currentThread().interrupt();
       throw new StoreException("compacting " + file + " was interrupted: compact again", e);
     } finally {
-      upkeep.noteWrite();
+      checkpointer.recordWrite();
     }
   }
 
@@ -158,7 +159,7 @@ public final class SqliteStore implements Store {
   @Override
   public OptionalLong bytes() {
     sessions.requireOpen();
-    return OptionalLong.of(file.toFile().length() + Log.of(file).toFile().length());
+    return OptionalLong.of(file.toFile().length() + WalFile.pathOf(file).toFile().length());
   }
 
   /** Returns the size of the pages that are in use. */
@@ -166,7 +167,7 @@ public final class SqliteStore implements Store {
   public OptionalLong liveBytes() {
     return OptionalLong.of(
         sessions.use(
-            () -> "its size cannot be read", session -> session.number(Layout.LIVE_BYTES)));
+            () -> "its size cannot be read", session -> session.queryLong(Layout.LIVE_BYTES)));
   }
 
   /**
@@ -174,10 +175,11 @@ public final class SqliteStore implements Store {
    */
   @Override
   public synchronized void close() {
-    upkeep.stop();
+    checkpointer.stop();
     if (sessions.close()) {
-      if (Log.of(file).toFile().length() > 0) {
-        LOG.warn("{} is incomplete without {}: keep the two files together", file, Log.of(file));
+      if (WalFile.pathOf(file).toFile().length() > 0) {
+        LOG.warn(
+            "{} is incomplete without {}: keep the two files together", file, WalFile.pathOf(file));
       }
       lock.close();
     }

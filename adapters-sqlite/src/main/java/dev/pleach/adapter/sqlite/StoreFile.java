@@ -14,8 +14,8 @@ import java.sql.SQLException;
 /** Creates, validates and copies the database file. */
 final class StoreFile {
   private static final int HEADER_BYTES = 100;
-  private static final int FORMAT_AT = 60;
-  private static final int APPLICATION_AT = 68;
+  private static final int FORMAT_OFFSET = 60;
+  private static final int APPLICATION_OFFSET = 68;
 
   private StoreFile() {}
 
@@ -29,14 +29,14 @@ final class StoreFile {
     if (!isNew) {
       check(file);
     }
-    Log.setAsideIfForeign(file);
+    WalFile.renameIfForeign(file);
     if (isNew) {
-      Path draft = Disk.beside(file, "-new");
-      Files.deleteIfExists(draft);
-      Files.createFile(draft, Disk.ownerOnly("rw-------"));
-      finish(draft, Layout.CREATE);
-      Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
-      Disk.syncFolderOf(file);
+      Path tempFile = FileOperations.withSuffix(file, "-new");
+      Files.deleteIfExists(tempFile);
+      Files.createFile(tempFile, FileOperations.ownerOnly("rw-------"));
+      runScriptAndSync(tempFile, Layout.CREATE);
+      Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE);
+      FileOperations.syncFolderOf(file);
     }
   }
 
@@ -49,11 +49,16 @@ final class StoreFile {
       bytes.readFully(header, 0, (int) Math.min(length, HEADER_BYTES));
     }
     ByteBuffer fields = ByteBuffer.wrap(header);
-    Layout.require(file, fields.getInt(APPLICATION_AT), fields.getInt(FORMAT_AT));
+    Layout.requireSupported(file, fields.getInt(APPLICATION_OFFSET), fields.getInt(FORMAT_OFFSET));
     // SQLite detects a missing page, but pads a partial page with zeros.
-    if (length % Layout.PAGE_BYTES != 0 && Log.of(file).toFile().length() == 0) {
+    if (length % Layout.PAGE_BYTES != 0 && WalFile.pathOf(file).toFile().length() == 0) {
       throw new CorruptDataException(
-          "the store " + file + " is truncated, at " + length + " bytes: " + Failures.RESTORE);
+          "the store "
+              + file
+              + " is truncated, at "
+              + length
+              + " bytes: "
+              + SqliteExceptions.RESTORE_REMEDY);
     }
   }
 
@@ -62,25 +67,32 @@ final class StoreFile {
     if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
       throw new FileAlreadyExistsException(target.toString());
     }
-    Path whole = target.toAbsolutePath();
-    Path draft =
-        Files.createTempFile(Disk.folderOf(whole), "pleach-", ".part", Disk.ownerOnly("rw-------"));
+    Path absoluteTarget = target.toAbsolutePath();
+    Path tempFile =
+        Files.createTempFile(
+            FileOperations.folderOf(absoluteTarget),
+            "pleach-",
+            ".part",
+            FileOperations.ownerOnly("rw-------"));
     try {
-      session.run("VACUUM INTO '" + Session.uri(draft).replace("'", "''") + "'");
+      session.run("VACUUM INTO '" + Session.uri(tempFile).replace("'", "''") + "'");
       // The copy has different pages, so no log of the original may match its marker.
-      finish(draft, "PRAGMA journal_mode = OFF;" + Layout.MARK + "; PRAGMA journal_mode = WAL");
-      Files.move(draft, whole);
-      Disk.syncFolderOf(whole);
+      runScriptAndSync(
+          tempFile,
+          "PRAGMA journal_mode = OFF;" + Layout.UPDATE_MARKER + "; PRAGMA journal_mode = WAL");
+      Files.move(tempFile, absoluteTarget);
+      FileOperations.syncFolderOf(absoluteTarget);
     } finally {
-      Files.deleteIfExists(draft);
+      Files.deleteIfExists(tempFile);
     }
   }
 
-  private static void finish(Path draft, String script) throws IOException, SQLException {
-    try (Session session = Session.open(draft)) {
+  private static void runScriptAndSync(Path tempFile, String script)
+      throws IOException, SQLException {
+    try (Session session = Session.open(tempFile)) {
       session.run(script);
     }
-    try (RandomAccessFile bytes = new RandomAccessFile(draft.toFile(), "rw")) {
+    try (RandomAccessFile bytes = new RandomAccessFile(tempFile.toFile(), "rw")) {
       bytes.getFD().sync();
     }
   }

@@ -23,7 +23,7 @@ final class StoreLock {
    * The files that this process has locked. File locks belong to the process, so opening and
    * closing the lock file a second time would release the first lock.
    */
-  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+  private static final Set<Path> LOCKED_FILES = ConcurrentHashMap.newKeySet();
 
   private final Path file;
   private final FileChannel channel;
@@ -36,14 +36,14 @@ final class StoreLock {
   /**
    * Locks a file, or throws {@link StoreInUseException}. The path must contain no symbolic links.
    */
-  static StoreLock take(Path file) throws IOException {
-    if (!HELD.add(file)) {
-      throw Failures.inUse(file);
+  static StoreLock acquire(Path file) throws IOException {
+    if (!LOCKED_FILES.add(file)) {
+      throw SqliteExceptions.inUse(file);
     }
     try {
       return new StoreLock(file, lock(file));
     } catch (IOException | RuntimeException e) {
-      HELD.remove(file);
+      LOCKED_FILES.remove(file);
       throw e;
     }
   }
@@ -51,9 +51,9 @@ final class StoreLock {
   private static FileChannel lock(Path file) throws IOException {
     FileChannel channel =
         FileChannel.open(
-            Disk.beside(file, "-lock"),
+            FileOperations.withSuffix(file, "-lock"),
             EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE),
-            Disk.ownerOnly("rw-------"));
+            FileOperations.ownerOnly("rw-------"));
     try {
       if (channel.tryLock() != null) {
         return channel;
@@ -65,7 +65,7 @@ final class StoreLock {
       throw e;
     }
     channel.close();
-    throw Failures.inUse(file);
+    throw SqliteExceptions.inUse(file);
   }
 
   void close() {
@@ -74,6 +74,6 @@ final class StoreLock {
     } catch (IOException e) {
       LOG.warn("the lock of {} cannot be closed: {}", file, e.toString());
     }
-    HELD.remove(file);
+    LOCKED_FILES.remove(file);
   }
 }

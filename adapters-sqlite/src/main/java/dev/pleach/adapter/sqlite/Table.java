@@ -31,18 +31,18 @@ enum Table {
   final String scanDown;
   private final String get;
   private final String put;
-  private final String putNumber;
+  private final String putLongValueId;
   private final String delete;
 
   Table(String name) {
-    String forget =
+    String deleteLongValue =
         " ON "
             + name
             + " WHEN typeof(old.value) = 'integer' BEGIN DELETE FROM long_values WHERE id = old.value; END;";
     create =
         ("CREATE TABLE " + name + " (key BLOB PRIMARY KEY, value NOT NULL) WITHOUT ROWID;")
-            + ("CREATE TRIGGER " + name + "_updated AFTER UPDATE" + forget)
-            + ("CREATE TRIGGER " + name + "_deleted AFTER DELETE" + forget);
+            + ("CREATE TRIGGER " + name + "_updated AFTER UPDATE" + deleteLongValue)
+            + ("CREATE TRIGGER " + name + "_deleted AFTER DELETE" + deleteLongValue);
     get = "SELECT " + VALUE + " FROM " + name + " WHERE key = ?";
     scan = "SELECT key, " + VALUE + " FROM " + name + " WHERE key >= ? AND key < ? ORDER BY key";
     scanDown = scan + " DESC";
@@ -51,7 +51,7 @@ enum Table {
     String insert = "INSERT OR FAIL INTO " + name + " VALUES ";
     String orReplace = " ON CONFLICT (key) DO UPDATE SET value = excluded.value";
     put = insert + "(?, ?)" + orReplace;
-    putNumber = insert + "(?, last_insert_rowid())" + orReplace;
+    putLongValueId = insert + "(?, last_insert_rowid())" + orReplace;
     delete = "DELETE FROM " + name + " WHERE key = ?";
   }
 
@@ -70,7 +70,7 @@ enum Table {
       session.update(put, key, value.get());
     } else {
       session.update("INSERT INTO long_values (bytes) VALUES (?)", value.get());
-      session.update(putNumber, key);
+      session.update(putLongValueId, key);
     }
   }
 }

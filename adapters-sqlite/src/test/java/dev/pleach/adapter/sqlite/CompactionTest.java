@@ -36,7 +36,7 @@ class CompactionTest {
     List<IndexRow> written = new ArrayList<>();
     List<IndexRow> erased = new ArrayList<>();
     for (int i = 0; i < ROWS; i++) {
-      byte[] key = Story.key(Integer.reverse(i));
+      byte[] key = UpdateSequence.key(Integer.reverse(i));
       String word = i % 3 == 0 ? "public" : "secret";
       written.add(
           IndexRow.put(
@@ -52,73 +52,79 @@ class CompactionTest {
   }
 
   @Test
-  void compact_leavesErasedWordsInNoFile_andGivesTheRoomBack() throws IOException {
+  void compact_removesDeletedDataFromFilesAndReclaimsDiskSpace() throws IOException {
     Path file = folder.resolve("pleach.db");
-    try (Store store = SqliteStore.open(file, Story.NEVER)) {
-      Story.tell(store, 5);
+    try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
+      UpdateSequence.commitUpdates(store, 5);
       writeAndErase(store);
       long before = store.bytes().orElseThrow();
       long live = store.liveBytes().orElseThrow();
-      assertThat(Image.of(file).holds("secret")).isTrue();
+      assertThat(StoreImage.of(file).contains("secret")).isTrue();
 
       store.compact();
 
-      assertThat(Image.of(file).holds("secret")).isFalse();
-      assertThat(Image.of(file).holds("public")).isTrue();
+      assertThat(StoreImage.of(file).contains("secret")).isFalse();
+      assertThat(StoreImage.of(file).contains("public")).isTrue();
       assertThat(store.bytes().orElseThrow())
           .isEqualTo(Files.size(file))
           .isBetween(live / 2, live)
           .isLessThan(before / 3);
-      assertThat(Image.names(folder))
+      assertThat(StoreImage.names(folder))
           .isSubsetOf("pleach.db", "pleach.db-lock", "pleach.db-wal", "pleach.db-shm");
-      assertThat(Story.held(store)).isEqualTo(5);
+      assertThat(UpdateSequence.verifiedCount(store)).isEqualTo(5);
     }
   }
 
   @Test
-  void muchWasDeleted_isCompactedByItself_alsoAfterTheNextStart() throws IOException {
+  void autoCompaction_muchDeletedBeforeRestart_runs() throws IOException {
     Path file = folder.resolve("pleach.db");
-    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+    try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
       writeAndErase(store);
     }
     long before = Files.size(file);
-    try (Store store = SqliteStore.open(file, new Upkeep.Pace(1, 1))) {
+    try (Store store = SqliteStore.open(file, new Checkpointer.Delays(1, 1))) {
       await().until(() -> store.bytes().orElseThrow() < before / 2);
-      assertThat(Image.of(file).holds("secret")).isFalse();
+      assertThat(StoreImage.of(file).contains("secret")).isFalse();
     }
   }
 
   @Test
-  void oneBlockWasDropped_isCompactedByItselfAfterHours() throws Exception {
-    Path file = Story.written(folder.resolve("pleach.db"), 20);
-    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+  void autoCompaction_oneBlockDropped_runsAfterHours() throws Exception {
+    Path file = UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 20);
+    try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
       store.commit(
           new Batch(
-              List.of(), List.of(), List.of(), List.of(), List.of(Story.block(0).block().cid())));
+              List.of(),
+              List.of(),
+              List.of(),
+              List.of(),
+              List.of(UpdateSequence.block(0).block().cid())));
     }
     try (Session session = Session.open(file)) {
-      assertThat(session.number("SELECT dropped_at FROM store")).isPositive();
+      assertThat(session.queryLong("SELECT dropped_at FROM store")).isPositive();
       session.run("UPDATE store SET dropped_at = dropped_at - 7 * 3600");
     }
-    Sessions sessions = Sessions.open(file);
-    Upkeep upkeep = Upkeep.start(sessions, new Writer(file, sessions), new Upkeep.Pace(1, 1));
+    SessionPool sessions = SessionPool.open(file);
+    Checkpointer checkpointer =
+        Checkpointer.start(
+            sessions, new BatchWriter(file, sessions), new Checkpointer.Delays(1, 1));
     try {
       await()
           .until(
               () ->
-                  sessions.attempt(
-                      session -> session.number("SELECT dropped_at IS NULL FROM store") == 1));
+                  sessions.execute(
+                      session -> session.queryLong("SELECT dropped_at IS NULL FROM store") == 1));
     } finally {
-      upkeep.stop();
+      checkpointer.stop();
       sessions.close();
     }
   }
 
   @Test
-  void compact_waitsForAScan_whoseVisitorMayCommit() throws IOException {
+  void compact_duringScan_waitsAndLetsVisitorCommit() throws IOException {
     Path file = folder.resolve("pleach.db");
-    try (Store store = SqliteStore.open(file, Story.NEVER)) {
-      Story.tell(store, 1);
+    try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
+      UpdateSequence.commitUpdates(store, 1);
       writeAndErase(store);
       long live = store.liveBytes().orElseThrow();
       List<CompletableFuture<Void>> compacting = new ArrayList<>();
@@ -128,12 +134,12 @@ class CompactionTest {
               (document, heads) -> {
                 compacting.add(CompletableFuture.runAsync(store::compact));
                 await().until(() -> store.liveBytes().orElseThrow() < live);
-                Story.tell(store, 1);
+                UpdateSequence.commitUpdates(store, 1);
                 assertThat(compacting.get(0)).isNotDone();
               });
       compacting.get(0).join();
-      assertThat(Image.of(file).holds("secret")).isFalse();
-      assertThat(Story.held(store)).isEqualTo(2);
+      assertThat(StoreImage.of(file).contains("secret")).isFalse();
+      assertThat(UpdateSequence.verifiedCount(store)).isEqualTo(2);
     }
   }
 }

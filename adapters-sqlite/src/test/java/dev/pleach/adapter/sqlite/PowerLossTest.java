@@ -43,90 +43,95 @@ class PowerLossTest {
     return round % 3 == 0 ? Arrays.copyOf(mixed, after.length - random.nextInt(grown + 1)) : mixed;
   }
 
-  private void assertOpensAndGoesOn(Image image, int least, int most) throws IOException {
-    try (Store store = SqliteStore.open(image.writeBelow(folder))) {
-      int held = Story.held(store);
-      assertThat(held).isBetween(least, most);
-      Story.tell(store, 1);
-      assertThat(Story.held(store)).isEqualTo(held + 1);
+  private void assertOpensAndAcceptsCommits(StoreImage image, int minUpdates, int maxUpdates)
+      throws IOException {
+    try (Store store = SqliteStore.open(image.writeToNewSubfolder(folder))) {
+      int stored = UpdateSequence.verifiedCount(store);
+      assertThat(stored).isBetween(minUpdates, maxUpdates);
+      UpdateSequence.commitUpdates(store, 1);
+      assertThat(UpdateSequence.verifiedCount(store)).isEqualTo(stored + 1);
     }
   }
 
   @Test
-  void anySectorsOfTheCommitUnderWayMissing_opensWithAllThatWasAcknowledged() throws IOException {
-    Path file = Story.written(folder.resolve("pleach.db"), 3);
-    try (Store store = SqliteStore.open(file, Story.NEVER)) {
+  void open_sectorsOfUnfinishedCommitMissing_hasAllAcknowledgedData() throws IOException {
+    Path file = UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 3);
+    try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
       for (int acknowledged = 3; acknowledged < 7; acknowledged++) { // the first creates the log
-        Image before = Image.of(file);
-        Story.tell(store, 1);
-        Image after = Image.of(file);
+        StoreImage before = StoreImage.of(file);
+        UpdateSequence.commitUpdates(store, 1);
+        StoreImage after = StoreImage.of(file);
         assertThat(after.file()).isEqualTo(before.file());
         for (int round = 0; round < 15; round++) {
-          Image image = new Image(after.file(), torn(before.log(), after.log(), round));
-          assertOpensAndGoesOn(image, acknowledged, acknowledged + 1);
+          StoreImage image = new StoreImage(after.file(), torn(before.log(), after.log(), round));
+          assertOpensAndAcceptsCommits(image, acknowledged, acknowledged + 1);
         }
-        assertOpensAndGoesOn(after, acknowledged + 1, acknowledged + 1);
+        assertOpensAndAcceptsCommits(after, acknowledged + 1, acknowledged + 1);
       }
     }
   }
 
   @Test
-  void commitThatWritesOverTheOldLog_isWholeOrMissing() throws IOException {
+  void open_tornCommitOverwritingOldLog_isAtomic() throws IOException {
     Path file = folder.resolve("pleach.db");
-    try (Store store = SqliteStore.open(file, Story.NEVER)) {
-      Story.tell(store, 5);
+    try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
+      UpdateSequence.commitUpdates(store, 5);
       for (int i = 0; i < 4; i++) { // SQLite checkpoints automatically after a thousand pages
         store.commit(Batch.ofStates(List.of(StateRecord.put("ballast" + i, new byte[1 << 20]))));
       }
-      Image before = Image.of(file);
-      Story.tell(store, 1);
-      Image after = Image.of(file);
+      StoreImage before = StoreImage.of(file);
+      UpdateSequence.commitUpdates(store, 1);
+      StoreImage after = StoreImage.of(file);
       assertThat(after.log()).hasSameSizeAs(before.log());
-      assertOpensAndGoesOn(before, 5, 5);
+      assertOpensAndAcceptsCommits(before, 5, 5);
       for (int round = 0; round < 6; round++) {
         byte[] log = torn(before.log(), after.log(), round);
         System.arraycopy(after.log(), 0, log, 0, LOG_HEADER_BYTES); // synced separately
-        assertOpensAndGoesOn(new Image(after.file(), log), 5, 6);
+        assertOpensAndAcceptsCommits(new StoreImage(after.file(), log), 5, 6);
       }
-      assertOpensAndGoesOn(after, 6, 6);
+      assertOpensAndAcceptsCommits(after, 6, 6);
     }
   }
 
   @Test
-  void anySectorsOfACheckpointMissing_nothingIsLost() throws IOException {
-    Path file = Story.written(folder.resolve("pleach.db"), 10);
-    Image before;
-    try (Store store = SqliteStore.open(file, Story.NEVER)) {
-      Story.tell(store, 10);
-      before = Image.of(file);
+  void open_sectorsOfCheckpointMissing_losesNoData() throws IOException {
+    Path file = UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 10);
+    StoreImage before;
+    try (Store store = SqliteStore.open(file, UpdateSequence.NO_BACKGROUND_WORK)) {
+      UpdateSequence.commitUpdates(store, 10);
+      before = StoreImage.of(file);
     }
     byte[] after = Files.readAllBytes(file);
     for (int round = 0; round < 24; round++) {
-      assertOpensAndGoesOn(new Image(torn(before.file(), after, round % 6), before.log()), 20, 20);
+      assertOpensAndAcceptsCommits(
+          new StoreImage(torn(before.file(), after, round % 6), before.log()), 20, 20);
     }
   }
 
   @Test
-  void compactionUnderWay_nothingIsLost() throws Exception {
-    Path file = Story.written(folder.resolve("pleach.db"), 10);
-    Image before = Image.of(file);
-    Sessions sessions = Sessions.open(file);
-    new Writer(file, sessions).vacuum();
-    byte[] log = Image.of(file).log();
+  void open_powerFailureDuringCompaction_losesNoData() throws Exception {
+    Path file = UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 10);
+    StoreImage before = StoreImage.of(file);
+    SessionPool sessions = SessionPool.open(file);
+    new BatchWriter(file, sessions).vacuum();
+    byte[] log = StoreImage.of(file).log();
     sessions.close();
     byte[] after = Files.readAllBytes(file);
     for (int round = 0; round < 12; round++) {
-      assertOpensAndGoesOn(new Image(before.file(), torn(before.log(), log, round * 3)), 10, 10);
-      assertOpensAndGoesOn(new Image(torn(before.file(), after, round % 6), log), 10, 10);
+      assertOpensAndAcceptsCommits(
+          new StoreImage(before.file(), torn(before.log(), log, round * 3)), 10, 10);
+      assertOpensAndAcceptsCommits(
+          new StoreImage(torn(before.file(), after, round % 6), log), 10, 10);
     }
   }
 
   @Test
-  void everyCommit_isForcedToDisk() throws Exception {
-    Sessions sessions = Sessions.open(Story.written(folder.resolve("pleach.db"), 0));
-    long full = sessions.attempt(session -> session.number("PRAGMA synchronous"));
-    long onMacToo = sessions.attempt(session -> session.number("PRAGMA fullfsync"));
+  void session_isConfiguredToForceEveryCommitToDisk() throws Exception {
+    SessionPool sessions =
+        SessionPool.open(UpdateSequence.writeUpdates(folder.resolve("pleach.db"), 0));
+    long synchronous = sessions.execute(session -> session.queryLong("PRAGMA synchronous"));
+    long fullFsync = sessions.execute(session -> session.queryLong("PRAGMA fullfsync"));
     sessions.close();
-    assertThat(List.of(full, onMacToo)).containsExactly(2L, 1L);
+    assertThat(List.of(synchronous, fullFsync)).containsExactly(2L, 1L);
   }
 }

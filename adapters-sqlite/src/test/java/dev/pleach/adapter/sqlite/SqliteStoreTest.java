@@ -38,153 +38,157 @@ class SqliteStoreTest {
     return folder.resolve("pleach.db");
   }
 
-  private void assertRefusedUnchanged(Class<? extends StoreException> as, String words)
-      throws IOException {
+  private void assertOpenFailsAndFileUnchanged(
+      Class<? extends StoreException> exceptionType, String messagePart) throws IOException {
     byte[] before = Files.readAllBytes(file());
-    for (int time = 0; time < 2; time++) { // the first attempt must release the lock
+    for (int attempt = 0; attempt < 2; attempt++) { // the first attempt must release the lock
       assertThatThrownBy(() -> SqliteStore.open(file()))
-          .isExactlyInstanceOf(as)
-          .hasMessageContainingAll("pleach.db", words);
+          .isExactlyInstanceOf(exceptionType)
+          .hasMessageContainingAll("pleach.db", messagePart);
     }
     assertThat(file()).hasBinaryContent(before);
   }
 
   private void run(String script) throws SQLException {
-    Natives.load();
+    NativeLibraryLoader.load();
     try (Session session = Session.open(file())) {
       session.run(script);
     }
   }
 
   @Test
-  void fileOfFormat1_opensWhole_andGoesOn() throws IOException {
+  void open_format1File_hasAllDataAndAcceptsCommits() throws IOException {
     try (InputStream golden = getClass().getResourceAsStream("/golden/format-1.db")) {
       Files.copy(golden, file());
     }
-    assertThat(Story.held(file())).isEqualTo(4);
-    assertThat(Story.held(Story.written(file(), 2))).isEqualTo(6);
+    assertThat(UpdateSequence.verifiedCount(file())).isEqualTo(4);
+    assertThat(UpdateSequence.verifiedCount(UpdateSequence.writeUpdates(file(), 2))).isEqualTo(6);
   }
 
   @Test
-  void foreignFile_isRefusedUnchanged() throws Exception {
+  void open_foreignFile_throwsAndLeavesFileUnchanged() throws Exception {
     Files.writeString(file(), "a letter");
-    assertRefusedUnchanged(StoreException.class, "not a Pleach store: specify another file");
+    assertOpenFailsAndFileUnchanged(
+        StoreException.class, "not a Pleach store: specify another file");
     Files.write(file(), new byte[0]);
     run("CREATE TABLE recipes (name)");
-    assertRefusedUnchanged(StoreException.class, "not a Pleach store: specify another file");
+    assertOpenFailsAndFileUnchanged(
+        StoreException.class, "not a Pleach store: specify another file");
   }
 
   @Test
-  void newerFormat_isRefusedUnchanged() throws Exception {
-    Story.written(file(), 1);
+  void open_newerFormat_throwsAndLeavesFileUnchanged() throws Exception {
+    UpdateSequence.writeUpdates(file(), 1);
     run("PRAGMA user_version = 2");
-    assertRefusedUnchanged(StoreException.class, "has format 2");
+    assertOpenFailsAndFileUnchanged(StoreException.class, "has format 2");
   }
 
   @Test
-  void fileCutShort_isRefusedUnchanged() throws IOException {
-    byte[] whole = Files.readAllBytes(Story.written(file(), 10));
-    for (int length : new int[] {whole.length - 1, whole.length - 4096, 4096, 80}) {
-      Files.write(file(), Arrays.copyOf(whole, length));
-      assertRefusedUnchanged(CorruptDataException.class, "restore a backup");
+  void open_truncatedFile_throwsAndLeavesFileUnchanged() throws IOException {
+    byte[] intact = Files.readAllBytes(UpdateSequence.writeUpdates(file(), 10));
+    for (int length : new int[] {intact.length - 1, intact.length - 4096, 4096, 80}) {
+      Files.write(file(), Arrays.copyOf(intact, length));
+      assertOpenFailsAndFileUnchanged(CorruptDataException.class, "restore a backup");
     }
   }
 
   @Test
-  void damagedPage_isSaid() throws IOException {
-    byte[] bytes = Files.readAllBytes(Story.written(file(), 10));
+  void read_corruptPage_throwsCorruptData() throws IOException {
+    byte[] bytes = Files.readAllBytes(UpdateSequence.writeUpdates(file(), 10));
     Arrays.fill(bytes, 2 * 4096, 3 * 4096, (byte) 0x55); // the root page of the blocks table
     Files.write(file(), bytes);
-    assertThatThrownBy(() -> Story.held(file()))
+    assertThatThrownBy(() -> UpdateSequence.verifiedCount(file()))
         .isInstanceOf(CorruptDataException.class)
         .hasMessageContainingAll("pleach.db", "restore a backup");
   }
 
   @Test
-  void damagedBlock_isSaid_andMendedByWritingItAgain() throws IOException {
-    byte[] bytes = Files.readAllBytes(Story.written(file(), 2));
-    SignedBlock block = Story.block(1);
+  void corruptBlock_isReported_andRepairedByRewriting() throws IOException {
+    byte[] bytes = Files.readAllBytes(UpdateSequence.writeUpdates(file(), 2));
+    SignedBlock block = UpdateSequence.block(1);
     String text = new String(bytes, StandardCharsets.ISO_8859_1);
     bytes[text.indexOf(new String(block.block().bytes(), StandardCharsets.ISO_8859_1)) + 300] ^= 1;
     try (Store store = SqliteStore.open(Files.write(file(), bytes))) {
       assertThatThrownBy(() -> store.blocks().get(block.block().cid()))
           .isInstanceOf(CorruptDataException.class);
       store.commit(new Batch(List.of(block), List.of(), List.of(), List.of()));
-      assertThat(Story.held(store)).isEqualTo(2);
+      assertThat(UpdateSequence.verifiedCount(store)).isEqualTo(2);
     }
   }
 
   @Test
-  void secondStore_isRefused_andTheFirstKeepsItsLock() throws IOException {
+  void open_fileInUse_throwsAndFirstStoreKeepsLock() throws IOException {
     try (Store first = SqliteStore.open(file())) {
       assertThatThrownBy(() -> SqliteStore.open(folder.resolve("./pleach.db")))
           .isInstanceOf(StoreInUseException.class);
-      assertThat(Child.run("open", file())).containsExactly("in use");
-      Story.tell(first, 1);
+      assertThat(ChildProcess.run("open", file())).containsExactly("in use");
+      UpdateSequence.commitUpdates(first, 1);
     }
-    assertThat(Story.held(file())).isEqualTo(1);
+    assertThat(UpdateSequence.verifiedCount(file())).isEqualTo(1);
   }
 
   @Test
   @EnabledOnOs({OS.LINUX, OS.MAC})
-  void lockFileWasDeleted_anotherProcessIsRefusedAllTheSame() throws IOException {
+  void open_lockFileDeleted_stillRejectsAnotherProcess() throws IOException {
     try (Store first = SqliteStore.open(file())) {
       Files.delete(folder.resolve("pleach.db-lock"));
-      assertThat(Child.run("open", file())).containsExactly("in use");
-      Story.tell(first, 1);
+      assertThat(ChildProcess.run("open", file())).containsExactly("in use");
+      UpdateSequence.commitUpdates(first, 1);
     }
   }
 
   @Test
   @EnabledOnOs({OS.LINUX, OS.MAC})
-  void fullDisk_turnsReadOnly_andKeepsWhatWasAcknowledged() throws IOException {
+  void commit_diskFull_becomesReadOnlyAndKeepsAcknowledgedData() throws IOException {
     List<String> lines =
-        Child.run("fill", file(), "/bin/bash", "-c", "ulimit -f 1500 && exec \"$@\"", "child");
+        ChildProcess.run(
+            "fill", file(), "/bin/bash", "-c", "ulimit -f 1500 && exec \"$@\"", "child");
     assertThat(lines).hasSize(4);
     assertThat(lines.subList(0, 2))
         .allSatisfy(line -> assertThat(line).contains("pleach.db", "read-only", "free space"));
     int acknowledged = Integer.parseInt(lines.get(2));
     assertThat(acknowledged).isPositive().hasToString(lines.get(3));
-    assertThat(Story.held(Story.written(file(), 1))).isEqualTo(acknowledged + 1);
+    assertThat(UpdateSequence.verifiedCount(UpdateSequence.writeUpdates(file(), 1)))
+        .isEqualTo(acknowledged + 1);
   }
 
   @Test
   @EnabledOnOs({OS.LINUX, OS.MAC})
-  void oddNames_meanNothingToSqlite_andAllIsForTheOwnerOnly() throws IOException {
+  void open_specialCharactersInPath_createsOwnerOnlyFilesWithLiteralNames() throws IOException {
     boolean hasUmlauts = "UTF-8".equals(System.getProperty("sun.jnu.encoding"));
     String name = "a b?mode=ro&x#%41'" + (hasUmlauts ? "ü" : "");
     Path file = folder.resolve(name).resolve(name);
     try (SqliteStore store = SqliteStore.open(file)) {
-      Story.tell(store, 2);
+      UpdateSequence.commitUpdates(store, 2);
       store.copyTo(file.resolveSibling("copy"));
-      assertThat(Image.names(file.getParent()))
+      assertThat(StoreImage.names(file.getParent()))
           .containsExactlyInAnyOrder(name, name + "-wal", name + "-lock", "copy");
-      for (String made : Image.names(file.getParent())) {
-        assertThat(Files.getPosixFilePermissions(file.resolveSibling(made)))
+      for (String created : StoreImage.names(file.getParent())) {
+        assertThat(Files.getPosixFilePermissions(file.resolveSibling(created)))
             .isEqualTo(PosixFilePermissions.fromString("rw-------"));
       }
     }
     assertThat(Files.getPosixFilePermissions(file.getParent()))
         .isEqualTo(PosixFilePermissions.fromString("rwx------"));
-    assertThat(Story.held(file)).isEqualTo(2);
+    assertThat(UpdateSequence.verifiedCount(file)).isEqualTo(2);
   }
 
   @Test
   void interruptedThread_opensCommitsAndCloses() {
     Thread.currentThread().interrupt();
     try {
-      assertThat(Story.held(Story.written(file(), 1))).isEqualTo(1);
+      assertThat(UpdateSequence.verifiedCount(UpdateSequence.writeUpdates(file(), 1))).isEqualTo(1);
     } finally {
       assertThat(Thread.interrupted()).isTrue();
     }
   }
 
   @Test
-  void provider_opensPleachDb_andRefusesToEncrypt() {
+  void provider_opensPleachDb_andRejectsEncryptionKey() {
     StoreProvider provider =
         ServiceLoader.load(StoreProvider.class).stream()
             .map(ServiceLoader.Provider::get)
-            .filter(one -> one.name().equals("sqlite"))
+            .filter(candidate -> candidate.name().equals("sqlite"))
             .findFirst()
             .orElseThrow();
     Map<String, String> settings = new HashMap<>(Map.of("directory", folder.toString()));

@@ -31,8 +31,8 @@ import org.sqlite.SQLiteErrorCode;
  * <p>After a failed write, the state on disk is unknown, and the operating system may have dropped
  * the pages that it could not write. The store therefore stays read-only until it is reopened.
  */
-final class Writer {
-  private static final Logger LOG = LoggerFactory.getLogger(Writer.class);
+final class BatchWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
   /**
    * The upsert for a block. The block's signature is never removed, and corrupt block bytes are
@@ -43,17 +43,17 @@ final class Writer {
           + " SET value = excluded.value, signature = coalesce(excluded.signature, signature)";
 
   private final Path file;
-  private final Sessions sessions;
+  private final SessionPool sessions;
 
   /**
    * The lock is fair, because a thread that commits continuously would otherwise starve the others.
    */
-  private final Lock turn = new ReentrantLock(true);
+  private final Lock writeLock = new ReentrantLock(true);
 
   private @Nullable StoreException failure;
   private @Nullable Object logKey;
 
-  Writer(Path file, Sessions sessions) {
+  BatchWriter(Path file, SessionPool sessions) {
     this.file = file;
     this.sessions = sessions;
   }
@@ -73,7 +73,7 @@ final class Writer {
           }
           session.update("BEGIN IMMEDIATE");
           add(session, batch);
-          session.update(Layout.MARK);
+          session.update(Layout.UPDATE_MARKER);
           session.update("COMMIT");
           requireSameLog();
           return new CommitResult.Committed();
@@ -87,7 +87,7 @@ final class Writer {
    */
   private void requireSameLog() throws SQLException {
     try {
-      Object key = Files.readAttributes(Log.of(file), BasicFileAttributes.class).fileKey();
+      Object key = Files.readAttributes(WalFile.pathOf(file), BasicFileAttributes.class).fileKey();
       if (logKey != null && !logKey.equals(key)) {
         throw new IOException("the log was replaced by another file");
       }
@@ -131,7 +131,7 @@ final class Writer {
         session -> {
           session.run("PRAGMA busy_timeout = 0"); // a scan's visitor may await the write lock
           try {
-            return session.number("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
+            return session.queryLong("PRAGMA wal_checkpoint(TRUNCATE)") == 0;
           } finally {
             session.run("PRAGMA busy_timeout = 3000");
           }
@@ -143,42 +143,43 @@ final class Writer {
    * failure, so the store remains writable.
    */
   void vacuum() {
-    Optional<SQLException> lack =
+    Optional<SQLException> spaceFailure =
         write(
             session -> {
-              session.update(Layout.MARK); // no copy of the old pages has the new marker
-              if (Natives.IS_ANDROID) { // Android has none of the folders that SQLite tries
+              session.update(Layout.UPDATE_MARKER); // no copy of the old pages has the new marker
+              if (NativeLibraryLoader
+                  .IS_ANDROID) { // Android has none of the folders that SQLite tries
                 String folder = System.getProperty("java.io.tmpdir", "").replace("'", "''");
                 session.run("PRAGMA temp_store_directory = '" + folder + "'");
               }
               try {
                 session.run("PRAGMA temp_store = FILE; VACUUM");
               } catch (SQLException e) {
-                if (Failures.is(e, SQLiteErrorCode.SQLITE_FULL)
-                    || Failures.is(e, SQLiteErrorCode.SQLITE_CANTOPEN)) {
+                if (SqliteExceptions.hasCode(e, SQLiteErrorCode.SQLITE_FULL)
+                    || SqliteExceptions.hasCode(e, SQLiteErrorCode.SQLITE_CANTOPEN)) {
                   return Optional.of(e);
                 }
                 throw e;
               } finally {
                 session.run("PRAGMA temp_store = MEMORY");
               }
-              session.update(Layout.MARK + ", dropped_at = NULL");
+              session.update(Layout.UPDATE_MARKER + ", dropped_at = NULL");
               return Optional.empty();
             });
-    if (lack.isPresent()) {
-      throw Failures.of(file, "it cannot be compacted", lack.get());
+    if (spaceFailure.isPresent()) {
+      throw SqliteExceptions.of(file, "it cannot be compacted", spaceFailure.get());
     }
   }
 
-  private <T> T write(Sessions.Work<T> work) {
-    turn.lock();
+  private <T> T write(SessionPool.Work<T> work) {
+    writeLock.lock();
     try {
       if (failure != null) {
         throw new StoreException(String.valueOf(failure.getMessage()), failure);
       }
-      return sessions.attempt(work);
+      return sessions.execute(work);
     } catch (SQLException e) {
-      StoreException failed = Failures.of(file, "a write failed", e);
+      StoreException failed = SqliteExceptions.of(file, "a write failed", e);
       if (!(failed instanceof CorruptDataException)) {
         failed =
             new StoreException(
@@ -193,7 +194,7 @@ final class Writer {
       LOG.error("{}", failed.getMessage());
       throw failed;
     } finally {
-      turn.unlock();
+      writeLock.unlock();
     }
   }
 }

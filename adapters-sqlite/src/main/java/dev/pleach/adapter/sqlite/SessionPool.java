@@ -16,8 +16,8 @@ import org.sqlite.SQLiteErrorCode;
  * recently returned session is reused first, for writes and for reads, because a commit invalidates
  * the page caches of all other sessions.
  */
-final class Sessions {
-  private static final Logger LOG = LoggerFactory.getLogger(Sessions.class);
+final class SessionPool {
+  private static final Logger LOG = LoggerFactory.getLogger(SessionPool.class);
 
   private static final int IDLE_MAX = 4;
   private static final int USERS_MAX = Integer.MAX_VALUE;
@@ -38,31 +38,32 @@ final class Sessions {
 
   /** An operation that runs in a session. */
   interface Work<T> {
-    T in(Session session) throws SQLException;
+    T run(Session session) throws SQLException;
   }
 
-  private Sessions(Path file) {
+  private SessionPool(Path file) {
     this.file = file;
   }
 
   /** Creates the pool and opens the first session, in which SQLite recovers the write-ahead log. */
-  static Sessions open(Path file) throws SQLException {
-    Sessions sessions = new Sessions(file);
+  static SessionPool open(Path file) throws SQLException {
+    SessionPool sessions = new SessionPool(file);
     try {
-      sessions.attempt(
+      sessions.execute(
           session -> {
-            Layout.require(
+            Layout.requireSupported(
                 file,
-                session.number("PRAGMA application_id"),
-                session.number("PRAGMA user_version"));
+                session.queryLong("PRAGMA application_id"),
+                session.queryLong("PRAGMA user_version"));
             session.run("PRAGMA journal_mode = WAL"); // another program may have changed the mode
-            return session.number("SELECT count(*) FROM store");
+            return session.queryLong("SELECT count(*) FROM store");
           });
       return sessions;
     } catch (SQLException | RuntimeException e) {
       sessions.close();
-      if (e instanceof SQLException failure && Failures.is(failure, SQLiteErrorCode.SQLITE_BUSY)) {
-        throw Failures.inUse(file);
+      if (e instanceof SQLException failure
+          && SqliteExceptions.hasCode(failure, SQLiteErrorCode.SQLITE_BUSY)) {
+        throw SqliteExceptions.inUse(file);
       }
       throw e;
     }
@@ -72,28 +73,28 @@ final class Sessions {
    * Runs an operation and translates a SQLite failure into a store exception. {@code description}
    * describes the failed operation.
    */
-  <T> T use(Supplier<String> what, Work<T> work) {
+  <T> T use(Supplier<String> description, Work<T> work) {
     try {
-      return attempt(work);
+      return execute(work);
     } catch (SQLException e) {
-      throw Failures.of(file, what.get(), e);
+      throw SqliteExceptions.of(file, description.get(), e);
     }
   }
 
   /** Runs an operation. If the operation throws, its open transaction is rolled back. */
-  <T> T attempt(Work<T> work) throws SQLException {
+  <T> T execute(Work<T> work) throws SQLException {
     if (isClosed || !users.tryAcquire()) {
-      throw closed();
+      throw closedException();
     }
     try {
-      Session session = take();
+      Session session = acquire();
       try {
-        return work.in(session);
+        return work.run(session);
       } catch (SQLException | RuntimeException | Error e) {
         session.recover();
         throw e;
       } finally {
-        giveBack(session);
+        release(session);
       }
     } finally {
       users.release();
@@ -102,15 +103,15 @@ final class Sessions {
 
   void requireOpen() {
     if (isClosed) {
-      throw closed();
+      throw closedException();
     }
   }
 
-  private StoreException closed() {
+  private StoreException closedException() {
     return new StoreException("the store " + file + " is closed");
   }
 
-  private Session take() throws SQLException {
+  private Session acquire() throws SQLException {
     synchronized (idle) {
       if (!idle.isEmpty()) {
         return idle.pop();
@@ -121,12 +122,12 @@ final class Sessions {
       session.run(SETTINGS);
       return session;
     } catch (SQLException e) {
-      end(session);
+      closeSession(session);
       throw e;
     }
   }
 
-  private void giveBack(Session session) {
+  private void release(Session session) {
     Session spare;
     synchronized (idle) {
       idle.push(session);
@@ -135,10 +136,10 @@ final class Sessions {
       }
       spare = idle.removeLast();
     }
-    end(spare);
+    closeSession(spare);
   }
 
-  private void end(Session session) {
+  private void closeSession(Session session) {
     try {
       session.close();
     } catch (SQLException e) {
@@ -159,7 +160,7 @@ final class Sessions {
     users.acquireUninterruptibly(USERS_MAX);
     synchronized (idle) {
       while (!idle.isEmpty()) {
-        end(idle.pop());
+        closeSession(idle.pop());
       }
     }
     return true;

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * <p>SQLite overwrites deleted rows, but not the stale copies that a row leaves when it moves from
  * one page to another. Only compaction removes those copies.
  */
-final class Upkeep {
-  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+final class Checkpointer {
+  private static final Logger LOG = LoggerFactory.getLogger(Checkpointer.class);
 
   /**
    * The query that decides whether compaction is due: a tenth of the pages are free, or the time at
@@ -32,38 +32,38 @@ final class Upkeep {
    * The idle times after the last write at which the log is checkpointed and the need for
    * compaction is checked.
    */
-  record Pace(long checkpointMillis, long compactionMillis) {
-    static final Pace USUAL = new Pace(1_000, 60_000);
+  record Delays(long checkpointMillis, long compactionMillis) {
+    static final Delays DEFAULT = new Delays(1_000, 60_000);
   }
 
-  private final Sessions sessions;
-  private final Writer writer;
-  private final Pace pace;
-  private final Thread atExit = new Thread(this::beforeExit, "pleach-sqlite-exit");
+  private final SessionPool sessions;
+  private final BatchWriter writer;
+  private final Delays delays;
+  private final Thread shutdownHook = new Thread(this::beforeExit, "pleach-sqlite-exit");
 
-  private long quietSinceNanos = System.nanoTime();
-  private boolean hasLog = true;
+  private long idleSinceNanos = System.nanoTime();
+  private boolean needsCheckpoint = true;
   private boolean isStopped;
 
-  private Upkeep(Sessions sessions, Writer writer, Pace pace) {
+  private Checkpointer(SessionPool sessions, BatchWriter writer, Delays delays) {
     this.sessions = sessions;
     this.writer = writer;
-    this.pace = pace;
+    this.delays = delays;
   }
 
-  static Upkeep start(Sessions sessions, Writer writer, Pace pace) {
-    Upkeep upkeep = new Upkeep(sessions, writer, pace);
-    Thread thread = new Thread(upkeep::run, "pleach-sqlite-upkeep");
+  static Checkpointer start(SessionPool sessions, BatchWriter writer, Delays delays) {
+    Checkpointer checkpointer = new Checkpointer(sessions, writer, delays);
+    Thread thread = new Thread(checkpointer::run, "pleach-sqlite-upkeep");
     thread.setDaemon(true);
     thread.start();
-    upkeep.hook(Runtime.getRuntime()::addShutdownHook);
-    return upkeep;
+    checkpointer.updateShutdownHook(Runtime.getRuntime()::addShutdownHook);
+    return checkpointer;
   }
 
-  synchronized void noteWrite() {
-    quietSinceNanos = System.nanoTime();
-    if (!hasLog) {
-      hasLog = true;
+  synchronized void recordWrite() {
+    idleSinceNanos = System.nanoTime();
+    if (!needsCheckpoint) {
+      needsCheckpoint = true;
       notifyAll();
     }
   }
@@ -71,12 +71,12 @@ final class Upkeep {
   synchronized void stop() {
     isStopped = true;
     notifyAll();
-    hook(Runtime.getRuntime()::removeShutdownHook);
+    updateShutdownHook(Runtime.getRuntime()::removeShutdownHook);
   }
 
-  private void hook(Consumer<Thread> change) {
+  private void updateShutdownHook(Consumer<Thread> change) {
     try {
-      change.accept(atExit);
+      change.accept(shutdownHook);
     } catch (IllegalStateException e) {
       LOG.debug("the process is already exiting");
     }
@@ -97,10 +97,10 @@ final class Upkeep {
   private void run() {
     boolean mayCompact = true;
     try {
-      for (Chore chore = next(); chore != Chore.STOP; chore = next()) {
-        if (chore == Chore.CHECKPOINT) {
+      for (Task task = awaitNextTask(); task != Task.STOP; task = awaitNextTask()) {
+        if (task == Task.CHECKPOINT) {
           if (!writer.checkpoint()) {
-            noteWrite();
+            recordWrite();
           }
         } else if (mayCompact) {
           mayCompact = compactIfDue();
@@ -118,9 +118,9 @@ final class Upkeep {
   private boolean compactIfDue() {
     try {
       if (sessions.use(
-              () -> "its size cannot be read", session -> session.number(IS_COMPACTION_DUE))
+              () -> "its size cannot be read", session -> session.queryLong(IS_COMPACTION_DUE))
           != 0) {
-        noteWrite();
+        recordWrite();
         writer.vacuum();
       }
       return true;
@@ -131,24 +131,25 @@ final class Upkeep {
     }
   }
 
-  private enum Chore {
+  private enum Task {
     CHECKPOINT,
     COMPACT,
     STOP
   }
 
-  private synchronized Chore next() throws InterruptedException {
+  private synchronized Task awaitNextTask() throws InterruptedException {
     while (!isStopped) {
-      long quietMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - quietSinceNanos);
-      long leftMillis = (hasLog ? pace.checkpointMillis() : pace.compactionMillis()) - quietMillis;
-      if (leftMillis <= 0) {
-        Chore chore = hasLog ? Chore.CHECKPOINT : Chore.COMPACT;
-        hasLog = false;
-        quietSinceNanos = System.nanoTime();
-        return chore;
+      long idleMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - idleSinceNanos);
+      long remainingMillis =
+          (needsCheckpoint ? delays.checkpointMillis() : delays.compactionMillis()) - idleMillis;
+      if (remainingMillis <= 0) {
+        Task task = needsCheckpoint ? Task.CHECKPOINT : Task.COMPACT;
+        needsCheckpoint = false;
+        idleSinceNanos = System.nanoTime();
+        return task;
       }
-      wait(leftMillis);
+      wait(remainingMillis);
     }
-    return Chore.STOP;
+    return Task.STOP;
   }
 }

@@ -27,16 +27,17 @@ import java.util.Random;
  * block, the new heads, an index row and an update count. The sequence is the same in every
  * process, so a test that opens a store can determine what must be present.
  */
-final class Story {
+final class UpdateSequence {
   /** Delays that disable background checkpoints and compaction. */
-  static final Upkeep.Pace NEVER = new Upkeep.Pace(Long.MAX_VALUE, Long.MAX_VALUE);
+  static final Checkpointer.Delays NO_BACKGROUND_WORK =
+      new Checkpointer.Delays(Long.MAX_VALUE, Long.MAX_VALUE);
 
   private static final String NAME = "story";
   private static final SigningKey KEY = SigningKey.ofSeed(new byte[32]);
   private static final DocumentId DOCUMENT = DocumentId.of(Digest.sha256(new byte[1]).bytes());
   private static final List<SignedBlock> BLOCKS = new ArrayList<>();
 
-  private Story() {}
+  private UpdateSequence() {}
 
   /** Returns a payload of up to 6,000 bytes, so that some rows are short and some are long. */
   private static byte[] payload(int i) {
@@ -61,7 +62,7 @@ final class Story {
   }
 
   /** Commits the given number of further updates. */
-  static void tell(Store store, int updates) {
+  static void commitUpdates(Store store, int updates) {
     for (int i = count(store), end = i + updates; i < end; i++) {
       Batch batch =
           new Batch(
@@ -74,9 +75,9 @@ final class Story {
   }
 
   /** Opens a store, commits the given number of updates, and closes the store. */
-  static Path written(Path file, int updates) {
+  static Path writeUpdates(Path file, int updates) {
     try (Store store = SqliteStore.open(file)) {
-      tell(store, updates);
+      commitUpdates(store, updates);
     }
     return file;
   }
@@ -89,7 +90,7 @@ final class Story {
    * Returns the number of updates in a store. Asserts that each update is complete and that no part
    * of the next update is present.
    */
-  static int held(Store store) {
+  static int verifiedCount(Store store) {
     int count = count(store);
     assertThat(store.heads().heads(DOCUMENT)).isEqualTo(heads(count));
     for (int i = 0; i < count; i++) {
@@ -101,9 +102,9 @@ final class Story {
     return count;
   }
 
-  static int held(Path file) {
+  static int verifiedCount(Path file) {
     try (Store store = SqliteStore.open(file)) {
-      return held(store);
+      return verifiedCount(store);
     }
   }
 

@@ -9,21 +9,21 @@ import java.util.stream.Stream;
 
 /** The bytes of a store's database file and write-ahead log, as a killed process leaves them. */
 @SuppressWarnings("ArrayRecordComponent") // instances are never compared
-record Image(byte[] file, byte[] log) {
-  static Image of(Path file) throws IOException {
-    Path log = Log.of(file);
-    return new Image(
+record StoreImage(byte[] file, byte[] log) {
+  static StoreImage of(Path file) throws IOException {
+    Path log = WalFile.pathOf(file);
+    return new StoreImage(
         Files.readAllBytes(file), Files.exists(log) ? Files.readAllBytes(log) : new byte[0]);
   }
 
   /** Writes both files into a new subfolder, and returns the path of the database file. */
-  Path writeBelow(Path folder) throws IOException {
+  Path writeToNewSubfolder(Path folder) throws IOException {
     Path written = Files.createTempDirectory(folder, "image").resolve("pleach.db");
-    Files.write(Log.of(written), log);
+    Files.write(WalFile.pathOf(written), log);
     return Files.write(written, file);
   }
 
-  boolean holds(String word) {
+  boolean contains(String word) {
     return Stream.of(file, log)
         .anyMatch(bytes -> new String(bytes, StandardCharsets.ISO_8859_1).contains(word));
   }

@@ -11,16 +11,16 @@ import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 
 /** Provides the file system operations that the store needs. */
-final class Disk {
+final class FileOperations {
   static final boolean IS_POSIX = File.separatorChar == '/';
 
-  private Disk() {}
+  private FileOperations() {}
 
   /**
    * Creates the parent folder of a file if necessary, and returns the file's path with symbolic
    * links resolved.
    */
-  static Path place(Path file) throws IOException {
+  static Path prepareRealPath(Path file) throws IOException {
     if (Files.isDirectory(file)) {
       throw new IOException("it is a folder");
     }
@@ -28,13 +28,13 @@ final class Disk {
       return file.toRealPath(); // throws for a link to a disk that is not mounted
     }
     Path folder = folderOf(file.toAbsolutePath());
-    makeFolder(folder);
+    createFolder(folder);
     return folder.toRealPath().resolve(file.getFileName());
   }
 
-  private static void makeFolder(Path folder) throws IOException {
+  private static void createFolder(Path folder) throws IOException {
     if (!Files.isDirectory(folder)) {
-      makeFolder(folderOf(folder));
+      createFolder(folderOf(folder));
       Files.createDirectories(folder, ownerOnly("rwx------"));
       syncFolderOf(folder);
     }
@@ -49,8 +49,8 @@ final class Disk {
   }
 
   /** Returns the sibling file whose name is the file's name plus a suffix. */
-  static Path beside(Path file, String ending) {
-    return file.resolveSibling(file.getFileName() + ending);
+  static Path withSuffix(Path file, String suffix) {
+    return file.resolveSibling(file.getFileName() + suffix);
   }
 
   static FileAttribute<?>[] ownerOnly(String permissions) {
@@ -71,8 +71,8 @@ final class Disk {
       return;
     }
     boolean isInterrupted = Thread.interrupted(); // an interrupt would close the channel
-    try (FileChannel names = FileChannel.open(folder, StandardOpenOption.READ)) {
-      names.force(true);
+    try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
+      channel.force(true);
     } finally {
       if (isInterrupted) {
         Thread.currentThread().interrupt();

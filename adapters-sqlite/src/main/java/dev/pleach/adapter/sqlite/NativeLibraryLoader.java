@@ -9,7 +9,7 @@ import org.sqlite.SQLiteJDBCLoader;
 import org.sqlite.util.LibraryLoaderUtil;
 
 /** Loads the native SQLite library once. */
-final class Natives {
+final class NativeLibraryLoader {
   /**
    * True on Android. The driver uses the same check, and on Android loads the library that was
    * packaged with the app.
@@ -17,20 +17,20 @@ final class Natives {
   static final boolean IS_ANDROID =
       "The Android Project".equals(System.getProperty("java.vm.vendor"));
 
-  private static final String FOLDER = "org.sqlite.lib.path";
+  private static final String LIBRARY_PATH_PROPERTY = "org.sqlite.lib.path";
 
-  private Natives() {}
+  private NativeLibraryLoader() {}
 
   /**
    * Caches the result of the first load attempt. If that attempt succeeds, no later attempt is
    * needed.
    */
-  private static final class First {
-    static final boolean HAS_LOADED = hasLoaded();
+  private static final class FirstAttempt {
+    static final boolean HAS_LOADED = tryLoad();
 
-    private static boolean hasLoaded() {
+    private static boolean tryLoad() {
       try {
-        attempt();
+        loadLibrary();
         return true;
       } catch (StoreException e) {
         return false; // each caller retries and receives the exception
@@ -39,12 +39,12 @@ final class Natives {
   }
 
   static void load() {
-    if (!First.HAS_LOADED) {
-      attempt();
+    if (!FirstAttempt.HAS_LOADED) {
+      loadLibrary();
     }
   }
 
-  private static synchronized void attempt() {
+  private static synchronized void loadLibrary() {
     try {
       if (IS_ANDROID) {
         System.loadLibrary(LibraryLoaderUtil.NATIVE_LIB_BASE_NAME);
@@ -72,15 +72,17 @@ final class Natives {
    * because the driver deletes old copies later.
    */
   private static void loadFromJar() throws Exception {
-    String place = LibraryLoaderUtil.getNativeLibResourcePath();
+    String resourcePath = LibraryLoaderUtil.getNativeLibResourcePath();
     String name = LibraryLoaderUtil.getNativeLibName();
     boolean isLeftToDriver =
-        System.getProperty(FOLDER) != null
-            || (!Disk.IS_POSIX && LibraryLoaderUtil.hasNativeLib(place, name));
+        System.getProperty(LIBRARY_PATH_PROPERTY) != null
+            || (!FileOperations.IS_POSIX && LibraryLoaderUtil.hasNativeLib(resourcePath, name));
     try (InputStream library =
         isLeftToDriver
             ? null
-            : Natives.class.getClassLoader().getResourceAsStream(place.substring(1) + "/" + name)) {
+            : NativeLibraryLoader.class
+                .getClassLoader()
+                .getResourceAsStream(resourcePath.substring(1) + "/" + name)) {
       if (library == null) {
         SQLiteJDBCLoader.initialize();
         return;
@@ -90,10 +92,10 @@ final class Natives {
       Path folder = Files.createTempDirectory(Paths.get(temporary), "pleach-sqlite-");
       try {
         Files.copy(library, folder.resolve(name));
-        System.setProperty(FOLDER, folder.toString());
+        System.setProperty(LIBRARY_PATH_PROPERTY, folder.toString());
         SQLiteJDBCLoader.initialize();
       } finally {
-        System.clearProperty(FOLDER);
+        System.clearProperty(LIBRARY_PATH_PROPERTY);
         // Windows cannot delete a library that is loaded.
         boolean unused = folder.resolve(name).toFile().delete() && folder.toFile().delete();
       }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * Reads heads, index rows and state records. Each scan is one statement, and therefore sees a
  * consistent snapshot.
  */
-final class Rows implements StoreTables.Records<Table> {
+final class RowReader implements StoreTables.Records<Table> {
   /**
    * An upper bound that is greater than every key: ids have 32 bytes, and no name begins with FF.
    */
@@ -21,15 +21,15 @@ final class Rows implements StoreTables.Records<Table> {
     Arrays.fill(END, (byte) 0xFF);
   }
 
-  private final Sessions sessions;
+  private final SessionPool sessions;
 
-  Rows(Sessions sessions) {
+  RowReader(SessionPool sessions) {
     this.sessions = sessions;
   }
 
   @Override
-  public Optional<byte[]> get(Table table, byte[] key, Supplier<String> what) {
-    return sessions.use(unreadable(what), session -> table.get(session, key));
+  public Optional<byte[]> get(Table table, byte[] key, Supplier<String> description) {
+    return sessions.use(readFailureMessage(description), session -> table.get(session, key));
   }
 
   @Override
@@ -37,13 +37,13 @@ final class Rows implements StoreTables.Records<Table> {
       Table table,
       byte[] prefix,
       byte[] from,
-      Supplier<String> what,
+      Supplier<String> description,
       BiPredicate<byte[], byte[]> visitor) {
     visit(
         table.scan,
         Arrays.compareUnsigned(from, prefix) < 0 ? prefix : from,
-        after(prefix),
-        what,
+        prefixUpperBound(prefix),
+        description,
         visitor);
   }
 
@@ -52,14 +52,14 @@ final class Rows implements StoreTables.Records<Table> {
       Table table,
       byte[] prefix,
       byte[] before,
-      Supplier<String> what,
+      Supplier<String> description,
       BiPredicate<byte[], byte[]> visitor) {
-    byte[] end = after(prefix);
+    byte[] end = prefixUpperBound(prefix);
     visit(
         table.scanDown,
         prefix,
         Arrays.compareUnsigned(before, end) < 0 ? before : end,
-        what,
+        description,
         visitor);
   }
 
@@ -67,27 +67,27 @@ final class Rows implements StoreTables.Records<Table> {
       String sql,
       byte[] from,
       byte[] before,
-      Supplier<String> what,
+      Supplier<String> description,
       BiPredicate<byte[], byte[]> visitor) {
     sessions.use(
-        unreadable(what),
+        readFailureMessage(description),
         session -> {
           try (ResultSet rows = session.query(sql, from, before)) {
-            boolean goesOn = true;
-            while (goesOn && rows.next()) {
-              goesOn = visitor.test(Session.bytes(rows, 1), Session.bytes(rows, 2));
+            boolean shouldContinue = true;
+            while (shouldContinue && rows.next()) {
+              shouldContinue = visitor.test(Session.bytes(rows, 1), Session.bytes(rows, 2));
             }
-            return goesOn;
+            return shouldContinue;
           }
         });
   }
 
-  private static Supplier<String> unreadable(Supplier<String> what) {
-    return () -> what.get() + " cannot be read";
+  private static Supplier<String> readFailureMessage(Supplier<String> description) {
+    return () -> description.get() + " cannot be read";
   }
 
   /** Returns the smallest key that is greater than every key with the given prefix. */
-  private static byte[] after(byte[] prefix) {
+  private static byte[] prefixUpperBound(byte[] prefix) {
     for (int last = prefix.length - 1; last >= 0; last--) {
       if (prefix[last] != (byte) 0xFF) {
         byte[] end = Arrays.copyOf(prefix, last + 1);

@@ -17,19 +17,20 @@ import java.util.List;
  * fill}, which commits until a write fails, and {@code forget}, which exits without closing the
  * store.
  */
-final class Child {
-  private Child() {}
+final class ChildProcess {
+  private ChildProcess() {}
 
   public static void main(String[] arguments) {
     if (arguments[0].equals("forget")) {
-      Story.tell(SqliteStore.open(Path.of(arguments[1]), Story.NEVER), 3);
+      UpdateSequence.commitUpdates(
+          SqliteStore.open(Path.of(arguments[1]), UpdateSequence.NO_BACKGROUND_WORK), 3);
       return;
     }
     try (Store store = SqliteStore.open(Path.of(arguments[1]))) {
       if (arguments[0].equals("fill")) {
         fill(store);
       }
-      System.out.println(Story.held(store));
+      System.out.println(UpdateSequence.verifiedCount(store));
     } catch (StoreInUseException e) {
       System.out.println("in use");
     }
@@ -39,7 +40,7 @@ final class Child {
     int acknowledged = 0;
     try {
       for (; acknowledged < 10_000; acknowledged++) {
-        Story.tell(store, 1);
+        UpdateSequence.commitUpdates(store, 1);
       }
     } catch (StoreException e) {
       System.out.println(e.getMessage());
@@ -56,8 +57,8 @@ final class Child {
    * Runs a command in a child process and returns the printed lines. {@code launcher} is an
    * optional command prefix that starts the JVM.
    */
-  static List<String> run(String what, Path file, String... before) throws IOException {
-    List<String> command = new ArrayList<>(List.of(before));
+  static List<String> run(String action, Path file, String... launcher) throws IOException {
+    List<String> command = new ArrayList<>(List.of(launcher));
     command.addAll(
         List.of(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -65,8 +66,8 @@ final class Child {
             "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-            Child.class.getName(),
-            what,
+            ChildProcess.class.getName(),
+            action,
             file.toString()));
     Path errors = file.resolveSibling("errors");
     Process child = new ProcessBuilder(command).redirectError(errors.toFile()).start();

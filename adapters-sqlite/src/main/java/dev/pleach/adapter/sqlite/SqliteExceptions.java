@@ -8,25 +8,26 @@ import java.sql.SQLException;
 import org.sqlite.SQLiteErrorCode;
 
 /** Translates SQLite errors into store exceptions with a remedy for the user. */
-final class Failures {
-  static final String RESTORE = "restore a backup, or start with a new file and sync from a peer";
+final class SqliteExceptions {
+  static final String RESTORE_REMEDY =
+      "restore a backup, or start with a new file and sync from a peer";
 
-  private Failures() {}
+  private SqliteExceptions() {}
 
   /** Returns the exception for a failed store operation. */
-  static StoreException of(Path file, String what, SQLException e) {
-    String told = file + ": " + what + " (" + e.getMessage() + "): ";
-    if (is(e, SQLiteErrorCode.SQLITE_CORRUPT) || is(e, SQLiteErrorCode.SQLITE_NOTADB)) {
-      return new CorruptDataException("the store is corrupt, in " + told + RESTORE, e);
+  static StoreException of(Path file, String description, SQLException e) {
+    String details = file + ": " + description + " (" + e.getMessage() + "): ";
+    if (hasCode(e, SQLiteErrorCode.SQLITE_CORRUPT) || hasCode(e, SQLiteErrorCode.SQLITE_NOTADB)) {
+      return new CorruptDataException("the store is corrupt, in " + details + RESTORE_REMEDY, e);
     }
     return new StoreException(
         "the store "
-            + told
+            + details
             + "check that the folder exists and is writable, and that the disk has free space",
         e);
   }
 
-  static boolean is(SQLException e, SQLiteErrorCode code) {
+  static boolean hasCode(SQLException e, SQLiteErrorCode code) {
     return (e.getErrorCode() & 0xFF) == code.code;
   }
 
