@@ -143,12 +143,12 @@ public record WebRtcOptions(
    */
   public record IceServer(
       List<String> urls, String username, String credential, Optional<Duration> validFor) {
-    private static final String PLACE =
+    private static final String HOST_AND_PORT =
         "([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}\\])"
             + "(:(?!0)([1-5]?\\d{1,4}|6[0-4]\\d{3}|65[0-4]\\d{2}|655[0-2]\\d|6553[0-5]))?";
-    private static final Pattern STUN = Pattern.compile("stuns?:" + PLACE);
+    private static final Pattern STUN = Pattern.compile("stuns?:" + HOST_AND_PORT);
     private static final Pattern TURN =
-        Pattern.compile("turns?:" + PLACE + "(\\?transport=(udp|tcp))?");
+        Pattern.compile("turns?:" + HOST_AND_PORT + "(\\?transport=(udp|tcp))?");
     private static final int USERNAME_BYTES_MAX = 509;
 
     /** Copies the list, and rejects values that would make the native library abort the process. */
@@ -203,8 +203,8 @@ public record WebRtcOptions(
     }
   }
 
-  private static final int MESSAGE_BYTES_LEAST = 1_024;
-  private static final int MESSAGE_BYTES_MOST = 65_536;
+  private static final int MESSAGE_BYTES_LOWER_BOUND = 1_024;
+  private static final int MESSAGE_BYTES_UPPER_BOUND = 65_536;
 
   /** Validates the options and copies the collections. */
   public WebRtcOptions {
@@ -231,7 +231,7 @@ public record WebRtcOptions(
           }
         });
     int message = limits.getOrDefault(Limit.MESSAGE_BYTES_MAX, Limit.MESSAGE_BYTES_MAX.preset);
-    if (message < MESSAGE_BYTES_LEAST || message > MESSAGE_BYTES_MOST) {
+    if (message < MESSAGE_BYTES_LOWER_BOUND || message > MESSAGE_BYTES_UPPER_BOUND) {
       throw new IllegalArgumentException("MESSAGE_BYTES_MAX must be 1024 to 65536, got " + message);
     }
   }
@@ -254,9 +254,9 @@ public record WebRtcOptions(
   }
 
   /** Returns a copy of these options with the given signalling servers. */
-  public WebRtcOptions withServers(URI... others) {
+  public WebRtcOptions withServers(URI... values) {
     return new WebRtcOptions(
-        List.of(others),
+        List.of(values),
         trusted,
         tokens,
         listen,
@@ -268,10 +268,10 @@ public record WebRtcOptions(
   }
 
   /** Returns a copy of these options with the given trusted certificates for signalling servers. */
-  public WebRtcOptions withTrusted(X509Certificate... others) {
+  public WebRtcOptions withTrusted(X509Certificate... values) {
     return new WebRtcOptions(
         servers,
-        List.of(others),
+        List.of(values),
         tokens,
         listen,
         iceServers,
@@ -282,11 +282,11 @@ public record WebRtcOptions(
   }
 
   /** Returns a copy of these options with the given join tokens. */
-  public WebRtcOptions withTokens(String... others) {
+  public WebRtcOptions withTokens(String... values) {
     return new WebRtcOptions(
         servers,
         trusted,
-        List.of(others),
+        List.of(values),
         listen,
         iceServers,
         relayOnly,
@@ -310,9 +310,9 @@ public record WebRtcOptions(
   }
 
   /** Returns a copy of these options with the given STUN and TURN servers. */
-  public WebRtcOptions withIceServers(IceServer... others) {
+  public WebRtcOptions withIceServers(IceServer... values) {
     return new WebRtcOptions(
-        servers, trusted, tokens, listen, List.of(others), relayOnly, ports, isPeerValid, limits);
+        servers, trusted, tokens, listen, List.of(values), relayOnly, ports, isPeerValid, limits);
   }
 
   /** Returns a copy of these options with relay-only mode enabled or disabled. */
@@ -338,9 +338,9 @@ public record WebRtcOptions(
   /**
    * Returns a copy of these options with the given predicate that decides which peers are accepted.
    */
-  public WebRtcOptions withPeers(Predicate<PeerId> isWelcome) {
+  public WebRtcOptions withPeers(Predicate<PeerId> isAccepted) {
     return new WebRtcOptions(
-        servers, trusted, tokens, listen, iceServers, relayOnly, ports, isWelcome, limits);
+        servers, trusted, tokens, listen, iceServers, relayOnly, ports, isAccepted, limits);
   }
 
   /** Returns a copy of these options with one limit changed. */

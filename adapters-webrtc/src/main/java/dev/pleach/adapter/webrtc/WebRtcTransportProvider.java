@@ -77,7 +77,7 @@ public final class WebRtcTransportProvider implements TransportProvider {
     Optional<PortRange> ports = settings.find("PORTS").map(WebRtcTransportProvider::ports);
     return WebRtcTransports.create(
         setup.identity(),
-        limited(ports.isPresent() ? options.withPorts(ports.get()) : options, settings),
+        withLimits(ports.isPresent() ? options.withPorts(ports.get()) : options, settings),
         setup.entropy(),
         setup.ticker());
   }
@@ -98,8 +98,9 @@ public final class WebRtcTransportProvider implements TransportProvider {
     List<X509Certificate> certificates = new ArrayList<>();
     for (String file : list(settings, "TRUST")) {
       try (InputStream in = Files.newInputStream(Path.of(file))) {
-        for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
-          certificates.add((X509Certificate) one);
+        for (Certificate certificate :
+            CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+          certificates.add((X509Certificate) certificate);
         }
       } catch (IOException | InvalidPathException e) {
         throw new IllegalArgumentException("TRUST '" + file + "' cannot be read", e);
@@ -136,8 +137,8 @@ public final class WebRtcTransportProvider implements TransportProvider {
     return new PortRange(Integer.parseInt(matcher.group(1)), Integer.parseInt(matcher.group(2)));
   }
 
-  private static WebRtcOptions limited(WebRtcOptions preset, Settings settings) {
-    WebRtcOptions options = preset;
+  private static WebRtcOptions withLimits(WebRtcOptions base, Settings settings) {
+    WebRtcOptions options = base;
     for (Limit limit : Limit.values()) {
       options = options.withLimit(limit, settings.number(limit.name(), limit.preset()));
     }

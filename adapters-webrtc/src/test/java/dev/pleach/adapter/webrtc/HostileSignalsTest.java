@@ -25,29 +25,30 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(120)
 @Tag("integration")
 class HostileSignalsTest {
-  private static final WebRtcOptions SOON =
+  private static final WebRtcOptions SHORT_TIMEOUTS =
       WebRtcOptions.defaults()
           .withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, 3_000)
           .withLimit(WebRtcOptions.Limit.FIND_MILLIS_MAX, 1_000);
 
-  private final SignalHub hub = new SignalHub();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
-  private Party party(int number) {
-    return new Party(number, List.of(hub), SOON);
+  private RecordingPeer party(int number) {
+    return new RecordingPeer(number, List.of(hub), SHORT_TIMEOUTS);
   }
 
-  private static UnaryOperator<SignalHub.Said> changing(String kind, UnaryOperator<String> sdp) {
-    return said -> {
-      SignalJson data = said.copy();
+  private static UnaryOperator<FakeSignallingServer.Message> rewritingSdp(
+      String kind, UnaryOperator<String> sdp) {
+    return message -> {
+      SignalJson data = message.copy();
       if (data.text("kind").equals(kind)) {
         data.put("sdp", sdp.apply(data.text("sdp")));
       }
-      return new SignalHub.Said(said.envelope(), data);
+      return new FakeSignallingServer.Message(message.envelope(), data);
     };
   }
 
@@ -56,10 +57,10 @@ class HostileSignalsTest {
   }
 
   @Test
-  void tamperedOffer_isRefusedByName() {
-    hub.tamper(changing("offer", HostileSignalsTest::otherFingerprint));
-    try (Party alice = party(1);
-        Party bob = party(2)) {
+  void tamperedOffer_isRejectedWithReason() {
+    hub.tamper(rewritingSdp("offer", HostileSignalsTest::otherFingerprint));
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = party(2)) {
       CompletableFuture<?> dialled = alice.dial(bob);
       bob.awaitFault("an offer that " + alice.id() + " has not signed");
       assertThatThrownBy(dialled::join).hasMessageContaining("not set up in 3000 ms");
@@ -68,10 +69,10 @@ class HostileSignalsTest {
   }
 
   @Test
-  void tamperedAnswer_isRefusedByName() {
-    hub.tamper(changing("answer", HostileSignalsTest::otherFingerprint));
-    try (Party alice = party(1);
-        Party bob = party(2)) {
+  void tamperedAnswer_isRejectedWithReason() {
+    hub.tamper(rewritingSdp("answer", HostileSignalsTest::otherFingerprint));
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = party(2)) {
       CompletableFuture<?> dialled = alice.dial(bob);
       alice.awaitFault("an answer that " + bob.id() + " has not signed");
       assertThatThrownBy(dialled::join).hasMessageContaining("not set up");
@@ -80,67 +81,68 @@ class HostileSignalsTest {
   }
 
   @Test
-  void offerSignedByAnother_isNotTakenForThePeers() {
+  void answerFromDifferentPeer_isRejected() {
     // Mallory, who relays the signalling messages, answers in place of Bob with her own key.
     hub.tamper(
-        said -> {
-          SignalJson data = said.copy();
+        message -> {
+          SignalJson data = message.copy();
           if (data.text("kind").equals("answer")) {
-            data.put("peer", Party.id(3).toString());
+            data.put("peer", RecordingPeer.id(3).toString());
           }
-          return new SignalHub.Said(said.envelope(), data);
+          return new FakeSignallingServer.Message(message.envelope(), data);
         });
-    try (Party alice = party(1);
-        Party bob = party(2)) {
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = party(2)) {
       CompletableFuture<?> dialled = alice.dial(bob);
-      alice.awaitFault("an answer of " + Party.id(3) + " to an offer for " + bob.id());
+      alice.awaitFault("an answer of " + RecordingPeer.id(3) + " to an offer for " + bob.id());
       assertThatThrownBy(dialled::join).hasMessageContaining("not set up");
     }
   }
 
   @Test
-  void helloInAnothersName_isNotBelieved() {
+  void helloWithForgedPeerId_isRejected() {
     hub.tamper(
-        said -> {
-          SignalJson data = said.copy();
+        message -> {
+          SignalJson data = message.copy();
           if (data.text("kind").equals("hello")) {
-            data.put("peer", Party.id(3).toString());
+            data.put("peer", RecordingPeer.id(3).toString());
           }
-          return new SignalHub.Said(said.envelope(), data);
+          return new FakeSignallingServer.Message(message.envelope(), data);
         });
-    try (Party alice = party(1);
-        Party bob = party(2)) {
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = party(2)) {
       alice.awaitFault("a hello that its peer has not signed");
       assertThatThrownBy(alice.dial(bob)::join).hasMessageContaining("the peer is not in the room");
     }
   }
 
   /** Returns a reference that will receive the first offer that is sent. */
-  private AtomicReference<SignalHub.Said> firstOffer() {
-    AtomicReference<SignalHub.Said> offer = new AtomicReference<>();
+  private AtomicReference<FakeSignallingServer.Message> firstOffer() {
+    AtomicReference<FakeSignallingServer.Message> offer = new AtomicReference<>();
     hub.tamper(
-        said -> {
-          if (said.data().text("kind").equals("offer")) {
-            offer.compareAndSet(null, said);
+        message -> {
+          if (message.data().text("kind").equals("offer")) {
+            offer.compareAndSet(null, message);
           }
-          return said;
+          return message;
         });
     return offer;
   }
 
   @Test
-  void replayedOffer_isRefusedFromAnotherMember() {
-    AtomicReference<SignalHub.Said> offer = firstOffer();
-    try (Party alice = party(1);
-        Party bob = party(2)) {
+  void replayedOffer_isRejectedAndConnectionStaysOpen() {
+    AtomicReference<FakeSignallingServer.Message> offer = firstOffer();
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = party(2)) {
       alice.connect(bob);
-      Signals.Envelope was = offer.get().envelope();
+      Signals.Envelope original = offer.get().envelope();
       hub.inject(
-          new Signals.Envelope(was.room(), "member-9", was.to(), "another"), offer.get().data());
+          new Signals.Envelope(original.room(), "member-9", original.to(), "another"),
+          offer.get().data());
       bob.awaitFault("an offer that " + alice.id() + " has not signed");
       // Replay the offer from the same member, as the server could. The existing connection stays
       // open.
-      hub.inject(was, offer.get().data());
+      hub.inject(original, offer.get().data());
       bob.awaitFault("a repeated offer");
       exchange(alice, bob);
     }
@@ -152,30 +154,31 @@ class HostileSignalsTest {
    */
   @Test
   void rx9125_staleSignalsIgnored() {
-    List<SignalHub.Said> ofTheFirst = new ArrayList<>();
+    List<FakeSignallingServer.Message> firstAttemptMessages = new ArrayList<>();
     AtomicReference<String> first = new AtomicReference<>("");
     hub.tamper(
-        said -> {
-          String id = said.envelope().connection();
+        message -> {
+          String id = message.envelope().connection();
           if (!id.isEmpty()) {
             first.compareAndSet("", id);
           }
           if (!id.isEmpty() && id.equals(first.get())) {
-            ofTheFirst.add(said);
-            return isAnswer(said) ? toNobody(said) : said;
+            firstAttemptMessages.add(message);
+            return isAnswer(message) ? misaddress(message) : message;
           }
-          if (isAnswer(said)) {
-            ofTheFirst.forEach(old -> hub.inject(old.envelope(), old.data()));
+          if (isAnswer(message)) {
+            firstAttemptMessages.forEach(old -> hub.inject(old.envelope(), old.data()));
           }
-          return said;
+          return message;
         });
-    try (Party alice = party(1);
-        Party bob = party(2)) {
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = party(2)) {
       assertThatThrownBy(alice.dial(bob)::join).hasMessageContaining("not set up");
       alice.connect(bob);
-      ofTheFirst.forEach(old -> hub.inject(old.envelope(), old.data()));
+      firstAttemptMessages.forEach(old -> hub.inject(old.envelope(), old.data()));
       exchange(alice, bob);
-      assertThat(ofTheFirst).anyMatch(said -> said.data().text("kind").equals("offer"));
+      assertThat(firstAttemptMessages)
+          .anyMatch(message -> message.data().text("kind").equals("offer"));
       assertThat(alice.connections).hasSize(1);
       assertThat(bob.connections).hasSize(1);
       assertThat(alice.closed + bob.closed).isZero();
@@ -184,27 +187,28 @@ class HostileSignalsTest {
     }
   }
 
-  private static boolean isAnswer(SignalHub.Said said) {
-    return said.data().text("kind").equals("answer");
+  private static boolean isAnswer(FakeSignallingServer.Message message) {
+    return message.data().text("kind").equals("answer");
   }
 
-  private static SignalHub.Said toNobody(SignalHub.Said said) {
-    Signals.Envelope to = said.envelope();
-    return new SignalHub.Said(
-        new Signals.Envelope(to.room(), to.from(), "nobody", to.connection()), said.data());
+  private static FakeSignallingServer.Message misaddress(FakeSignallingServer.Message message) {
+    Signals.Envelope to = message.envelope();
+    return new FakeSignallingServer.Message(
+        new Signals.Envelope(to.room(), to.from(), "nobody", to.connection()), message.data());
   }
 
   /** Each offer has a different id and a valid signature, which even a known peer can produce. */
   @Test
-  void floodOfOffers_isRefusedByNameAndBounded() {
-    AtomicReference<SignalHub.Said> offer = firstOffer();
-    WebRtcOptions few = SOON.withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 10);
-    try (Party alice = party(1);
-        Party bob = new Party(2, List.of(hub), few)) {
+  void floodOfOffers_isRateLimited() {
+    AtomicReference<FakeSignallingServer.Message> offer = firstOffer();
+    WebRtcOptions limited = SHORT_TIMEOUTS.withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 10);
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), limited)) {
       alice.connect(bob);
       for (int i = 0; i < 10; i++) {
-        SignalHub.Said again = signedAgain(offer.get(), offer.get().envelope().from(), "id" + i, 1);
-        hub.inject(again.envelope(), again.data());
+        FakeSignallingServer.Message forged =
+            signAgain(offer.get(), offer.get().envelope().from(), "id" + i, 1);
+        hub.inject(forged.envelope(), forged.data());
       }
       bob.awaitFault("more than 10 offers of all peers in a minute");
       assertThat(bob.faults).hasSize(1);
@@ -216,18 +220,19 @@ class HostileSignalsTest {
    * Keys are free to generate, so all offers of one member count together, whichever keys they use.
    */
   @Test
-  void floodOfOneMember_leavesRoomForOthers() {
-    AtomicReference<SignalHub.Said> offer = firstOffer();
-    WebRtcOptions few =
-        SOON.withLimit(WebRtcOptions.Limit.OFFERS_PER_MEMBER_MAX, 2)
+  void floodFromOneMember_doesNotBlockOtherMembers() {
+    AtomicReference<FakeSignallingServer.Message> offer = firstOffer();
+    WebRtcOptions limited =
+        SHORT_TIMEOUTS
+            .withLimit(WebRtcOptions.Limit.OFFERS_PER_MEMBER_MAX, 2)
             .withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 5);
-    try (Party alice = party(1);
-        Party bob = new Party(2, List.of(hub), few);
-        Party carol = party(3)) {
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), limited);
+        RecordingPeer carol = party(3)) {
       alice.connect(bob);
       for (int i = 0; i < 5; i++) {
-        SignalHub.Said again = signedAgain(offer.get(), "member-9", "id" + i, 10 + i);
-        hub.inject(again.envelope(), again.data());
+        FakeSignallingServer.Message forged = signAgain(offer.get(), "member-9", "id" + i, 10 + i);
+        hub.inject(forged.envelope(), forged.data());
       }
       bob.awaitFault("more than 2 offers of one member in a minute");
       assertThat(carol.connect(bob).remote()).isEqualTo(bob.id());
@@ -236,44 +241,46 @@ class HostileSignalsTest {
 
   /** Verifying the signature is the most expensive check, so all other checks come first. */
   @Test
-  void offerOneTooMany_isRefusedWithoutALookAtItsSignature() {
-    AtomicReference<SignalHub.Said> offer = firstOffer();
-    WebRtcOptions one = SOON.withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 1);
-    try (Party alice = party(1);
-        Party bob = new Party(2, List.of(hub), one)) {
+  void offerOverRateLimit_isRejectedBeforeSignatureCheck() {
+    AtomicReference<FakeSignallingServer.Message> offer = firstOffer();
+    WebRtcOptions one = SHORT_TIMEOUTS.withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 1);
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), one)) {
       alice.connect(bob);
-      Signals.Envelope was = offer.get().envelope();
+      Signals.Envelope original = offer.get().envelope();
       hub.inject(
-          new Signals.Envelope(was.room(), "member-9", was.to(), "another"), offer.get().data());
+          new Signals.Envelope(original.room(), "member-9", original.to(), "another"),
+          offer.get().data());
       bob.awaitFault("member-9");
       assertThat(bob.faults).allMatch(line -> line.contains("more than 1 offers of all peers"));
     }
   }
 
-  private static SignalHub.Said signedAgain(SignalHub.Said offer, String from, String id, int key) {
-    Signals.Envelope was = offer.envelope();
-    Signals.Envelope now = new Signals.Envelope(was.room(), from, was.to(), id);
+  private static FakeSignallingServer.Message signAgain(
+      FakeSignallingServer.Message offer, String from, String id, int key) {
+    Signals.Envelope original = offer.envelope();
+    Signals.Envelope rewritten = new Signals.Envelope(original.room(), from, original.to(), id);
     SignalJson data = offer.copy();
     byte[] nonce = Base64.getUrlDecoder().decode(data.text("nonce"));
     String sdp = data.text("sdp");
-    Statement said = Statement.description("offer", now, nonce, new byte[0], sdp);
-    data.put("sig", said.sign(Party.key(key)));
-    data.put("peer", Party.id(key).toString());
-    return new SignalHub.Said(now, data);
+    Statement message = Statement.description("offer", rewritten, nonce, new byte[0], sdp);
+    data.put("sig", message.sign(RecordingPeer.key(key)));
+    data.put("peer", RecordingPeer.id(key).toString());
+    return new FakeSignallingServer.Message(rewritten, data);
   }
 
   @Test
-  void garbage_isRefusedByNameAndHarmsNobody() {
+  void malformedMessages_areRejectedAndConnectionStaysOpen() {
     List<Signals.Envelope> seen = new ArrayList<>();
     hub.tamper(
-        said -> {
+        message -> {
           synchronized (seen) {
-            seen.add(said.envelope());
+            seen.add(message.envelope());
           }
-          return said;
+          return message;
         });
-    try (Party alice = party(1);
-        Party bob = party(2)) {
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob = party(2)) {
       alice.connect(bob);
       Signals.Envelope envelope;
       synchronized (seen) {
@@ -293,9 +300,13 @@ class HostileSignalsTest {
   }
 
   @Test
-  void peerThatIsNotValid_isNeitherFoundNorAnswered() {
-    try (Party alice = party(1);
-        Party bob = new Party(2, List.of(hub), SOON.withPeers(peer -> peer.equals(Party.id(3))))) {
+  void unacceptedPeer_isNeitherDialledNorAnswered() {
+    try (RecordingPeer alice = party(1);
+        RecordingPeer bob =
+            new RecordingPeer(
+                2,
+                List.of(hub),
+                SHORT_TIMEOUTS.withPeers(peer -> peer.equals(RecordingPeer.id(3))))) {
       CompletableFuture<?> dialled = alice.dial(bob);
       bob.awaitFault("an offer in the name of " + alice.id() + ", which this node does not accept");
       assertThatThrownBy(dialled::join).hasMessageContaining("not set up");
@@ -304,14 +315,14 @@ class HostileSignalsTest {
     }
   }
 
-  static void exchange(Party one, Party other) {
-    Connection there = one.connections.get(one.connections.size() - 1);
-    Connection here = other.connections.get(other.connections.size() - 1);
-    int heardOne = one.frames.size();
-    int heardOther = other.frames.size();
-    there.send(new byte[] {1});
-    here.send(new byte[] {2});
-    other.await("a frame", () -> other.frames.size() > heardOther);
-    one.await("a frame back", () -> one.frames.size() > heardOne);
+  static void exchange(RecordingPeer one, RecordingPeer other) {
+    Connection firstConnection = one.connections.get(one.connections.size() - 1);
+    Connection secondConnection = other.connections.get(other.connections.size() - 1);
+    int receivedByOne = one.frames.size();
+    int receivedByOther = other.frames.size();
+    firstConnection.send(new byte[] {1});
+    secondConnection.send(new byte[] {2});
+    other.await("a frame", () -> other.frames.size() > receivedByOther);
+    one.await("a frame back", () -> one.frames.size() > receivedByOne);
   }
 }

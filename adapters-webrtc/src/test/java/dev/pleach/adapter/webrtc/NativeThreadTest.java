@@ -26,22 +26,22 @@ import org.junit.jupiter.api.Timeout;
 class NativeThreadTest {
   private static final int FRAMES = 3_000;
 
-  private final SignalHub hub = new SignalHub();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
   private final Object lock = new Object();
   private final Semaphore echoed = new Semaphore(0);
   private final Set<String> threads = ConcurrentHashMap.newKeySet();
   private DataChannelTransport alice;
   private DataChannelTransport bob;
-  private volatile Connection there;
+  private volatile Connection sender;
 
   @BeforeEach
   void connect() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
     alice = transport(1);
     bob = transport(2);
     alice.start(
         connection -> {
-          there = connection;
+          sender = connection;
           return listener(connection, false);
         });
     bob.start(connection -> listener(connection, true));
@@ -57,8 +57,8 @@ class NativeThreadTest {
   }
 
   private DataChannelTransport transport(int number) {
-    return Party.transport(
-        Party.key(number),
+    return RecordingPeer.transport(
+        RecordingPeer.key(number),
         WebRtcOptions.defaults().withListen(new PeerAddress("/pleach-room/native-thread")),
         List.of(hub),
         fault -> {});
@@ -88,10 +88,10 @@ class NativeThreadTest {
   }
 
   @Test
-  void senderHoldsALockThatTheListenerWants_bothGoOn() throws InterruptedException {
+  void send_holdingLockThatListenerNeeds_doesNotDeadlock() throws InterruptedException {
     for (int i = 0; i < FRAMES; i++) {
       synchronized (lock) {
-        there.send(new byte[64]);
+        sender.send(new byte[64]);
       }
     }
     assertThat(echoed.tryAcquire(FRAMES, 60, TimeUnit.SECONDS)).isTrue();
@@ -102,15 +102,15 @@ class NativeThreadTest {
    * listener indefinitely.
    */
   @Test
-  void slowListener_delaysItsOwnPeerAlone() throws InterruptedException {
+  void slowListener_delaysOnlyItsOwnPeer() throws InterruptedException {
     Semaphore slow = new Semaphore(0);
     Semaphore never = new Semaphore(0);
     Semaphore began = new Semaphore(0);
     DataChannelTransport carol = transport(3);
     DataChannelTransport dave = transport(4);
     try {
-      Connection[] there = new Connection[1];
-      carol.start(connection -> listener(there[0] = connection, false));
+      Connection[] sender = new Connection[1];
+      carol.start(connection -> listener(sender[0] = connection, false));
       dave.start(
           connection ->
               new ConnectionListener() {
@@ -134,10 +134,10 @@ class NativeThreadTest {
                 public void closed(String reason) {}
               });
       carol.dial(dave.listenAddresses().get(0)).toCompletableFuture().join();
-      there[0].send(new byte[1]);
-      there[0].send(new byte[2]);
+      sender[0].send(new byte[1]);
+      sender[0].send(new byte[2]);
       assertThat(began.tryAcquire(2, 60, TimeUnit.SECONDS)).isTrue();
-      this.there.send(new byte[64]);
+      this.sender.send(new byte[64]);
       assertThat(echoed.tryAcquire(30, TimeUnit.SECONDS)).as("other peers make progress").isTrue();
     } finally {
       never.release();
@@ -147,9 +147,9 @@ class NativeThreadTest {
   }
 
   @Test
-  void answerToALoneFrame_isSentWithoutAChangeOfThreads() throws InterruptedException {
+  void replyToSingleFrame_isSentWithoutThreadSwitch() throws InterruptedException {
     for (int i = 0; i < 100; i++) {
-      there.send(new byte[64]);
+      sender.send(new byte[64]);
       assertThat(echoed.tryAcquire(60, TimeUnit.SECONDS)).isTrue();
     }
     assertThat(threads).anyMatch(name -> !name.startsWith("pleach"));

@@ -34,23 +34,23 @@ class TurnInteropTest {
   private static final int FRAMES = 200;
 
   @TempDir private Path folder;
-  private final SignalHub hub = new SignalHub();
-  private final CandidateLines lines = new CandidateLines();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
+  private final SignalRecorder recorder = new SignalRecorder();
   private Optional<Process> server = Optional.empty();
   private int port;
 
   @BeforeEach
   void start() throws IOException, InterruptedException {
     assumeTrue(Files.isExecutable(PROGRAM), "TURN skipped: coturn is missing (Debian: coturn)");
-    NeedsWebRtc.orSkip();
-    hub.tamper(lines);
+    WebRtcAssumptions.assumeAvailable();
+    hub.tamper(recorder);
     try (DatagramSocket free = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
       port = free.getLocalPort();
     }
-    run();
+    startServer();
   }
 
-  private void run() throws IOException, InterruptedException {
+  private void startServer() throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
                 PROGRAM.toString(),
@@ -74,7 +74,7 @@ class TurnInteropTest {
     server = Optional.of(process);
     await("coturn answers")
         .failFast("coturn has exited", () -> !process.isAlive())
-        .until(() -> Stun.answers(new InetSocketAddress("127.0.0.1", port)));
+        .until(() -> FakeStunServer.isResponding(new InetSocketAddress("127.0.0.1", port)));
   }
 
   private void kill() throws InterruptedException {
@@ -100,43 +100,43 @@ class TurnInteropTest {
 
   @Test
   void relayOnly_everyPathGoesOverTheRelay() throws Exception {
-    try (Party alice = new Party(1, List.of(hub), relayed("hedge"));
-        Party bob = new Party(2, List.of(hub), relayed("hedge"))) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), relayed("hedge"));
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), relayed("hedge"))) {
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
       // Neither side offered any other candidate, so no other path can have been selected.
-      assertThat(lines.candidates())
+      assertThat(recorder.candidates())
           .isNotEmpty()
           .allMatch(line -> line.contains(" typ relay "), "a relay");
     }
   }
 
   @Test
-  void wrongPassword_thereIsNoWay() {
+  void wrongPassword_dialFails() {
     WebRtcOptions wrong =
         relayed("hedgehog").withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, 5_000);
-    try (Party alice = new Party(1, List.of(hub), wrong);
-        Party bob = new Party(2, List.of(hub), wrong)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), wrong);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), wrong)) {
       assertThatThrownBy(alice.dial(bob)::join).hasMessageContaining("not set up");
-      assertThat(lines.candidates()).isEmpty();
+      assertThat(recorder.candidates()).isEmpty();
     }
   }
 
   /** The relay is killed and loses all allocations. A new relay process replaces it. */
   @Test
-  void relayIsLost_theConnectionFindsAnotherWayAndLosesNothing() throws Exception {
-    try (Party alice = new Party(1, List.of(hub), relayed("hedge"));
-        Party bob = new Party(2, List.of(hub), relayed("hedge"))) {
-      Connection there = alice.connect(bob);
+  void relayRestarted_connectionRecoversWithoutLosingFrames() throws Exception {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), relayed("hedge"));
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), relayed("hedge"))) {
+      Connection connection = alice.connect(bob);
       kill();
       List<byte[]> sent = new ArrayList<>();
       for (int i = 0; i < FRAMES; i++) {
         byte[] frame = ByteBuffer.allocate(1_000).putInt(i).array();
         sent.add(frame);
-        there.send(frame.clone());
+        connection.send(frame.clone());
       }
-      run();
-      lines.await("a second offer", seen -> seen.count(Meeting.OFFER) > 1);
+      startServer();
+      recorder.await("a second offer", seen -> seen.count(Meeting.OFFER) > 1);
       bob.await("all frames", () -> bob.frames.size() == FRAMES);
       assertThat(bob.frames).containsExactlyElementsOf(sent);
       assertThat(alice.closed + bob.closed).isZero();

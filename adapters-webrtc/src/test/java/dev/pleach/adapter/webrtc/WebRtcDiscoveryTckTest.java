@@ -14,16 +14,16 @@ import org.junit.jupiter.api.Tag;
  */
 @Tag("integration")
 class WebRtcDiscoveryTckTest extends DiscoveryTck {
-  private final SignalHub hub = new SignalHub();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @Override
   protected Transport create(SigningKey key) {
-    return Party.transport(
+    return RecordingPeer.transport(
         key,
         WebRtcOptions.defaults().withListen(new PeerAddress("/pleach-room/contract")),
         List.of(hub),

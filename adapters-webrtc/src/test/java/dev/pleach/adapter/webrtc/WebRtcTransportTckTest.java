@@ -14,19 +14,22 @@ import org.junit.jupiter.api.Tag;
 @Tag("integration")
 class WebRtcTransportTckTest extends TransportTck {
   /** A short set-up timeout, because dials that must fail wait for this timeout. */
-  private static final WebRtcOptions SOON =
+  private static final WebRtcOptions SHORT_SET_UP =
       WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, 10_000);
 
-  private final SignalHub hub = new SignalHub();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @Override
   protected Transport create(SigningKey key) {
-    return Party.transport(
-        key, SOON.withListen(new PeerAddress("/pleach-room/contract")), List.of(hub), fault -> {});
+    return RecordingPeer.transport(
+        key,
+        SHORT_SET_UP.withListen(new PeerAddress("/pleach-room/contract")),
+        List.of(hub),
+        fault -> {});
   }
 }

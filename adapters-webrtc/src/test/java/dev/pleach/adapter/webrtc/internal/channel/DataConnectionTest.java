@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc.internal.channel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.adapter.webrtc.Party;
+import dev.pleach.adapter.webrtc.RecordingPeer;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.internal.lane.Loop;
 import dev.pleach.port.Connection;
@@ -28,7 +28,7 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   private long buffered;
   private final DataConnection connection =
       new DataConnection(
-          Party.id(2),
+          RecordingPeer.id(2),
           true,
           this,
           new Lane(Runnable::run, e -> faults.add(String.valueOf(e))),

@@ -9,8 +9,8 @@ import dev.onvoid.webrtc.RTCDataChannelInit;
 import dev.onvoid.webrtc.RTCOfferOptions;
 import dev.onvoid.webrtc.RTCPeerConnection;
 import dev.onvoid.webrtc.RTCSessionDescription;
-import dev.pleach.adapter.webrtc.NeedsWebRtc;
-import dev.pleach.adapter.webrtc.Party;
+import dev.pleach.adapter.webrtc.RecordingPeer;
+import dev.pleach.adapter.webrtc.WebRtcAssumptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.jvm.NativePeer;
@@ -40,10 +40,10 @@ class MeetingTest implements Meeting.Host {
 
   @BeforeEach
   void begin() throws Exception {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
     sdp = offer();
-    Rooms.Presence there = new Rooms.Presence(0, Party.ROOM, "us", "them");
-    meeting = new Meeting(this, there, Party.id(2), "id", false, NONCE);
+    Rooms.Presence there = new Rooms.Presence(0, RecordingPeer.ROOM, "us", "them");
+    meeting = new Meeting(this, there, RecordingPeer.id(2), "id", false, NONCE);
     meeting.takeOffer(NONCE, sdp, 1);
   }
 
@@ -112,8 +112,8 @@ class MeetingTest implements Meeting.Host {
   @Test
   void offerThatCannotBeRead_isRefusedAndEndsItsAttempt() {
     meeting.free();
-    Rooms.Presence there = new Rooms.Presence(0, Party.ROOM, "us", "them");
-    meeting = new Meeting(this, there, Party.id(3), "another", false, NONCE);
+    Rooms.Presence there = new Rooms.Presence(0, RecordingPeer.ROOM, "us", "them");
+    meeting = new Meeting(this, there, RecordingPeer.id(3), "another", false, NONCE);
     String unreadable = sdp.replace("o=", "q=");
     assertThatThrownBy(() -> meeting.takeOffer(NONCE, unreadable, 1))
         .isInstanceOf(SignalFault.class)
@@ -123,7 +123,7 @@ class MeetingTest implements Meeting.Host {
 
   @Override
   public SigningKey identity() {
-    return Party.key(1);
+    return RecordingPeer.key(1);
   }
 
   @Override

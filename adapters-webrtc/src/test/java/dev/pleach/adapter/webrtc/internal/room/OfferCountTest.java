@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc.internal.room;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.adapter.webrtc.Party;
+import dev.pleach.adapter.webrtc.RecordingPeer;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +20,7 @@ class OfferCountTest {
 
   private void count(String... members) throws SignalFault {
     for (String member : members) {
-      offers.count(new Rooms.Presence(0, Party.ROOM, "us", member));
+      offers.count(new Rooms.Presence(0, RecordingPeer.ROOM, "us", member));
     }
   }
 

@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc.internal.room;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.adapter.webrtc.Party;
+import dev.pleach.adapter.webrtc.RecordingPeer;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which events of a signalling server {@link Rooms} records. */
 class RoomsTest implements Rooms.Listener {
-  private final Rooms rooms = new Rooms(Party.key(1), WebRtcOptions.defaults(), this);
+  private final Rooms rooms = new Rooms(RecordingPeer.key(1), WebRtcOptions.defaults(), this);
   private final List<String> changes = new ArrayList<>();
 
   @Test
@@ -67,9 +67,9 @@ class RoomsTest implements Rooms.Listener {
   private static SignalJson hello(int peer, String signedFor) {
     SignalJson hello = new SignalJson();
     hello.put("kind", Rooms.HELLO);
-    hello.put("peer", Party.id(peer).toString());
+    hello.put("peer", RecordingPeer.id(peer).toString());
     Statement statement = Statement.hello("the-room", signedFor, "us");
-    hello.put("sig", statement.sign(Party.key(peer)));
+    hello.put("sig", statement.sign(RecordingPeer.key(peer)));
     return hello;
   }
 

@@ -20,13 +20,13 @@ import java.util.function.Consumer;
  * descriptions. A channel opens once each side has received a candidate of the other side. A
  * violation of the contract of {@link PeerConnection} causes an exception.
  */
-final class MemoryPeers implements PeerConnections {
-  private static final Map<Integer, Peer> ALL = new ConcurrentHashMap<>();
-  private static final AtomicInteger NUMBERED = new AtomicInteger();
+final class InMemPeerConnectionProvider implements PeerConnections {
+  private static final Map<Integer, Peer> PEERS = new ConcurrentHashMap<>();
+  private static final AtomicInteger LAST_NUMBER = new AtomicInteger();
 
   private final Loop loop;
 
-  MemoryPeers(Loop loop) {
+  InMemPeerConnectionProvider(Loop loop) {
     this.loop = loop;
   }
 
@@ -36,16 +36,16 @@ final class MemoryPeers implements PeerConnections {
       boolean relayOnly,
       boolean offers,
       PeerConnection.Listener listener) {
-    Peer made = new Peer(loop, listener);
-    ALL.put(made.number, made);
-    return made;
+    Peer created = new Peer(loop, listener);
+    PEERS.put(created.number, created);
+    return created;
   }
 
   private static final class Peer implements PeerConnection {
-    private final int number = NUMBERED.incrementAndGet();
+    private final int number = LAST_NUMBER.incrementAndGet();
     private final Loop loop;
     private final Listener listener;
-    private final AtomicLong underWay = new AtomicLong();
+    private final AtomicLong inFlightBytes = new AtomicLong();
     private volatile Peer other;
     private volatile boolean open;
     private volatile boolean closed;
@@ -61,11 +61,11 @@ final class MemoryPeers implements PeerConnections {
     }
 
     /** Runs a listener callback on the event loop, unless this connection is closed by then. */
-    private void tell(Runnable call) {
+    private void dispatch(Runnable task) {
       loop.execute(
           () -> {
             if (!closed) {
-              call.run();
+              task.run();
             }
           });
     }
@@ -78,41 +78,41 @@ final class MemoryPeers implements PeerConnections {
     }
 
     private static Peer of(String sdp) throws SignalFault {
-      return ALL.get(ByteBuffer.wrap(Sdp.fingerprint(sdp)).getInt());
+      return PEERS.get(ByteBuffer.wrap(Sdp.fingerprint(sdp)).getInt());
     }
 
-    private void made(Consumer<String> then) {
-      tell(
+    private void publishDescription(Consumer<String> callback) {
+      dispatch(
           () -> {
-            then.accept(description());
+            callback.accept(description());
             listener.candidate("0", 0, "candidate:1 1 udp 1 192.168.1.5 " + number + " typ host");
           });
     }
 
     @Override
-    public void offer(boolean restart, Consumer<String> then) {
+    public void offer(boolean restart, Consumer<String> callback) {
       described = false;
-      made(then);
+      publishDescription(callback);
     }
 
     @Override
-    public void answer(String offer, Consumer<String> then) throws SignalFault {
+    public void answer(String offer, Consumer<String> callback) throws SignalFault {
       described = false;
       other = of(offer);
-      made(
+      publishDescription(
           sdp -> {
             described = true;
-            then.accept(sdp);
+            callback.accept(sdp);
           });
     }
 
     @Override
-    public void accept(String answer, Runnable taken) throws SignalFault {
+    public void accept(String answer, Runnable onApplied) throws SignalFault {
       other = of(answer);
-      tell(
+      dispatch(
           () -> {
             described = true;
-            taken.run();
+            onApplied.run();
             openIfReady();
           });
     }
@@ -124,11 +124,11 @@ final class MemoryPeers implements PeerConnections {
       }
       if (!hasCandidate) {
         hasCandidate = true;
-        Peer there = other;
-        there.tell(
+        Peer remote = other;
+        remote.dispatch(
             () -> {
-              there.reached = true;
-              there.openIfReady();
+              remote.reached = true;
+              remote.openIfReady();
             });
       }
     }
@@ -143,16 +143,16 @@ final class MemoryPeers implements PeerConnections {
 
     @Override
     public boolean send(byte[] message) {
-      Peer there = other;
+      Peer remote = other;
       if (!open || closed) {
         return false;
       }
-      underWay.addAndGet(message.length);
-      there.loop.execute(
+      inFlightBytes.addAndGet(message.length);
+      remote.loop.execute(
           () -> {
-            underWay.addAndGet(-message.length);
-            if (!there.closed) {
-              there.listener.message(message);
+            inFlightBytes.addAndGet(-message.length);
+            if (!remote.closed) {
+              remote.listener.message(message);
             }
           });
       return true;
@@ -160,16 +160,16 @@ final class MemoryPeers implements PeerConnections {
 
     @Override
     public long buffered() {
-      return closed ? 0 : underWay.get();
+      return closed ? 0 : inFlightBytes.get();
     }
 
     @Override
     public void close() {
       closed = true;
-      ALL.remove(number);
-      Peer there = other;
-      if (there != null) {
-        there.tell(() -> there.listener.ended("the channel closed"));
+      PEERS.remove(number);
+      Peer remote = other;
+      if (remote != null) {
+        remote.dispatch(() -> remote.listener.ended("the channel closed"));
       }
     }
   }

@@ -22,23 +22,23 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(600)
 @Tag("integration")
-class LeavesNothingTest {
+class ResourceLeakTest {
   private static final int ROUNDS = 100;
   private static final List<String> KINDS = List.of("unused", "bare", "port");
-  private static final WebRtcOptions SOON =
+  private static final WebRtcOptions SHORT_LINGER =
       WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.LINGER_MILLIS_MAX, 100);
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @Test
-  void aHundredJoinsAndLeaves() {
+  void hundredJoinsAndLeaves_leakNoThreadsOrDescriptors() {
     Path self = Path.of("/proc/self");
     assumeTrue(Files.exists(self.resolve("fd")), "skipped: no /proc to count in");
-    SignalHub hub = new SignalHub();
-    try (Party alice = new Party(1, List.of(hub), SOON)) {
+    FakeSignallingServer hub = new FakeSignallingServer();
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), SHORT_LINGER)) {
       joinAndLeave(alice, hub, 20);
       int threads = count(self.resolve("task"));
       int descriptors = count(self.resolve("fd"));
@@ -52,7 +52,7 @@ class LeavesNothingTest {
   }
 
   @Test
-  void aFactoryThatIsMadeAndEndedAgain() {
+  void nativeFactory_acquiredAndReleased_leaksNoThreads() {
     Path self = Path.of("/proc/self");
     assumeTrue(Files.exists(self.resolve("task")), "skipped: no /proc to count in");
     int threads = count(self.resolve("task"));
@@ -63,18 +63,18 @@ class LeavesNothingTest {
     awaitAtMost(threads + 10, self.resolve("task"));
   }
 
-  private static void joinAndLeave(Party alice, SignalHub hub, int rounds) {
+  private static void joinAndLeave(RecordingPeer alice, FakeSignallingServer hub, int rounds) {
     for (int i = 0; i < rounds; i++) {
-      try (Party bob = new Party(2, List.of(hub), SOON)) {
+      try (RecordingPeer bob = new RecordingPeer(2, List.of(hub), SHORT_LINGER)) {
         bob.connect(alice);
       }
     }
   }
 
-  private static void awaitAtMost(int most, Path folder) {
+  private static void awaitAtMost(int limit, Path folder) {
     await()
         .untilAsserted(
-            () -> assertThat(count(folder)).as(folder.toString()).isLessThanOrEqualTo(most));
+            () -> assertThat(count(folder)).as(folder.toString()).isLessThanOrEqualTo(limit));
   }
 
   private static int count(Path folder) {
@@ -95,8 +95,8 @@ class LeavesNothingTest {
   void closedConnections_keepNoMoreMemoryThanTheBareLibrary() throws Exception {
     assumeTrue(Files.exists(Path.of("/proc/self/status")), "skipped: no /proc to look into");
     Process process =
-        Program.start(
-            NativeMemory.class,
+        ChildJvm.start(
+            NativeMemoryProbe.class,
             List.of("-Xms64m", "-Xmx64m", "-XX:+AlwaysPreTouch", "-XX:+UseSerialGC", "-Xint"),
             Map.of("MALLOC_ARENA_MAX", "1")); // Otherwise each thread retains its own malloc arena.
     Map<String, Double> kibibytes = new HashMap<>();

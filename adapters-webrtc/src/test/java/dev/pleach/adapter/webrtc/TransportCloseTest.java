@@ -30,50 +30,51 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 @Tag("integration")
-class ClosingTest {
+class TransportCloseTest {
   private static final WebRtcOptions LINGERING =
       WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.LINGER_MILLIS_MAX, 500);
 
-  private final SignalHub hub = new SignalHub();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
   private final ExecutorService threads = Executors.newFixedThreadPool(2);
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @AfterEach
-  void end() {
+  void shutDown() {
     threads.shutdown();
   }
 
   /** The other peer ignores the close message, so both calls have to wait. */
   @Test
-  void transportClosedByTwoAtOnce_isClosedWhenEitherReturns() throws Exception {
-    CountDownLatch deaf = new CountDownLatch(1);
-    try (Party alice = new Party(1, List.of(hub), LINGERING);
-        Party bob = new Party(2, hub)) {
+  void close_onTwoThreads_isCompleteWhenEitherReturns() throws Exception {
+    CountDownLatch unblock = new CountDownLatch(1);
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), LINGERING);
+        RecordingPeer bob = new RecordingPeer(2, hub)) {
       alice.connect(bob);
-      bob.transport().loop().execute(() -> await(deaf));
+      bob.transport().loop().execute(() -> await(unblock));
       try {
-        assertThat(closedByTwo(alice)).containsExactly(true, true);
+        assertThat(closeOnTwoThreads(alice)).containsExactly(true, true);
         assertThat(alice.closed).isEqualTo(1);
       } finally {
-        deaf.countDown();
+        unblock.countDown();
       }
     }
   }
 
   /** Every dial fails with an explanation, whenever it happens during the close. */
   @Test
-  void dialWhileTheTransportCloses_ends() throws Exception {
-    PeerAddress nobody = new RoomAddress(Party.ROOM, Optional.of(Party.id(9))).toPeerAddress();
+  void dial_whileTransportCloses_fails() throws Exception {
+    PeerAddress absentPeer =
+        new RoomAddress(RecordingPeer.ROOM, Optional.of(RecordingPeer.id(9))).toPeerAddress();
     for (int i = 0; i < 50; i++) {
-      Party alice = new Party(1, hub);
+      RecordingPeer alice = new RecordingPeer(1, hub);
       Future<?> closing = threads.submit(alice::close);
       List<CompletableFuture<PeerId>> dials = new ArrayList<>();
       do {
-        dials.add(alice.transport().dial(nobody).toCompletableFuture());
+        dials.add(alice.transport().dial(absentPeer).toCompletableFuture());
       } while (!closing.isDone());
       CompletableFuture<?> all =
           CompletableFuture.allOf(dials.toArray(new CompletableFuture<?>[0]));
@@ -83,8 +84,8 @@ class ClosingTest {
 
   /** Native threads that have called Java code would prevent the JVM from exiting. */
   @Test
-  void programWhoseMainReturns_ends() throws Exception {
-    Process program = Program.start(MeetsAndReturns.class, List.of(), Map.of());
+  void jvm_mainReturnsAfterClose_exits() throws Exception {
+    Process program = ChildJvm.start(ConnectAndExitProgram.class, List.of(), Map.of());
     try {
       assertThat(program.waitFor(60, TimeUnit.SECONDS)).as("the program exited").isTrue();
       assertThat(program.exitValue()).isZero();
@@ -98,7 +99,7 @@ class ClosingTest {
    * Closes a transport on two threads, and returns for each thread whether everything was freed
    * when its call returned.
    */
-  private List<Boolean> closedByTwo(Party party) throws Exception {
+  private List<Boolean> closeOnTwoThreads(RecordingPeer party) throws Exception {
     CyclicBarrier start = new CyclicBarrier(2);
     Callable<Boolean> close =
         () -> {

@@ -20,17 +20,17 @@ import org.junit.jupiter.api.Timeout;
 /** Tests how peer discovery reports the reachability of signalling servers. */
 @Timeout(60)
 @Tag("integration")
-class GatheringsTest implements PeerDiscovery.Listener {
-  private static final int FOR_EVER = Integer.MAX_VALUE;
+class RoomDiscoveryTest implements PeerDiscovery.Listener {
+  private static final int NO_TIMEOUT = Integer.MAX_VALUE;
   private static final Topic TOPIC = new Topic("hedge");
 
-  private final SignalHub hub = new SignalHub();
-  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
+  private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
   private DataChannelTransport transport;
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @AfterEach
@@ -40,39 +40,39 @@ class GatheringsTest implements PeerDiscovery.Listener {
     }
   }
 
-  private void gather(int patienceMillis, SignalHub... hubs) {
-    Party party =
-        new Party(
+  private void joinTopic(int timeoutMillis, FakeSignallingServer... hubs) {
+    RecordingPeer party =
+        new RecordingPeer(
             1,
             List.of(hubs),
             WebRtcOptions.defaults()
-                .withLimit(WebRtcOptions.Limit.SIGNAL_SET_UP_MILLIS_MAX, patienceMillis));
+                .withLimit(WebRtcOptions.Limit.SIGNAL_SET_UP_MILLIS_MAX, timeoutMillis));
     transport = party.transport();
     var unused = transport.discovery().orElseThrow().join(TOPIC, this);
   }
 
   private String next() throws InterruptedException {
-    return String.valueOf(heard.poll(30, TimeUnit.SECONDS));
+    return String.valueOf(events.poll(30, TimeUnit.SECONDS));
   }
 
   @Test
-  void serverThatIsOnItsWay_isNotSaidToBeLacking() throws InterruptedException {
+  void join_serverStillConnecting_isNotReportedUnreachable() throws InterruptedException {
     hub.setUp(false);
-    gather(FOR_EVER, hub);
+    joinTopic(NO_TIMEOUT, hub);
     hub.setUp(true);
     assertThat(next()).isEqualTo("here ");
   }
 
   @Test
-  void serverThatDoesNotComeInTime_isSaidToBeLacking() throws InterruptedException {
+  void join_serverDoesNotConnectInTime_isReportedUnreachable() throws InterruptedException {
     hub.setUp(false);
-    gather(1, hub);
+    joinTopic(1, hub);
     assertThat(next()).isEqualTo("away not connected yet");
   }
 
   @Test
-  void noServer_isSaidAtOnce() throws InterruptedException {
-    gather(FOR_EVER);
+  void join_noServerConfigured_isReportedImmediately() throws InterruptedException {
+    joinTopic(NO_TIMEOUT);
     assertThat(next()).isEqualTo("away no signalling server is configured");
   }
 
@@ -84,6 +84,6 @@ class GatheringsTest implements PeerDiscovery.Listener {
 
   @Override
   public void reachable(boolean isReachable, String reason) {
-    heard.add((isReachable ? "here " : "away ") + reason);
+    events.add((isReachable ? "here " : "away ") + reason);
   }
 }

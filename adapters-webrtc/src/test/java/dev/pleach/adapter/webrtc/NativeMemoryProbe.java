@@ -19,22 +19,22 @@ import java.util.concurrent.Semaphore;
  * transports. Run it with a fixed, pre-touched heap and in interpreted mode, so that only native
  * memory grows.
  */
-final class NativeMemory {
+final class NativeMemoryProbe {
   private static final int ROUNDS = 50;
-  private static final WebRtcOptions SOON =
+  private static final WebRtcOptions SHORT_LINGER =
       WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.LINGER_MILLIS_MAX, 50);
 
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
-  private final SignalHub hub = new SignalHub();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
 
-  private NativeMemory() {}
+  private NativeMemoryProbe() {}
 
   /** Prints one line for each case, with its name and the retained KiB. */
   public static void main(String[] arguments) throws Exception {
-    NativeMemory memory = new NativeMemory();
+    NativeMemoryProbe memory = new NativeMemoryProbe();
     memory.report("unused", memory::unused);
     memory.report("bare", memory::bare);
-    try (Party alice = new Party(1, List.of(memory.hub), SOON)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(memory.hub), SHORT_LINGER)) {
       memory.report("port", () -> memory.port(alice));
     }
     System.exit(0);
@@ -79,13 +79,13 @@ final class NativeMemory {
     CompletableFuture.runAsync(first.peer::close, loop).thenRun(second.peer::close).join();
   }
 
-  private void port(Party alice) {
-    try (Party bob = new Party(2, List.of(hub), SOON)) {
+  private void port(RecordingPeer alice) {
+    try (RecordingPeer bob = new RecordingPeer(2, List.of(hub), SHORT_LINGER)) {
       bob.connect(alice);
     }
   }
 
-  private final class End extends NativeEnd {
+  private final class End extends NativeEndpoint {
     private final Semaphore open;
 
     End(boolean offers, Semaphore open) {

@@ -18,9 +18,9 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /** An in-process signalling server that lets a test modify, drop and inject messages. */
-final class SignalHub {
+final class FakeSignallingServer {
   /** A signalling message with its envelope. */
-  record Said(Envelope envelope, SignalJson data) {
+  record Message(Envelope envelope, SignalJson data) {
     /** Returns a copy of the data, which the caller may modify. */
     SignalJson copy() {
       try {
@@ -31,42 +31,42 @@ final class SignalHub {
     }
 
     /** Returns a message that reaches no member, to substitute for a dropped or delayed message. */
-    static Said toNobody() {
-      return new Said(new Envelope("elsewhere", "", "", ""), new SignalJson());
+    static Message undeliverable() {
+      return new Message(new Envelope("elsewhere", "", "", ""), new SignalJson());
     }
   }
 
   private static final Executor THREAD =
       Executors.newSingleThreadExecutor(
           task -> {
-            Thread made = new Thread(task, "hub");
-            made.setDaemon(true);
-            return made;
+            Thread created = new Thread(task, "hub");
+            created.setDaemon(true);
+            return created;
           });
-  private final Map<String, Map<String, Seat>> rooms = new HashMap<>();
-  private final List<Seat> seats = new ArrayList<>();
-  private volatile UnaryOperator<Said> tamper = UnaryOperator.identity();
+  private final Map<String, Map<String, Client>> rooms = new HashMap<>();
+  private final List<Client> clients = new ArrayList<>();
+  private volatile UnaryOperator<Message> tamper = UnaryOperator.identity();
   private boolean up = true;
-  private int numbered;
-  private Optional<Seat> newest = Optional.empty();
+  private int nextMemberNumber;
+  private Optional<Client> newest = Optional.empty();
 
   /** Returns a new client of this server, which calls its listener on the given event loop. */
   synchronized Signals client(Executor loop) {
-    Seat made = new Seat(loop);
-    newest = Optional.of(made);
-    return made;
+    Client created = new Client(loop);
+    newest = Optional.of(created);
+    return created;
   }
 
   /**
    * Returns the most recently created client. The creation order is deterministic, unlike the order
    * in which clients connect.
    */
-  private synchronized Seat newest() {
+  private synchronized Client newest() {
     return newest.orElseThrow();
   }
 
   /** Sets a function that transforms all later messages. */
-  void tamper(UnaryOperator<Said> change) {
+  void tamper(UnaryOperator<Message> change) {
     tamper = change;
   }
 
@@ -76,11 +76,11 @@ final class SignalHub {
         () -> {
           up = isUp;
           rooms.clear();
-          for (Seat seat : List.copyOf(seats)) {
+          for (Client client : List.copyOf(clients)) {
             if (isUp) {
-              seat.enterAll();
+              client.enterAll();
             } else {
-              seat.tell(heard -> heard.down("the server is away"));
+              client.notifyListener(receiver -> receiver.down("the server is away"));
             }
           }
         });
@@ -91,11 +91,11 @@ final class SignalHub {
    * members.
    */
   void killNewest() {
-    Seat seat = newest();
+    Client client = newest();
     CompletableFuture.runAsync(
             () -> {
-              seats.remove(seat);
-              List.copyOf(seat.wanted.keySet()).forEach(seat::goneFrom);
+              clients.remove(client);
+              List.copyOf(client.memberIdByRoom.keySet()).forEach(client::removeFromRoom);
             },
             THREAD)
         .join();
@@ -105,12 +105,12 @@ final class SignalHub {
    * Makes the newest client reconnect without the server noticing the disconnect, which leaves a
    * stale member behind.
    */
-  void leaveGhost() {
-    Seat seat = newest();
+  void reconnectLeavingStaleMember() {
+    Client client = newest();
     THREAD.execute(
         () -> {
-          seat.tell(heard -> heard.down("lost for a moment"));
-          seat.enterAll();
+          client.notifyListener(receiver -> receiver.down("lost for a moment"));
+          client.enterAll();
         });
   }
 
@@ -123,39 +123,39 @@ final class SignalHub {
   }
 
   private void deliver(Envelope envelope, SignalJson data) {
-    Seat target = rooms.getOrDefault(envelope.room(), Map.of()).get(envelope.to());
+    Client target = rooms.getOrDefault(envelope.room(), Map.of()).get(envelope.to());
     if (target != null) {
-      target.tell(heard -> heard.signal(envelope, data));
+      target.notifyListener(receiver -> receiver.signal(envelope, data));
     }
   }
 
-  private final class Seat implements Signals {
-    private final Map<String, String> wanted = new LinkedHashMap<>();
+  private final class Client implements Signals {
+    private final Map<String, String> memberIdByRoom = new LinkedHashMap<>();
     private final Executor loop;
     private Optional<Listener> listener = Optional.empty();
 
-    Seat(Executor loop) {
+    Client(Executor loop) {
       this.loop = loop;
     }
 
-    void tell(Consumer<Listener> call) {
-      loop.execute(() -> call.accept(listener.orElseThrow()));
+    void notifyListener(Consumer<Listener> callback) {
+      loop.execute(() -> callback.accept(listener.orElseThrow()));
     }
 
     @Override
-    public void start(Listener heard) {
+    public void start(Listener receiver) {
       THREAD.execute(
           () -> {
-            listener = Optional.of(heard);
-            seats.add(this);
+            listener = Optional.of(receiver);
+            clients.add(this);
             enterAll();
           });
     }
 
     private void enterAll() {
       if (up) {
-        tell(heard -> heard.up(List.of()));
-        List.copyOf(wanted.keySet()).forEach(this::enter);
+        notifyListener(receiver -> receiver.up(List.of()));
+        List.copyOf(memberIdByRoom.keySet()).forEach(this::enter);
       }
     }
 
@@ -163,7 +163,7 @@ final class SignalHub {
     public void join(String room, Optional<String> token) {
       THREAD.execute(
           () -> {
-            wanted.put(room, "");
+            memberIdByRoom.put(room, "");
             if (up) {
               enter(room);
             }
@@ -171,25 +171,29 @@ final class SignalHub {
     }
 
     private void enter(String room) {
-      String id = "member-" + numbered++;
-      wanted.put(room, id);
-      Map<String, Seat> members = rooms.computeIfAbsent(room, name -> new LinkedHashMap<>());
+      String id = "member-" + nextMemberNumber++;
+      memberIdByRoom.put(room, id);
+      Map<String, Client> members = rooms.computeIfAbsent(room, name -> new LinkedHashMap<>());
       List<String> others = List.copyOf(members.keySet());
-      tell(heard -> heard.joined(room, id, others));
-      members.values().forEach(seat -> seat.tell(heard -> heard.came(room, id)));
+      notifyListener(receiver -> receiver.joined(room, id, others));
+      members
+          .values()
+          .forEach(client -> client.notifyListener(receiver -> receiver.came(room, id)));
       members.put(id, this);
     }
 
     @Override
     public void leave(String room) {
-      THREAD.execute(() -> goneFrom(room));
+      THREAD.execute(() -> removeFromRoom(room));
     }
 
-    private void goneFrom(String room) {
-      String id = wanted.remove(room);
-      Map<String, Seat> members = rooms.getOrDefault(room, new HashMap<>());
+    private void removeFromRoom(String room) {
+      String id = memberIdByRoom.remove(room);
+      Map<String, Client> members = rooms.getOrDefault(room, new HashMap<>());
       if (id != null && members.remove(id) != null) {
-        members.values().forEach(seat -> seat.tell(heard -> heard.left(room, id)));
+        members
+            .values()
+            .forEach(client -> client.notifyListener(receiver -> receiver.left(room, id)));
       }
     }
 
@@ -197,9 +201,9 @@ final class SignalHub {
     public void send(Envelope envelope, SignalJson data) {
       THREAD.execute(
           () -> {
-            Said said = tamper.apply(new Said(envelope, data));
+            Message message = tamper.apply(new Message(envelope, data));
             if (up) {
-              deliver(said.envelope(), said.data());
+              deliver(message.envelope(), message.data());
             }
           });
     }
@@ -213,8 +217,8 @@ final class SignalHub {
     public void close() {
       THREAD.execute(
           () -> {
-            seats.remove(this);
-            List.copyOf(wanted.keySet()).forEach(this::goneFrom);
+            clients.remove(this);
+            List.copyOf(memberIdByRoom.keySet()).forEach(this::removeFromRoom);
           });
     }
   }

@@ -14,23 +14,23 @@ import org.junit.jupiter.api.Timeout;
 /** Tests ICE candidates that the native library cannot parse. */
 @Timeout(120)
 @Tag("integration")
-class OddCandidatesTest {
+class InvalidCandidateTest {
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
   private final CountDownLatch open = new CountDownLatch(1);
 
   /** An unparsable candidate removes one possible path and does not affect later candidates. */
   @Test
-  void candidateThatCannotBeRead_costsNoOther() throws Exception {
-    NeedsWebRtc.orSkip();
-    NativeEnd one =
-        new NativeEnd(true, loop) {
-          private boolean said;
+  void unparsableCandidate_doesNotAffectOtherCandidates() throws Exception {
+    WebRtcAssumptions.assumeAvailable();
+    NativeEndpoint one =
+        new NativeEndpoint(true, loop) {
+          private boolean isForwarded;
 
           /** Forwards only the first candidate to the other side, after an unparsable one. */
           @Override
           public void candidate(String mid, int line, String text) {
-            if (!said) {
-              said = true;
+            if (!isForwarded) {
+              isForwarded = true;
               super.candidate(mid, line, "candidate:1 1 udp 1 192.168.1.5 99999 typ host");
               super.candidate(mid, line, text);
             }
@@ -41,8 +41,8 @@ class OddCandidatesTest {
             open.countDown();
           }
         };
-    NativeEnd other =
-        new NativeEnd(false, loop) {
+    NativeEndpoint other =
+        new NativeEndpoint(false, loop) {
           @Override
           public void candidate(
               String mid, int line, String text) {} // This side does not forward its candidates.

@@ -16,34 +16,36 @@ import org.junit.jupiter.api.Timeout;
 /** Tests that the ICE options take effect, by inspecting the candidates that the peers exchange. */
 @Timeout(120)
 @Tag("integration")
-class IcePathsTest {
+class IceOptionsTest {
   /** A port on which nothing listens and which no local candidate of a peer uses. */
-  private static final int TOLD_PORT = 4_444;
+  private static final int MAPPED_PORT = 4_444;
 
-  private final SignalHub hub = new SignalHub();
-  private final CandidateLines lines = new CandidateLines();
-  private final List<SignalHub.Said> held = new ArrayList<>();
-  private String told = "";
+  private final FakeSignallingServer hub = new FakeSignallingServer();
+  private final SignalRecorder recorder = new SignalRecorder();
+  private final List<FakeSignallingServer.Message> delayed = new ArrayList<>();
+  private String expectedCandidate = "";
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
-    hub.tamper(lines);
+    WebRtcAssumptions.assumeAvailable();
+    hub.tamper(recorder);
   }
 
   @Test
   void rx5835_iceCanBeSet() throws IOException {
     // Use an address of the local host, because each peer sends packets to the address that STUN
     // reported to the other peer.
-    InetSocketAddress outside = new InetSocketAddress(NeedsWebRtc.ownAddress(), TOLD_PORT);
-    told = outside.getAddress().getHostAddress() + " " + TOLD_PORT + " typ srflx";
-    hub.tamper(this::sayOnceToldOutside);
-    try (Stun stun = new Stun(outside)) {
+    InetSocketAddress mappedAddress =
+        new InetSocketAddress(WebRtcAssumptions.ownAddress(), MAPPED_PORT);
+    expectedCandidate =
+        mappedAddress.getAddress().getHostAddress() + " " + MAPPED_PORT + " typ srflx";
+    hub.tamper(this::delayUntilStunCandidate);
+    try (FakeStunServer stun = new FakeStunServer(mappedAddress)) {
       WebRtcOptions options = WebRtcOptions.defaults().withIceServers(IceServer.stun(stun.url()));
-      try (Party alice = new Party(1, List.of(hub), options);
-          Party bob = new Party(2, hub)) {
+      try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), options);
+          RecordingPeer bob = new RecordingPeer(2, hub)) {
         alice.connect(bob);
-        lines.await("the address that the STUN server reported", this::toldOutside);
+        recorder.await("the address that the STUN server reported", this::hasStunCandidate);
         HostileSignalsTest.exchange(alice, bob);
       }
     }
@@ -53,33 +55,34 @@ class IcePathsTest {
    * Delays signalling until the STUN candidate has appeared, because a connected peer stops
    * gathering candidates.
    */
-  private SignalHub.Said sayOnceToldOutside(SignalHub.Said said) {
-    lines.apply(said);
-    if (said.data().text("kind").equals("hello")) {
-      return said;
+  private FakeSignallingServer.Message delayUntilStunCandidate(
+      FakeSignallingServer.Message message) {
+    recorder.apply(message);
+    if (message.data().text("kind").equals("hello")) {
+      return message;
     }
-    held.add(said);
-    if (toldOutside(lines)) {
-      held.forEach(one -> hub.inject(one.envelope(), one.data()));
-      held.clear();
+    delayed.add(message);
+    if (hasStunCandidate(recorder)) {
+      delayed.forEach(pending -> hub.inject(pending.envelope(), pending.data()));
+      delayed.clear();
     }
-    return SignalHub.Said.toNobody();
+    return FakeSignallingServer.Message.undeliverable();
   }
 
-  private boolean toldOutside(CandidateLines seen) {
-    return seen.candidates().stream().anyMatch(line -> line.contains(told));
+  private boolean hasStunCandidate(SignalRecorder seen) {
+    return seen.candidates().stream().anyMatch(line -> line.contains(expectedCandidate));
   }
 
   @Test
   @Tag("smoke")
-  void portRange_isKept() {
+  void portRange_isRespected() {
     WebRtcOptions narrow = WebRtcOptions.defaults().withPorts(new PortRange(42_100, 42_163));
-    try (Party alice = new Party(1, List.of(hub), narrow);
-        Party bob = new Party(2, List.of(hub), narrow)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), narrow);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), narrow)) {
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
       List<Integer> ports =
-          lines.candidates().stream()
+          recorder.candidates().stream()
               .map(line -> line.split(" "))
               .filter(parts -> parts[2].equalsIgnoreCase("udp"))
               .map(parts -> Integer.parseInt(parts[5]))

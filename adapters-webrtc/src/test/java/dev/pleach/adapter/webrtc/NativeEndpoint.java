@@ -12,51 +12,51 @@ import java.util.concurrent.Executor;
  * One of two native peer connections that a test connects directly on one event loop. The two ends
  * pass descriptions to each other, and pass candidates once both descriptions are set.
  */
-class NativeEnd implements PeerConnection.Listener {
+class NativeEndpoint implements PeerConnection.Listener {
   final NativePeer peer;
-  private final List<Runnable> early = new ArrayList<>();
-  private NativeEnd other;
-  private boolean agreed;
+  private final List<Runnable> pendingCandidates = new ArrayList<>();
+  private NativeEndpoint other;
+  private boolean isNegotiated;
 
-  NativeEnd(boolean offers, Executor loop) {
+  NativeEndpoint(boolean offers, Executor loop) {
     peer = new NativePeer(new RTCConfiguration(), offers, loop, Runnable::run, this);
   }
 
   /** Sends an offer to the other end. Must be called on the event loop. */
-  void offer(NativeEnd to) {
+  void offer(NativeEndpoint to) {
     other = to;
     to.other = this;
-    peer.offer(false, this::offered);
+    peer.offer(false, this::onOfferCreated);
   }
 
-  void offered(String sdp) {
+  void onOfferCreated(String sdp) {
     try {
-      other.peer.answer(sdp, other::answered);
+      other.peer.answer(sdp, other::onAnswerCreated);
     } catch (SignalFault e) {
       throw new AssertionError(e);
     }
   }
 
-  private void answered(String sdp) {
-    agree();
+  private void onAnswerCreated(String sdp) {
+    completeNegotiation();
     try {
-      other.peer.accept(sdp, other::agree);
+      other.peer.accept(sdp, other::completeNegotiation);
     } catch (SignalFault e) {
       throw new AssertionError(e);
     }
   }
 
-  private void agree() {
-    agreed = true;
-    early.forEach(Runnable::run);
-    early.clear();
+  private void completeNegotiation() {
+    isNegotiated = true;
+    pendingCandidates.forEach(Runnable::run);
+    pendingCandidates.clear();
   }
 
   @Override
   public void candidate(String mid, int line, String text) {
-    other.early.add(() -> other.peer.candidate(mid, line, text));
-    if (other.agreed) {
-      other.agree();
+    other.pendingCandidates.add(() -> other.peer.candidate(mid, line, text));
+    if (other.isNegotiated) {
+      other.completeNegotiation();
     }
   }
 

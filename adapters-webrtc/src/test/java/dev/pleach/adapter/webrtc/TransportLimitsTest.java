@@ -25,20 +25,21 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the limits of the WebRTC transport on connections and connection attempts. */
 @Timeout(120)
 @Tag("integration")
-class BoundsTest {
-  private final SignalHub hub = new SignalHub();
+class TransportLimitsTest {
+  private final FakeSignallingServer hub = new FakeSignallingServer();
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @Test
-  void dialBeyondTheMostConnections_fails() {
-    WebRtcOptions one = WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.CONNECTIONS_MAX, 1);
-    try (Party alice = new Party(1, List.of(hub), one);
-        Party bob = new Party(2, hub);
-        Party carol = new Party(3, hub)) {
+  void dial_connectionLimitReached_fails() {
+    WebRtcOptions oneConnection =
+        WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.CONNECTIONS_MAX, 1);
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), oneConnection);
+        RecordingPeer bob = new RecordingPeer(2, hub);
+        RecordingPeer carol = new RecordingPeer(3, hub)) {
       alice.connect(bob);
       assertThatThrownBy(() -> alice.dial(carol).get(30, TimeUnit.SECONDS))
           .hasMessageContaining("more than 1 connections");
@@ -50,13 +51,15 @@ class BoundsTest {
    * memory of an attempt.
    */
   @Test
-  void peerThatComesBackWithoutEnd_isOfferedToNoMoreThanItMayOffer() {
+  void dial_peerKeepsRejoining_outgoingOffersAreRateLimited() {
     AtomicInteger attempts = new AtomicInteger();
     try (DataChannelTransport alice = transport(attempts)) {
-      PeerAddress mallory = new RoomAddress(Party.ROOM, Optional.of(Party.id(9))).toPeerAddress();
+      PeerAddress mallory =
+          new RoomAddress(RecordingPeer.ROOM, Optional.of(RecordingPeer.id(9))).toPeerAddress();
       CompletableFuture<PeerId> dialled = alice.dial(mallory).toCompletableFuture();
       for (int i = 0; i < 30; i++) {
-        hub.inject(new Signals.Envelope(Party.ROOM, "m" + i, "member-0", ""), hello("m" + i));
+        hub.inject(
+            new Signals.Envelope(RecordingPeer.ROOM, "m" + i, "member-0", ""), hello("m" + i));
       }
       assertThatThrownBy(() -> dialled.get(30, TimeUnit.SECONDS))
           .hasMessageContaining("in a minute");
@@ -67,10 +70,10 @@ class BoundsTest {
   private DataChannelTransport transport(AtomicInteger attempts) {
     SecureRandom random = new SecureRandom();
     DataChannelTransport transport =
-        Party.transport(
-            Party.key(1),
+        RecordingPeer.transport(
+            RecordingPeer.key(1),
             WebRtcOptions.defaults()
-                .withListen(Party.ADDRESS)
+                .withListen(RecordingPeer.ADDRESS)
                 .withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 10),
             List.of(hub),
             bytes -> {
@@ -91,9 +94,9 @@ class BoundsTest {
   private static SignalJson hello(String member) {
     SignalJson hello = new SignalJson();
     hello.put("kind", Rooms.HELLO);
-    hello.put("peer", Party.id(9).toString());
-    Statement statement = Statement.hello(Party.ROOM, member, "member-0");
-    hello.put("sig", statement.sign(Party.key(9)));
+    hello.put("peer", RecordingPeer.id(9).toString());
+    Statement statement = Statement.hello(RecordingPeer.ROOM, member, "member-0");
+    hello.put("sig", statement.sign(RecordingPeer.key(9)));
     return hello;
   }
 }

@@ -19,22 +19,22 @@ import java.util.function.Consumer;
  * 64 bytes and one-way throughput, alternately for the bare native library and for the transport.
  * Results are comparable only within one run.
  */
-final class Figures {
+final class ConnectionBenchmark {
   private static final int ECHOES = Integer.getInteger("echoes", 10_000);
   private static final int MEBIBYTES = Integer.getInteger("mib", 128);
 
-  private Figures() {}
+  private ConnectionBenchmark() {}
 
   /** Runs the measurements three times. The first run is the warm-up. */
   public static void main(String[] arguments) throws Exception {
-    try (Bare bare = new Bare();
-        Port port = new Port()) {
+    try (NativePair bare = new NativePair();
+        TransportPair port = new TransportPair()) {
       for (int run = 1; run <= Integer.getInteger("runs", 3); run++) {
         report(run, "bare: echo 64 B, round trips/s", ECHOES, bare::echo);
         report(run, "port: echo 64 B, round trips/s", ECHOES, port::echo);
-        report(run, "bare: 16 KiB messages, MiB/s", MEBIBYTES, () -> bare.pour(16_384));
-        report(run, "bare: 64 KiB messages, MiB/s", MEBIBYTES, () -> bare.pour(65_536));
-        report(run, "port: 64 KiB frames, MiB/s", MEBIBYTES, port::pour);
+        report(run, "bare: 16 KiB messages, MiB/s", MEBIBYTES, () -> bare.sendBulk(16_384));
+        report(run, "bare: 64 KiB messages, MiB/s", MEBIBYTES, () -> bare.sendBulk(65_536));
+        report(run, "port: 64 KiB frames, MiB/s", MEBIBYTES, port::sendBulk);
       }
     }
     System.exit(0);
@@ -44,31 +44,31 @@ final class Figures {
     void run() throws Exception;
   }
 
-  private static void report(int run, String what, int count, Work work) throws Exception {
+  private static void report(int run, String label, int count, Work work) throws Exception {
     long start = System.nanoTime();
     work.run();
     double rate = count * 1e9 / (System.nanoTime() - start);
-    System.out.printf(Locale.ROOT, "run %d  %-34s %10.1f%n", run, what, rate);
+    System.out.printf(Locale.ROOT, "run %d  %-34s %10.1f%n", run, label, rate);
   }
 
   /** Two native peer connections whose messages are handled directly on the native thread. */
-  private static final class Bare implements AutoCloseable {
+  private static final class NativePair implements AutoCloseable {
     private final ExecutorService loop = Executors.newSingleThreadExecutor();
     private final Semaphore open = new Semaphore(0);
-    private final Semaphore heard = new Semaphore(0);
+    private final Semaphore received = new Semaphore(0);
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean echoes = true;
-    private final End first = new End(true, message -> heard.release());
-    private final End second = new End(false, this::atOther);
+    private final End first = new End(true, message -> received.release());
+    private final End second = new End(false, this::onRequest);
     private final NativePeer one = first.peer;
     private final NativePeer other = second.peer;
 
-    Bare() throws InterruptedException {
+    NativePair() throws InterruptedException {
       loop.execute(() -> first.offer(second));
       open.acquire(2);
     }
 
-    private void atOther(byte[] message) {
+    private void onRequest(byte[] message) {
       bytes.addAndGet(message.length);
       if (echoes) {
         boolean unused = other.send(message);
@@ -79,11 +79,11 @@ final class Figures {
       echoes = true;
       for (int i = 0; i < ECHOES; i++) {
         boolean unused = one.send(new byte[64]);
-        heard.acquire();
+        received.acquire();
       }
     }
 
-    void pour(int length) {
+    void sendBulk(int length) {
       echoes = false;
       bytes.set(0);
       long goal = (long) MEBIBYTES << 20;
@@ -105,7 +105,7 @@ final class Figures {
       loop.shutdown();
     }
 
-    private final class End extends NativeEnd {
+    private final class End extends NativeEndpoint {
       private final Consumer<byte[]> messages;
 
       End(boolean offers, Consumer<byte[]> messages) {
@@ -126,26 +126,26 @@ final class Figures {
   }
 
   /** Two connected transports. */
-  private static final class Port implements AutoCloseable {
-    private final SignalHub hub = new SignalHub();
-    private final Semaphore heard = new Semaphore(0);
+  private static final class TransportPair implements AutoCloseable {
+    private final FakeSignallingServer hub = new FakeSignallingServer();
+    private final Semaphore received = new Semaphore(0);
     private final Semaphore writable = new Semaphore(0);
     private final AtomicLong bytes = new AtomicLong();
     private final DataChannelTransport one = transport(1);
     private final DataChannelTransport other = transport(2);
-    private volatile Connection there;
-    private volatile Connection here;
+    private volatile Connection diallerSide;
+    private volatile Connection acceptorSide;
     private volatile boolean echoes = true;
 
-    Port() {
-      one.start(connection -> listener(there = connection, this::atOne));
-      other.start(connection -> listener(here = connection, this::atOther));
+    TransportPair() {
+      one.start(connection -> listener(diallerSide = connection, this::onEcho));
+      other.start(connection -> listener(acceptorSide = connection, this::onRequest));
       one.dial(other.listenAddresses().get(0)).toCompletableFuture().join();
     }
 
     private DataChannelTransport transport(int number) {
-      return Party.transport(
-          Party.key(number),
+      return RecordingPeer.transport(
+          RecordingPeer.key(number),
           WebRtcOptions.defaults().withListen(new PeerAddress("/pleach-room/figures")),
           List.of(hub),
           System.out::println);
@@ -169,32 +169,32 @@ final class Figures {
       };
     }
 
-    private void atOne(byte[] frame) {
-      heard.release();
+    private void onEcho(byte[] frame) {
+      received.release();
     }
 
-    private void atOther(byte[] frame) {
+    private void onRequest(byte[] frame) {
       bytes.addAndGet(frame.length);
       if (echoes) {
-        here.send(frame);
+        acceptorSide.send(frame);
       }
     }
 
     void echo() throws InterruptedException {
       echoes = true;
       for (int i = 0; i < ECHOES; i++) {
-        there.send(new byte[64]);
-        heard.acquire();
+        diallerSide.send(new byte[64]);
+        received.acquire();
       }
     }
 
-    void pour() throws InterruptedException {
+    void sendBulk() throws InterruptedException {
       echoes = false;
       bytes.set(0);
       long goal = (long) MEBIBYTES << 20;
       writable.drainPermits();
       for (long sent = 0; sent < goal; sent += DataConnection.FRAME_BYTES_MAX) {
-        if (!there.send(new byte[DataConnection.FRAME_BYTES_MAX])) {
+        if (!diallerSide.send(new byte[DataConnection.FRAME_BYTES_MAX])) {
           writable.acquire();
         }
       }

@@ -9,9 +9,9 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /** An in-memory signalling server that implements the protocol in docs/SIGNALLING.md. */
-final class MemoryServer {
+final class InMemSignallingServer {
   private final Map<String, Map<String, Client>> rooms = new HashMap<>();
-  private int numbered;
+  private int nextMemberNumber;
 
   /**
    * Returns a socket factory for one transport. Every socket connects to this server, whatever the
@@ -40,41 +40,41 @@ final class MemoryServer {
     Client(Loop loop, Sockets.Listener listener) {
       this.loop = loop;
       this.listener = listener;
-      synchronized (MemoryServer.this) {
-        id = "member-" + numbered++;
+      synchronized (InMemSignallingServer.this) {
+        id = "member-" + nextMemberNumber++;
       }
     }
 
-    private void say(String text) {
+    private void deliver(String text) {
       loop.execute(() -> listener.text(text));
     }
 
     void welcome() {
-      say(
+      deliver(
           "{\"type\":\"welcome\",\"version\":1,\"id\":\""
               + id
               + "\",\"limits\":{\"messagesPerSecond\":1000000,\"bytesPerMinute\":1000000000}}");
     }
 
     @Override
-    public void send(String text, Runnable sent) {
+    public void send(String text, Runnable onSent) {
       try {
         SignalJson message = SignalJson.parse(text);
-        synchronized (MemoryServer.this) {
-          heard(message, message.text("room"));
+        synchronized (InMemSignallingServer.this) {
+          handleMessage(message, message.text("room"));
         }
       } catch (SignalFault e) {
         throw new AssertionError(text, e);
       }
-      loop.execute(sent);
+      loop.execute(onSent);
     }
 
-    private void heard(SignalJson message, String room) {
+    private void handleMessage(SignalJson message, String room) {
       switch (message.text("type")) {
         case "join" -> join(room);
         case "leave" -> leave(room);
         case "signal" -> signal(message, room);
-        case "ping" -> say("{\"type\":\"pong\"}");
+        case "ping" -> deliver("{\"type\":\"pong\"}");
         default -> throw new AssertionError(message);
       }
     }
@@ -82,7 +82,7 @@ final class MemoryServer {
     private void join(String room) {
       Map<String, Client> members = rooms.computeIfAbsent(room, name -> new LinkedHashMap<>());
       String others = String.join("\",\"", members.keySet());
-      say(
+      deliver(
           "{\"type\":\"joined\",\"room\":\""
               + room
               + "\",\"peers\":["
@@ -90,7 +90,7 @@ final class MemoryServer {
               + "]}");
       SignalJson joined = message("peer-joined", room);
       joined.put("id", id);
-      members.values().forEach(other -> other.say(joined.toString()));
+      members.values().forEach(other -> other.deliver(joined.toString()));
       members.put(id, this);
     }
 
@@ -99,7 +99,7 @@ final class MemoryServer {
       if (members.remove(id) != null) {
         SignalJson left = message("peer-left", room);
         left.put("id", id);
-        members.values().forEach(other -> other.say(left.toString()));
+        members.values().forEach(other -> other.deliver(left.toString()));
       }
     }
 
@@ -107,13 +107,13 @@ final class MemoryServer {
       Client to = rooms.getOrDefault(room, Map.of()).get(message.text("to"));
       if (to != null) {
         message.put("from", id);
-        to.say(message.toString());
+        to.deliver(message.toString());
       }
     }
 
     @Override
     public void close() {
-      synchronized (MemoryServer.this) {
+      synchronized (InMemSignallingServer.this) {
         rooms.keySet().forEach(this::leave);
       }
     }

@@ -17,19 +17,19 @@ import org.junit.jupiter.api.Tag;
  * run on one thread, without the native library or a network.
  */
 @Tag("integration")
-class OneThreadTckTest extends TransportTck {
-  private final MemoryServer server = new MemoryServer();
+class SingleThreadedTransportTckTest extends TransportTck {
+  private final InMemSignallingServer server = new InMemSignallingServer();
 
   @Override
   protected Transport create(SigningKey key) {
-    Loop loop = new OneThread();
+    Loop loop = new SingleThreadLoop();
     return DataChannelTransport.create(
         key,
         WebRtcOptions.defaults()
             .withServers(URI.create("ws://memory"))
             .withListen(new PeerAddress("/pleach-room/contract")),
         loop,
-        new MemoryPeers(loop),
+        new InMemPeerConnectionProvider(loop),
         server.sockets(loop),
         new SecureRandom()::nextBytes,
         System::nanoTime,
@@ -37,17 +37,17 @@ class OneThreadTckTest extends TransportTck {
   }
 
   /** An event loop whose thread ends after being idle for a while. */
-  private static final class OneThread implements Loop {
+  private static final class SingleThreadLoop implements Loop {
     private final ScheduledThreadPoolExecutor thread =
         new ScheduledThreadPoolExecutor(
             1,
             task -> {
-              Thread made = new Thread(task, "page");
-              made.setDaemon(true);
-              return made;
+              Thread created = new Thread(task, "page");
+              created.setDaemon(true);
+              return created;
             });
 
-    OneThread() {
+    SingleThreadLoop() {
       thread.setKeepAliveTime(1, TimeUnit.SECONDS);
       thread.allowCoreThreadTimeOut(true);
     }

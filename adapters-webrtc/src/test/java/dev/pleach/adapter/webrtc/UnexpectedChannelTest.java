@@ -27,21 +27,21 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 @Tag("integration")
-class ForeignChannelTest {
+class UnexpectedChannelTest {
   private final ExecutorService loop = Executors.newSingleThreadExecutor();
-  private final BlockingQueue<String> ends = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> endReasons = new LinkedBlockingQueue<>();
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @AfterEach
-  void end() {
+  void shutDown() {
     loop.shutdown();
   }
 
-  private class End extends NativeEnd {
+  private class End extends NativeEndpoint {
     private final String name;
 
     End(String name, boolean offers) {
@@ -51,7 +51,7 @@ class ForeignChannelTest {
 
     @Override
     public void ended(String reason) {
-      ends.add(name + ": " + reason);
+      endReasons.add(name + ": " + reason);
     }
   }
 
@@ -60,50 +60,52 @@ class ForeignChannelTest {
   }
 
   @Test
-  void sideThatAnswers_makesAChannelOfItsOwn() throws Exception {
+  void answeringSideCreatesChannel_endsTheConnection() throws Exception {
     End one = new End("one", true);
     End other = new End("other", true);
     loop.execute(() -> one.offer(other));
-    assertThat(ends.poll(60, TimeUnit.SECONDS))
+    assertThat(endReasons.poll(60, TimeUnit.SECONDS))
         .contains("a channel other than the single expected channel");
     close(one, other);
   }
 
   /** The library accepts the offer and then throws on its own answer. */
   @Test
-  void offerWhoseAnswerCannotBeRead_endsTheAttempt() throws Exception {
+  void offerThatProducesUnparsableAnswer_endsTheAttempt() throws Exception {
     End one =
         new End("one", true) {
           @Override
-          void offered(String sdp) {
-            super.offered(sdp.replace("UDP/", "U\0"));
+          void onOfferCreated(String sdp) {
+            super.onOfferCreated(sdp.replace("UDP/", "U\0"));
           }
         };
     End other = new End("other", false);
     loop.execute(() -> one.offer(other));
-    assertThat(ends.poll(60, TimeUnit.SECONDS)).startsWith("other: ").contains("cannot be read");
+    assertThat(endReasons.poll(60, TimeUnit.SECONDS))
+        .startsWith("other: ")
+        .contains("cannot be read");
     close(one, other);
   }
 
   /** The thread of the library may deliver a channel at any time until the close has finished. */
   @Test
-  void refusedChannels_areFreedWheneverTheyCome() throws Exception {
-    RTCPeerConnection maker =
+  void rejectedChannel_beforeOrAfterClose_isFreed() throws Exception {
+    RTCPeerConnection channelSource =
         Natives.hold().createPeerConnection(new RTCConfiguration(), candidate -> {});
-    RTCDataChannel early = maker.createDataChannel("early", new RTCDataChannelInit());
-    RTCDataChannel late = maker.createDataChannel("late", new RTCDataChannelInit());
+    RTCDataChannel early = channelSource.createDataChannel("early", new RTCDataChannelInit());
+    RTCDataChannel late = channelSource.createDataChannel("late", new RTCDataChannelInit());
     NativePeer peer = new End("one", true).peer;
     peer.offered(early);
     assertThat(early.getLabel()).isEqualTo("early");
-    assertThat(ends.poll(60, TimeUnit.SECONDS))
+    assertThat(endReasons.poll(60, TimeUnit.SECONDS))
         .contains("a channel other than the single expected channel");
     peer.close();
     assertFreed(early);
     peer.offered(late);
     assertFreed(late);
     CompletableFuture.runAsync(() -> {}, loop).join();
-    assertThat(ends).as("nothing is reported after the close").isEmpty();
-    maker.close();
+    assertThat(endReasons).as("nothing is reported after the close").isEmpty();
+    channelSource.close();
   }
 
   private static void assertFreed(RTCDataChannel channel) {

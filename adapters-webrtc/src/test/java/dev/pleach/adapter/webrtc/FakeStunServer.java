@@ -12,18 +12,18 @@ import java.nio.ByteBuffer;
  * A minimal STUN (RFC 8489) server for tests, which reports the same mapped address to every
  * client. Also provides a probe that checks whether a STUN server responds.
  */
-final class Stun implements AutoCloseable {
+final class FakeStunServer implements AutoCloseable {
   private static final int MAGIC = 0x2112_A442;
   private static final int REQUEST = 0x0001;
-  private static final int ANSWER = 0x0101;
+  private static final int RESPONSE = 0x0101;
   private static final int XOR_MAPPED_ADDRESS = 0x0020;
 
   private final DatagramSocket socket;
 
   /** Starts the server on loopback. */
-  Stun(InetSocketAddress told) throws IOException {
+  FakeStunServer(InetSocketAddress mappedAddress) throws IOException {
     socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"));
-    Thread thread = new Thread(() -> serve(told), "stun");
+    Thread thread = new Thread(() -> serve(mappedAddress), "stun");
     thread.setDaemon(true);
     thread.start();
   }
@@ -32,15 +32,15 @@ final class Stun implements AutoCloseable {
     return "stun:127.0.0.1:" + socket.getLocalPort();
   }
 
-  private void serve(InetSocketAddress told) {
+  private void serve(InetSocketAddress mappedAddress) {
     try {
       while (true) {
         DatagramPacket packet = new DatagramPacket(new byte[1_500], 1_500);
         socket.receive(packet);
         ByteBuffer request = ByteBuffer.wrap(packet.getData(), 0, packet.getLength());
         if (packet.getLength() >= 20 && request.getShort(0) == REQUEST) {
-          byte[] answer = answer(packet.getData(), told);
-          socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+          byte[] response = bindingResponse(packet.getData(), mappedAddress);
+          socket.send(new DatagramPacket(response, response.length, packet.getSocketAddress()));
         }
       }
     } catch (IOException closed) {
@@ -48,25 +48,25 @@ final class Stun implements AutoCloseable {
     }
   }
 
-  private static byte[] answer(byte[] request, InetSocketAddress told) {
-    ByteBuffer answer = ByteBuffer.allocate(32);
-    answer.putShort((short) ANSWER).putShort((short) 12).put(request, 4, 16);
-    answer.putShort((short) XOR_MAPPED_ADDRESS).putShort((short) 8).putShort((short) 1);
-    answer.putShort((short) (told.getPort() ^ (MAGIC >>> 16)));
-    answer.putInt(ByteBuffer.wrap(told.getAddress().getAddress()).getInt() ^ MAGIC);
-    return answer.array();
+  private static byte[] bindingResponse(byte[] request, InetSocketAddress mappedAddress) {
+    ByteBuffer response = ByteBuffer.allocate(32);
+    response.putShort((short) RESPONSE).putShort((short) 12).put(request, 4, 16);
+    response.putShort((short) XOR_MAPPED_ADDRESS).putShort((short) 8).putShort((short) 1);
+    response.putShort((short) (mappedAddress.getPort() ^ (MAGIC >>> 16)));
+    response.putInt(ByteBuffer.wrap(mappedAddress.getAddress().getAddress()).getInt() ^ MAGIC);
+    return response.array();
   }
 
   /** Returns true if a server responds within 200 ms. */
-  static boolean answers(InetSocketAddress server) throws IOException {
-    try (DatagramSocket asking = new DatagramSocket()) {
-      asking.setSoTimeout(200);
+  static boolean isResponding(InetSocketAddress server) throws IOException {
+    try (DatagramSocket probe = new DatagramSocket()) {
+      probe.setSoTimeout(200);
       byte[] request = new byte[20];
       ByteBuffer.wrap(request).putShort((short) REQUEST).putShort((short) 0).putInt(MAGIC);
-      asking.send(new DatagramPacket(request, request.length, server));
-      asking.receive(new DatagramPacket(new byte[1_500], 1_500));
+      probe.send(new DatagramPacket(request, request.length, server));
+      probe.receive(new DatagramPacket(new byte[1_500], 1_500));
       return true;
-    } catch (SocketTimeoutException | java.net.PortUnreachableException silent) {
+    } catch (SocketTimeoutException | java.net.PortUnreachableException noResponse) {
       return false;
     }
   }

@@ -30,12 +30,12 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests the validation of room addresses, session descriptions and settings, and the error message
  * for a native library that cannot load.
  */
-class SmallPartsTest {
+class InputValidationTest {
   private static final String HEX = "00:" + "AB:".repeat(30) + "CD";
 
   @Test
-  void roomAddress_readsWhatItWrites() {
-    String peer = "/pleach-room/the-room/p2p/" + Party.id(1);
+  void roomAddress_roundTripsAndRejectsInvalidAddresses() {
+    String peer = "/pleach-room/the-room/p2p/" + RecordingPeer.id(1);
     assertThat(RoomAddress.parse(new PeerAddress(peer)).orElseThrow().toPeerAddress().text())
         .isEqualTo(peer);
     for (String bad :
@@ -50,14 +50,14 @@ class SmallPartsTest {
   }
 
   @Test
-  void roomOfTopic_isARoomAndTellsNothing() {
+  void roomOf_topic_isValidRoomThatHidesTheTopic() {
     String room = RoomAddress.roomOf(new Topic("todos"));
     assertThat(RoomAddress.isRoom(room)).isTrue();
     assertThat(room).isNotEqualTo(RoomAddress.roomOf(new Topic("todo"))).doesNotContain("todos");
   }
 
   @Test
-  void description_mustBeAboutOneDataChannelAndOneCertificate() throws SignalFault {
+  void description_requiresOneDataChannelAndOneCertificate() throws SignalFault {
     String media = "m=application 9 UDP/DTLS/SCTP webrtc-datachannel\r\n";
     String good = "v=0\r\n" + media + "a=fingerprint:sha-256 " + HEX + "\r\n";
     assertThat(Sdp.fingerprint(good)).hasSize(32).startsWith(0, 0xAB).endsWith(0xCD);
@@ -80,7 +80,7 @@ class SmallPartsTest {
   }
 
   @Test
-  void candidates_pointNeitherToOurselvesNorToNamesThatWeWouldLookUp() {
+  void candidate_loopbackMulticastOrHostName_isRejected() {
     for (String good :
         List.of(
             "192.168.1.5",
@@ -128,13 +128,13 @@ class SmallPartsTest {
 
   /** A name lookup takes seconds if no DNS server answers, and would block the event loop. */
   @Test
-  void numbersThatAreNoAddress_areNotLookedUpAsNames(@TempDir Path folder) throws Exception {
+  void candidate_invalidNumericAddress_isNotResolvedAsName(@TempDir Path folder) throws Exception {
     List<String> names = List.of("999.1.1.1", "256.1.1.1", ".a:b");
     Path hosts = folder.resolve("hosts");
     Files.writeString(hosts, "192.168.1.5 " + String.join(" ", names) + "\n");
     Process process =
-        Program.start(
-            SmallPartsTest.class,
+        ChildJvm.start(
+            InputValidationTest.class,
             List.of("-Djdk.net.hosts.file=" + hosts),
             Map.of(),
             names.toArray(new String[0]));
@@ -143,7 +143,7 @@ class SmallPartsTest {
   }
 
   @Test
-  void candidatesInsideADescription_areJudgedAndBounded() {
+  void candidatesInDescription_areValidatedAndLimited() {
     String good = "a=" + candidate("192.168.1.5") + "\r\n";
     String head = "v=0\r\na=mid:0\r\n";
     assertThat(Sdp.withFitCandidates(head + good, false)).isEqualTo(head + good);
@@ -154,11 +154,11 @@ class SmallPartsTest {
   }
 
   @Test
-  void iceServersThatASignallingServerNames_areJudgedAndBounded() throws Exception {
-    NeedsWebRtc.orSkip();
-    String fit =
+  void announcedIceServers_areValidatedAndLimited() throws Exception {
+    WebRtcAssumptions.assumeAvailable();
+    String valid =
         "{\"urls\":[\"turn:host:3478?transport=udp\"],\"username\":\"u\",\"credential\":\"c\"}";
-    List<String> odd =
+    List<String> invalid =
         List.of(
             "{\"urls\":[\"turn:host:3478\"]}",
             "{\"urls\":[\"stun:host:99999999\"]}",
@@ -174,48 +174,49 @@ class SmallPartsTest {
             "{\"urls\":7}",
             "7",
             "null");
-    String list = String.join(",", odd) + ("," + fit).repeat(20);
-    var named =
+    String list = String.join(",", invalid) + ("," + valid).repeat(20);
+    var announced =
         IceSettings.named(
             SignalJson.parse("{\"ice\":[" + list + "]}").list("ice", SignalJson.class));
-    assertThat(named).hasSize(IceSettings.SERVERS_MAX);
+    assertThat(announced).hasSize(IceSettings.SERVERS_MAX);
     IceSettings settings = new IceSettings(WebRtcOptions.defaults(), System::nanoTime);
-    settings.told(0, named);
+    settings.told(0, announced);
     RTCConfiguration configuration =
         NativePeers.configuration(settings.servers(), false, Optional.empty());
     Natives.hold().createPeerConnection(configuration, candidate -> {}).close();
   }
 
   @Test
-  void strangersJson_isJudgedNotThrown() {
+  void parse_malformedJson_throwsProtocolViolation() {
     for (String bad : List.of("", "[]", "{", "{} x", "{\"a\":1,\"a\":2}", "[".repeat(1_000))) {
       assertThatThrownBy(() -> SignalJson.parse(bad)).isInstanceOf(SignalFault.class);
     }
   }
 
   @Test
-  void missingLibrary_isNamed() {
-    for (String words :
+  void reason_missingSystemLibrary_namesTheLibrary() {
+    for (String loaderMessage :
         List.of("cannot open shared object file", "Kann die Shared-Object-Datei nicht öffnen")) {
       Throwable failure =
           new ExceptionInInitializerError(
               new RuntimeException(
                   "Load library failed",
-                  new UnsatisfiedLinkError("/tmp/x/libwebrtc-java.so: libpulse.so.0: " + words)));
+                  new UnsatisfiedLinkError(
+                      "/tmp/x/libwebrtc-java.so: libpulse.so.0: " + loaderMessage)));
       assertThat(Natives.reason(failure)).startsWith("the system library libpulse.so.0 is missing");
     }
     assertThat(Natives.reason(new NoClassDefFoundError("x"))).contains("cannot be loaded");
   }
 
   @Test
-  void options_refuseWhatCannotBeUsed() {
+  void options_invalidValues_throw() {
     WebRtcOptions options = WebRtcOptions.defaults();
     assertThatThrownBy(() -> options.withServers(URI.create("http://host")))
         .hasMessageContaining("http://host");
     assertThatThrownBy(() -> options.withListen(new PeerAddress("/ip4/1.2.3.4/tcp/1")))
         .hasMessageContaining("/ip4/1.2.3.4/tcp/1");
-    for (String odd : List.of("http:x", "stun:host:65536", "stun:host ", "stun:")) {
-      assertThatThrownBy(() -> WebRtcOptions.IceServer.stun(odd)).hasMessageContaining(odd);
+    for (String invalid : List.of("http:x", "stun:host:65536", "stun:host ", "stun:")) {
+      assertThatThrownBy(() -> WebRtcOptions.IceServer.stun(invalid)).hasMessageContaining(invalid);
     }
     assertThatThrownBy(() -> WebRtcOptions.IceServer.stun("turn:host"))
         .hasMessageContaining("a TURN server needs");
@@ -223,7 +224,7 @@ class SmallPartsTest {
   }
 
   @Test
-  void provider_takesSettingsAndNamesWrongOnes() {
+  void provider_acceptsValidSettingsAndNamesInvalidOnes() {
     WebRtcTransportProvider provider = new WebRtcTransportProvider();
     provider
         .create(
@@ -244,8 +245,8 @@ class SmallPartsTest {
 
   private static TransportProvider.Setup setup(Settings settings) {
     return new TransportProvider.Setup(
-        Party.key(1),
-        List.of(Party.ADDRESS),
+        RecordingPeer.key(1),
+        List.of(RecordingPeer.ADDRESS),
         "test",
         new SecureRandom()::nextBytes,
         System::nanoTime,
@@ -253,7 +254,7 @@ class SmallPartsTest {
   }
 
   @Test
-  void spentIds_theOldestAreForgotten() {
+  void closedConnectionIds_overLimit_evictsOldest() {
     SpentIds ids = new SpentIds();
     for (int i = 0; i <= SpentIds.IDS_MAX; i++) {
       ids.add("id" + i);

@@ -7,21 +7,22 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /**
- * Records the ICE candidates and the kinds of the messages that pass through a {@link SignalHub}.
+ * Records the ICE candidates and the kinds of the messages that pass through a {@link
+ * FakeSignallingServer}.
  */
-final class CandidateLines implements UnaryOperator<SignalHub.Said> {
+final class SignalRecorder implements UnaryOperator<FakeSignallingServer.Message> {
   private final List<String> candidates = new ArrayList<>();
   private final List<String> kinds = new ArrayList<>();
 
   @Override
-  public synchronized SignalHub.Said apply(SignalHub.Said said) {
-    String kind = said.data().text("kind");
+  public synchronized FakeSignallingServer.Message apply(FakeSignallingServer.Message message) {
+    String kind = message.data().text("kind");
     kinds.add(kind);
     if (kind.equals(Meeting.CANDIDATE)) {
-      candidates.add(said.data().text("candidate"));
+      candidates.add(message.data().text("candidate"));
     }
     notifyAll();
-    return said;
+    return message;
   }
 
   synchronized List<String> candidates() {
@@ -33,15 +34,16 @@ final class CandidateLines implements UnaryOperator<SignalHub.Said> {
   }
 
   /** Waits until the recorded messages satisfy a condition. */
-  synchronized void await(String what, Predicate<CandidateLines> condition) {
-    long deadline = System.nanoTime() + Party.PATIENCE.toNanos();
+  synchronized void await(String description, Predicate<SignalRecorder> condition) {
+    long deadline = System.nanoTime() + RecordingPeer.TIMEOUT.toNanos();
     while (!condition.test(this)) {
-      long left = (deadline - System.nanoTime()) / 1_000_000;
-      if (left <= 0) {
-        throw new AssertionError("timed out waiting for " + what + ": " + kinds + candidates);
+      long remainingMillis = (deadline - System.nanoTime()) / 1_000_000;
+      if (remainingMillis <= 0) {
+        throw new AssertionError(
+            "timed out waiting for " + description + ": " + kinds + candidates);
       }
       try {
-        wait(left);
+        wait(remainingMillis);
       } catch (InterruptedException e) {
         throw new AssertionError("interrupted", e);
       }

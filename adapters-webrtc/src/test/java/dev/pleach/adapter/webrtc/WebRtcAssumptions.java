@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Skips a test, with a one-line reason, if WebRTC cannot work on this system. */
-public final class NeedsWebRtc {
-  private NeedsWebRtc() {}
+public final class WebRtcAssumptions {
+  private WebRtcAssumptions() {}
 
-  public static void orSkip() {
+  public static void assumeAvailable() {
     Optional<String> missing = WebRtcTransports.missing();
     assumeTrue(missing.isEmpty(), () -> "WebRTC skipped: " + missing.orElse(""));
     assumeTrue(
@@ -35,9 +35,9 @@ public final class NeedsWebRtc {
     try {
       return NetworkInterface.networkInterfaces()
           .filter(
-              one -> {
+              networkInterface -> {
                 try {
-                  return one.isUp() && !one.isLoopback();
+                  return networkInterface.isUp() && !networkInterface.isLoopback();
                 } catch (IOException e) {
                   return false;
                 }

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 
 /** Starts a test class as a program in a separate JVM. */
-final class Program {
-  private Program() {}
+final class ChildJvm {
+  private ChildJvm() {}
 
   static Process start(
       Class<?> program, List<String> jvmOptions, Map<String, String> environment, String... args)

@@ -24,25 +24,25 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 @Tag("integration")
-class SignallingAwayTest {
+class SignallingOutageTest {
   /** Options that start an ICE restart soon after a path is lost. */
-  private static final WebRtcOptions HASTY =
+  private static final WebRtcOptions FAST_RESTART =
       WebRtcOptions.defaults()
           .withLimit(WebRtcOptions.Limit.SILENCE_MILLIS_MAX, 100)
           .withLimit(WebRtcOptions.Limit.RESTART_OFFER_MILLIS_FIRST, 200);
 
-  private final SignalHub hub = new SignalHub();
+  private final FakeSignallingServer hub = new FakeSignallingServer();
 
   @BeforeEach
   void needsWebRtc() {
-    NeedsWebRtc.orSkip();
+    WebRtcAssumptions.assumeAvailable();
   }
 
   @Test
   void rx9125_linksOutliveSignalling() {
-    try (Party alice = new Party(1, hub);
-        Party bob = new Party(2, hub);
-        Party carol = new Party(3, hub)) {
+    try (RecordingPeer alice = new RecordingPeer(1, hub);
+        RecordingPeer bob = new RecordingPeer(2, hub);
+        RecordingPeer carol = new RecordingPeer(3, hub)) {
       alice.connect(bob);
       hub.setUp(false);
       HostileSignalsTest.exchange(alice, bob);
@@ -54,9 +54,9 @@ class SignallingAwayTest {
 
   @Test
   void ywebrtc43_severalSignallingServers() {
-    SignalHub other = new SignalHub();
-    try (Party alice = new Party(1, List.of(hub, other), WebRtcOptions.defaults());
-        Party bob = new Party(2, List.of(other, hub), WebRtcOptions.defaults())) {
+    FakeSignallingServer other = new FakeSignallingServer();
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub, other), WebRtcOptions.defaults());
+        RecordingPeer bob = new RecordingPeer(2, List.of(other, hub), WebRtcOptions.defaults())) {
       hub.setUp(false);
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
@@ -65,27 +65,27 @@ class SignallingAwayTest {
 
   /** Two ICE restart offers were delayed and arrive together. */
   @Test
-  void twoOffersOfAnotherPathAtOnce_areAnsweredOneByOne() throws Exception {
-    List<SignalHub.Said> held = new ArrayList<>();
+  void simultaneousRestartOffers_areAnsweredInSequence() throws Exception {
+    List<FakeSignallingServer.Message> delayed = new ArrayList<>();
     CountDownLatch answered = new CountDownLatch(1);
     hub.tamper(
-        said -> {
-          String kind = said.data().text("kind");
-          int round = said.data().number("round");
+        message -> {
+          String kind = message.data().text("kind");
+          int round = message.data().number("round");
           if (kind.equals("answer") && round == 3) {
             answered.countDown();
           }
           if (!kind.equals("offer") || round < 2 || round > 3) {
-            return said;
+            return message;
           }
-          held.add(said);
+          delayed.add(message);
           if (round == 3) {
-            held.forEach(one -> hub.inject(one.envelope(), one.data()));
+            delayed.forEach(pending -> hub.inject(pending.envelope(), pending.data()));
           }
-          return SignalHub.Said.toNobody();
+          return FakeSignallingServer.Message.undeliverable();
         });
-    try (Party alice = new Party(1, List.of(hub), HASTY);
-        Party bob = new Party(2, List.of(hub), HASTY)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), FAST_RESTART);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), FAST_RESTART)) {
       alice.connect(bob);
       alice.transport().pathLost(bob.id());
       assertThat(answered.await(30, TimeUnit.SECONDS)).as("the second is answered").isTrue();
@@ -96,13 +96,13 @@ class SignallingAwayTest {
 
   /** The peer was killed without notice, so the answer comes from a new instance of the peer. */
   @Test
-  void peerThatHasBegunAnew_isSeenByItsAnswer() {
-    try (Party alice = new Party(1, List.of(hub), HASTY);
-        Party bob = new Party(2, List.of(hub), HASTY)) {
+  void restartedPeer_isDetectedByItsAnswer() {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), FAST_RESTART);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), FAST_RESTART)) {
       alice.connect(bob);
       hub.killNewest();
-      try (Party again = new Party(2, List.of(hub), HASTY)) {
-        alice.transport().pathLost(again.id());
+      try (RecordingPeer restarted = new RecordingPeer(2, List.of(hub), FAST_RESTART)) {
+        alice.transport().pathLost(restarted.id());
         alice.await("the connection to close", () -> alice.closed == 1);
         assertThat(alice.reason).contains("restarted");
         assertThat(alice.faults).isEmpty();
@@ -112,19 +112,19 @@ class SignallingAwayTest {
 
   /** The server restarts just as the offer arrives, so the offer is not delivered. */
   @Test
-  void offerIsLost_isMadeAgainWhenThePeerIsBack() {
+  void lostOffer_isRepeatedWhenPeerRejoins() {
     AtomicBoolean lost = new AtomicBoolean();
     hub.tamper(
-        said -> {
-          if (said.data().text("kind").equals("offer") && lost.compareAndSet(false, true)) {
+        message -> {
+          if (message.data().text("kind").equals("offer") && lost.compareAndSet(false, true)) {
             hub.setUp(false);
             hub.setUp(true);
-            return SignalHub.Said.toNobody();
+            return FakeSignallingServer.Message.undeliverable();
           }
-          return said;
+          return message;
         });
-    try (Party alice = new Party(1, hub);
-        Party bob = new Party(2, hub)) {
+    try (RecordingPeer alice = new RecordingPeer(1, hub);
+        RecordingPeer bob = new RecordingPeer(2, hub)) {
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
       assertThat(lost).isTrue();
@@ -133,22 +133,22 @@ class SignallingAwayTest {
 
   /** The first server fails and loses the offer. Both peers stay connected to the second server. */
   @Test
-  void offerIsLostWithItsServer_isMadeByTheOther() {
-    SignalHub other = new SignalHub();
+  void offerLostWithItsServer_isRepeatedOnOtherServer() {
+    FakeSignallingServer other = new FakeSignallingServer();
     hub.tamper(
-        said -> {
-          if (isKind(said, "offer")) {
+        message -> {
+          if (isKind(message, "offer")) {
             hub.setUp(false);
-            return SignalHub.Said.toNobody();
+            return FakeSignallingServer.Message.undeliverable();
           }
-          return said;
+          return message;
         });
-    WebRtcOptions patient =
+    WebRtcOptions longTimeouts =
         WebRtcOptions.defaults()
             .withLimit(WebRtcOptions.Limit.ANSWER_MILLIS_MAX, 600_000)
             .withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, 600_000);
-    try (Party alice = new Party(1, List.of(hub, other), patient);
-        Party bob = new Party(2, List.of(hub, other), patient)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub, other), longTimeouts);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub, other), longTimeouts)) {
       awaitBothSeen(alice, bob, other);
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
@@ -157,15 +157,17 @@ class SignallingAwayTest {
 
   /** The first server drops offers. */
   @Test
-  void offerIsNotAnswered_isMadeByTheOther() {
-    SignalHub other = new SignalHub();
-    hub.tamper(said -> isKind(said, "offer") ? SignalHub.Said.toNobody() : said);
-    WebRtcOptions soon =
+  void unansweredOffer_isRepeatedOnOtherServer() {
+    FakeSignallingServer other = new FakeSignallingServer();
+    hub.tamper(
+        message ->
+            isKind(message, "offer") ? FakeSignallingServer.Message.undeliverable() : message);
+    WebRtcOptions shortTimeouts =
         WebRtcOptions.defaults()
             .withLimit(WebRtcOptions.Limit.ANSWER_MILLIS_MAX, 200)
             .withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, 600_000);
-    try (Party alice = new Party(1, List.of(hub, other), soon);
-        Party bob = new Party(2, List.of(hub, other), soon)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub, other), shortTimeouts);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub, other), shortTimeouts)) {
       awaitBothSeen(alice, bob, other);
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
@@ -173,16 +175,17 @@ class SignallingAwayTest {
   }
 
   /** Waits until the two peers have also discovered each other through the second server. */
-  private static void awaitBothSeen(Party alice, Party bob, SignalHub other) {
+  private static void awaitBothSeen(
+      RecordingPeer alice, RecordingPeer bob, FakeSignallingServer other) {
     Topic topic = new Topic("seen by " + other);
-    List<String> heard = new ArrayList<>();
+    List<String> events = new ArrayList<>();
     var unused = bob.transport().discovery().orElseThrow().join(topic, listener(bob, List.of()));
-    var ignored = alice.transport().discovery().orElseThrow().join(topic, listener(alice, heard));
-    alice.await("found", () -> heard.contains("found " + bob.id()));
+    var ignored = alice.transport().discovery().orElseThrow().join(topic, listener(alice, events));
+    alice.await("found", () -> events.contains("found " + bob.id()));
   }
 
-  private static boolean isKind(SignalHub.Said said, String kind) {
-    return said.data().text("kind").equals(kind);
+  private static boolean isKind(FakeSignallingServer.Message message, String kind) {
+    return message.data().text("kind").equals(kind);
   }
 
   /**
@@ -191,15 +194,15 @@ class SignallingAwayTest {
    */
   @Test
   void rx5342_goneMembersDoNotBlock() {
-    WebRtcOptions patient =
+    WebRtcOptions longTimeouts =
         WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, 600_000);
-    try (Party alice = new Party(1, List.of(hub), patient);
-        Party bob = new Party(2, List.of(hub), patient)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), longTimeouts);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), longTimeouts)) {
       alice.connect(bob);
       alice.connections.get(0).close("again");
       bob.await("closed", () -> bob.closed == 1);
       alice.await("closed", () -> alice.closed == 1);
-      hub.leaveGhost();
+      hub.reconnectLeavingStaleMember();
       bob.connections.clear();
       alice.connect(bob);
       HostileSignalsTest.exchange(alice, bob);
@@ -215,15 +218,15 @@ class SignallingAwayTest {
         WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.MESSAGE_BYTES_MAX, 1_024);
     WebRtcOptions large =
         WebRtcOptions.defaults().withLimit(WebRtcOptions.Limit.MESSAGE_BYTES_MAX, 65_532);
-    try (Party alice = new Party(1, List.of(hub), small);
-        Party bob = new Party(2, List.of(hub), large)) {
-      Connection there = alice.connect(bob);
-      Connection here = bob.connections.get(0);
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), small);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), large)) {
+      Connection aliceSide = alice.connect(bob);
+      Connection bobSide = bob.connections.get(0);
       for (int cut = 0; cut < 3; cut++) {
-        byte[] frame = new byte[there.frameBytesMax() - cut];
+        byte[] frame = new byte[aliceSide.frameBytesMax() - cut];
         new Random(cut).nextBytes(frame);
-        there.send(frame.clone());
-        here.send(frame.clone());
+        aliceSide.send(frame.clone());
+        bobSide.send(frame.clone());
         int count = cut + 1;
         bob.await("a frame", () -> bob.frames.size() == count);
         alice.await("a frame back", () -> alice.frames.size() == count);
@@ -234,23 +237,23 @@ class SignallingAwayTest {
   }
 
   @Test
-  void connectionThatLostItsPath_getsAnother() {
-    try (Party alice = new Party(1, hub);
-        Party bob = new Party(2, hub)) {
+  void pathLost_connectionFindsNewPath() {
+    try (RecordingPeer alice = new RecordingPeer(1, hub);
+        RecordingPeer bob = new RecordingPeer(2, hub)) {
       alice.connect(bob);
       List<String> offers = new ArrayList<>();
       hub.tamper(
-          said -> {
+          message -> {
             synchronized (offers) {
-              offers.add(said.data().text("kind"));
+              offers.add(message.data().text("kind"));
             }
             synchronized (bob) {
               bob.notifyAll();
             }
-            return said;
+            return message;
           });
       alice.transport().pathLost(bob.id());
-      bob.await("the answer to the second offer", () -> heard(offers, "answer"));
+      bob.await("the answer to the second offer", () -> containsKind(offers, "answer"));
       HostileSignalsTest.exchange(alice, bob);
       assertThat(alice.closed).isZero();
       assertThat(bob.closed).isZero();
@@ -258,33 +261,33 @@ class SignallingAwayTest {
   }
 
   @Test
-  void lostOffersOfAnotherPath_areMadeAgain() {
-    WebRtcOptions soon =
+  void lostRestartOffers_areRepeated() {
+    WebRtcOptions shortTimeouts =
         WebRtcOptions.defaults()
             .withLimit(WebRtcOptions.Limit.SILENCE_MILLIS_MAX, 50)
             .withLimit(WebRtcOptions.Limit.RESTART_OFFER_MILLIS_FIRST, 50);
-    try (Party alice = new Party(1, List.of(hub), soon);
-        Party bob = new Party(2, List.of(hub), soon)) {
+    try (RecordingPeer alice = new RecordingPeer(1, List.of(hub), shortTimeouts);
+        RecordingPeer bob = new RecordingPeer(2, List.of(hub), shortTimeouts)) {
       alice.connect(bob);
       List<String> offers = new ArrayList<>();
       hub.tamper(
-          said -> {
+          message -> {
             synchronized (offers) {
-              offers.add(said.data().text("kind"));
-              boolean isLost = isKind(said, "offer") && offers.indexOf("third") < 0;
+              offers.add(message.data().text("kind"));
+              boolean isLost = isKind(message, "offer") && offers.indexOf("third") < 0;
               if (isLost && offers.stream().filter("offer"::equals).count() == 3) {
                 offers.add("third");
               } else if (isLost) {
-                return SignalHub.Said.toNobody();
+                return FakeSignallingServer.Message.undeliverable();
               }
             }
             synchronized (bob) {
               bob.notifyAll();
             }
-            return said;
+            return message;
           });
       alice.transport().pathLost(bob.id());
-      bob.await("the answer to the third offer", () -> heard(offers, "answer"));
+      bob.await("the answer to the third offer", () -> containsKind(offers, "answer"));
       HostileSignalsTest.exchange(alice, bob);
       assertThat(alice.closed).isZero();
       assertThat(bob.closed).isZero();
@@ -293,38 +296,38 @@ class SignallingAwayTest {
     }
   }
 
-  private static boolean heard(List<String> kinds, String kind) {
+  private static boolean containsKind(List<String> kinds, String kind) {
     synchronized (kinds) {
       return kinds.contains(kind);
     }
   }
 
   @Test
-  void topic_findsWhoComesAndLosesWhoGoes() {
+  void discovery_reportsJoiningAndLeavingPeers() {
     Topic topic = new Topic("hedge");
-    List<String> heard = new ArrayList<>();
-    try (Party alice = new Party(1, hub)) {
+    List<String> events = new ArrayList<>();
+    try (RecordingPeer alice = new RecordingPeer(1, hub)) {
       PeerDiscovery discovery = alice.transport().discovery().orElseThrow();
-      PeerDiscovery.Gathering gathering = discovery.join(topic, listener(alice, heard));
-      Party bob = new Party(2, hub);
+      PeerDiscovery.Gathering registration = discovery.join(topic, listener(alice, events));
+      RecordingPeer bob = new RecordingPeer(2, hub);
       var unused = bob.transport().discovery().orElseThrow().join(topic, listener(bob, List.of()));
-      alice.await("found", () -> heard.contains("found " + bob.id()));
+      alice.await("found", () -> events.contains("found " + bob.id()));
       bob.close();
-      alice.await("lost", () -> heard.contains("lost " + bob.id()));
+      alice.await("lost", () -> events.contains("lost " + bob.id()));
       hub.setUp(false);
-      alice.await("away", () -> heard.contains("away"));
+      alice.await("away", () -> events.contains("away"));
       hub.setUp(true);
-      alice.await("back", () -> heard.lastIndexOf("here") > heard.indexOf("away"));
-      gathering.close();
+      alice.await("back", () -> events.lastIndexOf("here") > events.indexOf("away"));
+      registration.close();
     }
   }
 
-  private static PeerDiscovery.Listener listener(Party party, List<String> heard) {
+  private static PeerDiscovery.Listener listener(RecordingPeer party, List<String> events) {
     return new PeerDiscovery.Listener() {
-      private void note(String what) {
+      private void note(String event) {
         synchronized (party) {
-          if (heard instanceof ArrayList) {
-            heard.add(what);
+          if (events instanceof ArrayList) {
+            events.add(event);
           }
           party.notifyAll();
         }

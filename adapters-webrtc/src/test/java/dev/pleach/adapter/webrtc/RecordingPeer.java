@@ -21,8 +21,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** A test peer that runs a transport in a room and records its connections, frames and faults. */
-public final class Party implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofSeconds(30);
+public final class RecordingPeer implements AutoCloseable {
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
   public static final String ROOM = "the-room";
   static final PeerAddress ADDRESS = new PeerAddress("/pleach-room/" + ROOM);
 
@@ -33,25 +33,28 @@ public final class Party implements AutoCloseable {
   String reason = "";
   private final DataChannelTransport transport;
 
-  Party(int number, SignalHub hub) {
+  RecordingPeer(int number, FakeSignallingServer hub) {
     this(number, List.of(hub), WebRtcOptions.defaults());
   }
 
-  Party(int number, List<SignalHub> hubs, WebRtcOptions options) {
+  RecordingPeer(int number, List<FakeSignallingServer> hubs, WebRtcOptions options) {
     transport = transport(key(number), options.withListen(ADDRESS), hubs, this::fault);
     transport.start(this::connected);
   }
 
   /** Returns a JVM transport that uses in-process signalling servers. */
   static DataChannelTransport transport(
-      SigningKey key, WebRtcOptions options, List<SignalHub> hubs, Consumer<String> faults) {
+      SigningKey key,
+      WebRtcOptions options,
+      List<FakeSignallingServer> hubs,
+      Consumer<String> faults) {
     return transport(key, options, hubs, new SecureRandom()::nextBytes, faults);
   }
 
   static DataChannelTransport transport(
       SigningKey key,
       WebRtcOptions options,
-      List<SignalHub> hubs,
+      List<FakeSignallingServer> hubs,
       Entropy entropy,
       Consumer<String> faults) {
     LoopThread loop = new LoopThread();
@@ -89,9 +92,9 @@ public final class Party implements AutoCloseable {
     return new ConnectionListener() {
       @Override
       public void frame(byte[] frame) {
-        synchronized (Party.this) {
+        synchronized (RecordingPeer.this) {
           frames.add(frame);
-          Party.this.notifyAll();
+          RecordingPeer.this.notifyAll();
         }
         connection.consumed(frame.length);
       }
@@ -101,10 +104,10 @@ public final class Party implements AutoCloseable {
 
       @Override
       public void closed(String why) {
-        synchronized (Party.this) {
+        synchronized (RecordingPeer.this) {
           closed++;
           reason = why;
-          Party.this.notifyAll();
+          RecordingPeer.this.notifyAll();
         }
       }
     };
@@ -118,29 +121,29 @@ public final class Party implements AutoCloseable {
     return transport.self();
   }
 
-  CompletableFuture<PeerId> dial(Party other) {
+  CompletableFuture<PeerId> dial(RecordingPeer other) {
     Transport theirs = other.transport;
     return transport.dial(theirs.listenAddresses().get(0)).toCompletableFuture();
   }
 
-  Connection connect(Party other) {
-    dial(other).orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS).join();
+  Connection connect(RecordingPeer other) {
+    dial(other).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
     other.await("the connection", () -> !other.connections.isEmpty());
     synchronized (this) {
       return connections.get(connections.size() - 1);
     }
   }
 
-  synchronized void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+  synchronized void await(String description, BooleanSupplier condition) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
-      long left = deadline - System.nanoTime();
-      if (left <= 0) {
+      long remainingNanos = deadline - System.nanoTime();
+      if (remainingNanos <= 0) {
         throw new AssertionError(
-            "timed out after " + PATIENCE + ": " + what + "; faults: " + faults);
+            "timed out after " + TIMEOUT + ": " + description + "; faults: " + faults);
       }
       try {
-        wait(Math.max(1, left / 1_000_000));
+        wait(Math.max(1, remainingNanos / 1_000_000));
       } catch (InterruptedException e) {
         throw new AssertionError("interrupted", e);
       }
