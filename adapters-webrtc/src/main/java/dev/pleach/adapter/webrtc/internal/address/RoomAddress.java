@@ -19,13 +19,13 @@ import java.util.regex.Pattern;
  * @param peer the peer, or empty for the address of the room itself
  */
 public record RoomAddress(String room, Optional<PeerId> peer) {
-  private static final Pattern FORM =
+  private static final Pattern FORMAT =
       Pattern.compile("/pleach-room/([A-Za-z0-9_-]{6,99})(?:/p2p/([1-9A-HJ-NP-Za-km-z]{1,128}))?");
   private static final Pattern ROOM = Pattern.compile("[A-Za-z0-9_-]{6,99}");
   private static final String ROOM_OF_TOPIC = "pleach/webrtc/room/1";
 
   public static Optional<RoomAddress> parse(PeerAddress address) {
-    Matcher matcher = FORM.matcher(address.text());
+    Matcher matcher = FORMAT.matcher(address.text());
     if (!matcher.matches()) {
       return Optional.empty();
     }
