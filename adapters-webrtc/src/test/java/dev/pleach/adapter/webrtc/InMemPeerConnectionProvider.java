@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.channel.PeerConnections;
+import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.lane.Loop;
 import dev.pleach.adapter.webrtc.internal.signal.Sdp;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * descriptions. A channel opens once each side has received a candidate of the other side. A
  * violation of the contract of {@link PeerConnection} causes an exception.
  */
-final class InMemPeerConnectionProvider implements PeerConnections {
+final class InMemPeerConnectionProvider implements PeerConnectionProvider {
   private static final Map<Integer, Peer> PEERS = new ConcurrentHashMap<>();
   private static final AtomicInteger LAST_NUMBER = new AtomicInteger();
 

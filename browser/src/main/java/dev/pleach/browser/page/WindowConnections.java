@@ -2,7 +2,7 @@ package dev.pleach.browser.page;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.channel.PeerConnections;
+import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
 import dev.pleach.docdb.Document;
 import java.util.List;
 import java.util.function.Consumer;
@@ -12,7 +12,7 @@ import org.teavm.jso.typedarrays.ArrayBuffer;
 import org.teavm.jso.typedarrays.Int8Array;
 
 /** Creates WebRTC connections through the window that owns this worker ({@code webrtc.js}). */
-final class WindowConnections implements PeerConnections {
+final class WindowConnections implements PeerConnectionProvider {
   private final Window window;
 
   /** The JavaScript object that creates connections. */

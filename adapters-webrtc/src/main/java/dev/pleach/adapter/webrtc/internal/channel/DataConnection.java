@@ -65,10 +65,10 @@ public final class DataConnection implements Connection {
     /**
      * Verifies the identity proof of the remote peer and returns the receive window of that peer.
      */
-    int judge(byte[] proof) throws SignalFault;
+    int verifyProof(byte[] proof) throws SignalFault;
 
     /** Reports that the remote peer is authenticated. */
-    void proven();
+    void onAuthenticated();
 
     /** Sends one message. */
     boolean send(byte[] message);
@@ -81,7 +81,7 @@ public final class DataConnection implements Connection {
      * Reports that the connection has ended. Data that was already sent may still leave, and a
      * close message may still be sent.
      */
-    void over(boolean sayGoodbye);
+    void over(boolean sendClose);
 
     /** Reports a protocol violation by the remote peer. */
     void fault(String reason);
@@ -90,7 +90,7 @@ public final class DataConnection implements Connection {
   private final PeerId remote;
   private final boolean dialler;
   private final Owner owner;
-  private final Lane lane;
+  private final Lane serialExecutor;
   private final int messageBytesMax;
   private final int bufferedHigh;
   private final int bufferedLow;
@@ -99,30 +99,30 @@ public final class DataConnection implements Connection {
 
   private final SendQueue unsent;
   private final AtomicLong credit = new AtomicLong();
-  private final AtomicBoolean pumpDue = new AtomicBoolean();
-  private final AtomicInteger pumping = new AtomicInteger();
+  private final AtomicBoolean isFlushScheduled = new AtomicBoolean();
+  private final AtomicInteger flushRequests = new AtomicInteger();
   private volatile boolean stalled;
-  private long sentSinceLook;
+  private long estimatedBufferedBytes;
 
   private final AtomicBoolean ended = new AtomicBoolean();
 
   /** This field and the next three fields are accessed only by {@link #message}. */
-  private boolean deaf;
+  private boolean isInputClosed;
 
-  private boolean proven;
+  private boolean isAuthenticated;
   private byte[] partial = {};
   private int partialBytes;
 
   /** The frames that were received but not consumed. This object synchronizes on itself. */
-  private final Unconsumed unconsumed = new Unconsumed();
+  private final UnconsumedFrames unconsumed = new UnconsumedFrames();
 
-  private final AtomicLong owed = new AtomicLong();
+  private final AtomicLong creditToGrant = new AtomicLong();
 
   /**
    * The callbacks that wait until the connection is reported to the listener. Guarded by the list
    * itself.
    */
-  private final List<Runnable> unreported = new ArrayList<>();
+  private final List<Runnable> pendingCallbacks = new ArrayList<>();
 
   private volatile boolean reported;
 
@@ -130,11 +130,11 @@ public final class DataConnection implements Connection {
   private Optional<ConnectionListener> listener = Optional.empty();
 
   public DataConnection(
-      PeerId remote, boolean dialler, Owner owner, Lane lane, WebRtcOptions options) {
+      PeerId remote, boolean dialler, Owner owner, Lane serialExecutor, WebRtcOptions options) {
     this.remote = remote;
     this.dialler = dialler;
     this.owner = owner;
-    this.lane = lane;
+    this.serialExecutor = serialExecutor;
     this.messageBytesMax = options.limit(Limit.MESSAGE_BYTES_MAX);
     this.bufferedHigh = options.limit(Limit.BUFFERED_BYTES_HIGH);
     this.bufferedLow = options.limit(Limit.BUFFERED_BYTES_LOW);
@@ -167,7 +167,7 @@ public final class DataConnection implements Connection {
 
   @Override
   public boolean send(byte[] frame) {
-    return unsent.send(frame, this::pump);
+    return unsent.send(frame, this::flush);
   }
 
   @Override
@@ -175,8 +175,8 @@ public final class DataConnection implements Connection {
     if (ended.get()) {
       return;
     }
-    if (owed.addAndGet(unconsumed.consume(frameBytes)) >= window / 4) {
-      pump();
+    if (creditToGrant.addAndGet(unconsumed.consume(frameBytes)) >= window / 4) {
+      flush();
     }
   }
 
@@ -194,63 +194,63 @@ public final class DataConnection implements Connection {
    * returns, the close notification is already queued on the serial executor, so a connection that
    * replaces this one is reported after the close.
    */
-  public void finish(String reason, boolean sayGoodbye) {
+  public void finish(String reason, boolean sendClose) {
     synchronized (ended) {
       if (!ended.compareAndSet(false, true)) {
         return;
       }
       unsent.end();
-      tell(() -> hearTheEnd(reason));
+      dispatch(() -> notifyClosed(reason));
     }
-    owner.over(sayGoodbye);
+    owner.over(sendClose);
   }
 
-  private void hearTheEnd(String reason) {
+  private void notifyClosed(String reason) {
     Optional<ConnectionListener> last = listener;
     listener = Optional.empty();
-    last.ifPresent(heard -> heard.closed(reason));
+    last.ifPresent(target -> target.closed(reason));
   }
 
   /**
    * Reports the connection to the listener, and then delivers everything that was received since
    * the proof.
    */
-  public void report(TransportListener heard, Runnable then) {
-    synchronized (unreported) {
-      lane.run(
+  public void report(TransportListener target, Runnable afterReport) {
+    synchronized (pendingCallbacks) {
+      serialExecutor.run(
           () -> {
             try {
-              listener = Optional.of(heard.connected(this));
+              listener = Optional.of(target.connected(this));
             } catch (RuntimeException e) {
               close("the listener failed: " + e);
               throw e;
             } finally {
-              then.run();
+              afterReport.run();
             }
           });
-      unreported.forEach(lane::run);
-      unreported.clear();
+      pendingCallbacks.forEach(serialExecutor::run);
+      pendingCallbacks.clear();
       reported = true;
     }
   }
 
   /** Discards the pending callbacks of a connection that will never be reported. */
-  public void forget() {
-    synchronized (unreported) {
-      unreported.clear();
+  public void discardPendingCallbacks() {
+    synchronized (pendingCallbacks) {
+      pendingCallbacks.clear();
     }
   }
 
-  private void tell(Runnable task) {
+  private void dispatch(Runnable task) {
     if (!reported) {
-      synchronized (unreported) {
+      synchronized (pendingCallbacks) {
         if (!reported) {
-          unreported.add(task);
+          pendingCallbacks.add(task);
           return;
         }
       }
     }
-    lane.run(task);
+    serialExecutor.run(task);
   }
 
   // ---- sending
@@ -263,50 +263,50 @@ public final class DataConnection implements Connection {
    * Sends as much as flow control allows. Returns immediately if another thread is sending, and
    * that thread then checks the queue again.
    */
-  void pump() {
-    if (pumping.getAndIncrement() != 0) {
+  void flush() {
+    if (flushRequests.getAndIncrement() != 0) {
       return;
     }
     int seen = 1;
     do {
       drain();
-      seen = pumping.addAndGet(-seen);
+      seen = flushRequests.addAndGet(-seen);
     } while (seen != 0);
     if (unsent.isWritableAgain()) {
-      tell(() -> listener.ifPresent(ConnectionListener::writable));
+      dispatch(() -> listener.ifPresent(ConnectionListener::writable));
     }
   }
 
   private void drain() {
-    grant();
+    grantCredit();
     while (!ended.get() && !isStalled()) {
       Optional<byte[]> frame = unsent.next(credit.get());
       if (frame.isEmpty()) {
         return;
       }
       credit.addAndGet(-cost(frame.get().length));
-      if (!sendPieces(frame.get())) {
+      if (!sendFragments(frame.get())) {
         finish("the channel no longer accepts messages", false);
       }
     }
   }
 
-  private void grant() {
-    if (owed.get() >= window / 4 && !ended.get()) {
-      long bytes = owed.getAndSet(0);
+  private void grantCredit() {
+    if (creditToGrant.get() >= window / 4 && !ended.get()) {
+      long bytes = creditToGrant.getAndSet(0);
       boolean unused =
           owner.send(ByteBuffer.allocate(5).put((byte) CREDIT).putInt((int) bytes).array());
     }
   }
 
-  private boolean sendPieces(byte[] frame) {
-    int room = messageBytesMax - 1;
-    for (int from = 0; from < frame.length; from += room) {
-      int length = Math.min(room, frame.length - from);
+  private boolean sendFragments(byte[] frame) {
+    int payloadBytesMax = messageBytesMax - 1;
+    for (int from = 0; from < frame.length; from += payloadBytesMax) {
+      int length = Math.min(payloadBytesMax, frame.length - from);
       byte[] message = new byte[length + 1];
       message[0] = (byte) (from + length == frame.length ? LAST : PART);
       System.arraycopy(frame, from, message, 1, length);
-      sentSinceLook += message.length;
+      estimatedBufferedBytes += message.length;
       if (!owner.send(message)) {
         return false;
       }
@@ -319,25 +319,25 @@ public final class DataConnection implements Connection {
    * sends no notification when its buffer drains.
    */
   private boolean isStalled() {
-    if (!stalled && sentSinceLook >= bufferedLow) {
-      sentSinceLook = owner.buffered();
-      if (sentSinceLook >= bufferedHigh) {
+    if (!stalled && estimatedBufferedBytes >= bufferedLow) {
+      estimatedBufferedBytes = owner.buffered();
+      if (estimatedBufferedBytes >= bufferedHigh) {
         stalled = true;
-        owner.loop().after(pollMillis, this::look);
+        owner.loop().after(pollMillis, this::pollBuffer);
       }
     }
     return stalled;
   }
 
-  private void look() {
+  private void pollBuffer() {
     if (ended.get()) {
       return;
     }
     if (owner.buffered() > bufferedLow) {
-      owner.loop().after(pollMillis, this::look);
+      owner.loop().after(pollMillis, this::pollBuffer);
     } else {
       stalled = false;
-      pump();
+      flush();
     }
   }
 
@@ -354,48 +354,48 @@ public final class DataConnection implements Connection {
   // ---- receiving, on the thread that delivers messages
 
   public void message(byte[] message) {
-    if (deaf) {
+    if (isInputClosed) {
       return;
     }
     try {
-      take(message);
+      handleMessage(message);
     } catch (SignalFault fault) {
-      deaf = true;
+      isInputClosed = true;
       owner.fault(fault.reason());
     }
   }
 
-  private void take(byte[] message) throws SignalFault {
+  private void handleMessage(byte[] message) throws SignalFault {
     if (message.length < 1 || message.length > MESSAGE_BYTES_MAX) {
       throw new SignalFault("a message of " + message.length + " bytes");
     }
-    if (!proven) {
+    if (!isAuthenticated) {
       if (message[0] != PROOF) {
         throw new SignalFault("a message before the proof");
       }
-      credit.set(owner.judge(message));
-      proven = true;
-      owner.proven();
+      credit.set(owner.verifyProof(message));
+      isAuthenticated = true;
+      owner.onAuthenticated();
       return;
     }
     switch (message[0]) {
-      case PART, LAST -> piece(message);
-      case CREDIT -> credited(message);
+      case PART, LAST -> handleFragment(message);
+      case CREDIT -> handleCredit(message);
       case CLOSE -> {
-        deaf = true;
+        isInputClosed = true;
         owner.loop().execute(() -> finish("closed by the other end", false));
       }
       default -> throw new SignalFault("a message of unknown type " + message[0]);
     }
   }
 
-  private void piece(byte[] message) throws SignalFault {
+  private void handleFragment(byte[] message) throws SignalFault {
     int length = message.length - 1;
     if (length == 0 || partialBytes + length > FRAME_BYTES_MAX) {
       throw new SignalFault("a frame that is empty or too long");
     }
     if (message[0] == LAST && partialBytes == 0) {
-      whole(Arrays.copyOfRange(message, 1, message.length));
+      handleFrame(Arrays.copyOfRange(message, 1, message.length));
       return;
     }
     if (partial.length < partialBytes + length) {
@@ -408,20 +408,20 @@ public final class DataConnection implements Connection {
       byte[] joined = Arrays.copyOf(partial, partialBytes);
       partial = new byte[0];
       partialBytes = 0;
-      whole(joined);
+      handleFrame(joined);
     }
   }
 
-  private void whole(byte[] joined) throws SignalFault {
+  private void handleFrame(byte[] joined) throws SignalFault {
     if (!unconsumed.add(joined.length, window)) {
       throw new SignalFault("more than the window of " + window + " bytes");
     }
     if (!ended.get()) {
-      tell(() -> listener.ifPresent(heard -> heard.frame(joined)));
+      dispatch(() -> listener.ifPresent(target -> target.frame(joined)));
     }
   }
 
-  private void credited(byte[] message) throws SignalFault {
+  private void handleCredit(byte[] message) throws SignalFault {
     if (message.length != 5) {
       throw new SignalFault("a credit of " + message.length + " bytes");
     }
@@ -429,23 +429,24 @@ public final class DataConnection implements Connection {
     if (granted < 0 || credit.addAndGet(granted) > Integer.MAX_VALUE) {
       throw new SignalFault("a credit that is out of range");
     }
-    if (pumpDue.compareAndSet(false, true)) { // Schedule one task, however many credits arrive.
+    if (isFlushScheduled.compareAndSet(
+        false, true)) { // Schedule one task, however many credits arrive.
       owner
           .loop()
           .execute(
               () -> {
-                pumpDue.set(false);
-                pump();
+                isFlushScheduled.set(false);
+                flush();
               });
     }
   }
 
   /** Tracks the lengths of the frames that were received but not consumed, in arrival order. */
-  private static final class Unconsumed {
+  private static final class UnconsumedFrames {
     private final ArrayDeque<Integer> lengths = new ArrayDeque<>();
     private long cost;
     private long bytes;
-    private long begun;
+    private long partiallyConsumedBytes;
 
     /** Adds a frame and returns true, or returns false if the frame does not fit in the window. */
     synchronized boolean add(int length, int window) {
@@ -466,11 +467,11 @@ public final class DataConnection implements Connection {
         throw new IllegalArgumentException("consumed more than was received: " + consumed);
       }
       bytes -= consumed;
-      begun += consumed;
+      partiallyConsumedBytes += consumed;
       long freed = 0;
       @Nullable Integer first = lengths.peek();
-      while (first != null && begun >= first) {
-        begun -= first;
+      while (first != null && partiallyConsumedBytes >= first) {
+        partiallyConsumedBytes -= first;
         freed += cost(first);
         lengths.poll();
         first = lengths.peek();

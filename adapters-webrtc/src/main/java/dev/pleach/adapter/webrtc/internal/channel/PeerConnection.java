@@ -73,30 +73,30 @@ public interface PeerConnection {
    * offer.
    *
    * @param restart whether to search for a new path ({@code iceRestart})
-   * @param made receives the offer as SDP once it is set
+   * @param onCreated receives the offer as SDP once it is set
    */
-  void offer(boolean restart, Consumer<String> made);
+  void offer(boolean restart, Consumer<String> onCreated);
 
   /**
    * Applies an offer from the other side, creates an answer and sets the answer as the local
    * description. The next offer is passed only after the answer has been created.
    *
    * @param offer the offer as SDP
-   * @param made receives the answer as SDP once it is set
+   * @param onCreated receives the answer as SDP once it is set
    * @throws SignalFault if the offer cannot be parsed. If the problem is detected later, {@link
    *     Listener#ended} is called instead.
    */
-  void answer(String offer, Consumer<String> made) throws SignalFault;
+  void answer(String offer, Consumer<String> onCreated) throws SignalFault;
 
   /**
    * Applies the answer of the other side to the latest offer.
    *
    * @param answer the answer as SDP
-   * @param taken runs once the answer is set
+   * @param onApplied runs once the answer is set
    * @throws SignalFault if the answer cannot be parsed, under the same conditions as in {@link
    *     #answer}
    */
-  void accept(String answer, Runnable taken) throws SignalFault;
+  void accept(String answer, Runnable onApplied) throws SignalFault;
 
   /**
    * Adds an ICE candidate of the other side, in the format of {@link Listener#candidate}. Called

@@ -7,12 +7,12 @@ import dev.onvoid.webrtc.RTCIceTransportPolicy;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.WebRtcOptions.PortRange;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.channel.PeerConnections;
+import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
 import java.util.List;
 import java.util.Optional;
 
 /** Creates peer connections with the native WebRTC library. */
-public final class NativePeers implements PeerConnections {
+public final class NativePeers implements PeerConnectionProvider {
   private final Optional<PortRange> ports;
   private final LoopThread loop;
   private boolean isHolding;

@@ -5,7 +5,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.channel.PeerConnections;
+import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.lane.Lanes;
 import dev.pleach.adapter.webrtc.internal.lane.Loop;
 import dev.pleach.adapter.webrtc.internal.signal.IceSettings;
@@ -62,7 +62,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   private final Rooms rooms;
   private final Dials dials;
   private final List<Signals> servers;
-  private final PeerConnections peers;
+  private final PeerConnectionProvider peers;
   private final Gatherings gatherings;
   private final AtomicReference<@Nullable TransportListener> listener = new AtomicReference<>();
 
@@ -94,7 +94,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
       SigningKey identity,
       WebRtcOptions options,
       Loop loop,
-      PeerConnections peers,
+      PeerConnectionProvider peers,
       Sockets sockets,
       Entropy entropy,
       Ticker ticker,
@@ -111,7 +111,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
       SigningKey identity,
       WebRtcOptions options,
       Loop loop,
-      PeerConnections peers,
+      PeerConnectionProvider peers,
       List<Signals> servers,
       Entropy entropy,
       Ticker ticker,

@@ -465,7 +465,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     if (!over && !met) {
       over = true;
       host.over(this, reason);
-      connection.forget();
+      connection.discardPendingCallbacks();
       free();
     }
   }
@@ -490,7 +490,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   // ---- calls from the data connection, on any thread
 
   @Override
-  public int judge(byte[] proof) throws SignalFault {
+  public int verifyProof(byte[] proof) throws SignalFault {
     if (proof.length != 101) {
       throw new SignalFault("a proof of " + proof.length + " bytes");
     }
@@ -520,7 +520,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   }
 
   @Override
-  public void proven() {
+  public void onAuthenticated() {
     host.loop()
         .execute(
             () -> {

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.Test;
 /** Tests the framing and flow control of {@link DataConnection} without a real data channel. */
 class DataConnectionTest implements DataConnection.Owner, Loop, TransportListener {
   private final List<byte[]> sent = new ArrayList<>();
-  private final List<byte[]> heard = new ArrayList<>();
+  private final List<byte[]> received = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
-  private final List<Runnable> later = new ArrayList<>();
-  private final List<String> ends = new CopyOnWriteArrayList<>();
+  private final List<Runnable> pendingTasks = new ArrayList<>();
+  private final List<String> closeReasons = new CopyOnWriteArrayList<>();
   private long buffered;
   private final DataConnection connection =
       new DataConnection(
@@ -34,12 +34,12 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
           new Lane(Runnable::run, e -> faults.add(String.valueOf(e))),
           WebRtcOptions.defaults());
 
-  private void prove() {
+  private void authenticate() {
     connection.message(new byte[] {DataConnection.PROOF});
     connection.report(this, () -> {});
   }
 
-  private static byte[] last(int bytes) {
+  private static byte[] lastFragment(int bytes) {
     byte[] message = new byte[bytes + 1];
     message[0] = DataConnection.LAST;
     return message;
@@ -47,11 +47,11 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
 
   @Test
   void frameBeforeTheProof_isRefused() {
-    connection.message(last(1));
+    connection.message(lastFragment(1));
     assertThat(faults).containsExactly("a message before the proof");
     connection.message(new byte[] {DataConnection.PROOF});
     assertThat(faults).hasSize(1);
-    assertThat(heard).isEmpty();
+    assertThat(received).isEmpty();
   }
 
   @Test
@@ -66,7 +66,7 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
             new byte[] {DataConnection.CREDIT, 0, 0, 1},
             new byte[] {DataConnection.CREDIT, -1, 0, 0, 0})) {
       DataConnectionTest fresh = new DataConnectionTest();
-      fresh.prove();
+      fresh.authenticate();
       fresh.connection.message(bad);
       assertThat(fresh.faults).as(ByteBuffer.wrap(bad).toString()).hasSize(1);
     }
@@ -74,8 +74,8 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
 
   @Test
   void rx_chunkCountCapped() {
-    prove();
-    byte[] part = last(16_383);
+    authenticate();
+    byte[] part = lastFragment(16_383);
     part[0] = DataConnection.PART;
     for (int i = 0; i < 4; i++) {
       connection.message(part.clone());
@@ -86,8 +86,8 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   }
 
   @Test
-  void frameOfTinyPieces_costsNoMoreThanItsBytes() {
-    prove();
+  void frameOfTinyFragments_allocatesLinearMemory() {
+    authenticate();
     var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
     long before = threads.getThreadAllocatedBytes(Thread.currentThread().getId());
     byte[] part = {DataConnection.PART, 7};
@@ -95,45 +95,45 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
       connection.message(part);
     }
     connection.message(new byte[] {DataConnection.LAST, 8});
-    assertThat(heard).hasSize(1);
-    assertThat(heard.get(0)).hasSize(DataConnection.FRAME_BYTES_MAX).startsWith(7).endsWith(8);
+    assertThat(received).hasSize(1);
+    assertThat(received.get(0)).hasSize(DataConnection.FRAME_BYTES_MAX).startsWith(7).endsWith(8);
     assertThat(threads.getThreadAllocatedBytes(Thread.currentThread().getId()) - before)
         .isLessThan(20L * DataConnection.FRAME_BYTES_MAX);
   }
 
   @Test
-  void floodOfCredits_isOneTask() {
-    prove();
-    later.clear();
+  void floodOfCredits_schedulesOneTask() {
+    authenticate();
+    pendingTasks.clear();
     for (int i = 0; i < 1_000; i++) {
       connection.message(new byte[] {DataConnection.CREDIT, 0, 0, 0, 0});
     }
-    assertThat(later).hasSize(1);
-    run();
+    assertThat(pendingTasks).hasSize(1);
+    runPendingTasks();
     connection.message(new byte[] {DataConnection.CREDIT, 0, 0, 0, 1});
-    assertThat(later).hasSize(1);
+    assertThat(pendingTasks).hasSize(1);
     assertThat(faults).isEmpty();
   }
 
   @Test
-  void moreThanTheWindow_isRefused() {
-    prove();
+  void framesBeyondTheWindow_areRefused() {
+    authenticate();
     int window = WebRtcOptions.Limit.UNCONSUMED_BYTES_MAX.preset();
     int fits = window / (65_000 + 64);
     for (int i = 0; i < fits; i++) {
-      connection.message(last(65_000));
+      connection.message(lastFragment(65_000));
     }
     assertThat(faults).isEmpty();
-    connection.message(last(65_000));
+    connection.message(lastFragment(65_000));
     assertThat(faults).hasSize(1);
-    assertThat(heard).hasSize(fits);
+    assertThat(received).hasSize(fits);
   }
 
   @Test
-  void consumedFrames_areGivenBackInLots() {
-    prove();
+  void consumed_grantsCreditInBatches() {
+    authenticate();
     for (int i = 0; i < 20; i++) {
-      connection.message(last(60_000));
+      connection.message(lastFragment(60_000));
       connection.consumed(30_000);
       connection.consumed(30_000);
     }
@@ -147,8 +147,8 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   }
 
   @Test
-  void sendingStopsAtTheWindowAndAtTheBuffer() {
-    prove();
+  void send_pausesAtWindowAndBufferLimits() {
+    authenticate();
     byte[] frame = new byte[60_000];
     for (int i = 0; i < 10; i++) {
       connection.send(frame.clone());
@@ -157,31 +157,31 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
     assertThat(first).isBetween(200_000L, DataConnectionTest.WINDOW);
     buffered = 2 << 20;
     credit(10 << 20);
-    run();
+    runPendingTasks();
     assertThat(bytesSent() - first).as("until the buffered amount is checked").isLessThan(400_000);
     buffered = 0;
-    run();
-    run();
+    runPendingTasks();
+    runPendingTasks();
     assertThat(bytesSent()).isGreaterThan(600_000);
   }
 
   @Test
-  void exactMessages_noBufferIsShared() {
-    prove();
+  void send_usesArrayOfExactLength() {
+    authenticate();
     credit(1 << 20);
     connection.send(new byte[] {1, 2, 3});
     assertThat(sent.get(sent.size() - 1)).containsExactly(DataConnection.LAST, 1, 2, 3);
   }
 
   @Test
-  void closed_nothingIsHeardAfterwards() {
-    prove();
+  void closeMessage_laterFramesAreIgnored() {
+    authenticate();
     connection.message(new byte[] {DataConnection.CLOSE});
-    connection.message(last(3));
-    run();
+    connection.message(lastFragment(3));
+    runPendingTasks();
     connection.close("again");
-    assertThat(ends).containsExactly("closed by the other end");
-    assertThat(heard).isEmpty();
+    assertThat(closeReasons).containsExactly("closed by the other end");
+    assertThat(received).isEmpty();
   }
 
   /**
@@ -193,18 +193,18 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
     connection.message(new byte[] {DataConnection.PROOF});
     connection.message(new byte[] {DataConnection.LAST, 1});
     connection.message(new byte[] {DataConnection.PART, 2});
-    assertThat(heard).isEmpty();
-    connection.report(this, () -> heard.add(new byte[] {9}));
+    assertThat(received).isEmpty();
+    connection.report(this, () -> received.add(new byte[] {9}));
     connection.message(new byte[] {DataConnection.LAST, 3});
-    assertThat(heard).containsExactly(new byte[] {9}, new byte[] {1}, new byte[] {2, 3});
+    assertThat(received).containsExactly(new byte[] {9}, new byte[] {1}, new byte[] {2, 3});
   }
 
   /** The thread that has just closed the old connection goes on to report its replacement. */
   @Test
-  void closedByTwoAtOnce_theEndIsInTheLaneWhenEitherReturns() throws Exception {
+  void close_onTwoThreads_notificationIsQueuedWhenEitherReturns() throws Exception {
     for (int i = 0; i < 20; i++) {
       DataConnectionTest fresh = new DataConnectionTest();
-      fresh.prove();
+      fresh.authenticate();
       for (int frame = 0; frame < 50_000; frame++) {
         fresh.connection.send(
             new byte[1]); // Most frames stay queued, so discarding them takes a while.
@@ -213,19 +213,19 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
       Thread other =
           new Thread(
               () -> {
-                meet(start);
+                awaitBarrier(start);
                 fresh.connection.finish("closed by the other end", false);
               });
       other.start();
-      meet(start);
+      awaitBarrier(start);
       fresh.connection.close("replaced");
-      int endsHeard = fresh.ends.size();
+      int closeCount = fresh.closeReasons.size();
       other.join();
-      assertThat(endsHeard).as("round " + i).isEqualTo(1);
+      assertThat(closeCount).as("round " + i).isEqualTo(1);
     }
   }
 
-  private static void meet(CyclicBarrier barrier) {
+  private static void awaitBarrier(CyclicBarrier barrier) {
     try {
       barrier.await();
     } catch (InterruptedException | BrokenBarrierException e) {
@@ -238,12 +238,12 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   private void credit(int bytes) {
     connection.message(
         ByteBuffer.allocate(5).put((byte) DataConnection.CREDIT).putInt(bytes).array());
-    run();
+    runPendingTasks();
   }
 
-  private void run() {
-    List<Runnable> due = List.copyOf(later);
-    later.clear();
+  private void runPendingTasks() {
+    List<Runnable> due = List.copyOf(pendingTasks);
+    pendingTasks.clear();
     due.forEach(Runnable::run);
   }
 
@@ -252,12 +252,12 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   }
 
   @Override
-  public int judge(byte[] proof) {
+  public int verifyProof(byte[] proof) {
     return (int) WINDOW;
   }
 
   @Override
-  public void proven() {}
+  public void onAuthenticated() {}
 
   @Override
   public boolean send(byte[] message) {
@@ -277,16 +277,16 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
 
   @Override
   public void execute(Runnable task) {
-    later.add(task);
+    pendingTasks.add(task);
   }
 
   @Override
   public void after(int millis, Runnable task) {
-    later.add(task);
+    pendingTasks.add(task);
   }
 
   @Override
-  public void over(boolean sayGoodbye) {}
+  public void over(boolean sendClose) {}
 
   @Override
   public void fault(String reason) {
@@ -294,11 +294,11 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   }
 
   @Override
-  public ConnectionListener connected(Connection made) {
+  public ConnectionListener connected(Connection established) {
     return new ConnectionListener() {
       @Override
       public void frame(byte[] frame) {
-        heard.add(frame);
+        received.add(frame);
       }
 
       @Override
@@ -306,7 +306,7 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
 
       @Override
       public void closed(String reason) {
-        ends.add(reason);
+        closeReasons.add(reason);
       }
     };
   }

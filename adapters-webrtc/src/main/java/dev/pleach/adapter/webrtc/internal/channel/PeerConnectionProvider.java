@@ -4,7 +4,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import java.util.List;
 
 /** Creates the peer connections of one transport. */
-public interface PeerConnections {
+public interface PeerConnectionProvider {
   /**
    * Prepares the provider. Called on the thread that starts the transport.
    *
