@@ -1,9 +1,9 @@
 package dev.pleach.adapter.webrtc;
 
-import dev.pleach.adapter.webrtc.internal.jvm.JdkSockets;
-import dev.pleach.adapter.webrtc.internal.jvm.LoopThread;
-import dev.pleach.adapter.webrtc.internal.jvm.NativePeers;
-import dev.pleach.adapter.webrtc.internal.jvm.Natives;
+import dev.pleach.adapter.webrtc.internal.jvm.EventLoopThread;
+import dev.pleach.adapter.webrtc.internal.jvm.JdkWebSocketFactory;
+import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
+import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Entropy;
@@ -41,13 +41,13 @@ public final class WebRtcTransports {
    */
   public static Transport create(
       SigningKey identity, WebRtcOptions options, Entropy entropy, Ticker ticker) {
-    LoopThread loop = new LoopThread();
+    EventLoopThread loop = new EventLoopThread();
     return DataChannelTransport.create(
         identity,
         options,
         loop,
-        new NativePeers(options.ports(), loop),
-        new JdkSockets(options, loop),
+        new NativePeerConnectionProvider(options.ports(), loop),
+        new JdkWebSocketFactory(options, loop),
         entropy,
         ticker,
         LOG::warn);
@@ -58,6 +58,6 @@ public final class WebRtcTransports {
    * or empty if WebRTC is available. Loads the native library.
    */
   public static Optional<String> missing() {
-    return Natives.missing();
+    return NativeLibrary.missing();
   }
 }

@@ -1,7 +1,7 @@
 package dev.pleach.adapter.webrtc;
 
 import dev.pleach.adapter.webrtc.internal.channel.DataConnection;
-import dev.pleach.adapter.webrtc.internal.jvm.NativePeer;
+import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnection;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
@@ -60,8 +60,8 @@ final class ConnectionBenchmark {
     private volatile boolean echoes = true;
     private final End first = new End(true, message -> received.release());
     private final End second = new End(false, this::onRequest);
-    private final NativePeer one = first.peer;
-    private final NativePeer other = second.peer;
+    private final NativePeerConnection one = first.peer;
+    private final NativePeerConnection other = second.peer;
 
     NativePair() throws InterruptedException {
       loop.execute(() -> first.offer(second));

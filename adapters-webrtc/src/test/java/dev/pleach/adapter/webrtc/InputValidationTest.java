@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.onvoid.webrtc.RTCConfiguration;
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
-import dev.pleach.adapter.webrtc.internal.jvm.NativePeers;
-import dev.pleach.adapter.webrtc.internal.jvm.Natives;
+import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
+import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.room.SpentIds;
 import dev.pleach.adapter.webrtc.internal.signal.IceSettings;
 import dev.pleach.adapter.webrtc.internal.signal.Sdp;
@@ -182,8 +182,8 @@ class InputValidationTest {
     IceSettings settings = new IceSettings(WebRtcOptions.defaults(), System::nanoTime);
     settings.told(0, announced);
     RTCConfiguration configuration =
-        NativePeers.configuration(settings.servers(), false, Optional.empty());
-    Natives.hold().createPeerConnection(configuration, candidate -> {}).close();
+        NativePeerConnectionProvider.configuration(settings.servers(), false, Optional.empty());
+    NativeLibrary.acquireFactory().createPeerConnection(configuration, candidate -> {}).close();
   }
 
   @Test
@@ -203,9 +203,10 @@ class InputValidationTest {
                   "Load library failed",
                   new UnsatisfiedLinkError(
                       "/tmp/x/libwebrtc-java.so: libpulse.so.0: " + loaderMessage)));
-      assertThat(Natives.reason(failure)).startsWith("the system library libpulse.so.0 is missing");
+      assertThat(NativeLibrary.reason(failure))
+          .startsWith("the system library libpulse.so.0 is missing");
     }
-    assertThat(Natives.reason(new NoClassDefFoundError("x"))).contains("cannot be loaded");
+    assertThat(NativeLibrary.reason(new NoClassDefFoundError("x"))).contains("cannot be loaded");
   }
 
   @Test

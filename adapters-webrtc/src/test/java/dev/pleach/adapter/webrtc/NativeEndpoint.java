@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc;
 
 import dev.onvoid.webrtc.RTCConfiguration;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.jvm.NativePeer;
+import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnection;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,13 +13,13 @@ import java.util.concurrent.Executor;
  * pass descriptions to each other, and pass candidates once both descriptions are set.
  */
 class NativeEndpoint implements PeerConnection.Listener {
-  final NativePeer peer;
+  final NativePeerConnection peer;
   private final List<Runnable> pendingCandidates = new ArrayList<>();
   private NativeEndpoint other;
   private boolean isNegotiated;
 
   NativeEndpoint(boolean offers, Executor loop) {
-    peer = new NativePeer(new RTCConfiguration(), offers, loop, Runnable::run, this);
+    peer = new NativePeerConnection(new RTCConfiguration(), offers, loop, Runnable::run, this);
   }
 
   /** Sends an offer to the other end. Must be called on the event loop. */

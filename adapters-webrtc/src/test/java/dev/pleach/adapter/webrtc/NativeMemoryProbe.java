@@ -1,7 +1,7 @@
 package dev.pleach.adapter.webrtc;
 
 import dev.onvoid.webrtc.RTCConfiguration;
-import dev.pleach.adapter.webrtc.internal.jvm.Natives;
+import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,7 +66,9 @@ final class NativeMemoryProbe {
 
   private void unused() {
     for (int i = 0; i < 2; i++) {
-      Natives.hold().createPeerConnection(new RTCConfiguration(), candidate -> {}).close();
+      NativeLibrary.acquireFactory()
+          .createPeerConnection(new RTCConfiguration(), candidate -> {})
+          .close();
     }
   }
 

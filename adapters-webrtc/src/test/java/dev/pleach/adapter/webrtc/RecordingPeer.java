@@ -1,7 +1,7 @@
 package dev.pleach.adapter.webrtc;
 
-import dev.pleach.adapter.webrtc.internal.jvm.LoopThread;
-import dev.pleach.adapter.webrtc.internal.jvm.NativePeers;
+import dev.pleach.adapter.webrtc.internal.jvm.EventLoopThread;
+import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Connection;
@@ -57,12 +57,12 @@ public final class RecordingPeer implements AutoCloseable {
       List<FakeSignallingServer> hubs,
       Entropy entropy,
       Consumer<String> faults) {
-    LoopThread loop = new LoopThread();
+    EventLoopThread loop = new EventLoopThread();
     return new DataChannelTransport(
         key,
         options,
         loop,
-        new NativePeers(options.ports(), loop),
+        new NativePeerConnectionProvider(options.ports(), loop),
         hubs.stream().map(hub -> hub.client(loop)).toList(),
         entropy,
         System::nanoTime,

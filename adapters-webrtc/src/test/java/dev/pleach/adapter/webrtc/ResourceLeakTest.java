@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.pleach.adapter.webrtc.internal.jvm.Natives;
+import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -57,8 +57,8 @@ class ResourceLeakTest {
     assumeTrue(Files.exists(self.resolve("task")), "skipped: no /proc to count in");
     int threads = count(self.resolve("task"));
     for (int i = 0; i < 50; i++) {
-      Natives.hold();
-      Natives.letGo();
+      NativeLibrary.acquireFactory();
+      NativeLibrary.releaseFactory();
     }
     awaitAtMost(threads + 10, self.resolve("task"));
   }

@@ -7,8 +7,8 @@ import dev.onvoid.webrtc.RTCConfiguration;
 import dev.onvoid.webrtc.RTCDataChannel;
 import dev.onvoid.webrtc.RTCDataChannelInit;
 import dev.onvoid.webrtc.RTCPeerConnection;
-import dev.pleach.adapter.webrtc.internal.jvm.NativePeer;
-import dev.pleach.adapter.webrtc.internal.jvm.Natives;
+import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
+import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnection;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -91,17 +91,18 @@ class UnexpectedChannelTest {
   @Test
   void rejectedChannel_beforeOrAfterClose_isFreed() throws Exception {
     RTCPeerConnection channelSource =
-        Natives.hold().createPeerConnection(new RTCConfiguration(), candidate -> {});
+        NativeLibrary.acquireFactory()
+            .createPeerConnection(new RTCConfiguration(), candidate -> {});
     RTCDataChannel early = channelSource.createDataChannel("early", new RTCDataChannelInit());
     RTCDataChannel late = channelSource.createDataChannel("late", new RTCDataChannelInit());
-    NativePeer peer = new End("one", true).peer;
-    peer.offered(early);
+    NativePeerConnection peer = new End("one", true).peer;
+    peer.onRemoteChannel(early);
     assertThat(early.getLabel()).isEqualTo("early");
     assertThat(endReasons.poll(60, TimeUnit.SECONDS))
         .contains("a channel other than the single expected channel");
     peer.close();
     assertFreed(early);
-    peer.offered(late);
+    peer.onRemoteChannel(late);
     assertFreed(late);
     CompletableFuture.runAsync(() -> {}, loop).join();
     assertThat(endReasons).as("nothing is reported after the close").isEmpty();

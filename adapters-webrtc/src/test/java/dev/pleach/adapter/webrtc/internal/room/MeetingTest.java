@@ -13,8 +13,8 @@ import dev.pleach.adapter.webrtc.RecordingPeer;
 import dev.pleach.adapter.webrtc.WebRtcAssumptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.jvm.NativePeer;
-import dev.pleach.adapter.webrtc.internal.jvm.Natives;
+import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
+import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnection;
 import dev.pleach.adapter.webrtc.internal.lane.Loop;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
@@ -50,7 +50,8 @@ class MeetingTest implements Meeting.Host {
   private static String offer() throws Exception {
     CompletableFuture<String> made = new CompletableFuture<>();
     RTCPeerConnection peer =
-        Natives.hold().createPeerConnection(new RTCConfiguration(), candidate -> {});
+        NativeLibrary.acquireFactory()
+            .createPeerConnection(new RTCConfiguration(), candidate -> {});
     peer.createDataChannel("any", new RTCDataChannelInit());
     peer.createOffer(
         new RTCOfferOptions(),
@@ -144,7 +145,8 @@ class MeetingTest implements Meeting.Host {
 
   @Override
   public PeerConnection connect(boolean offers, PeerConnection.Listener listener) {
-    return new NativePeer(new RTCConfiguration(), offers, task -> {}, Runnable::run, listener);
+    return new NativePeerConnection(
+        new RTCConfiguration(), offers, task -> {}, Runnable::run, listener);
   }
 
   @Override

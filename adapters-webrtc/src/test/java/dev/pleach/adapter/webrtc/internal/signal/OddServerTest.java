@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
-import dev.pleach.adapter.webrtc.internal.jvm.JdkSockets;
-import dev.pleach.adapter.webrtc.internal.jvm.LoopThread;
+import dev.pleach.adapter.webrtc.internal.jvm.EventLoopThread;
+import dev.pleach.adapter.webrtc.internal.jvm.JdkWebSocketFactory;
 import dev.pleach.adapter.webrtc.internal.lane.Loop;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -49,7 +49,7 @@ class OddServerTest implements Signals.Listener {
   private static final int PING_MILLIS = 5_000;
 
   private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
-  private final LoopThread loop = new LoopThread();
+  private final EventLoopThread loop = new EventLoopThread();
   private final TimerRecorder timers = new TimerRecorder();
   private ServerSocket listening;
   private WebSocketSignals signals;
@@ -85,7 +85,8 @@ class OddServerTest implements Signals.Listener {
             .withLimit(WebRtcOptions.Limit.SIGNAL_REDIAL_MILLIS_MAX, 2_000)
             .withLimit(WebRtcOptions.Limit.SIGNAL_PING_MILLIS, PING_MILLIS);
     signals =
-        new WebSocketSignals(uri(), options, timers, new JdkSockets(options, loop), bytes -> {});
+        new WebSocketSignals(
+            uri(), options, timers, new JdkWebSocketFactory(options, loop), bytes -> {});
     loop.execute(() -> signals.start(this));
     loop.execute(() -> signals.join("the-room", Optional.empty()));
     client = accept();
@@ -156,7 +157,7 @@ class OddServerTest implements Signals.Listener {
     BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     List<String> texts = new ArrayList<>();
     Sockets.Socket socket =
-        new JdkSockets(WebRtcOptions.defaults(), tasks::add)
+        new JdkWebSocketFactory(WebRtcOptions.defaults(), tasks::add)
             .open(
                 uri(),
                 new Sockets.Listener() {

@@ -18,16 +18,16 @@ import org.slf4j.LoggerFactory;
  * Tasks that are submitted after shutdown are dropped, because native threads may submit tasks late
  * and must not receive exceptions.
  */
-public final class LoopThread implements Loop {
-  private static final Logger LOG = LoggerFactory.getLogger(LoopThread.class);
+public final class EventLoopThread implements Loop {
+  private static final Logger LOG = LoggerFactory.getLogger(EventLoopThread.class);
   private static final int CLOSE_SECONDS_MAX = 5;
 
   private final JoinableThreads threads = new JoinableThreads("pleach-webrtc");
   private final ScheduledThreadPoolExecutor loop;
   private final CallbackThreads listeners = new CallbackThreads("pleach-webrtc-listener");
-  private final Handover handover = new Handover(listeners);
+  private final ListenerDispatcher dispatcher = new ListenerDispatcher(listeners);
 
-  public LoopThread() {
+  public EventLoopThread() {
     loop = new ScheduledThreadPoolExecutor(1, threads);
     loop.setRemoveOnCancelPolicy(true);
     loop.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -35,12 +35,15 @@ public final class LoopThread implements Loop {
 
   @Override
   public Executor listeners() {
-    return handover.forLane();
+    return dispatcher.newExecutor();
   }
 
-  /** Runs a task through {@link Handover#here}, which may run one listener callback inline. */
-  void here(Runnable task) {
-    handover.here(task);
+  /**
+   * Runs a task through {@link ListenerDispatcher#runAllowingInline}, which may run one listener
+   * callback inline.
+   */
+  void runAllowingInline(Runnable task) {
+    dispatcher.runAllowingInline(task);
   }
 
   @Override
@@ -72,10 +75,10 @@ public final class LoopThread implements Loop {
   }
 
   @Override
-  public void close(CompletableFuture<?> last, int millisMax) {
+  public void close(CompletableFuture<?> transportClosed, int millisMax) {
     try {
       if (!loop.isShutdown()) {
-        last.get(millisMax, TimeUnit.MILLISECONDS);
+        transportClosed.get(millisMax, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  * Opens WebSockets with the HTTP client of the JDK. Events arrive on the threads of the client and
  * are forwarded to the event loop.
  */
-public final class JdkSockets implements Sockets {
-  private static final int END_MILLIS_MAX = 1_000;
+public final class JdkWebSocketFactory implements Sockets {
+  private static final int CLOSE_MILLIS_MAX = 1_000;
 
   private final HttpClient client;
-  private final Duration openTime;
+  private final Duration connectTimeout;
   private final Executor loop;
 
-  public JdkSockets(WebRtcOptions options, Executor loop) {
-    this.client = SignalClients.trusting(options.trusted());
-    this.openTime = Duration.ofMillis(options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX));
+  public JdkWebSocketFactory(WebRtcOptions options, Executor loop) {
+    this.client = SignallingHttpClients.trusting(options.trusted());
+    this.connectTimeout = Duration.ofMillis(options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX));
     this.loop = loop;
   }
 
@@ -60,12 +60,13 @@ public final class JdkSockets implements Sockets {
     }
 
     void open() {
-      opening = client.newWebSocketBuilder().connectTimeout(openTime).buildAsync(server, this);
+      opening =
+          client.newWebSocketBuilder().connectTimeout(connectTimeout).buildAsync(server, this);
       var unused =
           opening.whenComplete(
               (socket, failure) -> {
                 if (failure != null) {
-                  end("cannot reach " + server + ": " + root(failure));
+                  end("cannot reach " + server + ": " + rootMessage(failure));
                 }
               });
     }
@@ -85,19 +86,20 @@ public final class JdkSockets implements Sockets {
     }
 
     @Override
-    public void send(String text, Runnable sent) {
-      WebSocket held = open;
-      if (held == null) {
+    public void send(String text, Runnable onSent) {
+      WebSocket current = open;
+      if (current == null) {
         throw new IllegalStateException("nothing has been received from " + server + " yet");
       }
       var unused =
-          held.sendText(text, true)
+          current
+              .sendText(text, true)
               .whenComplete(
                   (done, failure) -> {
                     if (failure == null) {
-                      loop.execute(sent);
+                      loop.execute(onSent);
                     } else {
-                      end("sending to " + server + " failed: " + root(failure));
+                      end("sending to " + server + " failed: " + rootMessage(failure));
                     }
                   });
     }
@@ -106,46 +108,48 @@ public final class JdkSockets implements Sockets {
     @Override
     public void close() {
       closed = true;
-      WebSocket held = open;
+      WebSocket current = open;
       opening.cancel(
           true); // Otherwise a handshake response that never ends would keep its socket open.
-      if (held != null) {
+      if (current != null) {
         var unused =
-            held.sendClose(WebSocket.NORMAL_CLOSURE, "")
-                .orTimeout(END_MILLIS_MAX, TimeUnit.MILLISECONDS)
-                .whenComplete((w, e) -> held.abort());
+            current
+                .sendClose(WebSocket.NORMAL_CLOSURE, "")
+                .orTimeout(CLOSE_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                .whenComplete((w, e) -> current.abort());
       }
     }
 
     @Override
-    public @Nullable CompletionStage<?> onText(WebSocket from, CharSequence text, boolean last) {
+    public @Nullable CompletionStage<?> onText(
+        WebSocket webSocket, CharSequence text, boolean last) {
       partial.append(text);
       if (last || partial.length() > SignalJson.MESSAGE_CHARS_MAX) {
-        String whole = partial.toString();
+        String complete = partial.toString();
         partial.setLength(0);
-        loop.execute(() -> heard(whole, from));
+        loop.execute(() -> deliver(complete, webSocket));
       } else {
-        from.request(1);
+        webSocket.request(1);
       }
       return null;
     }
 
-    private void heard(String text, WebSocket from) {
+    private void deliver(String text, WebSocket webSocket) {
       listener.text(text);
       if (!closed) {
-        from.request(1); // Read from the server no faster than its messages are processed.
+        webSocket.request(1); // Read from the server no faster than its messages are processed.
       }
     }
 
     @Override
-    public @Nullable CompletionStage<?> onClose(WebSocket from, int code, String reason) {
+    public @Nullable CompletionStage<?> onClose(WebSocket webSocket, int code, String reason) {
       end(server + " closed: " + code + (reason.isEmpty() ? "" : " " + reason));
       return null;
     }
 
     @Override
-    public void onError(WebSocket from, Throwable failure) {
-      end(server + " is disconnected: " + root(failure));
+    public void onError(WebSocket webSocket, Throwable failure) {
+      end(server + " is disconnected: " + rootMessage(failure));
     }
   }
 
@@ -153,16 +157,16 @@ public final class JdkSockets implements Sockets {
    * Returns the innermost message of an exception chain. A refused connection has no message, so
    * this method supplies one.
    */
-  private static String root(Throwable failure) {
-    String words = "";
+  private static String rootMessage(Throwable failure) {
+    String result = "";
     Throwable last = failure;
-    for (Throwable one = failure; one != null; one = one.getCause()) {
-      boolean isRefused = one instanceof ConnectException && one.getMessage() == null;
-      String message = isRefused ? "connection refused" : one.getMessage();
-      boolean isWrapped = one instanceof CompletionException;
-      words = message == null || isWrapped ? words : message;
-      last = one;
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      boolean isRefused = cause instanceof ConnectException && cause.getMessage() == null;
+      String message = isRefused ? "connection refused" : cause.getMessage();
+      boolean isWrapped = cause instanceof CompletionException;
+      result = message == null || isWrapped ? result : message;
+      last = cause;
     }
-    return words.isEmpty() ? last.getClass().getSimpleName() : words;
+    return result.isEmpty() ? last.getClass().getSimpleName() : result;
   }
 }

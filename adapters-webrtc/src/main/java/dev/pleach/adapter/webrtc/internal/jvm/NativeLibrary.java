@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Loads the native WebRTC library once per process, on first use, and manages its shared factory.
  * The factory has three threads and is reference-counted.
  */
-public final class Natives {
+public final class NativeLibrary {
   /**
    * Matches the name of a missing library in a loader error. The loader prints the library that is
    * being loaded with its directory, and the missing library without one. The rest of the error
@@ -21,12 +21,12 @@ public final class Natives {
   private static final Pattern LIBRARY = Pattern.compile("(?<=: )(lib[^\\s:/]+\\.so[.\\d]*): ");
 
   /** The only instance, because the library is loaded once per process. */
-  private static final Natives SHARED = new Natives();
+  private static final NativeLibrary SHARED = new NativeLibrary();
 
-  private @Nullable Made made;
-  private int holders;
+  private @Nullable NativeFactory nativeFactory;
+  private int referenceCount;
 
-  private Natives() {}
+  private NativeLibrary() {}
 
   /** Loads the library on first use. Other threads wait until loading has finished. */
   private static final class Holder {
@@ -35,40 +35,40 @@ public final class Natives {
 
   private static String load() {
     try {
-      make().end();
+      createFactory().dispose();
       return "";
     } catch (LinkageError | ClassNotFoundException | RuntimeException e) {
       return NativeJar.ofThisSystem().remedyIfAbsent().orElseGet(() -> reason(e));
     }
   }
 
-  private record Made(PeerConnectionFactory factory, HeadlessAudioDeviceModule audio) {
-    void end() {
+  private record NativeFactory(PeerConnectionFactory factory, HeadlessAudioDeviceModule audio) {
+    void dispose() {
       factory.dispose();
       audio.dispose(); // The audio module has its own thread.
     }
   }
 
-  private static Made make() throws ClassNotFoundException {
+  private static NativeFactory createFactory() throws ClassNotFoundException {
     // Initializing the class loads the library, which the audio module needs. Without a headless
     // audio module, the factory would look for a sound card and abort the process on a machine that
     // has none.
     Class.forName(PeerConnectionFactory.class.getName());
     HeadlessAudioDeviceModule audio = new HeadlessAudioDeviceModule();
-    return new Made(new PeerConnectionFactory(audio), audio);
+    return new NativeFactory(new PeerConnectionFactory(audio), audio);
   }
 
   public static String reason(Throwable failure) {
     StringBuilder chain = new StringBuilder();
-    for (Throwable one = failure; one != null; one = one.getCause()) {
-      Matcher matcher = LIBRARY.matcher(String.valueOf(one.getMessage()));
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      Matcher matcher = LIBRARY.matcher(String.valueOf(cause.getMessage()));
       if (matcher.find()) {
         return "the system library "
             + matcher.group(1)
             + " is missing (Debian: libpulse0 libudev1 libx11-6 libxfixes3 libxrandr2"
             + " libxcomposite1 libdbus-1-3)";
       }
-      chain.append(chain.isEmpty() ? "" : ": ").append(one);
+      chain.append(chain.isEmpty() ? "" : ": ").append(cause);
     }
     return "the native library cannot be loaded: " + chain;
   }
@@ -85,7 +85,7 @@ public final class Natives {
    *
    * @throws TransportException if WebRTC is unavailable
    */
-  public static void orThrow() {
+  public static void requireAvailable() {
     if (missing().isPresent()) {
       throw new TransportException("WebRTC is unavailable: " + Holder.MISSING);
     }
@@ -93,13 +93,13 @@ public final class Natives {
 
   /**
    * Returns the shared factory, and creates it if it is not in use. The factory stays alive until
-   * the matching call of {@link #letGo}.
+   * the matching call of {@link #releaseFactory}.
    *
    * @throws TransportException if WebRTC is unavailable on this system
    */
-  public static PeerConnectionFactory hold() {
-    orThrow();
-    return SHARED.held();
+  public static PeerConnectionFactory acquireFactory() {
+    requireAvailable();
+    return SHARED.acquire();
   }
 
   /**
@@ -108,27 +108,27 @@ public final class Natives {
    * program alive after {@code main} returns. All connections that were created with the factory
    * must be closed first.
    */
-  public static void letGo() {
+  public static void releaseFactory() {
     SHARED.release();
   }
 
-  private synchronized PeerConnectionFactory held() {
-    if (made == null) {
+  private synchronized PeerConnectionFactory acquire() {
+    if (nativeFactory == null) {
       try {
-        made = make();
+        nativeFactory = createFactory();
       } catch (ClassNotFoundException e) {
         throw new AssertionError("the class was loaded before", e);
       }
     }
-    holders++;
-    return made.factory();
+    referenceCount++;
+    return nativeFactory.factory();
   }
 
   private synchronized void release() {
-    holders--;
-    if (holders == 0 && made != null) {
-      made.end();
-      made = null;
+    referenceCount--;
+    if (referenceCount == 0 && nativeFactory != null) {
+      nativeFactory.dispose();
+      nativeFactory = null;
     }
   }
 }

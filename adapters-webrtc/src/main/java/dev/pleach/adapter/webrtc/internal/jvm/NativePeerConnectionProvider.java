@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** Creates peer connections with the native WebRTC library. */
-public final class NativePeers implements PeerConnectionProvider {
+public final class NativePeerConnectionProvider implements PeerConnectionProvider {
   private final Optional<PortRange> ports;
-  private final LoopThread loop;
-  private boolean isHolding;
+  private final EventLoopThread loop;
+  private boolean hasAcquiredFactory;
   private boolean isClosed;
 
   /**
@@ -23,19 +23,20 @@ public final class NativePeers implements PeerConnectionProvider {
    *
    * @param ports the local ports to use, or empty for any port
    */
-  public NativePeers(Optional<PortRange> ports, LoopThread loop) {
+  public NativePeerConnectionProvider(Optional<PortRange> ports, EventLoopThread loop) {
     this.ports = ports;
     this.loop = loop;
   }
 
   @Override
   public void start() {
-    Natives.orThrow();
+    NativeLibrary.requireAvailable();
     loop.execute(
         () -> {
-          if (!isHolding && !isClosed) {
-            Natives.hold(); // Otherwise each connection would create its own native threads.
-            isHolding = true;
+          if (!hasAcquiredFactory && !isClosed) {
+            NativeLibrary
+                .acquireFactory(); // Otherwise each connection would create its own native threads.
+            hasAcquiredFactory = true;
           }
         });
   }
@@ -46,8 +47,8 @@ public final class NativePeers implements PeerConnectionProvider {
       boolean relayOnly,
       boolean offers,
       PeerConnection.Listener listener) {
-    return new NativePeer(
-        configuration(servers, relayOnly, ports), offers, loop, loop::here, listener);
+    return new NativePeerConnection(
+        configuration(servers, relayOnly, ports), offers, loop, loop::runAllowingInline, listener);
   }
 
   public static RTCConfiguration configuration(
@@ -68,19 +69,19 @@ public final class NativePeers implements PeerConnectionProvider {
   }
 
   private static RTCIceServer iceServer(IceServer server) {
-    RTCIceServer made = new RTCIceServer();
-    made.urls.addAll(server.urls());
-    made.username = server.username();
-    made.password = server.credential();
-    return made;
+    RTCIceServer result = new RTCIceServer();
+    result.urls.addAll(server.urls());
+    result.username = server.username();
+    result.password = server.credential();
+    return result;
   }
 
   @Override
   public void close() {
     isClosed = true;
-    if (isHolding) {
-      isHolding = false;
-      Natives.letGo();
+    if (hasAcquiredFactory) {
+      hasAcquiredFactory = false;
+      NativeLibrary.releaseFactory();
     }
   }
 }

@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * send, even while it handles a message. All other native calls may wait for the signalling thread.
  * The event loop makes those calls without holding the lock that senders need.
  */
-public final class NativePeer implements PeerConnection {
-  private static final Logger LOG = LoggerFactory.getLogger(NativePeer.class);
+public final class NativePeerConnection implements PeerConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(NativePeerConnection.class);
 
   private final Executor loop;
   private final Executor messages;
@@ -63,14 +63,14 @@ public final class NativePeer implements PeerConnection {
    * The unwanted channels that the other side created. Guarded by {@link #lock} until the
    * connection is closed, and then owned by the thread that closed it.
    */
-  private final List<RTCDataChannel> refused = new ArrayList<>();
+  private final List<RTCDataChannel> rejectedChannels = new ArrayList<>();
 
   /**
    * Creates the connection, and also the channel if this side makes the offer.
    *
    * @param messages immediately runs each task that passes a message to the listener
    */
-  public NativePeer(
+  public NativePeerConnection(
       RTCConfiguration configuration,
       boolean offers,
       Executor loop,
@@ -80,7 +80,7 @@ public final class NativePeer implements PeerConnection {
     this.messages = messages;
     this.listener = listener;
     hasChannel = offers;
-    connection = Natives.hold().createPeerConnection(configuration, new Observer());
+    connection = NativeLibrary.acquireFactory().createPeerConnection(configuration, new Observer());
     if (offers) {
       RTCDataChannelInit init = new RTCDataChannelInit();
       init.ordered = true;
@@ -92,28 +92,30 @@ public final class NativePeer implements PeerConnection {
   // ---- descriptions and candidates
 
   @Override
-  public void offer(boolean restart, Consumer<String> made) {
+  public void offer(boolean restart, Consumer<String> created) {
     RTCOfferOptions options = new RTCOfferOptions();
     options.iceRestart = restart;
-    connection.createOffer(options, new Made(made));
+    connection.createOffer(options, new CreateObserver(created));
   }
 
   @Override
-  public void answer(String offer, Consumer<String> made) throws SignalFault {
-    take(
+  public void answer(String offer, Consumer<String> created) throws SignalFault {
+    setRemoteDescription(
         RTCSdpType.OFFER,
         offer,
-        () -> connection.createAnswer(new RTCAnswerOptions(), new Made(made)));
+        () -> connection.createAnswer(new RTCAnswerOptions(), new CreateObserver(created)));
   }
 
   @Override
-  public void accept(String answer, Runnable taken) throws SignalFault {
-    take(RTCSdpType.ANSWER, answer, taken);
+  public void accept(String answer, Runnable onApplied) throws SignalFault {
+    setRemoteDescription(RTCSdpType.ANSWER, answer, onApplied);
   }
 
-  private void take(RTCSdpType type, String sdp, Runnable then) throws SignalFault {
+  private void setRemoteDescription(RTCSdpType type, String sdp, Runnable callback)
+      throws SignalFault {
     try {
-      connection.setRemoteDescription(new RTCSessionDescription(type, sdp), new Done(then));
+      connection.setRemoteDescription(
+          new RTCSessionDescription(type, sdp), new SetObserver(callback));
     } catch (Error e) {
       throw unreadable("a description", e);
     }
@@ -123,11 +125,11 @@ public final class NativePeer implements PeerConnection {
    * Converts a parse failure to an exception. The library throws a plain {@link Error} when it
    * cannot parse input from an untrusted peer.
    */
-  private static SignalFault unreadable(String what, Error e) {
+  private static SignalFault unreadable(String subject, Error e) {
     if (e.getClass() != Error.class) {
       throw e;
     }
-    return new SignalFault(what + " that cannot be read: " + e.getMessage());
+    return new SignalFault(subject + " that cannot be read: " + e.getMessage());
   }
 
   /**
@@ -146,11 +148,11 @@ public final class NativePeer implements PeerConnection {
   }
 
   /** Sets a newly created local description and then passes it to a callback. */
-  private final class Made implements CreateSessionDescriptionObserver {
-    private final Consumer<String> then;
+  private final class CreateObserver implements CreateSessionDescriptionObserver {
+    private final Consumer<String> callback;
 
-    Made(Consumer<String> then) {
-      this.then = then;
+    CreateObserver(Consumer<String> callback) {
+      this.callback = callback;
     }
 
     @Override
@@ -160,7 +162,8 @@ public final class NativePeer implements PeerConnection {
 
     private void set(RTCSessionDescription description) {
       try {
-        connection.setLocalDescription(description, new Done(() -> then.accept(description.sdp)));
+        connection.setLocalDescription(
+            description, new SetObserver(() -> callback.accept(description.sdp)));
       } catch (Error e) { // An unusual offer can produce an invalid answer.
         listener.ended(unreadable("a local description", e).reason());
       }
@@ -172,16 +175,16 @@ public final class NativePeer implements PeerConnection {
     }
   }
 
-  private final class Done implements SetSessionDescriptionObserver {
-    private final Runnable then;
+  private final class SetObserver implements SetSessionDescriptionObserver {
+    private final Runnable callback;
 
-    Done(Runnable then) {
-      this.then = then;
+    SetObserver(Runnable callback) {
+      this.callback = callback;
     }
 
     @Override
     public void onSuccess() {
-      post(then);
+      post(callback);
     }
 
     @Override
@@ -192,34 +195,34 @@ public final class NativePeer implements PeerConnection {
 
   // ---- the channel
 
-  private void adopt(RTCDataChannel made) {
+  private void adopt(RTCDataChannel created) {
     synchronized (lock) {
       if (closed) {
-        dispose(made);
+        dispose(created);
         return;
       }
-      channel = made;
+      channel = created;
     }
-    made.registerObserver(
+    created.registerObserver(
         new ChannelObserver(
-            made)); // Register only once, because each registration leaks memory permanently.
-    if (made.getState() == RTCDataChannelState.OPEN) {
-      post(this::opened);
+            created)); // Register only once, because each registration leaks memory permanently.
+    if (created.getState() == RTCDataChannelState.OPEN) {
+      post(this::reportOpen);
     }
   }
 
   /** Handles a data channel that the other side created. */
-  public void offered(RTCDataChannel made) {
-    boolean isOurs = LABEL.equals(made.getLabel()) && PROTOCOL.equals(made.getProtocol());
+  public void onRemoteChannel(RTCDataChannel created) {
+    boolean isExpected = LABEL.equals(created.getLabel()) && PROTOCOL.equals(created.getProtocol());
     boolean isFirst;
     synchronized (lock) {
       isFirst = !hasChannel;
       hasChannel = true;
     }
-    if (isOurs && isFirst) {
-      adopt(made);
+    if (isExpected && isFirst) {
+      adopt(created);
     } else {
-      refuse(made);
+      reject(created);
       post(
           () ->
               listener.ended(
@@ -235,17 +238,17 @@ public final class NativePeer implements PeerConnection {
    * Rejects a channel. The channel is freed when the connection closes, or immediately if the
    * connection is already closing or closed.
    */
-  private void refuse(RTCDataChannel made) {
+  private void reject(RTCDataChannel created) {
     synchronized (lock) {
       if (!closed) {
-        refused.add(made);
+        rejectedChannels.add(created);
         return;
       }
     }
-    dispose(made);
+    dispose(created);
   }
 
-  private void opened() {
+  private void reportOpen() {
     if (!open) {
       open = true;
       listener.channelOpen();
@@ -280,58 +283,62 @@ public final class NativePeer implements PeerConnection {
    * Reports the types of the selected candidate pair with the local type first, such as {@code
    * host-host} or {@code relay-srflx}. Reports an empty string if the ends are not connected.
    */
-  public void path(Consumer<String> then) {
-    connection.getStats(report -> post(() -> then.accept(path(report.getStats()))));
+  public void path(Consumer<String> callback) {
+    connection.getStats(report -> post(() -> callback.accept(path(report.getStats()))));
   }
 
-  private static String path(Map<String, RTCStats> all) {
-    return all.values().stream()
-        .filter(one -> one.getType() == RTCStatsType.TRANSPORT)
-        .map(transport -> referred(all, transport, "selectedCandidatePairId"))
+  private static String path(Map<String, RTCStats> stats) {
+    return stats.values().stream()
+        .filter(entry -> entry.getType() == RTCStatsType.TRANSPORT)
+        .map(transport -> referencedStats(stats, transport, "selectedCandidatePairId"))
         .flatMap(Optional::stream)
         .map(
             pair ->
-                kind(all, pair, "localCandidateId") + "-" + kind(all, pair, "remoteCandidateId"))
+                candidateType(stats, pair, "localCandidateId")
+                    + "-"
+                    + candidateType(stats, pair, "remoteCandidateId"))
         .findFirst()
         .orElse("");
   }
 
-  private static String kind(Map<String, RTCStats> all, RTCStats pair, String attribute) {
-    return referred(all, pair, attribute)
+  private static String candidateType(
+      Map<String, RTCStats> stats, RTCStats pair, String attribute) {
+    return referencedStats(stats, pair, attribute)
         .map(candidate -> String.valueOf(candidate.getAttributes().get("candidateType")))
         .orElse("");
   }
 
-  private static Optional<RTCStats> referred(
-      Map<String, RTCStats> all, RTCStats from, String attribute) {
+  private static Optional<RTCStats> referencedStats(
+      Map<String, RTCStats> stats, RTCStats from, String attribute) {
     return Optional.ofNullable(from.getAttributes().get(attribute))
-        .flatMap(id -> Optional.ofNullable(all.get(String.valueOf(id))));
+        .flatMap(id -> Optional.ofNullable(stats.get(String.valueOf(id))));
   }
 
   /** Closes and frees the native objects in the order that the library requires. */
   @Override
   public void close() {
-    RTCDataChannel held;
+    RTCDataChannel inUse;
     synchronized (lock) {
       if (closed) {
         return;
       }
       closed = true;
-      held = channel;
+      inUse = channel;
       channel = null;
     }
     // Any send in progress has finished, and no other thread can obtain the channel now.
-    if (held != null) {
-      held.unregisterObserver();
-      held.close();
+    if (inUse != null) {
+      inUse.unregisterObserver();
+      inUse.close();
     }
     connection.close();
-    if (held != null) {
-      dispose(held);
+    if (inUse != null) {
+      dispose(inUse);
     }
-    refused.forEach(NativePeer::dispose); // Nothing is added to this list any more.
-    refused.clear();
-    Natives.letGo();
+    rejectedChannels.forEach(
+        NativePeerConnection::dispose); // Nothing is added to this list any more.
+    rejectedChannels.clear();
+    NativeLibrary.releaseFactory();
   }
 
   /**
@@ -341,10 +348,10 @@ public final class NativePeer implements PeerConnection {
   private static void dispose(RTCDataChannel channel) {
     try {
       channel.dispose();
-    } catch (VirtualMachineError ours) {
-      throw ours;
-    } catch (Error held) {
-      LOG.debug("a data channel could not be freed", held);
+    } catch (VirtualMachineError fatal) {
+      throw fatal;
+    } catch (Error inUse) {
+      LOG.debug("a data channel could not be freed", inUse);
     }
   }
 
@@ -374,7 +381,7 @@ public final class NativePeer implements PeerConnection {
     public void onStateChange() {
       RTCDataChannelState state = observed.getState();
       if (state == RTCDataChannelState.OPEN) {
-        post(NativePeer.this::opened);
+        post(NativePeerConnection.this::reportOpen);
       } else if (state == RTCDataChannelState.CLOSING || state == RTCDataChannelState.CLOSED) {
         post(() -> listener.ended("the channel closed"));
       }
@@ -407,7 +414,7 @@ public final class NativePeer implements PeerConnection {
 
     @Override
     public void onDataChannel(RTCDataChannel offered) {
-      NativePeer.this.offered(offered);
+      NativePeerConnection.this.onRemoteChannel(offered);
     }
   }
 }

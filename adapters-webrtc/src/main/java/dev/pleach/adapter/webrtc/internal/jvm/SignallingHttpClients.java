@@ -20,10 +20,10 @@ import javax.net.ssl.TrustManagerFactory;
  * of a client end only when the client is no longer referenced. The process therefore shares one
  * client, and a separate client is created only for a custom set of trusted certificates.
  */
-final class SignalClients {
+final class SignallingHttpClients {
   private static final HttpClient SHARED = builder().build();
 
-  private SignalClients() {}
+  private SignallingHttpClients() {}
 
   private static HttpClient.Builder builder() {
     return HttpClient.newBuilder()
