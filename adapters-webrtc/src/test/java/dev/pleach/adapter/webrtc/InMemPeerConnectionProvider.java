@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.Sdp;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import java.nio.ByteBuffer;
@@ -24,9 +24,9 @@ final class InMemPeerConnectionProvider implements PeerConnectionProvider {
   private static final Map<Integer, Peer> PEERS = new ConcurrentHashMap<>();
   private static final AtomicInteger LAST_NUMBER = new AtomicInteger();
 
-  private final Loop loop;
+  private final TransportLoop loop;
 
-  InMemPeerConnectionProvider(Loop loop) {
+  InMemPeerConnectionProvider(TransportLoop loop) {
     this.loop = loop;
   }
 
@@ -43,7 +43,7 @@ final class InMemPeerConnectionProvider implements PeerConnectionProvider {
 
   private static final class Peer implements PeerConnection {
     private final int number = LAST_NUMBER.incrementAndGet();
-    private final Loop loop;
+    private final TransportLoop loop;
     private final Listener listener;
     private final AtomicLong inFlightBytes = new AtomicLong();
     private volatile Peer other;
@@ -55,7 +55,7 @@ final class InMemPeerConnectionProvider implements PeerConnectionProvider {
     /** True once the other side has a candidate for this side. */
     private boolean reached;
 
-    Peer(Loop loop, Listener listener) {
+    Peer(TransportLoop loop, Listener listener) {
       this.loop = loop;
       this.listener = listener;
     }

@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc;
 
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.adapter.webrtc.internal.signal.Sockets;
@@ -17,7 +17,7 @@ final class InMemSignallingServer {
    * Returns a socket factory for one transport. Every socket connects to this server, whatever the
    * address.
    */
-  Sockets sockets(Loop loop) {
+  Sockets sockets(TransportLoop loop) {
     return (uri, listener) -> {
       Client client = new Client(loop, listener);
       client.welcome();
@@ -33,11 +33,11 @@ final class InMemSignallingServer {
   }
 
   private final class Client implements Sockets.Socket {
-    private final Loop loop;
+    private final TransportLoop loop;
     private final Sockets.Listener listener;
     private final String id;
 
-    Client(Loop loop, Sockets.Listener listener) {
+    Client(TransportLoop loop, Sockets.Listener listener) {
       this.loop = loop;
       this.listener = listener;
       synchronized (InMemSignallingServer.this) {

@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc;
 
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerAddress;
@@ -22,7 +22,7 @@ class SingleThreadedTransportTckTest extends TransportTck {
 
   @Override
   protected Transport create(SigningKey key) {
-    Loop loop = new SingleThreadLoop();
+    TransportLoop loop = new SingleThreadLoop();
     return DataChannelTransport.create(
         key,
         WebRtcOptions.defaults()
@@ -37,7 +37,7 @@ class SingleThreadedTransportTckTest extends TransportTck {
   }
 
   /** An event loop whose thread ends after being idle for a while. */
-  private static final class SingleThreadLoop implements Loop {
+  private static final class SingleThreadLoop implements TransportLoop {
     private final ScheduledThreadPoolExecutor thread =
         new ScheduledThreadPoolExecutor(
             1,

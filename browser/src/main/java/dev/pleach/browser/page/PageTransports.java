@@ -5,7 +5,7 @@ import dev.pleach.adapter.libp2p.internal.address.IpAddresses;
 import dev.pleach.adapter.libp2p.internal.host.Libp2pTransport;
 import dev.pleach.adapter.libp2p.internal.host.Switch;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.dag.Value;
@@ -68,8 +68,8 @@ final class PageTransports {
 
   private static Transport webRtc(
       SigningKey identity, URI[] servers, WindowConnections.Window window) {
-    Loop loop =
-        new Loop() {
+    TransportLoop loop =
+        new TransportLoop() {
           @Override
           public void execute(Runnable task) {
             EventLoop.execute(task);

@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc.internal.channel;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
@@ -75,7 +75,7 @@ public final class DataConnection implements Connection {
 
     long buffered();
 
-    Loop loop();
+    TransportLoop loop();
 
     /**
      * Reports that the connection has ended. Data that was already sent may still leave, and a

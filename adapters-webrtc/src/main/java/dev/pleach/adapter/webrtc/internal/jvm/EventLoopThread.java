@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc.internal.jvm;
 
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.port.support.CallbackThreads;
 import dev.pleach.port.support.JoinableThreads;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Tasks that are submitted after shutdown are dropped, because native threads may submit tasks late
  * and must not receive exceptions.
  */
-public final class EventLoopThread implements Loop {
+public final class EventLoopThread implements TransportLoop {
   private static final Logger LOG = LoggerFactory.getLogger(EventLoopThread.class);
   private static final int CLOSE_SECONDS_MAX = 5;
 

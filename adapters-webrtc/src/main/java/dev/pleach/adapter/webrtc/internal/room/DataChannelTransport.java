@@ -6,8 +6,8 @@ import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
-import dev.pleach.adapter.webrtc.internal.lane.Lanes;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.PeerExecutors;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.IceSettings;
 import dev.pleach.adapter.webrtc.internal.signal.Sdp;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
@@ -55,9 +55,9 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   private final PeerId self;
   private final WebRtcOptions options;
   private final Entropy entropy;
-  private final Loop loop;
+  private final TransportLoop loop;
   private final FaultLog faults;
-  private final Lanes lanes;
+  private final PeerExecutors lanes;
   private final IceSettings ice;
   private final Rooms rooms;
   private final Dials dials;
@@ -93,7 +93,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   public static DataChannelTransport create(
       SigningKey identity,
       WebRtcOptions options,
-      Loop loop,
+      TransportLoop loop,
       PeerConnectionProvider peers,
       Sockets sockets,
       Entropy entropy,
@@ -110,7 +110,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   public DataChannelTransport(
       SigningKey identity,
       WebRtcOptions options,
-      Loop loop,
+      TransportLoop loop,
       PeerConnectionProvider peers,
       List<Signals> servers,
       Entropy entropy,
@@ -126,7 +126,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     this.entropy = entropy;
     this.faults = new FaultLog(ticker, faultSink);
     this.loop = loop;
-    this.lanes = new Lanes(loop, this::fault);
+    this.lanes = new PeerExecutors(loop, this::fault);
     this.ice = new IceSettings(options, ticker);
     this.rooms = new Rooms(identity, options, this);
     this.dials = new Dials(rooms);
@@ -349,7 +349,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
       attempts.put(peer, meeting);
       return Optional.of(meeting);
     } catch (RuntimeException e) {
-      lanes.leave(peer);
+      lanes.release(peer);
       dials.fail(peer, "no native connection could be created: " + e.getMessage());
       return Optional.empty();
     }
@@ -511,7 +511,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   }
 
   @Override
-  public Loop loop() {
+  public TransportLoop loop() {
     return loop;
   }
 
@@ -594,13 +594,13 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   public void gone(Meeting meeting) {
     meetings.remove(meeting.id(), meeting);
     spent.add(meeting.id());
-    lanes.leave(meeting.remote());
+    lanes.release(meeting.remote());
     doneIfEmpty();
   }
 
   @Override
   public Lane enterLane(PeerId peer) {
-    return lanes.enter(peer);
+    return lanes.acquire(peer);
   }
 
   @Override

@@ -1,7 +1,7 @@
 package dev.pleach.adapter.webrtc.internal.room;
 
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerDiscovery;
 import dev.pleach.port.PeerId;
@@ -24,7 +24,7 @@ final class Gatherings implements PeerDiscovery {
   private static final Logger LOG = LoggerFactory.getLogger(Gatherings.class);
 
   private final Rooms rooms;
-  private final Loop loop;
+  private final TransportLoop loop;
   private final int patienceMillis;
   private final List<Gathered> all = new CopyOnWriteArrayList<>();
 
@@ -34,7 +34,7 @@ final class Gatherings implements PeerDiscovery {
    * @param patienceMillis the time that a server has to admit this node before the room is reported
    *     as unreachable
    */
-  Gatherings(Rooms rooms, Loop loop, int patienceMillis) {
+  Gatherings(Rooms rooms, TransportLoop loop, int patienceMillis) {
     this.rooms = rooms;
     this.loop = loop;
     this.patienceMillis = patienceMillis;

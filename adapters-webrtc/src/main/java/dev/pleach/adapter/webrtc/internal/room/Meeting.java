@@ -4,7 +4,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.channel.DataConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.Sdp;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
@@ -53,7 +53,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
     WebRtcOptions options();
 
-    Loop loop();
+    TransportLoop loop();
 
     PeerConnection connect(boolean offers, PeerConnection.Listener listener);
 
@@ -540,7 +540,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   }
 
   @Override
-  public Loop loop() {
+  public TransportLoop loop() {
     return host.loop();
   }
 

@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc.internal.signal;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.port.Entropy;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -34,7 +34,7 @@ public final class WebSocketSignals implements Signals {
   private final URI uri;
   private final WebRtcOptions options;
   private final Entropy entropy;
-  private final Loop loop;
+  private final TransportLoop loop;
   private final Sockets sockets;
   private final Map<String, Optional<String>> rooms = new LinkedHashMap<>();
   private @Nullable Listener listener;
@@ -44,7 +44,7 @@ public final class WebSocketSignals implements Signals {
   private boolean closed;
 
   public WebSocketSignals(
-      URI uri, WebRtcOptions options, Loop loop, Sockets sockets, Entropy entropy) {
+      URI uri, WebRtcOptions options, TransportLoop loop, Sockets sockets, Entropy entropy) {
     this.uri = uri;
     this.options = options;
     this.loop = loop;

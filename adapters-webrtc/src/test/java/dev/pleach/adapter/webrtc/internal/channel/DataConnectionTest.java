@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.webrtc.RecordingPeer;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.TransportListener;
@@ -19,7 +19,7 @@ import java.util.concurrent.CyclicBarrier;
 import org.junit.jupiter.api.Test;
 
 /** Tests the framing and flow control of {@link DataConnection} without a real data channel. */
-class DataConnectionTest implements DataConnection.Owner, Loop, TransportListener {
+class DataConnectionTest implements DataConnection.Owner, TransportLoop, TransportListener {
   private final List<byte[]> sent = new ArrayList<>();
   private final List<byte[]> received = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
@@ -271,7 +271,7 @@ class DataConnectionTest implements DataConnection.Owner, Loop, TransportListene
   }
 
   @Override
-  public Loop loop() {
+  public TransportLoop loop() {
     return this;
   }
 

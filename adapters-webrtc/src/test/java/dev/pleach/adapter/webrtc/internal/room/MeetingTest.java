@@ -15,7 +15,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
 import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnection;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.dag.SigningKey;
@@ -133,8 +133,8 @@ class MeetingTest implements Meeting.Host {
   }
 
   @Override
-  public Loop loop() {
-    return new Loop() {
+  public TransportLoop loop() {
+    return new TransportLoop() {
       @Override
       public void execute(Runnable task) {}
 

@@ -6,7 +6,7 @@ import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.jvm.EventLoopThread;
 import dev.pleach.adapter.webrtc.internal.jvm.JdkWebSocketFactory;
-import dev.pleach.adapter.webrtc.internal.lane.Loop;
+import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -56,7 +56,7 @@ class OddServerTest implements Signals.Listener {
   private Socket client;
 
   /** Records the timers of the client, and lets a test decide when the ping timers expire. */
-  private final class TimerRecorder implements Loop {
+  private final class TimerRecorder implements TransportLoop {
     final List<Integer> delays = new CopyOnWriteArrayList<>();
     final BlockingQueue<Runnable> pings = new LinkedBlockingQueue<>();
     volatile boolean arePingsManual;

@@ -8,7 +8,7 @@ import java.util.concurrent.Executor;
  * platform, such as a web page, only needs to implement the two abstract methods. Any thread may
  * call those methods.
  */
-public interface Loop extends Executor {
+public interface TransportLoop extends Executor {
   /**
    * Runs a task after all previously submitted tasks, and never before this method returns. An
    * exception from a task is logged and does not affect other tasks.
@@ -32,9 +32,9 @@ public interface Loop extends Executor {
    * because the thread of a web page does not end. Tasks that are submitted afterwards may be
    * dropped.
    *
-   * @param last completes when the transport has sent its final messages and no longer needs the
-   *     event loop
+   * @param transportClosed completes when the transport has sent its final messages and no longer
+   *     needs the event loop
    * @param millisMax the maximum time to wait for that completion
    */
-  default void close(CompletableFuture<?> last, int millisMax) {}
+  default void close(CompletableFuture<?> transportClosed, int millisMax) {}
 }
