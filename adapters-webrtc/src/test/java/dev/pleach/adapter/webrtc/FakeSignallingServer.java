@@ -193,7 +193,7 @@ final class FakeSignallingServer {
       if (id != null && members.remove(id) != null) {
         members
             .values()
-            .forEach(client -> client.notifyListener(receiver -> receiver.left(room, id)));
+            .forEach(client -> client.notifyListener(receiver -> receiver.memberLeft(room, id)));
       }
     }
 

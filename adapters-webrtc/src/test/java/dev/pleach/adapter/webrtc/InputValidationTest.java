@@ -7,7 +7,7 @@ import dev.onvoid.webrtc.RTCConfiguration;
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
 import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
 import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnectionProvider;
-import dev.pleach.adapter.webrtc.internal.room.SpentIds;
+import dev.pleach.adapter.webrtc.internal.room.ClosedConnectionIds;
 import dev.pleach.adapter.webrtc.internal.signal.IceSettings;
 import dev.pleach.adapter.webrtc.internal.signal.Sdp;
 import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
@@ -256,12 +256,12 @@ class InputValidationTest {
 
   @Test
   void closedConnectionIds_overLimit_evictsOldest() {
-    SpentIds ids = new SpentIds();
-    for (int i = 0; i <= SpentIds.IDS_MAX; i++) {
+    ClosedConnectionIds ids = new ClosedConnectionIds();
+    for (int i = 0; i <= ClosedConnectionIds.IDS_MAX; i++) {
       ids.add("id" + i);
     }
     assertThat(ids.contains("id0")).isFalse();
     assertThat(ids.contains("id1")).isTrue();
-    assertThat(ids.contains("id" + SpentIds.IDS_MAX)).isTrue();
+    assertThat(ids.contains("id" + ClosedConnectionIds.IDS_MAX)).isTrue();
   }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
-import dev.pleach.adapter.webrtc.internal.room.Rooms;
+import dev.pleach.adapter.webrtc.internal.room.RoomTracker;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.adapter.webrtc.internal.signal.Signals;
 import dev.pleach.adapter.webrtc.internal.signal.Statement;
@@ -93,7 +93,7 @@ class TransportLimitsTest {
 
   private static SignalJson hello(String member) {
     SignalJson hello = new SignalJson();
-    hello.put("kind", Rooms.HELLO);
+    hello.put("kind", RoomTracker.HELLO);
     hello.put("peer", RecordingPeer.id(9).toString());
     Statement statement = Statement.hello(RecordingPeer.ROOM, member, "member-0");
     hello.put("sig", statement.sign(RecordingPeer.key(9)));

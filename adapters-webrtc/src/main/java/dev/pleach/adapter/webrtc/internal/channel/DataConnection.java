@@ -81,7 +81,7 @@ public final class DataConnection implements Connection {
      * Reports that the connection has ended. Data that was already sent may still leave, and a
      * close message may still be sent.
      */
-    void over(boolean sendClose);
+    void onEnded(boolean sendClose);
 
     /** Reports a protocol violation by the remote peer. */
     void fault(String reason);
@@ -202,7 +202,7 @@ public final class DataConnection implements Connection {
       unsent.end();
       dispatch(() -> notifyClosed(reason));
     }
-    owner.over(sendClose);
+    owner.onEnded(sendClose);
   }
 
   private void notifyClosed(String reason) {

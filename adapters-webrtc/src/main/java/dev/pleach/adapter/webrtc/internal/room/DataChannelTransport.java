@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * peer with the smaller id wins. That peer ignores the other offer, and the other peer abandons its
  * own offer and answers.
  */
-public final class DataChannelTransport implements Transport, Rooms.Listener, Meeting.Host {
+public final class DataChannelTransport
+    implements Transport, RoomTracker.Listener, PeerSession.Host {
   private static final int CONNECTION_CHARS_MAX = 64;
   private static final int ID_BYTES = 16;
 
@@ -57,21 +58,21 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   private final Entropy entropy;
   private final TransportLoop loop;
   private final FaultLog faults;
-  private final PeerExecutors lanes;
+  private final PeerExecutors peerExecutors;
   private final IceSettings ice;
-  private final Rooms rooms;
-  private final Dials dials;
+  private final RoomTracker rooms;
+  private final PendingDials dials;
   private final List<Signals> servers;
   private final PeerConnectionProvider peers;
-  private final Gatherings gatherings;
+  private final RoomDiscovery discovery;
   private final AtomicReference<@Nullable TransportListener> listener = new AtomicReference<>();
 
-  private final Map<String, Meeting> meetings = new HashMap<>();
-  private final Map<PeerId, Meeting> attempts = new HashMap<>();
-  private final Map<PeerId, Meeting> open = new HashMap<>();
-  private final SpentIds spent = new SpentIds();
-  private final OfferCount offers;
-  private final OfferCount ownOffers;
+  private final Map<String, PeerSession> sessions = new HashMap<>();
+  private final Map<PeerId, PeerSession> attempts = new HashMap<>();
+  private final Map<PeerId, PeerSession> open = new HashMap<>();
+  private final ClosedConnectionIds closedIds = new ClosedConnectionIds();
+  private final OfferRateLimiter offers;
+  private final OfferRateLimiter outgoingOffers;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean isClosing;
 
@@ -119,18 +120,18 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     this.identity = identity;
     this.self = new PeerId(identity.publicKey());
     this.options = options;
-    offers = new OfferCount(options, ticker);
-    ownOffers = new OfferCount(options, ticker);
+    offers = new OfferRateLimiter(options, ticker);
+    outgoingOffers = new OfferRateLimiter(options, ticker);
     this.servers = List.copyOf(servers);
     this.peers = peers;
     this.entropy = entropy;
     this.faults = new FaultLog(ticker, faultSink);
     this.loop = loop;
-    this.lanes = new PeerExecutors(loop, this::fault);
+    this.peerExecutors = new PeerExecutors(loop, this::fault);
     this.ice = new IceSettings(options, ticker);
-    this.rooms = new Rooms(identity, options, this);
-    this.dials = new Dials(rooms);
-    this.gatherings = new Gatherings(rooms, loop, options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX));
+    this.rooms = new RoomTracker(identity, options, this);
+    this.dials = new PendingDials(rooms);
+    this.discovery = new RoomDiscovery(rooms, loop, options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX));
   }
 
   // ---- the Transport port
@@ -141,9 +142,9 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   }
 
   @Override
-  public void start(TransportListener heard) {
+  public void start(TransportListener callbacks) {
     peers.start();
-    if (!listener.compareAndSet(null, heard)) {
+    if (!listener.compareAndSet(null, callbacks)) {
       throw new IllegalStateException("the transport of " + self + " is already started");
     }
     loop.execute(
@@ -176,7 +177,7 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
 
   @Override
   public Optional<PeerDiscovery> discovery() {
-    return Optional.of(gatherings);
+    return Optional.of(discovery);
   }
 
   @Override
@@ -221,16 +222,16 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
       return;
     }
     isClosing = true;
-    gatherings.close();
-    List.copyOf(attempts.values()).forEach(meeting -> meeting.fail("the transport is closing"));
+    discovery.close();
+    List.copyOf(attempts.values()).forEach(session -> session.fail("the transport is closing"));
     dials.failAll("the transport is closing");
     List.copyOf(open.values()).forEach(each -> each.connection().close("the transport is closing"));
     rooms.close();
-    doneIfEmpty();
+    finishCloseIfIdle();
   }
 
-  private void doneIfEmpty() {
-    if (isClosing && meetings.isEmpty() && !ended.isDone()) {
+  private void finishCloseIfIdle() {
+    if (isClosing && sessions.isEmpty() && !ended.isDone()) {
       peers.close();
       ended.complete(null);
     }
@@ -238,31 +239,31 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
 
   /** Returns true if no peer connection remains. Call this method only after {@link #close}. */
   public boolean isFreed() {
-    return meetings.isEmpty();
+    return sessions.isEmpty();
   }
 
   /** Acts as if the peer connection had reported the loss of its network path. */
   public void pathLost(PeerId peer) {
-    loop.execute(() -> Optional.ofNullable(open.get(peer)).ifPresent(Meeting::pathLost));
+    loop.execute(() -> Optional.ofNullable(open.get(peer)).ifPresent(PeerSession::pathLost));
   }
 
   // ---- dialling, on the event loop
 
   private void dial(String room, PeerId peer, CompletableFuture<PeerId> result) {
-    Meeting there = open.get(peer);
+    PeerSession existing = open.get(peer);
     if (isClosing) {
       result.completeExceptionally(new TransportException("the transport is not running"));
     } else if (peer.equals(self)) {
       result.completeExceptionally(new TransportException("it is our own address"));
-    } else if (there != null && !there.connection().isEnded()) {
-      reportedPeer(peer, result);
+    } else if (existing != null && !existing.connection().isEnded()) {
+      completeAfterReport(peer, result);
     } else if (!options.isPeerValid().test(peer)) {
       result.completeExceptionally(new TransportException("this node does not accept the peer"));
     } else {
-      Dials.Waiting waiting = dials.of(peer);
-      waiting.add(result);
+      PendingDials.PeerDials pending = dials.forPeer(peer);
+      pending.add(result);
       if (!attempts.containsKey(peer)) {
-        findOrWait(room, peer, waiting);
+        findOrWait(room, peer, pending);
       }
     }
   }
@@ -270,47 +271,47 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   /**
    * Completes the dial after the connection has been reported, by using the same serial executor.
    */
-  private void reportedPeer(PeerId peer, CompletableFuture<PeerId> result) {
-    lanes.find(peer).ifPresent(lane -> lane.run(() -> result.complete(peer)));
+  private void completeAfterReport(PeerId peer, CompletableFuture<PeerId> result) {
+    peerExecutors.find(peer).ifPresent(executor -> executor.run(() -> result.complete(peer)));
   }
 
-  private void findOrWait(String room, PeerId peer, Dials.Waiting waiting) {
-    Optional<Rooms.Presence> presence = rooms.find(peer, room, waiting.tried());
+  private void findOrWait(String room, PeerId peer, PendingDials.PeerDials pending) {
+    Optional<RoomTracker.Presence> presence = rooms.find(peer, room, pending.tried());
     if (presence.isPresent()) {
       offerTo(presence.get(), peer);
       return;
     }
-    if (!waiting.enter(room)) {
+    if (!pending.enter(room)) {
       dials.fail(peer, "we are in too many rooms");
       return;
     }
     loop.after(
         options.limit(Limit.FIND_MILLIS_MAX),
         () -> {
-          if (dials.isStill(peer, waiting) && !attempts.containsKey(peer)) {
+          if (dials.isCurrent(peer, pending) && !attempts.containsKey(peer)) {
             dials.fail(
                 peer, rooms.isReachable(room) ? "the peer is not in the room" : rooms.reason(room));
           }
         });
   }
 
-  private void offerTo(Rooms.Presence presence, PeerId peer) {
+  private void offerTo(RoomTracker.Presence presence, PeerId peer) {
     if (attempts.size() >= options.limit(Limit.ATTEMPTS_MAX)) {
       dials.fail(peer, "too many attempts to connect are in progress");
       return;
     }
     try {
-      ownOffers.count(presence);
+      outgoingOffers.count(presence);
     } catch (
         SignalFault
             tooMany) { // A peer that repeatedly joins and leaves triggers an offer each time.
       dials.fail(peer, "too many attempts to connect in a minute");
       return;
     }
-    Optional<Meeting> begun = begin(presence, peer, newId(), true);
-    if (begun.isPresent()) {
-      begun.get().offer(false);
-      loop.after(options.limit(Limit.ANSWER_MILLIS_MAX), () -> unanswered(begun.get()));
+    Optional<PeerSession> created = createSession(presence, peer, newId(), true);
+    if (created.isPresent()) {
+      created.get().offer(false);
+      loop.after(options.limit(Limit.ANSWER_MILLIS_MAX), () -> retryIfUnanswered(created.get()));
     }
   }
 
@@ -318,38 +319,39 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
    * Repeats an unanswered offer if another signalling route exists, because the offer or the answer
    * may have been lost.
    */
-  private void unanswered(Meeting attempt) {
+  private void retryIfUnanswered(PeerSession attempt) {
     PeerId peer = attempt.remote();
     if (attempts.get(peer) != attempt || !attempt.isUnanswered() || !dials.isAwaited(peer)) {
       return;
     }
-    Dials.Waiting waiting = dials.of(peer);
+    PendingDials.PeerDials pending = dials.forPeer(peer);
     String room = attempt.presence().room();
-    if (waiting.tried(attempt.presence()) && rooms.find(peer, room, waiting.tried()).isPresent()) {
-      again(attempt, "the offer was not answered");
+    if (pending.tried(attempt.presence()) && rooms.find(peer, room, pending.tried()).isPresent()) {
+      retry(attempt, "the offer was not answered");
     }
   }
 
   /** Abandons an attempt. Pending dials to the peer keep waiting for another attempt. */
-  private void again(Meeting attempt, String reason) {
+  private void retry(PeerSession attempt, String reason) {
     PeerId peer = attempt.remote();
     attempts.remove(peer);
     attempt.fail(reason);
     if (dials.isAwaited(peer)) {
-      findOrWait(attempt.presence().room(), peer, dials.of(peer));
+      findOrWait(attempt.presence().room(), peer, dials.forPeer(peer));
     }
   }
 
-  private Optional<Meeting> begin(Rooms.Presence presence, PeerId peer, String id, boolean offers) {
+  private Optional<PeerSession> createSession(
+      RoomTracker.Presence presence, PeerId peer, String id, boolean offers) {
     byte[] nonce = new byte[32];
     entropy.fill(nonce);
     try {
-      Meeting meeting = new Meeting(this, presence, peer, id, offers, nonce);
-      meetings.put(id, meeting);
-      attempts.put(peer, meeting);
-      return Optional.of(meeting);
+      PeerSession session = new PeerSession(this, presence, peer, id, offers, nonce);
+      sessions.put(id, session);
+      attempts.put(peer, session);
+      return Optional.of(session);
     } catch (RuntimeException e) {
-      lanes.release(peer);
+      peerExecutors.release(peer);
       dials.fail(peer, "no native connection could be created: " + e.getMessage());
       return Optional.empty();
     }
@@ -364,31 +366,31 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   // ---- rooms
 
   @Override
-  public void appeared(Rooms.Presence presence, PeerId peer) {
-    Meeting attempt = attempts.get(peer);
+  public void appeared(RoomTracker.Presence presence, PeerId peer) {
+    PeerSession attempt = attempts.get(peer);
     if (attempt == null && dials.isAwaited(peer) && !open.containsKey(peer)) {
       offerTo(presence, peer);
-    } else if (attempt != null && attempt.isGhost(presence)) {
-      again(attempt, "the peer came back to the room");
+    } else if (attempt != null && attempt.hasStaleOffer(presence)) {
+      retry(attempt, "the peer came back to the room");
     }
-    Optional.ofNullable(open.get(peer)).ifPresent(Meeting::wayIsBack);
-    gatherings.came(presence.room(), peer);
+    Optional.ofNullable(open.get(peer)).ifPresent(PeerSession::onRouteAvailable);
+    discovery.peerJoined(presence.room(), peer);
   }
 
   @Override
-  public void vanished(Rooms.Presence presence, PeerId peer, boolean isLast) {
+  public void vanished(RoomTracker.Presence presence, PeerId peer, boolean isLast) {
     if (isLast) {
-      gatherings.left(presence.room(), peer);
+      discovery.peerLeft(presence.room(), peer);
     }
-    Meeting attempt = attempts.get(peer);
+    PeerSession attempt = attempts.get(peer);
     if (attempt != null && attempt.isUnanswered() && attempt.presence().equals(presence)) {
-      again(attempt, "the peer left the room"); // The offer may not have been delivered.
+      retry(attempt, "the peer left the room"); // The offer may not have been delivered.
     }
   }
 
   @Override
   public void reachable(String room, boolean isReachable, String reason) {
-    gatherings.reachable(room, isReachable, reason);
+    discovery.reachable(room, isReachable, reason);
   }
 
   @Override
@@ -397,18 +399,18 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   }
 
   @Override
-  public void signal(Rooms.Presence from, String connection, SignalJson data) {
+  public void signal(RoomTracker.Presence from, String connection, SignalJson data) {
     try {
       if (connection.isEmpty() || connection.length() > CONNECTION_CHARS_MAX) {
         throw new SignalFault("a message without a valid connection id");
       }
       switch (data.text("kind", 32)) {
-        case Meeting.OFFER -> offered(from, connection, data);
-        case Meeting.ANSWER -> answered(from, connection, data);
-        case Meeting.CANDIDATE -> {
-          Meeting meeting = meetings.get(connection);
-          if (meeting != null) { // A candidate for an older attempt is ignored.
-            meeting.takeCandidate(data);
+        case PeerSession.OFFER -> handleOffer(from, connection, data);
+        case PeerSession.ANSWER -> handleAnswer(from, connection, data);
+        case PeerSession.CANDIDATE -> {
+          PeerSession session = sessions.get(connection);
+          if (session != null) { // A candidate for an older attempt is ignored.
+            session.handleCandidate(data);
           }
         }
         default -> {} // Ignore message kinds of a later protocol version.
@@ -422,26 +424,27 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
    * Handles an incoming offer. The cheap checks come first, because verifying the signature costs
    * more than all other checks together.
    */
-  private void offered(Rooms.Presence from, String connection, SignalJson data) throws SignalFault {
-    PeerId peer = Rooms.peer(data);
+  private void handleOffer(RoomTracker.Presence from, String connection, SignalJson data)
+      throws SignalFault {
+    PeerId peer = RoomTracker.peer(data);
     String sdp = data.text("sdp", Sdp.CHARS_MAX);
     byte[] nonce = data.bytes("nonce", 32);
-    if (peer.equals(self) || isClosing || spent.contains(connection)) {
+    if (peer.equals(self) || isClosing || closedIds.contains(connection)) {
       return;
     }
     if (!options.isPeerValid().test(peer)) {
       throw new SignalFault(
           "an offer in the name of " + peer + ", which this node does not accept");
     }
-    Meeting known = meetings.get(connection);
+    PeerSession known = sessions.get(connection);
     if (known != null && known.remote().equals(peer)) {
       if (known.mayRestart()) {
-        check(Meeting.OFFER, from, connection, data, peer, new byte[0]);
-        known.takeRestart(nonce, sdp, known.round(data));
+        verifySignature(PeerSession.OFFER, from, connection, data, peer, new byte[0]);
+        known.handleRestartOffer(nonce, sdp, known.round(data));
       }
       return;
     }
-    Meeting attempt = attempts.get(peer);
+    PeerSession attempt = attempts.get(peer);
     if (attempt != null && attempt.isOffering() && self.compareTo(peer) < 0) {
       return; // The local offer wins, and the peer will receive it.
     }
@@ -450,50 +453,50 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
     }
     Sdp.fingerprint(sdp);
     offers.check(from);
-    check(Meeting.OFFER, from, connection, data, peer, new byte[0]);
+    verifySignature(PeerSession.OFFER, from, connection, data, peer, new byte[0]);
     offers.count(from);
     if (attempt != null) {
       attempts.remove(peer);
       attempt.fail("the other offer takes precedence");
     }
-    Optional<Meeting> begun = begin(from, peer, connection, false);
-    if (begun.isPresent()) {
-      begun.get().takeOffer(nonce, sdp, begun.get().round(data));
+    Optional<PeerSession> created = createSession(from, peer, connection, false);
+    if (created.isPresent()) {
+      created.get().handleOffer(nonce, sdp, created.get().round(data));
     }
   }
 
-  private void answered(Rooms.Presence from, String connection, SignalJson data)
+  private void handleAnswer(RoomTracker.Presence from, String connection, SignalJson data)
       throws SignalFault {
-    Meeting meeting = meetings.get(connection);
-    if (meeting == null) {
+    PeerSession session = sessions.get(connection);
+    if (session == null) {
       return; // The answer belongs to an older attempt.
     }
-    PeerId peer = Rooms.peer(data);
-    if (!peer.equals(meeting.remote())) {
-      throw new SignalFault("an answer of " + peer + " to an offer for " + meeting.remote());
+    PeerId peer = RoomTracker.peer(data);
+    if (!peer.equals(session.remote())) {
+      throw new SignalFault("an answer of " + peer + " to an offer for " + session.remote());
     }
-    if (meeting.awaits(meeting.round(data))) {
-      check(Meeting.ANSWER, from, connection, data, peer, meeting.nonce());
-      meeting.takeAnswer(data.bytes("nonce", 32), data.text("sdp", Sdp.CHARS_MAX));
+    if (session.awaitsAnswerTo(session.round(data))) {
+      verifySignature(PeerSession.ANSWER, from, connection, data, peer, session.nonce());
+      session.handleAnswer(data.bytes("nonce", 32), data.text("sdp", Sdp.CHARS_MAX));
     }
   }
 
-  private static void check(
+  private static void verifySignature(
       String kind,
-      Rooms.Presence from,
+      RoomTracker.Presence from,
       String connection,
       SignalJson data,
       PeerId peer,
-      byte[] answered)
+      byte[] offerNonce)
       throws SignalFault {
-    Statement said =
+    Statement payload =
         Statement.description(
             kind,
             from.from(connection),
             data.bytes("nonce", 32),
-            answered,
+            offerNonce,
             data.text("sdp", Sdp.CHARS_MAX));
-    if (!said.isSignedBy(peer.key(), data.bytes("sig", 64))) {
+    if (!payload.isSignedBy(peer.key(), data.bytes("sig", 64))) {
       throw new SignalFault("an " + kind + " that " + peer + " has not signed");
     }
   }
@@ -516,91 +519,91 @@ public final class DataChannelTransport implements Transport, Rooms.Listener, Me
   }
 
   @Override
-  public PeerConnection connect(boolean offers, PeerConnection.Listener heard) {
-    return peers.connect(ice.servers(), options.relayOnly(), offers, heard);
+  public PeerConnection connect(boolean offers, PeerConnection.Listener callbacks) {
+    return peers.connect(ice.servers(), options.relayOnly(), offers, callbacks);
   }
 
   @Override
-  public void say(Meeting meeting, SignalJson data) {
-    way(meeting).ifPresent(presence -> rooms.send(presence, meeting.id(), data));
+  public void sendSignal(PeerSession session, SignalJson data) {
+    route(session).ifPresent(presence -> rooms.send(presence, session.id(), data));
   }
 
   @Override
-  public boolean canSay(Meeting meeting) {
-    return way(meeting).isPresent();
+  public boolean canSignal(PeerSession session) {
+    return route(session).isPresent();
   }
 
   /**
    * Returns the signalling route to the peer. This is the route on which the session began, or the
    * route on which the peer has appeared since.
    */
-  private Optional<Rooms.Presence> way(Meeting meeting) {
-    Rooms.Presence began = meeting.presence();
-    if (!meeting.isMet() && rooms.isThere(began)) {
-      return Optional.of(began);
+  private Optional<RoomTracker.Presence> route(PeerSession session) {
+    RoomTracker.Presence initial = session.presence();
+    if (!session.isEstablished() && rooms.isPresent(initial)) {
+      return Optional.of(initial);
     }
-    return rooms.find(meeting.remote(), began.room(), Set.of());
+    return rooms.find(session.remote(), initial.room(), Set.of());
   }
 
   @Override
   public SignalJson describe(
-      Meeting meeting, String kind, byte[] nonce, byte[] answered, String sdp) {
-    Signals.Envelope envelope = way(meeting).orElse(meeting.presence()).to(meeting.id());
+      PeerSession session, String kind, byte[] nonce, byte[] offerNonce, String sdp) {
+    Signals.Envelope envelope = route(session).orElse(session.presence()).to(session.id());
     SignalJson data = new SignalJson();
     data.put("kind", kind);
     data.put("peer", self.toString());
     data.put("nonce", nonce);
     data.put("sdp", sdp);
-    Statement said = Statement.description(kind, envelope, nonce, answered, sdp);
-    data.put("sig", said.sign(identity));
+    Statement payload = Statement.description(kind, envelope, nonce, offerNonce, sdp);
+    data.put("sig", payload.sign(identity));
     return data;
   }
 
   @Override
-  public void met(Meeting meeting) {
-    PeerId peer = meeting.remote();
-    attempts.remove(peer, meeting);
-    Meeting older = open.get(peer);
+  public void onEstablished(PeerSession session) {
+    PeerId peer = session.remote();
+    attempts.remove(peer, session);
+    PeerSession older = open.get(peer);
     if (older == null && open.size() >= options.limit(Limit.CONNECTIONS_MAX)) {
       String reason = "more than " + open.size() + " connections";
       fault("peer " + peer + ": " + reason);
-      meeting.connection().finish(reason, false);
+      session.connection().finish(reason, false);
       dials.fail(peer, reason);
       return;
     }
-    open.put(peer, meeting);
+    open.put(peer, session);
     if (older != null) {
       older.connection().close("a newer connection replaces it");
     }
-    TransportListener heard = listener.get();
-    if (heard == null) {
+    TransportListener callbacks = listener.get();
+    if (callbacks == null) {
       throw new IllegalStateException("a connection was established before the transport started");
     }
-    Optional<Dials.Waiting> waiting = dials.end(peer);
-    meeting.connection().report(heard, () -> waiting.ifPresent(all -> all.complete(peer)));
-    waiting.ifPresent(Dials.Waiting::leaveRooms);
+    Optional<PendingDials.PeerDials> pending = dials.remove(peer);
+    session.connection().report(callbacks, () -> pending.ifPresent(dial -> dial.complete(peer)));
+    pending.ifPresent(PendingDials.PeerDials::leaveRooms);
   }
 
   @Override
-  public void over(Meeting meeting, String reason) {
-    PeerId peer = meeting.remote();
-    open.remove(peer, meeting);
-    if (attempts.remove(peer, meeting)) {
+  public void onEnded(PeerSession session, String reason) {
+    PeerId peer = session.remote();
+    open.remove(peer, session);
+    if (attempts.remove(peer, session)) {
       dials.fail(peer, reason);
     }
   }
 
   @Override
-  public void gone(Meeting meeting) {
-    meetings.remove(meeting.id(), meeting);
-    spent.add(meeting.id());
-    lanes.release(meeting.remote());
-    doneIfEmpty();
+  public void onClosed(PeerSession session) {
+    sessions.remove(session.id(), session);
+    closedIds.add(session.id());
+    peerExecutors.release(session.remote());
+    finishCloseIfIdle();
   }
 
   @Override
-  public Lane enterLane(PeerId peer) {
-    return lanes.acquire(peer);
+  public Lane acquireExecutor(PeerId peer) {
+    return peerExecutors.acquire(peer);
   }
 
   @Override

@@ -49,7 +49,7 @@ public interface Signals extends AutoCloseable {
     void came(String room, String member);
 
     /** Reports that a member left a room. */
-    void left(String room, String member);
+    void memberLeft(String room, String member);
 
     /** Delivers a message from a member. */
     void signal(Envelope envelope, SignalJson data);

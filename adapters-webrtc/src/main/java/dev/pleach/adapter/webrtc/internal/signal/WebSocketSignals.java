@@ -306,7 +306,7 @@ public final class WebSocketSignals implements Signals {
           String room = message.text("room", ROOM_CHARS_MAX);
           String id = message.text("id", ID_CHARS_MAX);
           outbox.forget(room, id);
-          tell(heard -> heard.left(room, id));
+          tell(heard -> heard.memberLeft(room, id));
         }
         case "signal" -> signal(message);
         case "error" -> error(message);

@@ -286,7 +286,7 @@ class DataConnectionTest implements DataConnection.Owner, TransportLoop, Transpo
   }
 
   @Override
-  public void over(boolean sendClose) {}
+  public void onEnded(boolean sendClose) {}
 
   @Override
   public void fault(String reason) {

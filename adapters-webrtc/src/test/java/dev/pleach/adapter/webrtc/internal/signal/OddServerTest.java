@@ -425,7 +425,7 @@ class OddServerTest implements Signals.Listener {
   }
 
   @Override
-  public void left(String room, String member) {
+  public void memberLeft(String room, String member) {
     heard.add("left " + member);
   }
 

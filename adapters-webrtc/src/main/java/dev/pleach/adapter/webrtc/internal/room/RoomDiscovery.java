@@ -20,68 +20,72 @@ import org.slf4j.LoggerFactory;
  * Implements peer discovery by mapping each topic to a signalling room. Joining a topic joins its
  * room.
  */
-final class Gatherings implements PeerDiscovery {
-  private static final Logger LOG = LoggerFactory.getLogger(Gatherings.class);
+final class RoomDiscovery implements PeerDiscovery {
+  private static final Logger LOG = LoggerFactory.getLogger(RoomDiscovery.class);
 
-  private final Rooms rooms;
+  private final RoomTracker rooms;
   private final TransportLoop loop;
-  private final int patienceMillis;
-  private final List<Gathered> all = new CopyOnWriteArrayList<>();
+  private final int joinTimeoutMillis;
+  private final List<Registration> registrations = new CopyOnWriteArrayList<>();
 
   /**
    * Creates a discovery service that uses the given rooms.
    *
-   * @param patienceMillis the time that a server has to admit this node before the room is reported
-   *     as unreachable
+   * @param joinTimeoutMillis the time that a server has to admit this node before the room is
+   *     reported as unreachable
    */
-  Gatherings(Rooms rooms, TransportLoop loop, int patienceMillis) {
+  RoomDiscovery(RoomTracker rooms, TransportLoop loop, int joinTimeoutMillis) {
     this.rooms = rooms;
     this.loop = loop;
-    this.patienceMillis = patienceMillis;
+    this.joinTimeoutMillis = joinTimeoutMillis;
   }
 
   @Override
   public Gathering join(Topic topic, Listener listener) {
-    Gathered gathered = new Gathered(RoomAddress.roomOf(topic), listener);
-    loop.execute(gathered::enter);
-    return gathered;
+    Registration registration = new Registration(RoomAddress.roomOf(topic), listener);
+    loop.execute(registration::enter);
+    return registration;
   }
 
-  void came(String room, PeerId peer) {
-    all.forEach(one -> one.in(room, () -> one.found(peer)));
+  void peerJoined(String room, PeerId peer) {
+    registrations.forEach(
+        registration -> registration.runIfInRoom(room, () -> registration.found(peer)));
   }
 
-  void left(String room, PeerId peer) {
-    all.forEach(one -> one.in(room, () -> one.lost(peer)));
+  void peerLeft(String room, PeerId peer) {
+    registrations.forEach(
+        registration -> registration.runIfInRoom(room, () -> registration.lost(peer)));
   }
 
   void reachable(String room, boolean isReachable, String reason) {
-    all.forEach(one -> one.in(room, () -> one.reachable(isReachable, reason)));
+    registrations.forEach(
+        registration ->
+            registration.runIfInRoom(room, () -> registration.reachable(isReachable, reason)));
   }
 
   void close() {
-    all.forEach(Gathered::close);
+    registrations.forEach(Registration::close);
   }
 
   /**
    * The registration of one listener for one topic. Confined to the event loop, except for {@link
    * #close}.
    */
-  private final class Gathered implements Gathering {
+  private final class Registration implements Gathering {
     private final String room;
     private final Listener listener;
-    private final Lane lane;
+    private final Lane serialExecutor;
     private final Set<PeerId> known = new HashSet<>();
     private final AtomicBoolean closed = new AtomicBoolean();
     private boolean entered;
 
     /** True once the listener has been notified of whether the room is reachable. */
-    private boolean isSaid;
+    private boolean isReachabilityReported;
 
-    Gathered(String room, Listener listener) {
+    Registration(String room, Listener listener) {
       this.room = room;
       this.listener = listener;
-      this.lane =
+      this.serialExecutor =
           new Lane(loop.listeners(), e -> LOG.error("a listener of room {} failed", room, e));
     }
 
@@ -90,28 +94,28 @@ final class Gatherings implements PeerDiscovery {
         return;
       }
       entered = rooms.enter(room);
-      all.add(this);
+      registrations.add(this);
       if (!entered) {
         reachable(false, "we are in too many rooms");
         return;
       }
       if (rooms.isPending(room)) {
-        loop.after(patienceMillis, this::sayIfUnsaid);
+        loop.after(joinTimeoutMillis, this::reportReachabilityOnce);
       } else {
-        sayIfUnsaid();
+        reportReachabilityOnce();
       }
       rooms.peers(room).forEach(this::found);
     }
 
-    private void sayIfUnsaid() {
-      if (!isSaid) {
+    private void reportReachabilityOnce() {
+      if (!isReachabilityReported) {
         boolean isReachable = rooms.isReachable(room);
         reachable(isReachable, isReachable ? "" : rooms.reason(room));
       }
     }
 
-    void in(String where, Runnable task) {
-      if (room.equals(where)) {
+    void runIfInRoom(String eventRoom, Runnable task) {
+      if (room.equals(eventRoom)) {
         task.run();
       }
     }
@@ -119,26 +123,26 @@ final class Gatherings implements PeerDiscovery {
     void found(PeerId peer) {
       if (known.add(peer)) {
         PeerAddress address = new RoomAddress(room, Optional.of(peer)).toPeerAddress();
-        tell(() -> listener.found(peer, address));
+        dispatch(() -> listener.found(peer, address));
       }
     }
 
     void lost(PeerId peer) {
       if (known.remove(peer)) {
-        tell(() -> listener.lost(peer));
+        dispatch(() -> listener.lost(peer));
       }
     }
 
     void reachable(boolean isReachable, String reason) {
-      isSaid = true;
-      tell(() -> listener.reachable(isReachable, reason));
+      isReachabilityReported = true;
+      dispatch(() -> listener.reachable(isReachable, reason));
     }
 
-    private void tell(Runnable call) {
-      lane.run(
+    private void dispatch(Runnable callback) {
+      serialExecutor.run(
           () -> {
             if (!closed.get()) {
-              call.run();
+              callback.run();
             }
           });
     }
@@ -148,7 +152,7 @@ final class Gatherings implements PeerDiscovery {
       if (closed.compareAndSet(false, true)) {
         loop.execute(
             () -> {
-              all.remove(this);
+              registrations.remove(this);
               if (entered) {
                 rooms.leave(room);
               }

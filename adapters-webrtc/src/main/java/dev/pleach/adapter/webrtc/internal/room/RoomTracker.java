@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * with a signed hello as soon as they see each other, and can then be looked up by peer id.
  * Confined to the event loop.
  */
-public final class Rooms {
+public final class RoomTracker {
   public static final String HELLO = "hello";
   private static final int PEER_CHARS_MAX = 128;
 
@@ -79,19 +79,19 @@ public final class Rooms {
   private final WebRtcOptions options;
   private final Listener listener;
   private final List<Server> servers = new ArrayList<>();
-  private final Map<String, Integer> wanted = new LinkedHashMap<>();
+  private final Map<String, Integer> referenceCounts = new LinkedHashMap<>();
 
-  Rooms(SigningKey identity, WebRtcOptions options, Listener listener) {
+  RoomTracker(SigningKey identity, WebRtcOptions options, Listener listener) {
     this.identity = identity;
     this.options = options;
     this.listener = listener;
   }
 
   void start(List<Signals> signals) {
-    for (Signals one : signals) {
-      Server server = new Server(servers.size(), one);
+    for (Signals item : signals) {
+      Server server = new Server(servers.size(), item);
       servers.add(server);
-      one.start(server);
+      item.start(server);
     }
   }
 
@@ -104,10 +104,11 @@ public final class Rooms {
    * the limit on rooms is reached.
    */
   boolean enter(String room) {
-    if (!wanted.containsKey(room) && wanted.size() >= options.limit(Limit.ROOMS_MAX)) {
+    if (!referenceCounts.containsKey(room)
+        && referenceCounts.size() >= options.limit(Limit.ROOMS_MAX)) {
       return false;
     }
-    if (wanted.merge(room, 1, Integer::sum) == 1) {
+    if (referenceCounts.merge(room, 1, Integer::sum) == 1) {
       Optional<String> token = tokenFor(room);
       servers.forEach(server -> server.signals.join(room, token));
     }
@@ -116,8 +117,8 @@ public final class Rooms {
 
   /** Leaves a room once this method has been called as often as {@link #enter}. */
   void leave(String room) {
-    if (wanted.merge(room, -1, Integer::sum) == 0) {
-      wanted.remove(room);
+    if (referenceCounts.merge(room, -1, Integer::sum) == 0) {
+      referenceCounts.remove(room);
       servers.forEach(server -> server.leave(room));
     }
   }
@@ -140,7 +141,7 @@ public final class Rooms {
   }
 
   boolean isReachable(String room) {
-    return servers.stream().anyMatch(server -> server.places.containsKey(room));
+    return servers.stream().anyMatch(server -> server.joinedRooms.containsKey(room));
   }
 
   /** Returns true if a room is unreachable only because the join is still in progress. */
@@ -160,32 +161,32 @@ public final class Rooms {
    * without notice.
    */
   Optional<Presence> find(PeerId peer, String preferred, Set<Presence> tried) {
-    Optional<Presence> elsewhere = Optional.empty();
+    Optional<Presence> fallback = Optional.empty();
     for (Server server : servers) {
-      for (Place place : server.places.values()) {
-        Optional<Presence> here = place.find(peer).filter(one -> !tried.contains(one));
-        if (here.isPresent() && place.room.equals(preferred)) {
-          return here;
+      for (JoinedRoom joinedRoom : server.joinedRooms.values()) {
+        Optional<Presence> candidate = joinedRoom.find(peer).filter(item -> !tried.contains(item));
+        if (candidate.isPresent() && joinedRoom.room.equals(preferred)) {
+          return candidate;
         }
-        elsewhere = elsewhere.or(() -> here);
+        fallback = fallback.or(() -> candidate);
       }
     }
-    return elsewhere;
+    return fallback;
   }
 
   /** Returns true if a message to the presence may still be delivered. */
-  boolean isThere(Presence presence) {
-    Place place = servers.get(presence.server()).places.get(presence.room());
-    return place != null
-        && place.self.equals(presence.self())
-        && (place.isFull() || place.members.containsKey(presence.member()));
+  boolean isPresent(Presence presence) {
+    JoinedRoom joinedRoom = servers.get(presence.server()).joinedRooms.get(presence.room());
+    return joinedRoom != null
+        && joinedRoom.self.equals(presence.self())
+        && (joinedRoom.isFull() || joinedRoom.members.containsKey(presence.member()));
   }
 
   /** Returns the peers in a room. */
   List<PeerId> peers(String room) {
     return servers.stream()
-        .flatMap(server -> Optional.ofNullable(server.places.get(room)).stream())
-        .flatMap(place -> place.members.values().stream().flatMap(Optional::stream))
+        .flatMap(server -> Optional.ofNullable(server.joinedRooms.get(room)).stream())
+        .flatMap(joinedRoom -> joinedRoom.members.values().stream().flatMap(Optional::stream))
         .distinct()
         .toList();
   }
@@ -195,7 +196,7 @@ public final class Rooms {
   }
 
   /** The state of one joined room on one server. */
-  private final class Place {
+  private final class JoinedRoom {
     private final int server;
     private final String room;
     private final String self;
@@ -203,7 +204,7 @@ public final class Rooms {
     /** The peer id of each member, which is empty until the member has identified itself. */
     private final Map<String, Optional<PeerId>> members = new LinkedHashMap<>();
 
-    Place(int server, String room, String self) {
+    JoinedRoom(int server, String room, String self) {
       this.server = server;
       this.room = room;
       this.self = self;
@@ -224,7 +225,7 @@ public final class Rooms {
       return members.size() >= options.limit(Limit.MEMBERS_MAX);
     }
 
-    void came(String member) {
+    void memberJoined(String member) {
       if (members.containsKey(member) || isFull()) {
         return;
       }
@@ -240,14 +241,14 @@ public final class Rooms {
       return hello;
     }
 
-    void hello(String member, SignalJson data) throws SignalFault {
+    void handleHello(String member, SignalJson data) throws SignalFault {
       PeerId peer = peer(data);
       byte[] signature = data.bytes("sig", 64);
       Optional<PeerId> known = members.getOrDefault(member, Optional.empty());
-      boolean isOurs = peer.key().equals(identity.publicKey());
+      boolean isSelf = peer.key().equals(identity.publicKey());
       if (!members.containsKey(member)
           || known.isPresent()
-          || isOurs
+          || isSelf
           || !options.isPeerValid().test(peer)) {
         return;
       }
@@ -259,10 +260,11 @@ public final class Rooms {
       listener.appeared(presence(member), peer);
     }
 
-    void left(String member) {
+    void memberLeft(String member) {
       Optional<PeerId> peer = Optional.ofNullable(members.remove(member)).flatMap(found -> found);
       peer.ifPresent(
-          gone -> listener.vanished(presence(member), gone, !peers(room).contains(gone)));
+          departed ->
+              listener.vanished(presence(member), departed, !peers(room).contains(departed)));
     }
   }
 
@@ -278,7 +280,7 @@ public final class Rooms {
   private final class Server implements Signals.Listener {
     private final int number;
     private final Signals signals;
-    private final Map<String, Place> places = new LinkedHashMap<>();
+    private final Map<String, JoinedRoom> joinedRooms = new LinkedHashMap<>();
     private final Map<String, String> refusals = new HashMap<>();
     private String downReason = "not connected yet";
     private boolean isDown;
@@ -299,19 +301,19 @@ public final class Rooms {
     private void leave(String room) {
       signals.leave(room);
       refusals.remove(room);
-      forget(room);
+      dropRoom(room);
     }
 
-    private void forget(String room) {
-      Place place = places.remove(room);
-      if (place != null) {
-        List.copyOf(place.members.keySet()).forEach(place::left);
+    private void dropRoom(String room) {
+      JoinedRoom joinedRoom = joinedRooms.remove(room);
+      if (joinedRoom != null) {
+        List.copyOf(joinedRoom.members.keySet()).forEach(joinedRoom::memberLeft);
       }
     }
 
-    private void say(String room) {
+    private void reportReachability(String room) {
       boolean isReachable = isReachable(room);
-      listener.reachable(room, isReachable, isReachable ? "" : Rooms.this.reason(room));
+      listener.reachable(room, isReachable, isReachable ? "" : RoomTracker.this.reason(room));
     }
 
     @Override
@@ -326,61 +328,61 @@ public final class Rooms {
       isDown = true;
       downReason = reason;
       refusals.clear();
-      List.copyOf(places.keySet()).forEach(this::forget);
-      wanted.keySet().forEach(this::say);
+      List.copyOf(joinedRooms.keySet()).forEach(this::dropRoom);
+      referenceCounts.keySet().forEach(this::reportReachability);
     }
 
     @Override
     public void joined(String room, String self, List<String> members) {
-      if (wanted.containsKey(room)) {
-        forget(room);
+      if (referenceCounts.containsKey(room)) {
+        dropRoom(room);
         refusals.remove(room);
-        Place place = new Place(number, room, self);
-        places.put(room, place);
-        members.forEach(place::came);
-        say(room);
+        JoinedRoom joinedRoom = new JoinedRoom(number, room, self);
+        joinedRooms.put(room, joinedRoom);
+        members.forEach(joinedRoom::memberJoined);
+        reportReachability(room);
       }
     }
 
     @Override
     public void refused(String room, String reason) {
-      if (wanted.containsKey(room)) {
+      if (referenceCounts.containsKey(room)) {
         refusals.put(room, reason);
-        forget(room);
-        say(room);
+        dropRoom(room);
+        reportReachability(room);
       }
     }
 
     @Override
     public void came(String room, String member) {
-      inPlace(room, place -> place.came(member));
+      withJoinedRoom(room, joinedRoom -> joinedRoom.memberJoined(member));
     }
 
     @Override
-    public void left(String room, String member) {
-      inPlace(room, place -> place.left(member));
+    public void memberLeft(String room, String member) {
+      withJoinedRoom(room, joinedRoom -> joinedRoom.memberLeft(member));
     }
 
-    private void inPlace(String room, Consumer<Place> task) {
-      Optional.ofNullable(places.get(room)).ifPresent(task);
+    private void withJoinedRoom(String room, Consumer<JoinedRoom> task) {
+      Optional.ofNullable(joinedRooms.get(room)).ifPresent(task);
     }
 
     @Override
     public void signal(Signals.Envelope envelope, SignalJson data) {
-      inPlace(envelope.room(), place -> heard(place, envelope, data));
+      withJoinedRoom(envelope.room(), joinedRoom -> handleSignal(joinedRoom, envelope, data));
     }
 
-    private void heard(Place place, Signals.Envelope envelope, SignalJson data) {
+    private void handleSignal(JoinedRoom joinedRoom, Signals.Envelope envelope, SignalJson data) {
       try {
         if (data.text("kind", 32).equals(HELLO)) {
-          place.came(envelope.from());
-          place.hello(envelope.from(), data);
+          joinedRoom.memberJoined(envelope.from());
+          joinedRoom.handleHello(envelope.from(), data);
         } else {
-          listener.signal(place.presence(envelope.from()), envelope.connection(), data);
+          listener.signal(joinedRoom.presence(envelope.from()), envelope.connection(), data);
         }
       } catch (SignalFault fault) {
         listener.fault(
-            "room " + place.room + ", member " + envelope.from() + ": " + fault.reason());
+            "room " + joinedRoom.room + ", member " + envelope.from() + ": " + fault.reason());
       }
     }
   }

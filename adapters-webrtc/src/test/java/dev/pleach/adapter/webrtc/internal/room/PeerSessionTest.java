@@ -29,26 +29,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests which offers a {@link Meeting} accepts. There is no network, and scheduled tasks never run.
+ * Tests which offers a {@link PeerSession} accepts. There is no network, and scheduled tasks never
+ * run.
  */
 @Tag("integration")
-class MeetingTest implements Meeting.Host {
+class PeerSessionTest implements PeerSession.Host {
   private static final byte[] NONCE = new byte[32];
   private String sdp = "";
-  private Meeting meeting;
-  private boolean isOver;
+  private PeerSession session;
+  private boolean isEnded;
 
   @BeforeEach
-  void begin() throws Exception {
+  void createSession() throws Exception {
     WebRtcAssumptions.assumeAvailable();
-    sdp = offer();
-    Rooms.Presence there = new Rooms.Presence(0, RecordingPeer.ROOM, "us", "them");
-    meeting = new Meeting(this, there, RecordingPeer.id(2), "id", false, NONCE);
-    meeting.takeOffer(NONCE, sdp, 1);
+    sdp = createOffer();
+    RoomTracker.Presence presence = new RoomTracker.Presence(0, RecordingPeer.ROOM, "us", "them");
+    session = new PeerSession(this, presence, RecordingPeer.id(2), "id", false, NONCE);
+    session.handleOffer(NONCE, sdp, 1);
   }
 
-  private static String offer() throws Exception {
-    CompletableFuture<String> made = new CompletableFuture<>();
+  private static String createOffer() throws Exception {
+    CompletableFuture<String> result = new CompletableFuture<>();
     RTCPeerConnection peer =
         NativeLibrary.acquireFactory()
             .createPeerConnection(new RTCConfiguration(), candidate -> {});
@@ -58,25 +59,25 @@ class MeetingTest implements Meeting.Host {
         new CreateSessionDescriptionObserver() {
           @Override
           public void onSuccess(RTCSessionDescription description) {
-            made.complete(description.sdp);
+            result.complete(description.sdp);
           }
 
           @Override
           public void onFailure(String error) {
-            made.completeExceptionally(new AssertionError(error));
+            result.completeExceptionally(new AssertionError(error));
           }
         });
     try {
-      return made.get(30, TimeUnit.SECONDS);
+      return result.get(30, TimeUnit.SECONDS);
     } finally {
       peer.close();
     }
   }
 
   @AfterEach
-  void end() {
-    if (meeting != null) {
-      meeting.free();
+  void freeSession() {
+    if (session != null) {
+      session.free();
     }
   }
 
@@ -85,24 +86,25 @@ class MeetingTest implements Meeting.Host {
    * path.
    */
   @Test
-  void peerThatMetUsBeforeWeMetIt_mayOfferAnotherPath() throws SignalFault {
-    meeting.channelOpen();
-    assertThat(meeting.isMet()).isFalse();
-    assertThat(meeting.mayRestart()).isTrue();
-    meeting.takeRestart(NONCE, sdp + "a=x\r\n", 2);
-    assertThatThrownBy(() -> meeting.takeRestart(NONCE, sdp, 3)).isInstanceOf(SignalFault.class);
+  void restartOffer_afterChannelOpenBeforeRemoteProof_isAccepted() throws SignalFault {
+    session.channelOpen();
+    assertThat(session.isEstablished()).isFalse();
+    assertThat(session.mayRestart()).isTrue();
+    session.handleRestartOffer(NONCE, sdp + "a=x\r\n", 2);
+    assertThatThrownBy(() -> session.handleRestartOffer(NONCE, sdp, 3))
+        .isInstanceOf(SignalFault.class);
   }
 
   /** The peer cannot know yet that the session has ended. */
   @Test
-  void peerThatOffersAnotherPathForWhatIsOver_isNotBlamed() throws SignalFault {
-    meeting.fail("for a test");
-    assertThat(meeting.mayRestart()).isFalse();
+  void restartOffer_sessionEnded_isIgnoredWithoutViolation() throws SignalFault {
+    session.fail("for a test");
+    assertThat(session.mayRestart()).isFalse();
   }
 
   @Test
   void secondOfferBeforeTheChannelWasOpen_isRefused() {
-    assertThatThrownBy(() -> meeting.mayRestart())
+    assertThatThrownBy(() -> session.mayRestart())
         .isInstanceOf(SignalFault.class)
         .hasMessageContaining("a second offer in one attempt");
   }
@@ -111,15 +113,15 @@ class MeetingTest implements Meeting.Host {
    * The native library throws an error for this offer, and the error must not reach the event loop.
    */
   @Test
-  void offerThatCannotBeRead_isRefusedAndEndsItsAttempt() {
-    meeting.free();
-    Rooms.Presence there = new Rooms.Presence(0, RecordingPeer.ROOM, "us", "them");
-    meeting = new Meeting(this, there, RecordingPeer.id(3), "another", false, NONCE);
+  void unparsableOffer_isRejectedAndEndsTheAttempt() {
+    session.free();
+    RoomTracker.Presence presence = new RoomTracker.Presence(0, RecordingPeer.ROOM, "us", "them");
+    session = new PeerSession(this, presence, RecordingPeer.id(3), "another", false, NONCE);
     String unreadable = sdp.replace("o=", "q=");
-    assertThatThrownBy(() -> meeting.takeOffer(NONCE, unreadable, 1))
+    assertThatThrownBy(() -> session.handleOffer(NONCE, unreadable, 1))
         .isInstanceOf(SignalFault.class)
         .hasMessageContaining("cannot be read");
-    assertThat(isOver).isTrue();
+    assertThat(isEnded).isTrue();
   }
 
   @Override
@@ -150,33 +152,34 @@ class MeetingTest implements Meeting.Host {
   }
 
   @Override
-  public void say(Meeting from, SignalJson data) {}
+  public void sendSignal(PeerSession source, SignalJson data) {}
 
   @Override
-  public boolean canSay(Meeting from) {
+  public boolean canSignal(PeerSession source) {
     return false;
   }
 
   @Override
-  public SignalJson describe(Meeting of, String kind, byte[] nonce, byte[] answered, String sdp) {
+  public SignalJson describe(
+      PeerSession source, String kind, byte[] nonce, byte[] offerNonce, String sdp) {
     return new SignalJson();
   }
 
   @Override
-  public Lane enterLane(PeerId peer) {
+  public Lane acquireExecutor(PeerId peer) {
     return new Lane(Runnable::run, e -> {});
   }
 
   @Override
-  public void met(Meeting one) {}
+  public void onEstablished(PeerSession source) {}
 
   @Override
-  public void over(Meeting one, String reason) {
-    isOver = true;
+  public void onEnded(PeerSession source, String reason) {
+    isEnded = true;
   }
 
   @Override
-  public void gone(Meeting one) {}
+  public void onClosed(PeerSession source) {}
 
   @Override
   public void fault(String line) {}

@@ -15,21 +15,21 @@ import java.util.concurrent.CompletableFuture;
  * Tracks the pending dials for each peer, and the rooms that were joined only for those dials.
  * Confined to the event loop.
  */
-final class Dials {
+final class PendingDials {
   private static final int TRIED_MAX = 8;
 
-  private final Rooms rooms;
-  private final Map<PeerId, Waiting> all = new HashMap<>();
+  private final RoomTracker rooms;
+  private final Map<PeerId, PeerDials> byPeer = new HashMap<>();
 
-  Dials(Rooms rooms) {
+  PendingDials(RoomTracker rooms) {
     this.rooms = rooms;
   }
 
   /** The pending dials to one peer. */
-  final class Waiting {
+  final class PeerDials {
     private final List<CompletableFuture<PeerId>> results = new ArrayList<>();
-    private final List<String> guestRooms = new ArrayList<>();
-    private final Set<Rooms.Presence> tried = new HashSet<>();
+    private final List<String> temporaryRooms = new ArrayList<>();
+    private final Set<RoomTracker.Presence> tried = new HashSet<>();
 
     void add(CompletableFuture<PeerId> result) {
       results.add(result);
@@ -39,18 +39,18 @@ final class Dials {
      * Joins a room for the duration of the dial. Returns false if the limit on rooms is reached.
      */
     boolean enter(String room) {
-      return rooms.enter(room) && guestRooms.add(room);
+      return rooms.enter(room) && temporaryRooms.add(room);
     }
 
     /**
      * Records a route on which an offer was not answered. Returns false if too many routes have
      * been tried.
      */
-    boolean tried(Rooms.Presence presence) {
+    boolean tried(RoomTracker.Presence presence) {
       return tried.size() < TRIED_MAX && tried.add(presence);
     }
 
-    Set<Rooms.Presence> tried() {
+    Set<RoomTracker.Presence> tried() {
       return tried;
     }
 
@@ -59,39 +59,39 @@ final class Dials {
     }
 
     void leaveRooms() {
-      guestRooms.forEach(rooms::leave);
+      temporaryRooms.forEach(rooms::leave);
     }
   }
 
   /** Returns the pending dials to a peer, and creates an empty entry if there is none. */
-  Waiting of(PeerId peer) {
-    return all.computeIfAbsent(peer, key -> new Waiting());
+  PeerDials forPeer(PeerId peer) {
+    return byPeer.computeIfAbsent(peer, key -> new PeerDials());
   }
 
   boolean isAwaited(PeerId peer) {
-    return all.containsKey(peer);
+    return byPeer.containsKey(peer);
   }
 
-  boolean isStill(PeerId peer, Waiting waiting) {
-    return all.get(peer) == waiting;
+  boolean isCurrent(PeerId peer, PeerDials pending) {
+    return byPeer.get(peer) == pending;
   }
 
   /** Removes and returns the pending dials to a peer, so that the caller can complete them. */
-  Optional<Waiting> end(PeerId peer) {
-    return Optional.ofNullable(all.remove(peer));
+  Optional<PeerDials> remove(PeerId peer) {
+    return Optional.ofNullable(byPeer.remove(peer));
   }
 
   void fail(PeerId peer, String reason) {
-    end(peer)
+    remove(peer)
         .ifPresent(
-            waiting -> {
-              waiting.results.forEach(
+            pending -> {
+              pending.results.forEach(
                   result -> result.completeExceptionally(new TransportException(reason)));
-              waiting.leaveRooms();
+              pending.leaveRooms();
             });
   }
 
   void failAll(String reason) {
-    List.copyOf(all.keySet()).forEach(peer -> fail(peer, reason));
+    List.copyOf(byPeer.keySet()).forEach(peer -> fail(peer, reason));
   }
 }

@@ -15,19 +15,20 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** Tests which events of a signalling server {@link Rooms} records. */
-class RoomsTest implements Rooms.Listener {
-  private final Rooms rooms = new Rooms(RecordingPeer.key(1), WebRtcOptions.defaults(), this);
+/** Tests which events of a signalling server {@link RoomTracker} records. */
+class RoomTrackerTest implements RoomTracker.Listener {
+  private final RoomTracker rooms =
+      new RoomTracker(RecordingPeer.key(1), WebRtcOptions.defaults(), this);
   private final List<String> changes = new ArrayList<>();
 
   @Test
-  void refusalsOfRoomsThatNobodyAskedFor_areNotKept() {
-    Mute server = new Mute();
+  void refusal_ofUnrequestedRoom_isIgnored() {
+    StubClient server = new StubClient();
     rooms.start(List.of(server));
     rooms.enter("the-room");
-    server.heard.refused("the-room", "room-full: later");
+    server.capturedListener.refused("the-room", "room-full: later");
     for (int i = 0; i < 100; i++) {
-      server.heard.refused("no-room-" + i, "token-wrong: no");
+      server.capturedListener.refused("no-room-" + i, "token-wrong: no");
     }
     assertThat(rooms.reason("the-room")).isEqualTo("room-full: later");
     assertThat(rooms.reason("no-room-7")).isEqualTo("not connected yet");
@@ -35,24 +36,24 @@ class RoomsTest implements Rooms.Listener {
   }
 
   @Test
-  void serverThatGoesAwayAfterARefusal_isSaidToBeAway() {
-    Mute server = new Mute();
+  void reason_serverDownAfterRefusal_reportsTheOutage() {
+    StubClient server = new StubClient();
     rooms.start(List.of(server));
     rooms.enter("the-room");
-    server.heard.refused("the-room", "room-full: later");
-    server.heard.down("cannot reach it");
+    server.capturedListener.refused("the-room", "room-full: later");
+    server.capturedListener.down("cannot reach it");
     assertThat(rooms.reason("the-room")).isEqualTo("cannot reach it");
   }
 
   @Test
-  void helloOfWhoIsKnown_isNotLookedAt() {
-    Mute server = new Mute();
+  void hello_fromIdentifiedMember_isIgnored() {
+    StubClient server = new StubClient();
     rooms.start(List.of(server));
     rooms.enter("the-room");
-    server.heard.joined("the-room", "us", List.of("a"));
-    server.heard.signal(from("a"), hello(2, "a"));
-    server.heard.signal(from("a"), hello(2, "not a"));
-    server.heard.signal(from("b"), hello(2, "not b"));
+    server.capturedListener.joined("the-room", "us", List.of("a"));
+    server.capturedListener.signal(from("a"), hello(2, "a"));
+    server.capturedListener.signal(from("a"), hello(2, "not a"));
+    server.capturedListener.signal(from("b"), hello(2, "not b"));
     assertThat(changes)
         .containsExactly(
             "the-room ",
@@ -66,7 +67,7 @@ class RoomsTest implements Rooms.Listener {
 
   private static SignalJson hello(int peer, String signedFor) {
     SignalJson hello = new SignalJson();
-    hello.put("kind", Rooms.HELLO);
+    hello.put("kind", RoomTracker.HELLO);
     hello.put("peer", RecordingPeer.id(peer).toString());
     Statement statement = Statement.hello("the-room", signedFor, "us");
     hello.put("sig", statement.sign(RecordingPeer.key(peer)));
@@ -74,12 +75,12 @@ class RoomsTest implements Rooms.Listener {
   }
 
   @Override
-  public void appeared(Rooms.Presence presence, PeerId peer) {
+  public void appeared(RoomTracker.Presence presence, PeerId peer) {
     changes.add(presence.member() + " is there");
   }
 
   @Override
-  public void vanished(Rooms.Presence presence, PeerId peer, boolean isLast) {}
+  public void vanished(RoomTracker.Presence presence, PeerId peer, boolean isLast) {}
 
   @Override
   public void reachable(String room, boolean isReachable, String reason) {
@@ -87,7 +88,7 @@ class RoomsTest implements Rooms.Listener {
   }
 
   @Override
-  public void signal(Rooms.Presence from, String connection, SignalJson data) {}
+  public void signal(RoomTracker.Presence from, String connection, SignalJson data) {}
 
   @Override
   public void iceServers(int server, List<IceServer> servers) {}
@@ -98,12 +99,12 @@ class RoomsTest implements Rooms.Listener {
   }
 
   /** A signalling client that exposes its listener and sends no events of its own. */
-  private static final class Mute implements Signals {
-    private Listener heard;
+  private static final class StubClient implements Signals {
+    private Listener capturedListener;
 
     @Override
     public void start(Listener listener) {
-      heard = listener;
+      capturedListener = listener;
     }
 
     @Override

@@ -14,30 +14,30 @@ import java.util.concurrent.TimeUnit;
  * A one-minute window starts with the first offer after the previous window. Confined to the event
  * loop.
  */
-final class OfferCount {
+final class OfferRateLimiter {
   private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  private final int all;
-  private final int ofOne;
+  private final int totalLimit;
+  private final int memberLimit;
   private final Ticker ticker;
-  private final Map<Rooms.Presence, Integer> byMember = new HashMap<>();
-  private int counted;
-  private long begun;
+  private final Map<RoomTracker.Presence, Integer> byMember = new HashMap<>();
+  private int total;
+  private long windowStartNanos;
 
-  OfferCount(WebRtcOptions options, Ticker ticker) {
-    all = options.limit(Limit.OFFERS_PER_MINUTE_MAX);
-    ofOne = options.limit(Limit.OFFERS_PER_MEMBER_MAX);
+  OfferRateLimiter(WebRtcOptions options, Ticker ticker) {
+    totalLimit = options.limit(Limit.OFFERS_PER_MINUTE_MAX);
+    memberLimit = options.limit(Limit.OFFERS_PER_MEMBER_MAX);
     this.ticker = ticker;
   }
 
   /** Throws if one more offer would exceed a limit. Does not count the offer. */
-  void check(Rooms.Presence from) throws SignalFault {
-    beginMinuteIfDue();
-    if (counted >= all) {
-      throw new SignalFault("more than " + all + " offers of all peers in a minute");
+  void check(RoomTracker.Presence from) throws SignalFault {
+    startWindowIfDue();
+    if (total >= totalLimit) {
+      throw new SignalFault("more than " + totalLimit + " offers of all peers in a minute");
     }
-    if (byMember.getOrDefault(from, 0) >= ofOne) {
-      throw new SignalFault("more than " + ofOne + " offers of one member in a minute");
+    if (byMember.getOrDefault(from, 0) >= memberLimit) {
+      throw new SignalFault("more than " + memberLimit + " offers of one member in a minute");
     }
   }
 
@@ -45,17 +45,17 @@ final class OfferCount {
    * Counts an offer, or throws if the offer would exceed a limit. Rejected offers do not use any
    * quota.
    */
-  void count(Rooms.Presence from) throws SignalFault {
+  void count(RoomTracker.Presence from) throws SignalFault {
     check(from);
     byMember.merge(from, 1, Integer::sum);
-    counted++;
+    total++;
   }
 
-  private void beginMinuteIfDue() {
+  private void startWindowIfDue() {
     long now = ticker.nanos();
-    if (counted == 0 || now - begun >= MINUTE_NANOS) {
-      begun = now;
-      counted = 0;
+    if (total == 0 || now - windowStartNanos >= MINUTE_NANOS) {
+      windowStartNanos = now;
+      total = 0;
       byMember.clear();
     }
   }

@@ -7,9 +7,9 @@ package dev.pleach.adapter.webrtc.internal.room;
  * network is back. If the restarts fail for long enough, the connection is abandoned. Confined to
  * the event loop.
  */
-final class Outages {
+final class IceRestarter {
   /** The operations that the restarter performs on its connection. */
-  interface Hands {
+  interface Actions {
     /** Returns true if the connection has a network path. */
     boolean isConnected();
 
@@ -20,76 +20,76 @@ final class Outages {
     boolean canOffer();
 
     /** Sends an ICE restart offer. */
-    void offer();
+    void offerRestart();
 
     /** Abandons the connection because the peer is unreachable. */
     void giveUp();
 
-    void later(int millis, Runnable task);
+    void schedule(int millis, Runnable task);
   }
 
-  private final Hands hands;
+  private final Actions actions;
   private final int silenceMillis;
   private final int firstMillis;
   private final int restartMillis;
-  private boolean away;
+  private boolean isInOutage;
 
   /** Incremented at each outage, so that the timers of an earlier outage are ignored. */
-  private int number;
+  private int outageNumber;
 
   private int waitMillis;
   private boolean offering;
-  private boolean resting;
+  private boolean isCoolingDown;
 
-  Outages(Hands hands, int silenceMillis, int firstMillis, int restartMillis) {
-    this.hands = hands;
+  IceRestarter(Actions actions, int silenceMillis, int firstMillis, int restartMillis) {
+    this.actions = actions;
     this.silenceMillis = silenceMillis;
     this.firstMillis = firstMillis;
     this.restartMillis = restartMillis;
   }
 
   /** Handles the loss of the path. Further calls during the same outage have no effect. */
-  void begin() {
-    if (away) {
+  void onPathLost() {
+    if (isInOutage) {
       return;
     }
-    away = true;
+    isInOutage = true;
     offering = false;
-    resting = false;
+    isCoolingDown = false;
     waitMillis = firstMillis;
-    int now = ++number;
-    hands.later(silenceMillis, () -> silent(now));
+    int outage = ++outageNumber;
+    actions.schedule(silenceMillis, () -> onSilenceTimeout(outage));
   }
 
-  private boolean isStill(int then) {
-    return away && then == number;
+  private boolean isCurrentOutage(int outage) {
+    return isInOutage && outage == outageNumber;
   }
 
   /** Handles the return of a path. */
-  void end() {
-    away = false;
+  void onPathRestored() {
+    isInOutage = false;
   }
 
-  private void silent(int then) {
-    if (isStill(then)) {
+  private void onSilenceTimeout(int outage) {
+    if (isCurrentOutage(outage)) {
       offering = true;
-      hands.later(restartMillis, () -> giveUp(then));
-      offer(then);
+      actions.schedule(restartMillis, () -> giveUp(outage));
+      offerRestart(outage);
     }
   }
 
-  private void offer(int then) {
-    if (!isStill(then)) {
+  private void offerRestart(int outage) {
+    if (!isCurrentOutage(outage)) {
       return;
     }
-    if (hands.canOffer() && !resting) {
-      resting = true;
-      hands.later(firstMillis, () -> resting = false);
-      hands.offer();
-      hands.later(waitMillis, () -> offer(then));
+    if (actions.canOffer() && !isCoolingDown) {
+      isCoolingDown = true;
+      actions.schedule(firstMillis, () -> isCoolingDown = false);
+      actions.offerRestart();
+      actions.schedule(waitMillis, () -> offerRestart(outage));
       waitMillis = Math.min(2 * waitMillis, restartMillis);
     } else {
-      hands.later(firstMillis, () -> offer(then));
+      actions.schedule(firstMillis, () -> offerRestart(outage));
     }
   }
 
@@ -97,29 +97,29 @@ final class Outages {
    * Handles the return of a signalling route by offering a restart without waiting for the next
    * scheduled offer.
    */
-  void wayIsBack() {
-    if (away && offering && !resting && hands.canOffer()) {
-      resting = true;
-      hands.later(firstMillis, () -> resting = false);
-      hands.offer();
+  void onRouteAvailable() {
+    if (isInOutage && offering && !isCoolingDown && actions.canOffer()) {
+      isCoolingDown = true;
+      actions.schedule(firstMillis, () -> isCoolingDown = false);
+      actions.offerRestart();
     }
   }
 
   /** Handles an answered offer. The outage ends only if the connection has a path again. */
-  void answered() {
-    if (away && offering && hands.isConnected()) {
-      away = false;
+  void onAnswered() {
+    if (isInOutage && offering && actions.isConnected()) {
+      isInOutage = false;
     }
   }
 
-  private void giveUp(int then) {
-    if (!isStill(then)) {
+  private void giveUp(int outage) {
+    if (!isCurrentOutage(outage)) {
       return;
     }
-    if (hands.isConnected()) {
-      away = false;
+    if (actions.isConnected()) {
+      isInOutage = false;
     } else {
-      hands.giveUp();
+      actions.giveUp();
     }
   }
 }

@@ -8,11 +8,11 @@ import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Tests the limits of {@link OfferCount} with a manually advanced clock. */
-class OfferCountTest {
+/** Tests the limits of {@link OfferRateLimiter} with a manually advanced clock. */
+class OfferRateLimiterTest {
   private long now = Long.MAX_VALUE - 5; // A clock may wrap from the largest value to the smallest.
-  private final OfferCount offers =
-      new OfferCount(
+  private final OfferRateLimiter offers =
+      new OfferRateLimiter(
           WebRtcOptions.defaults()
               .withLimit(WebRtcOptions.Limit.OFFERS_PER_MEMBER_MAX, 2)
               .withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 5),
@@ -20,18 +20,18 @@ class OfferCountTest {
 
   private void count(String... members) throws SignalFault {
     for (String member : members) {
-      offers.count(new Rooms.Presence(0, RecordingPeer.ROOM, "us", member));
+      offers.count(new RoomTracker.Presence(0, RecordingPeer.ROOM, "us", member));
     }
   }
 
-  private void assertRefused(String member, String why) {
+  private void assertRefused(String member, String reason) {
     assertThatThrownBy(() -> count(member))
         .isInstanceOf(SignalFault.class)
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
   @Test
-  void memberThatOffersTooOften_takesNoRoomOfOthers() throws SignalFault {
+  void count_memberOverItsLimit_doesNotUseQuotaOfOthers() throws SignalFault {
     count("a", "a");
     for (int i = 0; i < 10; i++) {
       assertRefused("a", "more than 2 offers of one member in a minute");
@@ -42,7 +42,7 @@ class OfferCountTest {
   }
 
   @Test
-  void minuteAfterTheFirstOffer_allMayOfferAgain() throws SignalFault {
+  void count_oneMinuteAfterFirstOffer_resetsLimits() throws SignalFault {
     count("a", "a");
     now += TimeUnit.SECONDS.toNanos(59);
     count("b", "b", "c");

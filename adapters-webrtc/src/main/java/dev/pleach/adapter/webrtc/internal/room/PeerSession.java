@@ -34,7 +34,8 @@ import java.util.Set;
  * sender sees them. This prevents a man-in-the-middle attack on the channel itself, regardless of
  * what was signed elsewhere.
  */
-public final class Meeting implements PeerConnection.Listener, DataConnection.Owner, Outages.Hands {
+public final class PeerSession
+    implements PeerConnection.Listener, DataConnection.Owner, IceRestarter.Actions {
   public static final String OFFER = "offer";
   static final String ANSWER = "answer";
   public static final String CANDIDATE = "candidate";
@@ -58,24 +59,25 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     PeerConnection connect(boolean offers, PeerConnection.Listener listener);
 
     /** Sends a signalling message to the peer over any route that is currently available. */
-    void say(Meeting meeting, SignalJson data);
+    void sendSignal(PeerSession session, SignalJson data);
 
     /** Returns true if a signalling route to the peer is currently available. */
-    boolean canSay(Meeting meeting);
+    boolean canSignal(PeerSession session);
 
     /** Returns a signed signalling message that contains a session description. */
-    SignalJson describe(Meeting meeting, String kind, byte[] nonce, byte[] answered, String sdp);
+    SignalJson describe(
+        PeerSession session, String kind, byte[] nonce, byte[] offerNonce, String sdp);
 
-    Lane enterLane(PeerId peer);
+    Lane acquireExecutor(PeerId peer);
 
     /** Reports that both ends are authenticated. */
-    void met(Meeting meeting);
+    void onEstablished(PeerSession session);
 
     /** Reports that the attempt has failed or that its connection has ended. */
-    void over(Meeting meeting, String reason);
+    void onEnded(PeerSession session, String reason);
 
     /** Reports that the peer connection is closed and that no more events follow. */
-    void gone(Meeting meeting);
+    void onClosed(PeerSession session);
 
     void fault(String line);
   }
@@ -84,16 +86,16 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   private final PeerId remote;
   private final String id;
   private final boolean offers;
-  private final Rooms.Presence presence;
+  private final RoomTracker.Presence presence;
   private final byte[] nonce = new byte[NONCE_BYTES];
   private final DataConnection connection;
   private final PeerConnection peer;
-  private final List<SignalJson> unsaid = new ArrayList<>();
+  private final List<SignalJson> unsentCandidates = new ArrayList<>();
 
   /** The remote candidates that wait until both descriptions are set. */
-  private final List<Candidate> early = new ArrayList<>();
+  private final List<Candidate> pendingCandidates = new ArrayList<>();
 
-  private final Outages outages;
+  private final IceRestarter iceRestarter;
 
   /** The hashes of the offers that were received. */
   private final Set<Digest> seenOffers = new HashSet<>();
@@ -104,10 +106,10 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   private int candidates;
   private boolean answering;
   private Optional<Offer> nextOffer = Optional.empty();
-  private boolean described;
+  private boolean isDescriptionSent;
 
   /** True while both descriptions are set. */
-  private boolean agreed;
+  private boolean isNegotiated;
 
   private boolean connected;
   private boolean awaitsAnswer;
@@ -120,35 +122,41 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
    */
   private boolean wasOpen;
 
-  private boolean saidProof;
-  private boolean heardProof;
-  private boolean met;
-  private boolean over;
-  private boolean gone;
+  private boolean isProofSent;
+  private boolean isProofReceived;
+  private boolean isEstablished;
+  private boolean isEnded;
+  private boolean isFreed;
 
-  /** Creates a session. The caller then calls {@link #offer} or {@link #takeOffer}. */
-  Meeting(
-      Host host, Rooms.Presence presence, PeerId remote, String id, boolean offers, byte[] nonce) {
+  /** Creates a session. The caller then calls {@link #offer} or {@link #handleOffer}. */
+  PeerSession(
+      Host host,
+      RoomTracker.Presence presence,
+      PeerId remote,
+      String id,
+      boolean offers,
+      byte[] nonce) {
     this.host = host;
     this.presence = presence;
     this.remote = remote;
     this.id = id;
     this.offers = offers;
     System.arraycopy(nonce, 0, this.nonce, 0, NONCE_BYTES);
-    connection = new DataConnection(remote, offers, this, host.enterLane(remote), host.options());
+    connection =
+        new DataConnection(remote, offers, this, host.acquireExecutor(remote), host.options());
     peer = host.connect(offers, this);
     WebRtcOptions options = host.options();
-    outages =
-        new Outages(
+    iceRestarter =
+        new IceRestarter(
             this,
             options.limit(Limit.SILENCE_MILLIS_MAX),
             options.limit(Limit.RESTART_OFFER_MILLIS_FIRST),
             options.limit(Limit.RESTART_MILLIS_MAX));
-    later(options.limit(Limit.SET_UP_MILLIS_MAX), this::timeUp);
+    schedule(options.limit(Limit.SET_UP_MILLIS_MAX), this::onSetUpTimeout);
   }
 
-  private void timeUp() {
-    if (!met) {
+  private void onSetUpTimeout() {
+    if (!isEstablished) {
       fail("not set up in " + host.options().limit(Limit.SET_UP_MILLIS_MAX) + " ms");
     }
   }
@@ -165,24 +173,24 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     return offers;
   }
 
-  boolean isMet() {
-    return met;
+  boolean isEstablished() {
+    return isEstablished;
   }
 
   /** Returns true if the only message exchanged so far is the local offer. */
   boolean isUnanswered() {
-    return offers && !met && awaitsAnswer;
+    return offers && !isEstablished && awaitsAnswer;
   }
 
   /** Returns true if the unanswered local offer was sent to an earlier member id of the peer. */
-  boolean isGhost(Rooms.Presence now) {
+  boolean hasStaleOffer(RoomTracker.Presence current) {
     return isUnanswered()
-        && presence.server() == now.server()
-        && presence.room().equals(now.room())
-        && !presence.equals(now);
+        && presence.server() == current.server()
+        && presence.room().equals(current.room())
+        && !presence.equals(current);
   }
 
-  Rooms.Presence presence() {
+  RoomTracker.Presence presence() {
     return presence;
   }
 
@@ -194,23 +202,24 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
   void offer(boolean restart) {
     awaitsAnswer = true;
-    agreed = false;
-    int now = ++round;
-    peer.offer(restart, sdp -> describe(OFFER, NO_NONCE, sdp, now));
+    isNegotiated = false;
+    int current = ++round;
+    peer.offer(restart, sdp -> describe(OFFER, NO_NONCE, sdp, current));
   }
 
   /** Handles an offer from the peer, whose signature has been verified. */
-  void takeOffer(byte[] itsNonce, String sdp, int itsRound) throws SignalFault {
+  void handleOffer(byte[] peerNonce, String sdp, int offerRound) throws SignalFault {
     if (seenOffers.size() >= OFFERS_MAX
         || !seenOffers.add(Digest.sha256(sdp.getBytes(StandardCharsets.UTF_8)))) {
       throw new SignalFault("a repeated offer, or too many offers");
     }
-    see(itsNonce, sdp);
-    String fit = Sdp.withFitCandidates(sdp, host.options().relayOnly());
+    pinRemoteIdentity(peerNonce, sdp);
+    String filtered = Sdp.withFitCandidates(sdp, host.options().relayOnly());
     if (answering) {
-      nextOffer = Optional.of(new Offer(fit, itsRound)); // Replaces any offer that is still queued.
+      nextOffer =
+          Optional.of(new Offer(filtered, offerRound)); // Replaces any offer that is still queued.
     } else {
-      answer(new Offer(fit, itsRound));
+      answer(new Offer(filtered, offerRound));
     }
   }
 
@@ -220,18 +229,18 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
    */
   private void answer(Offer offer) throws SignalFault {
     answering = true;
-    agreed = false;
+    isNegotiated = false;
     try {
-      peer.answer(offer.sdp(), own -> answered(own, offer.round()));
+      peer.answer(offer.sdp(), localSdp -> onAnswerCreated(localSdp, offer.round()));
     } catch (SignalFault e) {
       fail(e.reason());
       throw e;
     }
   }
 
-  private void answered(String own, int itsRound) {
-    describe(ANSWER, remoteNonce, own, itsRound);
-    agree();
+  private void onAnswerCreated(String localSdp, int offerRound) {
+    describe(ANSWER, remoteNonce, localSdp, offerRound);
+    completeNegotiation();
     answering = false;
     Optional<Offer> next = nextOffer;
     nextOffer = Optional.empty();
@@ -248,18 +257,19 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
   private record Candidate(String mid, int line, String text) {}
 
-  private void agree() {
-    agreed = true;
-    early.forEach(one -> peer.candidate(one.mid(), one.line(), one.text()));
-    early.clear();
+  private void completeNegotiation() {
+    isNegotiated = true;
+    pendingCandidates.forEach(
+        candidate -> peer.candidate(candidate.mid(), candidate.line(), candidate.text()));
+    pendingCandidates.clear();
   }
 
   /**
    * Returns true if an answer belongs to the latest local offer, and false if it belongs to a
    * superseded offer.
    */
-  boolean awaits(int itsRound) throws SignalFault {
-    if (offers && itsRound < round) {
+  boolean awaitsAnswerTo(int offerRound) throws SignalFault {
+    if (offers && offerRound < round) {
       return false;
     }
     if (!offers || !awaitsAnswer) {
@@ -269,27 +279,29 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   }
 
   /** Handles an expected answer. Its signature, which covers the local nonce, has been verified. */
-  void takeAnswer(byte[] itsNonce, String sdp) throws SignalFault {
+  void handleAnswer(byte[] peerNonce, String sdp) throws SignalFault {
     awaitsAnswer = false;
-    if (met && !Arrays.equals(itsNonce, remoteNonce)) {
+    if (isEstablished && !Arrays.equals(peerNonce, remoteNonce)) {
       connection.finish("the peer has restarted", false);
       return;
     }
-    see(itsNonce, sdp);
-    int now = round;
+    pinRemoteIdentity(peerNonce, sdp);
+    int current = round;
     try {
-      peer.accept(Sdp.withFitCandidates(sdp, host.options().relayOnly()), () -> accepted(now));
+      peer.accept(
+          Sdp.withFitCandidates(sdp, host.options().relayOnly()), () -> onAnswerApplied(current));
     } catch (SignalFault e) {
       fail(e.reason());
       throw e;
     }
   }
 
-  private void accepted(int ofRound) {
-    if (ofRound == round) { // Otherwise there is a later offer whose answer is still outstanding.
-      agree();
+  private void onAnswerApplied(int offerRound) {
+    if (offerRound
+        == round) { // Otherwise there is a later offer whose answer is still outstanding.
+      completeNegotiation();
     }
-    outages.answered();
+    iceRestarter.onAnswered();
   }
 
   /**
@@ -304,19 +316,19 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     return nonce.clone();
   }
 
-  private void see(byte[] itsNonce, String sdp) throws SignalFault {
+  private void pinRemoteIdentity(byte[] peerNonce, String sdp) throws SignalFault {
     byte[] fingerprint = Sdp.fingerprint(sdp);
     boolean isFirst = remoteNonce.length == 0;
     if (!isFirst
         && !(Arrays.equals(fingerprint, remoteFingerprint)
-            && Arrays.equals(itsNonce, remoteNonce))) {
+            && Arrays.equals(peerNonce, remoteNonce))) {
       throw new SignalFault("a different certificate or nonce during a connection");
     }
     remoteFingerprint = fingerprint;
-    remoteNonce = itsNonce;
+    remoteNonce = peerNonce;
   }
 
-  void takeCandidate(SignalJson data) throws SignalFault {
+  void handleCandidate(SignalJson data) throws SignalFault {
     if (++candidates > host.options().limit(Limit.CANDIDATES_MAX)) {
       throw new SignalFault("too many candidates");
     }
@@ -324,25 +336,25 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     int line = data.number("line", 16);
     String text = data.text("candidate", 1_024);
     if (!text.isEmpty() && Sdp.isFitCandidate(text, host.options().relayOnly())) {
-      early.add(new Candidate(mid, line, text));
-      if (agreed) {
-        agree();
+      pendingCandidates.add(new Candidate(mid, line, text));
+      if (isNegotiated) {
+        completeNegotiation();
       }
     }
   }
 
-  private void describe(String kind, byte[] answered, String sdp, int ofRound) {
+  private void describe(String kind, byte[] offerNonce, String sdp, int offerRound) {
     try {
       ownFingerprint = Sdp.fingerprint(sdp);
     } catch (SignalFault e) {
       throw new IllegalStateException("the local description is invalid: " + e.reason(), e);
     }
-    SignalJson data = host.describe(this, kind, nonce, answered, sdp);
-    data.put(ROUND, ofRound);
-    host.say(this, data);
-    described = true;
-    unsaid.forEach(each -> host.say(this, each));
-    unsaid.clear();
+    SignalJson data = host.describe(this, kind, nonce, offerNonce, sdp);
+    data.put(ROUND, offerRound);
+    host.sendSignal(this, data);
+    isDescriptionSent = true;
+    unsentCandidates.forEach(each -> host.sendSignal(this, each));
+    unsentCandidates.clear();
   }
 
   @Override
@@ -352,10 +364,10 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     data.put("mid", mid);
     data.put("line", line);
     data.put("candidate", text);
-    if (described) {
-      host.say(this, data);
+    if (isDescriptionSent) {
+      host.sendSignal(this, data);
     } else {
-      unsaid.add(data);
+      unsentCandidates.add(data);
     }
   }
 
@@ -364,7 +376,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   @Override
   public void connected() {
     connected = true;
-    outages.end();
+    iceRestarter.onPathRestored();
   }
 
   @Override
@@ -374,14 +386,14 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   }
 
   void pathLost() {
-    if (met && !over) {
-      outages.begin();
+    if (isEstablished && !isEnded) {
+      iceRestarter.onPathLost();
     }
   }
 
   /** Handles the return of a signalling route to the peer, possibly after an interruption. */
-  void wayIsBack() {
-    outages.wayIsBack();
+  void onRouteAvailable() {
+    iceRestarter.onRouteAvailable();
   }
 
   @Override
@@ -391,11 +403,11 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
   @Override
   public boolean canOffer() {
-    return offers && !over && round < OFFERS_MAX && host.canSay(this);
+    return offers && !isEnded && round < OFFERS_MAX && host.canSignal(this);
   }
 
   @Override
-  public void offer() {
+  public void offerRestart() {
     candidates = 0;
     offer(true);
   }
@@ -412,16 +424,16 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
    * cannot have lost a path before the local channel was open.
    */
   boolean mayRestart() throws SignalFault {
-    if (offers || !wasOpen && !over) {
+    if (offers || !wasOpen && !isEnded) {
       throw new SignalFault("a second offer in one attempt");
     }
-    return !over;
+    return !isEnded;
   }
 
   /** Handles an ICE restart offer for this connection, whose signature has been verified. */
-  void takeRestart(byte[] itsNonce, String sdp, int itsRound) throws SignalFault {
+  void handleRestartOffer(byte[] peerNonce, String sdp, int offerRound) throws SignalFault {
     candidates = 0;
-    takeOffer(itsNonce, sdp, itsRound);
+    handleOffer(peerNonce, sdp, offerRound);
   }
 
   @Override
@@ -435,13 +447,13 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
                 new PeerId(host.identity().publicKey()),
                 remote)
             .sign(host.identity());
-    saidProof =
+    isProofSent =
         peer.send(
             DataConnection.proof(
                 host.identity().publicKey().bytes(),
                 signature,
                 host.options().limit(Limit.UNCONSUMED_BYTES_MAX)));
-    meetIfProven();
+    establishIfAuthenticated();
   }
 
   @Override
@@ -451,9 +463,9 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
   @Override
   public void ended(String reason) {
-    if (over) {
+    if (isEnded) {
       free();
-    } else if (met) {
+    } else if (isEstablished) {
       connection.finish(reason, false);
     } else {
       fail(reason);
@@ -462,9 +474,9 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
   /** Fails a connection attempt that has not completed. */
   void fail(String reason) {
-    if (!over && !met) {
-      over = true;
-      host.over(this, reason);
+    if (!isEnded && !isEstablished) {
+      isEnded = true;
+      host.onEnded(this, reason);
       connection.discardPendingCallbacks();
       free();
     }
@@ -472,18 +484,18 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
 
   /** Closes the peer connection immediately. Further calls have no effect. */
   void free() {
-    if (!gone) {
-      gone = true;
-      over = true;
+    if (!isFreed) {
+      isFreed = true;
+      isEnded = true;
       peer.close();
-      host.gone(this);
+      host.onClosed(this);
     }
   }
 
-  private void meetIfProven() {
-    if (saidProof && heardProof && !met && !over) {
-      met = true;
-      host.met(this);
+  private void establishIfAuthenticated() {
+    if (isProofSent && isProofReceived && !isEstablished && !isEnded) {
+      isEstablished = true;
+      host.onEstablished(this);
     }
   }
 
@@ -524,8 +536,8 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     host.loop()
         .execute(
             () -> {
-              heardProof = true;
-              meetIfProven();
+              isProofReceived = true;
+              establishIfAuthenticated();
             });
   }
 
@@ -545,22 +557,22 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
   }
 
   @Override
-  public void later(int millis, Runnable task) {
+  public void schedule(int millis, Runnable task) {
     host.loop().after(millis, task);
   }
 
   @Override
-  public void over(boolean sayGoodbye) {
+  public void onEnded(boolean sendClose) {
     host.loop()
         .execute(
             () -> {
-              if (over) {
+              if (isEnded) {
                 return;
               }
-              over = true;
-              host.over(this, "the connection has ended");
-              if (sayGoodbye && peer.send(new byte[] {DataConnection.CLOSE})) {
-                later(host.options().limit(Limit.LINGER_MILLIS_MAX), this::free);
+              isEnded = true;
+              host.onEnded(this, "the connection has ended");
+              if (sendClose && peer.send(new byte[] {DataConnection.CLOSE})) {
+                schedule(host.options().limit(Limit.LINGER_MILLIS_MAX), this::free);
               } else {
                 free();
               }
@@ -573,7 +585,7 @@ public final class Meeting implements PeerConnection.Listener, DataConnection.Ow
     host.loop()
         .execute(
             () -> {
-              if (met) {
+              if (isEstablished) {
                 connection.finish(reason, false);
               } else {
                 fail(reason);

@@ -8,7 +8,7 @@ import java.util.Set;
  * Remembers the ids of closed connections, so that a late or replayed offer with such an id cannot
  * disturb a newer connection. The oldest ids are evicted. Confined to the event loop.
  */
-public final class SpentIds {
+public final class ClosedConnectionIds {
   public static final int IDS_MAX = 1_024;
 
   private final Set<String> ids = new LinkedHashSet<>();
