@@ -1,9 +1,9 @@
 package dev.pleach.adapter.webrtc;
 
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Signals;
-import dev.pleach.adapter.webrtc.internal.signal.Signals.Envelope;
+import dev.pleach.adapter.webrtc.internal.signal.SignallingClient;
+import dev.pleach.adapter.webrtc.internal.signal.SignallingClient.Envelope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ final class FakeSignallingServer {
     SignalJson copy() {
       try {
         return SignalJson.parse(data.toString());
-      } catch (SignalFault e) {
+      } catch (ProtocolViolationException e) {
         throw new AssertionError(e);
       }
     }
@@ -51,7 +51,7 @@ final class FakeSignallingServer {
   private Optional<Client> newest = Optional.empty();
 
   /** Returns a new client of this server, which calls its listener on the given event loop. */
-  synchronized Signals client(Executor loop) {
+  synchronized SignallingClient client(Executor loop) {
     Client created = new Client(loop);
     newest = Optional.of(created);
     return created;
@@ -129,7 +129,7 @@ final class FakeSignallingServer {
     }
   }
 
-  private final class Client implements Signals {
+  private final class Client implements SignallingClient {
     private final Map<String, String> memberIdByRoom = new LinkedHashMap<>();
     private final Executor loop;
     private Optional<Listener> listener = Optional.empty();
@@ -178,7 +178,7 @@ final class FakeSignallingServer {
       notifyListener(receiver -> receiver.joined(room, id, others));
       members
           .values()
-          .forEach(client -> client.notifyListener(receiver -> receiver.came(room, id)));
+          .forEach(client -> client.notifyListener(receiver -> receiver.memberJoined(room, id)));
       members.put(id, this);
     }
 
@@ -209,7 +209,7 @@ final class FakeSignallingServer {
     }
 
     @Override
-    public void greet(Envelope envelope, Supplier<SignalJson> hello) {
+    public void sendHello(Envelope envelope, Supplier<SignalJson> hello) {
       send(envelope, hello.get());
     }
 

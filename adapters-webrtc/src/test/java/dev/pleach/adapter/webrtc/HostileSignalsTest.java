@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Signals;
-import dev.pleach.adapter.webrtc.internal.signal.Statement;
+import dev.pleach.adapter.webrtc.internal.signal.SignallingClient;
+import dev.pleach.adapter.webrtc.internal.signal.SignaturePayload;
 import dev.pleach.port.Connection;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -135,9 +135,9 @@ class HostileSignalsTest {
     try (RecordingPeer alice = party(1);
         RecordingPeer bob = party(2)) {
       alice.connect(bob);
-      Signals.Envelope original = offer.get().envelope();
+      SignallingClient.Envelope original = offer.get().envelope();
       hub.inject(
-          new Signals.Envelope(original.room(), "member-9", original.to(), "another"),
+          new SignallingClient.Envelope(original.room(), "member-9", original.to(), "another"),
           offer.get().data());
       bob.awaitFault("an offer that " + alice.id() + " has not signed");
       // Replay the offer from the same member, as the server could. The existing connection stays
@@ -192,9 +192,10 @@ class HostileSignalsTest {
   }
 
   private static FakeSignallingServer.Message misaddress(FakeSignallingServer.Message message) {
-    Signals.Envelope to = message.envelope();
+    SignallingClient.Envelope to = message.envelope();
     return new FakeSignallingServer.Message(
-        new Signals.Envelope(to.room(), to.from(), "nobody", to.connection()), message.data());
+        new SignallingClient.Envelope(to.room(), to.from(), "nobody", to.connection()),
+        message.data());
   }
 
   /** Each offer has a different id and a valid signature, which even a known peer can produce. */
@@ -247,9 +248,9 @@ class HostileSignalsTest {
     try (RecordingPeer alice = party(1);
         RecordingPeer bob = new RecordingPeer(2, List.of(hub), one)) {
       alice.connect(bob);
-      Signals.Envelope original = offer.get().envelope();
+      SignallingClient.Envelope original = offer.get().envelope();
       hub.inject(
-          new Signals.Envelope(original.room(), "member-9", original.to(), "another"),
+          new SignallingClient.Envelope(original.room(), "member-9", original.to(), "another"),
           offer.get().data());
       bob.awaitFault("member-9");
       assertThat(bob.faults).allMatch(line -> line.contains("more than 1 offers of all peers"));
@@ -258,12 +259,14 @@ class HostileSignalsTest {
 
   private static FakeSignallingServer.Message signAgain(
       FakeSignallingServer.Message offer, String from, String id, int key) {
-    Signals.Envelope original = offer.envelope();
-    Signals.Envelope rewritten = new Signals.Envelope(original.room(), from, original.to(), id);
+    SignallingClient.Envelope original = offer.envelope();
+    SignallingClient.Envelope rewritten =
+        new SignallingClient.Envelope(original.room(), from, original.to(), id);
     SignalJson data = offer.copy();
     byte[] nonce = Base64.getUrlDecoder().decode(data.text("nonce"));
     String sdp = data.text("sdp");
-    Statement message = Statement.description("offer", rewritten, nonce, new byte[0], sdp);
+    SignaturePayload message =
+        SignaturePayload.description("offer", rewritten, nonce, new byte[0], sdp);
     data.put("sig", message.sign(RecordingPeer.key(key)));
     data.put("peer", RecordingPeer.id(key).toString());
     return new FakeSignallingServer.Message(rewritten, data);
@@ -271,7 +274,7 @@ class HostileSignalsTest {
 
   @Test
   void malformedMessages_areRejectedAndConnectionStaysOpen() {
-    List<Signals.Envelope> seen = new ArrayList<>();
+    List<SignallingClient.Envelope> seen = new ArrayList<>();
     hub.tamper(
         message -> {
           synchronized (seen) {
@@ -282,7 +285,7 @@ class HostileSignalsTest {
     try (RecordingPeer alice = party(1);
         RecordingPeer bob = party(2)) {
       alice.connect(bob);
-      Signals.Envelope envelope;
+      SignallingClient.Envelope envelope;
       synchronized (seen) {
         envelope =
             seen.stream().filter(one -> !one.connection().isEmpty()).findFirst().orElseThrow();

@@ -4,8 +4,8 @@ import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
-import dev.pleach.adapter.webrtc.internal.signal.Sdp;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
+import dev.pleach.adapter.webrtc.internal.signal.SdpValidator;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
@@ -77,8 +77,8 @@ final class InMemPeerConnectionProvider implements PeerConnectionProvider {
           + "\r\n";
     }
 
-    private static Peer of(String sdp) throws SignalFault {
-      return PEERS.get(ByteBuffer.wrap(Sdp.fingerprint(sdp)).getInt());
+    private static Peer of(String sdp) throws ProtocolViolationException {
+      return PEERS.get(ByteBuffer.wrap(SdpValidator.fingerprint(sdp)).getInt());
     }
 
     private void publishDescription(Consumer<String> callback) {
@@ -96,7 +96,7 @@ final class InMemPeerConnectionProvider implements PeerConnectionProvider {
     }
 
     @Override
-    public void answer(String offer, Consumer<String> callback) throws SignalFault {
+    public void answer(String offer, Consumer<String> callback) throws ProtocolViolationException {
       described = false;
       other = of(offer);
       publishDescription(
@@ -107,7 +107,7 @@ final class InMemPeerConnectionProvider implements PeerConnectionProvider {
     }
 
     @Override
-    public void accept(String answer, Runnable onApplied) throws SignalFault {
+    public void accept(String answer, Runnable onApplied) throws ProtocolViolationException {
       other = of(answer);
       dispatch(
           () -> {

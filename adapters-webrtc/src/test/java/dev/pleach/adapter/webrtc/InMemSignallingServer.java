@@ -1,9 +1,9 @@
 package dev.pleach.adapter.webrtc;
 
 import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Sockets;
+import dev.pleach.adapter.webrtc.internal.signal.WebSocketFactory;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,7 +17,7 @@ final class InMemSignallingServer {
    * Returns a socket factory for one transport. Every socket connects to this server, whatever the
    * address.
    */
-  Sockets sockets(TransportLoop loop) {
+  WebSocketFactory sockets(TransportLoop loop) {
     return (uri, listener) -> {
       Client client = new Client(loop, listener);
       client.welcome();
@@ -32,12 +32,12 @@ final class InMemSignallingServer {
     return message;
   }
 
-  private final class Client implements Sockets.Socket {
+  private final class Client implements WebSocketFactory.Socket {
     private final TransportLoop loop;
-    private final Sockets.Listener listener;
+    private final WebSocketFactory.Listener listener;
     private final String id;
 
-    Client(TransportLoop loop, Sockets.Listener listener) {
+    Client(TransportLoop loop, WebSocketFactory.Listener listener) {
       this.loop = loop;
       this.listener = listener;
       synchronized (InMemSignallingServer.this) {
@@ -63,7 +63,7 @@ final class InMemSignallingServer {
         synchronized (InMemSignallingServer.this) {
           handleMessage(message, message.text("room"));
         }
-      } catch (SignalFault e) {
+      } catch (ProtocolViolationException e) {
         throw new AssertionError(text, e);
       }
       loop.execute(onSent);

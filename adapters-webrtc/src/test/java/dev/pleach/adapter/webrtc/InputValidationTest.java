@@ -8,9 +8,9 @@ import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
 import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
 import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.room.ClosedConnectionIds;
-import dev.pleach.adapter.webrtc.internal.signal.IceSettings;
-import dev.pleach.adapter.webrtc.internal.signal.Sdp;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.IceServerRegistry;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
+import dev.pleach.adapter.webrtc.internal.signal.SdpValidator;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Settings;
@@ -57,10 +57,10 @@ class InputValidationTest {
   }
 
   @Test
-  void description_requiresOneDataChannelAndOneCertificate() throws SignalFault {
+  void description_requiresOneDataChannelAndOneCertificate() throws ProtocolViolationException {
     String media = "m=application 9 UDP/DTLS/SCTP webrtc-datachannel\r\n";
     String good = "v=0\r\n" + media + "a=fingerprint:sha-256 " + HEX + "\r\n";
-    assertThat(Sdp.fingerprint(good)).hasSize(32).startsWith(0, 0xAB).endsWith(0xCD);
+    assertThat(SdpValidator.fingerprint(good)).hasSize(32).startsWith(0, 0xAB).endsWith(0xCD);
     for (String bad :
         List.of(
             media,
@@ -70,8 +70,9 @@ class InputValidationTest {
             good + "a=fingerprint:sha-256 " + HEX.replace("CD", "CE"),
             good.replace("sha-256", "sha-1"),
             good.replace("AB:AB:", "AB:"),
-            good + "x".repeat(Sdp.CHARS_MAX))) {
-      assertThatThrownBy(() -> Sdp.fingerprint(bad)).isInstanceOf(SignalFault.class);
+            good + "x".repeat(SdpValidator.CHARS_MAX))) {
+      assertThatThrownBy(() -> SdpValidator.fingerprint(bad))
+          .isInstanceOf(ProtocolViolationException.class);
     }
   }
 
@@ -88,7 +89,7 @@ class InputValidationTest {
             "fd00::1",
             "2001:db8::1",
             "0a1b2c3d-0000-1111-2222-333344445555.local")) {
-      assertThat(Sdp.isFitCandidate(candidate(good), false)).as(good).isTrue();
+      assertThat(SdpValidator.isAllowedCandidate(candidate(good), false)).as(good).isTrue();
     }
     for (String bad :
         List.of(
@@ -108,12 +109,14 @@ class InputValidationTest {
             "localhost",
             "router.local",
             "internal.example.org")) {
-      assertThat(Sdp.isFitCandidate(candidate(bad), false)).as(bad).isFalse();
+      assertThat(SdpValidator.isAllowedCandidate(candidate(bad), false)).as(bad).isFalse();
     }
-    assertThat(Sdp.isFitCandidate("candidate:1 1 udp 1 192.168.1.5", false)).isFalse();
-    assertThat(Sdp.isFitCandidate(candidate("192.168.1.5").replace("50000", "x"), false)).isFalse();
-    assertThat(Sdp.isFitCandidate(candidate("127.0.0.1"), true)).isTrue();
-    assertThat(Sdp.isFitCandidate(candidate("224.0.0.1"), true)).isFalse();
+    assertThat(SdpValidator.isAllowedCandidate("candidate:1 1 udp 1 192.168.1.5", false)).isFalse();
+    assertThat(
+            SdpValidator.isAllowedCandidate(candidate("192.168.1.5").replace("50000", "x"), false))
+        .isFalse();
+    assertThat(SdpValidator.isAllowedCandidate(candidate("127.0.0.1"), true)).isTrue();
+    assertThat(SdpValidator.isAllowedCandidate(candidate("224.0.0.1"), true)).isFalse();
   }
 
   /**
@@ -122,7 +125,8 @@ class InputValidationTest {
    */
   public static void main(String[] addresses) {
     for (String address : addresses) {
-      System.out.println(address + " " + Sdp.isFitCandidate(candidate(address), false));
+      System.out.println(
+          address + " " + SdpValidator.isAllowedCandidate(candidate(address), false));
     }
   }
 
@@ -146,11 +150,14 @@ class InputValidationTest {
   void candidatesInDescription_areValidatedAndLimited() {
     String good = "a=" + candidate("192.168.1.5") + "\r\n";
     String head = "v=0\r\na=mid:0\r\n";
-    assertThat(Sdp.withFitCandidates(head + good, false)).isEqualTo(head + good);
-    assertThat(Sdp.withFitCandidates(head + "a=" + candidate("127.0.0.1") + "\r\n" + good, false))
+    assertThat(SdpValidator.withAllowedCandidates(head + good, false)).isEqualTo(head + good);
+    assertThat(
+            SdpValidator.withAllowedCandidates(
+                head + "a=" + candidate("127.0.0.1") + "\r\n" + good, false))
         .isEqualTo(head + good);
-    assertThat(Sdp.withFitCandidates(good.repeat(Sdp.CANDIDATES_MAX + 9), false))
-        .isEqualTo(good.repeat(Sdp.CANDIDATES_MAX));
+    assertThat(
+            SdpValidator.withAllowedCandidates(good.repeat(SdpValidator.CANDIDATES_MAX + 9), false))
+        .isEqualTo(good.repeat(SdpValidator.CANDIDATES_MAX));
   }
 
   @Test
@@ -176,11 +183,11 @@ class InputValidationTest {
             "null");
     String list = String.join(",", invalid) + ("," + valid).repeat(20);
     var announced =
-        IceSettings.named(
+        IceServerRegistry.parseAnnounced(
             SignalJson.parse("{\"ice\":[" + list + "]}").list("ice", SignalJson.class));
-    assertThat(announced).hasSize(IceSettings.SERVERS_MAX);
-    IceSettings settings = new IceSettings(WebRtcOptions.defaults(), System::nanoTime);
-    settings.told(0, announced);
+    assertThat(announced).hasSize(IceServerRegistry.SERVERS_MAX);
+    IceServerRegistry settings = new IceServerRegistry(WebRtcOptions.defaults(), System::nanoTime);
+    settings.setAnnounced(0, announced);
     RTCConfiguration configuration =
         NativePeerConnectionProvider.configuration(settings.servers(), false, Optional.empty());
     NativeLibrary.acquireFactory().createPeerConnection(configuration, candidate -> {}).close();
@@ -189,7 +196,8 @@ class InputValidationTest {
   @Test
   void parse_malformedJson_throwsProtocolViolation() {
     for (String bad : List.of("", "[]", "{", "{} x", "{\"a\":1,\"a\":2}", "[".repeat(1_000))) {
-      assertThatThrownBy(() -> SignalJson.parse(bad)).isInstanceOf(SignalFault.class);
+      assertThatThrownBy(() -> SignalJson.parse(bad))
+          .isInstanceOf(ProtocolViolationException.class);
     }
   }
 

@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc;
 import dev.onvoid.webrtc.RTCConfiguration;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnection;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -32,7 +32,7 @@ class NativeEndpoint implements PeerConnection.Listener {
   void onOfferCreated(String sdp) {
     try {
       other.peer.answer(sdp, other::onAnswerCreated);
-    } catch (SignalFault e) {
+    } catch (ProtocolViolationException e) {
       throw new AssertionError(e);
     }
   }
@@ -41,7 +41,7 @@ class NativeEndpoint implements PeerConnection.Listener {
     completeNegotiation();
     try {
       other.peer.accept(sdp, other::completeNegotiation);
-    } catch (SignalFault e) {
+    } catch (ProtocolViolationException e) {
       throw new AssertionError(e);
     }
   }

@@ -7,8 +7,8 @@ import dev.pleach.adapter.webrtc.internal.address.RoomAddress;
 import dev.pleach.adapter.webrtc.internal.room.DataChannelTransport;
 import dev.pleach.adapter.webrtc.internal.room.RoomTracker;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Signals;
-import dev.pleach.adapter.webrtc.internal.signal.Statement;
+import dev.pleach.adapter.webrtc.internal.signal.SignallingClient;
+import dev.pleach.adapter.webrtc.internal.signal.SignaturePayload;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import java.security.SecureRandom;
@@ -59,7 +59,8 @@ class TransportLimitsTest {
       CompletableFuture<PeerId> dialled = alice.dial(mallory).toCompletableFuture();
       for (int i = 0; i < 30; i++) {
         hub.inject(
-            new Signals.Envelope(RecordingPeer.ROOM, "m" + i, "member-0", ""), hello("m" + i));
+            new SignallingClient.Envelope(RecordingPeer.ROOM, "m" + i, "member-0", ""),
+            hello("m" + i));
       }
       assertThatThrownBy(() -> dialled.get(30, TimeUnit.SECONDS))
           .hasMessageContaining("in a minute");
@@ -95,7 +96,7 @@ class TransportLimitsTest {
     SignalJson hello = new SignalJson();
     hello.put("kind", RoomTracker.HELLO);
     hello.put("peer", RecordingPeer.id(9).toString());
-    Statement statement = Statement.hello(RecordingPeer.ROOM, member, "member-0");
+    SignaturePayload statement = SignaturePayload.hello(RecordingPeer.ROOM, member, "member-0");
     hello.put("sig", statement.sign(RecordingPeer.key(9)));
     return hello;
   }

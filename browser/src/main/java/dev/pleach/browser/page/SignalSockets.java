@@ -1,13 +1,13 @@
 package dev.pleach.browser.page;
 
-import dev.pleach.adapter.webrtc.internal.signal.Sockets;
+import dev.pleach.adapter.webrtc.internal.signal.WebSocketFactory;
 import java.net.URI;
 import org.teavm.jso.JSBody;
 import org.teavm.jso.JSFunctor;
 import org.teavm.jso.JSObject;
 
 /** Connects to signalling servers with the browser's WebSockets. */
-final class SignalSockets implements Sockets {
+final class SignalSockets implements WebSocketFactory {
   /** A callback that receives a string. */
   @JSFunctor
   interface Text extends JSObject {

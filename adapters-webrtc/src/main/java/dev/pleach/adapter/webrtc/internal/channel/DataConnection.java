@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc.internal.channel;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.port.Connection;
 import dev.pleach.port.ConnectionListener;
 import dev.pleach.port.PeerId;
@@ -65,7 +65,7 @@ public final class DataConnection implements Connection {
     /**
      * Verifies the identity proof of the remote peer and returns the receive window of that peer.
      */
-    int verifyProof(byte[] proof) throws SignalFault;
+    int verifyProof(byte[] proof) throws ProtocolViolationException;
 
     /** Reports that the remote peer is authenticated. */
     void onAuthenticated();
@@ -359,19 +359,19 @@ public final class DataConnection implements Connection {
     }
     try {
       handleMessage(message);
-    } catch (SignalFault fault) {
+    } catch (ProtocolViolationException fault) {
       isInputClosed = true;
       owner.fault(fault.reason());
     }
   }
 
-  private void handleMessage(byte[] message) throws SignalFault {
+  private void handleMessage(byte[] message) throws ProtocolViolationException {
     if (message.length < 1 || message.length > MESSAGE_BYTES_MAX) {
-      throw new SignalFault("a message of " + message.length + " bytes");
+      throw new ProtocolViolationException("a message of " + message.length + " bytes");
     }
     if (!isAuthenticated) {
       if (message[0] != PROOF) {
-        throw new SignalFault("a message before the proof");
+        throw new ProtocolViolationException("a message before the proof");
       }
       credit.set(owner.verifyProof(message));
       isAuthenticated = true;
@@ -385,14 +385,14 @@ public final class DataConnection implements Connection {
         isInputClosed = true;
         owner.loop().execute(() -> finish("closed by the other end", false));
       }
-      default -> throw new SignalFault("a message of unknown type " + message[0]);
+      default -> throw new ProtocolViolationException("a message of unknown type " + message[0]);
     }
   }
 
-  private void handleFragment(byte[] message) throws SignalFault {
+  private void handleFragment(byte[] message) throws ProtocolViolationException {
     int length = message.length - 1;
     if (length == 0 || partialBytes + length > FRAME_BYTES_MAX) {
-      throw new SignalFault("a frame that is empty or too long");
+      throw new ProtocolViolationException("a frame that is empty or too long");
     }
     if (message[0] == LAST && partialBytes == 0) {
       handleFrame(Arrays.copyOfRange(message, 1, message.length));
@@ -412,22 +412,22 @@ public final class DataConnection implements Connection {
     }
   }
 
-  private void handleFrame(byte[] joined) throws SignalFault {
+  private void handleFrame(byte[] joined) throws ProtocolViolationException {
     if (!unconsumed.add(joined.length, window)) {
-      throw new SignalFault("more than the window of " + window + " bytes");
+      throw new ProtocolViolationException("more than the window of " + window + " bytes");
     }
     if (!ended.get()) {
       dispatch(() -> listener.ifPresent(target -> target.frame(joined)));
     }
   }
 
-  private void handleCredit(byte[] message) throws SignalFault {
+  private void handleCredit(byte[] message) throws ProtocolViolationException {
     if (message.length != 5) {
-      throw new SignalFault("a credit of " + message.length + " bytes");
+      throw new ProtocolViolationException("a credit of " + message.length + " bytes");
     }
     long granted = ByteBuffer.wrap(message).getInt(1);
     if (granted < 0 || credit.addAndGet(granted) > Integer.MAX_VALUE) {
-      throw new SignalFault("a credit that is out of range");
+      throw new ProtocolViolationException("a credit that is out of range");
     }
     if (isFlushScheduled.compareAndSet(
         false, true)) { // Schedule one task, however many credits arrive.

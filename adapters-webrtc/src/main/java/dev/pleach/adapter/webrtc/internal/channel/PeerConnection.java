@@ -1,6 +1,6 @@
 package dev.pleach.adapter.webrtc.internal.channel;
 
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import java.util.function.Consumer;
 
 /**
@@ -83,20 +83,20 @@ public interface PeerConnection {
    *
    * @param offer the offer as SDP
    * @param onCreated receives the answer as SDP once it is set
-   * @throws SignalFault if the offer cannot be parsed. If the problem is detected later, {@link
-   *     Listener#ended} is called instead.
+   * @throws ProtocolViolationException if the offer cannot be parsed. If the problem is detected
+   *     later, {@link Listener#ended} is called instead.
    */
-  void answer(String offer, Consumer<String> onCreated) throws SignalFault;
+  void answer(String offer, Consumer<String> onCreated) throws ProtocolViolationException;
 
   /**
    * Applies the answer of the other side to the latest offer.
    *
    * @param answer the answer as SDP
    * @param onApplied runs once the answer is set
-   * @throws SignalFault if the answer cannot be parsed, under the same conditions as in {@link
-   *     #answer}
+   * @throws ProtocolViolationException if the answer cannot be parsed, under the same conditions as
+   *     in {@link #answer}
    */
-  void accept(String answer, Runnable onApplied) throws SignalFault;
+  void accept(String answer, Runnable onApplied) throws ProtocolViolationException;
 
   /**
    * Adds an ICE candidate of the other side, in the format of {@link Listener#candidate}. Called

@@ -3,7 +3,7 @@ package dev.pleach.adapter.webrtc.internal.jvm;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Sockets;
+import dev.pleach.adapter.webrtc.internal.signal.WebSocketFactory;
 import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Opens WebSockets with the HTTP client of the JDK. Events arrive on the threads of the client and
  * are forwarded to the event loop.
  */
-public final class JdkWebSocketFactory implements Sockets {
+public final class JdkWebSocketFactory implements WebSocketFactory {
   private static final int CLOSE_MILLIS_MAX = 1_000;
 
   private final HttpClient client;

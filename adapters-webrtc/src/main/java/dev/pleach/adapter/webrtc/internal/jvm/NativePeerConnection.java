@@ -19,7 +19,7 @@ import dev.onvoid.webrtc.RTCStats;
 import dev.onvoid.webrtc.RTCStatsType;
 import dev.onvoid.webrtc.SetSessionDescriptionObserver;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +99,7 @@ public final class NativePeerConnection implements PeerConnection {
   }
 
   @Override
-  public void answer(String offer, Consumer<String> created) throws SignalFault {
+  public void answer(String offer, Consumer<String> created) throws ProtocolViolationException {
     setRemoteDescription(
         RTCSdpType.OFFER,
         offer,
@@ -107,12 +107,12 @@ public final class NativePeerConnection implements PeerConnection {
   }
 
   @Override
-  public void accept(String answer, Runnable onApplied) throws SignalFault {
+  public void accept(String answer, Runnable onApplied) throws ProtocolViolationException {
     setRemoteDescription(RTCSdpType.ANSWER, answer, onApplied);
   }
 
   private void setRemoteDescription(RTCSdpType type, String sdp, Runnable callback)
-      throws SignalFault {
+      throws ProtocolViolationException {
     try {
       connection.setRemoteDescription(
           new RTCSessionDescription(type, sdp), new SetObserver(callback));
@@ -125,11 +125,11 @@ public final class NativePeerConnection implements PeerConnection {
    * Converts a parse failure to an exception. The library throws a plain {@link Error} when it
    * cannot parse input from an untrusted peer.
    */
-  private static SignalFault unreadable(String subject, Error e) {
+  private static ProtocolViolationException unreadable(String subject, Error e) {
     if (e.getClass() != Error.class) {
       throw e;
     }
-    return new SignalFault(subject + " that cannot be read: " + e.getMessage());
+    return new ProtocolViolationException(subject + " that cannot be read: " + e.getMessage());
   }
 
   /**

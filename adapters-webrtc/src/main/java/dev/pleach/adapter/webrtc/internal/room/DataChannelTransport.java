@@ -8,14 +8,14 @@ import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnectionProvider;
 import dev.pleach.adapter.webrtc.internal.lane.PeerExecutors;
 import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
-import dev.pleach.adapter.webrtc.internal.signal.IceSettings;
-import dev.pleach.adapter.webrtc.internal.signal.Sdp;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.IceServerRegistry;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
+import dev.pleach.adapter.webrtc.internal.signal.SdpValidator;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Signals;
-import dev.pleach.adapter.webrtc.internal.signal.Sockets;
-import dev.pleach.adapter.webrtc.internal.signal.Statement;
-import dev.pleach.adapter.webrtc.internal.signal.WebSocketSignals;
+import dev.pleach.adapter.webrtc.internal.signal.SignallingClient;
+import dev.pleach.adapter.webrtc.internal.signal.SignaturePayload;
+import dev.pleach.adapter.webrtc.internal.signal.WebSocketFactory;
+import dev.pleach.adapter.webrtc.internal.signal.WebSocketSignallingClient;
 import dev.pleach.dag.Multibase;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Entropy;
@@ -59,10 +59,10 @@ public final class DataChannelTransport
   private final TransportLoop loop;
   private final FaultLog faults;
   private final PeerExecutors peerExecutors;
-  private final IceSettings ice;
+  private final IceServerRegistry ice;
   private final RoomTracker rooms;
   private final PendingDials dials;
-  private final List<Signals> servers;
+  private final List<SignallingClient> servers;
   private final PeerConnectionProvider peers;
   private final RoomDiscovery discovery;
   private final AtomicReference<@Nullable TransportListener> listener = new AtomicReference<>();
@@ -96,13 +96,14 @@ public final class DataChannelTransport
       WebRtcOptions options,
       TransportLoop loop,
       PeerConnectionProvider peers,
-      Sockets sockets,
+      WebSocketFactory sockets,
       Entropy entropy,
       Ticker ticker,
       Consumer<String> faultSink) {
-    List<Signals> servers =
+    List<SignallingClient> servers =
         options.servers().stream()
-            .<Signals>map(uri -> new WebSocketSignals(uri, options, loop, sockets, entropy))
+            .<SignallingClient>map(
+                uri -> new WebSocketSignallingClient(uri, options, loop, sockets, entropy))
             .toList();
     return new DataChannelTransport(
         identity, options, loop, peers, servers, entropy, ticker, faultSink);
@@ -113,7 +114,7 @@ public final class DataChannelTransport
       WebRtcOptions options,
       TransportLoop loop,
       PeerConnectionProvider peers,
-      List<Signals> servers,
+      List<SignallingClient> servers,
       Entropy entropy,
       Ticker ticker,
       Consumer<String> faultSink) {
@@ -128,7 +129,7 @@ public final class DataChannelTransport
     this.faults = new FaultLog(ticker, faultSink);
     this.loop = loop;
     this.peerExecutors = new PeerExecutors(loop, this::fault);
-    this.ice = new IceSettings(options, ticker);
+    this.ice = new IceServerRegistry(options, ticker);
     this.rooms = new RoomTracker(identity, options, this);
     this.dials = new PendingDials(rooms);
     this.discovery = new RoomDiscovery(rooms, loop, options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX));
@@ -303,7 +304,7 @@ public final class DataChannelTransport
     try {
       outgoingOffers.count(presence);
     } catch (
-        SignalFault
+        ProtocolViolationException
             tooMany) { // A peer that repeatedly joins and leaves triggers an offer each time.
       dials.fail(peer, "too many attempts to connect in a minute");
       return;
@@ -395,14 +396,14 @@ public final class DataChannelTransport
 
   @Override
   public void iceServers(int server, List<IceServer> named) {
-    ice.told(server, named);
+    ice.setAnnounced(server, named);
   }
 
   @Override
   public void signal(RoomTracker.Presence from, String connection, SignalJson data) {
     try {
       if (connection.isEmpty() || connection.length() > CONNECTION_CHARS_MAX) {
-        throw new SignalFault("a message without a valid connection id");
+        throw new ProtocolViolationException("a message without a valid connection id");
       }
       switch (data.text("kind", 32)) {
         case PeerSession.OFFER -> handleOffer(from, connection, data);
@@ -415,7 +416,7 @@ public final class DataChannelTransport
         }
         default -> {} // Ignore message kinds of a later protocol version.
       }
-    } catch (SignalFault fault) {
+    } catch (ProtocolViolationException fault) {
       fault("room " + from.room() + ", member " + from.member() + ": " + fault.reason());
     }
   }
@@ -425,15 +426,15 @@ public final class DataChannelTransport
    * more than all other checks together.
    */
   private void handleOffer(RoomTracker.Presence from, String connection, SignalJson data)
-      throws SignalFault {
+      throws ProtocolViolationException {
     PeerId peer = RoomTracker.peer(data);
-    String sdp = data.text("sdp", Sdp.CHARS_MAX);
+    String sdp = data.text("sdp", SdpValidator.CHARS_MAX);
     byte[] nonce = data.bytes("nonce", 32);
     if (peer.equals(self) || isClosing || closedIds.contains(connection)) {
       return;
     }
     if (!options.isPeerValid().test(peer)) {
-      throw new SignalFault(
+      throw new ProtocolViolationException(
           "an offer in the name of " + peer + ", which this node does not accept");
     }
     PeerSession known = sessions.get(connection);
@@ -449,9 +450,9 @@ public final class DataChannelTransport
       return; // The local offer wins, and the peer will receive it.
     }
     if (known != null || attempts.size() >= options.limit(Limit.ATTEMPTS_MAX)) {
-      throw new SignalFault("too many offers");
+      throw new ProtocolViolationException("too many offers");
     }
-    Sdp.fingerprint(sdp);
+    SdpValidator.fingerprint(sdp);
     offers.check(from);
     verifySignature(PeerSession.OFFER, from, connection, data, peer, new byte[0]);
     offers.count(from);
@@ -466,18 +467,19 @@ public final class DataChannelTransport
   }
 
   private void handleAnswer(RoomTracker.Presence from, String connection, SignalJson data)
-      throws SignalFault {
+      throws ProtocolViolationException {
     PeerSession session = sessions.get(connection);
     if (session == null) {
       return; // The answer belongs to an older attempt.
     }
     PeerId peer = RoomTracker.peer(data);
     if (!peer.equals(session.remote())) {
-      throw new SignalFault("an answer of " + peer + " to an offer for " + session.remote());
+      throw new ProtocolViolationException(
+          "an answer of " + peer + " to an offer for " + session.remote());
     }
     if (session.awaitsAnswerTo(session.round(data))) {
       verifySignature(PeerSession.ANSWER, from, connection, data, peer, session.nonce());
-      session.handleAnswer(data.bytes("nonce", 32), data.text("sdp", Sdp.CHARS_MAX));
+      session.handleAnswer(data.bytes("nonce", 32), data.text("sdp", SdpValidator.CHARS_MAX));
     }
   }
 
@@ -488,16 +490,16 @@ public final class DataChannelTransport
       SignalJson data,
       PeerId peer,
       byte[] offerNonce)
-      throws SignalFault {
-    Statement payload =
-        Statement.description(
+      throws ProtocolViolationException {
+    SignaturePayload payload =
+        SignaturePayload.description(
             kind,
             from.from(connection),
             data.bytes("nonce", 32),
             offerNonce,
-            data.text("sdp", Sdp.CHARS_MAX));
+            data.text("sdp", SdpValidator.CHARS_MAX));
     if (!payload.isSignedBy(peer.key(), data.bytes("sig", 64))) {
-      throw new SignalFault("an " + kind + " that " + peer + " has not signed");
+      throw new ProtocolViolationException("an " + kind + " that " + peer + " has not signed");
     }
   }
 
@@ -548,13 +550,13 @@ public final class DataChannelTransport
   @Override
   public SignalJson describe(
       PeerSession session, String kind, byte[] nonce, byte[] offerNonce, String sdp) {
-    Signals.Envelope envelope = route(session).orElse(session.presence()).to(session.id());
+    SignallingClient.Envelope envelope = route(session).orElse(session.presence()).to(session.id());
     SignalJson data = new SignalJson();
     data.put("kind", kind);
     data.put("peer", self.toString());
     data.put("nonce", nonce);
     data.put("sdp", sdp);
-    Statement payload = Statement.description(kind, envelope, nonce, offerNonce, sdp);
+    SignaturePayload payload = SignaturePayload.description(kind, envelope, nonce, offerNonce, sdp);
     data.put("sig", payload.sign(identity));
     return data;
   }

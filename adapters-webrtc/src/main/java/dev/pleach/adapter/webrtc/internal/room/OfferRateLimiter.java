@@ -2,7 +2,7 @@ package dev.pleach.adapter.webrtc.internal.room;
 
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.port.Ticker;
 import java.util.HashMap;
 import java.util.Map;
@@ -31,13 +31,15 @@ final class OfferRateLimiter {
   }
 
   /** Throws if one more offer would exceed a limit. Does not count the offer. */
-  void check(RoomTracker.Presence from) throws SignalFault {
+  void check(RoomTracker.Presence from) throws ProtocolViolationException {
     startWindowIfDue();
     if (total >= totalLimit) {
-      throw new SignalFault("more than " + totalLimit + " offers of all peers in a minute");
+      throw new ProtocolViolationException(
+          "more than " + totalLimit + " offers of all peers in a minute");
     }
     if (byMember.getOrDefault(from, 0) >= memberLimit) {
-      throw new SignalFault("more than " + memberLimit + " offers of one member in a minute");
+      throw new ProtocolViolationException(
+          "more than " + memberLimit + " offers of one member in a minute");
     }
   }
 
@@ -45,7 +47,7 @@ final class OfferRateLimiter {
    * Counts an offer, or throws if the offer would exceed a limit. Rejected offers do not use any
    * quota.
    */
-  void count(RoomTracker.Presence from) throws SignalFault {
+  void count(RoomTracker.Presence from) throws ProtocolViolationException {
     check(from);
     byMember.merge(from, 1, Integer::sum);
     total++;

@@ -5,10 +5,10 @@ import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
 import dev.pleach.adapter.webrtc.internal.channel.DataConnection;
 import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
-import dev.pleach.adapter.webrtc.internal.signal.Sdp;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
+import dev.pleach.adapter.webrtc.internal.signal.SdpValidator;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Statement;
+import dev.pleach.adapter.webrtc.internal.signal.SignaturePayload;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.SigningKey;
@@ -208,13 +208,13 @@ public final class PeerSession
   }
 
   /** Handles an offer from the peer, whose signature has been verified. */
-  void handleOffer(byte[] peerNonce, String sdp, int offerRound) throws SignalFault {
+  void handleOffer(byte[] peerNonce, String sdp, int offerRound) throws ProtocolViolationException {
     if (seenOffers.size() >= OFFERS_MAX
         || !seenOffers.add(Digest.sha256(sdp.getBytes(StandardCharsets.UTF_8)))) {
-      throw new SignalFault("a repeated offer, or too many offers");
+      throw new ProtocolViolationException("a repeated offer, or too many offers");
     }
     pinRemoteIdentity(peerNonce, sdp);
-    String filtered = Sdp.withFitCandidates(sdp, host.options().relayOnly());
+    String filtered = SdpValidator.withAllowedCandidates(sdp, host.options().relayOnly());
     if (answering) {
       nextOffer =
           Optional.of(new Offer(filtered, offerRound)); // Replaces any offer that is still queued.
@@ -227,12 +227,12 @@ public final class PeerSession
    * Answers one offer at a time, because the library rejects an answer to an offer that another
    * offer has replaced.
    */
-  private void answer(Offer offer) throws SignalFault {
+  private void answer(Offer offer) throws ProtocolViolationException {
     answering = true;
     isNegotiated = false;
     try {
       peer.answer(offer.sdp(), localSdp -> onAnswerCreated(localSdp, offer.round()));
-    } catch (SignalFault e) {
+    } catch (ProtocolViolationException e) {
       fail(e.reason());
       throw e;
     }
@@ -248,7 +248,7 @@ public final class PeerSession
       if (next.isPresent()) {
         answer(next.get());
       }
-    } catch (SignalFault e) {
+    } catch (ProtocolViolationException e) {
       host.fault("peer " + remote + ": " + e.reason());
     }
   }
@@ -268,18 +268,18 @@ public final class PeerSession
    * Returns true if an answer belongs to the latest local offer, and false if it belongs to a
    * superseded offer.
    */
-  boolean awaitsAnswerTo(int offerRound) throws SignalFault {
+  boolean awaitsAnswerTo(int offerRound) throws ProtocolViolationException {
     if (offers && offerRound < round) {
       return false;
     }
     if (!offers || !awaitsAnswer) {
-      throw new SignalFault("an answer without an offer");
+      throw new ProtocolViolationException("an answer without an offer");
     }
     return true;
   }
 
   /** Handles an expected answer. Its signature, which covers the local nonce, has been verified. */
-  void handleAnswer(byte[] peerNonce, String sdp) throws SignalFault {
+  void handleAnswer(byte[] peerNonce, String sdp) throws ProtocolViolationException {
     awaitsAnswer = false;
     if (isEstablished && !Arrays.equals(peerNonce, remoteNonce)) {
       connection.finish("the peer has restarted", false);
@@ -289,8 +289,9 @@ public final class PeerSession
     int current = round;
     try {
       peer.accept(
-          Sdp.withFitCandidates(sdp, host.options().relayOnly()), () -> onAnswerApplied(current));
-    } catch (SignalFault e) {
+          SdpValidator.withAllowedCandidates(sdp, host.options().relayOnly()),
+          () -> onAnswerApplied(current));
+    } catch (ProtocolViolationException e) {
       fail(e.reason());
       throw e;
     }
@@ -308,7 +309,7 @@ public final class PeerSession
    * Returns the number of the offer that a description contains or answers. The number is not
    * signed, because an attacker who changes it achieves no more than by dropping the description.
    */
-  int round(SignalJson data) throws SignalFault {
+  int round(SignalJson data) throws ProtocolViolationException {
     return data.has(ROUND) ? data.number(ROUND, OFFERS_MAX) : round;
   }
 
@@ -316,26 +317,26 @@ public final class PeerSession
     return nonce.clone();
   }
 
-  private void pinRemoteIdentity(byte[] peerNonce, String sdp) throws SignalFault {
-    byte[] fingerprint = Sdp.fingerprint(sdp);
+  private void pinRemoteIdentity(byte[] peerNonce, String sdp) throws ProtocolViolationException {
+    byte[] fingerprint = SdpValidator.fingerprint(sdp);
     boolean isFirst = remoteNonce.length == 0;
     if (!isFirst
         && !(Arrays.equals(fingerprint, remoteFingerprint)
             && Arrays.equals(peerNonce, remoteNonce))) {
-      throw new SignalFault("a different certificate or nonce during a connection");
+      throw new ProtocolViolationException("a different certificate or nonce during a connection");
     }
     remoteFingerprint = fingerprint;
     remoteNonce = peerNonce;
   }
 
-  void handleCandidate(SignalJson data) throws SignalFault {
+  void handleCandidate(SignalJson data) throws ProtocolViolationException {
     if (++candidates > host.options().limit(Limit.CANDIDATES_MAX)) {
-      throw new SignalFault("too many candidates");
+      throw new ProtocolViolationException("too many candidates");
     }
     String mid = data.text("mid", 16);
     int line = data.number("line", 16);
     String text = data.text("candidate", 1_024);
-    if (!text.isEmpty() && Sdp.isFitCandidate(text, host.options().relayOnly())) {
+    if (!text.isEmpty() && SdpValidator.isAllowedCandidate(text, host.options().relayOnly())) {
       pendingCandidates.add(new Candidate(mid, line, text));
       if (isNegotiated) {
         completeNegotiation();
@@ -345,8 +346,8 @@ public final class PeerSession
 
   private void describe(String kind, byte[] offerNonce, String sdp, int offerRound) {
     try {
-      ownFingerprint = Sdp.fingerprint(sdp);
-    } catch (SignalFault e) {
+      ownFingerprint = SdpValidator.fingerprint(sdp);
+    } catch (ProtocolViolationException e) {
       throw new IllegalStateException("the local description is invalid: " + e.reason(), e);
     }
     SignalJson data = host.describe(this, kind, nonce, offerNonce, sdp);
@@ -423,15 +424,16 @@ public final class PeerSession
    * the path. The peer also may not know yet that the connection has ended. However, the peer
    * cannot have lost a path before the local channel was open.
    */
-  boolean mayRestart() throws SignalFault {
+  boolean mayRestart() throws ProtocolViolationException {
     if (offers || !wasOpen && !isEnded) {
-      throw new SignalFault("a second offer in one attempt");
+      throw new ProtocolViolationException("a second offer in one attempt");
     }
     return !isEnded;
   }
 
   /** Handles an ICE restart offer for this connection, whose signature has been verified. */
-  void handleRestartOffer(byte[] peerNonce, String sdp, int offerRound) throws SignalFault {
+  void handleRestartOffer(byte[] peerNonce, String sdp, int offerRound)
+      throws ProtocolViolationException {
     candidates = 0;
     handleOffer(peerNonce, sdp, offerRound);
   }
@@ -440,7 +442,7 @@ public final class PeerSession
   public void channelOpen() {
     wasOpen = true;
     byte[] signature =
-        Statement.proof(
+        SignaturePayload.proof(
                 ownFingerprint,
                 remoteFingerprint,
                 remoteNonce,
@@ -502,9 +504,9 @@ public final class PeerSession
   // ---- calls from the data connection, on any thread
 
   @Override
-  public int verifyProof(byte[] proof) throws SignalFault {
+  public int verifyProof(byte[] proof) throws ProtocolViolationException {
     if (proof.length != 101) {
-      throw new SignalFault("a proof of " + proof.length + " bytes");
+      throw new ProtocolViolationException("a proof of " + proof.length + " bytes");
     }
     ByteBuffer in = ByteBuffer.wrap(proof, 1, 100);
     byte[] key = new byte[32];
@@ -513,20 +515,21 @@ public final class PeerSession
     in.get(signature);
     int window = in.getInt();
     if (!MessageDigest.isEqual(key, remote.key().bytes())) {
-      throw new SignalFault("the proof of another peer, " + new PeerId(PublicKey.of(key)));
+      throw new ProtocolViolationException(
+          "the proof of another peer, " + new PeerId(PublicKey.of(key)));
     }
-    Statement expected =
-        Statement.proof(
+    SignaturePayload expected =
+        SignaturePayload.proof(
             remoteFingerprint,
             ownFingerprint,
             nonce,
             remote,
             new PeerId(host.identity().publicKey()));
     if (!expected.isSignedBy(remote.key(), signature)) {
-      throw new SignalFault("a proof that does not match this channel");
+      throw new ProtocolViolationException("a proof that does not match this channel");
     }
     if (window < DataConnection.MESSAGE_BYTES_MAX * 2 || window > WINDOW_BYTES_MAX) {
-      throw new SignalFault("a window of " + window + " bytes");
+      throw new ProtocolViolationException("a window of " + window + " bytes");
     }
     return window;
   }

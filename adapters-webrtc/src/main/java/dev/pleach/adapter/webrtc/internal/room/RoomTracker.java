@@ -3,10 +3,10 @@ package dev.pleach.adapter.webrtc.internal.room;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.WebRtcOptions.Limit;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Signals;
-import dev.pleach.adapter.webrtc.internal.signal.Statement;
+import dev.pleach.adapter.webrtc.internal.signal.SignallingClient;
+import dev.pleach.adapter.webrtc.internal.signal.SignaturePayload;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
 import java.nio.charset.StandardCharsets;
@@ -38,12 +38,12 @@ public final class RoomTracker {
    * @param member the id of the member in the room
    */
   record Presence(int server, String room, String self, String member) {
-    Signals.Envelope to(String connection) {
-      return new Signals.Envelope(room, self, member, connection);
+    SignallingClient.Envelope to(String connection) {
+      return new SignallingClient.Envelope(room, self, member, connection);
     }
 
-    Signals.Envelope from(String connection) {
-      return new Signals.Envelope(room, member, self, connection);
+    SignallingClient.Envelope from(String connection) {
+      return new SignallingClient.Envelope(room, member, self, connection);
     }
   }
 
@@ -87,8 +87,8 @@ public final class RoomTracker {
     this.listener = listener;
   }
 
-  void start(List<Signals> signals) {
-    for (Signals item : signals) {
+  void start(List<SignallingClient> signals) {
+    for (SignallingClient item : signals) {
       Server server = new Server(servers.size(), item);
       servers.add(server);
       item.start(server);
@@ -230,18 +230,18 @@ public final class RoomTracker {
         return;
       }
       members.put(member, Optional.empty());
-      servers.get(server).signals.greet(presence(member).to(""), () -> helloTo(member));
+      servers.get(server).signals.sendHello(presence(member).to(""), () -> helloTo(member));
     }
 
     private SignalJson helloTo(String member) {
       SignalJson hello = new SignalJson();
       hello.put("kind", HELLO);
       hello.put("peer", new PeerId(identity.publicKey()).toString());
-      hello.put("sig", Statement.hello(room, self, member).sign(identity));
+      hello.put("sig", SignaturePayload.hello(room, self, member).sign(identity));
       return hello;
     }
 
-    void handleHello(String member, SignalJson data) throws SignalFault {
+    void handleHello(String member, SignalJson data) throws ProtocolViolationException {
       PeerId peer = peer(data);
       byte[] signature = data.bytes("sig", 64);
       Optional<PeerId> known = members.getOrDefault(member, Optional.empty());
@@ -252,8 +252,8 @@ public final class RoomTracker {
           || !options.isPeerValid().test(peer)) {
         return;
       }
-      if (!Statement.hello(room, member, self).isSignedBy(peer.key(), signature)) {
-        throw new SignalFault("a hello that its peer has not signed");
+      if (!SignaturePayload.hello(room, member, self).isSignedBy(peer.key(), signature)) {
+        throw new ProtocolViolationException("a hello that its peer has not signed");
       }
       members.remove(member); // Move the member to the end of the map.
       members.put(member, Optional.of(peer));
@@ -268,24 +268,24 @@ public final class RoomTracker {
     }
   }
 
-  static PeerId peer(SignalJson data) throws SignalFault {
+  static PeerId peer(SignalJson data) throws ProtocolViolationException {
     try {
       return PeerId.parse(data.text("peer", PEER_CHARS_MAX));
     } catch (IllegalArgumentException e) {
-      throw new SignalFault("a message whose 'peer' is not a peer id");
+      throw new ProtocolViolationException("a message whose 'peer' is not a peer id");
     }
   }
 
   /** The state of one signalling server. */
-  private final class Server implements Signals.Listener {
+  private final class Server implements SignallingClient.Listener {
     private final int number;
-    private final Signals signals;
+    private final SignallingClient signals;
     private final Map<String, JoinedRoom> joinedRooms = new LinkedHashMap<>();
     private final Map<String, String> refusals = new HashMap<>();
     private String downReason = "not connected yet";
     private boolean isDown;
 
-    Server(int number, Signals signals) {
+    Server(int number, SignallingClient signals) {
       this.number = number;
       this.signals = signals;
     }
@@ -354,7 +354,7 @@ public final class RoomTracker {
     }
 
     @Override
-    public void came(String room, String member) {
+    public void memberJoined(String room, String member) {
       withJoinedRoom(room, joinedRoom -> joinedRoom.memberJoined(member));
     }
 
@@ -368,11 +368,12 @@ public final class RoomTracker {
     }
 
     @Override
-    public void signal(Signals.Envelope envelope, SignalJson data) {
+    public void signal(SignallingClient.Envelope envelope, SignalJson data) {
       withJoinedRoom(envelope.room(), joinedRoom -> handleSignal(joinedRoom, envelope, data));
     }
 
-    private void handleSignal(JoinedRoom joinedRoom, Signals.Envelope envelope, SignalJson data) {
+    private void handleSignal(
+        JoinedRoom joinedRoom, SignallingClient.Envelope envelope, SignalJson data) {
       try {
         if (data.text("kind", 32).equals(HELLO)) {
           joinedRoom.memberJoined(envelope.from());
@@ -380,7 +381,7 @@ public final class RoomTracker {
         } else {
           listener.signal(joinedRoom.presence(envelope.from()), envelope.connection(), data);
         }
-      } catch (SignalFault fault) {
+      } catch (ProtocolViolationException fault) {
         listener.fault(
             "room " + joinedRoom.room + ", member " + envelope.from() + ": " + fault.reason());
       }

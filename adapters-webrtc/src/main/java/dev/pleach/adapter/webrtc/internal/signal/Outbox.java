@@ -18,36 +18,37 @@ import java.util.function.Supplier;
 final class Outbox {
   static final int MESSAGES_MAX = 1_024;
 
-  private record Greeted(String room, String member) {}
+  private record Recipient(String room, String member) {}
 
   private final ArrayDeque<String> messages = new ArrayDeque<>();
-  private final Map<Greeted, Supplier<String>> hellos = new LinkedHashMap<>();
+  private final Map<Recipient, Supplier<String>> hellos = new LinkedHashMap<>();
 
   /**
    * Enqueues a message and returns true, or returns false if {@value #MESSAGES_MAX} messages are
    * already queued.
    */
-  boolean say(String message) {
+  boolean enqueue(String message) {
     return messages.size() < MESSAGES_MAX && messages.add(message);
   }
 
   /** Enqueues a hello to a member of a room, replacing any queued hello to that member. */
-  void greet(String room, String member, Supplier<String> hello) {
-    hellos.put(new Greeted(room, member), hello);
+  void enqueueHello(String room, String member, Supplier<String> hello) {
+    hellos.put(new Recipient(room, member), hello);
   }
 
   /** Drops the hello to a member that has left. */
-  void forget(String room, String member) {
-    hellos.remove(new Greeted(room, member));
+  void dropHellos(String room, String member) {
+    hellos.remove(new Recipient(room, member));
   }
 
   /** Drops all hellos for a room that this client has left or rejoined. */
-  void forget(String room) {
-    hellos.keySet().removeIf(greeted -> greeted.room().equals(room));
+  void dropHellos(String room) {
+    hellos.keySet().removeIf(recipient -> recipient.room().equals(room));
   }
 
   /**
-   * Returns the next message to send. The message stays in the queue until {@link #sent} is called.
+   * Returns the next message to send. The message stays in the queue until {@link #markSent} is
+   * called.
    */
   Optional<String> next() {
     if (messages.isEmpty() && !hellos.isEmpty()) {
@@ -64,7 +65,7 @@ final class Outbox {
   }
 
   /** Removes the first message after it has been sent. */
-  void sent() {
+  void markSent() {
     messages.remove();
   }
 }

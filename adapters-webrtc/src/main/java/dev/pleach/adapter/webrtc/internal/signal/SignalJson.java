@@ -91,9 +91,9 @@ public final class SignalJson {
 
   // ---- reading
 
-  public static SignalJson parse(String text) throws SignalFault {
+  public static SignalJson parse(String text) throws ProtocolViolationException {
     if (text.length() > MESSAGE_CHARS_MAX) {
-      throw new SignalFault("a message of " + text.length() + " characters");
+      throw new ProtocolViolationException("a message of " + text.length() + " characters");
     }
     try (JsonParser parser = FACTORY.createParser(text)) {
       if (parser.nextToken() == JsonToken.START_OBJECT) {
@@ -103,11 +103,11 @@ public final class SignalJson {
         }
       }
     } catch (JsonProcessingException e) {
-      throw new SignalFault("a message that is not JSON");
+      throw new ProtocolViolationException("a message that is not JSON");
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory failed", e);
     }
-    throw new SignalFault("a message that is not a JSON object");
+    throw new ProtocolViolationException("a message that is not a JSON object");
   }
 
   private static SignalJson object(JsonParser parser) throws IOException {
@@ -148,14 +148,14 @@ public final class SignalJson {
     return Optional.ofNullable(fields.get(field)).filter(type::isInstance).map(type::cast);
   }
 
-  private static SignalFault unfit(String field) {
-    return new SignalFault("a message without a valid '" + field + "'");
+  private static ProtocolViolationException invalidField(String field) {
+    return new ProtocolViolationException("a message without a valid '" + field + "'");
   }
 
-  public String text(String field, int charsMax) throws SignalFault {
+  public String text(String field, int charsMax) throws ProtocolViolationException {
     return find(field, String.class)
         .filter(text -> text.length() <= charsMax)
-        .orElseThrow(() -> unfit(field));
+        .orElseThrow(() -> invalidField(field));
   }
 
   /** Returns a string field, or an empty string if the field is missing. */
@@ -163,10 +163,10 @@ public final class SignalJson {
     return find(field, String.class).orElse("");
   }
 
-  public int number(String field, int max) throws SignalFault {
+  public int number(String field, int max) throws ProtocolViolationException {
     return find(field, Integer.class)
         .filter(number -> number >= 0 && number <= max)
-        .orElseThrow(() -> unfit(field));
+        .orElseThrow(() -> invalidField(field));
   }
 
   /** Returns an integer field, or 0 if the field is missing. */
@@ -174,15 +174,16 @@ public final class SignalJson {
     return find(field, Integer.class).orElse(0);
   }
 
-  public byte[] bytes(String field, int length) throws SignalFault {
+  public byte[] bytes(String field, int length) throws ProtocolViolationException {
     byte[] bytes;
     try {
       bytes = Base64.getUrlDecoder().decode(text(field, 2 * length));
     } catch (IllegalArgumentException e) {
-      throw new SignalFault("a message whose '" + field + "' is not base64url");
+      throw new ProtocolViolationException("a message whose '" + field + "' is not base64url");
     }
     if (bytes.length != length) {
-      throw new SignalFault("a message whose '" + field + "' does not have " + length + " bytes");
+      throw new ProtocolViolationException(
+          "a message whose '" + field + "' does not have " + length + " bytes");
     }
     return bytes;
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.adapter.webrtc.RecordingPeer;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +18,7 @@ class OfferRateLimiterTest {
               .withLimit(WebRtcOptions.Limit.OFFERS_PER_MINUTE_MAX, 5),
           () -> now);
 
-  private void count(String... members) throws SignalFault {
+  private void count(String... members) throws ProtocolViolationException {
     for (String member : members) {
       offers.count(new RoomTracker.Presence(0, RecordingPeer.ROOM, "us", member));
     }
@@ -26,12 +26,12 @@ class OfferRateLimiterTest {
 
   private void assertRefused(String member, String reason) {
     assertThatThrownBy(() -> count(member))
-        .isInstanceOf(SignalFault.class)
+        .isInstanceOf(ProtocolViolationException.class)
         .hasMessageContaining(reason);
   }
 
   @Test
-  void count_memberOverItsLimit_doesNotUseQuotaOfOthers() throws SignalFault {
+  void count_memberOverItsLimit_doesNotUseQuotaOfOthers() throws ProtocolViolationException {
     count("a", "a");
     for (int i = 0; i < 10; i++) {
       assertRefused("a", "more than 2 offers of one member in a minute");
@@ -42,7 +42,7 @@ class OfferRateLimiterTest {
   }
 
   @Test
-  void count_oneMinuteAfterFirstOffer_resetsLimits() throws SignalFault {
+  void count_oneMinuteAfterFirstOffer_resetsLimits() throws ProtocolViolationException {
     count("a", "a");
     now += TimeUnit.SECONDS.toNanos(59);
     count("b", "b", "c");

@@ -16,7 +16,7 @@ import dev.pleach.adapter.webrtc.internal.channel.PeerConnection;
 import dev.pleach.adapter.webrtc.internal.jvm.NativeLibrary;
 import dev.pleach.adapter.webrtc.internal.jvm.NativePeerConnection;
 import dev.pleach.adapter.webrtc.internal.lane.TransportLoop;
-import dev.pleach.adapter.webrtc.internal.signal.SignalFault;
+import dev.pleach.adapter.webrtc.internal.signal.ProtocolViolationException;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.PeerId;
@@ -86,18 +86,19 @@ class PeerSessionTest implements PeerSession.Host {
    * path.
    */
   @Test
-  void restartOffer_afterChannelOpenBeforeRemoteProof_isAccepted() throws SignalFault {
+  void restartOffer_afterChannelOpenBeforeRemoteProof_isAccepted()
+      throws ProtocolViolationException {
     session.channelOpen();
     assertThat(session.isEstablished()).isFalse();
     assertThat(session.mayRestart()).isTrue();
     session.handleRestartOffer(NONCE, sdp + "a=x\r\n", 2);
     assertThatThrownBy(() -> session.handleRestartOffer(NONCE, sdp, 3))
-        .isInstanceOf(SignalFault.class);
+        .isInstanceOf(ProtocolViolationException.class);
   }
 
   /** The peer cannot know yet that the session has ended. */
   @Test
-  void restartOffer_sessionEnded_isIgnoredWithoutViolation() throws SignalFault {
+  void restartOffer_sessionEnded_isIgnoredWithoutViolation() throws ProtocolViolationException {
     session.fail("for a test");
     assertThat(session.mayRestart()).isFalse();
   }
@@ -105,7 +106,7 @@ class PeerSessionTest implements PeerSession.Host {
   @Test
   void secondOfferBeforeTheChannelWasOpen_isRefused() {
     assertThatThrownBy(() -> session.mayRestart())
-        .isInstanceOf(SignalFault.class)
+        .isInstanceOf(ProtocolViolationException.class)
         .hasMessageContaining("a second offer in one attempt");
   }
 
@@ -119,7 +120,7 @@ class PeerSessionTest implements PeerSession.Host {
     session = new PeerSession(this, presence, RecordingPeer.id(3), "another", false, NONCE);
     String unreadable = sdp.replace("o=", "q=");
     assertThatThrownBy(() -> session.handleOffer(NONCE, unreadable, 1))
-        .isInstanceOf(SignalFault.class)
+        .isInstanceOf(ProtocolViolationException.class)
         .hasMessageContaining("cannot be read");
     assertThat(isEnded).isTrue();
   }

@@ -6,8 +6,8 @@ import dev.pleach.adapter.webrtc.RecordingPeer;
 import dev.pleach.adapter.webrtc.WebRtcOptions;
 import dev.pleach.adapter.webrtc.WebRtcOptions.IceServer;
 import dev.pleach.adapter.webrtc.internal.signal.SignalJson;
-import dev.pleach.adapter.webrtc.internal.signal.Signals;
-import dev.pleach.adapter.webrtc.internal.signal.Statement;
+import dev.pleach.adapter.webrtc.internal.signal.SignallingClient;
+import dev.pleach.adapter.webrtc.internal.signal.SignaturePayload;
 import dev.pleach.port.PeerId;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,15 +61,15 @@ class RoomTrackerTest implements RoomTracker.Listener {
             "room the-room, member b: a hello that its peer has not signed");
   }
 
-  private static Signals.Envelope from(String member) {
-    return new Signals.Envelope("the-room", member, "us", "");
+  private static SignallingClient.Envelope from(String member) {
+    return new SignallingClient.Envelope("the-room", member, "us", "");
   }
 
   private static SignalJson hello(int peer, String signedFor) {
     SignalJson hello = new SignalJson();
     hello.put("kind", RoomTracker.HELLO);
     hello.put("peer", RecordingPeer.id(peer).toString());
-    Statement statement = Statement.hello("the-room", signedFor, "us");
+    SignaturePayload statement = SignaturePayload.hello("the-room", signedFor, "us");
     hello.put("sig", statement.sign(RecordingPeer.key(peer)));
     return hello;
   }
@@ -99,7 +99,7 @@ class RoomTrackerTest implements RoomTracker.Listener {
   }
 
   /** A signalling client that exposes its listener and sends no events of its own. */
-  private static final class StubClient implements Signals {
+  private static final class StubClient implements SignallingClient {
     private Listener capturedListener;
 
     @Override
@@ -117,7 +117,7 @@ class RoomTrackerTest implements RoomTracker.Listener {
     public void send(Envelope envelope, SignalJson data) {}
 
     @Override
-    public void greet(Envelope envelope, Supplier<SignalJson> hello) {}
+    public void sendHello(Envelope envelope, Supplier<SignalJson> hello) {}
 
     @Override
     public void close() {}

@@ -22,21 +22,21 @@ class OutboxTest {
 
   private final Outbox outbox = new Outbox();
   private final PriorityQueue<Alarm> alarms = new PriorityQueue<>();
-  private final Pace pace =
-      new Pace((millis, task) -> alarms.add(new Alarm(this.now + millis, task)));
+  private final SendRateLimiter rateLimiter =
+      new SendRateLimiter((millis, task) -> alarms.add(new Alarm(this.now + millis, task)));
   private final List<String> sent = new ArrayList<>();
   private long now;
 
   private void sendAll() {
     Optional<String> next = outbox.next();
-    while (next.isPresent() && pace.allows(next.get().length(), this::sendAll)) {
-      outbox.sent();
+    while (next.isPresent() && rateLimiter.tryAcquire(next.get().length(), this::sendAll)) {
+      outbox.markSent();
       sent.add(next.get());
       next = outbox.next();
     }
   }
 
-  private void until(long millis) {
+  private void advanceTo(long millis) {
     while (!alarms.isEmpty() && alarms.element().at() <= millis) {
       Alarm first = alarms.remove();
       now = first.at();
@@ -49,56 +49,56 @@ class OutboxTest {
    * Queues hellos for the maximum number of rooms that a server allows, each with the maximum
    * number of other members.
    */
-  private void comeIntoFullRooms() {
+  private void joinFullRooms() {
     for (int room = 0; room < 64; room++) {
       for (int member = 0; member < 31; member++) {
         String hello = "hello " + room + " " + member + " " + "x".repeat(300);
-        outbox.greet("room " + room, "member " + member, () -> hello);
+        outbox.enqueueHello("room " + room, "member " + member, () -> hello);
       }
     }
   }
 
   @Test
-  void clientInManyFullRooms_saysAllHellosAtItsPace() {
-    comeIntoFullRooms();
+  void manyFullRooms_sendsAllHellosWithinRateLimit() {
+    joinFullRooms();
     sendAll();
     for (int second = 1; second <= 180; second++) {
       int before = sent.size();
-      until(1_000L * second);
+      advanceTo(1_000L * second);
       assertThat(sent.size() - before).isLessThanOrEqualTo(25);
     }
     assertThat(sent).hasSize(64 * 31).doesNotHaveDuplicates();
   }
 
   @Test
-  void whatHasToBeSaid_waitsForNoHellosAndTakesTheirRoom() {
-    comeIntoFullRooms();
+  void regularMessages_areNotDelayedOrLimitedByHellos() {
+    joinFullRooms();
     sendAll();
     for (int i = 0; i < Outbox.MESSAGES_MAX - 1; i++) {
-      assertThat(outbox.say("offer " + i)).isTrue();
+      assertThat(outbox.enqueue("offer " + i)).isTrue();
     }
-    until(1_000);
+    advanceTo(1_000);
     assertThat(sent.subList(26, 50)).allMatch(text -> text.startsWith("offer"));
-    assertThat(outbox.say("more")).isTrue();
+    assertThat(outbox.enqueue("more")).isTrue();
   }
 
   @Test
-  void moreThanMayWait_isNotTaken() {
+  void enqueue_queueIsFull_returnsFalse() {
     for (int i = 0; i < Outbox.MESSAGES_MAX; i++) {
-      assertThat(outbox.say("offer " + i)).isTrue();
+      assertThat(outbox.enqueue("offer " + i)).isTrue();
     }
-    assertThat(outbox.say("one too many")).isFalse();
+    assertThat(outbox.enqueue("one too many")).isFalse();
   }
 
   @Test
-  void helloToWhoIsGone_isNotSaid() {
-    outbox.greet("one room", "a", () -> "to a");
-    outbox.greet("one room", "b", () -> "to b");
-    outbox.greet("another", "a", () -> "to a there");
-    outbox.greet("a third", "c", () -> "to c");
-    outbox.greet("a third", "c", () -> "to c again");
-    outbox.forget("one room", "a");
-    outbox.forget("another");
+  void hello_toDepartedMember_isNotSent() {
+    outbox.enqueueHello("one room", "a", () -> "to a");
+    outbox.enqueueHello("one room", "b", () -> "to b");
+    outbox.enqueueHello("another", "a", () -> "to a there");
+    outbox.enqueueHello("a third", "c", () -> "to c");
+    outbox.enqueueHello("a third", "c", () -> "to c again");
+    outbox.dropHellos("one room", "a");
+    outbox.dropHellos("another");
     sendAll();
     assertThat(sent).containsExactly("to b", "to c again");
   }

@@ -13,10 +13,10 @@ import java.nio.charset.StandardCharsets;
  * name of the kind, a zero byte, and then each field prefixed with its length as a big-endian
  * uint32.
  */
-public final class Statement {
+public final class SignaturePayload {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-  private Statement(String kind) {
+  private SignaturePayload(String kind) {
     bytes.writeBytes(kind.getBytes(StandardCharsets.US_ASCII));
     bytes.write(0);
   }
@@ -25,23 +25,27 @@ public final class Statement {
    * Returns the payload of a hello, with which the signer states to member {@code to} that the
    * signer is member {@code from} of the room.
    */
-  public static Statement hello(String room, String from, String to) {
-    return new Statement("pleach/webrtc/hello/1").with(room).with(from).with(to);
+  public static SignaturePayload hello(String room, String from, String to) {
+    return new SignaturePayload("pleach/webrtc/hello/1").with(room).with(from).with(to);
   }
 
   /**
    * Returns the payload of an offer or an answer, which includes the nonce for the proof on the
    * channel.
    */
-  public static Statement description(
-      String kind, Signals.Envelope envelope, byte[] nonce, byte[] answered, String sdp) {
-    return new Statement("pleach/webrtc/" + kind + "/1")
+  public static SignaturePayload description(
+      String kind,
+      SignallingClient.Envelope envelope,
+      byte[] nonce,
+      byte[] offerNonce,
+      String sdp) {
+    return new SignaturePayload("pleach/webrtc/" + kind + "/1")
         .with(envelope.room())
         .with(envelope.from())
         .with(envelope.to())
         .with(envelope.connection())
         .with(nonce)
-        .with(answered)
+        .with(offerNonce)
         .with(sdp);
   }
 
@@ -49,13 +53,13 @@ public final class Statement {
    * Returns the payload of a proof, with which the signer states that it owns its key and sees
    * these two fingerprints on the channel.
    */
-  public static Statement proof(
+  public static SignaturePayload proof(
       byte[] ownFingerprint,
       byte[] remoteFingerprint,
       byte[] remoteNonce,
       PeerId own,
       PeerId remote) {
-    return new Statement("pleach/webrtc/proof/1")
+    return new SignaturePayload("pleach/webrtc/proof/1")
         .with(ownFingerprint)
         .with(remoteFingerprint)
         .with(remoteNonce)
@@ -63,11 +67,11 @@ public final class Statement {
         .with(remote.key().bytes());
   }
 
-  private Statement with(String field) {
+  private SignaturePayload with(String field) {
     return with(field.getBytes(StandardCharsets.UTF_8));
   }
 
-  private Statement with(byte[] field) {
+  private SignaturePayload with(byte[] field) {
     bytes.writeBytes(ByteBuffer.allocate(4).putInt(field.length).array());
     bytes.writeBytes(field);
     return this;

@@ -38,21 +38,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * Tests {@link WebSocketSignals} against signalling servers that send too many messages or invalid
- * messages.
+ * Tests {@link WebSocketSignallingClient} against signalling servers that send too many messages or
+ * invalid messages.
  */
 @Tag("long")
 @Timeout(120)
-class OddServerTest implements Signals.Listener {
+class MisbehavingServerTest implements SignallingClient.Listener {
   private static final String WELCOME = "{\"type\":\"welcome\",\"version\":1,\"id\":\"me\"}";
   private static final Pattern KEY = Pattern.compile("(?i)sec-websocket-key: *(\\S+)");
   private static final int PING_MILLIS = 5_000;
 
-  private final BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
   private final EventLoopThread loop = new EventLoopThread();
   private final TimerRecorder timers = new TimerRecorder();
   private ServerSocket listening;
-  private WebSocketSignals signals;
+  private WebSocketSignallingClient signals;
   private Socket client;
 
   /** Records the timers of the client, and lets a test decide when the ping timers expire. */
@@ -85,7 +85,7 @@ class OddServerTest implements Signals.Listener {
             .withLimit(WebRtcOptions.Limit.SIGNAL_REDIAL_MILLIS_MAX, 2_000)
             .withLimit(WebRtcOptions.Limit.SIGNAL_PING_MILLIS, PING_MILLIS);
     signals =
-        new WebSocketSignals(
+        new WebSocketSignallingClient(
             uri(), options, timers, new JdkWebSocketFactory(options, loop), bytes -> {});
     loop.execute(() -> signals.start(this));
     loop.execute(() -> signals.join("the-room", Optional.empty()));
@@ -134,7 +134,7 @@ class OddServerTest implements Signals.Listener {
     }
   }
 
-  private void say(String text) throws IOException {
+  private void sendToClient(String text) throws IOException {
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     ByteBuffer frame = ByteBuffer.allocate(4 + bytes.length).put((byte) 0x81);
     if (bytes.length < 126) {
@@ -149,18 +149,18 @@ class OddServerTest implements Signals.Listener {
   }
 
   private String next() throws InterruptedException {
-    return String.valueOf(heard.poll(60, TimeUnit.SECONDS));
+    return String.valueOf(events.poll(60, TimeUnit.SECONDS));
   }
 
   @Test
-  void serverThatSaysMuch_isHeardNoFasterThanItIsUnderstood() throws Exception {
+  void floodOfMessages_isReadNoFasterThanProcessed() throws Exception {
     BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
     List<String> texts = new ArrayList<>();
-    Sockets.Socket socket =
+    WebSocketFactory.Socket socket =
         new JdkWebSocketFactory(WebRtcOptions.defaults(), tasks::add)
             .open(
                 uri(),
-                new Sockets.Listener() {
+                new WebSocketFactory.Listener() {
                   @Override
                   public void text(String text) {
                     texts.add(text);
@@ -169,40 +169,40 @@ class OddServerTest implements Signals.Listener {
                   @Override
                   public void ended(String reason) {}
                 });
-    Socket mine = accept();
+    Socket accepted = accept();
     client.close();
-    client = mine;
+    client = accepted;
     for (int i = 0; i < 100; i++) {
-      say("text " + i);
+      sendToClient("text " + i);
     }
     for (int i = 0; i < 100; i++) {
-      Runnable understood = tasks.poll(60, TimeUnit.SECONDS);
+      Runnable delivery = tasks.poll(60, TimeUnit.SECONDS);
       assertThat(tasks).as("before that").isEmpty();
-      understood.run();
+      delivery.run();
       assertThat(texts).hasSize(i + 1).endsWith("text " + i);
     }
     socket.close();
   }
 
   @Test
-  void iceServersThatAreNone_doNotCostTheServer() throws Exception {
-    say(
+  void invalidIceServers_areSkippedAndConnectionStaysOpen() throws Exception {
+    sendToClient(
         WELCOME.replace(
             "}",
             ",\"ice\":[{\"urls\":[\"http:x\"]},{\"urls\":[\"turn:h\"]},{\"urls\":[\"stun:h\"]}]}"));
     assertThat(next()).isEqualTo("up 1");
-    say("{\"type\":\"peer-joined\",\"room\":\"the-room\",\"id\":\"x\"}");
+    sendToClient("{\"type\":\"peer-joined\",\"room\":\"the-room\",\"id\":\"x\"}");
     assertThat(next()).isEqualTo("came x");
   }
 
   @Test
-  void messageThatIsTooLong_endsTheLineAndItIsDialledAgain() throws Exception {
-    say(WELCOME);
+  void oversizedMessage_closesConnectionAndReconnects() throws Exception {
+    sendToClient(WELCOME);
     assertThat(next()).isEqualTo("up 0");
-    say("{\"x\":\"" + "x".repeat(20_000) + "\"}");
+    sendToClient("{\"x\":\"" + "x".repeat(20_000) + "\"}");
     assertThat(next()).startsWith("down").contains("a message of");
     client = accept();
-    say(WELCOME);
+    sendToClient(WELCOME);
     assertThat(next()).isEqualTo("up 0");
   }
 
@@ -211,9 +211,9 @@ class OddServerTest implements Signals.Listener {
    * network allows.
    */
   @Test
-  void serverThatSaysComeBackAtOnceEachTime_isDialledWithGrowingWaits() throws Exception {
+  void byeWithZeroDelay_reconnectsWithBackoff() throws Exception {
     for (int i = 0; i < 3; i++) {
-      say("{\"type\":\"bye\",\"reconnectMillis\":0}");
+      sendToClient("{\"type\":\"bye\",\"reconnectMillis\":0}");
       client.close();
       client = accept();
     }
@@ -225,8 +225,8 @@ class OddServerTest implements Signals.Listener {
 
   /** An example is the login page of a captive portal. */
   @Test
-  void serverThatAnswersSomethingElseAndNeverEnds_isGivenUp() throws Exception {
-    try (Socket page = dialledAnew()) {
+  void endlessHttpResponse_closesTheSocket() throws Exception {
+    try (Socket page = acceptReconnect()) {
       page.getOutputStream()
           .write(
               "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -235,27 +235,27 @@ class OddServerTest implements Signals.Listener {
     }
   }
 
-  private Socket dialledAnew() throws Exception {
+  private Socket acceptReconnect() throws Exception {
     client.close();
     assertThat(next()).startsWith("down");
     return listening.accept();
   }
 
   @Test
-  void serverThatWelcomesTwice_isPingedAsOftenAsOthers() throws Exception {
+  void duplicateWelcome_startsOnePingTimer() throws Exception {
     timers.arePingsManual = true;
-    hear(WELCOME, "up 0");
-    hear(WELCOME, "up 0");
+    sendAndExpect(WELCOME, "up 0");
+    sendAndExpect(WELCOME, "up 0");
     assertThat(timers.pings).hasSize(1);
 
     loop.execute(timers.pings.remove());
-    saidUntil("\"ping\"");
-    hear("{\"type\":\"peer-joined\",\"room\":\"the-room\",\"id\":\"x\"}", "came x");
+    readUntil("\"ping\"");
+    sendAndExpect("{\"type\":\"peer-joined\",\"room\":\"the-room\",\"id\":\"x\"}", "came x");
     assertThat(timers.pings).hasSize(1);
   }
 
   @Test
-  void serverThatIsNotThere_isSaidToBeJustThat() throws Exception {
+  void serverNotListening_reportsConnectionRefused() throws Exception {
     listening.close();
     client.close();
     assertThat(next()).startsWith("down");
@@ -263,7 +263,7 @@ class OddServerTest implements Signals.Listener {
   }
 
   @Test
-  void lineThatIsDialledAtTheEnd_isClosed() throws Exception {
+  void close_whileConnecting_closesTheSocket() throws Exception {
     client.close();
     assertThat(next()).startsWith("down");
     try (Socket late = listening.accept()) {
@@ -283,16 +283,17 @@ class OddServerTest implements Signals.Listener {
   }
 
   @Test
-  void roomThatIsRefusedOften_isAskedForOnce() throws Exception {
-    say(WELCOME);
+  void repeatedRefusals_scheduleOneRetry() throws Exception {
+    sendToClient(WELCOME);
     assertThat(next()).isEqualTo("up 0");
-    assertThat(said()).contains("\"join\"", "the-room");
+    assertThat(readFromClient()).contains("\"join\"", "the-room");
     for (int i = 0; i < 20; i++) {
-      say("{\"type\":\"error\",\"code\":\"room-full\",\"message\":\"\",\"room\":\"the-room\"}");
+      sendToClient(
+          "{\"type\":\"error\",\"code\":\"room-full\",\"message\":\"\",\"room\":\"the-room\"}");
       assertThat(next()).isEqualTo("refused");
     }
-    assertThat(said()).contains("\"join\"", "the-room");
-    assertThat(said()).contains("\"ping\"");
+    assertThat(readFromClient()).contains("\"join\"", "the-room");
+    assertThat(readFromClient()).contains("\"ping\"");
   }
 
   /**
@@ -300,29 +301,31 @@ class OddServerTest implements Signals.Listener {
    * members that it knows.
    */
   @Test
-  void roomThatWasRefusedAndIsEnteredThen_isNotAskedForAgain() throws Exception {
-    hear(WELCOME, "up 0");
-    assertThat(said()).contains("\"join\"", "the-room");
-    hear(
+  void joinedAfterRefusal_cancelsTheRetry() throws Exception {
+    sendAndExpect(WELCOME, "up 0");
+    assertThat(readFromClient()).contains("\"join\"", "the-room");
+    sendAndExpect(
         "{\"type\":\"error\",\"code\":\"room-full\",\"message\":\"\",\"room\":\"the-room\"}",
         "refused");
-    hear("{\"type\":\"joined\",\"room\":\"the-room\",\"id\":\"me\",\"peers\":[]}", "joined");
-    assertThat(said()).contains("\"ping\"");
+    sendAndExpect(
+        "{\"type\":\"joined\",\"room\":\"the-room\",\"id\":\"me\",\"peers\":[]}", "joined");
+    assertThat(readFromClient()).contains("\"ping\"");
   }
 
   private static String welcome(int bytesPerMinute) {
     return WELCOME.replace("}", ",\"limits\":{\"bytesPerMinute\":" + bytesPerMinute + "}}");
   }
 
-  private void hear(String text, String as) throws Exception {
-    say(text);
-    assertThat(next()).isEqualTo(as);
+  private void sendAndExpect(String text, String expectedEvent) throws Exception {
+    sendToClient(text);
+    assertThat(next()).isEqualTo(expectedEvent);
   }
 
-  private void greet(int members) {
+  private void queueHellos(int members) {
     for (int i = 0; i < members; i++) {
-      Signals.Envelope envelope = new Signals.Envelope("the-room", "me", "m" + i, "");
-      loop.execute(() -> signals.greet(envelope, SignalJson::new));
+      SignallingClient.Envelope envelope =
+          new SignallingClient.Envelope("the-room", "me", "m" + i, "");
+      loop.execute(() -> signals.sendHello(envelope, SignalJson::new));
     }
   }
 
@@ -331,61 +334,61 @@ class OddServerTest implements Signals.Listener {
    * limit.
    */
   @Test
-  void membersWithoutEnd_areGreetedBehindAllElse() throws Exception {
-    hear(welcome(400), "up 0");
-    greet(3 * Outbox.MESSAGES_MAX);
-    Signals.Envelope envelope = new Signals.Envelope("the-room", "me", "x", "c");
+  void manyQueuedHellos_areSentAfterOtherMessages() throws Exception {
+    sendAndExpect(welcome(400), "up 0");
+    queueHellos(3 * Outbox.MESSAGES_MAX);
+    SignallingClient.Envelope envelope = new SignallingClient.Envelope("the-room", "me", "x", "c");
     loop.execute(() -> signals.send(envelope, new SignalJson()));
-    hear(welcome(1 << 20), "up 0");
-    assertThat(saidUntil("\"x\"")).hasSizeLessThan(10);
-    assertThat(heard).as("the connection stays open").isEmpty();
+    sendAndExpect(welcome(1 << 20), "up 0");
+    assertThat(readUntil("\"x\"")).hasSizeLessThan(10);
+    assertThat(events).as("the connection stays open").isEmpty();
   }
 
   @Test
-  void memberWhoLeaves_isNotGreetedAnyMore() throws Exception {
-    hear(welcome(400), "up 0");
-    greet(10);
-    hear("{\"type\":\"peer-left\",\"room\":\"the-room\",\"id\":\"m8\"}", "left m8");
-    hear(welcome(1 << 20), "up 0");
-    assertThat(saidUntil("\"m9\""))
+  void memberLeft_dropsItsHello() throws Exception {
+    sendAndExpect(welcome(400), "up 0");
+    queueHellos(10);
+    sendAndExpect("{\"type\":\"peer-left\",\"room\":\"the-room\",\"id\":\"m8\"}", "left m8");
+    sendAndExpect(welcome(1 << 20), "up 0");
+    assertThat(readUntil("\"m9\""))
         .anyMatch(text -> text.contains("\"m7\""))
         .noneMatch(text -> text.contains("\"m8\""));
   }
 
   @Test
-  void roomThatIsEnteredAnew_hasOtherMembersToGreet() throws Exception {
-    hear(welcome(400), "up 0");
-    greet(10);
-    hear("{\"type\":\"joined\",\"room\":\"the-room\",\"peers\":[]}", "joined");
-    assertNotGreetedUntilAnother("m9");
+  void roomRejoined_dropsQueuedHellos() throws Exception {
+    sendAndExpect(welcome(400), "up 0");
+    queueHellos(10);
+    sendAndExpect("{\"type\":\"joined\",\"room\":\"the-room\",\"peers\":[]}", "joined");
+    assertNoHelloTo("m9");
   }
 
   @Test
-  void roomThatIsLeft_isGreetedNoMore() throws Exception {
-    hear(welcome(400), "up 0");
-    greet(10);
+  void roomLeft_dropsQueuedHellos() throws Exception {
+    sendAndExpect(welcome(400), "up 0");
+    queueHellos(10);
     loop.execute(() -> signals.leave("the-room"));
-    assertNotGreetedUntilAnother("m9");
+    assertNoHelloTo("m9");
   }
 
-  private void assertNotGreetedUntilAnother(String member) throws Exception {
-    Signals.Envelope envelope = new Signals.Envelope("another", "me", "last", "");
+  private void assertNoHelloTo(String member) throws Exception {
+    SignallingClient.Envelope envelope = new SignallingClient.Envelope("another", "me", "last", "");
     loop.execute(() -> signals.join("another", Optional.empty()));
-    loop.execute(() -> signals.greet(envelope, SignalJson::new));
-    hear(welcome(1 << 20), "up 0");
-    assertThat(saidUntil("\"last\"")).noneMatch(text -> text.contains("\"" + member + "\""));
+    loop.execute(() -> signals.sendHello(envelope, SignalJson::new));
+    sendAndExpect(welcome(1 << 20), "up 0");
+    assertThat(readUntil("\"last\"")).noneMatch(text -> text.contains("\"" + member + "\""));
   }
 
-  private List<String> saidUntil(String part) throws IOException {
+  private List<String> readUntil(String part) throws IOException {
     List<String> texts = new ArrayList<>();
     do {
-      texts.add(said());
+      texts.add(readFromClient());
     } while (!texts.get(texts.size() - 1).contains(part));
     return texts;
   }
 
   /** Reads one short text message from the client. */
-  private String said() throws IOException {
+  private String readFromClient() throws IOException {
     DataInputStream in = new DataInputStream(client.getInputStream());
     assertThat(in.readUnsignedByte()).isEqualTo(0x81);
     byte[] masked = new byte[in.readUnsignedByte() - 0x80];
@@ -401,36 +404,36 @@ class OddServerTest implements Signals.Listener {
 
   @Override
   public void up(List<IceServer> iceServers) {
-    heard.add("up " + iceServers.size());
+    events.add("up " + iceServers.size());
   }
 
   @Override
   public void down(String reason) {
-    heard.add("down " + reason);
+    events.add("down " + reason);
   }
 
   @Override
   public void joined(String room, String self, List<String> members) {
-    heard.add("joined");
+    events.add("joined");
   }
 
   @Override
   public void refused(String room, String reason) {
-    heard.add("refused");
+    events.add("refused");
   }
 
   @Override
-  public void came(String room, String member) {
-    heard.add("came " + member);
+  public void memberJoined(String room, String member) {
+    events.add("came " + member);
   }
 
   @Override
   public void memberLeft(String room, String member) {
-    heard.add("left " + member);
+    events.add("left " + member);
   }
 
   @Override
-  public void signal(Signals.Envelope envelope, SignalJson data) {
-    heard.add("signal");
+  public void signal(SignallingClient.Envelope envelope, SignalJson data) {
+    events.add("signal");
   }
 }

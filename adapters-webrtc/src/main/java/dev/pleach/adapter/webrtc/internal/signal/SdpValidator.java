@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * Validates a session description (SDP) before the native library parses it. A valid description
  * contains exactly one data channel transport and nothing else, and names one certificate.
  */
-public final class Sdp {
+public final class SdpValidator {
   /** The maximum length of a description. */
   public static final int CHARS_MAX = 12_288;
 
@@ -46,12 +46,12 @@ public final class Sdp {
   private static final Pattern FINGERPRINT =
       Pattern.compile("a=fingerprint:([^ ]+) (" + HEX + "(?::" + HEX + "){31})");
 
-  private Sdp() {}
+  private SdpValidator() {}
 
   /** Validates a description and returns its SHA-256 fingerprint of 32 bytes. */
-  public static byte[] fingerprint(String sdp) throws SignalFault {
+  public static byte[] fingerprint(String sdp) throws ProtocolViolationException {
     if (sdp.length() > CHARS_MAX) {
-      throw new SignalFault("a description of " + sdp.length() + " characters");
+      throw new ProtocolViolationException("a description of " + sdp.length() + " characters");
     }
     int media = 0;
     Optional<String> found = Optional.empty();
@@ -59,42 +59,44 @@ public final class Sdp {
       if (line.startsWith("m=")) {
         media++;
         if (!line.startsWith("m=application ") || !line.contains("webrtc-datachannel")) {
-          throw new SignalFault("a description with more than a data channel");
+          throw new ProtocolViolationException("a description with more than a data channel");
         }
       } else if (line.startsWith("a=fingerprint:")) {
-        String value = hex(line);
+        String value = fingerprintHex(line);
         if (found.filter(other -> !other.equals(value)).isPresent()) {
-          throw new SignalFault("a description with two fingerprints");
+          throw new ProtocolViolationException("a description with two fingerprints");
         }
         found = Optional.of(value);
       }
     }
     if (media != 1) {
-      throw new SignalFault("a description without exactly one data channel transport");
+      throw new ProtocolViolationException(
+          "a description without exactly one data channel transport");
     }
     String fingerprint =
-        found.orElseThrow(() -> new SignalFault("a description without a fingerprint"));
+        found.orElseThrow(
+            () -> new ProtocolViolationException("a description without a fingerprint"));
     return HexFormat.of().parseHex(fingerprint.replace(":", ""));
   }
 
   /**
    * Returns the description without the candidates that are not allowed or that exceed the limit.
    */
-  public static String withFitCandidates(String sdp, boolean isRelayed) {
-    StringBuilder kept = new StringBuilder();
-    int taken = 0;
+  public static String withAllowedCandidates(String sdp, boolean isRelayed) {
+    StringBuilder result = new StringBuilder();
+    int accepted = 0;
     for (String line : sdp.split("(?<=\n)")) {
       boolean isCandidate = line.startsWith("a=candidate");
-      boolean isFit =
-          isCandidate && taken < CANDIDATES_MAX && isFitCandidate(line.strip(), isRelayed);
-      if (isFit) {
-        taken++;
+      boolean isAllowed =
+          isCandidate && accepted < CANDIDATES_MAX && isAllowedCandidate(line.strip(), isRelayed);
+      if (isAllowed) {
+        accepted++;
       }
-      if (isFit || !isCandidate) {
-        kept.append(line);
+      if (isAllowed || !isCandidate) {
+        result.append(line);
       }
     }
-    return kept.toString();
+    return result.toString();
   }
 
   /**
@@ -107,16 +109,16 @@ public final class Sdp {
    * @param isRelayed true if a relay of this node does all the sending; a loopback address then
    *     refers to the relay, which decides whether to send there
    */
-  public static boolean isFitCandidate(String text, boolean isRelayed) {
+  public static boolean isAllowedCandidate(String text, boolean isRelayed) {
     Matcher matcher = CANDIDATE.matcher(text.startsWith("a=") ? text.substring(2) : text);
     if (!matcher.matches()) {
       return false;
     }
     String address = String.valueOf(matcher.group(1));
-    return MULTICAST_NAME.matcher(address).matches() || isFitAddress(address, isRelayed);
+    return MULTICAST_NAME.matcher(address).matches() || isAllowedAddress(address, isRelayed);
   }
 
-  private static boolean isFitAddress(String address, boolean isRelayed) {
+  private static boolean isAllowedAddress(String address, boolean isRelayed) {
     if (!IP4.matcher(address).matches() && !IP6.matcher(address).matches()) {
       return false;
     }
@@ -134,10 +136,10 @@ public final class Sdp {
     }
   }
 
-  private static String hex(String line) throws SignalFault {
+  private static String fingerprintHex(String line) throws ProtocolViolationException {
     Matcher matcher = FINGERPRINT.matcher(line);
     if (!matcher.matches() || !"sha-256".equalsIgnoreCase(matcher.group(1))) {
-      throw new SignalFault("a fingerprint that is not SHA-256");
+      throw new ProtocolViolationException("a fingerprint that is not SHA-256");
     }
     return String.valueOf(matcher.group(2)).toLowerCase(Locale.ROOT);
   }

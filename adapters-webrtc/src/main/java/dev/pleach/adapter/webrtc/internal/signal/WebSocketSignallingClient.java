@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * Connects to a signalling server over a WebSocket. The client reconnects automatically with
  * bounded exponential backoff, and then rejoins its rooms.
  */
-public final class WebSocketSignals implements Signals {
+public final class WebSocketSignallingClient implements SignallingClient {
   private static final int VERSION = 1;
   private static final int RECONNECT_MILLIS_MAX = 60_000;
   private static final int PEERS_MAX = 1_024;
@@ -29,22 +29,27 @@ public final class WebSocketSignals implements Signals {
   private static final int ROOM_CHARS_MAX = 99;
 
   /** The error codes of refusals that may be temporary, after which the client retries the join. */
-  private static final Set<String> PASSING = Set.of("token-in-use", "room-full", "server-full");
+  private static final Set<String> TRANSIENT_ERRORS =
+      Set.of("token-in-use", "room-full", "server-full");
 
   private final URI uri;
   private final WebRtcOptions options;
   private final Entropy entropy;
   private final TransportLoop loop;
-  private final Sockets sockets;
+  private final WebSocketFactory sockets;
   private final Map<String, Optional<String>> rooms = new LinkedHashMap<>();
   private @Nullable Listener listener;
-  private @Nullable Line line;
+  private @Nullable ServerConnection connection;
   private int failures;
   private boolean redialling;
   private boolean closed;
 
-  public WebSocketSignals(
-      URI uri, WebRtcOptions options, TransportLoop loop, Sockets sockets, Entropy entropy) {
+  public WebSocketSignallingClient(
+      URI uri,
+      WebRtcOptions options,
+      TransportLoop loop,
+      WebSocketFactory sockets,
+      Entropy entropy) {
     this.uri = uri;
     this.options = options;
     this.loop = loop;
@@ -53,15 +58,15 @@ public final class WebSocketSignals implements Signals {
   }
 
   @Override
-  public void start(Listener heard) {
-    listener = heard;
+  public void start(Listener callbacks) {
+    listener = callbacks;
     dialIfWanted();
   }
 
   @Override
   public void join(String room, Optional<String> token) {
     rooms.put(room, token);
-    withLine(open -> open.sendJoin(room, token));
+    withConnection(open -> open.sendJoin(room, token));
     dialIfWanted();
   }
 
@@ -70,24 +75,24 @@ public final class WebSocketSignals implements Signals {
     rooms.remove(room);
     SignalJson leave = message("leave");
     leave.put("room", room);
-    withLine(
+    withConnection(
         open -> {
-          open.outbox.forget(room);
+          open.outbox.dropHellos(room);
           open.send(leave);
         });
   }
 
   @Override
   public void send(Envelope envelope, SignalJson data) {
-    withLine(open -> open.send(said(envelope, data)));
+    withConnection(open -> open.send(signalMessage(envelope, data)));
   }
 
   @Override
-  public void greet(Envelope envelope, Supplier<SignalJson> hello) {
-    withLine(open -> open.greet(envelope, hello));
+  public void sendHello(Envelope envelope, Supplier<SignalJson> hello) {
+    withConnection(open -> open.sendHello(envelope, hello));
   }
 
-  private static SignalJson said(Envelope envelope, SignalJson data) {
+  private static SignalJson signalMessage(Envelope envelope, SignalJson data) {
     SignalJson signal = message("signal");
     signal.put("room", envelope.room());
     signal.put("to", envelope.to());
@@ -99,8 +104,8 @@ public final class WebSocketSignals implements Signals {
   @Override
   public void close() {
     closed = true;
-    Line open = line;
-    line = null;
+    ServerConnection open = connection;
+    connection = null;
     if (open != null) {
       open.socket.close();
     }
@@ -112,17 +117,17 @@ public final class WebSocketSignals implements Signals {
     return message;
   }
 
-  private void withLine(Consumer<Line> task) {
-    Line open = line;
-    if (open != null && open.isWelcome) {
+  private void withConnection(Consumer<ServerConnection> task) {
+    ServerConnection open = connection;
+    if (open != null && open.isWelcomed) {
       task.accept(open);
     }
   }
 
-  private void tell(Consumer<Listener> call) {
-    Listener heard = listener;
-    if (heard != null && !closed) {
-      call.accept(heard);
+  private void notifyListener(Consumer<Listener> call) {
+    Listener callbacks = listener;
+    if (callbacks != null && !closed) {
+      call.accept(callbacks);
     }
   }
 
@@ -133,7 +138,7 @@ public final class WebSocketSignals implements Signals {
    * only when it has a room to join.
    */
   private void dialIfWanted() {
-    if (listener != null && line == null && !redialling) {
+    if (listener != null && connection == null && !redialling) {
       dial();
     }
   }
@@ -143,24 +148,24 @@ public final class WebSocketSignals implements Signals {
     if (closed || rooms.isEmpty()) {
       return;
     }
-    Line next = new Line();
-    line = next;
+    ServerConnection next = new ServerConnection();
+    connection = next;
     loop.after(
         options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX),
         () -> {
-          if (!next.isWelcome) {
-            lost(next, uri + " did not send a welcome message");
+          if (!next.isWelcomed) {
+            onConnectionLost(next, uri + " did not send a welcome message");
           }
         });
   }
 
-  private void lost(Line gone, String reason) {
-    if (line == gone) {
-      gone.socket.close();
-      line = null;
-      tell(heard -> heard.down(reason));
+  private void onConnectionLost(ServerConnection failed, String reason) {
+    if (connection == failed) {
+      failed.socket.close();
+      connection = null;
+      notifyListener(callbacks -> callbacks.down(reason));
       redialling = true;
-      loop.after(Math.max(gone.reconnectMillis, backOff()), this::dial);
+      loop.after(Math.max(failed.reconnectMillis, backOff()), this::dial);
     }
   }
 
@@ -170,8 +175,8 @@ public final class WebSocketSignals implements Signals {
    */
   private int backOff() {
     long first = options.limit(Limit.SIGNAL_REDIAL_MILLIS_FIRST);
-    long most = options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX);
-    long wait = Math.min(most, first << Math.min(failures, 20));
+    long max = options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX);
+    long wait = Math.min(max, first << Math.min(failures, 20));
     failures++;
     return (int) (wait - random((int) Math.max(1, wait / 2)));
   }
@@ -183,16 +188,16 @@ public final class WebSocketSignals implements Signals {
   }
 
   /** The state of one WebSocket connection to the server. */
-  private final class Line implements Sockets.Listener {
+  private final class ServerConnection implements WebSocketFactory.Listener {
     private final Outbox outbox = new Outbox();
-    private final Pace pace = new Pace(loop::after);
-    private final Sockets.Socket socket = sockets.open(uri, this);
+    private final SendRateLimiter rateLimiter = new SendRateLimiter(loop::after);
+    private final WebSocketFactory.Socket socket = sockets.open(uri, this);
     private boolean sending;
-    private boolean isWelcome;
-    private boolean heardLately = true;
+    private boolean isWelcomed;
+    private boolean hasReceivedSincePing = true;
 
     /** The rooms for which a retry of the join is scheduled. */
-    private final Set<String> waiting = new HashSet<>();
+    private final Set<String> roomsToRetry = new HashSet<>();
 
     private String self = "";
     private int reconnectMillis;
@@ -205,31 +210,32 @@ public final class WebSocketSignals implements Signals {
     }
 
     void send(SignalJson message) {
-      if (outbox.say(message.toString())) {
+      if (outbox.enqueue(message.toString())) {
         sendNext();
       } else {
         loop.execute(
             () ->
-                lost(
+                onConnectionLost(
                     this,
                     uri + " does not accept messages")); // The sender is notified in a later task.
       }
     }
 
-    void greet(Envelope envelope, Supplier<SignalJson> hello) {
-      outbox.greet(envelope.room(), envelope.to(), () -> said(envelope, hello.get()).toString());
+    void sendHello(Envelope envelope, Supplier<SignalJson> hello) {
+      outbox.enqueueHello(
+          envelope.room(), envelope.to(), () -> signalMessage(envelope, hello.get()).toString());
       sendNext();
     }
 
     private void sendNext() {
-      if (sending || line != this) {
+      if (sending || connection != this) {
         return;
       }
       Optional<String> next = outbox.next();
-      if (next.isEmpty() || !pace.allows(next.get().length(), this::sendNext)) {
+      if (next.isEmpty() || !rateLimiter.tryAcquire(next.get().length(), this::sendNext)) {
         return;
       }
-      outbox.sent();
+      outbox.markSent();
       sending = true;
       socket.send(
           next.get(),
@@ -239,95 +245,95 @@ public final class WebSocketSignals implements Signals {
           });
     }
 
-    private void beat() {
-      if (line != this) {
+    private void heartbeat() {
+      if (connection != this) {
         return;
       }
-      if (!heardLately) {
-        gone();
+      if (!hasReceivedSincePing) {
+        onTimeout();
         return;
       }
-      heardLately = false;
+      hasReceivedSincePing = false;
       send(message("ping"));
-      loop.after(options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX), this::expectAnswer);
-      loop.after(options.limit(Limit.SIGNAL_PING_MILLIS), this::beat);
+      loop.after(options.limit(Limit.SIGNAL_SET_UP_MILLIS_MAX), this::checkPingAnswered);
+      loop.after(options.limit(Limit.SIGNAL_PING_MILLIS), this::heartbeat);
     }
 
     /**
      * Closes the connection if a ping is unanswered, because a connection can fail without notice.
      * A ping that is still queued does not count as unanswered.
      */
-    private void expectAnswer() {
-      if (line == this && !heardLately && outbox.isEmpty()) {
-        gone();
+    private void checkPingAnswered() {
+      if (connection == this && !hasReceivedSincePing && outbox.isEmpty()) {
+        onTimeout();
       }
     }
 
-    private void gone() {
-      lost(this, uri + " has stopped responding");
+    private void onTimeout() {
+      onConnectionLost(this, uri + " has stopped responding");
     }
 
     @Override
     public void ended(String reason) {
-      lost(this, reason);
+      onConnectionLost(this, reason);
     }
 
     @Override
     public void text(String text) {
-      if (line != this) {
+      if (connection != this) {
         return;
       }
-      heardLately = true;
+      hasReceivedSincePing = true;
       try {
-        take(SignalJson.parse(text));
-      } catch (SignalFault fault) {
-        lost(this, uri + " sent " + fault.reason());
+        handleMessage(SignalJson.parse(text));
+      } catch (ProtocolViolationException fault) {
+        onConnectionLost(this, uri + " sent " + fault.reason());
       }
     }
 
-    private void take(SignalJson message) throws SignalFault {
+    private void handleMessage(SignalJson message) throws ProtocolViolationException {
       String type = message.text("type", 32);
       switch (type) {
-        case "welcome" -> welcome(message);
+        case "welcome" -> handleWelcome(message);
         case "joined" -> {
           String room = message.text("room", ROOM_CHARS_MAX);
           List<String> peers =
               message.list("peers", String.class).stream().limit(PEERS_MAX).toList();
-          outbox.forget(room); // This message lists the members again.
-          waiting.remove(room);
-          tell(heard -> heard.joined(room, self, peers));
+          outbox.dropHellos(room); // This message lists the members again.
+          roomsToRetry.remove(room);
+          notifyListener(callbacks -> callbacks.joined(room, self, peers));
         }
         case "peer-joined" -> {
           String room = message.text("room", ROOM_CHARS_MAX);
           String id = message.text("id", ID_CHARS_MAX);
-          tell(heard -> heard.came(room, id));
+          notifyListener(callbacks -> callbacks.memberJoined(room, id));
         }
         case "peer-left" -> {
           String room = message.text("room", ROOM_CHARS_MAX);
           String id = message.text("id", ID_CHARS_MAX);
-          outbox.forget(room, id);
-          tell(heard -> heard.memberLeft(room, id));
+          outbox.dropHellos(room, id);
+          notifyListener(callbacks -> callbacks.memberLeft(room, id));
         }
-        case "signal" -> signal(message);
-        case "error" -> error(message);
-        case "bye" -> bye(message);
+        case "signal" -> handleSignal(message);
+        case "error" -> handleError(message);
+        case "bye" -> handleBye(message);
         default -> {} // Ignore pong and the message types of a later protocol version.
       }
     }
 
-    private void welcome(SignalJson message) throws SignalFault {
+    private void handleWelcome(SignalJson message) throws ProtocolViolationException {
       if (message.number("version", 1_000) != VERSION) {
-        throw new SignalFault("a different protocol version");
+        throw new ProtocolViolationException("a different protocol version");
       }
       self = message.text("id", ID_CHARS_MAX);
-      message.object("limits").ifPresent(pace::limits);
-      if (!isWelcome) { // Start the timers only once, however often the server sends a welcome.
-        isWelcome = true;
-        loop.after(options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX), this::isGood);
-        loop.after(options.limit(Limit.SIGNAL_PING_MILLIS), this::beat);
+      message.object("limits").ifPresent(rateLimiter::setLimits);
+      if (!isWelcomed) { // Start the timers only once, however often the server sends a welcome.
+        isWelcomed = true;
+        loop.after(options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX), this::resetBackoff);
+        loop.after(options.limit(Limit.SIGNAL_PING_MILLIS), this::heartbeat);
       }
-      List<IceServer> ice = IceSettings.named(message.list("ice", SignalJson.class));
-      tell(heard -> heard.up(ice));
+      List<IceServer> ice = IceServerRegistry.parseAnnounced(message.list("ice", SignalJson.class));
+      notifyListener(callbacks -> callbacks.up(ice));
       rooms.forEach(this::sendJoin);
     }
 
@@ -335,32 +341,34 @@ public final class WebSocketSignals implements Signals {
      * Resets the backoff once the connection has lasted. A server that disconnects right after its
      * welcome is therefore redialled more slowly than a stable server.
      */
-    private void isGood() {
-      if (line == this) {
+    private void resetBackoff() {
+      if (connection == this) {
         failures = 0;
       }
     }
 
-    private void signal(SignalJson message) throws SignalFault {
+    private void handleSignal(SignalJson message) throws ProtocolViolationException {
       Envelope envelope =
           new Envelope(
               message.text("room", ROOM_CHARS_MAX),
               message.text("from", ID_CHARS_MAX),
               self,
               message.text("connection", ID_CHARS_MAX));
-      message.object("data").ifPresent(data -> tell(heard -> heard.signal(envelope, data)));
+      message
+          .object("data")
+          .ifPresent(data -> notifyListener(callbacks -> callbacks.signal(envelope, data)));
     }
 
-    private void error(SignalJson message) throws SignalFault {
+    private void handleError(SignalJson message) throws ProtocolViolationException {
       String code = message.text("code", 64);
       String text = message.text("message");
       if (!message.text("room").isEmpty() && !code.equals("no-such-peer")) {
         String room = message.text("room", ROOM_CHARS_MAX);
-        tell(heard -> heard.refused(room, code + ": " + text));
+        notifyListener(callbacks -> callbacks.refused(room, code + ": " + text));
         // Schedule at most one retry per wanted room, however many refusals the server sends and
         // for whichever rooms.
-        if (PASSING.contains(code) && rooms.containsKey(room) && waiting.add(room)) {
-          loop.after(options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX), () -> joinAgain(room));
+        if (TRANSIENT_ERRORS.contains(code) && rooms.containsKey(room) && roomsToRetry.add(room)) {
+          loop.after(options.limit(Limit.SIGNAL_REDIAL_MILLIS_MAX), () -> retryJoin(room));
         }
       }
     }
@@ -369,10 +377,10 @@ public final class WebSocketSignals implements Signals {
      * Retries a refused join. The cause of the refusal may have been an earlier connection of this
      * client that the server does not yet know is lost.
      */
-    private void joinAgain(String room) {
-      boolean isOut = waiting.remove(room);
+    private void retryJoin(String room) {
+      boolean isRetryPending = roomsToRetry.remove(room);
       Optional<String> token = rooms.get(room);
-      if (line == this && isOut && token != null) {
+      if (connection == this && isRetryPending && token != null) {
         sendJoin(room, token);
       }
     }
@@ -381,7 +389,7 @@ public final class WebSocketSignals implements Signals {
      * Handles the message with which a server announces its shutdown and the time to wait before
      * reconnecting.
      */
-    private void bye(SignalJson message) {
+    private void handleBye(SignalJson message) {
       reconnectMillis = Math.min(message.number("reconnectMillis"), RECONNECT_MILLIS_MAX);
     }
   }

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * its rooms after an interruption. All methods must be called on the event loop, and return
  * immediately.
  */
-public interface Signals extends AutoCloseable {
+public interface SignallingClient extends AutoCloseable {
   /**
    * The routing information of a message between two members.
    *
@@ -46,7 +46,7 @@ public interface Signals extends AutoCloseable {
     void refused(String room, String reason);
 
     /** Reports that a member joined a room. */
-    void came(String room, String member);
+    void memberJoined(String room, String member);
 
     /** Reports that a member left a room. */
     void memberLeft(String room, String member);
@@ -79,7 +79,7 @@ public interface Signals extends AutoCloseable {
    *
    * @param hello creates the hello when it is about to be sent
    */
-  void greet(Envelope envelope, Supplier<SignalJson> hello);
+  void sendHello(Envelope envelope, Supplier<SignalJson> hello);
 
   @Override
   void close();

@@ -14,7 +14,7 @@ import java.util.Optional;
  * servers come from the options and from the announcements of signalling servers. Confined to the
  * event loop.
  */
-public final class IceSettings {
+public final class IceServerRegistry {
   /**
    * The maximum number of servers that are accepted from one signalling server. The next constant
    * limits the URLs of each server.
@@ -25,55 +25,55 @@ public final class IceSettings {
 
   private final WebRtcOptions options;
   private final Ticker ticker;
-  private final long madeNanos;
-  private final Map<Integer, List<IceServer>> told = new HashMap<>();
+  private final long createdNanos;
+  private final Map<Integer, List<IceServer>> announced = new HashMap<>();
 
-  public IceSettings(WebRtcOptions options, Ticker ticker) {
+  public IceServerRegistry(WebRtcOptions options, Ticker ticker) {
     this.options = options;
     this.ticker = ticker;
-    this.madeNanos = ticker.nanos();
+    this.createdNanos = ticker.nanos();
   }
 
   /** Replaces the servers that a signalling server announced earlier with the given servers. */
-  public void told(int server, List<IceServer> named) {
-    told.put(server, named);
+  public void setAnnounced(int server, List<IceServer> iceServers) {
+    announced.put(server, iceServers);
   }
 
   /**
    * Parses the servers that a signalling server announces. Returns only usable servers, up to the
    * limit.
    */
-  public static List<IceServer> named(List<SignalJson> list) {
+  public static List<IceServer> parseAnnounced(List<SignalJson> list) {
     List<IceServer> servers = new ArrayList<>();
-    for (SignalJson one : list) {
-      List<String> urls = one.list("urls", String.class);
+    for (SignalJson json : list) {
+      List<String> urls = json.list("urls", String.class);
       if (urls.size() <= URLS_MAX && servers.size() < SERVERS_MAX) {
-        fit(urls, one).ifPresent(servers::add);
+        parseServer(urls, json).ifPresent(servers::add);
       }
     }
     return servers;
   }
 
-  private static Optional<IceServer> fit(List<String> urls, SignalJson one) {
-    String username = one.text("username");
-    String credential = one.text("credential");
+  private static Optional<IceServer> parseServer(List<String> urls, SignalJson json) {
+    String username = json.text("username");
+    String credential = json.text("credential");
     try {
       return Optional.of(new IceServer(urls, username, credential, Optional.empty()));
-    } catch (IllegalArgumentException odd) {
+    } catch (IllegalArgumentException invalid) {
       return Optional.empty();
     }
   }
 
   /** Returns the servers to use for a connection that is created now. */
   public List<IceServer> servers() {
-    long ageNanos = ticker.nanos() - madeNanos;
+    long ageNanos = ticker.nanos() - createdNanos;
     List<IceServer> servers = new ArrayList<>();
     for (IceServer server : options.iceServers()) {
       if (server.validFor().filter(time -> time.toNanos() < ageNanos).isEmpty()) {
         servers.add(server);
       }
     }
-    told.values().forEach(servers::addAll);
+    announced.values().forEach(servers::addAll);
     return servers;
   }
 }

@@ -7,17 +7,17 @@ import java.net.URI;
  * event loop. The listener and the callbacks that are passed to a method are also called on the
  * event loop, and never while a method is running.
  */
-public interface Sockets {
+public interface WebSocketFactory {
   /** A WebSocket to a signalling server. */
   interface Socket {
     /**
      * Sends a text message. The first call happens only after a message has been received, so the
      * socket is open. Each further call happens only after the previous message has been sent.
      *
-     * @param sent runs when the socket can accept another message; a browser accepts any number of
-     *     messages, and runs this callback in the next task
+     * @param onSent runs when the socket can accept another message; a browser accepts any number
+     *     of messages, and runs this callback in the next task
      */
-    void send(String text, Runnable sent);
+    void send(String text, Runnable onSent);
 
     /**
      * Closes the socket with code 1000, or aborts the opening handshake. Further calls have no

@@ -5,10 +5,10 @@ package dev.pleach.adapter.webrtc.internal.signal;
  * disconnects a client that exceeds them. Each time window uses at most half of the limit, so no
  * window of the server exceeds the full limit, wherever that window starts. Not thread-safe.
  */
-final class Pace {
+final class SendRateLimiter {
   private static final int MESSAGES_PER_SECOND = 50;
   private static final int BYTES_PER_MINUTE = 1_048_576;
-  private static final int MOST = 1 << 30;
+  private static final int LIMIT_MAX = 1 << 30;
 
   /** Runs delayed tasks on the thread that uses the rate limiter. */
   interface Timer {
@@ -16,33 +16,33 @@ final class Pace {
   }
 
   private final Timer timer;
-  private final Span messages = new Span(MESSAGES_PER_SECOND, 1_000);
-  private final Span bytes = new Span(BYTES_PER_MINUTE, 60_000);
-  private boolean asked;
+  private final Window messages = new Window(MESSAGES_PER_SECOND, 1_000);
+  private final Window bytes = new Window(BYTES_PER_MINUTE, 60_000);
+  private boolean isRetryScheduled;
 
-  Pace(Timer timer) {
+  SendRateLimiter(Timer timer) {
     this.timer = timer;
   }
 
   /** Applies the limits that the server announced. The server may omit them. */
-  void limits(SignalJson limits) {
-    messages.limit(limits.number("messagesPerSecond"));
-    bytes.limit(limits.number("bytesPerMinute"));
+  void setLimits(SignalJson limits) {
+    messages.setLimit(limits.number("messagesPerSecond"));
+    bytes.setLimit(limits.number("bytesPerMinute"));
   }
 
   /**
    * Returns true if a message may be sent now. Otherwise schedules the retry callback for the time
    * when sending is allowed again.
    */
-  boolean allows(int length, Runnable again) {
-    if (messages.isSpent() || bytes.isSpent()) {
-      if (!asked) {
-        asked = true;
-        Span full = messages.isSpent() ? messages : bytes;
-        full.then(
+  boolean tryAcquire(int length, Runnable retry) {
+    if (messages.isExhausted() || bytes.isExhausted()) {
+      if (!isRetryScheduled) {
+        isRetryScheduled = true;
+        Window full = messages.isExhausted() ? messages : bytes;
+        full.onReset(
             () -> {
-              asked = false;
-              again.run();
+              isRetryScheduled = false;
+              retry.run();
             });
       }
       return false;
@@ -52,45 +52,45 @@ final class Pace {
     return true;
   }
 
-  private final class Span {
+  private final class Window {
     private final int millis;
-    private int most;
+    private int quota;
     private int spent;
     private boolean running;
-    private Runnable then = () -> {};
+    private Runnable onReset = () -> {};
 
-    Span(int limit, int millis) {
-      this.most = limit / 2;
+    Window(int limit, int millis) {
+      this.quota = limit / 2;
       this.millis = millis;
     }
 
-    void limit(int limit) {
+    void setLimit(int limit) {
       if (limit > 0) {
-        most = Math.max(1, Math.min(limit, MOST) / 2);
+        quota = Math.max(1, Math.min(limit, LIMIT_MAX) / 2);
       }
     }
 
-    boolean isSpent() {
-      return spent >= most;
+    boolean isExhausted() {
+      return spent >= quota;
     }
 
-    void then(Runnable task) {
-      then = task;
+    void onReset(Runnable task) {
+      onReset = task;
     }
 
     void spend(int amount) {
       spent += amount;
       if (!running) {
         running = true;
-        timer.after(millis, this::over);
+        timer.after(millis, this::reset);
       }
     }
 
-    private void over() {
+    private void reset() {
       running = false;
       spent = 0;
-      Runnable task = then;
-      then = () -> {};
+      Runnable task = onReset;
+      onReset = () -> {};
       task.run();
     }
   }
