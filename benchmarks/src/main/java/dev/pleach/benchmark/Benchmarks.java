@@ -58,7 +58,7 @@ public final class Benchmarks {
    *
    * @throws BadInputException if the path is a folder, or if its parent folder does not exist
    */
-  public static Path writable(String option, String text) {
+  public static Path requireWritableFile(String option, String text) {
     Path file = Path.of(text);
     Path folder = file.toAbsolutePath().getParent();
     if (Files.isDirectory(file) || folder == null || !Files.isDirectory(folder)) {
@@ -68,17 +68,17 @@ public final class Benchmarks {
     return file;
   }
 
-  private static void runJmh(CommandLineOptions given) throws RunnerException, IOException {
-    if (given.shouldHelp()) {
-      given.showHelp();
+  private static void runJmh(CommandLineOptions commandLine) throws RunnerException, IOException {
+    if (commandLine.shouldHelp()) {
+      commandLine.showHelp();
       return;
     }
-    ChainedOptionsBuilder options = measuring(given);
-    if (!given.verbosity().hasValue()) {
+    ChainedOptionsBuilder options = withCommonOptions(commandLine);
+    if (!commandLine.verbosity().hasValue()) {
       options.verbosity(VerboseMode.NORMAL);
     }
     Runner runner = new Runner(options.build());
-    if (given.shouldList()) {
+    if (commandLine.shouldList()) {
       runner.list();
     } else {
       runner.run();
@@ -86,9 +86,9 @@ public final class Benchmarks {
   }
 
   /** Adds the options that every run uses to the requested options. */
-  static ChainedOptionsBuilder measuring(Options asked) {
+  static ChainedOptionsBuilder withCommonOptions(Options requested) {
     return new OptionsBuilder()
-        .parent(asked)
+        .parent(requested)
         .addProfiler(CpuProfiler.class)
         .shouldFailOnError(true)
         .jvmArgsAppend("-Dorg.slf4j.simpleLogger.defaultLogLevel=warn");

@@ -53,17 +53,17 @@ public class BlockBenchmark extends SteadyBenchmark {
 
     /** Creates the blocks from fixed keys. */
     @Setup
-    public void make() {
-      key = Writer.key(0);
+    public void createBlocks() {
+      key = BlockGenerator.key(0);
       payload = new byte[payloadBytes];
-      back = first(key);
-      parent = first(Writer.key(1));
-      block = next();
+      back = firstBlock(key);
+      parent = firstBlock(BlockGenerator.key(1));
+      block = nextBlock();
       bytes = block.bytes();
       signed = SignedBlock.sign(block, key);
     }
 
-    private static Block first(SigningKey author) {
+    private static Block firstBlock(SigningKey author) {
       return Block.append(
           AuthorId.of(author.publicKey()), document(), Optional.empty(), List.of(), 1, new byte[1]);
     }
@@ -72,7 +72,7 @@ public class BlockBenchmark extends SteadyBenchmark {
       return DocumentId.of(Digest.sha256(new byte[1]).bytes());
     }
 
-    Block next() {
+    Block nextBlock() {
       return Block.append(
           back.author(), back.document(), Optional.of(back), List.of(parent), 1, payload);
     }
@@ -81,7 +81,7 @@ public class BlockBenchmark extends SteadyBenchmark {
   /** Appends a block, which builds its fields, canonical bytes and CID. */
   @Benchmark
   public Block encode(Blocks blocks) {
-    return blocks.next();
+    return blocks.nextBlock();
   }
 
   /**

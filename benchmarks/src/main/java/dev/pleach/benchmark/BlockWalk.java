@@ -48,9 +48,9 @@ public final class BlockWalk implements Comparison {
     Map<Cid, Integer> fetchedIn = new HashMap<>();
     int deepest = 0;
     for (Block block : missing.stream().sorted(Block.TOPOLOGICAL.reversed()).toList()) {
-      int own = fetchedIn.computeIfAbsent(block.cid(), head -> 1);
-      block.links().forEach(link -> fetchedIn.merge(link, own + 1, Math::min));
-      deepest = Math.max(deepest, own);
+      int roundTrip = fetchedIn.computeIfAbsent(block.cid(), head -> 1);
+      block.links().forEach(link -> fetchedIn.merge(link, roundTrip + 1, Math::min));
+      deepest = Math.max(deepest, roundTrip);
     }
     return deepest;
   }

@@ -27,7 +27,7 @@ import java.util.stream.IntStream;
  * </pre>
  */
 public final class BulkFigures {
-  private static final int PART = 1_000;
+  private static final int BATCH_SIZE = 1_000;
   private static final int WORDS = 5_000;
 
   private BulkFigures() {}
@@ -47,13 +47,13 @@ public final class BulkFigures {
       Collection people = database.createCollection("people");
       long json = 0;
       long nanos = 0;
-      for (int from = 0; from < count; from += PART) {
-        List<Document> part =
-            IntStream.range(from, Math.min(count, from + PART))
+      for (int from = 0; from < count; from += BATCH_SIZE) {
+        List<Document> batch =
+            IntStream.range(from, Math.min(count, from + BATCH_SIZE))
                 .mapToObj(number -> person(number, words))
                 .toList();
-        json += part.stream().mapToInt(one -> Json.write(one.toValue()).length()).sum();
-        nanos += timed(() -> people.insertMany(part));
+        json += batch.stream().mapToInt(one -> Json.write(one.toValue()).length()).sum();
+        nanos += timed(() -> people.insertMany(batch));
       }
       print(count + " documents of " + json / count + " bytes are inserted", nanos);
       device.pleach().compact();
@@ -62,11 +62,12 @@ public final class BulkFigures {
           Locale.ROOT, "store: %.1f MB, %.2f times the JSON%n", bytes / 1e6, 1.0 * bytes / json);
       print("an index is built", timed(() -> people.createIndex(Index.ascending("city"))));
       try (Device empty = Device.overLibp2p(scratch.path().resolve("second"), stores)) {
-        long began = CpuClock.processNow();
+        long startNanos = CpuClock.processNow();
         Collection copy =
-            empty.pleach().join(database.invite()).awaitCollection("people", Device.PATIENCE);
+            empty.pleach().join(database.invite()).awaitCollection("people", Device.TIMEOUT);
         Device.await(100, () -> isInSync(empty, device));
-        print("an empty peer fetches all documents, both sides", CpuClock.processNow() - began);
+        print(
+            "an empty peer fetches all documents, both sides", CpuClock.processNow() - startNanos);
         Device.await(100, () -> copy.countDocuments() == count);
       }
       print(
@@ -101,25 +102,25 @@ public final class BulkFigures {
    */
   private static Document person(int number, List<String> words) {
     Random random = new Random(number * 0x9e3779b97f4a7c15L);
-    List<String> own =
+    List<String> chosenWords =
         random.doubles(20).mapToObj(u -> words.get((int) Math.pow(WORDS, u) - 1)).toList();
     return Document.of("_id", "person" + number)
-        .with("name", own.get(0) + " " + own.get(1))
-        .with("email", own.get(0) + number + "@example.org")
+        .with("name", chosenWords.get(0) + " " + chosenWords.get(1))
+        .with("email", chosenWords.get(0) + number + "@example.org")
         .with("age", 18 + random.nextInt(70))
         .with("city", words.get(random.nextInt(500)))
         .with("active", random.nextBoolean())
-        .with("tags", Value.of(List.of(Value.of(own.get(2)), Value.of(own.get(3)))))
-        .with("note", String.join(" ", own.subList(4, own.size())));
+        .with("tags", Value.of(List.of(Value.of(chosenWords.get(2)), Value.of(chosenWords.get(3)))))
+        .with("note", String.join(" ", chosenWords.subList(4, chosenWords.size())));
   }
 
   private static long timed(Runnable work) {
-    long began = CpuClock.processNow();
+    long startNanos = CpuClock.processNow();
     work.run();
-    return CpuClock.processNow() - began;
+    return CpuClock.processNow() - startNanos;
   }
 
-  private static void print(String what, long nanos) {
-    System.out.printf(Locale.ROOT, "%s: %.1f s%n", what, nanos / 1e9);
+  private static void print(String label, long nanos) {
+    System.out.printf(Locale.ROOT, "%s: %.1f s%n", label, nanos / 1e9);
   }
 }

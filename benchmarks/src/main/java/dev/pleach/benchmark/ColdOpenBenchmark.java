@@ -37,8 +37,8 @@ import org.openjdk.jmh.annotations.Warmup;
 public class ColdOpenBenchmark {
   /** A store that contains one long document. */
   @State(Scope.Benchmark)
-  public static class Stored {
-    private static final DocumentName NAME = LoneReplica.document("long");
+  public static class StoredDocument {
+    private static final DocumentName NAME = BenchmarkReplica.document("long");
     private static final int EDITS_IN_FLIGHT = 1_000;
 
     /** The store that contains the blocks. */
@@ -51,32 +51,33 @@ public class ColdOpenBenchmark {
 
     private final KeyStore keys = InMemKeyStore.create();
     private ScratchDirectory directory;
-    private Store opened;
+    private Store openStore;
 
     /** Writes the document, and then closes and reopens the store. */
     @Setup(Level.Trial)
     public void write() {
       directory = ScratchDirectory.create();
-      opened = store.open(directory);
-      try (LoneReplica lone = new LoneReplica(opened, keys)) {
-        InFlight.run(EDITS_IN_FLIGHT, blocks, i -> edit(lone, i));
+      openStore = store.open(directory);
+      try (BenchmarkReplica benchmarkReplica = new BenchmarkReplica(openStore, keys)) {
+        AsyncBatchRunner.run(EDITS_IN_FLIGHT, blocks, i -> edit(benchmarkReplica, i));
       }
       if (store == StoreKind.rocksdb) {
-        opened.close();
-        opened = store.open(directory);
+        openStore.close();
+        openStore = store.open(directory);
       }
     }
 
-    private static CompletionStage<EditResult> edit(LoneReplica lone, int number) {
+    private static CompletionStage<EditResult> edit(BenchmarkReplica benchmarkReplica, int number) {
       Path key = Path.of("key " + number % 50);
       Value value = Value.of("value " + number);
-      return lone.replica().edit(NAME, (editor, now) -> editor.set(key, value));
+      return benchmarkReplica.replica().edit(NAME, (editor, now) -> editor.set(key, value));
     }
 
     /** Reads the document with a new replica. */
     Optional<DocumentSnapshot> read() {
-      try (LoneReplica lone = new LoneReplica(opened, keys)) {
-        Optional<DocumentSnapshot> read = LoneReplica.await(lone.replica().read(NAME.documentId()));
+      try (BenchmarkReplica benchmarkReplica = new BenchmarkReplica(openStore, keys)) {
+        Optional<DocumentSnapshot> read =
+            BenchmarkReplica.await(benchmarkReplica.replica().read(NAME.documentId()));
         CpuClock.pause(); // The engine thread ends when the replica closes.
         return read;
       }
@@ -84,21 +85,21 @@ public class ColdOpenBenchmark {
 
     /** Starts measuring the processor time. */
     @Setup(Level.Iteration)
-    public void begin() {
+    public void startClock() {
       CpuClock.start();
     }
 
     /** Deletes the store. */
     @TearDown(Level.Trial)
     public void close() {
-      opened.close();
+      openStore.close();
       directory.close();
     }
   }
 
   /** Opens a replica and reads the document. */
   @Benchmark
-  public Optional<DocumentSnapshot> open(Stored stored) {
+  public Optional<DocumentSnapshot> open(StoredDocument stored) {
     return stored.read();
   }
 }

@@ -55,38 +55,40 @@ public final class CollectionFigures {
   }
 
   /** A measured collection of documents that can be closed and reopened. */
-  private interface Contestant extends AutoCloseable {
+  private interface MeasuredCollection extends AutoCloseable {
     void insert(int from, int to) throws Exception;
 
     int byId(int number) throws Exception;
 
     int byCity(int city) throws Exception;
 
-    int from(int at) throws Exception;
+    int byRange(int at) throws Exception;
 
     void open() throws Exception;
   }
 
   private static void measure(String name, int documents) throws Exception {
     try (ScratchDirectory directory = ScratchDirectory.create();
-        Contestant own = open(name, directory.path())) {
+        MeasuredCollection measured = open(name, directory.path())) {
       CpuClock.start();
       for (int i = 0; i < documents; i += BATCH) {
-        own.insert(i, Math.min(documents, i + BATCH));
+        measured.insert(i, Math.min(documents, i + BATCH));
       }
-      settle();
+      awaitIdle();
       double insert = CpuClock.stop().processNanos() / 1e3 / documents;
       SplittableRandom random = new SplittableRandom(1);
-      double byId = micros(i -> require(1, () -> own.byId(random.nextInt(documents))));
+      double byId = micros(i -> requireCount(1, () -> measured.byId(random.nextInt(documents))));
       int cities = documents / PER_CITY;
-      double byIndex = micros(i -> require(PER_CITY, () -> own.byCity(random.nextInt(cities))));
-      double range = micros(i -> require(10, () -> own.from(random.nextInt(documents - 10))));
+      double byIndex =
+          micros(i -> requireCount(PER_CITY, () -> measured.byCity(random.nextInt(cities))));
+      double range =
+          micros(i -> requireCount(10, () -> measured.byRange(random.nextInt(documents - 10))));
       double[] reopened = new double[ROUNDS];
       for (int i = 0; i < ROUNDS; i++) {
-        own.close();
+        measured.close();
         CpuClock.start();
-        own.open();
-        require(1, () -> own.byId(random.nextInt(documents)));
+        measured.open();
+        requireCount(1, () -> measured.byId(random.nextInt(documents)));
         reopened[i] = CpuClock.stop().processNanos() / 1e6;
       }
       System.out.printf(
@@ -99,21 +101,21 @@ public final class CollectionFigures {
    * Waits until the process is idle. The store's background work after the inserts belongs to the
    * cost of the inserts, not to the cost of a query.
    */
-  private static void settle() throws InterruptedException {
+  private static void awaitIdle() throws InterruptedException {
     long before = CpuClock.processNow();
-    for (int quiet = 0; quiet < 3; ) {
+    for (int idlePolls = 0; idlePolls < 3; ) {
       Thread.sleep(200);
       long now = CpuClock.processNow();
-      quiet = now - before < 20_000_000 ? quiet + 1 : 0;
+      idlePolls = now - before < 20_000_000 ? idlePolls + 1 : 0;
       before = now;
     }
   }
 
-  private static Contestant open(String name, Path directory) throws SQLException {
+  private static MeasuredCollection open(String name, Path directory) throws SQLException {
     return switch (name) {
-      case "Pleach" -> new OfPleach(directory);
-      case "SQLite" -> Table.sqlite(directory);
-      default -> Table.h2(directory);
+      case "Pleach" -> new PleachCollection(directory);
+      case "SQLite" -> SqlTable.sqlite(directory);
+      default -> SqlTable.h2(directory);
     };
   }
 
@@ -121,7 +123,7 @@ public final class CollectionFigures {
     int run() throws Exception;
   }
 
-  private static void require(int expected, Query query) {
+  private static void requireCount(int expected, Query query) {
     try {
       int found = query.run();
       if (found != expected) {
@@ -165,13 +167,13 @@ public final class CollectionFigures {
     return "city-" + number;
   }
 
-  private static final class OfPleach implements Contestant {
+  private static final class PleachCollection implements MeasuredCollection {
     private final Device device;
     private final DatabaseId database;
     private Collection tasks;
 
-    OfPleach(Path directory) {
-      device = Device.alone(directory);
+    PleachCollection(Path directory) {
+      device = Device.offline(directory);
       database = device.pleach().createDatabase().id();
       tasks = device.pleach().database(database).createCollection("tasks");
       tasks.createIndex(Index.ascending("city"));
@@ -198,7 +200,7 @@ public final class CollectionFigures {
     }
 
     @Override
-    public int from(int at) {
+    public int byRange(int at) {
       return tasks.find(Filter.gte("at", at)).sort(Sort.ascending("at")).limit(10).toList().size();
     }
 
@@ -215,13 +217,13 @@ public final class CollectionFigures {
   }
 
   /** An SQL table of JSON documents. */
-  private static final class Table implements Contestant {
+  private static final class SqlTable implements MeasuredCollection {
     private final String url;
     private final String city;
     private final String at;
     private Connection connection;
 
-    private Table(String url, String city, String at, List<String> setup) throws SQLException {
+    private SqlTable(String url, String city, String at, List<String> setup) throws SQLException {
       this.url = url;
       this.city = city;
       this.at = at;
@@ -234,10 +236,10 @@ public final class CollectionFigures {
       connection.setAutoCommit(false);
     }
 
-    static Table sqlite(Path directory) throws SQLException {
+    static SqlTable sqlite(Path directory) throws SQLException {
       String city = "json_extract(document, '$.city')";
       String at = "json_extract(document, '$.at')";
-      return new Table(
+      return new SqlTable(
           "jdbc:sqlite:" + directory.resolve("tasks.sqlite"),
           city,
           at,
@@ -252,8 +254,8 @@ public final class CollectionFigures {
     /**
      * Creates the H2 table. H2 cannot index an expression, so both indexed fields are also columns.
      */
-    static Table h2(Path directory) throws SQLException {
-      return new Table(
+    static SqlTable h2(Path directory) throws SQLException {
+      return new SqlTable(
           "jdbc:h2:" + directory.toAbsolutePath().resolve("tasks"),
           "city",
           "at",
@@ -288,9 +290,9 @@ public final class CollectionFigures {
       connection.commit();
     }
 
-    private int count(String rest, Object argument) throws SQLException {
+    private int count(String condition, Object argument) throws SQLException {
       try (PreparedStatement query =
-          connection.prepareStatement("SELECT document FROM tasks WHERE " + rest)) {
+          connection.prepareStatement("SELECT document FROM tasks WHERE " + condition)) {
         query.setObject(1, argument);
         int found = 0;
         try (ResultSet rows = query.executeQuery()) {
@@ -313,7 +315,7 @@ public final class CollectionFigures {
     }
 
     @Override
-    public int from(int number) throws SQLException {
+    public int byRange(int number) throws SQLException {
       return count(at + " >= ? ORDER BY " + at + ", id LIMIT 10", number);
     }
 

@@ -54,28 +54,28 @@ public class CommitBenchmark extends SteadyBenchmark {
 
     private final AtomicInteger number = new AtomicInteger();
     private ScratchDirectory directory;
-    private Store opened;
-    private LoneReplica lone;
+    private Store openStore;
+    private BenchmarkReplica benchmarkReplica;
 
     /** Opens the replica and writes the tasks. */
     @Setup(Level.Trial)
     public void open() {
       directory = ScratchDirectory.create();
-      opened = store.open(directory);
-      lone = new LoneReplica(opened, InMemKeyStore.create());
+      openStore = store.open(directory);
+      benchmarkReplica = new BenchmarkReplica(openStore, InMemKeyStore.create());
       for (int i = 0; i < DOCUMENTS; i++) {
-        LoneReplica.await(
-            lone.replica().edit(name(i), (editor, now) -> editor.set(Path.ROOT, TASK)));
+        BenchmarkReplica.await(
+            benchmarkReplica.replica().edit(name(i), (editor, now) -> editor.set(Path.ROOT, TASK)));
       }
     }
 
     private static DocumentName name(int number) {
-      return LoneReplica.document("task " + number % DOCUMENTS);
+      return BenchmarkReplica.document("task " + number % DOCUMENTS);
     }
 
     CompletionStage<EditResult> edit() {
       int next = number.incrementAndGet();
-      Replica replica = lone.replica();
+      Replica replica = benchmarkReplica.replica();
       return replica.edit(
           name(next),
           (editor, now) -> editor.set(Path.of("note"), Value.of("call back, try " + next)));
@@ -85,8 +85,8 @@ public class CommitBenchmark extends SteadyBenchmark {
     @TearDown(Level.Trial)
     public void close() {
       CpuClock.pause(); // JMH attributes this teardown to the last iteration.
-      lone.close();
-      opened.close();
+      benchmarkReplica.close();
+      openStore.close();
       directory.close();
     }
   }
@@ -94,7 +94,7 @@ public class CommitBenchmark extends SteadyBenchmark {
   /** Commits from one caller that waits for each commit. */
   @Benchmark
   public EditResult oneCaller(Tasks tasks) {
-    return LoneReplica.await(tasks.edit());
+    return BenchmarkReplica.await(tasks.edit());
   }
 
   /**
@@ -104,13 +104,13 @@ public class CommitBenchmark extends SteadyBenchmark {
   @Benchmark
   @Threads(CALLERS)
   public EditResult callers64(Tasks tasks) {
-    return LoneReplica.await(tasks.edit());
+    return BenchmarkReplica.await(tasks.edit());
   }
 
   /** Submits 64 commits from one thread before waiting for any of them. */
   @Benchmark
   @OperationsPerInvocation(CALLERS)
   public void inFlight64(Tasks tasks) {
-    InFlight.run(CALLERS, CALLERS, i -> tasks.edit());
+    AsyncBatchRunner.run(CALLERS, CALLERS, i -> tasks.edit());
   }
 }

@@ -25,7 +25,7 @@ import java.util.function.Function;
  * survives a restart. Not thread-safe.
  */
 final class Device implements AutoCloseable {
-  static final Duration PATIENCE = Duration.ofMinutes(5);
+  static final Duration TIMEOUT = Duration.ofMinutes(5);
 
   private final Path folder;
   private final Function<SigningKey, Optional<Transport>> transports;
@@ -49,12 +49,12 @@ final class Device implements AutoCloseable {
   }
 
   /** Starts a device without a transport. The folder does not have to exist. */
-  static Device alone(Path folder) {
+  static Device offline(Path folder) {
     return new Device(folder, key -> Optional.empty());
   }
 
   /** Starts a device that connects to other devices over an in-memory network. */
-  static Device in(InMemNetwork network, Path folder) {
+  static Device onNetwork(InMemNetwork network, Path folder) {
     return new Device(folder, key -> Optional.of(network.transport(key)));
   }
 
@@ -113,13 +113,13 @@ final class Device implements AutoCloseable {
   }
 
   /** Waits until the condition is true, polling at the given interval. */
-  static void await(int lookAgainMillis, BooleanSupplier condition) throws InterruptedException {
-    long began = System.nanoTime();
+  static void await(int pollMillis, BooleanSupplier condition) throws InterruptedException {
+    long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - began > PATIENCE.toNanos()) {
-        throw new IllegalStateException("the expected data did not arrive within " + PATIENCE);
+      if (System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+        throw new IllegalStateException("the expected data did not arrive within " + TIMEOUT);
       }
-      Thread.sleep(lookAgainMillis);
+      Thread.sleep(pollMillis);
     }
   }
 }

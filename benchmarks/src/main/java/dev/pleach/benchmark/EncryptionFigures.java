@@ -23,20 +23,20 @@ public final class EncryptionFigures {
     Tasks plain = open(StoreKind.rocksdb);
     Tasks encrypted = open(StoreKind.encrypted);
     for (int inFlight : new int[] {1, 64}) {
-      double[] ofPlain = new double[rounds];
-      double[] ofEncrypted = new double[rounds];
+      double[] plainMicros = new double[rounds];
+      double[] encryptedMicros = new double[rounds];
       for (int i = -WARM_UP; i < rounds; i++) {
         boolean isPlainFirst = i % 2 == 0;
         double first = microsPerEdit(isPlainFirst ? plain : encrypted, inFlight);
         double second = microsPerEdit(isPlainFirst ? encrypted : plain, inFlight);
         if (i >= 0) {
-          ofPlain[i] = isPlainFirst ? first : second;
-          ofEncrypted[i] = isPlainFirst ? second : first;
+          plainMicros[i] = isPlainFirst ? first : second;
+          encryptedMicros[i] = isPlainFirst ? second : first;
         }
       }
       System.out.printf(
           "%d in flight: %.0f us plain, %.0f us encrypted%n",
-          inFlight, Samples.median(ofPlain), Samples.median(ofEncrypted));
+          inFlight, Samples.median(plainMicros), Samples.median(encryptedMicros));
     }
     plain.close();
     encrypted.close();
@@ -52,7 +52,7 @@ public final class EncryptionFigures {
   private static double microsPerEdit(Tasks tasks, int inFlight) {
     int edits = inFlight == 1 ? EDITS / 16 : EDITS;
     CpuClock.start();
-    InFlight.run(inFlight, edits, i -> tasks.edit());
+    AsyncBatchRunner.run(inFlight, edits, i -> tasks.edit());
     return CpuClock.stop().threadNanos() / 1e3 / edits;
   }
 }

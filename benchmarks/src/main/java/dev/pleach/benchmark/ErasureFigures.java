@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
  * </pre>
  */
 public final class ErasureFigures {
-  private static final int PART = 5_000;
+  private static final int BATCH_SIZE = 5_000;
 
   private ErasureFigures() {}
 
@@ -28,34 +28,34 @@ public final class ErasureFigures {
   public static void main(String[] arguments) {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
     try (ScratchDirectory scratch = ScratchDirectory.create();
-        Device device = Device.alone(scratch.path())) {
+        Device device = Device.offline(scratch.path())) {
       Database database = device.pleach().createDatabase();
       Collection people = database.createCollection("people");
       fill(people, documents, i -> i % 10 != 0);
-      long never = size(device, "without the tenth");
+      long baselineBytes = printCompactedSize(device, "without the tenth");
 
       fill(database.createCollection("dropped"), documents / 10, i -> true);
       timed("dropping a collection of a tenth", () -> database.dropCollection("dropped"));
-      compare(size(device, "after dropping"), never);
+      printRatio(printCompactedSize(device, "after dropping"), baselineBytes);
 
       timed("inserting the tenth", () -> fill(people, documents, i -> i % 10 == 0));
-      compare(size(device, "with the tenth"), never);
+      printRatio(printCompactedSize(device, "with the tenth"), baselineBytes);
       timed("erasing it by a filter", () -> people.erase(Filter.eq("group", 0)));
       timed("compacting", device.pleach()::compact);
-      compare(size(device, "after erasing"), never);
+      printRatio(printCompactedSize(device, "after erasing"), baselineBytes);
 
       timed("erasing one by its _id", () -> people.eraseById("person1"));
       timed("purging the history of a tenth", () -> people.forgetHistory(Filter.eq("group", 2)));
-      compare(size(device, "after purging"), never);
+      printRatio(printCompactedSize(device, "after purging"), baselineBytes);
     }
   }
 
   /** Writes documents of about 270 bytes that compress as poorly as real data. */
-  private static void fill(Collection collection, int documents, IntPredicate some) {
-    for (int from = 0; from < documents; from += PART) {
+  private static void fill(Collection collection, int documents, IntPredicate isIncluded) {
+    for (int from = 0; from < documents; from += BATCH_SIZE) {
       collection.insertMany(
-          IntStream.range(from, Math.min(documents, from + PART))
-              .filter(some)
+          IntStream.range(from, Math.min(documents, from + BATCH_SIZE))
+              .filter(isIncluded)
               .mapToObj(ErasureFigures::person)
               .toList());
     }
@@ -70,24 +70,24 @@ public final class ErasureFigures {
         .with("note", HexFormat.of().formatHex(note));
   }
 
-  private static void timed(String what, Runnable work) {
-    long began = CpuClock.processNow();
+  private static void timed(String label, Runnable work) {
+    long startNanos = CpuClock.processNow();
     work.run();
-    double seconds = (CpuClock.processNow() - began) / 1e9;
-    System.out.printf(Locale.ROOT, "%s: %.2f s of processor time%n", what, seconds);
+    double seconds = (CpuClock.processNow() - startNanos) / 1e9;
+    System.out.printf(Locale.ROOT, "%s: %.2f s of processor time%n", label, seconds);
   }
 
-  private static long size(Device device, String when) {
+  private static long printCompactedSize(Device device, String when) {
     device.pleach().compact();
     long bytes = device.pleach().usage().store().orElseThrow();
     System.out.printf(Locale.ROOT, "store %s: %.1f MB%n", when, bytes / 1e6);
     return bytes;
   }
 
-  private static void compare(long bytes, long never) {
+  private static void printRatio(long bytes, long baselineBytes) {
     System.out.printf(
         Locale.ROOT,
         "  %.3f times the size of a store that never contained the documents%n",
-        1.0 * bytes / never);
+        1.0 * bytes / baselineBytes);
   }
 }

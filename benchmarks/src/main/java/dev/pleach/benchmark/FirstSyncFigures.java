@@ -30,9 +30,9 @@ public final class FirstSyncFigures {
         Device first = Device.overLibp2p(scratch.path().resolve("first"))) {
       Database database = first.pleach().createDatabase();
       Collection todos = database.createCollection("todos");
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       todos.insertMany(IntStream.range(0, documents).mapToObj(FirstSyncFigures::todo).toList());
-      System.out.printf("%d documents, written in %.2f s%n", documents, since(began));
+      System.out.printf("%d documents, written in %.2f s%n", documents, secondsSince(startNanos));
       for (int i = 1; i <= nodes; i++) {
         try (Device next = Device.overLibp2p(scratch.path().resolve("next" + i))) {
           System.out.printf("fetched in %.2f s%n", fetch(next, database.invite(), documents));
@@ -45,14 +45,14 @@ public final class FirstSyncFigures {
     return Document.of("_id", "todo" + number).with("title", "number " + number);
   }
 
-  private static double since(long nanos) {
+  private static double secondsSince(long nanos) {
     return (System.nanoTime() - nanos) / 1e9;
   }
 
   private static double fetch(Device to, Invite invite, int documents) throws InterruptedException {
-    long began = System.nanoTime();
-    Collection todos = to.pleach().join(invite).awaitCollection("todos", Device.PATIENCE);
+    long startNanos = System.nanoTime();
+    Collection todos = to.pleach().join(invite).awaitCollection("todos", Device.TIMEOUT);
     Device.await(20, () -> todos.countDocuments(Filter.all()) == documents);
-    return since(began);
+    return secondsSince(startNanos);
   }
 }

@@ -19,13 +19,13 @@ import java.util.TreeMap;
  * </pre>
  */
 public final class GrowthFigures {
-  private static final int TIMES = 10;
+  private static final int SIZE_FACTOR = 10;
 
   /**
    * The number of attempts. An operation that is also too slow in two fresh runs is not explained
    * by the noise of a shared machine.
    */
-  private static final int TRIES = 3;
+  private static final int ATTEMPTS = 3;
 
   private GrowthFigures() {}
 
@@ -38,12 +38,12 @@ public final class GrowthFigures {
     TextTable table = new TextTable();
     table.add("", "size", "ten times", "factor", "at most");
     List<String> slow = new ArrayList<>();
-    for (Growing growing : Growing.values()) {
+    for (GrowthDimension dimension : GrowthDimension.values()) {
       for (String argument : arguments.length == 0 ? new String[] {""} : arguments) {
         String[] parts = argument.split("=", 2);
-        if (growing.title().startsWith(parts[0]) || parts[0].startsWith(growing.title())) {
-          int size = parts.length == 1 ? growing.usual() : Integer.parseInt(parts[1]);
-          new Comparison(growing, size, parts[0]).run(table, slow);
+        if (dimension.title().startsWith(parts[0]) || parts[0].startsWith(dimension.title())) {
+          int size = parts.length == 1 ? dimension.typicalSize() : Integer.parseInt(parts[1]);
+          new Comparison(dimension, size, parts[0]).run(table, slow);
         }
       }
     }
@@ -55,13 +55,13 @@ public final class GrowthFigures {
   }
 
   /** Measures one dimension at both sizes. */
-  private record Comparison(Growing growing, int size, String wanted) {
+  private record Comparison(GrowthDimension dimension, int size, String rowPrefix) {
     void run(TextTable table, List<String> slow) throws Exception {
-      measure(size, wanted); // Warms up the JVM.
-      Map<String, Figure> large = measure(size * TIMES, wanted);
-      Map<String, Figure> small = measure(size, wanted);
+      measure(size, rowPrefix); // Warms up the JVM.
+      Map<String, Figure> large = measure(size * SIZE_FACTOR, rowPrefix);
+      Map<String, Figure> small = measure(size, rowPrefix);
       for (Map.Entry<String, Figure> row : small.entrySet()) {
-        add(row.getKey(), row.getValue(), of(large, row.getKey()), table, slow);
+        add(row.getKey(), row.getValue(), figureNamed(large, row.getKey()), table, slow);
       }
     }
 
@@ -69,38 +69,42 @@ public final class GrowthFigures {
         throws Exception {
       Growth growth = small.growth();
       double factor = large.nanos() / small.nanos();
-      for (int i = 1; i < TRIES && factor > growth.factorMax; i++) {
-        Figure again = of(measure(size * TIMES, name), name);
-        factor = Math.min(factor, again.nanos() / of(measure(size, name), name).nanos());
+      for (int i = 1; i < ATTEMPTS && factor > growth.factorMax; i++) {
+        Figure retry = figureNamed(measure(size * SIZE_FACTOR, name), name);
+        factor = Math.min(factor, retry.nanos() / figureNamed(measure(size, name), name).nanos());
       }
       if (factor > growth.factorMax) {
         slow.add(name);
       }
       table.add(
           name,
-          shown(small),
-          shown(large),
+          formatMillis(small),
+          formatMillis(large),
           String.format(Locale.ROOT, "%.1f", factor),
           String.format(Locale.ROOT, "%.0f", growth.factorMax));
     }
 
-    private Map<String, Figure> measure(int count, String only) throws Exception {
+    private Map<String, Figure> measure(int count, String namePrefix) throws Exception {
       Map<String, Figure> named = new TreeMap<>();
       try (ScratchDirectory scratch = ScratchDirectory.create()) {
         GrowthMeter meter =
             new GrowthMeter(
-                scratch.path(), what -> (growing.title() + ": " + what).startsWith(only));
-        growing.run(count, meter);
-        meter.figures().forEach((what, figure) -> named.put(growing.title() + ": " + what, figure));
+                scratch.path(),
+                operation -> (dimension.title() + ": " + operation).startsWith(namePrefix));
+        dimension.run(count, meter);
+        meter
+            .figures()
+            .forEach(
+                (operation, figure) -> named.put(dimension.title() + ": " + operation, figure));
       }
       return named;
     }
 
-    private static Figure of(Map<String, Figure> figures, String name) {
+    private static Figure figureNamed(Map<String, Figure> figures, String name) {
       return Objects.requireNonNull(figures.get(name), name);
     }
 
-    private static String shown(Figure figure) {
+    private static String formatMillis(Figure figure) {
       double millis = figure.nanos() / 1e6;
       int decimals = millis >= 100 ? 0 : millis >= 10 ? 1 : millis >= 1 ? 2 : 3;
       return String.format(Locale.ROOT, "%,." + decimals + "f ms", millis);

@@ -13,15 +13,15 @@ import java.util.function.Supplier;
  * three such results is used, because other work can only add time. Not thread-safe.
  */
 final class GrowthMeter {
-  private static final long ENOUGH_NANOS = 150_000_000;
+  private static final long ROUND_NANOS_MIN = 150_000_000;
   private static final int ROUNDS = 3;
 
   private final Path folder;
   private final Predicate<String> isWanted;
   private final InMemNetwork network = InMemNetwork.create();
   private final Map<String, Figure> figures = new LinkedHashMap<>();
-  private int numbered;
-  private long aside;
+  private int nextNumber;
+  private long untimedNanos;
 
   /**
    * Creates a meter without results.
@@ -61,8 +61,8 @@ final class GrowthMeter {
   }
 
   /** A user operation on a device. */
-  interface Use {
-    void of(Device device) throws Exception;
+  interface DeviceOperation {
+    void runOn(Device device) throws Exception;
   }
 
   /** Returns the results by operation name, in the order of measurement. */
@@ -72,7 +72,7 @@ final class GrowthMeter {
 
   /** Returns a number that has not been returned before. */
   int next() {
-    return numbered++;
+    return nextNumber++;
   }
 
   /** Returns the path of a folder that does not exist yet. */
@@ -82,7 +82,7 @@ final class GrowthMeter {
 
   /** Starts a device on the network that all devices of this meter share. */
   Device newDevice() {
-    return Device.in(network, newFolder());
+    return Device.onNetwork(network, newFolder());
   }
 
   /** Measures an operation that can be repeated. */
@@ -91,16 +91,16 @@ final class GrowthMeter {
       return;
     }
     double lowest = Double.MAX_VALUE;
-    long all = 0;
-    for (int round = 0; round < ROUNDS && all < ROUNDS * ENOUGH_NANOS; round++) {
+    long totalNanos = 0;
+    for (int round = 0; round < ROUNDS && totalNanos < ROUNDS * ROUND_NANOS_MIN; round++) {
       long nanos = 0;
       int count = 0;
-      while (nanos < ENOUGH_NANOS) {
+      while (nanos < ROUND_NANOS_MIN) {
         nanos += time(operation);
         count++;
       }
       lowest = Math.min(lowest, (double) nanos / count);
-      all += nanos;
+      totalNanos += nanos;
     }
     figures.put(name, new Figure(growth, lowest));
   }
@@ -114,30 +114,32 @@ final class GrowthMeter {
   }
 
   /** Measures an operation on a new device, excluding the startup and shutdown of the device. */
-  void measureNew(String name, Growth growth, Supplier<Device> start, Use use) throws Exception {
-    measure(name, growth, () -> useNew(start, use));
+  void measureOnNewDevice(
+      String name, Growth growth, Supplier<Device> start, DeviceOperation deviceOperation)
+      throws Exception {
+    measure(name, growth, () -> runOnNewDevice(start, deviceOperation));
   }
 
   /** Runs an operation on a new device. The startup and shutdown of the device are not timed. */
-  void useNew(Supplier<Device> start, Use use) throws Exception {
-    long began = CpuClock.processNow();
+  void runOnNewDevice(Supplier<Device> start, DeviceOperation deviceOperation) throws Exception {
+    long startNanos = CpuClock.processNow();
     Device device = start.get();
-    aside += CpuClock.processNow() - began;
-    use.of(device);
-    aside(device::close);
+    untimedNanos += CpuClock.processNow() - startNanos;
+    deviceOperation.runOn(device);
+    untimed(device::close);
   }
 
   private long time(Operation operation) throws Exception {
-    aside = 0;
-    long began = CpuClock.processNow();
+    untimedNanos = 0;
+    long startNanos = CpuClock.processNow();
     operation.run();
-    return CpuClock.processNow() - began - aside;
+    return CpuClock.processNow() - startNanos - untimedNanos;
   }
 
   /** Runs a part of an operation without timing it. */
-  void aside(Operation part) throws Exception {
-    long began = CpuClock.processNow();
+  void untimed(Operation part) throws Exception {
+    long startNanos = CpuClock.processNow();
     part.run();
-    aside += CpuClock.processNow() - began;
+    untimedNanos += CpuClock.processNow() - startNanos;
   }
 }

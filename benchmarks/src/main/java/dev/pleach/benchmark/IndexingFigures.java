@@ -20,7 +20,7 @@ import java.util.function.IntPredicate;
 public final class IndexingFigures {
   private static final int BATCH = 1_000;
   private static final int WARM_UP = 2_000;
-  private static final int IDLE = 1_000;
+  private static final int IDLE_INSERTS = 1_000;
 
   private IndexingFigures() {}
 
@@ -31,18 +31,18 @@ public final class IndexingFigures {
   public static void main(String[] arguments) throws Exception {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 100_000;
     try (ScratchDirectory directory = ScratchDirectory.create();
-        Device device = Device.alone(directory.path())) {
+        Device device = Device.offline(directory.path())) {
       Database database = device.pleach().createDatabase();
       Collection large = database.createCollection("large");
       for (int i = 0; i < documents; i += BATCH) {
         large.insertMany(batch(i, Math.min(documents, i + BATCH)));
       }
       Collection small = database.createCollection("small");
-      inserts(small, "warm", count -> count < WARM_UP);
-      double idle = inserts(small, "idle", count -> count < IDLE);
+      medianInsertMillis(small, "warm", count -> count < WARM_UP);
+      double idle = medianInsertMillis(small, "idle", count -> count < IDLE_INSERTS);
       CompletableFuture<?> index =
           large.createIndexAsync(Index.ascending("city")).toCompletableFuture();
-      double busy = inserts(small, "busy", count -> !index.isDone());
+      double busy = medianInsertMillis(small, "busy", count -> !index.isDone());
       index.join();
       System.out.printf(
           "an insert takes %.2f ms, and %.2f ms while %d documents are indexed: %.1f times%n",
@@ -59,13 +59,14 @@ public final class IndexingFigures {
   }
 
   /** Inserts documents while the predicate is true, and returns the median time in milliseconds. */
-  private static double inserts(Collection collection, String name, IntPredicate isWanted) {
-    List<Double> took = new ArrayList<>();
-    while (isWanted.test(took.size())) {
-      long began = System.nanoTime();
-      collection.insertOne(Document.of("_id", name + took.size()));
-      took.add((System.nanoTime() - began) / 1e6);
+  private static double medianInsertMillis(
+      Collection collection, String name, IntPredicate shouldContinue) {
+    List<Double> millis = new ArrayList<>();
+    while (shouldContinue.test(millis.size())) {
+      long startNanos = System.nanoTime();
+      collection.insertOne(Document.of("_id", name + millis.size()));
+      millis.add((System.nanoTime() - startNanos) / 1e6);
     }
-    return took.isEmpty() ? Double.NaN : new Samples("ms", took).median();
+    return millis.isEmpty() ? Double.NaN : new Samples("ms", millis).median();
   }
 }

@@ -45,8 +45,8 @@ public class IntakeBenchmark {
   private static final int PACKS = 8;
   private static final int PACK_BLOCKS = 512;
   private static final int SEGMENT_BLOCKS = 64;
-  private static final PeerId SENDER = new PeerId(Writer.key(9_999).publicKey());
-  private static final SigningKey SELF = Writer.key(9_998);
+  private static final PeerId SENDER = new PeerId(BlockGenerator.key(9_999).publicKey());
+  private static final SigningKey SELF = BlockGenerator.key(9_998);
 
   /** The pattern of authors, signatures and deliveries. */
   public enum Shape {
@@ -98,14 +98,14 @@ public class IntakeBenchmark {
 
     private final List<Delivery> deliveries = new ArrayList<>();
     private ScratchDirectory directory;
-    private Store opened;
-    private IntakeFixture intake;
+    private Store openStore;
+    private IntakeFixture receiver;
 
     /** Creates and signs the blocks. */
     @Setup(Level.Trial)
     public void write() {
       for (int i = 0; i < PACKS; i++) {
-        DocumentName name = LoneReplica.document("sent " + i);
+        DocumentName name = BenchmarkReplica.document("sent " + i);
         List<PackRecord> records = records(name);
         for (int from = 0; from < PACK_BLOCKS; from += shape.deliveryBlocks) {
           deliveries.add(delivery(name, records.subList(from, from + shape.deliveryBlocks)));
@@ -115,9 +115,9 @@ public class IntakeBenchmark {
 
     private List<PackRecord> records(DocumentName name) {
       List<PackRecord> records = new ArrayList<>();
-      Writer writer = new Writer(name, List.of());
+      BlockGenerator writer = new BlockGenerator(name, List.of());
       for (int i = 0; i < PACK_BLOCKS; i++) {
-        SigningKey key = Writer.key(shape.author(i));
+        SigningKey key = BlockGenerator.key(shape.author(i));
         Value note = Value.of("call back, try " + i);
         Block block =
             writer.commit(
@@ -143,8 +143,8 @@ public class IntakeBenchmark {
     @Setup(Level.Iteration)
     public void open() {
       directory = ScratchDirectory.create();
-      opened = store.open(directory);
-      intake = new IntakeFixture(opened, LoneReplica.SECRET, SELF);
+      openStore = store.open(directory);
+      receiver = new IntakeFixture(openStore, BenchmarkReplica.SECRET, SELF);
       CpuClock.start();
     }
 
@@ -152,7 +152,7 @@ public class IntakeBenchmark {
     @TearDown(Level.Iteration)
     public void close() {
       CpuClock.pause();
-      opened.close();
+      openStore.close();
       directory.close();
     }
   }
@@ -163,7 +163,7 @@ public class IntakeBenchmark {
   public int intake(Packs packs) {
     int added = 0;
     for (Delivery delivery : packs.deliveries) {
-      added += packs.intake.take(delivery, SENDER).added();
+      added += packs.receiver.take(delivery, SENDER).added();
     }
     if (added != PACKS * PACK_BLOCKS) {
       throw new IllegalStateException("only " + added + " blocks were added");

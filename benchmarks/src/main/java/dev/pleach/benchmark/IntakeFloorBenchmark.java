@@ -20,26 +20,26 @@ import org.openjdk.jmh.annotations.State;
 public class IntakeFloorBenchmark extends SteadyBenchmark {
   /** A signed block as received from a peer. */
   @State(Scope.Thread)
-  public static class Sent {
+  public static class ReceivedBlock {
     private final SignedBlock block =
         SignedBlock.sign(
-            new Writer(LoneReplica.document("sent"), List.of())
+            new BlockGenerator(BenchmarkReplica.document("sent"), List.of())
                 .commit(
-                    Writer.author(1),
+                    BlockGenerator.author(1),
                     editor -> editor.set(Path.of("note"), Value.of("call back, try 1000"))),
-            Writer.key(1));
+            BlockGenerator.key(1));
     private final byte[] bytes = block.block().bytes();
   }
 
   /** Strictly decodes and hashes the block. */
   @Benchmark
-  public Decoded<Block> decode(Sent sent) {
-    return Block.decode(sent.bytes);
+  public Decoded<Block> decode(ReceivedBlock received) {
+    return Block.decode(received.bytes);
   }
 
   /** Strictly verifies the signature. */
   @Benchmark
-  public boolean verify(Sent sent) {
-    return sent.block.isVerified();
+  public boolean verify(ReceivedBlock received) {
+    return received.block.isVerified();
   }
 }

@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
  * all collections.
  */
 public final class ManyCollectionsFigures {
-  private static final int KEPT = 100;
+  private static final int SYNCED_COLLECTIONS = 100;
 
   /**
    * The number of collection creations and of inserts that are timed at the end, in alternating
@@ -43,11 +43,11 @@ public final class ManyCollectionsFigures {
   private final int count;
   private final DatabaseId id;
 
-  private ManyCollectionsFigures(Device server, int count, boolean isClosed) {
+  private ManyCollectionsFigures(Device server, int count, boolean isPrivate) {
     this.server = server;
     this.count = count;
     id =
-        (isClosed ? server.pleach().createClosedDatabase("") : server.pleach().createDatabase())
+        (isPrivate ? server.pleach().createClosedDatabase("") : server.pleach().createDatabase())
             .id();
   }
 
@@ -57,43 +57,43 @@ public final class ManyCollectionsFigures {
    */
   public static void main(String[] arguments) throws Exception {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
-    List<String> words = List.of(arguments);
-    ExecutorService wires = Executors.newSingleThreadExecutor();
-    InMemNetwork network = InMemNetwork.on(wires);
+    List<String> flags = List.of(arguments);
+    ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+    InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (ScratchDirectory directory = ScratchDirectory.create();
-        Device server = Device.in(network, directory.path().resolve("server"))) {
+        Device server = Device.onNetwork(network, directory.path().resolve("server"))) {
       ManyCollectionsFigures figures =
-          new ManyCollectionsFigures(server, count, words.contains("closed"));
-      figures.create();
-      figures.start("server", server);
-      try (Device phone = Device.in(network, directory.path().resolve("phone"))) {
-        figures.meet("phone", phone, "house-0/*", KEPT);
-        figures.askForOneMore(phone);
+          new ManyCollectionsFigures(server, count, flags.contains("closed"));
+      figures.createCollections();
+      figures.measureStart("server", server);
+      try (Device phone = Device.onNetwork(network, directory.path().resolve("phone"))) {
+        figures.measureJoinAndReconnect("phone", phone, "house-0/*", SYNCED_COLLECTIONS);
+        figures.measureFetchOfOneMore(phone);
       }
-      if (words.contains("twin")) {
-        try (Device twin = Device.in(network, directory.path().resolve("twin"))) {
-          figures.meet("twin", twin, "*", count);
+      if (flags.contains("twin")) {
+        try (Device twin = Device.onNetwork(network, directory.path().resolve("twin"))) {
+          figures.measureJoinAndReconnect("twin", twin, "*", count);
         }
       }
     } finally {
-      wires.shutdown();
+      networkExecutor.shutdown();
     }
   }
 
   private static String name(int number) {
-    return "house-" + number / KEPT + "/" + number % KEPT;
+    return "house-" + number / SYNCED_COLLECTIONS + "/" + number % SYNCED_COLLECTIONS;
   }
 
-  private void create() throws Exception {
+  private void createCollections() throws Exception {
     Database database = server.pleach().database(id);
     int untimed = count - TIMED;
-    for (int from = 0; from < untimed; from += KEPT) {
-      IntStream.range(from, Math.min(untimed, from + KEPT))
+    for (int from = 0; from < untimed; from += SYNCED_COLLECTIONS) {
+      IntStream.range(from, Math.min(untimed, from + SYNCED_COLLECTIONS))
           .mapToObj(i -> database.createCollectionAsync(name(i)).toCompletableFuture())
           .toList()
           .forEach(created -> created.join());
     }
-    for (int i = 0; i <= KEPT; i++) {
+    for (int i = 0; i <= SYNCED_COLLECTIONS; i++) {
       database.collection(name(i)).insertOne(Document.of("_id", i));
     }
     Collection last = database.collection(name(untimed - 1));
@@ -102,82 +102,88 @@ public final class ManyCollectionsFigures {
     }
     double creating = 0;
     double inserting = 0;
-    for (int from = untimed; from < count; from += KEPT) {
-      List<Integer> numbers = IntStream.range(from, from + KEPT).boxed().toList();
+    for (int from = untimed; from < count; from += SYNCED_COLLECTIONS) {
+      List<Integer> numbers = IntStream.range(from, from + SYNCED_COLLECTIONS).boxed().toList();
       creating += millis(() -> numbers.forEach(i -> database.createCollection(name(i))));
       inserting += millis(() -> numbers.forEach(i -> last.insertOne(Document.of("_id", i))));
     }
-    say("server: a new collection", creating / TIMED, "ms");
-    say("server: a new document", inserting / TIMED, "ms");
+    print("server: a new collection", creating / TIMED, "ms");
+    print("server: a new document", inserting / TIMED, "ms");
   }
 
-  private void start(String who, Device device) throws Exception {
+  private void measureStart(String deviceName, Device device) throws Exception {
     device.close();
-    say(who + ": a start", millis(device::start), "ms");
-    long with = heap();
+    print(deviceName + ": a start", millis(device::start), "ms");
+    long heapBytes = liveHeapBytes();
     Database database = device.pleach().database(id);
     database.collectionNames();
-    say(who + ": collectionNames", millis(database::collectionNames), "ms");
-    say(who + ": heap of the process", with / 1e6, "MB");
+    print(deviceName + ": collectionNames", millis(database::collectionNames), "ms");
+    print(deviceName + ": heap of the process", heapBytes / 1e6, "MB");
   }
 
-  private void meet(String who, Device device, String pattern, int kept) throws Exception {
-    Database whole = server.pleach().database(id);
+  private void measureJoinAndReconnect(
+      String deviceName, Device device, String pattern, int syncedCount) throws Exception {
+    Database serverDatabase = server.pleach().database(id);
     Invite invite =
-        whole.isClosed() ? whole.members().invite(InviteTerms.of(Role.READ)) : whole.invite();
-    say(
-        who + ": a join with " + kept + " kept",
+        serverDatabase.isClosed()
+            ? serverDatabase.members().invite(InviteTerms.of(Role.READ))
+            : serverDatabase.invite();
+    print(
+        deviceName + ": a join with " + syncedCount + " kept",
         millis(
             () -> {
               device.pleach().join(invite, "", List.of(pattern));
-              awaitInSync(device, kept);
+              awaitInSync(device, syncedCount);
             }),
         "ms");
     PeerAddress address = server.pleach().replica().listenAddresses().get(0);
     device.pleach().replica().removeReplicator(address).toCompletableFuture().join();
     server.close();
-    start(who, device);
+    measureStart(deviceName, device);
     server.start();
     Replica replica = device.pleach().replica();
-    say(
-        who + ": a greeting, until in sync",
+    print(
+        deviceName + ": a greeting, until in sync",
         millis(
             () -> {
               replica.addReplicator(server.pleach().replica().listenAddresses().get(0));
-              awaitInSync(device, kept);
+              awaitInSync(device, syncedCount);
             }),
         "ms");
     long bytes =
         replica.status().toCompletableFuture().join().peers().stream()
             .mapToLong(peer -> peer.bytesIn() + peer.bytesOut())
             .sum();
-    say(who + ": the greeting's bytes", bytes / 1e3, "kB");
+    print(deviceName + ": the greeting's bytes", bytes / 1e3, "kB");
   }
 
   /**
    * Waits without a timeout, because a first sync of 100,000 names takes minutes on a busy machine.
    */
-  private static void awaitInSync(Device device, int kept) throws InterruptedException {
-    while (!isInSync(device, kept)) {
+  private static void awaitInSync(Device device, int syncedCount) throws InterruptedException {
+    while (!isInSync(device, syncedCount)) {
       Thread.sleep(100);
     }
   }
 
-  private static boolean isInSync(Device device, int kept) {
+  private static boolean isInSync(Device device, int syncedCount) {
     Replica replica = device.pleach().replica();
     replica.awaitInSync().toCompletableFuture().join();
     return replica.status().toCompletableFuture().join().peers().stream()
-        .anyMatch(peer -> peer.isInSync() && peer.shared().size() > kept);
+        .anyMatch(peer -> peer.isInSync() && peer.shared().size() > syncedCount);
   }
 
-  private void askForOneMore(Device phone) throws Exception {
-    Database part = phone.pleach().database(id);
-    say(
+  private void measureFetchOfOneMore(Device phone) throws Exception {
+    Database phoneDatabase = phone.pleach().database(id);
+    print(
         "phone: asking for one more",
         millis(
             () -> {
-              part.awaitHere(name(KEPT), Device.PATIENCE);
-              if (part.collection(name(KEPT)).findById(KEPT).isEmpty()) {
+              phoneDatabase.awaitHere(name(SYNCED_COLLECTIONS), Device.TIMEOUT);
+              if (phoneDatabase
+                  .collection(name(SYNCED_COLLECTIONS))
+                  .findById(SYNCED_COLLECTIONS)
+                  .isEmpty()) {
                 throw new IllegalStateException("the collection arrived without its document");
               }
             }),
@@ -194,12 +200,12 @@ public final class ManyCollectionsFigures {
     return CpuClock.stop().threadNanos() / 1e6;
   }
 
-  private static long heap() {
+  private static long liveHeapBytes() {
     ManagementFactory.getMemoryMXBean().gc();
     return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
   }
 
-  private static void say(String what, double figure, String unit) {
-    System.out.printf("%-40s %10.2f %s%n", what, figure, unit);
+  private static void print(String label, double figure, String unit) {
+    System.out.printf("%-40s %10.2f %s%n", label, figure, unit);
   }
 }

@@ -15,7 +15,7 @@ record Measurement(String id, String name, Samples score, Optional<Samples> proc
    * Returns the processor time if available, because it depends less on other load, and otherwise
    * the score.
    */
-  Samples best() {
+  Samples preferredSamples() {
     return processorTime.orElse(score);
   }
 }

@@ -31,7 +31,7 @@ public class MergeBenchmark extends SteadyBenchmark {
   @State(Scope.Benchmark)
   public static class Branches {
     private static final int COMMON_OPS = 1_000;
-    private static final DocumentName NAME = LoneReplica.document("merged");
+    private static final DocumentName NAME = BenchmarkReplica.document("merged");
 
     /** The kind of content that the branches write. */
     @Param({"map", "text"})
@@ -45,8 +45,8 @@ public class MergeBenchmark extends SteadyBenchmark {
     @Param("4")
     public int opsPerBlock;
 
-    private List<Block> ours;
-    private List<Block> theirs;
+    private List<Block> local;
+    private List<Block> remote;
     private EventGraph<Payload> all;
     private int from;
     private DocumentState merged;
@@ -55,25 +55,25 @@ public class MergeBenchmark extends SteadyBenchmark {
     @Setup(Level.Trial)
     public void write() {
       String[] sizes = ops.split("\\+", 2);
-      AuthorId we = Writer.author(1);
-      AuthorId they = Writer.author(2);
-      Writer base = new Writer(NAME, List.of());
-      shape.begin(base, we);
-      write(base, we, COMMON_OPS, 1);
-      Writer left = new Writer(NAME, base.seen());
-      Writer right = new Writer(NAME, base.seen());
-      write(left, we, Integer.parseInt(sizes[0]), 2);
-      write(right, they, Integer.parseInt(sizes[1]), 3);
-      ours = left.seen();
-      theirs = right.seen().subList(base.seen().size(), right.seen().size());
-      all = graphOf(ours);
+      AuthorId localAuthor = BlockGenerator.author(1);
+      AuthorId remoteAuthor = BlockGenerator.author(2);
+      BlockGenerator base = new BlockGenerator(NAME, List.of());
+      shape.createDocument(base, localAuthor);
+      write(base, localAuthor, COMMON_OPS, 1);
+      BlockGenerator left = new BlockGenerator(NAME, base.blocks());
+      BlockGenerator right = new BlockGenerator(NAME, base.blocks());
+      write(left, localAuthor, Integer.parseInt(sizes[0]), 2);
+      write(right, remoteAuthor, Integer.parseInt(sizes[1]), 3);
+      local = left.blocks();
+      remote = right.blocks().subList(base.blocks().size(), right.blocks().size());
+      all = graphOf(local);
       from = all.size();
       merged = DocumentCrdt.MAP.replay(all);
       merged.snapshot();
-      theirs.forEach(block -> all.append(block, Payload.of(block)));
+      remote.forEach(block -> all.append(block, Payload.of(block)));
     }
 
-    private void write(Writer writer, AuthorId author, int count, long seed) {
+    private void write(BlockGenerator writer, AuthorId author, int count, long seed) {
       Random random = new Random(seed);
       for (int left = count; left > 0; left -= opsPerBlock) {
         shape.commit(writer, author, random, Math.min(left, opsPerBlock));
@@ -89,7 +89,7 @@ public class MergeBenchmark extends SteadyBenchmark {
 
   /** A state that contains the local branch. Each invocation gets a new copy. */
   @State(Scope.Thread)
-  public static class Ours {
+  public static class LocalState {
     private DocumentState state;
 
     /** Copies the state. */
@@ -106,14 +106,14 @@ public class MergeBenchmark extends SteadyBenchmark {
    * graph.
    */
   @State(Scope.Thread)
-  public static class Live {
+  public static class LocalGraph {
     private EventGraph<Payload> graph;
 
     /** Builds the graph. */
     @Setup(Level.Invocation)
     public void build(Branches branches) {
       CpuClock.pause();
-      graph = Branches.graphOf(branches.ours);
+      graph = Branches.graphOf(branches.local);
       CpuClock.resume();
     }
   }
@@ -126,8 +126,8 @@ public class MergeBenchmark extends SteadyBenchmark {
 
   /** Merges the remote branch in one step. */
   @Benchmark
-  public DocumentSnapshot advance(Branches branches, Ours ours) {
-    return DocumentCrdt.MAP.advance(ours.state, branches.all, branches.from).snapshot();
+  public DocumentSnapshot advance(Branches branches, LocalState local) {
+    return DocumentCrdt.MAP.advance(local.state, branches.all, branches.from).snapshot();
   }
 
   /**
@@ -135,9 +135,9 @@ public class MergeBenchmark extends SteadyBenchmark {
    * by a snapshot.
    */
   @Benchmark
-  public void singly(Branches branches, Ours ours, Live live, Blackhole snapshots) {
-    DocumentState state = ours.state;
-    for (Block block : branches.theirs) {
+  public void singly(Branches branches, LocalState local, LocalGraph live, Blackhole snapshots) {
+    DocumentState state = local.state;
+    for (Block block : branches.remote) {
       int from = live.graph.size();
       live.graph.append(block, Payload.of(block));
       state = DocumentCrdt.MAP.advance(state, live.graph, from);

@@ -15,12 +15,12 @@ public enum MergeShape {
   /** A map of 200 keys. Each op writes one key. */
   map {
     @Override
-    void begin(Writer writer, AuthorId author) {
+    void createDocument(BlockGenerator writer, AuthorId author) {
       writer.commit(author, editor -> editor.set(Path.of("key 0"), Value.of("begun")));
     }
 
     @Override
-    void commit(Writer writer, AuthorId author, Random random, int ops) {
+    void commit(BlockGenerator writer, AuthorId author, Random random, int ops) {
       writer.commit(
           author,
           editor -> {
@@ -37,46 +37,46 @@ public enum MergeShape {
    */
   text {
     @Override
-    void begin(Writer writer, AuthorId author) {
+    void createDocument(BlockGenerator writer, AuthorId author) {
       writer.commit(author, editor -> editor.make(TEXT, ContainerType.TEXT));
     }
 
     @Override
-    void commit(Writer writer, AuthorId author, Random random, int ops) {
+    void commit(BlockGenerator writer, AuthorId author, Random random, int ops) {
       int length = length(writer);
       int[] cursor = {random.nextInt(length + 1)};
-      int[] grown = {length};
+      int[] newLength = {length};
       writer.commit(
           author,
           editor -> {
             for (int i = 0; i < ops; i++) {
               if (cursor[0] > 0 && random.nextInt(5) == 0) {
                 editor.deleteText(TEXT, --cursor[0], 1);
-                grown[0]--;
+                newLength[0]--;
               } else {
-                String letter = LETTERS.get(random.nextInt(LETTERS.size()));
-                editor.insertText(TEXT, cursor[0]++, letter);
-                grown[0]++;
+                String character = CHARACTERS.get(random.nextInt(CHARACTERS.size()));
+                editor.insertText(TEXT, cursor[0]++, character);
+                newLength[0]++;
               }
             }
           });
     }
 
-    private int length(Writer writer) {
+    private int length(BlockGenerator writer) {
       return writer.state().snapshot().text(TEXT).map(String::length).orElse(0);
     }
   };
 
   private static final int KEYS = 200;
   private static final Path TEXT = Path.of("body");
-  private static final List<String> LETTERS = List.of("e", "t", "a", "o", "i", "n", " ", "s");
+  private static final List<String> CHARACTERS = List.of("e", "t", "a", "o", "i", "n", " ", "s");
 
   /** Creates the document. */
-  abstract void begin(Writer writer, AuthorId author);
+  abstract void createDocument(BlockGenerator writer, AuthorId author);
 
   /**
    * Makes one commit with the given number of ops. Adjacent characters may be combined into one
    * run.
    */
-  abstract void commit(Writer writer, AuthorId author, Random random, int ops);
+  abstract void commit(BlockGenerator writer, AuthorId author, Random random, int ops);
 }

@@ -18,7 +18,7 @@ import org.openjdk.jmh.annotations.State;
 public class MessageBenchmark extends SteadyBenchmark {
   /** An encoded message as received from a peer. */
   @State(Scope.Thread)
-  public static class Sent {
+  public static class EncodedMessage {
     /** The kind of message: a short one, one of medium length, or the longest one. */
     @Param({"reset", "delta", "pack"})
     public String kind;
@@ -62,7 +62,7 @@ public class MessageBenchmark extends SteadyBenchmark {
 
   /** Decodes the message from its bytes. */
   @Benchmark
-  public Decoded<Message> decode(Sent sent) {
-    return MessageCodec.decode(sent.bytes);
+  public Decoded<Message> decode(EncodedMessage encoded) {
+    return MessageCodec.decode(encoded.bytes);
   }
 }

@@ -43,13 +43,13 @@ import java.util.concurrent.CompletionStage;
 public final class OfflineFigures {
   private static final List<Integer> PERCENT_ONLINE = List.of(5, 10, 20, 40);
   private static final double ONLINE_MINUTES = 3;
-  private static final double EDIT_EACH_MINUTES = 20;
+  private static final double EDIT_INTERVAL_MINUTES = 20;
   private static final double MINUTES = 2 * 24 * 60;
   private static final ScopeMembership SCOPE = ScopeMembership.open(ScopeSecret.of(new byte[32]));
 
   private final InMemNetwork network = InMemNetwork.create();
   private final InMemStorage storage = new InMemStorage();
-  private final StorageTraffic traffic = new StorageTraffic(false);
+  private final StorageTrafficCounter traffic = new StorageTrafficCounter(false);
   private final boolean hasStorage;
   private final List<Peer> peers = List.of(new Peer(0), new Peer(1));
   private final List<Double> delays = new ArrayList<>();
@@ -66,8 +66,8 @@ public final class OfflineFigures {
   }
 
   private enum Kind {
-    COMES,
-    GOES,
+    CONNECTS,
+    DISCONNECTS,
     WRITES
   }
 
@@ -81,32 +81,32 @@ public final class OfflineFigures {
    * file.
    */
   public static void main(String[] arguments) throws IOException {
-    long needed = new OfflineFigures(false).run(events(100)).bytes();
+    long baselineBytes = new OfflineFigures(false).run(events(100)).bytes();
     System.out.println(
         "| online | bytes, peers alone | with a storage | hours, peers alone | with a storage |");
     System.out.println("|---|---|---|---|---|");
     List<OfflinePlot.Row> rows = new ArrayList<>();
     for (int percent : PERCENT_ONLINE) {
-      Result alone = new OfflineFigures(false).run(events(percent));
-      Result with = new OfflineFigures(true).run(events(percent));
+      Result withoutStorage = new OfflineFigures(false).run(events(percent));
+      Result withStorage = new OfflineFigures(true).run(events(percent));
       OfflinePlot.Row row =
           new OfflinePlot.Row(
               percent,
-              alone.bytes() / (double) needed,
-              with.bytes() / (double) needed,
-              alone.medianHours(),
-              with.medianHours());
+              withoutStorage.bytes() / (double) baselineBytes,
+              withStorage.bytes() / (double) baselineBytes,
+              withoutStorage.medianHours(),
+              withStorage.medianHours());
       rows.add(row);
       System.out.printf(
           Locale.ROOT,
           "| %d %% | %.1f | %.1f | %.1f, at most %.0f | %.1f, at most %.0f |%n",
           percent,
-          row.bytesAlone(),
-          row.bytesWith(),
-          alone.medianHours(),
-          alone.longestHours(),
-          with.medianHours(),
-          with.longestHours());
+          row.bytesDirect(),
+          row.bytesWithStorage(),
+          withoutStorage.medianHours(),
+          withoutStorage.longestHours(),
+          withStorage.medianHours(),
+          withStorage.longestHours());
     }
     if (arguments.length > 0) {
       Files.writeString(java.nio.file.Path.of(arguments[0]), new OfflinePlot(rows).toSvg());
@@ -117,17 +117,17 @@ public final class OfflineFigures {
     Random random = new Random(percent);
     List<Event> events = new ArrayList<>();
     for (int peer = 0; peer < 2; peer++) {
-      double away = ONLINE_MINUTES * (100 - percent) / percent;
-      double at = percent == 100 ? 0 : soon(random, away);
+      double offlineMinutes = ONLINE_MINUTES * (100 - percent) / percent;
+      double at = percent == 100 ? 0 : exponential(random, offlineMinutes);
       while (at < MINUTES) {
-        events.add(new Event(at, Kind.COMES, peer));
-        at += percent == 100 ? MINUTES : soon(random, ONLINE_MINUTES);
-        events.add(new Event(at, Kind.GOES, peer));
-        at += soon(random, away);
+        events.add(new Event(at, Kind.CONNECTS, peer));
+        at += percent == 100 ? MINUTES : exponential(random, ONLINE_MINUTES);
+        events.add(new Event(at, Kind.DISCONNECTS, peer));
+        at += exponential(random, offlineMinutes);
       }
-      for (double edit = soon(random, EDIT_EACH_MINUTES);
+      for (double edit = exponential(random, EDIT_INTERVAL_MINUTES);
           edit < MINUTES;
-          edit += soon(random, EDIT_EACH_MINUTES)) {
+          edit += exponential(random, EDIT_INTERVAL_MINUTES)) {
         events.add(new Event(edit, Kind.WRITES, peer));
       }
     }
@@ -135,7 +135,7 @@ public final class OfflineFigures {
     return events;
   }
 
-  private static double soon(Random random, double mean) {
+  private static double exponential(Random random, double mean) {
     return -Math.log(1 - random.nextDouble()) * mean;
   }
 
@@ -144,13 +144,13 @@ public final class OfflineFigures {
       now = event.minute();
       Peer peer = peers.get(event.peer());
       switch (event.kind()) {
-        case COMES -> {
-          comes(peer);
-          agree(event.minute());
+        case CONNECTS -> {
+          goOnline(peer);
+          awaitSync(event.minute());
         }
-        case GOES -> {
-          agree(event.minute());
-          goes(peer);
+        case DISCONNECTS -> {
+          awaitSync(event.minute());
+          goOffline(peer);
         }
         case WRITES -> peer.write(event.minute());
       }
@@ -163,19 +163,19 @@ public final class OfflineFigures {
         sorted.get(sorted.size() - 1) / 60);
   }
 
-  private void comes(Peer peer) {
+  private void goOnline(Peer peer) {
     peer.isOnline = true;
     if (hasStorage) {
-      peer.via = Optional.of(peer.replica.via(traffic.counting(storage.open())));
+      peer.storageSync = Optional.of(peer.replica.via(traffic.wrap(storage.open())));
     }
     if (peers.stream().allMatch(one -> one.isOnline)) {
       await(peers.get(0).replica.connect(peers.get(1).replica.listenAddresses().get(0)));
     }
   }
 
-  private void goes(Peer peer) {
-    peer.via.ifPresent(StorageSync::close);
-    peer.via = Optional.empty();
+  private void goOffline(Peer peer) {
+    peer.storageSync.ifPresent(StorageSync::close);
+    peer.storageSync = Optional.empty();
     if (peers.stream().allMatch(one -> one.isOnline)) {
       PeerStatus other = await(peer.replica.status()).peers().get(0);
       bytes += other.bytesIn() + other.bytesOut();
@@ -188,21 +188,21 @@ public final class OfflineFigures {
   }
 
   /** Waits until the online peers have received all available changes, and records the delays. */
-  private void agree(double minute) {
+  private void awaitSync(double minute) {
     for (Peer peer : peers) {
-      peer.via.ifPresent(via -> await(via.sync()));
+      peer.storageSync.ifPresent(storageSync -> await(storageSync.sync()));
     }
     while (peers.stream().allMatch(one -> one.isOnline)
         && !peers.get(0).fields().equals(peers.get(1).fields())) {
       Thread.onSpinWait();
     }
     for (int i = 0; i < peers.size(); i++) {
-      Set<String> there = peers.get(1 - i).fields();
+      Set<String> otherFields = peers.get(1 - i).fields();
       TreeMap<String, Double> written = peers.get(i).written;
       written.entrySet().stream()
-          .filter(edit -> there.contains(edit.getKey()))
+          .filter(edit -> otherFields.contains(edit.getKey()))
           .forEach(edit -> delays.add(minute - edit.getValue()));
-      written.keySet().removeAll(there);
+      written.keySet().removeAll(otherFields);
     }
   }
 
@@ -214,7 +214,7 @@ public final class OfflineFigures {
     private final int number;
     private final Replica replica;
     private final TreeMap<String, Double> written = new TreeMap<>();
-    private Optional<StorageSync> via = Optional.empty();
+    private Optional<StorageSync> storageSync = Optional.empty();
     private boolean isOnline;
     private int edits;
 

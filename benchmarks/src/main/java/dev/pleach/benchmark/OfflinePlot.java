@@ -11,8 +11,8 @@ final class OfflinePlot {
   private static final int WIDTH = 330;
   private static final int HEIGHT = 220;
   private static final int MARGIN = 50;
-  private static final String ALONE = "#c0392b";
-  private static final String WITH = "#2471a3";
+  private static final String DIRECT_COLOUR = "#c0392b";
+  private static final String STORAGE_COLOUR = "#2471a3";
 
   private final List<Row> rows;
   private final StringBuilder svg = new StringBuilder();
@@ -27,35 +27,35 @@ final class OfflinePlot {
    */
   record Row(
       int percentOnline,
-      double bytesAlone,
-      double bytesWith,
-      double hoursAlone,
-      double hoursWith) {}
+      double bytesDirect,
+      double bytesWithStorage,
+      double hoursDirect,
+      double hoursWithStorage) {}
 
   String toSvg() {
     add(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" font-family=\"sans-serif\""
             + " font-size=\"12\"><rect width=\"100%%\" height=\"100%%\" fill=\"white\"/>",
         2 * (WIDTH + MARGIN) + MARGIN, HEIGHT + 2 * MARGIN + 20);
-    panel(MARGIN, "bytes sent, times what is needed", Row::bytesAlone, Row::bytesWith);
+    panel(MARGIN, "bytes sent, times what is needed", Row::bytesDirect, Row::bytesWithStorage);
     panel(
         WIDTH + 2 * MARGIN,
         "hours until the other has it, median",
-        Row::hoursAlone,
-        Row::hoursWith);
+        Row::hoursDirect,
+        Row::hoursWithStorage);
     int below = HEIGHT + 2 * MARGIN + 5;
-    add("<text x=\"%d\" y=\"%d\" fill=\"%s\">peers alone</text>", MARGIN, below, ALONE);
+    add("<text x=\"%d\" y=\"%d\" fill=\"%s\">peers alone</text>", MARGIN, below, DIRECT_COLOUR);
     add(
         "<text x=\"%d\" y=\"%d\" fill=\"%s\">with a storage between them</text>",
-        MARGIN + 100, below, WITH);
+        MARGIN + 100, below, STORAGE_COLOUR);
     return svg.append("</svg>\n").toString();
   }
 
   private void panel(
-      int left, String title, ToDoubleFunction<Row> alone, ToDoubleFunction<Row> with) {
-    double most =
+      int left, String title, ToDoubleFunction<Row> direct, ToDoubleFunction<Row> withStorage) {
+    double max =
         rows.stream()
-            .mapToDouble(row -> Math.max(alone.applyAsDouble(row), with.applyAsDouble(row)))
+            .mapToDouble(row -> Math.max(direct.applyAsDouble(row), withStorage.applyAsDouble(row)))
             .max()
             .orElse(1);
     add("<text x=\"%d\" y=\"%d\">%s</text>", left, MARGIN - 15, title);
@@ -66,25 +66,25 @@ final class OfflinePlot {
           left, y, left + WIDTH, y);
       add(
           "<text x=\"%d\" y=\"%.1f\" text-anchor=\"end\">%.1f</text>",
-          left - 5, y + 4, most * i / 4);
+          left - 5, y + 4, max * i / 4);
     }
     for (int i = 0; i < rows.size(); i++) {
       add(
           "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%d %% online</text>",
           x(left, i), MARGIN + HEIGHT + 18, rows.get(i).percentOnline());
     }
-    line(left, most, alone, ALONE);
-    line(left, most, with, WITH);
+    line(left, max, direct, DIRECT_COLOUR);
+    line(left, max, withStorage, STORAGE_COLOUR);
   }
 
   private double x(int left, int row) {
     return left + WIDTH * (row + 0.5) / rows.size();
   }
 
-  private void line(int left, double most, ToDoubleFunction<Row> value, String colour) {
+  private void line(int left, double max, ToDoubleFunction<Row> value, String colour) {
     StringBuilder points = new StringBuilder();
     for (int i = 0; i < rows.size(); i++) {
-      double y = MARGIN + HEIGHT * (1 - value.applyAsDouble(rows.get(i)) / most);
+      double y = MARGIN + HEIGHT * (1 - value.applyAsDouble(rows.get(i)) / max);
       points.append(String.format(Locale.ROOT, "%.1f,%.1f ", x(left, i), y));
     }
     add(

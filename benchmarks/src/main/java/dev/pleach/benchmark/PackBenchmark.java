@@ -28,7 +28,7 @@ public class PackBenchmark extends SteadyBenchmark {
 
   /** A deflated compact pack. */
   @State(Scope.Benchmark)
-  public static class Sent {
+  public static class ReceivedPack {
     /** The number of alternating authors. The pack has one signature per author. */
     @Param({"1", "8"})
     public int authors;
@@ -38,14 +38,15 @@ public class PackBenchmark extends SteadyBenchmark {
     /** Creates the blocks and packs them. */
     @Setup
     public void write() {
-      DocumentName name = LoneReplica.document("packed");
-      Writer writer = new Writer(name, List.of());
+      DocumentName name = BenchmarkReplica.document("packed");
+      BlockGenerator writer = new BlockGenerator(name, List.of());
       List<SignedBlock> blocks = new ArrayList<>();
       for (int i = 0; i < BLOCKS; i++) {
-        SigningKey key = Writer.key(1 + i % authors);
+        SigningKey key = BlockGenerator.key(1 + i % authors);
         Value note = Value.of("call back, try " + i);
         Block block =
-            writer.commit(Writer.author(1 + i % authors), editor -> editor.set(Path.of("n"), note));
+            writer.commit(
+                BlockGenerator.author(1 + i % authors), editor -> editor.set(Path.of("n"), note));
         blocks.add(SignedBlock.sign(block, key));
       }
       pack = PackFixture.of(blocks, List.of());
@@ -55,8 +56,8 @@ public class PackBenchmark extends SteadyBenchmark {
   /** Inflates the pack, rebuilds the canonical bytes of each block, and hashes them. */
   @Benchmark
   @OperationsPerInvocation(BLOCKS)
-  public int unpack(Sent sent) {
-    return sent.pack.unpack();
+  public int unpack(ReceivedPack received) {
+    return received.pack.unpack();
   }
 
   /**
@@ -65,7 +66,7 @@ public class PackBenchmark extends SteadyBenchmark {
    */
   @Benchmark
   @OperationsPerInvocation(BLOCKS)
-  public int verify(Sent sent) {
-    return sent.pack.verify();
+  public int verify(ReceivedPack received) {
+    return received.pack.verify();
   }
 }

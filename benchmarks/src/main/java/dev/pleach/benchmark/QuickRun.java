@@ -46,7 +46,7 @@ final class QuickRun {
    */
   static void run(List<String> arguments, PrintStream out, PrintStream progress)
       throws RunnerException, IOException {
-    Path file = file(arguments);
+    Path file = outputFile(arguments);
     List<RunResult> results = new ArrayList<>();
     for (String benchmark : SELECTION) {
       progress.println("measuring " + benchmark.replace("Benchmark", "") + " ...");
@@ -59,7 +59,7 @@ final class QuickRun {
   }
 
   private static Options options(String benchmark) {
-    return Benchmarks.measuring(
+    return Benchmarks.withCommonOptions(
             new OptionsBuilder().include(benchmark).param("ops", "1000+1000").build())
         .param("store", "memory")
         .forks(FORKS)
@@ -75,7 +75,7 @@ final class QuickRun {
    * Returns the output file. The path is checked before the two-minute run starts. The default name
    * contains a timestamp, so that no file is overwritten.
    */
-  static Path file(List<String> arguments) {
+  static Path outputFile(List<String> arguments) {
     if (arguments.isEmpty()) {
       return Path.of(
           DateTimeFormatter.ofPattern("'quick-'yyyyMMdd-HHmmss'.json'")
@@ -85,7 +85,7 @@ final class QuickRun {
       throw new BadInputException(
           "quick accepts only --out FILE, got \"" + String.join(" ", arguments) + "\"");
     }
-    return Benchmarks.writable("--out", arguments.get(1));
+    return Benchmarks.requireWritableFile("--out", arguments.get(1));
   }
 
   private static String json(List<RunResult> results) {
@@ -99,8 +99,8 @@ final class QuickRun {
     TextTable table = new TextTable();
     table.add("benchmark", "processor time", "spread");
     for (Measurement measurement : measurements) {
-      Samples samples = measurement.best();
-      table.add(measurement.name(), samples.shownMedian(), samples.shownSpread());
+      Samples samples = measurement.preferredSamples();
+      table.add(measurement.name(), samples.formatMedian(), samples.formatSpread());
     }
     return table.toString();
   }

@@ -11,11 +11,11 @@ import java.util.Map;
  * Compares two benchmark runs, benchmark by benchmark. The comparison uses the processor time if
  * both runs have it, and otherwise the score.
  *
- * <p>A difference is significant if it appears in {@value #SURE} of all pairs of an old and a new
- * iteration. A single disturbed iteration has little effect on that fraction.
+ * <p>A difference is significant if it appears in {@value #SIGNIFICANT_FRACTION} of all pairs of an
+ * old and a new iteration. A single disturbed iteration has little effect on that fraction.
  */
 final class ResultComparison {
-  private static final double SURE = 0.95;
+  private static final double SIGNIFICANT_FRACTION = 0.95;
 
   /**
    * The minimum number of iterations per run. With fewer, identical programs would too often differ
@@ -40,19 +40,20 @@ final class ResultComparison {
     Map<String, Measurement> after = byId(ResultFile.read(Path.of(newFile)));
     TextTable table = new TextTable();
     table.add("", "old", "", "new", "", "new/old", "");
-    StringBuilder alone = new StringBuilder();
+    StringBuilder unmatched = new StringBuilder();
     before.forEach(
         (id, old) -> {
           if (after.containsKey(id)) {
             addRow(table, old, after.get(id));
           } else {
-            alone.append("only in " + oldFile + ": " + old.name() + System.lineSeparator());
+            unmatched.append("only in " + oldFile + ": " + old.name() + System.lineSeparator());
           }
         });
     after.forEach(
         (id, measured) -> {
           if (!before.containsKey(id)) {
-            alone.append("only in " + newFile + ": " + measured.name() + System.lineSeparator());
+            unmatched.append(
+                "only in " + newFile + ": " + measured.name() + System.lineSeparator());
           }
         });
     if (before.keySet().stream().noneMatch(after::containsKey)) {
@@ -62,7 +63,7 @@ final class ResultComparison {
               + newFile
               + " have no benchmark in common; measure both with the same arguments");
     }
-    return table + alone.toString();
+    return table + unmatched.toString();
   }
 
   private static Map<String, Measurement> byId(List<Measurement> all) {
@@ -74,28 +75,28 @@ final class ResultComparison {
   private static void addRow(TextTable table, Measurement before, Measurement after) {
     boolean haveProcessorTime =
         before.processorTime().isPresent() && after.processorTime().isPresent();
-    Samples old = haveProcessorTime ? before.best() : before.score();
-    Samples now = haveProcessorTime ? after.best() : after.score();
-    boolean isComparable = old.unit().equals(now.unit());
+    Samples old = haveProcessorTime ? before.preferredSamples() : before.score();
+    Samples current = haveProcessorTime ? after.preferredSamples() : after.score();
+    boolean isComparable = old.unit().equals(current.unit());
     table.add(
         before.name(),
-        old.shownMedian(),
-        old.shownSpread(),
-        now.shownMedian(),
-        now.shownSpread(),
-        isComparable ? String.format(Locale.ROOT, "%.2f", now.median() / old.median()) : "",
-        isComparable ? verdict(old, now) : "different units: measure both with the same -tu");
+        old.formatMedian(),
+        old.formatSpread(),
+        current.formatMedian(),
+        current.formatSpread(),
+        isComparable ? String.format(Locale.ROOT, "%.2f", current.median() / old.median()) : "",
+        isComparable ? classify(old, current) : "different units: measure both with the same -tu");
   }
 
-  static String verdict(Samples old, Samples now) {
-    if (Math.min(old.values().size(), now.values().size()) < ITERATIONS_MIN) {
+  static String classify(Samples old, Samples current) {
+    if (Math.min(old.values().size(), current.values().size()) < ITERATIONS_MIN) {
       return "fewer than " + ITERATIONS_MIN + " iterations: inconclusive";
     }
-    double greater = old.partBelow(now);
-    if (greater < SURE && greater > 1 - SURE) {
+    double greater = old.fractionBelow(current);
+    if (greater < SIGNIFICANT_FRACTION && greater > 1 - SIGNIFICANT_FRACTION) {
       return "within the noise";
     }
     boolean isThroughput = old.unit().startsWith("ops/");
-    return (greater >= SURE) == isThroughput ? "faster" : "slower";
+    return (greater >= SIGNIFICANT_FRACTION) == isThroughput ? "faster" : "slower";
   }
 }

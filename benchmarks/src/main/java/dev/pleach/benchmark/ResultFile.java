@@ -59,17 +59,17 @@ final class ResultFile {
   }
 
   private static Measurement measurement(Document result) {
-    String benchmark = text(result, "benchmark");
+    String benchmark = string(result, "benchmark");
     Map<String, String> parameters = new TreeMap<>();
     result
         .document("params")
         .ifPresent(
-            given -> given.fields().keySet().forEach(k -> parameters.put(k, text(given, k))));
+            given -> given.fields().keySet().forEach(k -> parameters.put(k, string(given, k))));
     String id =
         String.join(
             " ",
             benchmark,
-            text(result, "mode"),
+            string(result, "mode"),
             result.get("threads").toString(),
             parameters.toString());
     StringBuilder name = new StringBuilder(shortName(benchmark));
@@ -108,7 +108,7 @@ final class ResultFile {
     if (values.isEmpty()) {
       throw new InvalidJsonException("a metric has no score");
     }
-    return new Samples(text(metric, "scoreUnit"), values);
+    return new Samples(string(metric, "scoreUnit"), values);
   }
 
   private static double mean(Value histogram) {
@@ -142,7 +142,7 @@ final class ResultFile {
         .orElseThrow(() -> new InvalidJsonException("an object is expected"));
   }
 
-  private static String text(Document object, String name) {
+  private static String string(Document object, String name) {
     return object
         .text(name)
         .orElseThrow(

@@ -31,34 +31,34 @@ public record Samples(String unit, List<Double> values) {
     return (quantile(0.75) - quantile(0.25)) / 2 / median();
   }
 
-  private double quantile(double part) {
-    double place = part * (values.size() - 1);
-    int below = (int) place;
+  private double quantile(double fraction) {
+    double position = fraction * (values.size() - 1);
+    int below = (int) position;
     int above = Math.min(below + 1, values.size() - 1);
-    return values.get(below) + (place - below) * (values.get(above) - values.get(below));
+    return values.get(below) + (position - below) * (values.get(above) - values.get(below));
   }
 
   /**
    * Returns the fraction of all pairs of a value from this object and a value from {@code other} in
    * which the value from {@code other} is greater. A tie counts as half.
    */
-  double partBelow(Samples other) {
+  double fractionBelow(Samples other) {
     double greater = 0;
-    for (double own : values) {
-      for (double others : other.values) {
-        greater += others > own ? 1 : others == own ? 0.5 : 0;
+    for (double value : values) {
+      for (double otherValue : other.values) {
+        greater += otherValue > value ? 1 : otherValue == value ? 0.5 : 0;
       }
     }
     return greater / values.size() / other.values.size();
   }
 
-  String shownMedian() {
+  String formatMedian() {
     double median = median();
     int decimals = median >= 100 ? 0 : median >= 10 ? 1 : median >= 1 ? 2 : 4;
     return String.format(Locale.ROOT, "%,." + decimals + "f %s", median, unit);
   }
 
-  String shownSpread() {
+  String formatSpread() {
     return String.format(Locale.ROOT, "± %.1f %%", 100 * spread());
   }
 }

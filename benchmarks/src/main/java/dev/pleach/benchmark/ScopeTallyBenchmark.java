@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.State;
 public class ScopeTallyBenchmark extends SteadyBenchmark {
   private static final int DOCUMENTS = 1 << 14;
 
-  private final TallyFixture tally = new TallyFixture(ScopeSecret.of(new byte[32]));
+  private final TallyFixture summary = new TallyFixture(ScopeSecret.of(new byte[32]));
   private final List<DocumentId> documents = new ArrayList<>();
   private final List<Frontier> states = new ArrayList<>();
   private int round;
@@ -37,15 +37,15 @@ public class ScopeTallyBenchmark extends SteadyBenchmark {
       byte[] number = ByteBuffer.allocate(8).putLong(i).array();
       states.add(new Frontier(List.of(Cid.ofBlock(Digest.sha256(number)))));
       documents.add(DocumentId.of(Digest.sha256(states.get(i).digests()).bytes()));
-      tally.moved(documents.get(i), Frontier.EMPTY, states.get(i));
+      summary.moved(documents.get(i), Frontier.EMPTY, states.get(i));
     }
   }
 
   /** Changes the head of one document. */
   @Benchmark
   public long change() {
-    int at = round++ & DOCUMENTS - 1;
-    tally.moved(documents.get(at), states.get(at), states.get(at + 1));
-    return tally.result();
+    int index = round++ & DOCUMENTS - 1;
+    summary.moved(documents.get(index), states.get(index), states.get(index + 1));
+    return summary.result();
   }
 }

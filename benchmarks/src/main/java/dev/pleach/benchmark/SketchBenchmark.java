@@ -75,23 +75,23 @@ public class SketchBenchmark extends SteadyBenchmark {
   @Benchmark
   @OutputTimeUnit(TimeUnit.MILLISECONDS)
   public Symbols buildMillion() {
-    Sketch made = new Sketch(KIND, KEY, SketchSizing.SCOPE_SYMBOLS);
+    Sketch rebuilt = new Sketch(KIND, KEY, SketchSizing.SCOPE_SYMBOLS);
     for (int i = 0; i < DOCUMENTS; i++) {
-      made.add(next());
+      rebuilt.add(next());
     }
-    return made.symbols();
+    return rebuilt.symbols();
   }
 
   /** Decodes 1,000 differences. */
   @Benchmark
   @OutputTimeUnit(TimeUnit.MICROSECONDS)
   public int decodeThousand() {
-    SketchDecoder decoder = new SketchDecoder(KIND, List.of(new Nothing()));
+    SketchDecoder decoder = new SketchDecoder(KIND, List.of(new EmptySet()));
     decoder.add(differing, Symbols.none(KIND, 0, differing.count()));
     return decoder.differences().size();
   }
 
-  private static final class Nothing implements SketchSet {
+  private static final class EmptySet implements SketchSet {
     @Override
     public SketchKey key() {
       return KEY;

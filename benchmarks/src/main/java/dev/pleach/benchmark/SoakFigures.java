@@ -25,7 +25,7 @@ import java.util.List;
 public final class SoakFigures {
   private static final int DOCUMENTS = 2_000;
   private static final int CHANGED = 100;
-  private static final int LOOK_AGAIN_MILLIS = 200;
+  private static final int POLL_MILLIS = 200;
   private static final long MINUTE_NANOS = 60_000_000_000L;
 
   private final Path folder;
@@ -56,17 +56,17 @@ public final class SoakFigures {
       all.add(Document.of("_id", "note" + i).with("round", 0));
     }
     notes.insertMany(all);
-    try (OwnWrites own = new OwnWrites(notes, "own")) {
+    try (BackgroundWriter backgroundWriter = new BackgroundWriter(notes, "own")) {
       for (round = 1; round <= minutes; round++) {
-        long began = System.nanoTime();
+        long startNanos = System.nanoTime();
         change();
-        double joined = join();
-        while (System.nanoTime() - began < MINUTE_NANOS) {
-          Thread.sleep(LOOK_AGAIN_MILLIS);
+        double joinSeconds = join();
+        while (System.nanoTime() - startNanos < MINUTE_NANOS) {
+          Thread.sleep(POLL_MILLIS);
         }
         System.out.printf(
             "minute %d: a new peer synced in %.1f s; slowest of %s; %d MB live heap%n",
-            round, joined, own.take(), live() >> 20);
+            round, joinSeconds, backgroundWriter.summarizeAndReset(), liveHeapBytes() >> 20);
       }
     }
   }
@@ -87,16 +87,16 @@ public final class SoakFigures {
 
   /** Starts a new peer and returns the seconds until the peer has all documents. */
   private double join() throws InterruptedException {
-    long began = System.nanoTime();
-    try (Device next = Device.overLibp2p(folder.resolve("peer" + round))) {
-      Collection there =
-          next.pleach().join(database.invite()).awaitCollection("notes", Device.PATIENCE);
-      Device.await(LOOK_AGAIN_MILLIS, () -> there.countDocuments(Filter.all()) >= DOCUMENTS + 2);
-      return (System.nanoTime() - began) / 1e9;
+    long startNanos = System.nanoTime();
+    try (Device newPeer = Device.overLibp2p(folder.resolve("peer" + round))) {
+      Collection fetchedNotes =
+          newPeer.pleach().join(database.invite()).awaitCollection("notes", Device.TIMEOUT);
+      Device.await(POLL_MILLIS, () -> fetchedNotes.countDocuments(Filter.all()) >= DOCUMENTS + 2);
+      return (System.nanoTime() - startNanos) / 1e9;
     }
   }
 
-  private static long live() {
+  private static long liveHeapBytes() {
     System.gc();
     return Runtime.getRuntime().totalMemory() - Runtime.getRuntime().freeMemory();
   }

@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * </pre>
  */
 public final class StorageFigures {
-  private static final int BEFORE = 20_000;
+  private static final int INITIAL_COMMITS = 20_000;
   private static final int DOCUMENTS = 1_000;
 
   private final InMemStorage storage = new InMemStorage();
@@ -60,31 +60,32 @@ public final class StorageFigures {
         "commits  one after another  requests      bytes  peers, bytes   git: files, bytes");
     for (int commits : all) {
       StorageFigures figures = new StorageFigures();
-      StorageTraffic via = figures.run(commits);
-      Git.Change git = Git.run(BEFORE, commits, DOCUMENTS);
+      StorageTrafficCounter storageTraffic = figures.run(commits);
+      Git.Change git = Git.run(INITIAL_COMMITS, commits, DOCUMENTS);
       System.out.printf(
           Locale.ROOT,
           "%,7d %18d %9d %,10d %,13d %12d %,10d%n",
           commits,
-          via.steps,
-          via.requests.get(),
-          via.bytes.get(),
-          figures.direct,
+          storageTraffic.steps,
+          storageTraffic.requests.get(),
+          storageTraffic.bytes.get(),
+          figures.directSyncBytes,
           git.files(),
           git.bytes());
     }
   }
 
-  private long direct;
+  private long directSyncBytes;
 
-  private StorageTraffic run(int commits) {
-    alice.via(replica -> write(replica, BEFORE), new StorageTraffic(true));
-    bob.via(replica -> {}, new StorageTraffic(true));
-    alice.meet(carol);
-    alice.via(replica -> write(replica, commits), new StorageTraffic(true));
-    StorageTraffic traffic = new StorageTraffic(true);
-    bob.via(replica -> {}, traffic);
-    direct = alice.meet(carol);
+  private StorageTrafficCounter run(int commits) {
+    alice.runAndSyncStorage(
+        replica -> write(replica, INITIAL_COMMITS), new StorageTrafficCounter(true));
+    bob.runAndSyncStorage(replica -> {}, new StorageTrafficCounter(true));
+    alice.syncDirectly(carol);
+    alice.runAndSyncStorage(replica -> write(replica, commits), new StorageTrafficCounter(true));
+    StorageTrafficCounter traffic = new StorageTrafficCounter(true);
+    bob.runAndSyncStorage(replica -> {}, traffic);
+    directSyncBytes = alice.syncDirectly(carol);
     if (!bob.roots().equals(alice.roots()) || !carol.roots().equals(alice.roots())) {
       throw new IllegalStateException("the replicas did not converge");
     }
@@ -93,49 +94,51 @@ public final class StorageFigures {
 
   private void write(Replica replica, int commits) {
     int before = written;
-    InFlight.run(
+    AsyncBatchRunner.run(
         500,
         commits,
         i ->
             replica.edit(
-                LoneReplica.document("d" + (before + i) % DOCUMENTS),
+                BenchmarkReplica.document("d" + (before + i) % DOCUMENTS),
                 (editor, now) -> editor.set(Path.of("n"), Value.of(before + i))));
     written += commits;
   }
 
   /** An action on a running replica. */
-  private interface Work {
-    void with(Replica replica);
+  private interface ReplicaAction {
+    void runOn(Replica replica);
   }
 
   private final class Node {
     private final Store store = InMemStore.create();
     private final KeyStore keys = InMemKeyStore.create();
 
-    void via(Work work, StorageTraffic traffic) {
-      try (LoneReplica lone = new LoneReplica(store, keys)) {
-        work.with(lone.replica());
-        LoneReplica.await(lone.replica().via(traffic.counting(storage.open())).sync());
-        traffic.isOver = true;
+    void runAndSyncStorage(ReplicaAction work, StorageTrafficCounter traffic) {
+      try (BenchmarkReplica benchmarkReplica = new BenchmarkReplica(store, keys)) {
+        work.runOn(benchmarkReplica.replica());
+        BenchmarkReplica.await(benchmarkReplica.replica().via(traffic.wrap(storage.open())).sync());
+        traffic.isStopped = true;
       }
     }
 
     Object roots() {
-      try (LoneReplica lone = new LoneReplica(store, keys)) {
-        return LoneReplica.await(lone.replica().roots());
+      try (BenchmarkReplica benchmarkReplica = new BenchmarkReplica(store, keys)) {
+        return BenchmarkReplica.await(benchmarkReplica.replica().roots());
       }
     }
 
     /** Syncs directly with another node and returns the bytes sent in both directions. */
-    long meet(Node other) {
-      try (LoneReplica here = new LoneReplica(store, keys, network.transport(keys.peerKey()));
-          LoneReplica there =
-              new LoneReplica(other.store, other.keys, network.transport(other.keys.peerKey()))) {
-        Replica theirs = there.replica();
-        LoneReplica.await(here.replica().connect(theirs.listenAddresses().get(0)));
-        LoneReplica.await(theirs.awaitInSync());
-        LoneReplica.await(here.replica().awaitInSync());
-        PeerStatus peer = LoneReplica.await(theirs.status()).peers().get(0);
+    long syncDirectly(Node other) {
+      try (BenchmarkReplica local =
+              new BenchmarkReplica(store, keys, network.transport(keys.peerKey()));
+          BenchmarkReplica remote =
+              new BenchmarkReplica(
+                  other.store, other.keys, network.transport(other.keys.peerKey()))) {
+        Replica remoteReplica = remote.replica();
+        BenchmarkReplica.await(local.replica().connect(remoteReplica.listenAddresses().get(0)));
+        BenchmarkReplica.await(remoteReplica.awaitInSync());
+        BenchmarkReplica.await(local.replica().awaitInSync());
+        PeerStatus peer = BenchmarkReplica.await(remoteReplica.status()).peers().get(0);
         return peer.bytesIn() + peer.bytesOut();
       }
     }
@@ -221,8 +224,8 @@ public final class StorageFigures {
       require(git.waitFor() == 0);
     }
 
-    private static void require(boolean isDone) {
-      if (!isDone) {
+    private static void require(boolean succeeded) {
+      if (!succeeded) {
         throw new IllegalStateException("git failed");
       }
     }

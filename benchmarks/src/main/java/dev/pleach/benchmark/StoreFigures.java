@@ -72,8 +72,8 @@ public final class StoreFigures {
           documents + " documents: the number must be a multiple of " + BATCH);
     }
     Map<String, Function<Path, Store>> stores = new LinkedHashMap<>();
-    stores.put("RocksDB", place -> RocksStores.open(RocksStoreOptions.of(place)));
-    stores.put("SQLite", place -> SqliteStore.open(place.resolve("pleach.db")));
+    stores.put("RocksDB", folder -> RocksStores.open(RocksStoreOptions.of(folder)));
+    stores.put("SQLite", folder -> SqliteStore.open(folder.resolve("pleach.db")));
     for (Function<Path, Store> store : stores.values()) {
       // Warms up, or the first store would include JIT time.
       new StoreFigures(2 * BATCH).measure(store);
@@ -82,7 +82,7 @@ public final class StoreFigures {
       String url = rest.pop();
       stores.put(
           "PostgreSQL",
-          place -> JdbcStore.open(url, rest.isEmpty() ? "benchmark" : rest.getFirst()));
+          folder -> JdbcStore.open(url, rest.isEmpty() ? "benchmark" : rest.getFirst()));
     }
     Map<String, String> lines = new LinkedHashMap<>();
     for (Map.Entry<String, Function<Path, Store>> store : stores.entrySet()) {
@@ -90,9 +90,9 @@ public final class StoreFigures {
       run.figures.put("us each, elapsed / processor", store.getKey());
       run.measure(store.getValue());
       run.figures.forEach(
-          (what, figure) -> lines.merge(what, "%20s".formatted(figure), String::concat));
+          (label, figure) -> lines.merge(label, "%20s".formatted(figure), String::concat));
     }
-    lines.forEach((what, line) -> System.out.printf("%-32s%s%n", what, line));
+    lines.forEach((label, line) -> System.out.printf("%-32s%s%n", label, line));
   }
 
   private void measure(Function<Path, Store> stores) throws Exception {
@@ -104,18 +104,18 @@ public final class StoreFigures {
         id = database.id();
         write(database.createCollection("tasks"));
       }
-      long[] began = clocks();
+      long[] startClocks = clocks();
       try (Store store = stores.apply(directory.path())) {
         try (Pleach pleach = open(store, directory)) {
           Collection tasks = pleach.database(id).collection("tasks");
-          require(1, tasks.findById(CollectionFigures.id(0)).stream().toList());
-          note("open to first answer", began, 1);
+          requireSize(1, tasks.findById(CollectionFigures.id(0)).stream().toList());
+          recordTimes("open to first answer", startClocks, 1);
           figures.put("KB on disk", String.valueOf(store.bytes().orElse(0) / 1000));
           read(tasks);
         }
         time("compact", 1, 1, 1, i -> store.compact());
         figures.put("KB on disk, compacted", String.valueOf(store.bytes().orElse(0) / 1000));
-        storeAlone(store);
+        measureRawStore(store);
       }
     }
   }
@@ -140,7 +140,7 @@ public final class StoreFigures {
         4 * calls,
         1,
         i ->
-            require(
+            requireSize(
                 1,
                 tasks.findById(CollectionFigures.id(random.nextInt(documents))).stream().toList()));
     int cities = documents / CollectionFigures.PER_CITY;
@@ -149,17 +149,17 @@ public final class StoreFigures {
         1,
         calls,
         1,
-        i -> require(CollectionFigures.PER_CITY, inCity(tasks, random.nextInt(cities))));
+        i -> requireSize(CollectionFigures.PER_CITY, inCity(tasks, random.nextInt(cities))));
     time(
         "all, each document",
         1,
         1,
         documents,
-        i -> require(1, tasks.find(Filter.eq("at", documents - 1)).toList()));
+        i -> requireSize(1, tasks.find(Filter.eq("at", documents - 1)).toList()));
   }
 
   /** Measures the store directly, with small rows and with rows the size of an attachment chunk. */
-  private void storeAlone(Store store) throws Exception {
+  private void measureRawStore(Store store) throws Exception {
     Random random = new Random(1);
     time(
         "store: commit of a row", 1, calls, 1, i -> store.commit(rows("small", i, 1, 100, random)));
@@ -168,7 +168,7 @@ public final class StoreFigures {
         1,
         20 * calls,
         1,
-        i -> require(1, store.indexes().get("small", key(i % calls)).stream().toList()));
+        i -> requireSize(1, store.indexes().get("small", key(i % calls)).stream().toList()));
     int batches = calls / 50;
     time(
         "store: write of 64 KB",
@@ -183,7 +183,7 @@ public final class StoreFigures {
         1,
         batches * CHUNKS_IN_A_BATCH,
         1,
-        i -> require(1, store.indexes().get("long", key(i)).stream().toList()));
+        i -> requireSize(1, store.indexes().get("long", key(i)).stream().toList()));
   }
 
   private static Batch rows(String index, int from, int count, int bytes, Random random) {
@@ -206,12 +206,13 @@ public final class StoreFigures {
     };
   }
 
-  private void note(String what, long[] began, int units) {
+  private void recordTimes(String label, long[] startClocks, int units) {
     long[] now = clocks();
     figures.put(
-        what,
+        label,
         "%.1f / %.1f"
-            .formatted((now[0] - began[0]) / 1e3 / units, (now[1] - began[1]) / 1e3 / units));
+            .formatted(
+                (now[0] - startClocks[0]) / 1e3 / units, (now[1] - startClocks[1]) / 1e3 / units));
   }
 
   private static Pleach open(Store store, ScratchDirectory directory) {
@@ -227,7 +228,7 @@ public final class StoreFigures {
     return IntStream.range(from, from + BATCH).mapToObj(CollectionFigures::task).toList();
   }
 
-  private static void require(int expected, List<?> found) {
+  private static void requireSize(int expected, List<?> found) {
     if (found.size() != expected) {
       throw new IllegalStateException("found " + found.size() + ", expected " + expected);
     }
@@ -237,11 +238,11 @@ public final class StoreFigures {
    * Runs a call repeatedly on {@code callers} threads, and records the time per unit. Each call
    * processes {@code units} units.
    */
-  private void time(String what, int callers, int times, int units, IntConsumer call)
+  private void time(String label, int callers, int times, int units, IntConsumer call)
       throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(callers);
     try {
-      long[] began = clocks();
+      long[] startClocks = clocks();
       List<Future<?>> running = new ArrayList<>();
       for (int caller = 0; caller < callers; caller++) {
         int first = caller;
@@ -256,7 +257,7 @@ public final class StoreFigures {
       for (Future<?> one : running) {
         one.get();
       }
-      note(what, began, times * units);
+      recordTimes(label, startClocks, times * units);
     } finally {
       threads.shutdownNow();
     }

@@ -19,13 +19,13 @@ public enum StoreKind {
       directory ->
           RocksStores.open(RocksStoreOptions.of(directory).withKey(StoreKey.of(new byte[32]))));
 
-  private final Function<Path, Store> opening;
+  private final Function<Path, Store> factory;
 
-  StoreKind(Function<Path, Store> opening) {
-    this.opening = opening;
+  StoreKind(Function<Path, Store> factory) {
+    this.factory = factory;
   }
 
   Store open(ScratchDirectory directory) {
-    return opening.apply(directory.path());
+    return factory.apply(directory.path());
   }
 }

@@ -44,26 +44,26 @@ public class SyncBenchmark {
   /** One peer with a log, and a new empty peer for each iteration. */
   @State(Scope.Benchmark)
   public static class Peers {
-    private static final DocumentName LOG = LoneReplica.document("log");
+    private static final DocumentName LOG = BenchmarkReplica.document("log");
 
     /** The number of log entries. Each entry is one block. */
     @Param("1000")
     public int entries;
 
-    private final ExecutorService wires = Executors.newSingleThreadExecutor();
-    private final InMemNetwork network = InMemNetwork.on(wires);
+    private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+    private final InMemNetwork network = InMemNetwork.on(networkExecutor);
     private final Store store = InMemStore.create();
-    private LoneReplica full;
+    private BenchmarkReplica full;
     private Frontier heads;
-    private LoneReplica fresh;
+    private BenchmarkReplica fresh;
     private CompletableFuture<Void> complete;
 
     /** Writes the log. */
     @Setup(Level.Trial)
     public void write() {
       full = peer(store);
-      InFlight.run(entries, entries, this::append);
-      heads = LoneReplica.await(full.replica().heads(LOG.documentId()));
+      AsyncBatchRunner.run(entries, entries, this::append);
+      heads = BenchmarkReplica.await(full.replica().heads(LOG.documentId()));
     }
 
     private CompletionStage<EditResult> append(int number) {
@@ -71,9 +71,9 @@ public class SyncBenchmark {
       return full.replica().edit(LOG, (editor, now) -> editor.push(Path.of("log"), List.of(entry)));
     }
 
-    private LoneReplica peer(Store ofPeer) {
+    private BenchmarkReplica peer(Store peerStore) {
       KeyStore keys = InMemKeyStore.create();
-      return new LoneReplica(ofPeer, keys, network.transport(keys.peerKey()));
+      return new BenchmarkReplica(peerStore, keys, network.transport(keys.peerKey()));
     }
 
     /** Creates an empty peer and subscribes to its changes. */
@@ -81,7 +81,7 @@ public class SyncBenchmark {
     public void open() {
       fresh = peer(InMemStore.create());
       complete = new CompletableFuture<>();
-      LoneReplica.await(
+      BenchmarkReplica.await(
           fresh
               .replica()
               .subscribe(
@@ -104,16 +104,17 @@ public class SyncBenchmark {
 
     /** Closes the peer with the log and the network. */
     @TearDown(Level.Trial)
-    public void end() {
+    public void closeAll() {
       full.close();
-      wires.shutdown();
+      networkExecutor.shutdown();
     }
   }
 
   /** Runs a complete sync: dial, handshake, comparison, fetch, verification, storing and merge. */
   @Benchmark
   public void sync(Peers peers) {
-    LoneReplica.await(peers.fresh.replica().connect(peers.full.replica().listenAddresses().get(0)));
+    BenchmarkReplica.await(
+        peers.fresh.replica().connect(peers.full.replica().listenAddresses().get(0)));
     peers.complete.join();
   }
 }

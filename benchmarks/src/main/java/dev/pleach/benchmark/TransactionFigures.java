@@ -38,29 +38,30 @@ public final class TransactionFigures {
    */
   public static void main(String[] arguments) {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
-    ExecutorService wires = Executors.newSingleThreadExecutor();
-    InMemNetwork network = InMemNetwork.on(wires);
+    ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+    InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (ScratchDirectory directory = ScratchDirectory.create();
-        Device writer = Device.in(network, directory.path().resolve("writer"));
-        Device reader = Device.in(network, directory.path().resolve("reader"))) {
+        Device writer = Device.onNetwork(network, directory.path().resolve("writer"));
+        Device reader = Device.onNetwork(network, directory.path().resolve("reader"))) {
       Database database = writer.pleach().createDatabase();
-      small(database, "warm", 0);
-      small(database, "young", 0);
-      small(database, "old", count);
+      measureSmall(database, "warm", 0);
+      measureSmall(database, "young", 0);
+      measureSmall(database, "old", count);
       Database large = writer.pleach().createDatabase();
       large.createCollection("plain");
       large.createCollection("whole");
-      Database far = reader.pleach().join(large.invite());
+      Database readerDatabase = reader.pleach().join(large.invite());
       List<Document> documents =
           IntStream.range(0, count).mapToObj(i -> Document.of("_id", i).with("n", i)).toList();
-      large(far, "plain", count, () -> large.collection("plain").insertMany(documents));
-      large(
-          far,
+      measureLarge(
+          readerDatabase, "plain", count, () -> large.collection("plain").insertMany(documents));
+      measureLarge(
+          readerDatabase,
           "whole",
           count,
           () -> large.commit(tx -> tx.collection("whole").insertMany(documents)));
     } finally {
-      wires.shutdown();
+      networkExecutor.shutdown();
     }
   }
 
@@ -68,47 +69,48 @@ public final class TransactionFigures {
    * Measures an update of a document with a history of the given length, together with an insert of
    * another document.
    */
-  private static void small(Database database, String name, int history) {
+  private static void measureSmall(Database database, String name, int history) {
     Collection accounts = database.createCollection(name);
     accounts.insertOne(Document.of("_id", 0));
     Filter account = Filter.eq("_id", 0);
     WriteModel one = WriteModel.updateOne(account, Update.inc("n", 1));
     accounts.bulkWrite(Collections.nCopies(history, one), BulkWriteOptions.unordered());
     Consumer<Collection> booking =
-        in -> {
-          in.updateOne(account, Update.inc("n", 1));
-          in.insertOne(Document.of("amount", 1));
+        collection -> {
+          collection.updateOne(account, Update.inc("n", 1));
+          collection.insertOne(Document.of("amount", 1));
         };
-    long apart = 0;
-    long together = 0;
+    long separateNanos = 0;
+    long transactionNanos = 0;
     for (int i = 0; i < TIMED; i++) {
-      apart += nanos(() -> booking.accept(accounts));
-      together += nanos(() -> database.commit(tx -> booking.accept(tx.collection(name))));
+      separateNanos += nanos(() -> booking.accept(accounts));
+      transactionNanos += nanos(() -> database.commit(tx -> booking.accept(tx.collection(name))));
     }
     System.out.printf(
         Locale.ROOT,
         "%s, %d edits before: two calls %.2f ms, one transaction %.2f ms%n",
         name,
         history,
-        apart / 1e6 / TIMED,
-        together / 1e6 / TIMED);
+        separateNanos / 1e6 / TIMED,
+        transactionNanos / 1e6 / TIMED);
   }
 
-  private static void large(Database far, String name, int count, Runnable write) {
-    Collection arriving = far.awaitCollection(name, Duration.ofMinutes(1));
-    AtomicInteger left = new AtomicInteger(count);
-    CompletableFuture<Boolean> shown = new CompletableFuture<>();
-    arriving.watch(
+  private static void measureLarge(
+      Database readerDatabase, String name, int count, Runnable write) {
+    Collection readerCollection = readerDatabase.awaitCollection(name, Duration.ofMinutes(1));
+    AtomicInteger remaining = new AtomicInteger(count);
+    CompletableFuture<Boolean> allVisible = new CompletableFuture<>();
+    readerCollection.watch(
         event -> {
-          if (left.decrementAndGet() == 0) {
-            shown.complete(true);
+          if (remaining.decrementAndGet() == 0) {
+            allVisible.complete(true);
           }
         });
     long nanos =
         nanos(
             () -> {
               write.run();
-              shown.join();
+              allVisible.join();
             });
     System.out.printf(
         Locale.ROOT,
@@ -119,8 +121,8 @@ public final class TransactionFigures {
   }
 
   private static long nanos(Runnable work) {
-    long began = CpuClock.processNow();
+    long startNanos = CpuClock.processNow();
     work.run();
-    return CpuClock.processNow() - began;
+    return CpuClock.processNow() - startNanos;
   }
 }

@@ -34,7 +34,7 @@ public class WalkBenchmark extends SteadyBenchmark {
 
     private final List<List<Integer>> parents = new ArrayList<>();
     private List<Integer> heads;
-    private List<Integer> near;
+    private List<Integer> peerHeads;
 
     /** Builds the graph. */
     @Setup
@@ -43,7 +43,7 @@ public class WalkBenchmark extends SteadyBenchmark {
         parents.add(parentsOf(node));
       }
       heads = shape.equals("wide") ? range(1, NODES) : range(NODES - 16, NODES);
-      near = shape.equals("wide") ? range(17, NODES) : range(NODES - 32, NODES - 16);
+      peerHeads = shape.equals("wide") ? range(17, NODES) : range(NODES - 32, NODES - 16);
     }
 
     private List<Integer> parentsOf(int node) {
@@ -73,6 +73,7 @@ public class WalkBenchmark extends SteadyBenchmark {
   /** Finds the 16 newest nodes, which a peer lacks. The score is for the whole walk. */
   @Benchmark
   public List<Integer> sixteenNewest(Graph graph) {
-    return Walk.missing(graph.heads, graph.near, Comparator.naturalOrder(), graph.parents::get);
+    return Walk.missing(
+        graph.heads, graph.peerHeads, Comparator.naturalOrder(), graph.parents::get);
   }
 }

@@ -35,26 +35,26 @@ class BlockWalkTest {
   }
 
   @Test
-  void chain_takesARoundTripForEachBlock() {
+  void cost_chain_takesOneRoundTripPerBlock() {
     assertThat(new BlockWalk().cost(new Gap(1, List.of(chain(1, 10), List.of()))))
         .isEqualTo(new Comparison.Cost(11, 68 + 10 * 36, 10.5));
   }
 
   @Test
-  void bothSides_walkAtOnce() {
+  void cost_gapsOnBothSides_walksInParallel() {
     assertThat(new BlockWalk().cost(new Gap(5, List.of(chain(1, 3), chain(2, 4)))))
         .isEqualTo(new Comparison.Cost(12, 5 * 68 + 7 * 36, 4.5));
   }
 
   @Test
-  void nothingMissing_stillShowsEveryHead() {
+  void cost_nothingMissing_stillAnnouncesEveryHead() {
     assertThat(new BlockWalk().cost(new Gap(1_000, List.of(List.of(), List.of()))))
         .isEqualTo(new Comparison.Cost(1_000, 68_000, 0.5));
   }
 
   /** Tests that a head with a link into the middle of a chain shortens the walk. */
   @Test
-  void shortestWayDown_isWhatCounts() {
+  void depth_severalPaths_usesTheShortestPath() {
     List<Block> chain = chain(1, 10);
     List<Block> all = new ArrayList<>(chain);
     all.add(block(2, Optional.empty(), List.of(chain.get(4), chain.get(9))));
@@ -62,7 +62,7 @@ class BlockWalkTest {
   }
 
   @Test
-  void simulator_findsIt() {
+  void installedComparisons_includeBlockWalk() {
     assertThat(Comparison.installed()).hasAtLeastOneElementOfType(BlockWalk.class);
   }
 }

@@ -19,14 +19,14 @@ class ResultComparisonTest {
   @TempDir Path folder;
 
   /** Returns a result in the format of JMH 1.37, without the fields that the comparison ignores. */
-  private static String result(String name, String score, String more) {
+  private static String result(String name, String score, String secondaryMetrics) {
     return """
     {"benchmark": "org.example.%s", "mode": "avgt", "threads": 1,
      "params": {"shape": "text"},
      "primaryMetric": {"score": 1.0, "scoreError": "NaN", %s},
      "secondaryMetrics": {%s}}\
     """
-        .formatted(name, score, more);
+        .formatted(name, score, secondaryMetrics);
   }
 
   private static String raw(String unit, String data) {
@@ -43,29 +43,29 @@ class ResultComparisonTest {
   }
 
   @Test
-  void sameFigures_areWithinTheNoise() throws IOException {
+  void compare_sameValues_isWithinTheNoise() throws IOException {
     String old = file("old.json", result("MergeBenchmark.replay", raw("us/op", STEADY), ""));
     assertThat(compare(old, old))
         .containsPattern("Merge.replay shape=text +102 us/op +± 0.7 % .* 1.00 +within the noise");
   }
 
   @Test
-  void allIterationsLonger_isSlower_andBackIsFaster() throws IOException {
+  void compare_allIterationsDiffer_reportsSlowerOrFaster() throws IOException {
     String old = file("old.json", result("A.b", raw("us/op", STEADY), ""));
-    String now = file("new.json", result("A.b", raw("us/op", SLOWER), ""));
-    assertThat(compare(old, now)).containsPattern("1.30 +slower");
-    assertThat(compare(now, old)).containsPattern("0.77 +faster");
+    String current = file("new.json", result("A.b", raw("us/op", SLOWER), ""));
+    assertThat(compare(old, current)).containsPattern("1.30 +slower");
+    assertThat(compare(current, old)).containsPattern("0.77 +faster");
   }
 
   @Test
-  void throughput_isBetterWhereItIsGreater() throws IOException {
+  void compare_higherThroughput_reportsFaster() throws IOException {
     String old = file("old.json", result("A.b", raw("ops/s", STEADY), ""));
-    String now = file("new.json", result("A.b", raw("ops/s", SLOWER), ""));
-    assertThat(compare(old, now)).contains("faster");
+    String current = file("new.json", result("A.b", raw("ops/s", SLOWER), ""));
+    assertThat(compare(old, current)).contains("faster");
   }
 
   @Test
-  void processorTime_countsWhereBothHaveIt() throws IOException {
+  void compare_processorTime_isUsedOnlyIfBothRunsHaveIt() throws IOException {
     String cpu = "\"cpu.java\": {" + raw("us/op", SLOWER) + "}";
     String with = file("with.json", result("A.b", raw("us/op", STEADY), cpu));
     String without = file("without.json", result("A.b", raw("us/op", STEADY), ""));
@@ -74,7 +74,7 @@ class ResultComparisonTest {
   }
 
   @Test
-  void sampleMode_isReadByIterations() throws IOException {
+  void compare_sampleMode_usesTheMeanOfEachIteration() throws IOException {
     String histogram = "[[[[1.0, 3], [5.0, 1]], [[2.0, 1]], [[2.0, 4]], [[2.0, 9]]]]";
     String score = "\"scoreUnit\": \"us/op\", \"rawDataHistogram\": " + histogram;
     String old = file("old.json", result("A.b", score, ""));
@@ -82,7 +82,7 @@ class ResultComparisonTest {
   }
 
   @Test
-  void fewIterations_orOtherUnits_giveNoVerdict() throws IOException {
+  void compare_fewIterationsOrDifferentUnits_isInconclusive() throws IOException {
     String few = file("few.json", result("A.b", raw("us/op", "[[1.0, 2.0]]"), ""));
     String many = file("many.json", result("A.b", raw("us/op", STEADY), ""));
     String nanos = file("nanos.json", result("A.b", raw("ns/op", STEADY), ""));
@@ -91,17 +91,17 @@ class ResultComparisonTest {
   }
 
   @Test
-  void whatOnlyOneHas_isNamed() throws IOException {
+  void compare_benchmarkInOneFileOnly_isListed() throws IOException {
     String shared = result("A.b", raw("us/op", STEADY), "");
     String old = file("old.json", shared, result("A.gone", raw("us/op", STEADY), ""));
-    String now = file("new.json", result("A.come", raw("us/op", STEADY), ""), shared);
-    assertThat(compare(old, now))
+    String current = file("new.json", result("A.come", raw("us/op", STEADY), ""), shared);
+    assertThat(compare(old, current))
         .contains(
-            "only in " + old + ": A.gone shape=text", "only in " + now + ": A.come shape=text");
+            "only in " + old + ": A.gone shape=text", "only in " + current + ": A.come shape=text");
   }
 
   @Test
-  void unusableFiles_areNamedWithTheRemedy() throws IOException {
+  void compare_invalidFiles_reportsFileAndRemedy() throws IOException {
     String good = file("good.json", result("A.b", raw("us/op", STEADY), ""));
     String other = file("other.json", result("A.c", raw("us/op", STEADY), ""));
     String empty = file("empty.json");
@@ -122,12 +122,13 @@ class ResultComparisonTest {
   }
 
   @Test
-  void quick_refusesWhereItCouldNotWrite() {
-    String nowhere = folder.resolve("none/new.json").toString();
-    assertThatThrownBy(() -> QuickRun.file(List.of("--out", nowhere)))
+  void quickRun_invalidOutputOption_isRejected() {
+    String inMissingFolder = folder.resolve("none/new.json").toString();
+    assertThatThrownBy(() -> QuickRun.outputFile(List.of("--out", inMissingFolder)))
         .isInstanceOf(BadInputException.class)
-        .hasMessageContaining(nowhere);
-    assertThatThrownBy(() -> QuickRun.file(List.of("Merge"))).hasMessageContaining("\"Merge\"");
-    assertThat(QuickRun.file(List.of())).asString().matches("quick-\\d{8}-\\d{6}\\.json");
+        .hasMessageContaining(inMissingFolder);
+    assertThatThrownBy(() -> QuickRun.outputFile(List.of("Merge")))
+        .hasMessageContaining("\"Merge\"");
+    assertThat(QuickRun.outputFile(List.of())).asString().matches("quick-\\d{8}-\\d{6}\\.json");
   }
 }

@@ -1,6 +1,6 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.Writer;
+import dev.pleach.benchmark.BlockGenerator;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
 import dev.pleach.crdt.ContainerRef;
@@ -50,7 +50,7 @@ final class HistoryBlocks {
     }
     Block block =
         Block.append(
-            authors.computeIfAbsent(writer, Writer::author),
+            authors.computeIfAbsent(writer, BlockGenerator::author),
             DOCUMENT,
             Optional.ofNullable(newest.get(writer)),
             parents,
@@ -83,7 +83,7 @@ final class HistoryBlocks {
     Map<AuthorId, Block> newest = new HashMap<>();
     blocks.forEach(block -> newest.put(block.author(), block));
     for (int writer = 0; keys.size() < newest.size(); writer++) {
-      keys.put(Writer.author(writer), Writer.key(writer));
+      keys.put(BlockGenerator.author(writer), BlockGenerator.key(writer));
     }
     List<SignedBlock> stored = new ArrayList<>(blocks.size());
     for (Block block : blocks) {

@@ -3,7 +3,7 @@ package dev.pleach.benchmark.peers;
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.rocksdb.RocksStoreOptions;
 import dev.pleach.adapter.rocksdb.RocksStores;
-import dev.pleach.benchmark.LoneReplica;
+import dev.pleach.benchmark.BenchmarkReplica;
 import dev.pleach.benchmark.ScratchDirectory;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
@@ -28,17 +28,17 @@ import java.util.stream.Stream;
 final class OpenedStore implements PleachPeer.Work {
   private static final int EDITS_PER_BLOCK = 64;
   private static final Path TEXT = Path.of("text");
-  private static final DocumentName DOCUMENT = LoneReplica.document("typed");
+  private static final DocumentName DOCUMENT = BenchmarkReplica.document("typed");
 
   private final KeyStore keys = InMemKeyStore.create();
   private final ScratchDirectory directory = ScratchDirectory.create();
   private final Store store;
   private final long storedBytes;
-  private Optional<LoneReplica> opened = Optional.empty();
+  private Optional<BenchmarkReplica> opened = Optional.empty();
 
   OpenedStore(History history) {
     try (Store written = open();
-        LoneReplica lone = LoneReplica.unhurried(written, keys)) {
+        BenchmarkReplica lone = BenchmarkReplica.withFrozenClock(written, keys)) {
       commit(lone, editor -> editor.make(TEXT, ContainerType.TEXT));
       List<Patch> edits = new ArrayList<>();
       for (Transaction transaction : history.transactions()) {
@@ -58,7 +58,7 @@ final class OpenedStore implements PleachPeer.Work {
     return RocksStores.open(RocksStoreOptions.of(directory.path()));
   }
 
-  private static void type(LoneReplica lone, List<Patch> edits) {
+  private static void type(BenchmarkReplica lone, List<Patch> edits) {
     commit(
         lone,
         editor -> {
@@ -77,8 +77,8 @@ final class OpenedStore implements PleachPeer.Work {
     void on(DocumentEditor editor);
   }
 
-  private static void commit(LoneReplica lone, Edit edit) {
-    LoneReplica.await(lone.replica().edit(DOCUMENT, (editor, now) -> edit.on(editor)));
+  private static void commit(BenchmarkReplica lone, Edit edit) {
+    BenchmarkReplica.await(lone.replica().edit(DOCUMENT, (editor, now) -> edit.on(editor)));
   }
 
   private static long emptyBytes() {
@@ -103,20 +103,20 @@ final class OpenedStore implements PleachPeer.Work {
 
   @Override
   public void prepare() {
-    opened.ifPresent(LoneReplica::close);
-    opened = Optional.of(new LoneReplica(store, keys));
+    opened.ifPresent(BenchmarkReplica::close);
+    opened = Optional.of(new BenchmarkReplica(store, keys));
   }
 
   @Override
   public String run() {
-    return LoneReplica.await(opened.orElseThrow().replica().read(DOCUMENT.documentId()))
+    return BenchmarkReplica.await(opened.orElseThrow().replica().read(DOCUMENT.documentId()))
         .flatMap(snapshot -> snapshot.text(TEXT))
         .orElse("");
   }
 
   @Override
   public void close() {
-    opened.ifPresent(LoneReplica::close);
+    opened.ifPresent(BenchmarkReplica::close);
     store.close();
     directory.close();
   }

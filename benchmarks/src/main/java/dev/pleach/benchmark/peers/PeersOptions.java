@@ -72,8 +72,8 @@ record PeersOptions(
         given.getOrDefault("--trace", List.of()).stream().map(Path::of).toList(),
         number("--rounds", given, 5),
         Duration.ofSeconds(number("--limit", given, 30)),
-        last("--out", given).map(file -> Benchmarks.writable("--out", file)),
-        last("--plot", given).map(file -> Benchmarks.writable("--plot", file)),
+        last("--out", given).map(file -> Benchmarks.requireWritableFile("--out", file)),
+        last("--plot", given).map(file -> Benchmarks.requireWritableFile("--plot", file)),
         given.containsKey("--install"));
   }
 

@@ -1,7 +1,7 @@
 package dev.pleach.benchmark.peers;
 
-import dev.pleach.benchmark.LoneReplica;
-import dev.pleach.benchmark.Writer;
+import dev.pleach.benchmark.BenchmarkReplica;
+import dev.pleach.benchmark.BlockGenerator;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
 import dev.pleach.crdt.ContainerRef;
@@ -29,8 +29,8 @@ import java.util.stream.IntStream;
  * once at the end.
  */
 final class SetFields implements PleachPeer.Work {
-  private static final AuthorId AUTHOR = Writer.author(0);
-  private static final DocumentId DOCUMENT = LoneReplica.document("fields").documentId();
+  private static final AuthorId AUTHOR = BlockGenerator.author(0);
+  private static final DocumentId DOCUMENT = BenchmarkReplica.document("fields").documentId();
 
   private static final int AT_ONCE = 10_000;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
-import dev.pleach.benchmark.LoneReplica;
+import dev.pleach.benchmark.BenchmarkReplica;
 import dev.pleach.benchmark.peers.History.Patch;
 import dev.pleach.benchmark.peers.History.Transaction;
 import dev.pleach.crdt.ContainerType;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 class StoredSizeTest {
-  private static final DocumentName DOCUMENT = LoneReplica.document("stored");
+  private static final DocumentName DOCUMENT = BenchmarkReplica.document("stored");
   private static final Path TEXT = Path.of("text");
   private static final int EDITS = 20_000;
   private static final int EDITS_PER_BLOCK = 64;
@@ -46,7 +46,7 @@ class StoredSizeTest {
   private final Random random = new Random(1);
   private final Map<Integer, KeyStore> keys = new HashMap<>();
   private int writer;
-  private LoneReplica lone = open();
+  private BenchmarkReplica lone = open();
   private long typed;
 
   @AfterEach
@@ -76,7 +76,7 @@ class StoredSizeTest {
       patches.addAll(transaction.patches());
     }
     type(patches);
-    assertThat(LoneReplica.await(lone.replica().read(DOCUMENT.documentId())).get().text(TEXT))
+    assertThat(BenchmarkReplica.await(lone.replica().read(DOCUMENT.documentId())).get().text(TEXT))
         .contains(history.text());
     assertStoredWithin(historyPercent, allPercent);
   }
@@ -159,8 +159,8 @@ class StoredSizeTest {
     return value;
   }
 
-  private LoneReplica open() {
-    return LoneReplica.unhurried(
+  private BenchmarkReplica open() {
+    return BenchmarkReplica.withFrozenClock(
         store, keys.computeIfAbsent(writer, any -> InMemKeyStore.create(random::nextBytes)));
   }
 
@@ -189,7 +189,7 @@ class StoredSizeTest {
   }
 
   private void edit(Consumer<DocumentEditor> edit) {
-    LoneReplica.await(lone.replica().edit(DOCUMENT, (editor, now) -> edit.accept(editor)));
+    BenchmarkReplica.await(lone.replica().edit(DOCUMENT, (editor, now) -> edit.accept(editor)));
   }
 
   private void assertStoredWithin(int historyPercent, int allPercent) {

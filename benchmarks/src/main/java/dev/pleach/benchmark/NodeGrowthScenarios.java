@@ -13,8 +13,8 @@ import java.util.List;
  * Measures how operations scale with the number of collections, databases, connected peers and
  * members.
  */
-final class GrowingNode {
-  private GrowingNode() {}
+final class NodeGrowthScenarios {
+  private NodeGrowthScenarios() {}
 
   static void collections(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice();
@@ -28,46 +28,48 @@ final class GrowingNode {
               database.createCollection("c" + meter.next());
             }
           });
-      Database there = peer.pleach().database(database.id());
-      awaitAll(there, database);
+      Database peerDatabase = peer.pleach().database(database.id());
+      awaitAll(peerDatabase, database);
       meter.measure(
           "create one, until a peer has it",
           Growth.NONE,
           () -> {
             String name = "c" + meter.next();
             database.createCollection(name);
-            there.awaitCollection(name, Device.PATIENCE);
+            peerDatabase.awaitCollection(name, Device.TIMEOUT);
           });
-      insertIntoOne(database, meter);
+      measureInsert(database, meter);
       Invite invite = database.invite();
-      meter.measureNew(
+      meter.measureOnNewDevice(
           "a new peer gets all",
           Growth.WITH_SIZE,
           meter::newDevice,
           other -> {
-            GrowingData.join(other, invite);
+            DataGrowthScenarios.join(other, invite);
             awaitAll(other.pleach().database(database.id()), database);
           });
-      restart(device, meter);
+      measureRestart(device, meter);
     }
   }
 
-  private static void awaitAll(Database there, Database database) throws InterruptedException {
+  private static void awaitAll(Database peerDatabase, Database database)
+      throws InterruptedException {
     int count = database.collectionNames().size();
-    Device.await(() -> there.collectionNames().size() == count);
+    Device.await(() -> peerDatabase.collectionNames().size() == count);
   }
 
-  private static void insertIntoOne(Database database, GrowthMeter meter) throws Exception {
-    Collection notes = database.collection(GrowingData.NOTES);
-    meter.measure("insert into one", Growth.NONE, () -> GrowingData.insert(notes, meter.next(), 1));
+  private static void measureInsert(Database database, GrowthMeter meter) throws Exception {
+    Collection notes = database.collection(DataGrowthScenarios.NOTES);
+    meter.measure(
+        "insert into one", Growth.NONE, () -> DataGrowthScenarios.insert(notes, meter.next(), 1));
   }
 
-  private static void restart(Device device, GrowthMeter meter) throws Exception {
+  private static void measureRestart(Device device, GrowthMeter meter) throws Exception {
     meter.measure(
         "restart",
         Growth.WITH_SIZE,
         () -> {
-          meter.aside(device::close);
+          meter.untimed(device::close);
           device.start();
         });
   }
@@ -85,16 +87,16 @@ final class GrowingNode {
             }
           });
       meter.measure("create one, until a peer has it", Growth.NONE, () -> share(device, peer));
-      insertIntoOne(database, meter);
-      restart(device, meter);
+      measureInsert(database, meter);
+      measureRestart(device, meter);
     }
   }
 
   /** Creates a database with a notes collection, and waits until the peer knows the collection. */
   private static Database share(Device device, Device peer) {
     Database database = device.pleach().createDatabase();
-    database.createCollection(GrowingData.NOTES);
-    GrowingData.join(peer, database.invite());
+    database.createCollection(DataGrowthScenarios.NOTES);
+    DataGrowthScenarios.join(peer, database.invite());
     return database;
   }
 
@@ -102,21 +104,21 @@ final class GrowingNode {
     List<Device> others = new ArrayList<>();
     try (Device device = meter.newDevice()) {
       Database database = device.pleach().createDatabase();
-      Collection notes = database.createCollection(GrowingData.NOTES);
+      Collection notes = database.createCollection(DataGrowthScenarios.NOTES);
       Invite invite = database.invite();
-      List<Collection> all = new ArrayList<>();
+      List<Collection> peerCollections = new ArrayList<>();
       for (int i = 0; i < size; i++) {
         others.add(meter.newDevice());
-        all.add(GrowingData.join(others.get(i), invite));
+        peerCollections.add(DataGrowthScenarios.join(others.get(i), invite));
       }
       meter.measure(
           "insert one, until all have it",
           Growth.WITH_SIZE,
           () -> {
             int number = meter.next();
-            GrowingData.insert(notes, number, 1);
-            for (Collection one : all) {
-              Device.await(() -> one.findById(number).isPresent());
+            DataGrowthScenarios.insert(notes, number, 1);
+            for (Collection peerNotes : peerCollections) {
+              Device.await(() -> peerNotes.findById(number).isPresent());
             }
           });
     } finally {
@@ -127,19 +129,19 @@ final class GrowingNode {
   static void members(int size, GrowthMeter meter) throws Exception {
     try (Device device = meter.newDevice()) {
       Database database = device.pleach().createClosedDatabase("Alice");
-      database.createCollection(GrowingData.NOTES);
+      database.createCollection(DataGrowthScenarios.NOTES);
       for (int i = 1; i < size; i++) {
         Invite invite = invite(database, meter);
-        meter.useNew(meter::newDevice, other -> GrowingData.join(other, invite));
+        meter.runOnNewDevice(meter::newDevice, other -> DataGrowthScenarios.join(other, invite));
       }
       meter.measure("invite one", Growth.NONE, () -> invite(database, meter));
-      insertIntoOne(database, meter);
-      meter.measureNew(
+      measureInsert(database, meter);
+      meter.measureOnNewDevice(
           "a new device joins",
           Growth.WITH_SIZE,
           meter::newDevice,
-          other -> GrowingData.join(other, invite(database, meter)));
-      restart(device, meter);
+          other -> DataGrowthScenarios.join(other, invite(database, meter)));
+      measureRestart(device, meter);
     }
   }
 

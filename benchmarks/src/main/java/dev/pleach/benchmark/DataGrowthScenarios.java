@@ -23,17 +23,17 @@ import java.util.function.IntUnaryOperator;
  * Measures how operations scale with the number of documents, edits and attachments, and with the
  * size of an attachment.
  */
-final class GrowingData {
+final class DataGrowthScenarios {
   static final String NOTES = "notes";
   private static final int IN_FLIGHT = 64;
   private static final int PHOTO_BYTES = 100_000;
   private static final int CHANGES = 10;
 
-  private GrowingData() {}
+  private DataGrowthScenarios() {}
 
   /** Inserts {@code count} notes with consecutive ids, starting at {@code first}. */
   static void insert(Collection notes, int first, int count) {
-    InFlight.run(
+    AsyncBatchRunner.run(
         IN_FLIGHT,
         count,
         i ->
@@ -46,7 +46,7 @@ final class GrowingData {
    * note.
    */
   static void edit(Collection notes, int count, IntUnaryOperator number) {
-    InFlight.run(
+    AsyncBatchRunner.run(
         IN_FLIGHT,
         count,
         i ->
@@ -64,27 +64,28 @@ final class GrowingData {
       Replica replica = device.pleach().replica();
       meter.measure("insert one", Growth.NONE, () -> insert(notes, size + meter.next(), 1));
       meter.measure("update one", Growth.NONE, () -> edit(notes, 1, i -> meter.next() % size));
-      meter.measure("find by _id", Growth.NONE, () -> require(notes.findById(meter.next() % size)));
+      meter.measure(
+          "find by _id", Growth.NONE, () -> requirePresent(notes.findById(meter.next() % size)));
       meter.measure("status", Growth.NONE, () -> replica.status().toCompletableFuture().join());
       meter.measure(
           "roots after an update",
           Growth.WITH_SIZE,
           () -> {
-            meter.aside(() -> edit(notes, 1, i -> meter.next() % size));
+            meter.untimed(() -> edit(notes, 1, i -> meter.next() % size));
             replica.roots().toCompletableFuture().join();
           });
-      fetch(database.invite(), notes, Growth.NONE, meter);
+      measureSync(database.invite(), notes, Growth.NONE, meter);
       meter.measure(
           "update all in one call",
           Growth.WITH_SIZE,
           () -> notes.updateMany(Filter.all(), Update.inc("edits", 1)));
-      restart(device, database, meter);
+      measureRestart(device, database, meter);
       meter.measure(
           "first roots",
           Growth.WITH_SIZE,
           () -> {
-            meter.aside(device::close);
-            meter.aside(device::start);
+            meter.untimed(device::close);
+            meter.untimed(device::start);
             device.pleach().replica().roots().toCompletableFuture().join();
           });
     }
@@ -93,17 +94,17 @@ final class GrowingData {
   /**
    * Measures the first sync of a new peer, and the sync of a peer that has missed a few changes.
    */
-  private static void fetch(Invite invite, Collection notes, Growth comingBack, GrowthMeter meter)
-      throws Exception {
+  private static void measureSync(
+      Invite invite, Collection notes, Growth reconnectGrowth, GrowthMeter meter) throws Exception {
     int count = (int) notes.estimatedDocumentCount();
     int last = (CHANGES - 1) % count;
-    meter.measureNew(
+    meter.measureOnNewDevice(
         "a new peer gets all",
         Growth.WITH_SIZE,
         meter::newDevice,
         other -> {
-          Collection there = join(other, invite);
-          Device.await(() -> there.estimatedDocumentCount() == count);
+          Collection peerNotes = join(other, invite);
+          Device.await(() -> peerNotes.estimatedDocumentCount() == count);
         });
     Device other = meter.newDevice();
     Collection first = join(other, invite);
@@ -113,14 +114,14 @@ final class GrowingData {
     other.close();
     meter.measure(
         "a peer comes back after ten changes",
-        comingBack,
+        reconnectGrowth,
         () -> {
-          meter.aside(() -> edit(notes, CHANGES, i -> i % count));
-          Document now = notes.findById(last).orElseThrow();
+          meter.untimed(() -> edit(notes, CHANGES, i -> i % count));
+          Document latest = notes.findById(last).orElseThrow();
           other.start();
-          Collection there = join(other, invite);
-          Device.await(() -> there.findById(last).orElseThrow().equals(now));
-          meter.aside(other::close);
+          Collection peerNotes = join(other, invite);
+          Device.await(() -> peerNotes.findById(last).orElseThrow().equals(latest));
+          meter.untimed(other::close);
         });
   }
 
@@ -129,19 +130,19 @@ final class GrowingData {
    * later.
    */
   static Collection join(Device device, Invite invite) {
-    return device.pleach().join(invite).awaitCollection(NOTES, Device.PATIENCE);
+    return device.pleach().join(invite).awaitCollection(NOTES, Device.TIMEOUT);
   }
 
   /** Measures the time from a closed data directory to the first read of a document. */
-  private static void restart(Device device, Database database, GrowthMeter meter)
+  private static void measureRestart(Device device, Database database, GrowthMeter meter)
       throws Exception {
     meter.measure(
         "restart until one is read",
         Growth.NONE,
         () -> {
-          meter.aside(device::close);
+          meter.untimed(device::close);
           device.start();
-          require(device.pleach().database(database.id()).collection(NOTES).findById(0));
+          requirePresent(device.pleach().database(database.id()).collection(NOTES).findById(0));
         });
   }
 
@@ -153,8 +154,8 @@ final class GrowingData {
       meter.measureOnce("make all", Growth.WITH_SIZE, () -> edit(notes, size, i -> 0));
       meter.measure("one more", Growth.NONE, () -> edit(notes, 1, i -> 0));
       // The first merge after a start reads the history of the document.
-      fetch(database.invite(), notes, Growth.WITH_SIZE, meter);
-      restart(device, database, meter);
+      measureSync(database.invite(), notes, Growth.WITH_SIZE, meter);
+      measureRestart(device, database, meter);
     }
   }
 
@@ -191,7 +192,7 @@ final class GrowingData {
     }
   }
 
-  private static void require(Optional<Document> found) {
+  private static void requirePresent(Optional<Document> found) {
     if (found.isEmpty()) {
       throw new IllegalStateException("a written document was not found");
     }

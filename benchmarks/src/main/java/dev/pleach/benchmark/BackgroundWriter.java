@@ -9,15 +9,15 @@ import dev.pleach.docdb.Update;
  * Updates one document repeatedly on a background thread, waits for each write, and records the
  * slowest write.
  */
-final class OwnWrites implements AutoCloseable {
+final class BackgroundWriter implements AutoCloseable {
   private static final int PAUSE_MILLIS = 20;
 
   private final Collection collection;
   private final String id;
   private final Thread thread;
-  private volatile boolean isOver;
-  private volatile long began = System.nanoTime();
-  private volatile long slowest;
+  private volatile boolean isClosed;
+  private volatile long writeStartNanos = System.nanoTime();
+  private volatile long slowestNanos;
   private volatile int count;
 
   /**
@@ -25,7 +25,7 @@ final class OwnWrites implements AutoCloseable {
    *
    * @param id the id of the document that is created for the writes
    */
-  OwnWrites(Collection collection, String id) {
+  BackgroundWriter(Collection collection, String id) {
     this.collection = collection;
     this.id = id;
     collection.insertOne(Document.of("_id", id).with("own", 0));
@@ -35,10 +35,10 @@ final class OwnWrites implements AutoCloseable {
   }
 
   private void write() {
-    while (!isOver) {
-      began = System.nanoTime();
+    while (!isClosed) {
+      writeStartNanos = System.nanoTime();
       collection.updateOne(Filter.eq("_id", id), Update.inc("own", 1));
-      slowest = Math.max(slowest, System.nanoTime() - began);
+      slowestNanos = Math.max(slowestNanos, System.nanoTime() - writeStartNanos);
       count++;
       try {
         Thread.sleep(PAUSE_MILLIS);
@@ -52,17 +52,18 @@ final class OwnWrites implements AutoCloseable {
    * Returns a summary of the number of writes and the time of the slowest write, and resets both
    * values.
    */
-  String take() {
-    double millis = Math.max(slowest, isOver ? 0 : System.nanoTime() - began) / 1e6;
+  String summarizeAndReset() {
+    double millis =
+        Math.max(slowestNanos, isClosed ? 0 : System.nanoTime() - writeStartNanos) / 1e6;
     String text = String.format("%d local writes %.0f ms", count, millis);
-    slowest = 0;
+    slowestNanos = 0;
     count = 0;
     return text;
   }
 
   @Override
   public void close() throws InterruptedException {
-    isOver = true;
+    isClosed = true;
     thread.join();
   }
 }

@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
  * Runs a replica for a benchmark. The replica has its own engine thread, is a member of one scope,
  * and usually has no peers.
  */
-public final class LoneReplica implements AutoCloseable {
+public final class BenchmarkReplica implements AutoCloseable {
   static final ScopeSecret SECRET = DatabaseId.of(new byte[32]).scopeSecret("benchmarks");
   private static final int MAP_ROOT = 1;
 
@@ -41,7 +41,7 @@ public final class LoneReplica implements AutoCloseable {
   private final Replica replica;
 
   /** Opens a replica. Without transports, the replica has no peers. */
-  public LoneReplica(Store store, KeyStore keys, Transport... transports) {
+  public BenchmarkReplica(Store store, KeyStore keys, Transport... transports) {
     this(store, keys, Ticker.system(), scheduler -> scheduler, transports);
   }
 
@@ -49,8 +49,8 @@ public final class LoneReplica implements AutoCloseable {
    * Opens a replica with a frozen clock. The replica packs its documents completely when it is
    * closed and never before, so the stored bytes do not depend on the speed of the machine.
    */
-  public static LoneReplica unhurried(Store store, KeyStore keys) {
-    return new LoneReplica(store, keys, () -> 0, WithoutTimers::new);
+  public static BenchmarkReplica withFrozenClock(Store store, KeyStore keys) {
+    return new BenchmarkReplica(store, keys, () -> 0, WithoutTimers::new);
   }
 
   /** A scheduler that never runs delayed tasks. */
@@ -66,7 +66,7 @@ public final class LoneReplica implements AutoCloseable {
     }
   }
 
-  private LoneReplica(
+  private BenchmarkReplica(
       Store store,
       KeyStore keys,
       Ticker ticker,

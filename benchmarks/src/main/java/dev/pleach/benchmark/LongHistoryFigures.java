@@ -15,16 +15,16 @@ import java.util.List;
  * long the node's own writes wait in the meantime. Both nodes use RocksDB and libp2p on loopback.
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.OldNodeFigures [DOCUMENTSxEDITS...]
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.LongHistoryFigures [DOCUMENTSxEDITS...]
  * </pre>
  */
-public final class OldNodeFigures {
+public final class LongHistoryFigures {
   private static final int IN_FLIGHT = 64;
 
   /** The time to wait until the history is packed. Packing starts 10 s after an edit. */
   private static final int UNTIL_PACKED_MILLIS = 20_000;
 
-  private OldNodeFigures() {}
+  private LongHistoryFigures() {}
 
   /**
    * Runs the measurement. Each argument describes a history; 200x100 means 200 documents with 100
@@ -41,25 +41,26 @@ public final class OldNodeFigures {
 
   private static void run(int documents, int edits) throws InterruptedException {
     try (ScratchDirectory scratch = ScratchDirectory.create();
-        Device old = Device.overLibp2p(scratch.path().resolve("old"))) {
-      Database database = old.pleach().createDatabase();
+        Device existingNode = Device.overLibp2p(scratch.path().resolve("old"))) {
+      Database database = existingNode.pleach().createDatabase();
       Collection notes = database.createCollection("notes");
       write(notes, documents, edits);
       Thread.sleep(UNTIL_PACKED_MILLIS);
-      try (Device next = Device.overLibp2p(scratch.path().resolve("next"));
-          OwnWrites own = new OwnWrites(notes, "own")) {
+      try (Device newNode = Device.overLibp2p(scratch.path().resolve("next"));
+          BackgroundWriter backgroundWriter = new BackgroundWriter(notes, "own")) {
         Invite invite = database.invite();
-        long began = System.nanoTime();
-        long cpuBegan = CpuClock.processNow();
-        Collection there = next.pleach().join(invite).awaitCollection("notes", Device.PATIENCE);
-        Device.await(50, () -> there.countDocuments(Filter.eq("times", edits)) == documents);
+        long startNanos = System.nanoTime();
+        long cpuStartNanos = CpuClock.processNow();
+        Collection fetchedNotes =
+            newNode.pleach().join(invite).awaitCollection("notes", Device.TIMEOUT);
+        Device.await(50, () -> fetchedNotes.countDocuments(Filter.eq("times", edits)) == documents);
         System.out.printf(
             "%d x %d edits: synced after %.1f s, %.1f s of processor time; slowest of %s%n",
             documents,
             edits,
-            (System.nanoTime() - began) / 1e9,
-            (CpuClock.processNow() - cpuBegan) / 1e9,
-            own.take());
+            (System.nanoTime() - startNanos) / 1e9,
+            (CpuClock.processNow() - cpuStartNanos) / 1e9,
+            backgroundWriter.summarizeAndReset());
       }
     }
   }
@@ -70,7 +71,7 @@ public final class OldNodeFigures {
       all.add(Document.of("_id", "note" + i).with("times", 0));
     }
     notes.insertMany(all);
-    InFlight.run(
+    AsyncBatchRunner.run(
         IN_FLIGHT,
         edits * documents,
         i ->

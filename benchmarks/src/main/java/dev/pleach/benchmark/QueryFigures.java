@@ -23,21 +23,21 @@ import java.util.stream.IntStream;
  * times are the processor time of all Java threads.
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.AskingFigures [COUNT]
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.QueryFigures [COUNT]
  * </pre>
  */
-public final class AskingFigures {
+public final class QueryFigures {
   private static final int FLATS = 100;
   private static final int WORDS = 5_000;
 
-  private AskingFigures() {}
+  private QueryFigures() {}
 
   /** Runs the measurement. The optional argument is the number of documents (default 20,000). */
   public static void main(String[] arguments) {
     int count = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 20_000;
     try (ScratchDirectory directory = ScratchDirectory.create();
         Device device =
-            Device.in(InMemNetwork.on(Runnable::run), directory.path().resolve("one"))) {
+            Device.onNetwork(InMemNetwork.on(Runnable::run), directory.path().resolve("one"))) {
       Database database = device.pleach().createDatabase();
       database
           .createCollection("flats")
@@ -74,10 +74,10 @@ public final class AskingFigures {
   }
 
   private static void watch(Collection defects, int count) {
-    IntConsumer raise =
+    IntConsumer raiseCost =
         i -> defects.updateOne(Filter.eq("_id", i % count), Update.inc("cost", 1_000 + 1_000 * i));
-    time("updates to warm up", 200, raise);
-    time("an update", 200, raise);
+    time("updates to warm up", 200, raiseCost);
+    time("an update", 200, raiseCost);
     Semaphore calls = new Semaphore(0);
     Watch watch =
         defects
@@ -90,7 +90,7 @@ public final class AskingFigures {
         "an update, until a live list of 50 shows it",
         200,
         i -> {
-          raise.accept(1_000 + i);
+          raiseCost.accept(1_000 + i);
           calls.acquireUninterruptibly();
         });
     watch.close();
@@ -110,10 +110,10 @@ public final class AskingFigures {
         i -> defects.find(Filter.text("wall")).limit(20).toList());
   }
 
-  private static void time(String what, int times, IntConsumer work) {
-    long began = CpuClock.processNow();
+  private static void time(String label, int times, IntConsumer work) {
+    long startNanos = CpuClock.processNow();
     IntStream.range(0, times).forEach(work);
     System.out.printf(
-        Locale.ROOT, "%s: %.2f ms%n", what, (CpuClock.processNow() - began) / 1e6 / times);
+        Locale.ROOT, "%s: %.2f ms%n", label, (CpuClock.processNow() - startNanos) / 1e6 / times);
   }
 }

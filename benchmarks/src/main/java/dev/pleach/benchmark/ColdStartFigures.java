@@ -27,20 +27,20 @@ import java.util.stream.IntStream;
  * Program} in a plain JVM, whose options come from {@code JDK_JAVA_OPTIONS}:
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.YoungNodeFigures \
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.ColdStartFigures \
  *   [DOCUMENTS [OPTION...]]
  * </pre>
  *
  * <p>The options are passed to {@code pleach start}, for example {@code --encrypt}.
  */
-public final class YoungNodeFigures {
+public final class ColdStartFigures {
   private static final int UPDATES = 200;
   private static final int BATCH = 500;
 
   /** The polling interval. It is long because each poll itself uses processor time. */
-  private static final int LOOK_AGAIN_MILLIS = 500;
+  private static final int POLL_MILLIS = 500;
 
-  private YoungNodeFigures() {}
+  private ColdStartFigures() {}
 
   /**
    * Runs the measurement. The optional arguments are the number of documents (default 10,000) and
@@ -75,19 +75,21 @@ public final class YoungNodeFigures {
       for (int i = 1; i < documents; i += BATCH) {
         alice.insert(i, Math.min(documents, i + BATCH));
       }
-      fill(scratch.path().resolve("carol"), options, alice, database, documents);
+      measureFirstSync(scratch.path().resolve("carol"), options, alice, database, documents);
       System.out.printf("the node that wrote the documents: %s%n", memory(alice.process));
       alice.close();
-      try (Node again = Node.start(scratch.path().resolve("alice"), options)) {
+      try (Node restarted = Node.start(scratch.path().resolve("alice"), options)) {
         System.out.printf(
-            "restart of that node: %.2f s, %s%n", again.cpuSeconds(), memory(again.process));
+            "restart of that node: %.2f s, %s%n",
+            restarted.cpuSeconds(), memory(restarted.process));
       }
-      program("a program writes the documents", scratch.path().resolve("program"), documents);
-      program("restart of that program", scratch.path().resolve("program"), 0);
+      measureProgram(
+          "a program writes the documents", scratch.path().resolve("program"), documents);
+      measureProgram("restart of that program", scratch.path().resolve("program"), 0);
     }
   }
 
-  private static void program(String what, Path folder, int documents)
+  private static void measureProgram(String label, Path folder, int documents)
       throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
@@ -104,7 +106,7 @@ public final class YoungNodeFigures {
       if (process.inputReader().readLine() == null) {
         throw new IOException("the program exited; see its error output above");
       }
-      System.out.printf("%s: %.2f s, %s%n", what, cpuSeconds(process), memory(process));
+      System.out.printf("%s: %.2f s, %s%n", label, cpuSeconds(process), memory(process));
     } finally {
       process.getOutputStream().close();
       process.waitFor();
@@ -152,22 +154,22 @@ public final class YoungNodeFigures {
     }
   }
 
-  private static void fill(
+  private static void measureFirstSync(
       Path folder, List<String> options, Node alice, String database, int documents)
       throws IOException, InterruptedException {
     String all = Node.field(alice.call("status", "{}"), "\"documents\":\\d+");
     try (Node carol = Node.start(folder, options, "--peer", alice.address)) {
-      double giving = alice.cpuSeconds();
-      double taking = carol.cpuSeconds();
+      double senderSeconds = alice.cpuSeconds();
+      double receiverSeconds = carol.cpuSeconds();
       carol.join(database);
       carol.await("status", "{}", all + ",");
       System.out.printf(
           "an empty node fetches %d documents: %.2f s and %s on the receiver, %.2f s on"
               + " the sender%n",
           documents,
-          carol.cpuSeconds() - taking,
+          carol.cpuSeconds() - receiverSeconds,
           memory(carol.process),
-          alice.cpuSeconds() - giving);
+          alice.cpuSeconds() - senderSeconds);
     }
   }
 
@@ -178,25 +180,25 @@ public final class YoungNodeFigures {
     private final String address;
     private final HttpClient client = HttpClient.newHttpClient();
 
-    private Node(Process process, String greeting) {
+    private Node(Process process, String startupLine) {
       this.process = process;
-      this.http = URI.create("http://" + field(greeting, "127\\.0\\.0\\.1:\\d+") + "/v1/");
-      this.address = field(greeting, "/ip4/[^\"]+");
+      this.http = URI.create("http://" + field(startupLine, "127\\.0\\.0\\.1:\\d+") + "/v1/");
+      this.address = field(startupLine, "/ip4/[^\"]+");
     }
 
-    static Node start(Path data, List<String> options, String... more) throws IOException {
+    static Node start(Path data, List<String> options, String... extraOptions) throws IOException {
       List<String> command =
           new ArrayList<>(List.of("./pleach", "start", "--data", data.toString()));
       command.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--http", "127.0.0.1:0"));
       command.addAll(options);
-      command.addAll(List.of(more));
+      command.addAll(List.of(extraOptions));
       Process process =
           new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.DISCARD).start();
-      String greeting = process.inputReader().readLine();
-      if (greeting == null) {
+      String startupLine = process.inputReader().readLine();
+      if (startupLine == null) {
         throw new IOException("./pleach start failed; run it manually to see the error");
       }
-      return new Node(process, greeting);
+      return new Node(process, startupLine);
     }
 
     static String field(String text, String pattern) {
@@ -208,27 +210,27 @@ public final class YoungNodeFigures {
     }
 
     double cpuSeconds() {
-      return YoungNodeFigures.cpuSeconds(process);
+      return ColdStartFigures.cpuSeconds(process);
     }
 
     String call(String path, String body) throws IOException, InterruptedException {
-      HttpResponse<String> answer =
+      HttpResponse<String> response =
           client.send(
               HttpRequest.newBuilder(http.resolve(path))
                   .header("Content-Type", "application/json")
                   .POST(HttpRequest.BodyPublishers.ofString(body))
                   .build(),
               HttpResponse.BodyHandlers.ofString());
-      if (answer.statusCode() != 200) {
-        throw new IOException(path + ": " + answer.body());
+      if (response.statusCode() != 200) {
+        throw new IOException(path + ": " + response.body());
       }
-      return answer.body();
+      return response.body();
     }
 
     /** Repeats a request until the response contains the given string. */
-    void await(String path, String body, String part) throws IOException, InterruptedException {
-      while (!call(path, body).contains(part)) {
-        Thread.sleep(LOOK_AGAIN_MILLIS);
+    void await(String path, String body, String expected) throws IOException, InterruptedException {
+      while (!call(path, body).contains(expected)) {
+        Thread.sleep(POLL_MILLIS);
       }
     }
 

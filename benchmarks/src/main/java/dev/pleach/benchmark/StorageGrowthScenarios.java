@@ -12,41 +12,41 @@ import java.util.List;
  * Measures how sync through a remote storage scales with the number of commits. The devices never
  * connect to each other.
  */
-final class GrowingStorage {
+final class StorageGrowthScenarios {
   private static final int EDITS_EACH = 9;
   private static final int CHANGES = 10;
 
-  private GrowingStorage() {}
+  private StorageGrowthScenarios() {}
 
   static void commits(int size, GrowthMeter meter) throws Exception {
     int documents = size / (1 + EDITS_EACH);
     String storage = "folder:" + Files.createDirectory(meter.newFolder());
-    try (Device device = Device.alone(meter.newFolder())) {
+    try (Device device = Device.offline(meter.newFolder())) {
       Invite invite = new Invite(device.pleach().createDatabase().id(), List.of());
       Collection notes =
-          device.pleach().database(invite.database()).createCollection(GrowingData.NOTES);
-      GrowingData.insert(notes, 0, documents);
-      GrowingData.edit(notes, documents * EDITS_EACH, i -> i % documents);
+          device.pleach().database(invite.database()).createCollection(DataGrowthScenarios.NOTES);
+      DataGrowthScenarios.insert(notes, 0, documents);
+      DataGrowthScenarios.edit(notes, documents * EDITS_EACH, i -> i % documents);
       StorageSync sync = device.pleach().via(storage);
       meter.measureOnce(
           "write all", Growth.WITH_SIZE, () -> sync.sync().toCompletableFuture().join());
-      meter.measureNew(
+      meter.measureOnNewDevice(
           "a device reads all",
           Growth.WITH_SIZE,
-          () -> Device.alone(meter.newFolder()),
+          () -> Device.offline(meter.newFolder()),
           other -> read(storage, invite, other, notes));
-      Device other = Device.alone(meter.newFolder());
+      Device other = Device.offline(meter.newFolder());
       read(storage, invite, other, notes);
       other.close();
       meter.measure(
           "a device comes back after ten changes",
           Growth.NONE,
           () -> {
-            meter.aside(() -> GrowingData.edit(notes, CHANGES, i -> documents - 1));
-            meter.aside(() -> sync.sync().toCompletableFuture().join());
+            meter.untimed(() -> DataGrowthScenarios.edit(notes, CHANGES, i -> documents - 1));
+            meter.untimed(() -> sync.sync().toCompletableFuture().join());
             other.start();
             read(storage, invite, other, notes);
-            meter.aside(other::close);
+            meter.untimed(other::close);
           });
     }
   }
@@ -57,8 +57,8 @@ final class GrowingStorage {
     int count = (int) notes.estimatedDocumentCount();
     Document last = notes.findById(count - 1).orElseThrow();
     device.pleach().via(storage);
-    Collection there = GrowingData.join(device, invite);
-    Device.await(() -> there.estimatedDocumentCount() == count);
-    Device.await(() -> there.findById(count - 1).orElseThrow().equals(last));
+    Collection deviceNotes = DataGrowthScenarios.join(device, invite);
+    Device.await(() -> deviceNotes.estimatedDocumentCount() == count);
+    Device.await(() -> deviceNotes.findById(count - 1).orElseThrow().equals(last));
   }
 }

@@ -22,17 +22,17 @@ import java.util.function.Consumer;
  * Generates the blocks that the edits of one or more authors would produce on one copy of a
  * document.
  */
-public final class Writer {
+public final class BlockGenerator {
   private final DocumentName name;
   private final EventGraph<Payload> graph = new EventGraph<>();
   private final Map<Cid, Block> heads = new TreeMap<>();
-  private final Map<AuthorId, Block> newest = new HashMap<>();
-  private final List<Block> seen = new ArrayList<>();
+  private final Map<AuthorId, Block> tips = new HashMap<>();
+  private final List<Block> blocks = new ArrayList<>();
   private DocumentState state = DocumentCrdt.MAP.empty();
 
-  Writer(DocumentName name, List<Block> base) {
+  BlockGenerator(DocumentName name, List<Block> base) {
     this.name = name;
-    base.forEach(this::see);
+    base.forEach(this::merge);
   }
 
   /** Returns the author with the given number. */
@@ -48,19 +48,19 @@ public final class Writer {
     return SigningKey.ofSeed(seed);
   }
 
-  private void see(Block block) {
+  private void merge(Block block) {
     int from = graph.size();
     graph.append(block, Payload.of(block));
     state = DocumentCrdt.MAP.advance(state, graph, from);
     block.links().forEach(heads::remove);
     heads.put(block.cid(), block);
-    seen.add(block);
-    newest.put(block.author(), block);
+    blocks.add(block);
+    tips.put(block.author(), block);
   }
 
   /** Returns all blocks of this copy, in causal order. */
-  List<Block> seen() {
-    return List.copyOf(seen);
+  List<Block> blocks() {
+    return List.copyOf(blocks);
   }
 
   DocumentState state() {
@@ -76,11 +76,11 @@ public final class Writer {
         Block.append(
             author,
             name.documentId(),
-            Optional.ofNullable(newest.get(author)),
+            Optional.ofNullable(tips.get(author)),
             List.copyOf(heads.values()),
             payload.opCount(),
             payload.bytes());
-    see(block);
+    merge(block);
     return block;
   }
 }

@@ -34,13 +34,13 @@ import java.util.stream.Stream;
  * compared. The program first measures how long the member log takes to authorize one block.
  *
  * <pre>
- * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.ClosedFigures [DOCUMENTS [ROUNDS]]
+ * java -cp benchmarks/target/benchmarks.jar dev.pleach.benchmark.PrivateDatabaseFigures [DOCUMENTS [ROUNDS]]
  * </pre>
  */
-public final class ClosedFigures {
-  private static final int QUESTIONS = 5_000_000;
+public final class PrivateDatabaseFigures {
+  private static final int AUTHORIZATION_CHECKS = 5_000_000;
 
-  private ClosedFigures() {}
+  private PrivateDatabaseFigures() {}
 
   /**
    * Runs the measurement. The optional arguments are the number of documents (default 10,000) and
@@ -50,48 +50,55 @@ public final class ClosedFigures {
     int documents = arguments.length > 0 ? Integer.parseInt(arguments[0]) : 10_000;
     int rounds = arguments.length > 1 ? Integer.parseInt(arguments[1]) : 9;
     System.out.printf(
-        Locale.ROOT, "authorizing one block with the member log: %.3f µs%n", questionMicros());
-    List<Round> open = new ArrayList<>();
-    List<Round> closed = new ArrayList<>();
+        Locale.ROOT, "authorizing one block with the member log: %.3f µs%n", authorizationMicros());
+    List<Round> publicSamples = new ArrayList<>();
+    List<Round> privateSamples = new ArrayList<>();
     for (int i = -(rounds / 3); i < rounds; i++) {
       Round first = round(i % 2 == 0, documents);
       Round second = round(i % 2 != 0, documents);
       if (i >= 0) {
-        open.add(i % 2 == 0 ? second : first);
-        closed.add(i % 2 == 0 ? first : second);
+        publicSamples.add(i % 2 == 0 ? second : first);
+        privateSamples.add(i % 2 == 0 ? first : second);
       }
     }
-    print("written", open.stream().map(Round::write), closed.stream().map(Round::write));
-    print("fetched", open.stream().map(Round::fetch), closed.stream().map(Round::fetch));
+    print(
+        "written",
+        publicSamples.stream().map(Round::write),
+        privateSamples.stream().map(Round::write));
+    print(
+        "fetched",
+        publicSamples.stream().map(Round::fetch),
+        privateSamples.stream().map(Round::fetch));
   }
 
   /** The processor time of one round, in seconds. */
   private record Round(double write, double fetch) {}
 
-  private static void print(String what, Stream<Double> ofOpen, Stream<Double> ofClosed) {
-    Samples open = new Samples("s", ofOpen.toList());
-    Samples closed = new Samples("s", ofClosed.toList());
+  private static void print(
+      String label, Stream<Double> publicSeconds, Stream<Double> privateSeconds) {
+    Samples publicSamples = new Samples("s", publicSeconds.toList());
+    Samples privateSamples = new Samples("s", privateSeconds.toList());
     System.out.printf(
         Locale.ROOT,
         "%s: public %s %s, private %s %s, private ÷ public %.2f%n",
-        what,
-        open.shownMedian(),
-        open.shownSpread(),
-        closed.shownMedian(),
-        closed.shownSpread(),
-        closed.median() / open.median());
+        label,
+        publicSamples.formatMedian(),
+        publicSamples.formatSpread(),
+        privateSamples.formatMedian(),
+        privateSamples.formatSpread(),
+        privateSamples.median() / publicSamples.median());
   }
 
   private static double cpuSeconds() {
     return CpuClock.processNow() / 1e9;
   }
 
-  private static double questionMicros() {
+  private static double authorizationMicros() {
     KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
     AuthorId author = AuthorId.of(keys.authorKey().publicKey());
-    Founding founding =
+    Founding genesis =
         MemberEntries.found(keys.peerKey(), author, "Alice", SystemPorts.entropy()::fill);
-    MemberLog log = new MemberLog(founding.database());
+    MemberLog log = new MemberLog(genesis.database());
     log.add(
         Block.append(
             author,
@@ -100,41 +107,42 @@ public final class ClosedFigures {
             List.of(),
             Block.TYPE_MEMBERS,
             1,
-            founding.entry()));
+            genesis.entry()));
     List<Cid> heads = log.heads();
     ScopeId scope = ScopeId.of(new byte[32]);
-    double began = 0;
+    double startSeconds = 0;
     long allowed = 0;
-    for (int i = -QUESTIONS; i < QUESTIONS; i++) {
-      began = i == 0 ? cpuSeconds() : began;
+    for (int i = -AUTHORIZATION_CHECKS; i < AUTHORIZATION_CHECKS; i++) {
+      startSeconds = i == 0 ? cpuSeconds() : startSeconds;
       allowed += log.knows(heads) && log.at(heads).mayWrite(author, scope) ? 1 : 0;
     }
-    if (allowed != 2L * QUESTIONS) {
+    if (allowed != 2L * AUTHORIZATION_CHECKS) {
       throw new IllegalStateException("the founder must be allowed to write");
     }
-    return (cpuSeconds() - began) / QUESTIONS * 1e6;
+    return (cpuSeconds() - startSeconds) / AUTHORIZATION_CHECKS * 1e6;
   }
 
-  private static Round round(boolean isClosed, int documents) throws InterruptedException {
+  private static Round round(boolean isPrivate, int documents) throws InterruptedException {
     InMemNetwork network = InMemNetwork.create();
     try (Pleach alice = open(network);
         Pleach bob = open(network)) {
-      Database hers = isClosed ? alice.createClosedDatabase("Alice") : alice.createDatabase();
-      Collection todos = hers.createCollection("todos");
+      Database aliceDatabase =
+          isPrivate ? alice.createClosedDatabase("Alice") : alice.createDatabase();
+      Collection todos = aliceDatabase.createCollection("todos");
       System.gc();
-      double began = cpuSeconds();
-      InFlight.run(
+      double startSeconds = cpuSeconds();
+      AsyncBatchRunner.run(
           500,
           documents,
           i -> todos.insertOneAsync(Document.of("_id", "todo" + i).with("title", "number " + i)));
-      double write = cpuSeconds() - began;
-      Database his =
-          isClosed
-              ? bob.join(hers.members().invite(InviteTerms.of(Role.WRITE)))
-              : bob.join(hers.invite());
-      Collection there = his.awaitCollection("todos", Device.PATIENCE);
-      Device.await(() -> there.countDocuments(Filter.all()) == documents);
-      return new Round(write, cpuSeconds() - began - write);
+      double write = cpuSeconds() - startSeconds;
+      Database bobDatabase =
+          isPrivate
+              ? bob.join(aliceDatabase.members().invite(InviteTerms.of(Role.WRITE)))
+              : bob.join(aliceDatabase.invite());
+      Collection bobTodos = bobDatabase.awaitCollection("todos", Device.TIMEOUT);
+      Device.await(() -> bobTodos.countDocuments(Filter.all()) == documents);
+      return new Round(write, cpuSeconds() - startSeconds - write);
     }
   }
 
