@@ -27,64 +27,65 @@ final class Crowd implements AutoCloseable {
   private final Consumer<String> faults;
   private final ScheduledThreadPoolExecutor engines =
       new ScheduledThreadPoolExecutor(2, Workers.named("crowd-engine"));
-  private final List<Seat> seats;
+  private final List<Slot> slots;
 
   Crowd(CrowdOptions options, PeerAddress node, SharedSockets sockets, Consumer<String> faults) {
     this.options = options;
     this.node = node;
     this.sockets = sockets;
     this.faults = faults;
-    this.seats =
-        IntStream.range(0, options.devices()).mapToObj(i -> new Seat(i % options.inUse())).toList();
+    this.slots =
+        IntStream.range(0, options.devices()).mapToObj(i -> new Slot(i % options.inUse())).toList();
     engines.setRemoveOnCancelPolicy(true);
   }
 
   /** A slot for one connected device. When the device leaves, another device takes the slot. */
-  private final class Seat {
+  private final class Slot {
     private final int database;
     private final AtomicBoolean isBusy = new AtomicBoolean();
-    private volatile Optional<Phone> phone = Optional.empty();
-    private Optional<Phone.Disk> away = Optional.empty();
+    private volatile Optional<SimulatedPhone> phone = Optional.empty();
+    private Optional<SimulatedPhone.Disk> previousDisk = Optional.empty();
 
-    Seat(int database) {
+    Slot(int database) {
       this.database = database;
     }
 
-    void take(Phone.Disk disk) {
+    void connectDevice(SimulatedPhone.Disk disk) {
       Invite invite = new Invite(CrowdData.id(database), List.of(node));
-      Phone next = new Phone(disk, invite, sockets.ofOneDevice(), engines, faults);
+      SimulatedPhone next = new SimulatedPhone(disk, invite, sockets.forDevice(), engines, faults);
       phone = Optional.of(next);
       next.awaitInSync();
     }
   }
 
   /** Receives the start and end of a measured interval, as values of {@link System#nanoTime}. */
-  interface Clock {
-    void took(long fromNanos, long toNanos);
+  interface IntervalListener {
+    void onInterval(long fromNanos, long toNanos);
   }
 
   /** Connects the first device of a slot and waits until the device is in sync. */
-  void arrive(int seat, Clock clock) {
-    long begun = System.nanoTime();
-    seats.get(seat).take(Phone.Disk.empty());
-    clock.took(begun, System.nanoTime());
+  void connectFirstDevice(int slot, IntervalListener listener) {
+    long startNanos = System.nanoTime();
+    slots.get(slot).connectDevice(SimulatedPhone.Disk.empty());
+    listener.onInterval(startNanos, System.nanoTime());
   }
 
   /**
    * Replaces one device. The next device is new, or, half of the time, the device that left the
    * slot before.
    */
-  void replaceOne(Clock clock) {
-    inFreeSeat(
-        this::anySeat,
-        seat -> {
-          boolean isBack = ThreadLocalRandom.current().nextBoolean();
-          Phone.Disk next = seat.away.filter(disk -> isBack).orElseGet(Phone.Disk::empty);
-          seat.away = seat.phone.map(Phone::disk);
-          seat.phone.ifPresent(Phone::close);
-          long begun = System.nanoTime();
-          seat.take(next);
-          clock.took(begun, System.nanoTime());
+  void replaceOne(IntervalListener listener) {
+    inFreeSlot(
+        this::randomSlot,
+        slot -> {
+          boolean isReturning = ThreadLocalRandom.current().nextBoolean();
+          SimulatedPhone.Disk next =
+              slot.previousDisk.filter(disk -> isReturning).orElseGet(SimulatedPhone.Disk::empty);
+          slot.previousDisk = slot.phone.map(SimulatedPhone::disk);
+          slot.phone.ifPresent(SimulatedPhone::close);
+          long startNanos = System.nanoTime();
+          slot.connectDevice(next);
+          listener.onInterval(startNanos, System.nanoTime());
         });
   }
 
@@ -95,64 +96,66 @@ final class Crowd implements AutoCloseable {
    * @param acknowledged receives the number of the database once the node has acknowledged the
    *     write
    */
-  void write(String id, Clock clock, IntConsumer acknowledged) {
-    inFreeSeat(
-        this::anySeat,
-        seat -> {
-          Phone writer = seat.phone.orElseThrow();
-          boolean isSeen =
-              inFreeSeat(
-                  () -> seatOf(seat.database),
+  void write(String id, IntervalListener listener, IntConsumer acknowledged) {
+    inFreeSlot(
+        this::randomSlot,
+        slot -> {
+          SimulatedPhone writer = slot.phone.orElseThrow();
+          boolean wasMeasured =
+              inFreeSlot(
+                  () -> randomSlotOf(slot.database),
                   other -> {
-                    CompletableFuture<Long> come = other.phone.orElseThrow().expect(id);
+                    CompletableFuture<Long> arrival = other.phone.orElseThrow().expectDocument(id);
                     try {
-                      long begun = System.nanoTime();
-                      writer.awaitNode(writer.insert(id));
-                      acknowledged.accept(seat.database);
-                      clock.took(begun, Phone.await(come));
+                      long startNanos = System.nanoTime();
+                      writer.awaitAcknowledgement(writer.insert(id));
+                      acknowledged.accept(slot.database);
+                      listener.onInterval(startNanos, SimulatedPhone.await(arrival));
                     } finally {
-                      come.cancel(false);
+                      arrival.cancel(false);
                     }
                   });
-          if (!isSeen) {
-            writer.awaitNode(writer.insert(id));
-            acknowledged.accept(seat.database);
+          if (!wasMeasured) {
+            writer.awaitAcknowledgement(writer.insert(id));
+            acknowledged.accept(slot.database);
           }
         });
   }
 
-  private Seat anySeat() {
-    return seats.get(ThreadLocalRandom.current().nextInt(seats.size()));
+  private Slot randomSlot() {
+    return slots.get(ThreadLocalRandom.current().nextInt(slots.size()));
   }
 
-  private Seat seatOf(int database) {
-    int count = (seats.size() - 1 - database) / options.inUse() + 1;
-    return seats.get(database + options.inUse() * ThreadLocalRandom.current().nextInt(count));
+  private Slot randomSlotOf(int database) {
+    int count = (slots.size() - 1 - database) / options.inUse() + 1;
+    return slots.get(database + options.inUse() * ThreadLocalRandom.current().nextInt(count));
   }
 
   /** Runs a task with exclusive use of a slot. Returns false if no slot was free. */
-  private boolean inFreeSeat(Supplier<Seat> draw, Consumer<Seat> task) {
+  private boolean inFreeSlot(Supplier<Slot> slotSupplier, Consumer<Slot> task) {
     for (int i = 0; i < TRIES_MAX; i++) {
-      Seat seat = draw.get();
-      if (seat.isBusy.compareAndSet(false, true)) {
+      Slot slot = slotSupplier.get();
+      if (slot.isBusy.compareAndSet(false, true)) {
         try {
-          task.accept(seat);
+          task.accept(slot);
           return true;
         } finally {
-          seat.isBusy.set(false);
+          slot.isBusy.set(false);
         }
       }
     }
     return false;
   }
 
-  long connected() {
-    return seats.stream().filter(seat -> seat.phone.filter(Phone::isConnected).isPresent()).count();
+  long connectedCount() {
+    return slots.stream()
+        .filter(slot -> slot.phone.filter(SimulatedPhone::isConnected).isPresent())
+        .count();
   }
 
   /** Waits until the device in a slot is in sync with the node. */
-  void awaitInSync(int seat) {
-    seats.get(seat).phone.orElseThrow().awaitInSync();
+  void awaitInSync(int slot) {
+    slots.get(slot).phone.orElseThrow().awaitInSync();
   }
 
   /** Stops the engines of all devices at once. The devices have only in-memory state. */

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 /** Creates the databases of the measured node, and identifies them by number. */
 final class CrowdData {
   static final String COLLECTION = "todos";
-  static final int DOCUMENTS_AT_FIRST = 3;
+  static final int INITIAL_DOCUMENTS = 3;
 
   /** The number of concurrent writers, which share disk syncs. */
   private static final int WRITERS = 32;
@@ -29,7 +29,7 @@ final class CrowdData {
    * The number of databases between two progress records. An interrupted run loses at most this
    * many.
    */
-  private static final int NOTED_EVERY = 1_000;
+  private static final int CHECKPOINT_INTERVAL = 1_000;
 
   private CrowdData() {}
 
@@ -41,13 +41,14 @@ final class CrowdData {
   /**
    * Creates the databases that a data directory lacks, using the library.
    *
-   * @param note a file that records how many databases have been created
+   * @param progressFile a file that records how many databases have been created
    * @return the number of databases in the directory
    */
-  static int make(Path data, Path note, int count) throws IOException {
-    int made = Files.exists(note) ? Integer.parseInt(Files.readString(note).strip()) : 0;
-    if (made >= count) {
-      return made;
+  static int createMissing(Path data, Path progressFile, int count) throws IOException {
+    int created =
+        Files.exists(progressFile) ? Integer.parseInt(Files.readString(progressFile).strip()) : 0;
+    if (created >= count) {
+      return created;
     }
     try (Store store = RocksStores.open(RocksStoreOptions.of(data));
         Pleach pleach =
@@ -56,10 +57,10 @@ final class CrowdData {
                     .findsPeers(false)
                     .keepsAttachments(true)
                     .build())) {
-      for (; made < count; made = Math.min(count, made + NOTED_EVERY)) {
-        int to = Math.min(count, made + NOTED_EVERY);
-        Workers.forEach(WRITERS, made, to, number -> fill(pleach, number));
-        Files.writeString(note, to + "\n");
+      for (; created < count; created = Math.min(count, created + CHECKPOINT_INTERVAL)) {
+        int to = Math.min(count, created + CHECKPOINT_INTERVAL);
+        Workers.forEach(WRITERS, created, to, number -> fill(pleach, number));
+        Files.writeString(progressFile, to + "\n");
       }
     }
     return count;
@@ -70,7 +71,7 @@ final class CrowdData {
     Collection todos = database.createCollection(COLLECTION);
     if (todos.estimatedDocumentCount() == 0) { // An interrupted run may have filled the collection.
       todos.insertMany(
-          IntStream.range(0, DOCUMENTS_AT_FIRST).mapToObj(i -> document("first" + i)).toList());
+          IntStream.range(0, INITIAL_DOCUMENTS).mapToObj(i -> document("first" + i)).toList());
     }
     database.release();
   }

@@ -25,14 +25,14 @@ import java.util.stream.Stream;
  */
 public final class CrowdFigures {
   /** The number of devices that connect concurrently during ramp-up. */
-  private static final int ARRIVING = 32;
+  private static final int CONCURRENT_CONNECTS = 32;
 
   /**
    * The relative growth of the live heap over the second half of a run that still counts as stable.
    */
-  private static final double LEVEL_PART_MAX = 0.1;
+  private static final double STABLE_GROWTH_MAX = 0.1;
 
-  private static final int FAILURES_SHOWN_MAX = 10;
+  private static final int PRINTED_FAILURES_MAX = 10;
 
   private final CrowdOptions options;
   private final Path folder;
@@ -47,11 +47,11 @@ public final class CrowdFigures {
     this.folder = folder;
     this.out = out;
     Files.createDirectories(folder);
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     int databases =
-        CrowdData.make(
+        CrowdData.createMissing(
             MeasuredNode.data(folder), folder.resolve("databases.txt"), options.databases());
-    say("%d databases, ready after %.1f s", databases, secondsSince(begun));
+    print("%d databases, ready after %.1f s", databases, secondsSince(startNanos));
     Files.deleteIfExists(folder.resolve("node.log"));
     this.node = new MeasuredNode(folder, 0, options.node());
   }
@@ -91,21 +91,21 @@ public final class CrowdFigures {
     try (SharedSockets sockets = new SharedSockets(node.port());
         Crowd crowd =
             new Crowd(options, node.address(), sockets, fault -> deviceFaults.incrementAndGet())) {
-      say(
+      print(
           "node: started in %.1f s; %.0f MB resident, %.0f MB live heap",
           node.startSeconds(), node.resident(false), node.liveHeap());
-      Load load = new Load(options, crowd, this::failed);
-      gather(crowd, load);
+      LoadGenerator load = new LoadGenerator(options, crowd, this::reportFailure);
+      connectDevices(crowd, load);
       measure(crowd, load, sockets);
       if (options.restarts()) {
         restart(crowd);
       }
-      long lost = load.lost(node);
-      say("acknowledged writes: %d, of which the node lacks %d", load.acknowledged(), lost);
-      say(
+      long lost = load.countLostWrites(node);
+      print("acknowledged writes: %d, of which the node lacks %d", load.acknowledged(), lost);
+      print(
           "failed tasks: %d; skipped because too many were in flight: %d",
-          failures.get(), load.leftOut());
-      say(
+          failures.get(), load.skipped());
+      print(
           "lines in the node's log: %d; device warnings: %d",
           Files.readAllLines(node.log()).size(), deviceFaults.get());
       return lost == 0 && failures.get() == 0;
@@ -114,41 +114,41 @@ public final class CrowdFigures {
     }
   }
 
-  private void failed(String why) {
-    if (failures.incrementAndGet() <= FAILURES_SHOWN_MAX) {
-      say("failed: %s", why);
+  private void reportFailure(String reason) {
+    if (failures.incrementAndGet() <= PRINTED_FAILURES_MAX) {
+      print("failed: %s", reason);
     }
   }
 
-  private void gather(Crowd crowd, Load load) {
-    long begun = System.nanoTime();
+  private void connectDevices(Crowd crowd, LoadGenerator load) {
+    long startNanos = System.nanoTime();
     double cpu = node.cpuSeconds();
     Workers.forEach(
-        ARRIVING,
+        CONCURRENT_CONNECTS,
         0,
         options.devices(),
-        seat -> {
+        slot -> {
           try {
-            crowd.arrive(seat, (from, to) -> load.arrivals.add(to - from));
+            crowd.connectFirstDevice(slot, (from, to) -> load.arrivals.add(to - from));
           } catch (RuntimeException e) {
-            failed("device " + seat + ": " + e);
+            reportFailure("device " + slot + ": " + e);
           }
         });
-    say(
+    print(
         "%d devices of %d databases in sync after %.1f s, using %.1f s of the node's"
             + " processor time",
-        options.devices(), options.inUse(), secondsSince(begun), node.cpuSeconds() - cpu);
+        options.devices(), options.inUse(), secondsSince(startNanos), node.cpuSeconds() - cpu);
   }
 
   /**
    * Applies the load and prints one line per interval. The load pauses while the live heap is
    * measured, because that measurement stops the node.
    */
-  private void measure(Crowd crowd, Load load, SharedSockets sockets)
+  private void measure(Crowd crowd, LoadGenerator load, SharedSockets sockets)
       throws IOException, InterruptedException {
-    say("%ntimes in ms, as median/99th percentile/slowest; processor time in %% of one core");
+    print("%ntimes in ms, as median/99th percentile/slowest; processor time in %% of one core");
     String line = "%7s %7s %11s %7s %5s %7s %7s %6s %5s" + "  %17s".repeat(load.timings().size());
-    say(
+    print(
         line,
         Stream.concat(
                 Stream.of(
@@ -166,92 +166,92 @@ public final class CrowdFigures {
     long intervals =
         Math.max(
             1, Math.round((double) options.duration().toMillis() / options.interval().toMillis()));
-    long begun = System.nanoTime();
-    load.begin(node);
+    long startNanos = System.nanoTime();
+    load.start(node);
     for (int i = 1; i <= intervals; i++) {
       long from = System.nanoTime();
       double nodeCpu = node.cpuSeconds();
-      double ownCpu = ownCpuSeconds();
-      long dials = sockets.dialled();
+      double devicesCpu = ownCpuSeconds();
+      long dials = sockets.dialCount();
       Thread.sleep(options.duration().toMillis() / intervals);
-      long nodePart = Math.round(100 * (node.cpuSeconds() - nodeCpu) / secondsSince(from));
-      long ownPart = Math.round(100 * (ownCpuSeconds() - ownCpu) / secondsSince(from));
+      long nodePercent = Math.round(100 * (node.cpuSeconds() - nodeCpu) / secondsSince(from));
+      long devicesPercent = Math.round(100 * (ownCpuSeconds() - devicesCpu) / secondsSince(from));
       long resident = Math.round(node.resident(false));
-      load.rest();
+      load.pause();
       double heap = node.liveHeap();
       heaps.add(heap);
-      say(
+      print(
           line,
           Stream.concat(
                   Stream.of(
-                      String.format(Locale.ROOT, "%.1f", secondsSince(begun) / 60),
-                      crowd.connected(),
+                      String.format(Locale.ROOT, "%.1f", secondsSince(startNanos) / 60),
+                      crowd.connectedCount(),
                       resident,
                       Math.round(heap),
-                      nodePart,
-                      ownPart,
+                      nodePercent,
+                      devicesPercent,
                       node.threads(),
                       node.openFiles(),
-                      sockets.dialled() - dials),
-                  load.timings().stream().map(Timings::interval))
+                      sockets.dialCount() - dials),
+                  load.timings().stream().map(Timings::takeInterval))
               .toArray());
       if (i < intervals) {
         load.resume();
       }
     }
-    load.end();
-    sumUp(load);
+    load.shutdown();
+    printSummary(load);
   }
 
-  private void sumUp(Load load) throws IOException {
+  private void printSummary(LoadGenerator load) throws IOException {
     TextTable table = new TextTable();
     table.add(List.of("ms", "count", "median", "99th percentile", "slowest"));
     table.add(load.arrivals.row());
     load.timings().forEach(timings -> table.add(timings.row()));
-    say("%n%s", table);
-    say(
+    print("%n%s", table);
+    print(
         "node: %.0f s of processor time, at most %.0f MB resident",
         node.cpuSeconds(), node.resident(true));
-    say(
+    print(
         "longest GC pause of the node: %.0f ms; longest requested full collection: %.0f ms",
         node.longestPause(false), node.longestPause(true));
-    say("%s", level(heaps));
+    print("%s", describeHeapTrend(heaps));
   }
 
   /**
    * Compares the live heap in the middle of a run with the live heap at its end, using the median
    * of three intervals for each.
    */
-  static String level(List<Double> heaps) {
+  static String describeHeapTrend(List<Double> heaps) {
     int count = heaps.size();
     if (count < 6) {
       return "the memory trend needs at least six intervals";
     }
-    double middle = middleOf(heaps.subList(count / 2 - 2, count / 2 + 1));
-    double end = middleOf(heaps.subList(count - 3, count));
+    double middle = medianOfThree(heaps.subList(count / 2 - 2, count / 2 + 1));
+    double end = medianOfThree(heaps.subList(count - 3, count));
     return String.format(
         Locale.ROOT,
         "memory %s: the live heap was %.1f MB in the middle, and %.1f MB at the end",
-        end <= middle * (1 + LEVEL_PART_MAX) ? "is level" : "grows",
+        end <= middle * (1 + STABLE_GROWTH_MAX) ? "is level" : "grows",
         middle,
         end);
   }
 
-  private static double middleOf(List<Double> three) {
+  private static double medianOfThree(List<Double> three) {
     return three.stream().sorted().toList().get(1);
   }
 
   private void restart(Crowd crowd) throws IOException {
     node.kill();
     node = new MeasuredNode(folder, node.port(), options.node());
-    long begun = System.nanoTime();
-    Workers.forEach(ARRIVING, 0, options.devices(), crowd::awaitInSync);
-    say(
+    long startNanos = System.nanoTime();
+    Workers.forEach(CONCURRENT_CONNECTS, 0, options.devices(), crowd::awaitInSync);
+    print(
         "after kill -9: started in %.1f s; %.1f s later %d devices are in sync, using"
             + " %.1f s of the node's processor time; at most %.0f MB resident",
         node.startSeconds(),
-        secondsSince(begun),
-        crowd.connected(),
+        secondsSince(startNanos),
+        crowd.connectedCount(),
         node.cpuSeconds(),
         node.resident(true));
   }
@@ -265,7 +265,7 @@ public final class CrowdFigures {
   }
 
   @SuppressWarnings("AnnotateFormatMethod")
-  private void say(String format, Object... values) {
+  private void print(String format, Object... values) {
     out.println(String.format(Locale.ROOT, format, values));
   }
 }

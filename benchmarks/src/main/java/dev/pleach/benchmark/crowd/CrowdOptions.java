@@ -53,7 +53,7 @@ record CrowdOptions(
       PLEACH_OPTS sets JVM options for the node, such as -Xmx2g.
       """;
 
-  private static final Set<String> WITH_VALUE =
+  private static final Set<String> OPTIONS_WITH_VALUE =
       Set.of(
           "--devices",
           "--databases",
@@ -68,16 +68,16 @@ record CrowdOptions(
   static CrowdOptions of(List<String> arguments) {
     Map<String, String> given = new HashMap<>();
     List<String> node = new ArrayList<>();
-    for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
-      String name = rest.next();
+    for (Iterator<String> remaining = arguments.iterator(); remaining.hasNext(); ) {
+      String name = remaining.next();
       if (name.equals("--")) {
-        rest.forEachRemaining(node::add);
+        remaining.forEachRemaining(node::add);
       } else if (name.equals("--restart")) {
         given.put(name, "");
-      } else if (!WITH_VALUE.contains(name)) {
+      } else if (!OPTIONS_WITH_VALUE.contains(name)) {
         throw new BadInputException("unknown option " + name + "; see --help");
-      } else if (rest.hasNext()) {
-        given.put(name, rest.next());
+      } else if (remaining.hasNext()) {
+        given.put(name, remaining.next());
       } else {
         throw new BadInputException(name + " needs a value; see --help");
       }
@@ -107,20 +107,20 @@ record CrowdOptions(
         node);
   }
 
-  private static int count(Map<String, String> given, String name, int usual) {
-    String text = given.getOrDefault(name, "" + usual);
-    if (!text.matches("[1-9][0-9]{0,6}")) {
-      throw new BadInputException(name + " must be a positive integer, got \"" + text + "\"");
+  private static int count(Map<String, String> given, String name, int defaultValue) {
+    String value = given.getOrDefault(name, "" + defaultValue);
+    if (!value.matches("[1-9][0-9]{0,6}")) {
+      throw new BadInputException(name + " must be a positive integer, got \"" + value + "\"");
     }
-    return Integer.parseInt(text);
+    return Integer.parseInt(value);
   }
 
-  private static double number(Map<String, String> given, String name, int usual) {
-    String text = given.getOrDefault(name, "" + usual);
-    if (!text.matches("[0-9]{1,6}(\\.[0-9]+)?")) {
+  private static double number(Map<String, String> given, String name, int defaultValue) {
+    String value = given.getOrDefault(name, "" + defaultValue);
+    if (!value.matches("[0-9]{1,6}(\\.[0-9]+)?")) {
       throw new BadInputException(
-          name + " must be a number such as 0, 0.5 or 20, got \"" + text + "\"");
+          name + " must be a number such as 0, 0.5 or 20, got \"" + value + "\"");
     }
-    return Double.parseDouble(text);
+    return Double.parseDouble(value);
   }
 }

@@ -28,7 +28,7 @@ final class MeasuredNode implements AutoCloseable {
 
   private final Process process;
   private final Path folder;
-  private final String greeting;
+  private final String startupLine;
   private final URI http;
   private final double startSeconds;
   private final Thread atExit;
@@ -54,7 +54,7 @@ final class MeasuredNode implements AutoCloseable {
         new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.appendTo(log().toFile()));
     builder.environment().put("PLEACH_OPTS", String.join(" ", jvm));
     builder.environment().putIfAbsent("MALLOC_ARENA_MAX", "2");
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     process = builder.start();
     atExit = new Thread(process::destroy);
     Runtime.getRuntime().addShutdownHook(atExit);
@@ -62,8 +62,8 @@ final class MeasuredNode implements AutoCloseable {
     if (line == null) {
       throw new BadInputException("the node did not start:\n" + Files.readString(log()));
     }
-    startSeconds = (System.nanoTime() - begun) / 1e9;
-    greeting = line;
+    startSeconds = (System.nanoTime() - startNanos) / 1e9;
+    startupLine = line;
     http = URI.create("http://" + find(line, "(127\\.0\\.0\\.1:\\d+)") + "/v1/");
   }
 
@@ -108,7 +108,7 @@ final class MeasuredNode implements AutoCloseable {
   }
 
   PeerAddress address() {
-    return new PeerAddress(find(greeting, "(/ip4/127\\.0\\.0\\.1/tcp/\\d+/p2p/\\w+)"));
+    return new PeerAddress(find(startupLine, "(/ip4/127\\.0\\.0\\.1/tcp/\\d+/p2p/\\w+)"));
   }
 
   int port() {
@@ -119,11 +119,11 @@ final class MeasuredNode implements AutoCloseable {
    * Makes an HTTP call for the collection of a database. {@code extraFields} contains the other
    * members of the JSON body.
    */
-  String call(String path, int database, String rest) {
+  String call(String path, int database, String extraFields) {
     return call(
         path,
         "{\"database\": \"%s\", \"collection\": \"%s\", %s}"
-            .formatted(CrowdData.id(database).address(), CrowdData.COLLECTION, rest));
+            .formatted(CrowdData.id(database).address(), CrowdData.COLLECTION, extraFields));
   }
 
   String call(String path, String body) {
@@ -151,8 +151,8 @@ final class MeasuredNode implements AutoCloseable {
    * Returns the current or peak resident memory in megabytes. Like the thread and file counts, the
    * result is 0 on systems other than Linux.
    */
-  double resident(boolean isMost) throws IOException {
-    return status(isMost ? "VmHWM" : "VmRSS") * 1_024 / MEGABYTE;
+  double resident(boolean isPeak) throws IOException {
+    return status(isPeak ? "VmHWM" : "VmRSS") * 1_024 / MEGABYTE;
   }
 
   long threads() throws IOException {
@@ -194,11 +194,11 @@ final class MeasuredNode implements AutoCloseable {
    * Returns the longest GC pause in milliseconds, either among the full collections that {@link
    * #liveHeap} requested or among the other collections.
    */
-  double longestPause(boolean isAsked) throws IOException {
+  double longestPause(boolean isRequested) throws IOException {
     return Pattern.compile("Pause .* ([0-9.]+)ms")
         .matcher(Files.readString(folder.resolve("gc.log")))
         .results()
-        .filter(pause -> pause.group().contains("Heap Inspection") == isAsked)
+        .filter(pause -> pause.group().contains("Heap Inspection") == isRequested)
         .mapToDouble(pause -> Double.parseDouble(pause.group(1)))
         .max()
         .orElse(0);

@@ -22,24 +22,24 @@ import java.util.function.Function;
  * a phone behind a router is unreachable. Thread-safe.
  */
 final class SharedSockets implements AutoCloseable {
-  private final NettySockets all =
+  private final NettySockets sockets =
       new NettySockets(Libp2pOptions.defaults(), InetAddress::getAllByName);
   private final ServerSocket router = new ServerSocket(0, 1_024, InetAddress.getLoopbackAddress());
-  private final AtomicLong dialled = new AtomicLong();
+  private final AtomicLong dialCount = new AtomicLong();
   private final List<Multiaddr> announced;
   private final int nodePort;
 
   SharedSockets(int nodePort) throws IOException {
     this.nodePort = nodePort;
     this.announced = List.of(Multiaddr.ofTcp((InetSocketAddress) router.getLocalSocketAddress()));
-    Workers.named("crowd-router").newThread(this::turnAway).start();
+    Workers.named("crowd-router").newThread(this::rejectConnections).start();
   }
 
-  private void turnAway() {
+  private void rejectConnections() {
     while (!router.isClosed()) {
       try {
         router.accept().close();
-        dialled.incrementAndGet();
+        dialCount.incrementAndGet();
       } catch (IOException e) {
         // The server socket was closed, or the dialler has disconnected.
       }
@@ -47,21 +47,21 @@ final class SharedSockets implements AutoCloseable {
   }
 
   /** Returns how often the node has dialled a device. */
-  long dialled() {
-    return dialled.get();
+  long dialCount() {
+    return dialCount.get();
   }
 
-  Sockets ofOneDevice() {
-    return new Share();
+  Sockets forDevice() {
+    return new DeviceSockets();
   }
 
   @Override
   public void close() throws IOException {
     router.close();
-    all.close();
+    sockets.close();
   }
 
-  private final class Share implements Sockets {
+  private final class DeviceSockets implements Sockets {
     private volatile boolean isClosed;
 
     @Override
@@ -86,7 +86,7 @@ final class SharedSockets implements AutoCloseable {
     public void connect(
         TcpTarget target, Function<Carrier, Link> connected, Consumer<String> failed) {
       if (canDial(target)) {
-        all.connect(target, connected, failed);
+        sockets.connect(target, connected, failed);
       } else {
         failed.accept("only the node can be reached");
       }
@@ -103,7 +103,7 @@ final class SharedSockets implements AutoCloseable {
 
     @Override
     public void schedule(long millis, Runnable task) {
-      all.schedule(
+      sockets.schedule(
           millis,
           () -> {
             if (!isClosed) {

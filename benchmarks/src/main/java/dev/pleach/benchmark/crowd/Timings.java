@@ -25,27 +25,27 @@ final class Timings {
   /**
    * Returns the median, the 99th percentile and the maximum since the previous call of this method.
    */
-  synchronized String interval() {
-    List<String> figures = figures(millis.subList(intervalFrom, millis.size()));
+  synchronized String takeInterval() {
+    List<String> percentiles = percentiles(millis.subList(intervalFrom, millis.size()));
     intervalFrom = millis.size();
-    return String.join("/", figures);
+    return String.join("/", percentiles);
   }
 
   /** Returns the name, the count, the median, the 99th percentile and the maximum of all calls. */
   synchronized List<String> row() {
     List<String> row = new ArrayList<>(List.of(name, "" + millis.size()));
-    row.addAll(figures(millis));
+    row.addAll(percentiles(millis));
     return row;
   }
 
-  private static List<String> figures(List<Double> some) {
-    List<Double> sorted = some.stream().sorted().toList();
+  private static List<String> percentiles(List<Double> values) {
+    List<Double> sorted = values.stream().sorted().toList();
     return Stream.of(0.5, 0.99, 1.0)
         .map(
-            part ->
+            fraction ->
                 sorted.isEmpty()
                     ? "-"
-                    : "" + Math.round(sorted.get((int) Math.ceil(part * sorted.size()) - 1)))
+                    : "" + Math.round(sorted.get((int) Math.ceil(fraction * sorted.size()) - 1)))
         .toList();
   }
 }

@@ -18,8 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class CrowdFiguresTest {
   @Test
   @Tag("long")
-  void smallCrowd_comesAndGoesAndIsBackAfterAKill_andNoWriteIsLost(@TempDir Path folder)
-      throws Exception {
+  void run_withChurnAndRestart_losesNoWrite(@TempDir Path folder) throws Exception {
     List<String> arguments = new ArrayList<>(List.of("--folder", folder.toString(), "--restart"));
     arguments.addAll(
         List.of(
@@ -27,7 +26,7 @@ class CrowdFiguresTest {
                 .split(" ")));
     ByteArrayOutputStream printed = new ByteArrayOutputStream();
 
-    boolean isSound =
+    boolean succeeded =
         CrowdFigures.run(
             CrowdOptions.of(arguments), new PrintStream(printed, true, StandardCharsets.UTF_8));
 
@@ -36,18 +35,19 @@ class CrowdFiguresTest {
         .containsPattern("(?m)^connect +[1-9]")
         .containsPattern("acknowledged writes: [1-9]\\d*, of which the node lacks 0")
         .contains("later 12 devices are in sync", "failed tasks: 0;");
-    assertThat(isSound).isTrue();
+    assertThat(succeeded).isTrue();
   }
 
   @Test
-  void memory_isLevelOnceItHasSettled_andNotWhileItGrows() {
-    assertThat(CrowdFigures.level(List.of(20.0, 50.0, 51.0, 50.0, 90.0, 52.0)))
+  void describeHeapTrend_distinguishesStableFromGrowingHeap() {
+    assertThat(CrowdFigures.describeHeapTrend(List.of(20.0, 50.0, 51.0, 50.0, 90.0, 52.0)))
         .contains("is level");
-    assertThat(CrowdFigures.level(List.of(20.0, 50.0, 55.0, 60.0, 65.0, 70.0))).contains("grows");
+    assertThat(CrowdFigures.describeHeapTrend(List.of(20.0, 50.0, 55.0, 60.0, 65.0, 70.0)))
+        .contains("grows");
   }
 
   @Test
-  void moreDatabasesInUseThanThereAre_isRefused() {
+  void options_moreDatabasesInUseThanExist_areRejected() {
     assertThatThrownBy(() -> CrowdOptions.of(List.of("--databases", "3", "--in-use", "4")))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("--in-use 4");

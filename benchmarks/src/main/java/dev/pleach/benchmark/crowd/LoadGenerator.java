@@ -20,9 +20,9 @@ import java.util.function.Consumer;
  * Generates HTTP calls, device writes and device churn at fixed rates, and records their latencies
  * and outcomes.
  */
-final class Load {
+final class LoadGenerator {
   /** The maximum number of tasks of one kind in flight. Further tasks are skipped and counted. */
-  private static final int UNDER_WAY_MAX = 64;
+  private static final int IN_FLIGHT_MAX = 64;
 
   /** One in this many rounds of calls also queries a database that is not in use. */
   private static final int ROUNDS_FOR_UNUSED = 10;
@@ -36,35 +36,35 @@ final class Load {
 
   private final CrowdOptions options;
   private final Crowd crowd;
-  private final Consumer<String> failed;
-  private final String run = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
+  private final Consumer<String> failureListener;
+  private final String runId = Long.toString(System.currentTimeMillis(), Character.MAX_RADIX);
   private final AtomicLong ids = new AtomicLong();
   private final AtomicLong rounds = new AtomicLong();
-  private final AtomicLong leftOut = new AtomicLong();
+  private final AtomicLong skipped = new AtomicLong();
   private final Map<Integer, Queue<String>> acknowledged = new ConcurrentHashMap<>();
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(Workers.named("crowd-timer"));
   private final ExecutorService workers =
       Executors.newCachedThreadPool(Workers.named("crowd-worker"));
-  private final List<Semaphore> kinds = new ArrayList<>();
-  private volatile boolean isResting;
+  private final List<Semaphore> permitsByKind = new ArrayList<>();
+  private volatile boolean isPaused;
 
   /**
    * Creates the generator without starting it.
    *
-   * @param failed receives the error of each failed task
+   * @param failureListener receives the error of each failed task
    */
-  Load(CrowdOptions options, Crowd crowd, Consumer<String> failed) {
+  LoadGenerator(CrowdOptions options, Crowd crowd, Consumer<String> failureListener) {
     this.options = options;
     this.crowd = crowd;
-    this.failed = failed;
+    this.failureListener = failureListener;
   }
 
   List<Timings> timings() {
     return List.of(inserts, finds, coldFinds, connects, writes);
   }
 
-  void begin(MeasuredNode node) {
+  void start(MeasuredNode node) {
     repeat(options.callsPerSecond(), () -> call(node));
     repeat(options.churnPerSecond(), () -> crowd.replaceOne((from, to) -> connects.add(to - from)));
     repeat(options.writesPerSecond(), this::write);
@@ -72,20 +72,20 @@ final class Load {
 
   private void repeat(double perSecond, Runnable task) {
     if (perSecond > 0) {
-      Semaphore room = new Semaphore(UNDER_WAY_MAX, true);
-      kinds.add(room);
+      Semaphore permits = new Semaphore(IN_FLIGHT_MAX, true);
+      permitsByKind.add(permits);
       long nanos = (long) (1e9 / perSecond);
       var unused =
-          timer.scheduleAtFixedRate(() -> offer(room, task), 0, nanos, TimeUnit.NANOSECONDS);
+          timer.scheduleAtFixedRate(() -> offer(permits, task), 0, nanos, TimeUnit.NANOSECONDS);
     }
   }
 
-  private void offer(Semaphore room, Runnable task) {
-    if (isResting) {
+  private void offer(Semaphore permits, Runnable task) {
+    if (isPaused) {
       return;
     }
-    if (!room.tryAcquire()) {
-      leftOut.addAndGet(isResting ? 0 : 1);
+    if (!permits.tryAcquire()) {
+      skipped.addAndGet(isPaused ? 0 : 1);
       return;
     }
     workers.execute(
@@ -93,68 +93,69 @@ final class Load {
           try {
             task.run();
           } catch (RuntimeException e) {
-            failed.accept(e.toString());
+            failureListener.accept(e.toString());
           } finally {
-            room.release();
+            permits.release();
           }
         });
   }
 
   private void write() {
-    String id = run + "-" + ids.incrementAndGet();
-    crowd.write(id, (from, to) -> writes.add(to - from), database -> note(database, id));
+    String id = runId + "-" + ids.incrementAndGet();
+    crowd.write(
+        id, (from, to) -> writes.add(to - from), database -> recordAcknowledged(database, id));
   }
 
   private void call(MeasuredNode node) {
-    ThreadLocalRandom chance = ThreadLocalRandom.current();
-    int database = chance.nextInt(options.inUse());
-    String id = run + "-" + ids.incrementAndGet();
-    long begun = System.nanoTime();
+    ThreadLocalRandom random = ThreadLocalRandom.current();
+    int database = random.nextInt(options.inUse());
+    String id = runId + "-" + ids.incrementAndGet();
+    long startNanos = System.nanoTime();
     node.call("doc/insert", database, "\"document\": " + CrowdData.document(id).toJson());
-    inserts.add(System.nanoTime() - begun);
-    note(database, id);
-    find(node, chance.nextInt(options.inUse()), finds);
+    inserts.add(System.nanoTime() - startNanos);
+    recordAcknowledged(database, id);
+    find(node, random.nextInt(options.inUse()), finds);
     if (options.databases() > options.inUse()
         && rounds.getAndIncrement() % ROUNDS_FOR_UNUSED == 0) {
-      find(node, chance.nextInt(options.inUse(), options.databases()), coldFinds);
+      find(node, random.nextInt(options.inUse(), options.databases()), coldFinds);
     }
   }
 
   private static void find(MeasuredNode node, int database, Timings timings) {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     String found = node.call("doc/find", database, "\"filter\": {\"_id\": \"first0\"}");
-    timings.add(System.nanoTime() - begun);
+    timings.add(System.nanoTime() - startNanos);
     if (!found.contains("first0")) {
       throw new IllegalStateException(
           "database " + database + " lacks its first document: " + found);
     }
   }
 
-  private void note(int database, String id) {
+  private void recordAcknowledged(int database, String id) {
     acknowledged.computeIfAbsent(database, number -> new ConcurrentLinkedQueue<>()).add(id);
   }
 
   /** Stops starting tasks, and waits for the tasks in flight. */
-  void rest() {
-    isResting = true;
-    kinds.forEach(room -> room.acquireUninterruptibly(UNDER_WAY_MAX));
+  void pause() {
+    isPaused = true;
+    permitsByKind.forEach(permits -> permits.acquireUninterruptibly(IN_FLIGHT_MAX));
   }
 
-  /** Resumes the load after {@link #rest}. */
+  /** Resumes the load after {@link #pause}. */
   void resume() {
-    kinds.forEach(room -> room.release(UNDER_WAY_MAX));
-    isResting = false;
+    permitsByKind.forEach(permits -> permits.release(IN_FLIGHT_MAX));
+    isPaused = false;
   }
 
-  /** Shuts down the threads. Call {@link #rest} first. */
-  void end() {
+  /** Shuts down the threads. Call {@link #pause} first. */
+  void shutdown() {
     timer.shutdownNow();
     workers.shutdown();
   }
 
   /** Returns the number of tasks that were skipped because too many were in flight. */
-  long leftOut() {
-    return leftOut.get();
+  long skipped() {
+    return skipped.get();
   }
 
   long acknowledged() {
@@ -162,13 +163,13 @@ final class Load {
   }
 
   /** Counts the writes that the node has acknowledged but does not return. */
-  long lost(MeasuredNode node) {
+  long countLostWrites(MeasuredNode node) {
     long lost = 0;
     for (Map.Entry<Integer, Queue<String>> database : acknowledged.entrySet()) {
-      Set<String> shown =
+      Set<String> returned =
           Set.copyOf(
               List.of(node.call("doc/find", database.getKey(), "\"filter\": {}").split("\"")));
-      lost += database.getValue().stream().filter(id -> !shown.contains(id)).count();
+      lost += database.getValue().stream().filter(id -> !returned.contains(id)).count();
     }
     return lost;
   }

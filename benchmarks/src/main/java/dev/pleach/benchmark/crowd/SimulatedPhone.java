@@ -32,9 +32,9 @@ import java.util.function.Consumer;
  * Simulates a phone while its app is open. The phone is a complete {@link Pleach} instance over
  * libp2p that runs on shared threads.
  */
-final class Phone implements AutoCloseable {
+final class SimulatedPhone implements AutoCloseable {
   /** The timeout of every wait. */
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private static final Libp2pOptions LIBP2P = Libp2pOptions.defaults().withoutMdns();
 
@@ -46,20 +46,20 @@ final class Phone implements AutoCloseable {
   }
 
   private final Disk disk;
-  private final SerialScheduler lane;
+  private final SerialScheduler engineExecutor;
   private final Switch host;
   private final Pleach pleach;
   private final Database database;
 
   /** Opens the device and starts to dial the node of the invite. */
-  Phone(
+  SimulatedPhone(
       Disk disk,
       Invite invite,
       Sockets sockets,
       ScheduledExecutorService threads,
       Consumer<String> faults) {
     this.disk = disk;
-    this.lane = SerialScheduler.over(threads);
+    this.engineExecutor = SerialScheduler.over(threads);
     this.host =
         new Switch(
             disk.keys().peerKey(),
@@ -74,7 +74,7 @@ final class Phone implements AutoCloseable {
     this.pleach =
         Pleach.open(
             PleachOptions.builder(disk.store(), disk.keys())
-                .scheduler(lane)
+                .scheduler(engineExecutor)
                 .transport(transport)
                 .build());
     this.database = pleach.join(invite);
@@ -89,7 +89,7 @@ final class Phone implements AutoCloseable {
   }
 
   void awaitInSync() {
-    database.awaitCollection(CrowdData.COLLECTION, PATIENCE);
+    database.awaitCollection(CrowdData.COLLECTION, TIMEOUT);
     await(pleach.replica().awaitInSync());
   }
 
@@ -102,9 +102,9 @@ final class Phone implements AutoCloseable {
   }
 
   /** Waits until the node has acknowledged that a write is stored durably. */
-  void awaitNode(WriteResult write) {
-    if (!database.awaitPeers(write, 1, PATIENCE)) {
-      throw new IllegalStateException("the node has not acknowledged a write within " + PATIENCE);
+  void awaitAcknowledgement(WriteResult write) {
+    if (!database.awaitPeers(write, 1, TIMEOUT)) {
+      throw new IllegalStateException("the node has not acknowledged a write within " + TIMEOUT);
     }
   }
 
@@ -112,8 +112,8 @@ final class Phone implements AutoCloseable {
    * Returns a future of the {@link System#nanoTime} at which a document arrives. The caller must
    * cancel the future if it does not complete.
    */
-  CompletableFuture<Long> expect(String id) {
-    CompletableFuture<Long> come = new CompletableFuture<>();
+  CompletableFuture<Long> expectDocument(String id) {
+    CompletableFuture<Long> arrival = new CompletableFuture<>();
     DocumentId document = todos().documentId(id);
     Subscription watch =
         await(
@@ -123,15 +123,15 @@ final class Phone implements AutoCloseable {
                     database.scope(CrowdData.COLLECTION).scopeId(),
                     change -> {
                       if (change.document().equals(document)) {
-                        come.complete(System.nanoTime());
+                        arrival.complete(System.nanoTime());
                       }
                     }));
-    var unused = come.whenComplete((nanos, failure) -> watch.close());
-    return come;
+    var unused = arrival.whenComplete((nanos, failure) -> watch.close());
+    return arrival;
   }
 
   static <T> T await(CompletionStage<T> stage) {
-    return stage.toCompletableFuture().orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return stage.toCompletableFuture().orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   /**
@@ -142,6 +142,6 @@ final class Phone implements AutoCloseable {
   public void close() {
     host.close();
     pleach.close();
-    lane.close();
+    engineExecutor.close();
   }
 }
