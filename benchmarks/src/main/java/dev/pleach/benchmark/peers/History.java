@@ -54,12 +54,12 @@ record History(List<Transaction> transactions, String text) {
     List<Transaction> all = new ArrayList<>(times * transactions.size());
     for (int i = 0; i < times; i++) {
       int offset = all.size();
-      for (Transaction one : transactions) {
+      for (Transaction transaction : transactions) {
         List<Integer> parents =
-            one.parents().isEmpty() && offset > 0
+            transaction.parents().isEmpty() && offset > 0
                 ? List.of(offset - 1)
-                : one.parents().stream().map(parent -> parent + offset).toList();
-        all.add(new Transaction(one.writer(), parents, one.patches()));
+                : transaction.parents().stream().map(parent -> parent + offset).toList();
+        all.add(new Transaction(transaction.writer(), parents, transaction.patches()));
       }
     }
     return new History(all, text.repeat(times));
@@ -100,26 +100,26 @@ record History(List<Transaction> transactions, String text) {
   }
 
   /**
-   * Reads a trace file, or generates the {@link Shape} of that name if the file does not exist. A
-   * character beyond the first 65,536 code points becomes an underscore, because some libraries
-   * count it as two characters. The first transaction inserts the initial text of the trace.
-   * Transactions are split so that each fits into a block.
+   * Reads a trace file, or generates the {@link HistoryShape} of that name if the file does not
+   * exist. A character beyond the first 65,536 code points becomes an underscore, because some
+   * libraries count it as two characters. The first transaction inserts the initial text of the
+   * trace. Transactions are split so that each fits into a block.
    *
    * @throws BadInputException if the file does not exist or is not a trace
    */
   static History read(Path file) {
     try (InputStream in = new BufferedInputStream(Files.newInputStream(file), 1 << 16);
         JsonParser json = new JsonFactory().createParser(unzipped(in))) {
-      return ShortTransactions.of(new Reader(json).read());
+      return TransactionSplitter.split(new Reader(json).read());
     } catch (NoSuchFileException e) {
-      return Shape.named(file.toString())
+      return HistoryShape.named(file.toString())
           .orElseThrow(
               () ->
                   new BadInputException(
                       "There is no trace file "
                           + file
                           + "; the generated traces are "
-                          + Shape.ids()))
+                          + HistoryShape.ids()))
           .history();
     } catch (IOException | IllegalStateException | IndexOutOfBoundsException e) {
       throw new BadInputException(
@@ -156,8 +156,8 @@ record History(List<Transaction> transactions, String text) {
               transactions.add(transaction());
             }
           }
-          case "endContent" -> text = plain(json.getText());
-          case "startContent" -> start = plain(json.getText());
+          case "endContent" -> text = replaceSupplementary(json.getText());
+          case "startContent" -> start = replaceSupplementary(json.getText());
           default -> json.skipChildren();
         }
       }
@@ -204,14 +204,14 @@ record History(List<Transaction> transactions, String text) {
       int position = json.nextIntValue(-1);
       int deleted = json.nextIntValue(-1);
       expect(JsonToken.VALUE_STRING);
-      String inserted = plain(json.getText());
+      String inserted = replaceSupplementary(json.getText());
       while (json.nextToken() != JsonToken.END_ARRAY) {
         json.skipChildren(); // Some recordings have a timestamp here.
       }
       return new Patch(position, deleted, inserted);
     }
 
-    private static String plain(String text) {
+    private static String replaceSupplementary(String text) {
       return text.codePointCount(0, text.length()) == text.length()
           ? text
           : text.replaceAll("[\\x{10000}-\\x{10ffff}]", "_");

@@ -31,13 +31,13 @@ final class HistoryBlocks {
           .documentId();
 
   private final Map<Integer, AuthorId> authors = new HashMap<>();
-  private final Map<Integer, Block> newest = new HashMap<>();
+  private final Map<Integer, Block> tips = new HashMap<>();
   private final List<Block> blocks = new ArrayList<>();
 
   static List<Block> of(History history) {
-    HistoryBlocks made = new HistoryBlocks();
-    history.transactions().forEach(made::add);
-    return made.blocks;
+    HistoryBlocks converter = new HistoryBlocks();
+    history.transactions().forEach(converter::add);
+    return converter.blocks;
   }
 
   /** Creates the block of the next transaction. */
@@ -52,11 +52,11 @@ final class HistoryBlocks {
         Block.append(
             authors.computeIfAbsent(writer, BlockGenerator::author),
             DOCUMENT,
-            Optional.ofNullable(newest.get(writer)),
+            Optional.ofNullable(tips.get(writer)),
             parents,
             payload.opCount(),
             payload.bytes());
-    newest.put(writer, block);
+    tips.put(writer, block);
     blocks.add(block);
     return block;
   }
@@ -80,15 +80,15 @@ final class HistoryBlocks {
    */
   static long storedBytes(List<Block> blocks) {
     Map<AuthorId, SigningKey> keys = new HashMap<>();
-    Map<AuthorId, Block> newest = new HashMap<>();
-    blocks.forEach(block -> newest.put(block.author(), block));
-    for (int writer = 0; keys.size() < newest.size(); writer++) {
+    Map<AuthorId, Block> tips = new HashMap<>();
+    blocks.forEach(block -> tips.put(block.author(), block));
+    for (int writer = 0; keys.size() < tips.size(); writer++) {
       keys.put(BlockGenerator.author(writer), BlockGenerator.key(writer));
     }
     List<SignedBlock> stored = new ArrayList<>(blocks.size());
     for (Block block : blocks) {
       boolean isSigned =
-          block.equals(newest.get(block.author())) || block.seq() % SignedBlock.UNSIGNED_MAX == 0;
+          block.equals(tips.get(block.author())) || block.seq() % SignedBlock.UNSIGNED_MAX == 0;
       stored.add(
           isSigned
               ? SignedBlock.sign(block, keys.get(block.author()))

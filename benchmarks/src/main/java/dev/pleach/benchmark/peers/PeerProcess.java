@@ -17,13 +17,13 @@ import java.util.concurrent.TimeoutException;
 
 /** Controls a child process that runs one task each time it receives a line. */
 final class PeerProcess implements AutoCloseable {
-  private static final int LOOK_AGAIN_MILLIS = 500;
+  private static final int POLL_MILLIS = 500;
 
   /**
    * The elapsed-time limit as a multiple of the processor-time limit. A node that hangs uses no
    * processor time.
    */
-  private static final int WAITING_FACTOR = 10;
+  private static final int ELAPSED_LIMIT_FACTOR = 10;
 
   private final Process process;
   private final BufferedReader out;
@@ -48,7 +48,7 @@ final class PeerProcess implements AutoCloseable {
         new ProcessBuilder(command).directory(folder.toFile()).redirectError(log).start());
   }
 
-  void say(String line) throws IOException {
+  void send(String line) throws IOException {
     in.write(line + "\n");
     in.flush();
   }
@@ -60,19 +60,19 @@ final class PeerProcess implements AutoCloseable {
    * @throws TimeoutException if the process exceeds the limit or appears to hang
    * @throws IOException if the process has exited
    */
-  Document answer(Duration limit) throws IOException, TimeoutException {
+  Document awaitResponse(Duration limit) throws IOException, TimeoutException {
     Future<String> line = reader.submit(out::readLine);
     Duration end = cpu().plus(limit);
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       while (cpu().compareTo(end) <= 0
-          && System.nanoTime() - began < WAITING_FACTOR * limit.toNanos()) {
+          && System.nanoTime() - startNanos < ELAPSED_LIMIT_FACTOR * limit.toNanos()) {
         try {
-          String answer = line.get(LOOK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
-          if (answer == null) {
+          String response = line.get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+          if (response == null) {
             throw new IOException("the process has exited");
           }
-          return Document.parse(answer);
+          return Document.parse(response);
         } catch (TimeoutException e) {
           // Keep waiting until the process has used up its processor time.
         }

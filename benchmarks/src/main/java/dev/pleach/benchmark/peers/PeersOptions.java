@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 /** The command-line options of the {@code peers} command. */
 record PeersOptions(
     List<Workload> workloads,
-    List<Peer> peers,
+    List<PeerLibrary> peers,
     List<Path> traces,
     int rounds,
     Duration limit,
@@ -50,25 +50,27 @@ record PeersOptions(
         --plot FILE        draw the results as SVG
       """
           .formatted(
-              ids(Workload.values(), Workload::id), ids(Peer.values(), Peer::id), Shape.ids());
+              ids(Workload.values(), Workload::id),
+              ids(PeerLibrary.values(), PeerLibrary::id),
+              HistoryShape.ids());
 
-  private static final Set<String> WITH_VALUE =
+  private static final Set<String> OPTIONS_WITH_VALUE =
       Set.of("--rows", "--peers", "--trace", "--rounds", "--limit", "--out", "--plot");
 
   static PeersOptions of(List<String> arguments) {
     Map<String, List<String>> given = new HashMap<>();
-    for (Iterator<String> rest = arguments.iterator(); rest.hasNext(); ) {
-      String name = rest.next();
+    for (Iterator<String> remaining = arguments.iterator(); remaining.hasNext(); ) {
+      String name = remaining.next();
       List<String> values = given.computeIfAbsent(name, any -> new ArrayList<>());
-      if (WITH_VALUE.contains(name)) {
-        values.add(value(name, rest));
+      if (OPTIONS_WITH_VALUE.contains(name)) {
+        values.add(value(name, remaining));
       } else if (!name.equals("--install")) {
         throw new BadInputException("peers has no option " + name + "; see peers --help");
       }
     }
     return new PeersOptions(
         chosen("--rows", given, Workload.values(), Workload::id),
-        chosen("--peers", given, Peer.values(), Peer::id),
+        chosen("--peers", given, PeerLibrary.values(), PeerLibrary::id),
         given.getOrDefault("--trace", List.of()).stream().map(Path::of).toList(),
         number("--rounds", given, 5),
         Duration.ofSeconds(number("--limit", given, 30)),
@@ -81,19 +83,19 @@ record PeersOptions(
     return given.getOrDefault(name, List.of()).stream().reduce((earlier, later) -> later);
   }
 
-  private static String value(String name, Iterator<String> rest) {
-    if (!rest.hasNext()) {
+  private static String value(String name, Iterator<String> remaining) {
+    if (!remaining.hasNext()) {
       throw new BadInputException(name + " needs a value; see peers --help");
     }
-    return rest.next();
+    return remaining.next();
   }
 
-  private static int number(String name, Map<String, List<String>> given, int usual) {
-    String text = last(name, given).orElse("" + usual);
-    if (!text.matches("[1-9][0-9]{0,5}")) {
-      throw new BadInputException(name + " must be a positive integer, got \"" + text + "\"");
+  private static int number(String name, Map<String, List<String>> given, int defaultValue) {
+    String value = last(name, given).orElse("" + defaultValue);
+    if (!value.matches("[1-9][0-9]{0,5}")) {
+      throw new BadInputException(name + " must be a positive integer, got \"" + value + "\"");
     }
-    return Integer.parseInt(text);
+    return Integer.parseInt(value);
   }
 
   private static <T> List<T> chosen(

@@ -20,26 +20,26 @@ final class PeersPlot {
   /**
    * The marker of a library.
    *
-   * @param lower the offset below the middle of a band, which keeps markers with equal times from
+   * @param yOffset the offset below the middle of a band, which keeps markers with equal times from
    *     hiding each other
    */
-  private record Mark(String shape, String colour, int lower) {}
+  private record Mark(String shape, String colour, int yOffset) {}
 
-  private static final Map<Peer, Mark> MARKS =
+  private static final Map<PeerLibrary, Mark> MARKS =
       Map.of(
-          Peer.PLEACH, new Mark(BAR, "#000000", 0),
-          Peer.YJS, new Mark(CIRCLE, "#e69f00", -8),
-          Peer.LORO, new Mark(SQUARE, "#cc79a7", 8),
-          Peer.AUTOMERGE, new Mark(TRIANGLE, "#d55e00", 0),
-          Peer.JSON_JOY, new Mark(CROSS, "#0072b2", 0),
-          Peer.DIAMOND_TYPES, new Mark(DIAMOND, "#009e73", -8),
-          Peer.DIAMOND_TYPES_NATIVE, new Mark(DIAMOND, "#56b4e9", 8),
-          Peer.ORBITDB, new Mark(CIRCLE, "#7b3294", 0));
+          PeerLibrary.PLEACH, new Mark(BAR, "#000000", 0),
+          PeerLibrary.YJS, new Mark(CIRCLE, "#e69f00", -8),
+          PeerLibrary.LORO, new Mark(SQUARE, "#cc79a7", 8),
+          PeerLibrary.AUTOMERGE, new Mark(TRIANGLE, "#d55e00", 0),
+          PeerLibrary.JSON_JOY, new Mark(CROSS, "#0072b2", 0),
+          PeerLibrary.DIAMOND_TYPES, new Mark(DIAMOND, "#009e73", -8),
+          PeerLibrary.DIAMOND_TYPES_NATIVE, new Mark(DIAMOND, "#56b4e9", 8),
+          PeerLibrary.ORBITDB, new Mark(CIRCLE, "#7b3294", 0));
 
   private static final int WIDTH = 900;
   private static final int LEFT = 310;
   private static final int RIGHT = 730;
-  private static final int BEYOND = 785;
+  private static final int OVER_LIMIT_X = 785;
   private static final int TOP = 56;
   private static final int STEP = 38;
 
@@ -50,11 +50,11 @@ final class PeersPlot {
    * The exponent of the power of ten, in milliseconds, at which the scale ends. The scale starts at
    * 1 ms.
    */
-  private final int greatest;
+  private final int maxExponent;
 
   PeersPlot(Report report) {
     this.report = report;
-    this.greatest = Math.max(4, (int) Math.ceil(Math.log10(report.longestMillis())));
+    this.maxExponent = Math.max(4, (int) Math.ceil(Math.log10(report.longestMillis())));
   }
 
   String toSvg() {
@@ -64,12 +64,12 @@ final class PeersPlot {
     line("  font-family=\"sans-serif\" font-size=\"13\">");
     line("<rect width=\"100%%\" height=\"100%%\" rx=\"6\" fill=\"white\"/>");
     line("<text x=\"12\" y=\"30\" font-size=\"17\">Processor time: further left is faster</text>");
-    heading(BEYOND, "over the", "limit");
+    heading(OVER_LIMIT_X, "over the", "limit");
     heading(858, "Pleach /", "best other");
     for (int i = 0; i < workloads.size(); i += 2) {
       line("<path d=\"M0 %dh%dv%dH0z\" fill=\"#f3f4f6\"/>", TOP + STEP * i, WIDTH, STEP);
     }
-    for (int power = 0; power <= greatest; power++) {
+    for (int power = 0; power <= maxExponent; power++) {
       int x = x(Math.pow(10, power));
       line("<path d=\"M%d %dV%d\" stroke=\"#ccc\"/>", x, TOP, base);
       int count = (int) Math.pow(10, power < 3 ? power : power - 3);
@@ -91,14 +91,14 @@ final class PeersPlot {
   private void row(Workload workload, int y) {
     line("<text x=\"12\" y=\"%d\" font-weight=\"bold\">%s</text>", y - 3, workload.id());
     line("<text x=\"12\" y=\"%d\" fill=\"#444\">%s</text>", y + 12, workload.title());
-    int beyond = BEYOND - 16;
-    for (Figure figure : report.figures(workload)) {
+    int overLimitX = OVER_LIMIT_X - 16;
+    for (PeerResult figure : report.figures(workload)) {
       Mark mark = mark(figure.peer());
-      if (figure.isGood()) {
-        draw(mark, x(figure.samples().median()), y + mark.lower());
+      if (figure.isValid()) {
+        draw(mark, x(figure.samples().median()), y + mark.yOffset());
       } else if (figure.isOverLimit()) {
-        draw(mark, beyond, y);
-        beyond += 16;
+        draw(mark, overLimitX, y);
+        overLimitX += 16;
       }
     }
     report
@@ -106,7 +106,7 @@ final class PeersPlot {
         .ifPresent(ratio -> centred(858, y + 5, String.format(Locale.ROOT, "%.2f", ratio)));
   }
 
-  private static Mark mark(Peer peer) {
+  private static Mark mark(PeerLibrary peer) {
     return MARKS.getOrDefault(peer, new Mark(CIRCLE, "#888888", 0));
   }
 
@@ -116,7 +116,7 @@ final class PeersPlot {
 
   private void legend(int y) {
     int x = 20;
-    for (Peer peer : report.peers()) {
+    for (PeerLibrary peer : report.peers()) {
       draw(mark(peer), x, y);
       line("<text x=\"%d\" y=\"%d\">%s</text>", x + 12, y + 4, peer.id());
       x += 44 + 7 * peer.id().length();
@@ -124,7 +124,7 @@ final class PeersPlot {
   }
 
   private int x(double millis) {
-    return (int) Math.round(LEFT + (RIGHT - LEFT) * Math.log10(Math.max(1, millis)) / greatest);
+    return (int) Math.round(LEFT + (RIGHT - LEFT) * Math.log10(Math.max(1, millis)) / maxExponent);
   }
 
   private void centred(int x, int y, String text) {

@@ -45,15 +45,15 @@ public final class PeersRun {
 
   private void run() throws IOException {
     List<History> traces = options.traces().stream().map(History::read).toList();
-    tellUnused(traces);
-    Path folder = Install.folder();
-    Install.writeScripts(folder);
+    reportUnusedTraces(traces);
+    Path folder = PeerInstaller.folder();
+    PeerInstaller.writeScripts(folder);
     if (options.installs()) {
-      Install.run(folder, options.peers());
+      PeerInstaller.install(folder, options.peers());
     }
-    Map<Peer, String> versions = installed(folder);
-    Rounds rounds = new Rounds(folder, options.rounds(), options.limit(), progress);
-    List<Figure> figures = new ArrayList<>();
+    Map<PeerLibrary, String> versions = installed(folder);
+    RoundRunner rounds = new RoundRunner(folder, options.rounds(), options.limit(), progress);
+    List<PeerResult> figures = new ArrayList<>();
     double loadBefore = load();
     try (ScratchDirectory scratch = ScratchDirectory.create()) {
       for (Workload workload : options.workloads()) {
@@ -65,20 +65,20 @@ public final class PeersRun {
     Report report = new Report(figures);
     out.print(report.tables());
     out.println();
-    Map<String, String> made = made(versions, loadBefore);
-    made.forEach((what, value) -> out.println("- " + what + ": " + value));
+    Map<String, String> setup = describeSetup(versions, loadBefore);
+    setup.forEach((label, value) -> out.println("- " + label + ": " + value));
     if (options.out().isPresent()) {
-      Files.writeString(options.out().get(), report.json(made));
+      Files.writeString(options.out().get(), report.json(setup));
     }
     if (options.plot().isPresent()) {
       Files.writeString(options.plot().get(), new PeersPlot(report).toSvg());
     }
   }
 
-  private void tellUnused(List<History> traces) {
+  private void reportUnusedTraces(List<History> traces) {
     for (int i = 0; i < traces.size(); i++) {
       History trace = traces.get(i);
-      if (options.workloads().stream().noneMatch(row -> row.takes(trace))) {
+      if (options.workloads().stream().noneMatch(row -> row.accepts(trace))) {
         progress.println(
             "skipped because no selected row uses it: the trace "
                 + options.traces().get(i)
@@ -89,10 +89,10 @@ public final class PeersRun {
   }
 
   /** Returns the requested libraries that are installed, with their versions. */
-  private Map<Peer, String> installed(Path folder) {
-    Map<Peer, String> versions = new LinkedHashMap<>();
+  private Map<PeerLibrary, String> installed(Path folder) {
+    Map<PeerLibrary, String> versions = new LinkedHashMap<>();
     List<String> missing = new ArrayList<>();
-    for (Peer peer : options.peers()) {
+    for (PeerLibrary peer : options.peers()) {
       Optional<String> version = peer.version(folder);
       version.ifPresentOrElse(known -> versions.put(peer, known), () -> missing.add(peer.id()));
     }
@@ -102,8 +102,8 @@ public final class PeersRun {
               + String.join(", ", missing)
               + "; --install installs them with npm and cargo");
     }
-    int node = Install.nodeRelease();
-    for (Peer peer : List.copyOf(versions.keySet())) {
+    int node = PeerInstaller.nodeMajorVersion();
+    for (PeerLibrary peer : List.copyOf(versions.keySet())) {
       if (peer.nodeMin() > node) {
         versions.remove(peer);
         progress.printf(
@@ -115,17 +115,17 @@ public final class PeersRun {
   }
 
   /** Describes how the results were measured: the library versions, the clock and the machine. */
-  private Map<String, String> made(Map<Peer, String> versions, double loadBefore) {
-    Map<String, String> made = new LinkedHashMap<>();
-    versions.forEach((peer, version) -> made.put(peer.id(), version + "; " + peer.does()));
-    made.put(
+  private Map<String, String> describeSetup(Map<PeerLibrary, String> versions, double loadBefore) {
+    Map<String, String> setup = new LinkedHashMap<>();
+    versions.forEach((peer, version) -> setup.put(peer.id(), version + "; " + peer.remarks()));
+    setup.put(
         "clock",
         "processor time of the working thread, "
             + options.rounds()
             + " interleaved rounds after warm-up; garbage collectors and compilers on other"
             + " threads are excluded. Workloads with two nodes include both nodes: all Java"
             + " threads of Pleach, the main thread of OrbitDB");
-    made.put(
+    setup.put(
         "machine",
         String.format(
             Locale.ROOT,
@@ -136,11 +136,11 @@ public final class PeersRun {
             System.getProperty("os.name"),
             System.getProperty("os.arch"),
             System.getProperty("java.version"),
-            Install.nodeVersion().map(version -> ", Node " + version).orElse("")));
+            PeerInstaller.nodeVersion().map(version -> ", Node " + version).orElse("")));
     if (!options.traces().isEmpty()) {
-      made.put("traces", options.traces().toString());
+      setup.put("traces", options.traces().toString());
     }
-    return made;
+    return setup;
   }
 
   private static double load() {

@@ -57,14 +57,14 @@ public final class PleachPeer {
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     try (Work work = work(task, history)) {
-      say(out, Document.EMPTY);
+      printLine(out, Document.EMPTY);
       for (String line = in.readLine(); line != null; line = in.readLine()) {
         work.prepare();
         CpuClock.start();
         String text = work.run();
         CpuClock.Reading time = CpuClock.stop();
         long bytes = line.equals(SIZE) ? work.storedBytes() : 0;
-        say(
+        printLine(
             out,
             Document.of("ms", time.threadNanos() / 1e6)
                 .with("all", time.processNanos() / 1e6)
@@ -76,15 +76,15 @@ public final class PleachPeer {
 
   static Work work(Task task, History history) {
     return switch (task) {
-      case EDIT, STREAM, MERGE -> new MergedBlocks(history, task != Task.MERGE);
-      case UPDATE -> MergedBlocks.made(history);
-      case FIELDS -> new SetFields(history);
-      case OPEN -> new OpenedStore(history);
-      case FILL, FOLLOW -> new TwoNodes(task, history);
+      case EDIT, STREAM, MERGE -> new MergeWork(history, task != Task.MERGE);
+      case UPDATE -> MergeWork.creatingBlocks(history);
+      case FIELDS -> new SetFieldsWork(history);
+      case OPEN -> new OpenStoreWork(history);
+      case FILL, FOLLOW -> new TwoNodeWork(task, history);
     };
   }
 
-  private static void say(PrintStream out, Document line) {
+  private static void printLine(PrintStream out, Document line) {
     out.println(Json.write(line.toValue()));
     out.flush();
   }

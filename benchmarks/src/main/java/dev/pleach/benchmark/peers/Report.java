@@ -17,17 +17,17 @@ import java.util.function.Predicate;
 
 /** Formats the results of a run as Markdown tables and as JSON. */
 final class Report {
-  private final List<Figure> figures;
-  private final List<Peer> peers;
+  private final List<PeerResult> figures;
+  private final List<PeerLibrary> peers;
   private final List<Workload> workloads;
 
-  Report(List<Figure> figures) {
+  Report(List<PeerResult> figures) {
     this.figures = List.copyOf(figures);
-    this.peers = figures.stream().map(Figure::peer).distinct().toList();
-    this.workloads = figures.stream().map(Figure::workload).distinct().toList();
+    this.peers = figures.stream().map(PeerResult::peer).distinct().toList();
+    this.workloads = figures.stream().map(PeerResult::workload).distinct().toList();
   }
 
-  List<Peer> peers() {
+  List<PeerLibrary> peers() {
     return peers;
   }
 
@@ -45,7 +45,7 @@ final class Report {
 
   private String times() {
     TextTable table = new TextTable();
-    table.add(line("workload", Optional.of("ratio"), Peer::id));
+    table.add(line("workload", Optional.of("ratio"), PeerLibrary::id));
     for (Workload workload : workloads) {
       String ratio =
           ratio(workload).map(times -> String.format(Locale.ROOT, "%.2f", times)).orElse("");
@@ -60,7 +60,7 @@ final class Report {
 
   private String sizes() {
     TextTable table = new TextTable();
-    table.add(line("workload", Optional.empty(), Peer::id));
+    table.add(line("workload", Optional.empty(), PeerLibrary::id));
     for (Workload workload : workloads) {
       table.add(
           line(
@@ -71,43 +71,44 @@ final class Report {
     return table.toMarkdown();
   }
 
-  private List<String> line(String first, Optional<String> second, Function<Peer, String> cell) {
+  private List<String> line(
+      String first, Optional<String> second, Function<PeerLibrary, String> cell) {
     List<String> cells = new ArrayList<>(List.of(first));
     second.ifPresent(cells::add);
     peers.forEach(peer -> cells.add(cell.apply(peer)));
     return cells;
   }
 
-  private static String time(Figure figure) {
-    if (!figure.isGood()) {
+  private static String time(PeerResult figure) {
+    if (!figure.isValid()) {
       return figure.fault();
     }
     Samples samples = figure.samples();
     double median = samples.median();
-    String shown = String.format(Locale.ROOT, median < 10 ? "%,.1f" : "%,.0f", median);
+    String formatted = String.format(Locale.ROOT, median < 10 ? "%,.1f" : "%,.0f", median);
     return figure.millis().size() == 1
-        ? shown + " (once)"
-        : String.format(Locale.ROOT, "%s ± %.0f %%", shown, 100 * samples.spread());
+        ? formatted + " (once)"
+        : String.format(Locale.ROOT, "%s ± %.0f %%", formatted, 100 * samples.spread());
   }
 
-  private static String size(Figure figure) {
+  private static String size(PeerResult figure) {
     return figure.bytes() == 0 ? figure.fault() : String.format(Locale.ROOT, "%,d", figure.bytes());
   }
 
-  List<Figure> figures(Workload workload) {
+  List<PeerResult> figures(Workload workload) {
     return figures.stream().filter(figure -> figure.workload() == workload).toList();
   }
 
   /** Returns the greatest median, or 1 if there are no valid results. */
   double longestMillis() {
     return figures.stream()
-        .filter(Figure::isGood)
+        .filter(PeerResult::isValid)
         .mapToDouble(figure -> figure.samples().median())
         .max()
         .orElse(1);
   }
 
-  private Optional<Figure> figure(Workload workload, Peer peer) {
+  private Optional<PeerResult> figure(Workload workload, PeerLibrary peer) {
     return figures(workload).stream().filter(figure -> figure.peer() == peer).findFirst();
   }
 
@@ -116,32 +117,32 @@ final class Report {
    * is missing.
    */
   Optional<Double> ratio(Workload workload) {
-    Function<Predicate<Peer>, Optional<Double>> best =
-        who ->
+    Function<Predicate<PeerLibrary>, Optional<Double>> best =
+        filter ->
             figures.stream()
-                .filter(figure -> figure.workload() == workload && figure.isGood())
-                .filter(figure -> who.test(figure.peer()))
+                .filter(figure -> figure.workload() == workload && figure.isValid())
+                .filter(figure -> filter.test(figure.peer()))
                 .map(figure -> figure.samples().median())
                 .min(Comparator.naturalOrder());
-    Optional<Double> own = best.apply(peer -> peer == Peer.PLEACH);
-    return best.apply(peer -> peer != Peer.PLEACH)
-        .flatMap(other -> own.map(median -> median / other));
+    Optional<Double> pleachMedian = best.apply(peer -> peer == PeerLibrary.PLEACH);
+    return best.apply(peer -> peer != PeerLibrary.PLEACH)
+        .flatMap(other -> pleachMedian.map(median -> median / other));
   }
 
   /** Returns the results in the JSON format of JMH, so that {@code compare} can read them. */
-  String json(Map<String, String> made) {
+  String json(Map<String, String> setup) {
     List<Value> results = new ArrayList<>();
-    for (Figure figure : figures) {
-      if (figure.isGood()) {
+    for (PeerResult figure : figures) {
+      if (figure.isValid()) {
         results.add(
             Document.of("benchmark", "peers." + figure.workload().id())
                 .with("mode", "avgt")
                 .with("threads", 1)
                 .with("params", Map.of("peer", figure.peer().id()))
-                .with("made", new TreeMap<>(made))
+                .with("made", new TreeMap<>(setup))
                 .with("storedBytes", figure.bytes())
                 .with("primaryMetric", metric(figure.millis()))
-                .with("secondaryMetrics", Map.of("cpu.all", metric(figure.allMillis())))
+                .with("secondaryMetrics", Map.of("cpu.all", metric(figure.processMillis())))
                 .toValue());
       }
     }

@@ -28,7 +28,7 @@ enum Task {
   FOLLOW;
 
   /** Returns true if complete nodes are started and stopped around each run. */
-  boolean isOfNodes() {
+  boolean usesNodes() {
     return this == FILL || this == FOLLOW;
   }
 }

@@ -7,34 +7,43 @@ import java.util.function.Supplier;
 
 /** A row of the comparison table: an edit history and the task that is timed on it. */
 enum Workload {
-  TYPED(Task.EDIT, "one person types, edit by edit", Workload::alone),
-  TOLD(Task.UPDATE, "typed, each edit in a form for others", Workload::alone),
-  OPENED(Task.OPEN, "typed, from its stored form to the text", Workload::alone),
-  LIVE(Task.STREAM, "two people type at once, edit by edit", Workload::together),
-  WHOLE(Task.MERGE, "live, in one piece", Workload::together),
-  REPEATED(Task.MERGE, "live, 25 times over, in one piece", () -> together().repeated(25)),
-  APART(Task.MERGE, "two people meet after 25,000 edits each", () -> Typing.apart(50_000)),
-  CROWD(Task.STREAM, "1,540 people write a word at one place", () -> Typing.crowd(1_540)),
-  FIELDS(Task.FIELDS, "100,000 fields are set, one by one", () -> Typing.fields(100_000)),
-  FILLED(Task.FILL, "an empty node fetches 500 documents", () -> TwoNodes.notes(500)),
-  FOLLOWED(Task.FOLLOW, "100 updates reach another node, one by one", () -> TwoNodes.notes(100));
+  TYPED(Task.EDIT, "one person types, edit by edit", Workload::singleWriter),
+  TOLD(Task.UPDATE, "typed, each edit in a form for others", Workload::singleWriter),
+  OPENED(Task.OPEN, "typed, from its stored form to the text", Workload::singleWriter),
+  LIVE(Task.STREAM, "two people type at once, edit by edit", Workload::liveCollaboration),
+  WHOLE(Task.MERGE, "live, in one piece", Workload::liveCollaboration),
+  REPEATED(Task.MERGE, "live, 25 times over, in one piece", () -> liveCollaboration().repeated(25)),
+  APART(
+      Task.MERGE,
+      "two people meet after 25,000 edits each",
+      () -> TypingHistoryGenerator.offlineBranches(50_000)),
+  CROWD(
+      Task.STREAM,
+      "1,540 people write a word at one place",
+      () -> TypingHistoryGenerator.crowd(1_540)),
+  FIELDS(
+      Task.FIELDS,
+      "100,000 fields are set, one by one",
+      () -> TypingHistoryGenerator.fields(100_000)),
+  FILLED(Task.FILL, "an empty node fetches 500 documents", () -> TwoNodeWork.notes(500)),
+  FOLLOWED(Task.FOLLOW, "100 updates reach another node, one by one", () -> TwoNodeWork.notes(100));
 
   private final Task task;
   private final String title;
-  private final Supplier<History> made;
+  private final Supplier<History> generator;
 
-  Workload(Task task, String title, Supplier<History> made) {
+  Workload(Task task, String title, Supplier<History> generator) {
     this.task = task;
     this.title = title;
-    this.made = made;
+    this.generator = generator;
   }
 
-  private static History alone() {
-    return Typing.alone(260_000);
+  private static History singleWriter() {
+    return TypingHistoryGenerator.singleWriter(260_000);
   }
 
-  private static History together() {
-    return Typing.together(26_000);
+  private static History liveCollaboration() {
+    return TypingHistoryGenerator.liveCollaboration(26_000);
   }
 
   Task task() {
@@ -56,12 +65,14 @@ enum Workload {
    * @param traces recorded histories; a matching one replaces the generated history
    */
   History history(List<History> traces) {
-    Optional<History> recorded = traces.stream().filter(this::takes).findFirst();
-    return recorded.map(trace -> this == REPEATED ? trace.repeated(25) : trace).orElseGet(made);
+    Optional<History> recorded = traces.stream().filter(this::accepts).findFirst();
+    return recorded
+        .map(trace -> this == REPEATED ? trace.repeated(25) : trace)
+        .orElseGet(generator);
   }
 
   /** Returns true if this workload can use the recorded history. */
-  boolean takes(History trace) {
+  boolean accepts(History trace) {
     return trace.isConcurrent()
         ? this == LIVE || this == WHOLE || this == REPEATED
         : this == TYPED || this == TOLD || this == OPENED;

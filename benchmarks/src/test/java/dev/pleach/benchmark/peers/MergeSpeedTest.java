@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests that merging does not become 50 % slower. The processor time is measured relative to {@link
- * PlainWork}, which runs in alternation with the merge, so the machine and its load have little
+ * JdkBaseline}, which runs in alternation with the merge, so the machine and its load have little
  * effect. The ratio varies more under the C2 compiler, so the expected ratios are those of C1,
  * which the tests use.
  */
@@ -28,48 +28,51 @@ class MergeSpeedTest {
    * The allowed slowdown. A 50 % regression is a factor of 1.5, and a busy machine changes a median
    * by less than 1.2.
    */
-  private static final double SLOWER_MAX = 1.35;
+  private static final double SLOWDOWN_MAX = 1.35;
 
   @Test
-  void onePersonsEditsOneByOne() {
-    judge(new MergedBlocks(Typing.alone(EDITS), true), new PlainWork(Typing.alone(EDITS)), 1.5);
+  void merge_oneWriterEditByEdit_hasNotRegressed() {
+    assertSpeed(
+        new MergeWork(TypingHistoryGenerator.singleWriter(EDITS), true),
+        new JdkBaseline(TypingHistoryGenerator.singleWriter(EDITS)),
+        1.5);
   }
 
   @Test
-  void twoPeoplesEditsOneByOne() {
-    History history = Typing.together(EDITS);
-    judge(new MergedBlocks(history, true), new PlainWork(history), 2.0);
+  void merge_twoWritersEditByEdit_hasNotRegressed() {
+    History history = TypingHistoryGenerator.liveCollaboration(EDITS);
+    assertSpeed(new MergeWork(history, true), new JdkBaseline(history), 2.0);
   }
 
   @Test
-  void longBranchesAtOnce() {
-    History history = Typing.apart(EDITS);
-    judge(new MergedBlocks(history, false), new PlainWork(history), 1.0);
+  void merge_longBranchesAtOnce_hasNotRegressed() {
+    History history = TypingHistoryGenerator.offlineBranches(EDITS);
+    assertSpeed(new MergeWork(history, false), new JdkBaseline(history), 1.0);
   }
 
-  private static void judge(MergedBlocks merge, PlainWork plain, double usual) {
+  private static void assertSpeed(MergeWork merge, JdkBaseline baseline, double expectedRatio) {
     assumeTrue(
         ManagementFactory.getRuntimeMXBean().getInputArguments().contains(C1),
         "skipped: the expected ratios require a JVM with " + C1);
     List<Double> ratios = new ArrayList<>();
     for (int i = -WARMUPS; i < ROUNDS; i++) {
-      long begun = nanos();
-      int characters = plain.run();
+      long start = nanos();
+      int characters = baseline.run();
       long between = nanos();
       int merged = merge.run().length();
       long end = nanos();
       assertThat(Math.min(characters, merged)).isPositive();
       if (i >= 0) {
-        ratios.add((double) (end - between) / (between - begun));
+        ratios.add((double) (end - between) / (between - start));
       }
     }
     Collections.sort(ratios);
     double ratio = ratios.get(ROUNDS / 2);
     System.out.printf(
-        Locale.ROOT, "merging: %.2f times the baseline, expected %.2f%n", ratio, usual);
+        Locale.ROOT, "merging: %.2f times the baseline, expected %.2f%n", ratio, expectedRatio);
     assertThat(ratio)
-        .as("merging takes %.2f times as long as the baseline, expected %.2f", ratio, usual)
-        .isLessThan(SLOWER_MAX * usual);
+        .as("merging takes %.2f times as long as the baseline, expected %.2f", ratio, expectedRatio)
+        .isLessThan(SLOWDOWN_MAX * expectedRatio);
   }
 
   private static long nanos() {

@@ -18,24 +18,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the options, tables and plot of the {@code peers} command. */
 class PeersRunTest {
-  private static final List<Figure> FIGURES =
+  private static final List<PeerResult> FIGURES =
       List.of(
-          figure(Workload.TYPED, Peer.PLEACH, 30, 20, 25),
-          figure(Workload.TYPED, Peer.YJS, 100, 100, 100),
-          figure(Workload.TYPED, Peer.LORO, 50, 50, 50),
-          figure(Workload.LIVE, Peer.PLEACH, 9),
-          Figure.none(Workload.LIVE, Peer.YJS, "> 30 s"),
-          Figure.none(Workload.LIVE, Peer.LORO, "wrong text"));
+          figure(Workload.TYPED, PeerLibrary.PLEACH, 30, 20, 25),
+          figure(Workload.TYPED, PeerLibrary.YJS, 100, 100, 100),
+          figure(Workload.TYPED, PeerLibrary.LORO, 50, 50, 50),
+          figure(Workload.LIVE, PeerLibrary.PLEACH, 9),
+          PeerResult.failed(Workload.LIVE, PeerLibrary.YJS, "> 30 s"),
+          PeerResult.failed(Workload.LIVE, PeerLibrary.LORO, "wrong text"));
 
   @TempDir private Path folder;
 
-  private static Figure figure(Workload workload, Peer peer, double... millis) {
+  private static PeerResult figure(Workload workload, PeerLibrary peer, double... millis) {
     List<Double> all = java.util.Arrays.stream(millis).boxed().toList();
-    return new Figure(workload, peer, all, all, 1_234, "");
+    return new PeerResult(workload, peer, all, all, 1_234, "");
   }
 
   @Test
-  void theTableComparesWithTheBestOtherPeer() {
+  void tables_ratio_comparesWithTheFastestOtherLibrary() {
     assertThat(new Report(FIGURES).tables().replaceAll(" +", " "))
         .contains(
             "| typed: one person types, edit by edit | 0.50 | 25 ± 10 % | 100 ± 0 % | 50 ± 0 %")
@@ -44,7 +44,7 @@ class PeersRunTest {
   }
 
   @Test
-  void thePlotHasEveryWorkload() {
+  void plot_containsEveryWorkload() {
     assertThat(new PeersPlot(new Report(FIGURES)).toSvg())
         .contains(Workload.TYPED.title(), Workload.LIVE.title(), ">0.50<", "loro");
   }
@@ -54,9 +54,9 @@ class PeersRunTest {
    */
   @Test
   @Tag("long")
-  void pleachAloneIsMeasuredAndSaysWhatIsMissing() throws IOException {
+  void run_pleachOnly_printsAndWritesResults() throws IOException {
     Path trace = folder.resolve("trace.json");
-    Typing.together(200).write(trace);
+    TypingHistoryGenerator.liveCollaboration(200).write(trace);
     Path out = folder.resolve("out.json");
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     PeersRun.run(
@@ -78,7 +78,7 @@ class PeersRunTest {
   }
 
   @Test
-  void wrongArgumentsAreNamedWithTheRemedy() {
+  void options_invalidArguments_reportTheRemedy() {
     Map.of(
             List.of("--rows", "typed,none"), "typed,told",
             List.of("--peers", "jjs"), "yjs",

@@ -46,12 +46,12 @@ class StoredSizeTest {
   private final Random random = new Random(1);
   private final Map<Integer, KeyStore> keys = new HashMap<>();
   private int writer;
-  private BenchmarkReplica lone = open();
-  private long typed;
+  private BenchmarkReplica benchmarkReplica = open();
+  private long inputBytes;
 
   @AfterEach
   void close() {
-    lone.close();
+    benchmarkReplica.close();
   }
 
   @ParameterizedTest
@@ -64,21 +64,24 @@ class StoredSizeTest {
     "SCRIPTS, 39, 67",
     "YEARS, 68, 115"
   })
-  void text(Shape shape, int historyPercent, int allPercent) {
+  void storedSize_text_isWithinBounds(HistoryShape shape, int historyPercent, int totalPercent) {
     History history = shape.history(EDITS);
     edit(editor -> editor.make(TEXT, ContainerType.TEXT));
     List<Patch> patches = new ArrayList<>();
     for (Transaction transaction : history.transactions()) {
       if (transaction.writer() != writer || patches.size() >= EDITS_PER_BLOCK) {
         type(patches);
-        handTo(transaction.writer());
+        switchWriter(transaction.writer());
       }
       patches.addAll(transaction.patches());
     }
     type(patches);
-    assertThat(BenchmarkReplica.await(lone.replica().read(DOCUMENT.documentId())).get().text(TEXT))
+    assertThat(
+            BenchmarkReplica.await(benchmarkReplica.replica().read(DOCUMENT.documentId()))
+                .get()
+                .text(TEXT))
         .contains(history.text());
-    assertStoredWithin(historyPercent, allPercent);
+    assertStoredWithin(historyPercent, totalPercent);
   }
 
   /**
@@ -86,15 +89,16 @@ class StoredSizeTest {
    * a signature.
    */
   @Test
-  void manyAuthors() {
-    History history = Shape.AUTHORS.history(EDITS);
+  void storedSize_manyAuthors_isWithinBounds() {
+    History history = HistoryShape.AUTHORS.history(EDITS);
     history.transactions().forEach(transaction -> count(transaction.patches()));
-    assertThat(100 * HistoryBlocks.storedBytes(HistoryBlocks.of(history)) / typed).isLessThan(135);
+    assertThat(100 * HistoryBlocks.storedBytes(HistoryBlocks.of(history)) / inputBytes)
+        .isLessThan(135);
   }
 
   /** Tests a drawing whose pen strokes are added, moved and erased, each in its own commit. */
   @Test
-  void drawing() {
+  void storedSize_drawing_isWithinBounds() {
     Path strokes = Path.of("strokes");
     int count = 0;
     for (int i = 0; i < 600; i++) {
@@ -128,8 +132,8 @@ class StoredSizeTest {
 
   /** Tests a table whose rows are added and whose cells are set, each in its own commit. */
   @Test
-  void table() {
-    Words words = new Words(random);
+  void storedSize_table_isWithinBounds() {
+    WordGenerator words = new WordGenerator(random);
     List<String> rows = new ArrayList<>();
     for (int i = 0; i < 2_000; i++) {
       if (i % 5 == 0) {
@@ -149,13 +153,13 @@ class StoredSizeTest {
   }
 
   private void set(String name, Value value) {
-    typed += name.length();
+    inputBytes += name.length();
     counted(value);
     edit(editor -> editor.set(Path.of(name.split("\\.")), value));
   }
 
   private Value counted(Value value) {
-    typed += Json.write(value).length();
+    inputBytes += Json.write(value).length();
     return value;
   }
 
@@ -164,11 +168,11 @@ class StoredSizeTest {
         store, keys.computeIfAbsent(writer, any -> InMemKeyStore.create(random::nextBytes)));
   }
 
-  private void handTo(int next) {
+  private void switchWriter(int next) {
     if (next != writer) {
-      lone.close();
+      benchmarkReplica.close();
       writer = next;
-      lone = open();
+      benchmarkReplica = open();
     }
   }
 
@@ -185,23 +189,27 @@ class StoredSizeTest {
   }
 
   private void count(List<Patch> patches) {
-    patches.forEach(patch -> typed += patch.inserted().getBytes(StandardCharsets.UTF_8).length);
+    patches.forEach(
+        patch -> inputBytes += patch.inserted().getBytes(StandardCharsets.UTF_8).length);
   }
 
   private void edit(Consumer<DocumentEditor> edit) {
-    BenchmarkReplica.await(lone.replica().edit(DOCUMENT, (editor, now) -> edit.accept(editor)));
+    BenchmarkReplica.await(
+        benchmarkReplica.replica().edit(DOCUMENT, (editor, now) -> edit.accept(editor)));
   }
 
-  private void assertStoredWithin(int historyPercent, int allPercent) {
-    lone.close();
+  private void assertStoredWithin(int historyPercent, int totalPercent) {
+    benchmarkReplica.close();
     long[] records = {0};
     store.blocks().forEach(block -> records[0] += block.bytes().length + Signature.BYTES);
     long history = records[0] + bytes("pack") + bytes("seq");
     long all = history + bytes("tip") + bytes("doc") + bytes("shown");
-    assertThat(100 * history / typed)
-        .as("history size for %d input bytes", typed)
+    assertThat(100 * history / inputBytes)
+        .as("history size for %d input bytes", inputBytes)
         .isLessThan(historyPercent);
-    assertThat(100 * all / typed).as("total size for %d input bytes", typed).isLessThan(allPercent);
+    assertThat(100 * all / inputBytes)
+        .as("total size for %d input bytes", inputBytes)
+        .isLessThan(totalPercent);
   }
 
   private long bytes(String table) {

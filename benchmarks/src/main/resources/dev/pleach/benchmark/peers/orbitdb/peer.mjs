@@ -1,6 +1,6 @@
 // Runs OrbitDB as one of the measured libraries: node --expose-gc peer.mjs orbitdb TASK HISTORY.
 // PleachPeer.java describes the protocol on standard input and output.
-// TwoNodes.java does the same work with Pleach.
+// TwoNodeWork.java does the same work with Pleach.
 import { once } from 'node:events';
 import fs from 'node:fs';
 import path from 'node:path';

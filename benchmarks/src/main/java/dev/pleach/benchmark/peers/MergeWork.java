@@ -14,7 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Decodes the ops of blocks and merges the blocks, either one by one or all at once. */
-final class MergedBlocks implements PleachPeer.Work {
+final class MergeWork implements PleachPeer.Work {
   private static final DocumentCrdt TEXT = new DocumentCrdt(ContainerType.TEXT);
 
   private final int count;
@@ -27,18 +27,18 @@ final class MergedBlocks implements PleachPeer.Work {
 
   private final boolean isOneByOne;
 
-  private MergedBlocks(int count, Supplier<IntFunction<Block>> blocks, boolean isOneByOne) {
+  private MergeWork(int count, Supplier<IntFunction<Block>> blocks, boolean isOneByOne) {
     this.count = count;
     this.blocks = blocks;
     this.isOneByOne = isOneByOne;
   }
 
-  private MergedBlocks(List<Block> all, boolean isOneByOne) {
+  private MergeWork(List<Block> all, boolean isOneByOne) {
     this(all.size(), () -> all::get, isOneByOne);
   }
 
   /** Creates a task that merges blocks that were built in advance. */
-  MergedBlocks(History history, boolean isOneByOne) {
+  MergeWork(History history, boolean isOneByOne) {
     this(HistoryBlocks.of(history), isOneByOne);
   }
 
@@ -46,13 +46,13 @@ final class MergedBlocks implements PleachPeer.Work {
    * Returns a task that creates a hash-linked block for each transaction and merges the block
    * before creating the next one.
    */
-  static MergedBlocks made(History history) {
+  static MergeWork creatingBlocks(History history) {
     List<Transaction> transactions = history.transactions();
-    return new MergedBlocks(
+    return new MergeWork(
         transactions.size(),
         () -> {
-          HistoryBlocks made = new HistoryBlocks();
-          return number -> made.add(transactions.get(number));
+          HistoryBlocks converter = new HistoryBlocks();
+          return number -> converter.add(transactions.get(number));
         },
         true);
   }

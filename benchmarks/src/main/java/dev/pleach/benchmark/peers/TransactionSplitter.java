@@ -10,7 +10,7 @@ import java.util.List;
  * Splits the transactions of a history so that each fits into a block, as a replica does with a
  * long edit. All libraries receive the same split transactions.
  */
-final class ShortTransactions {
+final class TransactionSplitter {
   /** The maximum number of characters that one patch deletes or inserts. */
   private static final int PART_MAX = 32_000;
 
@@ -19,17 +19,17 @@ final class ShortTransactions {
 
   private static final int WEIGHT_MAX = 2 * PART_MAX + PATCH_WEIGHT;
 
-  private final List<Transaction> cut = new ArrayList<>();
+  private final List<Transaction> splitTransactions = new ArrayList<>();
 
   /** For each original transaction, the index of its last part. */
-  private final List<Integer> lastOf = new ArrayList<>();
+  private final List<Integer> lastPartIndexes = new ArrayList<>();
 
-  private ShortTransactions() {}
+  private TransactionSplitter() {}
 
-  static History of(History history) {
-    ShortTransactions all = new ShortTransactions();
-    history.transactions().forEach(all::add);
-    return new History(all.cut, history.text());
+  static History split(History history) {
+    TransactionSplitter splitter = new TransactionSplitter();
+    history.transactions().forEach(splitter::add);
+    return new History(splitter.splitTransactions, history.text());
   }
 
   private void add(Transaction transaction) {
@@ -37,32 +37,32 @@ final class ShortTransactions {
     List<Integer> parents = new ArrayList<>();
     for (int parent : transaction.parents()) {
       if (parents.size() == Block.LINKS_MAX) {
-        parents = end(writer, parents, List.of());
+        parents = finishPart(writer, parents, List.of());
       }
-      parents.add(lastOf.get(parent));
+      parents.add(lastPartIndexes.get(parent));
     }
     List<Patch> part = new ArrayList<>();
     int weight = 0;
     for (Patch patch : transaction.patches()) {
       for (Patch piece : pieces(patch)) {
-        int more = PATCH_WEIGHT + piece.deleted() + piece.inserted().length();
-        if (weight + more > WEIGHT_MAX) {
-          parents = end(writer, parents, part);
+        int pieceWeight = PATCH_WEIGHT + piece.deleted() + piece.inserted().length();
+        if (weight + pieceWeight > WEIGHT_MAX) {
+          parents = finishPart(writer, parents, part);
           part.clear();
           weight = 0;
         }
         part.add(piece);
-        weight += more;
+        weight += pieceWeight;
       }
     }
-    end(writer, parents, part);
-    lastOf.add(cut.size() - 1);
+    finishPart(writer, parents, part);
+    lastPartIndexes.add(splitTransactions.size() - 1);
   }
 
   /** Finishes a part and returns the parents of the next part. */
-  private List<Integer> end(int writer, List<Integer> parents, List<Patch> part) {
-    cut.add(new Transaction(writer, List.copyOf(parents), List.copyOf(part)));
-    return new ArrayList<>(List.of(cut.size() - 1));
+  private List<Integer> finishPart(int writer, List<Integer> parents, List<Patch> part) {
+    splitTransactions.add(new Transaction(writer, List.copyOf(parents), List.copyOf(part)));
+    return new ArrayList<>(List.of(splitTransactions.size() - 1));
   }
 
   private static List<Patch> pieces(Patch patch) {

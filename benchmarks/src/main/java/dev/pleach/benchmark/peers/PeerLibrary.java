@@ -14,7 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** A library that the {@code peers} command measures, including Pleach itself. */
-enum Peer {
+enum PeerLibrary {
   PLEACH(
       "",
       "hash-linked blocks; signed and forced to disk when they are stored",
@@ -30,15 +30,15 @@ enum Peer {
       "hash-linked and signed; stores entries in LevelDB, without forcing them to disk",
       Set.of(Task.FILL, Task.FOLLOW));
 
-  private static final String NATIVE = "native/target/release/peer";
+  private static final String NATIVE_EXECUTABLE = "native/target/release/peer";
 
   private final String npmPackage;
-  private final String does;
+  private final String remarks;
   private final Set<Task> tasks;
 
-  Peer(String npmPackage, String does, Set<Task> tasks) {
+  PeerLibrary(String npmPackage, String remarks, Set<Task> tasks) {
     this.npmPackage = npmPackage;
-    this.does = does;
+    this.remarks = remarks;
     this.tasks = tasks;
   }
 
@@ -58,11 +58,11 @@ enum Peer {
   /**
    * Returns a description of how the library's work differs from the work of the other libraries.
    */
-  String does() {
-    return does;
+  String remarks() {
+    return remarks;
   }
 
-  boolean can(Task task) {
+  boolean supports(Task task) {
     return tasks.contains(task);
   }
 
@@ -87,7 +87,9 @@ enum Peer {
       return Optional.of("this build");
     }
     if (this == DIAMOND_TYPES_NATIVE) {
-      return Files.exists(folder.resolve(NATIVE)) ? Optional.of(Install.NATIVE) : Optional.empty();
+      return Files.exists(folder.resolve(NATIVE_EXECUTABLE))
+          ? Optional.of(PeerInstaller.NATIVE_VERSION)
+          : Optional.empty();
     }
     Path description =
         home(folder).resolve("node_modules").resolve(npmPackage).resolve("package.json");
@@ -110,9 +112,9 @@ enum Peer {
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       command.addAll(List.of(java, "-cp", classPath(), PleachPeer.class.getName()));
     } else if (this == DIAMOND_TYPES_NATIVE) {
-      command.add(folder.resolve(NATIVE).toString());
+      command.add(folder.resolve(NATIVE_EXECUTABLE).toString());
     } else {
-      command.addAll(List.of("node", "--expose-gc", Install.SCRIPT, id()));
+      command.addAll(List.of("node", "--expose-gc", PeerInstaller.SCRIPT, id()));
     }
     command.add(task.name().toLowerCase(Locale.ROOT));
     command.add(history.toAbsolutePath().toString());

@@ -7,36 +7,36 @@ import java.util.List;
  * The result of one library on one workload.
  *
  * @param millis the processor time of the working thread in each round; empty if the run failed
- * @param allMillis the processor time of the process in each round, including compilers and garbage
- *     collectors
+ * @param processMillis the processor time of the process in each round, including compilers and
+ *     garbage collectors
  * @param bytes the size of the complete history as the library stores it; 0 if it was not stored
  * @param fault the reason why the result is missing or invalid; empty on success
  */
-record Figure(
+record PeerResult(
     Workload workload,
-    Peer peer,
+    PeerLibrary peer,
     List<Double> millis,
-    List<Double> allMillis,
+    List<Double> processMillis,
     long bytes,
     String fault) {
   /**
    * The prefix of the fault of a library that exceeded the time limit. The limit follows the
    * prefix.
    */
-  static final String OVER = "> ";
+  static final String OVER_LIMIT_PREFIX = "> ";
 
-  static Figure none(Workload workload, Peer peer, String fault) {
-    return new Figure(workload, peer, List.of(), List.of(), 0, fault);
+  static PeerResult failed(Workload workload, PeerLibrary peer, String fault) {
+    return new PeerResult(workload, peer, List.of(), List.of(), 0, fault);
   }
 
   /** Returns true if the run produced a time and the correct text. */
-  boolean isGood() {
+  boolean isValid() {
     return fault.isEmpty();
   }
 
   /** Returns true if there is no time because the library exceeded the limit. */
   boolean isOverLimit() {
-    return fault.startsWith(OVER);
+    return fault.startsWith(OVER_LIMIT_PREFIX);
   }
 
   Samples samples() {

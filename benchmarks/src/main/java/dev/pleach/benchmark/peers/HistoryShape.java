@@ -10,33 +10,33 @@ import java.util.stream.Collectors;
  * The kinds of generated text histories. Each history is deterministic and has a different editing
  * pattern.
  */
-enum Shape {
+enum HistoryShape {
   /** One person writes a paper, character by character. */
-  PROSE(Typing::alone),
+  PROSE(TypingHistoryGenerator::singleWriter),
   /**
    * A source file with auto-completed names, copied lines, and names that are replaced everywhere.
    */
-  CODE(Editing::code),
+  CODE(EditorHistoryGenerator::code),
   /** A pasted file with 25 characters for each later edit. */
-  PASTED(Editing::pasted),
+  PASTED(EditorHistoryGenerator::pasted),
   /** Parts of a long text are cut and pasted elsewhere. */
-  MOVED(Editing::moved),
+  MOVED(EditorHistoryGenerator::moved),
   /** A source file is repeatedly replaced with a slightly different version. */
-  REPLACED(Editing::replaced),
+  REPLACED(EditorHistoryGenerator::replaced),
   /** Prose in Cyrillic and Chinese characters. */
-  SCRIPTS(Editing::scripts),
+  SCRIPTS(EditorHistoryGenerator::scripts),
   /** A diary with short entries at the end, written on one device after another. */
-  YEARS(Editing::years),
+  YEARS(EditorHistoryGenerator::years),
   /** Forty people write in one text, five at a time. */
-  AUTHORS(Editing::authors);
+  AUTHORS(EditorHistoryGenerator::authors);
 
   /** The default number of edits, which is about that of a recording of a few weeks. */
   private static final int EDITS = 40_000;
 
-  private final IntFunction<History> made;
+  private final IntFunction<History> generator;
 
-  Shape(IntFunction<History> made) {
-    this.made = made;
+  HistoryShape(IntFunction<History> generator) {
+    this.generator = generator;
   }
 
   /** Returns the name that is used on the command line. */
@@ -45,10 +45,10 @@ enum Shape {
   }
 
   static String ids() {
-    return Arrays.stream(values()).map(Shape::id).collect(Collectors.joining(","));
+    return Arrays.stream(values()).map(HistoryShape::id).collect(Collectors.joining(","));
   }
 
-  static Optional<Shape> named(String id) {
+  static Optional<HistoryShape> named(String id) {
     return Arrays.stream(values()).filter(shape -> shape.id().equals(id)).findFirst();
   }
 
@@ -58,6 +58,6 @@ enum Shape {
 
   /** Returns a history with about the given number of edits. */
   History history(int edits) {
-    return ShortTransactions.of(made.apply(edits));
+    return TransactionSplitter.split(generator.apply(edits));
   }
 }

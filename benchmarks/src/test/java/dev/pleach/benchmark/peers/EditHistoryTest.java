@@ -13,37 +13,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the generated edit histories, and the reading and writing of trace files. */
-class TypingTest {
+class EditHistoryTest {
   @TempDir private Path folder;
 
   @Test
-  void aMergeEndsWithTheTextThatTheHistoryStates() {
+  void merge_typingHistories_producesTheExpectedText() {
     for (History history :
         new History[] {
-          Typing.alone(5_000),
-          Typing.together(3_000),
-          Typing.together(1_000).repeated(3),
-          Typing.apart(3_000)
+          TypingHistoryGenerator.singleWriter(5_000),
+          TypingHistoryGenerator.liveCollaboration(3_000),
+          TypingHistoryGenerator.liveCollaboration(1_000).repeated(3),
+          TypingHistoryGenerator.offlineBranches(3_000)
         }) {
-      assertThat(new MergedBlocks(history, true).run()).isEqualTo(history.text());
-      assertThat(new MergedBlocks(history, false).run()).isEqualTo(history.text());
+      assertThat(new MergeWork(history, true).run()).isEqualTo(history.text());
+      assertThat(new MergeWork(history, false).run()).isEqualTo(history.text());
       assertThat(history.text()).hasSizeGreaterThan(400);
     }
   }
 
   @Test
-  void eachShapeEndsWithTheTextThatItStates() {
-    for (Shape shape : Shape.values()) {
+  void merge_eachShape_producesTheExpectedText() {
+    for (HistoryShape shape : HistoryShape.values()) {
       History history = shape.history(4_000);
-      assertThat(new MergedBlocks(history, true).run()).as(shape.id()).isEqualTo(history.text());
-      assertThat(history.isConcurrent()).isEqualTo(shape == Shape.AUTHORS);
+      assertThat(new MergeWork(history, true).run()).as(shape.id()).isEqualTo(history.text());
+      assertThat(history.isConcurrent()).isEqualTo(shape == HistoryShape.AUTHORS);
     }
-    assertThat(History.read(Path.of("code"))).isEqualTo(Shape.CODE.history());
+    assertThat(History.read(Path.of("code"))).isEqualTo(HistoryShape.CODE.history());
   }
 
   @Test
   @Tag("long")
-  void aTraceMayStartWithTextAndPasteMoreThanABlockHolds() throws IOException {
+  void read_initialTextAndPasteLargerThanABlock_areSupported() throws IOException {
     String start = "\u4e2d".repeat(70_000);
     String pasted = "0123456789".repeat(100_000);
     String many = ", [0, 0, \"\u4e2d\"], [9000, 1, \"\"]".repeat(12_000);
@@ -56,24 +56,24 @@ class TypingTest {
             """
                 .formatted(pasted, start, many, start));
     History trace = History.read(file);
-    assertThat(new MergedBlocks(trace, true).run()).isEqualTo(start + "\u4e2d" + pasted);
-    try (OpenedStore store = new OpenedStore(trace)) {
+    assertThat(new MergeWork(trace, true).run()).isEqualTo(start + "\u4e2d" + pasted);
+    try (OpenStoreWork store = new OpenStoreWork(trace)) {
       store.prepare();
       assertThat(store.run()).isEqualTo(start + "\u4e2d" + pasted);
     }
   }
 
   @Test
-  void wordsWrittenAtOnePlaceStayWhole() {
-    History history = Typing.crowd(30);
-    assertThat(new MergedBlocks(history, true).run().substring(1, 151).split(" "))
+  void merge_concurrentWordsAtOnePosition_doNotInterleave() {
+    History history = TypingHistoryGenerator.crowd(30);
+    assertThat(new MergeWork(history, true).run().substring(1, 151).split(" "))
         .containsExactlyInAnyOrder(history.text().substring(1, 151).split(" "));
   }
 
   @Test
-  void fieldsEndWithWhatWasSet() {
-    History history = Typing.fields(500);
-    SetFields fields = new SetFields(history);
+  void setFields_producesTheExpectedValues() {
+    History history = TypingHistoryGenerator.fields(500);
+    SetFieldsWork fields = new SetFieldsWork(history);
     for (int i = 0; i < 2; i++) {
       fields.prepare();
       assertThat(fields.run()).isEqualTo(history.text());
@@ -85,36 +85,38 @@ class TypingTest {
    * edits, and 9 % merges.
    */
   @Test
-  void historiesResembleRecordedOnes() {
-    History alone = Typing.alone(100_000);
+  void generatedHistories_resembleRecordedHistories() {
+    History singleWriter = TypingHistoryGenerator.singleWriter(100_000);
     long insertions =
-        alone.transactions().stream().filter(one -> one.patches().get(0).deleted() == 0).count();
+        singleWriter.transactions().stream()
+            .filter(transaction -> transaction.patches().get(0).deleted() == 0)
+            .count();
     assertThat(insertions).isBetween(60_000L, 80_000L);
     int next = -1;
     int runs = 0;
-    for (History.Transaction one : alone.transactions()) {
-      Patch patch = one.patches().get(0);
+    for (History.Transaction transaction : singleWriter.transactions()) {
+      Patch patch = transaction.patches().get(0);
       runs += patch.position() == next || patch.position() + 1 == next ? 0 : 1;
       next = patch.position() + patch.inserted().length();
     }
     assertThat(100_000 / runs).isBetween(15, 60);
     assertThat(
-            Typing.together(10_000).transactions().stream()
-                .filter(one -> one.parents().size() == 2)
+            TypingHistoryGenerator.liveCollaboration(10_000).transactions().stream()
+                .filter(transaction -> transaction.parents().size() == 2)
                 .count())
         .isBetween(400L, 1_200L);
   }
 
   @Test
-  void aHistoryIsReadAsItWasWritten() throws IOException {
-    History history = Typing.together(500);
+  void writeAndRead_roundTrips() throws IOException {
+    History history = TypingHistoryGenerator.liveCollaboration(500);
     Path file = folder.resolve("history.json");
     history.write(file);
     assertThat(History.read(file)).isEqualTo(history);
   }
 
   @Test
-  void aSequentialTraceHasEachTransactionOnTheOneBefore() throws IOException {
+  void read_traceWithoutParents_isSequential() throws IOException {
     Path file = folder.resolve("trace.json");
     Files.writeString(
         file,
@@ -125,11 +127,11 @@ class TypingTest {
         """);
     History trace = History.read(file);
     assertThat(trace.isConcurrent()).isFalse();
-    assertThat(new MergedBlocks(trace, true).run()).isEqualTo("a_");
+    assertThat(new MergeWork(trace, true).run()).isEqualTo("a_");
   }
 
   @Test
-  void aFileThatIsNoTraceIsNamed() throws IOException {
+  void read_missingOrInvalidFile_reportsTheFileName() throws IOException {
     assertThatThrownBy(() -> History.read(folder.resolve("gone.json")))
         .isInstanceOf(BadInputException.class)
         .hasMessageContaining("gone.json");

@@ -9,12 +9,12 @@ import java.util.function.IntUnaryOperator;
 
 /**
  * Generates editing histories with editor actions other than plain typing, such as pasting and
- * renaming. {@link Shape} describes each history.
+ * renaming. {@link HistoryShape} describes each history.
  */
-final class Editing {
+final class EditorHistoryGenerator {
   private static final long SEED = 34;
   private static final int AUTHORS = 40;
-  private static final int AT_A_TIME = 5;
+  private static final int CONCURRENT_AUTHORS = 5;
   private static final int DEVICES = 6;
 
   /** Templates for lines of source code. Each # is a placeholder for a name. */
@@ -30,80 +30,81 @@ final class Editing {
           "  }\n\n  function #(#, #) {\n");
 
   private final Random random = new Random(SEED);
-  private final Words words = new Words(random);
+  private final WordGenerator words = new WordGenerator(random);
   private final List<Transaction> transactions = new ArrayList<>();
   private final StringBuilder text = new StringBuilder();
   private List<Integer> heads = List.of();
   private int writer;
   private int cursor;
 
-  private Editing() {}
+  private EditorHistoryGenerator() {}
 
   static History code(int edits) {
-    Editing editing = new Editing();
-    return editing.until(edits, editing::program);
+    EditorHistoryGenerator generator = new EditorHistoryGenerator();
+    return generator.until(edits, generator::editSource);
   }
 
   static History pasted(int edits) {
-    Editing editing = new Editing();
-    editing.insert(editing.prose(25 * edits));
-    return editing.until(edits, () -> editing.writeSomewhere(letter -> letter));
+    EditorHistoryGenerator generator = new EditorHistoryGenerator();
+    generator.insert(generator.prose(25 * edits));
+    return generator.until(edits, () -> generator.writeSomewhere(character -> character));
   }
 
   static History moved(int edits) {
-    Editing editing = new Editing();
-    editing.insert(editing.prose(2 * edits));
-    return editing.until(
+    EditorHistoryGenerator generator = new EditorHistoryGenerator();
+    generator.insert(generator.prose(2 * edits));
+    return generator.until(
         edits,
         () -> {
-          editing.writeSomewhere(letter -> letter);
-          if (editing.random.nextInt(8) == 0) {
-            editing.move();
+          generator.writeSomewhere(character -> character);
+          if (generator.random.nextInt(8) == 0) {
+            generator.move();
           }
         });
   }
 
   static History replaced(int edits) {
-    Editing editing = new Editing();
-    editing.insert(editing.source(edits + edits / 2));
-    return editing.until(
+    EditorHistoryGenerator generator = new EditorHistoryGenerator();
+    generator.insert(generator.source(edits + edits / 2));
+    return generator.until(
         edits,
         () -> {
-          editing.program();
-          if (editing.random.nextInt(120) == 0) {
-            editing.replace();
+          generator.editSource();
+          if (generator.random.nextInt(120) == 0) {
+            generator.replace();
           }
         });
   }
 
   static History scripts(int edits) {
-    Editing editing = new Editing();
-    return editing.until(
+    EditorHistoryGenerator generator = new EditorHistoryGenerator();
+    return generator.until(
         edits,
         () -> {
-          int first = editing.random.nextBoolean() ? 0x430 : 0x4e00;
-          editing.writeSomewhere(letter -> letter < 'a' ? letter : first + letter - 'a');
+          int first = generator.random.nextBoolean() ? 0x430 : 0x4e00;
+          generator.writeSomewhere(
+              character -> character < 'a' ? character : first + character - 'a');
         });
   }
 
   static History years(int edits) {
-    Editing editing = new Editing();
-    return editing.until(
+    EditorHistoryGenerator generator = new EditorHistoryGenerator();
+    return generator.until(
         edits,
         () -> {
-          editing.writer = editing.transactions.size() * DEVICES / edits;
-          editing.cursor = editing.text.length();
-          editing.type(editing.prose(10 + editing.random.nextInt(60)) + "\n");
+          generator.writer = generator.transactions.size() * DEVICES / edits;
+          generator.cursor = generator.text.length();
+          generator.type(generator.prose(10 + generator.random.nextInt(60)) + "\n");
         });
   }
 
   static History authors(int edits) {
-    Editing editing = new Editing();
-    editing.insert("\n".repeat(AUTHORS));
-    editing.until(edits, editing::writeAtOnce);
-    editing.cursor = 0;
-    editing.insert("\n");
-    return editing.history();
+    EditorHistoryGenerator generator = new EditorHistoryGenerator();
+    generator.insert("\n".repeat(AUTHORS));
+    generator.until(edits, generator::writeConcurrently);
+    generator.cursor = 0;
+    generator.insert("\n");
+    return generator.history();
   }
 
   private History until(int edits, Runnable step) {
@@ -122,7 +123,7 @@ final class Editing {
   private String prose(int length) {
     StringBuilder prose = new StringBuilder();
     while (prose.length() < length) {
-      prose.append(words.nextLetter());
+      prose.append(words.nextChar());
     }
     return prose.toString();
   }
@@ -130,8 +131,8 @@ final class Editing {
   private String source(int length) {
     StringBuilder source = new StringBuilder();
     while (source.length() < length) {
-      for (char letter : line().toCharArray()) {
-        source.append(letter == '#' ? words.nextName() : String.valueOf(letter));
+      for (char character : line().toCharArray()) {
+        source.append(character == '#' ? words.nextName() : String.valueOf(character));
       }
     }
     return source.toString();
@@ -144,33 +145,33 @@ final class Editing {
   // ---- editing actions ----
 
   private void writeSomewhere(IntUnaryOperator script) {
-    goOn();
-    StringBuilder letters = new StringBuilder();
-    prose(1 + random.nextInt(60)).chars().map(script).forEach(letters::appendCodePoint);
-    type(letters.toString());
+    moveCursor();
+    StringBuilder characters = new StringBuilder();
+    prose(1 + random.nextInt(60)).chars().map(script).forEach(characters::appendCodePoint);
+    type(characters.toString());
   }
 
   /** Usually leaves the cursor in place, and otherwise moves it to a nearby or random position. */
-  private void goOn() {
-    int chance = random.nextInt(10);
-    if (chance == 0) {
+  private void moveCursor() {
+    int roll = random.nextInt(10);
+    if (roll == 0) {
       cursor = random.nextInt(text.length() + 1);
-    } else if (chance < 4) {
+    } else if (roll < 4) {
       cursor = Math.max(0, Math.min(text.length(), cursor + (int) (random.nextGaussian() * 200)));
     }
   }
 
-  private void program() {
-    goOn();
+  private void editSource() {
+    moveCursor();
     cursor = text.lastIndexOf("\n", cursor - 1) + 1;
-    int chance = random.nextInt(100);
+    int roll = random.nextInt(100);
     int length = Math.min(text.length() - cursor, 20 + random.nextInt(400));
-    if (chance < 8 && length > 0) {
+    if (roll < 8 && length > 0) {
       int from = random.nextInt(text.length() - length + 1);
       insert(text.substring(from, from + length));
-    } else if (chance < 18 && length > 0) {
+    } else if (roll < 18 && length > 0) {
       add(List.of(new Patch(cursor, length, "")));
-    } else if (chance < 20) {
+    } else if (roll < 20) {
       rename(words.nextName() + "(", words.nextName() + "(");
     } else {
       typeLine();
@@ -178,8 +179,8 @@ final class Editing {
   }
 
   private void typeLine() {
-    for (char letter : line().toCharArray()) {
-      String part = letter == '#' ? words.nextName() : String.valueOf(letter);
+    for (char character : line().toCharArray()) {
+      String part = character == '#' ? words.nextName() : String.valueOf(character);
       if (part.length() > 4 && random.nextBoolean()) {
         type(part.substring(0, 2));
         insert(part.substring(2));
@@ -223,13 +224,13 @@ final class Editing {
    * edits. The last line is edited first, so that the text before each position is the same for the
    * author and for this generator.
    */
-  private void writeAtOnce() {
-    List<Integer> seen = heads;
+  private void writeConcurrently() {
+    List<Integer> commonHeads = heads;
     List<Integer> written = new ArrayList<>();
-    int[] writers = random.ints(0, AUTHORS).distinct().limit(AT_A_TIME).sorted().toArray();
+    int[] writers = random.ints(0, AUTHORS).distinct().limit(CONCURRENT_AUTHORS).sorted().toArray();
     for (int i = writers.length - 1; i >= 0; i--) {
       writer = writers[i];
-      heads = seen;
+      heads = commonHeads;
       cursor = -1;
       for (int line = 0; line <= writer; line++) {
         cursor = text.indexOf("\n", cursor + 1);
@@ -241,13 +242,13 @@ final class Editing {
   }
 
   /** Types one character at a time, and occasionally makes and corrects a typo. */
-  private void type(String letters) {
-    for (char letter : letters.toCharArray()) {
+  private void type(String characters) {
+    for (char character : characters.toCharArray()) {
       if (random.nextInt(30) == 0) {
         insert(String.valueOf((char) ('a' + random.nextInt(26))));
         add(List.of(new Patch(cursor - 1, 1, "")));
       }
-      insert(String.valueOf(letter));
+      insert(String.valueOf(character));
     }
   }
 

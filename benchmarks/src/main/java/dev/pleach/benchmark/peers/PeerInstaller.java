@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.Optional;
 
 /** Installs the compared libraries into a build folder, using npm and, if available, cargo. */
-final class Install {
+final class PeerInstaller {
   /** The version of diamond-types in {@code Cargo.toml}. */
-  static final String NATIVE = "1.0.0";
+  static final String NATIVE_VERSION = "1.0.0";
 
   static final String SCRIPT = "peer.mjs";
 
@@ -31,13 +31,14 @@ final class Install {
           "native/Cargo.toml",
           "native/src/main.rs");
 
-  private Install() {}
+  private PeerInstaller() {}
 
   /** Returns the folder {@code peers} next to the jar. {@code mvn clean} deletes that folder. */
   static Path folder() {
     try {
-      Path own = Path.of(Install.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-      return own.resolveSibling("peers");
+      Path codeLocation =
+          Path.of(PeerInstaller.class.getProtectionDomain().getCodeSource().getLocation().toURI());
+      return codeLocation.resolveSibling("peers");
     } catch (URISyntaxException e) {
       throw new IllegalStateException(e);
     }
@@ -46,7 +47,7 @@ final class Install {
   /** Writes the driver programs of the libraries from this build's resources into the folder. */
   static void writeScripts(Path folder) {
     for (String file : FILES) {
-      try (InputStream source = Install.class.getResourceAsStream(file)) {
+      try (InputStream source = PeerInstaller.class.getResourceAsStream(file)) {
         if (source == null) {
           throw new IllegalStateException("the jar does not contain " + file);
         }
@@ -63,7 +64,7 @@ final class Install {
    * Installs the packages of the given libraries from the registries that npm and cargo are
    * configured to use.
    */
-  static void run(Path folder, List<Peer> peers) throws IOException {
+  static void install(Path folder, List<PeerLibrary> peers) throws IOException {
     List<Path> homes =
         peers.stream()
             .filter(peer -> peer.nodeMin() > 0)
@@ -75,14 +76,14 @@ final class Install {
         throw new BadInputException("npm could not install the peers into " + home);
       }
     }
-    if (peers.contains(Peer.DIAMOND_TYPES_NATIVE)
+    if (peers.contains(PeerLibrary.DIAMOND_TYPES_NATIVE)
         && !succeeds(folder.resolve("native"), "cargo", "build", "--release")) {
       System.err.println("diamond-types-native is skipped because cargo could not build it");
     }
   }
 
   private static boolean succeeds(Path folder, String... command) throws IOException {
-    if (!isThere(command[0])) {
+    if (!isOnPath(command[0])) {
       System.err.println(command[0] + " is not on the PATH");
       return false;
     }
@@ -103,7 +104,7 @@ final class Install {
 
   /** Returns the version of Node, or empty if Node is not installed. */
   static Optional<String> nodeVersion() {
-    if (!isThere("node")) {
+    if (!isOnPath("node")) {
       return Optional.empty();
     }
     try {
@@ -115,7 +116,7 @@ final class Install {
   }
 
   /** Returns the major version of Node, or 0 if Node is not installed. */
-  static int nodeRelease() {
+  static int nodeMajorVersion() {
     return nodeVersion()
         .filter(version -> version.matches("v[0-9]{1,4}\\..*"))
         .map(version -> Integer.parseInt(version.substring(1, version.indexOf('.'))))
@@ -123,7 +124,7 @@ final class Install {
   }
 
   /** Returns true if the program is on the PATH. */
-  private static boolean isThere(String program) {
+  private static boolean isOnPath(String program) {
     String path = System.getenv("PATH");
     return path != null
         && List.of(path.split(File.pathSeparator)).stream()

@@ -8,7 +8,7 @@ import java.util.Random;
  * Generates artificial words character by character. A few words are frequent and many are rare, so
  * that the text compresses about as well as English.
  */
-final class Words {
+final class WordGenerator {
   private static final int COUNT = 1_000;
   private static final String CONSONANTS = "ttnnssrrhhllddccmfpgwybvk";
   private static final String VOWELS = "eeeaaooiiu";
@@ -18,24 +18,24 @@ final class Words {
   private String word = "";
   private int next;
 
-  Words(Random random) {
+  WordGenerator(Random random) {
     this.random = random;
     for (int i = 0; i < COUNT; i++) {
       // The most frequent words are short.
       int syllables = 1 + random.nextInt(i < 100 ? 2 : 5);
-      StringBuilder made = new StringBuilder();
+      StringBuilder newWord = new StringBuilder();
       for (int j = 0; j < syllables; j++) {
-        made.append(one(CONSONANTS)).append(one(VOWELS));
+        newWord.append(randomChar(CONSONANTS)).append(randomChar(VOWELS));
       }
       if (random.nextBoolean()) {
-        made.append(one(CONSONANTS));
+        newWord.append(randomChar(CONSONANTS));
       }
-      words.add(made.append(random.nextInt(12) == 0 ? ". " : " ").toString());
+      words.add(newWord.append(random.nextInt(12) == 0 ? ". " : " ").toString());
     }
   }
 
-  private char one(String letters) {
-    return letters.charAt(random.nextInt(letters.length()));
+  private char randomChar(String alphabet) {
+    return alphabet.charAt(random.nextInt(alphabet.length()));
   }
 
   /**
@@ -51,7 +51,7 @@ final class Words {
     return nextWord().replace(".", "").strip();
   }
 
-  char nextLetter() {
+  char nextChar() {
     if (next == word.length()) {
       word = nextWord();
       next = 0;

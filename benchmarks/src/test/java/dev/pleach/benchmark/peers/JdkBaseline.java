@@ -15,22 +15,22 @@ import java.util.UUID;
  * Pleach can affect. Like a merge, the baseline reads small arrays, looks up ids, maintains a log
  * of runs and moves characters, so a busy machine slows both equally.
  */
-final class PlainWork {
+final class JdkBaseline {
   private final List<byte[]> encoded = new ArrayList<>();
-  private final List<UUID> names = new ArrayList<>();
+  private final List<UUID> ids = new ArrayList<>();
 
-  PlainWork(History history) {
+  JdkBaseline(History history) {
     for (Transaction transaction : history.transactions()) {
       Patch patch = transaction.patches().get(0);
       String text = patch.position() + " " + patch.deleted() + " " + patch.inserted();
       encoded.add(text.getBytes(UTF_8));
-      names.add(UUID.nameUUIDFromBytes((names.size() + text).getBytes(UTF_8)));
+      ids.add(UUID.nameUUIDFromBytes((ids.size() + text).getBytes(UTF_8)));
     }
   }
 
   /** A run of adjacent edits of one kind. */
   private record Run(int from, int length, boolean isInsertion) {
-    boolean goesOnWith(int position, boolean inserts) {
+    boolean isContinuedBy(int position, boolean inserts) {
       return isInsertion == inserts && from + length == position;
     }
   }
@@ -45,13 +45,13 @@ final class PlainWork {
       String[] parts = new String(encoded.get(i), UTF_8).split(" ", 3);
       int position = Math.min(text.length(), Integer.parseInt(parts[0]));
       int end = Math.min(text.length(), position + Integer.parseInt(parts[1]));
-      if (i > 0 && numbers.get(names.get(i - 1)) != i - 1) {
+      if (i > 0 && numbers.get(ids.get(i - 1)) != i - 1) {
         throw new IllegalStateException("an id is missing");
       }
-      numbers.put(names.get(i), i);
+      numbers.put(ids.get(i), i);
       text.replace(position, end, parts[2]);
       boolean inserts = position == end;
-      if (last.goesOnWith(position, inserts)) {
+      if (last.isContinuedBy(position, inserts)) {
         last = new Run(last.from(), last.length() + 1, inserts);
       } else {
         log.add(last);

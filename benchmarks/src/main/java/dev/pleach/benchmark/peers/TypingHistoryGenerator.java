@@ -17,17 +17,17 @@ import java.util.Random;
  * <p>Concurrent writers edit separate paragraphs. Every correct merge therefore produces the same
  * known text, regardless of how a library orders concurrent inserts at one position.
  */
-final class Typing {
+final class TypingHistoryGenerator {
   private static final long SEED = 15;
   private static final int PARAGRAPHS = 40;
 
   private final Random random = new Random(SEED);
-  private final Words words = new Words(random);
+  private final WordGenerator words = new WordGenerator(random);
   private final List<Transaction> transactions = new ArrayList<>();
   private final List<StringBuilder> paragraphs = new ArrayList<>();
   private final List<Writer> writers = new ArrayList<>();
 
-  private Typing(int writerCount, int paragraphCount) {
+  private TypingHistoryGenerator(int writerCount, int paragraphCount) {
     for (int i = 0; i < paragraphCount; i++) {
       paragraphs.add(new StringBuilder());
     }
@@ -37,34 +37,35 @@ final class Typing {
   }
 
   /** Returns a history in which one person types or deletes the given number of characters. */
-  static History alone(int edits) {
-    Typing typing = new Typing(1, 1);
-    typing.writers.get(0).type(edits);
-    return typing.history();
+  static History singleWriter(int edits) {
+    TypingHistoryGenerator generator = new TypingHistoryGenerator(1, 1);
+    generator.writers.get(0).type(edits);
+    return generator.history();
   }
 
   /**
    * Returns a history in which two people type concurrently and receive each other's edits with a
    * short delay.
    */
-  static History together(int edits) {
-    Typing typing = new Typing(2, PARAGRAPHS);
-    typing.begin();
-    while (typing.transactions.size() < edits - 1) {
-      Writer writer = typing.writers.get(typing.random.nextInt(2));
-      writer.receive(typing.random.nextInt(4) == 0 ? 0 : 1);
+  static History liveCollaboration(int edits) {
+    TypingHistoryGenerator generator = new TypingHistoryGenerator(2, PARAGRAPHS);
+    generator.begin();
+    while (generator.transactions.size() < edits - 1) {
+      Writer writer = generator.writers.get(generator.random.nextInt(2));
+      writer.receive(generator.random.nextInt(4) == 0 ? 0 : 1);
       writer.type(
-          Math.min(edits - 1 - typing.transactions.size(), 1 + (int) typing.around(4, 0.8)));
+          Math.min(
+              edits - 1 - generator.transactions.size(), 1 + (int) generator.logNormal(4, 0.8)));
     }
-    return typing.met();
+    return generator.syncAndFinish();
   }
 
   /** Returns a history in which two people type offline for weeks and sync at the end. */
-  static History apart(int edits) {
-    Typing typing = new Typing(2, PARAGRAPHS);
-    typing.begin();
-    typing.writers.forEach(writer -> writer.type(edits / 2 - 1));
-    return typing.met();
+  static History offlineBranches(int edits) {
+    TypingHistoryGenerator generator = new TypingHistoryGenerator(2, PARAGRAPHS);
+    generator.begin();
+    generator.writers.forEach(writer -> writer.type(edits / 2 - 1));
+    return generator.syncAndFinish();
   }
 
   /** Returns a history in which many people concurrently insert a word at the same position. */
@@ -104,7 +105,7 @@ final class Typing {
   }
 
   /** Lets the first writer receive all edits and make one more edit, and returns the history. */
-  private History met() {
+  private History syncAndFinish() {
     writers.get(0).receive(0);
     writers.get(0).type(1);
     return history();
@@ -115,7 +116,7 @@ final class Typing {
   }
 
   /** Draws a value from a log-normal distribution. */
-  private double around(double median, double sigma) {
+  private double logNormal(double median, double sigma) {
     return median * Math.exp(sigma * random.nextGaussian());
   }
 
@@ -158,9 +159,9 @@ final class Typing {
     /**
      * Receives the other writer's messages, except for the given number of most recent messages.
      */
-    void receive(int late) {
+    void receive(int delayedMessages) {
       Writer other = writers.get(1 - number);
-      int count = other.sent.size() - late;
+      int count = other.sent.size() - delayedMessages;
       if (count <= 0 || other.sent.get(count - 1).transaction() <= seen[other.number]) {
         return;
       }
@@ -183,15 +184,15 @@ final class Typing {
     void type(int edits) {
       int left = edits;
       while (left > 0) {
-        move();
+        moveCursor();
         if (random.nextInt(100) < 58) {
-          int run = Math.min(left, (int) Math.ceil(around(9, 1.35)));
+          int run = Math.min(left, (int) Math.ceil(logNormal(9, 1.35)));
           for (int i = 0; i < run; i++) {
-            insert(words.nextLetter());
+            insert(words.nextChar());
           }
           left -= run;
         } else {
-          int run = Math.min(Math.min(left, cursor), (int) Math.ceil(around(2, 2.08)));
+          int run = Math.min(Math.min(left, cursor), (int) Math.ceil(logNormal(2, 2.08)));
           for (int i = 0; i < run; i++) {
             delete();
           }
@@ -201,14 +202,14 @@ final class Typing {
       send();
     }
 
-    private void move() {
-      int chance = random.nextInt(100);
+    private void moveCursor() {
+      int roll = random.nextInt(100);
       int length = paragraphs.get(paragraph).length();
-      if (chance < 30) {
+      if (roll < 30) {
         cursor += (int) (random.nextGaussian() * 50);
-      } else if (chance < 42) {
+      } else if (roll < 42) {
         cursor += (int) (random.nextGaussian() * 500);
-      } else if (chance < 47) {
+      } else if (roll < 47) {
         int step = writers.size();
         paragraph = number + step * random.nextInt((paragraphs.size() - number + step - 1) / step);
         length = paragraphs.get(paragraph).length();
@@ -217,12 +218,12 @@ final class Typing {
       cursor = Math.max(0, Math.min(length, cursor));
     }
 
-    private void insert(char letter) {
+    private void insert(char character) {
       int position = begin() + cursor;
-      paragraphs.get(paragraph).insert(cursor, letter);
+      paragraphs.get(paragraph).insert(cursor, character);
       lengths[paragraph]++;
       cursor++;
-      add(List.of(new Patch(position, 0, String.valueOf(letter))));
+      add(List.of(new Patch(position, 0, String.valueOf(character))));
     }
 
     private void delete() {

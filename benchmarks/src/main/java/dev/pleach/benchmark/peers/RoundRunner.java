@@ -16,14 +16,14 @@ import java.util.concurrent.TimeoutException;
  * Measures all libraries on one workload. Each library runs in its own process and is warmed up.
  * The rounds are then interleaved, so that other load on the machine affects all libraries equally.
  */
-final class Rounds {
+final class RoundRunner {
   private static final int WARMUPS_MAX = 20;
   private static final double WARM_MILLIS = 3_000;
 
   /** The warm-up time for complete nodes, which have much more code to compile. */
   private static final double WARM_NODES_MILLIS = 8_000;
 
-  private static final String ENDED = "failed";
+  private static final String EXITED_FAULT = "failed";
 
   private final Path folder;
   private final int count;
@@ -39,7 +39,7 @@ final class Rounds {
    *     limit, or needs twice the limit to prepare (four times the limit to create the store that
    *     it opens).
    */
-  Rounds(Path folder, int count, Duration limit, PrintStream progress) {
+  RoundRunner(Path folder, int count, Duration limit, PrintStream progress) {
     this.folder = folder;
     this.count = count;
     this.limit = limit;
@@ -47,44 +47,45 @@ final class Rounds {
   }
 
   /** Returns one result per library, in the given order. */
-  List<Figure> measure(Workload workload, History history, List<Peer> peers, Path scratch)
+  List<PeerResult> measure(
+      Workload workload, History history, List<PeerLibrary> peers, Path scratch)
       throws IOException {
     Path file = scratch.resolve(workload.id() + ".json");
     history.write(file);
-    List<Entrant> entrants = new ArrayList<>();
+    List<Candidate> candidates = new ArrayList<>();
     try {
-      for (Peer peer : peers) {
-        entrants.add(new Entrant(workload, history, peer, scratch));
+      for (PeerLibrary peer : peers) {
+        candidates.add(new Candidate(workload, history, peer, scratch));
       }
-      for (Entrant entrant : entrants) {
-        entrant.start(file);
+      for (Candidate candidate : candidates) {
+        candidate.start(file);
       }
-      for (Entrant entrant : entrants) {
-        entrant.warmUp();
+      for (Candidate candidate : candidates) {
+        candidate.warmUp();
       }
       for (int round = 0; round < count; round++) {
-        entrants.forEach(Entrant::round);
+        candidates.forEach(Candidate::round);
       }
-      entrants.forEach(Entrant::askSize);
-      return entrants.stream().map(Entrant::figure).toList();
+      candidates.forEach(Candidate::requestSize);
+      return candidates.stream().map(Candidate::figure).toList();
     } finally {
-      entrants.forEach(Entrant::close);
+      candidates.forEach(Candidate::close);
     }
   }
 
   /** The process and the results of one library. */
-  private final class Entrant {
+  private final class Candidate {
     private final Workload workload;
     private final History history;
-    private final Peer peer;
+    private final PeerLibrary peer;
     private final List<Double> millis = new ArrayList<>();
-    private final List<Double> allMillis = new ArrayList<>();
+    private final List<Double> processMillis = new ArrayList<>();
     private final Path log;
     private Optional<PeerProcess> process = Optional.empty();
     private long bytes;
     private String fault = "";
 
-    Entrant(Workload workload, History history, Peer peer, Path scratch) {
+    Candidate(Workload workload, History history, PeerLibrary peer, Path scratch) {
       this.workload = workload;
       this.history = history;
       this.peer = peer;
@@ -92,7 +93,7 @@ final class Rounds {
     }
 
     void start(Path file) throws IOException {
-      if (!peer.can(workload.task())) {
+      if (!peer.supports(workload.task())) {
         fault = "-";
         return;
       }
@@ -101,25 +102,25 @@ final class Rounds {
           Optional.of(
               PeerProcess.start(
                   peer.command(folder, workload.task(), file), peer.home(folder), log.toFile()));
-      answer(allowed().multipliedBy(workload.task() == Task.OPEN ? 4 : 2));
+      awaitResponse(responseLimit().multipliedBy(workload.task() == Task.OPEN ? 4 : 2));
     }
 
     /**
      * Returns the time limit for a response. Starting and stopping nodes is not timed, but takes
      * longer than the timed work.
      */
-    private Duration allowed() {
-      return workload.task().isOfNodes() ? limit.multipliedBy(5) : limit;
+    private Duration responseLimit() {
+      return workload.task().usesNodes() ? limit.multipliedBy(5) : limit;
     }
 
     void warmUp() {
-      double warm = workload.task().isOfNodes() ? WARM_NODES_MILLIS : WARM_MILLIS;
+      double warm = workload.task().usesNodes() ? WARM_NODES_MILLIS : WARM_MILLIS;
       double spent = 0;
       for (int i = 0; i < WARMUPS_MAX && spent < warm && fault.isEmpty(); i++) {
         spent += run();
       }
       millis.clear();
-      allMillis.clear();
+      processMillis.clear();
     }
 
     /**
@@ -137,30 +138,30 @@ final class Rounds {
      * Requests the stored size with a higher limit. Storing may take longer than a run, and the
      * limit is not meant for storing.
      */
-    void askSize() {
+    void requestSize() {
       if (fault.isEmpty() && bytes == 0) {
         try {
-          process.orElseThrow().say(PleachPeer.SIZE);
-          answer(allowed().multipliedBy(5));
+          process.orElseThrow().send(PleachPeer.SIZE);
+          awaitResponse(responseLimit().multipliedBy(5));
         } catch (IOException e) {
-          fail(ENDED);
+          fail(EXITED_FAULT);
         }
       }
     }
 
     private double run() {
       try {
-        process.orElseThrow().say("run");
+        process.orElseThrow().send("run");
       } catch (IOException e) {
-        fail(ENDED);
+        fail(EXITED_FAULT);
         return 0;
       }
-      Document answer = answer(allowed());
-      double time = answer.number("ms").orElse(0);
+      Document response = awaitResponse(responseLimit());
+      double time = response.number("ms").orElse(0);
       if (fault.isEmpty()) {
         millis.add(time);
-        allMillis.add(answer.number("all").orElse(0));
-        if (!isRight(answer.text("text").orElse(""))) {
+        processMillis.add(response.number("all").orElse(0));
+        if (!isCorrect(response.text("text").orElse(""))) {
           fail("wrong text");
         }
       }
@@ -171,26 +172,27 @@ final class Rounds {
      * Returns true if the text is correct. Libraries order concurrent inserts at one position
      * differently, so a concurrent history only needs the same characters.
      */
-    private boolean isRight(String text) {
+    private boolean isCorrect(String text) {
       return text.equals(history.text())
-          || history.isConcurrent() && letters(text).equals(letters(history.text()));
+          || history.isConcurrent()
+              && sortedCharacters(text).equals(sortedCharacters(history.text()));
     }
 
-    private String letters(String text) {
-      char[] letters = text.toCharArray();
-      Arrays.sort(letters);
-      return new String(letters);
+    private String sortedCharacters(String text) {
+      char[] characters = text.toCharArray();
+      Arrays.sort(characters);
+      return new String(characters);
     }
 
-    private Document answer(Duration allowed) {
+    private Document awaitResponse(Duration allowed) {
       try {
-        Document answer = process.orElseThrow().answer(allowed);
-        bytes = answer.int64("bytes").orElse(bytes);
-        return answer;
+        Document response = process.orElseThrow().awaitResponse(allowed);
+        bytes = response.int64("bytes").orElse(bytes);
+        return response;
       } catch (TimeoutException e) {
-        fail(Figure.OVER + allowed.toSeconds() + " s");
+        fail(PeerResult.OVER_LIMIT_PREFIX + allowed.toSeconds() + " s");
       } catch (IOException e) {
-        fail(ENDED);
+        fail(EXITED_FAULT);
       }
       return Document.EMPTY;
     }
@@ -199,24 +201,24 @@ final class Rounds {
      * Records a failure and kills the process, because a process that kept running would slow down
      * the others.
      */
-    private void fail(String why) {
-      fault = why;
+    private void fail(String reason) {
+      fault = reason;
       process.ifPresent(PeerProcess::kill);
-      progress.println(workload.id() + ": " + peer.id() + ": " + why + said());
+      progress.println(workload.id() + ": " + peer.id() + ": " + reason + errorOutput());
     }
 
     /** Returns the beginning of the process's standard error output. */
-    private String said() {
+    private String errorOutput() {
       try {
-        String said = Files.readString(log).strip();
-        return said.isEmpty() ? "" : ": " + said.substring(0, Math.min(500, said.length()));
+        String output = Files.readString(log).strip();
+        return output.isEmpty() ? "" : ": " + output.substring(0, Math.min(500, output.length()));
       } catch (IOException e) {
         return "";
       }
     }
 
-    Figure figure() {
-      return new Figure(workload, peer, millis, allMillis, bytes, fault);
+    PeerResult figure() {
+      return new PeerResult(workload, peer, millis, processMillis, bytes, fault);
     }
 
     void close() {

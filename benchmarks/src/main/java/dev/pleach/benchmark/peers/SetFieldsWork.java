@@ -28,30 +28,30 @@ import java.util.stream.IntStream;
  * hash-linked block, which is merged before the next change. The content of the document is read
  * once at the end.
  */
-final class SetFields implements PleachPeer.Work {
+final class SetFieldsWork implements PleachPeer.Work {
   private static final AuthorId AUTHOR = BlockGenerator.author(0);
   private static final DocumentId DOCUMENT = BenchmarkReplica.document("fields").documentId();
 
-  private static final int AT_ONCE = 10_000;
+  private static final int FIELDS_PER_INITIAL_BLOCK = 10_000;
 
   private final List<Transaction> changes;
-  private final List<Block> begun = new ArrayList<>();
-  private final DocumentState full;
-  private final List<Block> made = new ArrayList<>();
+  private final List<Block> initialBlocks = new ArrayList<>();
+  private final DocumentState initialState;
+  private final List<Block> blocks = new ArrayList<>();
   private EventGraph<Payload> graph = new EventGraph<>();
   private DocumentState state = DocumentCrdt.MAP.empty();
-  private Optional<Block> newest = Optional.empty();
+  private Optional<Block> tip = Optional.empty();
 
-  SetFields(History history) {
+  SetFieldsWork(History history) {
     changes = history.transactions();
-    for (int from = 0; from < changes.size(); from += AT_ONCE) {
-      begun.add(
+    for (int from = 0; from < changes.size(); from += FIELDS_PER_INITIAL_BLOCK) {
+      initialBlocks.add(
           commit(
-              IntStream.range(from, Math.min(changes.size(), from + AT_ONCE))
+              IntStream.range(from, Math.min(changes.size(), from + FIELDS_PER_INITIAL_BLOCK))
                   .mapToObj(field -> set(field, ""))
                   .toList()));
     }
-    full = state.copy();
+    initialState = state.copy();
   }
 
   private static String name(int field) {
@@ -59,35 +59,35 @@ final class SetFields implements PleachPeer.Work {
   }
 
   private static Op set(int field, String value) {
-    ContainerRef place = ContainerRef.ROOT.child(name(field), ContainerType.REGISTER);
-    return Op.value(OpKind.SET, place, Value.of(value));
+    ContainerRef container = ContainerRef.ROOT.child(name(field), ContainerType.REGISTER);
+    return Op.value(OpKind.SET, container, Value.of(value));
   }
 
   private Block commit(List<Op> ops) {
     Payload payload = Payload.of(ops);
     Block block =
-        Block.append(AUTHOR, DOCUMENT, newest, List.of(), payload.opCount(), payload.bytes());
+        Block.append(AUTHOR, DOCUMENT, tip, List.of(), payload.opCount(), payload.bytes());
     int from = graph.size();
     graph.append(block, payload);
     state = DocumentCrdt.MAP.advance(state, graph, from);
-    newest = Optional.of(block);
-    made.add(block);
+    tip = Optional.of(block);
+    blocks.add(block);
     return block;
   }
 
   @Override
   public void prepare() {
     graph = new EventGraph<>();
-    begun.forEach(block -> graph.append(block, Payload.of(block)));
-    state = full.copy();
-    newest = Optional.of(begun.get(begun.size() - 1));
-    made.clear();
-    made.addAll(begun);
+    initialBlocks.forEach(block -> graph.append(block, Payload.of(block)));
+    state = initialState.copy();
+    tip = Optional.of(initialBlocks.get(initialBlocks.size() - 1));
+    blocks.clear();
+    blocks.addAll(initialBlocks);
   }
 
   @Override
   public long storedBytes() {
-    return HistoryBlocks.storedBytes(made);
+    return HistoryBlocks.storedBytes(blocks);
   }
 
   @Override
@@ -99,7 +99,7 @@ final class SetFields implements PleachPeer.Work {
     DocumentSnapshot snapshot = state.snapshot();
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < changes.size(); i++) {
-      text.append(snapshot.get(Path.of(name(i))).map(SetFields::text).orElse("nothing"))
+      text.append(snapshot.get(Path.of(name(i))).map(SetFieldsWork::text).orElse("nothing"))
           .append('\n');
     }
     return text.toString();

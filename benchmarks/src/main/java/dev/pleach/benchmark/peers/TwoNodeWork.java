@@ -41,9 +41,9 @@ import java.util.stream.IntStream;
  * Pleach.open(folder)}: SQLite with writes forced to disk, and libp2p, here on loopback and without
  * mDNS. {@code orbitdb/peer.mjs} does the same work with OrbitDB.
  */
-final class TwoNodes implements PleachPeer.Work {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final int NOTE_LETTERS = 240;
+final class TwoNodeWork implements PleachPeer.Work {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final int NOTE_LENGTH = 240;
   private static final String NOTES = "notes";
   private static final String TEXT = "text";
 
@@ -53,28 +53,30 @@ final class TwoNodes implements PleachPeer.Work {
   /** The running nodes: the sender first, and the receiver last. */
   private final Deque<Node> nodes = new ArrayDeque<>();
 
-  private final BlockingQueue<Document> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Document> received = new LinkedBlockingQueue<>();
   private Watch watch = () -> {};
 
   /** Prepares {@link Task#FILL} or {@link Task#FOLLOW} with a history from {@link #notes}. */
-  TwoNodes(Task task, History history) {
+  TwoNodeWork(Task task, History history) {
     this.task = task;
     this.texts =
-        history.transactions().stream().map(one -> one.patches().get(0).inserted()).toList();
+        history.transactions().stream()
+            .map(transaction -> transaction.patches().get(0).inserted())
+            .toList();
     if (task == Task.FILL) {
-      startGiver(texts);
+      startSender(texts);
     }
   }
 
   /** Returns a history in which each transaction contains the text of one note. */
   static History notes(int count) {
-    Words words = new Words(new Random(count));
+    WordGenerator words = new WordGenerator(new Random(count));
     List<Transaction> all = new ArrayList<>();
     List<String> texts = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       StringBuilder text = new StringBuilder();
-      while (text.length() < NOTE_LETTERS) {
-        text.append(words.nextLetter());
+      while (text.length() < NOTE_LENGTH) {
+        text.append(words.nextChar());
       }
       texts.add(text.toString());
       List<Integer> parents = i == 0 ? List.of() : List.of(i - 1);
@@ -83,30 +85,30 @@ final class TwoNodes implements PleachPeer.Work {
     return new History(all, String.join("\n", texts));
   }
 
-  private void startGiver(List<String> first) {
+  private void startSender(List<String> initialTexts) {
     nodes.add(new Node());
     database(nodes.getFirst().pleach)
         .createCollection(NOTES)
         .insertMany(
-            IntStream.range(0, first.size())
-                .mapToObj(i -> Document.of("_id", "note" + i).with(TEXT, first.get(i)))
+            IntStream.range(0, initialTexts.size())
+                .mapToObj(i -> Document.of("_id", "note" + i).with(TEXT, initialTexts.get(i)))
                 .toList());
   }
 
-  private static Database database(Pleach giver) {
-    return giver.database(NOTES);
+  private static Database database(Pleach sender) {
+    return sender.database(NOTES);
   }
 
   @Override
   public void prepare() {
     closeAllBut(task == Task.FILL ? 1 : 0);
     if (task == Task.FOLLOW) {
-      startGiver(List.of(""));
+      startSender(List.of(""));
     }
     nodes.add(new Node());
     if (task == Task.FOLLOW) {
       join();
-      next();
+      awaitDocument();
     }
   }
 
@@ -120,16 +122,17 @@ final class TwoNodes implements PleachPeer.Work {
             .getLast()
             .pleach
             .join(database(nodes.getFirst().pleach).invite())
-            .awaitCollection(NOTES, PATIENCE)
-            .watch(Filter.all(), WatchStart.EXISTING, event -> event.after().ifPresent(told::add));
+            .awaitCollection(NOTES, TIMEOUT)
+            .watch(
+                Filter.all(), WatchStart.EXISTING, event -> event.after().ifPresent(received::add));
   }
 
-  private Document next() {
+  private Document awaitDocument() {
     try {
-      Document next = told.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      Document next = received.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       if (next == null) {
         throw new IllegalStateException(
-            "the receiving node reported no document within " + PATIENCE);
+            "the receiving node reported no document within " + TIMEOUT);
       }
       return next;
     } catch (InterruptedException e) {
@@ -145,33 +148,33 @@ final class TwoNodes implements PleachPeer.Work {
 
   private String fill() {
     join();
-    Map<String, String> shown = new HashMap<>();
-    while (shown.size() < texts.size()) {
-      Document note = next();
-      shown.put(note.text("_id").orElseThrow(), note.text(TEXT).orElseThrow());
+    Map<String, String> receivedTexts = new HashMap<>();
+    while (receivedTexts.size() < texts.size()) {
+      Document note = awaitDocument();
+      receivedTexts.put(note.text("_id").orElseThrow(), note.text(TEXT).orElseThrow());
     }
     return IntStream.range(0, texts.size())
-        .mapToObj(i -> shown.getOrDefault("note" + i, ""))
+        .mapToObj(i -> receivedTexts.getOrDefault("note" + i, ""))
         .collect(Collectors.joining("\n"));
   }
 
   private String follow() {
     Collection notes = database(nodes.getFirst().pleach).createCollection(NOTES);
-    List<String> shown = new ArrayList<>();
+    List<String> receivedTexts = new ArrayList<>();
     for (String text : texts) {
       notes.updateOne(Filter.eq("_id", "note0"), Update.set(TEXT, text));
-      shown.add(next().text(TEXT).orElseThrow());
+      receivedTexts.add(awaitDocument().text(TEXT).orElseThrow());
     }
-    return String.join("\n", shown);
+    return String.join("\n", receivedTexts);
   }
 
   /** Stops the receiver and returns the size of its database file. */
   @Override
   public long storedBytes() {
     watch.close();
-    try (Node taker = nodes.removeLast()) {
-      taker.stop();
-      return new File(taker.folder.path().toFile(), "pleach.db").length();
+    try (Node receiver = nodes.removeLast()) {
+      receiver.stop();
+      return new File(receiver.folder.path().toFile(), "pleach.db").length();
     }
   }
 
@@ -180,7 +183,7 @@ final class TwoNodes implements PleachPeer.Work {
     while (nodes.size() > count) {
       nodes.removeLast().close();
     }
-    told.clear();
+    received.clear();
   }
 
   @Override

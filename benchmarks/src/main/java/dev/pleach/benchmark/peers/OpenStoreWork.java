@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * Reads a text with a freshly started replica from a durable store. The store contains the complete
  * history in signed blocks of 64 edits.
  */
-final class OpenedStore implements PleachPeer.Work {
+final class OpenStoreWork implements PleachPeer.Work {
   private static final int EDITS_PER_BLOCK = 64;
   private static final Path TEXT = Path.of("text");
   private static final DocumentName DOCUMENT = BenchmarkReplica.document("typed");
@@ -34,21 +34,21 @@ final class OpenedStore implements PleachPeer.Work {
   private final ScratchDirectory directory = ScratchDirectory.create();
   private final Store store;
   private final long storedBytes;
-  private Optional<BenchmarkReplica> opened = Optional.empty();
+  private Optional<BenchmarkReplica> openReplica = Optional.empty();
 
-  OpenedStore(History history) {
+  OpenStoreWork(History history) {
     try (Store written = open();
-        BenchmarkReplica lone = BenchmarkReplica.withFrozenClock(written, keys)) {
-      commit(lone, editor -> editor.make(TEXT, ContainerType.TEXT));
+        BenchmarkReplica benchmarkReplica = BenchmarkReplica.withFrozenClock(written, keys)) {
+      commit(benchmarkReplica, editor -> editor.make(TEXT, ContainerType.TEXT));
       List<Patch> edits = new ArrayList<>();
       for (Transaction transaction : history.transactions()) {
         edits.addAll(transaction.patches());
         if (edits.size() >= EDITS_PER_BLOCK) {
-          type(lone, edits);
+          type(benchmarkReplica, edits);
           edits = new ArrayList<>();
         }
       }
-      type(lone, edits);
+      type(benchmarkReplica, edits);
     }
     storedBytes = bytes(directory) - emptyBytes();
     store = open();
@@ -58,9 +58,9 @@ final class OpenedStore implements PleachPeer.Work {
     return RocksStores.open(RocksStoreOptions.of(directory.path()));
   }
 
-  private static void type(BenchmarkReplica lone, List<Patch> edits) {
+  private static void type(BenchmarkReplica benchmarkReplica, List<Patch> edits) {
     commit(
-        lone,
+        benchmarkReplica,
         editor -> {
           for (Patch patch : edits) {
             if (patch.deleted() > 0) {
@@ -74,11 +74,12 @@ final class OpenedStore implements PleachPeer.Work {
   }
 
   private interface Edit {
-    void on(DocumentEditor editor);
+    void applyTo(DocumentEditor editor);
   }
 
-  private static void commit(BenchmarkReplica lone, Edit edit) {
-    BenchmarkReplica.await(lone.replica().edit(DOCUMENT, (editor, now) -> edit.on(editor)));
+  private static void commit(BenchmarkReplica benchmarkReplica, Edit edit) {
+    BenchmarkReplica.await(
+        benchmarkReplica.replica().edit(DOCUMENT, (editor, now) -> edit.applyTo(editor)));
   }
 
   private static long emptyBytes() {
@@ -103,20 +104,20 @@ final class OpenedStore implements PleachPeer.Work {
 
   @Override
   public void prepare() {
-    opened.ifPresent(BenchmarkReplica::close);
-    opened = Optional.of(new BenchmarkReplica(store, keys));
+    openReplica.ifPresent(BenchmarkReplica::close);
+    openReplica = Optional.of(new BenchmarkReplica(store, keys));
   }
 
   @Override
   public String run() {
-    return BenchmarkReplica.await(opened.orElseThrow().replica().read(DOCUMENT.documentId()))
+    return BenchmarkReplica.await(openReplica.orElseThrow().replica().read(DOCUMENT.documentId()))
         .flatMap(snapshot -> snapshot.text(TEXT))
         .orElse("");
   }
 
   @Override
   public void close() {
-    opened.ifPresent(BenchmarkReplica::close);
+    openReplica.ifPresent(BenchmarkReplica::close);
     store.close();
     directory.close();
   }
