@@ -21,27 +21,27 @@ import java.util.Set;
 public final class PackFixture {
   private final DocumentId document;
   private final PackBody body;
-  private final List<Block> outside;
+  private final List<Block> externalBlocks;
 
-  private PackFixture(DocumentId document, PackBody body, List<Block> outside) {
+  private PackFixture(DocumentId document, PackBody body, List<Block> externalBlocks) {
     this.document = document;
     this.body = body;
-    this.outside = outside;
+    this.externalBlocks = externalBlocks;
   }
 
   /**
    * Packs blocks, and includes the signature of each author's last block.
    *
    * @param blocks blocks of one document, in topological order
-   * @param outside the blocks outside the pack that the packed blocks depend on, if any
+   * @param externalBlocks the blocks outside the pack that the packed blocks depend on, if any
    */
-  public static PackFixture of(List<SignedBlock> blocks, List<Block> outside) {
+  public static PackFixture of(List<SignedBlock> blocks, List<Block> externalBlocks) {
     PackContent records = new PackContent();
     boolean[] isSigned = new boolean[blocks.size()];
-    Set<Cid> vouched = new HashSet<>();
+    Set<Cid> authenticated = new HashSet<>();
     for (int i = isSigned.length - 1; i >= 0; i--) {
-      isSigned[i] = !vouched.contains(blocks.get(i).block().cid());
-      blocks.get(i).block().back().ifPresent(vouched::add);
+      isSigned[i] = !authenticated.contains(blocks.get(i).block().cid());
+      blocks.get(i).block().back().ifPresent(authenticated::add);
     }
     for (SignedBlock block : blocks) {
       if (!records.addIfRoom(block, 1 << 20)) {
@@ -49,7 +49,7 @@ public final class PackFixture {
       }
     }
     return new PackFixture(
-        blocks.get(0).block().document(), records.toBody(isSigned).deflated(), outside);
+        blocks.get(0).block().document(), records.toBody(isSigned).deflated(), externalBlocks);
   }
 
   /** Returns the size of the pack on the wire, in bytes. */
@@ -68,16 +68,16 @@ public final class PackFixture {
    */
   public int verify() {
     List<PackRecord> records = body.read(document).orThrow();
-    Map<Cid, Block> here = new HashMap<>(2 * records.size());
-    outside.forEach(block -> here.put(block.cid(), block));
+    Map<Cid, Block> knownBlocks = new HashMap<>(2 * records.size());
+    externalBlocks.forEach(block -> knownBlocks.put(block.cid(), block));
     List<SignedBlock> blocks = new ArrayList<>(records.size());
     for (PackRecord record : records) {
       Block block = record.block().orThrow();
-      if (!here.keySet().containsAll(block.links())
-          || BlockStructure.check(block, here::get).isPresent()) {
+      if (!knownBlocks.keySet().containsAll(block.links())
+          || BlockStructure.check(block, knownBlocks::get).isPresent()) {
         throw new IllegalStateException("invalid structure of " + block);
       }
-      here.put(block.cid(), block);
+      knownBlocks.put(block.cid(), block);
       blocks.add(new SignedBlock(block, record.signature()));
     }
     return SegmentSignatures.judge(blocks).authenticated().size();
