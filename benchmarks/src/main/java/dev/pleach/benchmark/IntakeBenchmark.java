@@ -12,7 +12,7 @@ import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.intake.IntakeFixture;
+import dev.pleach.replica.internal.intake.BlockReceiverFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -99,7 +99,7 @@ public class IntakeBenchmark {
     private final List<Delivery> deliveries = new ArrayList<>();
     private ScratchDirectory directory;
     private Store openStore;
-    private IntakeFixture receiver;
+    private BlockReceiverFixture receiver;
 
     /** Creates and signs the blocks. */
     @Setup(Level.Trial)
@@ -144,7 +144,7 @@ public class IntakeBenchmark {
     public void open() {
       directory = ScratchDirectory.create();
       openStore = store.open(directory);
-      receiver = new IntakeFixture(openStore, BenchmarkReplica.SECRET, SELF);
+      receiver = new BlockReceiverFixture(openStore, BenchmarkReplica.SECRET, SELF);
       CpuClock.start();
     }
 
@@ -163,7 +163,7 @@ public class IntakeBenchmark {
   public int intake(Packs packs) {
     int added = 0;
     for (Delivery delivery : packs.deliveries) {
-      added += packs.receiver.take(delivery, SENDER).added();
+      added += packs.receiver.ingest(delivery, SENDER).added();
     }
     if (added != PACKS * PACK_BLOCKS) {
       throw new IllegalStateException("only " + added + " blocks were added");

@@ -14,11 +14,11 @@ import dev.pleach.replica.internal.scope.Scopes;
 import java.util.List;
 
 /** The intake of a replica without the session that feeds it and the lane that it runs on. */
-public final class IntakeFixture {
-  private final DeliveryIntake intake;
+public final class BlockReceiverFixture {
+  private final DeliveryIntake receiver;
 
   /** Makes the intake of a member of one open scope. */
-  public IntakeFixture(Store store, ScopeSecret secret, SigningKey key) {
+  public BlockReceiverFixture(Store store, ScopeSecret secret, SigningKey key) {
     ReplicaOptions options = ReplicaOptions.defaults();
     Scopes scopes = new Scopes();
     ScopeMembership membership = ScopeMembership.open(secret);
@@ -26,7 +26,7 @@ public final class IntakeFixture {
     StandaloneCommitter parts =
         StandaloneCommitter.of(store, InMemKeyStore.of(key, key), scopes, options);
     parts.replica().join(membership);
-    intake =
+    receiver =
         new DeliveryIntake(
             parts.local(),
             scopes,
@@ -38,7 +38,7 @@ public final class IntakeFixture {
   }
 
   /** Judges and stores a delivery, as the engine does on its lane. */
-  public DeliveryResult take(Delivery delivery, PeerId from) {
-    return intake.take(List.of(delivery), from).get(0);
+  public DeliveryResult ingest(Delivery delivery, PeerId from) {
+    return receiver.take(List.of(delivery), from).get(0);
   }
 }
