@@ -5,7 +5,7 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.Frontier;
-import dev.pleach.replica.internal.scope.TallyFixture;
+import dev.pleach.replica.internal.scope.ScopeSummaryFixture;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.openjdk.jmh.annotations.State;
 public class ScopeTallyBenchmark extends SteadyBenchmark {
   private static final int DOCUMENTS = 1 << 14;
 
-  private final TallyFixture summary = new TallyFixture(ScopeSecret.of(new byte[32]));
+  private final ScopeSummaryFixture summary = new ScopeSummaryFixture(ScopeSecret.of(new byte[32]));
   private final List<DocumentId> documents = new ArrayList<>();
   private final List<Frontier> states = new ArrayList<>();
   private int round;
@@ -37,7 +37,7 @@ public class ScopeTallyBenchmark extends SteadyBenchmark {
       byte[] number = ByteBuffer.allocate(8).putLong(i).array();
       states.add(new Frontier(List.of(Cid.ofBlock(Digest.sha256(number)))));
       documents.add(DocumentId.of(Digest.sha256(states.get(i).digests()).bytes()));
-      summary.moved(documents.get(i), Frontier.EMPTY, states.get(i));
+      summary.headsChanged(documents.get(i), Frontier.EMPTY, states.get(i));
     }
   }
 
@@ -45,7 +45,7 @@ public class ScopeTallyBenchmark extends SteadyBenchmark {
   @Benchmark
   public long change() {
     int index = round++ & DOCUMENTS - 1;
-    summary.moved(documents.get(index), states.get(index), states.get(index + 1));
+    summary.headsChanged(documents.get(index), states.get(index), states.get(index + 1));
     return summary.result();
   }
 }

@@ -5,21 +5,21 @@ import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.Frontier;
 
 /** Gives benchmarks access to the in-memory summary of a scope, without a store. */
-public final class TallyFixture {
-  private final ScopeTally tally;
+public final class ScopeSummaryFixture {
+  private final ScopeTally summary;
 
   /** Creates an empty summary. */
-  public TallyFixture(ScopeSecret secret) {
-    tally = new ScopeTally(secret);
+  public ScopeSummaryFixture(ScopeSecret secret) {
+    summary = new ScopeTally(secret);
   }
 
   /** Records that the heads of a document have changed. */
-  public void moved(DocumentId document, Frontier before, Frontier after) {
-    tally.moved(document, before, after);
+  public void headsChanged(DocumentId document, Frontier before, Frontier after) {
+    summary.moved(document, before, after);
   }
 
   /** Returns a value that depends on all recorded changes. */
   public long result() {
-    return tally.digest().low();
+    return summary.digest().low();
   }
 }
