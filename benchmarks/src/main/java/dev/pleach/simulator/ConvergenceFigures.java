@@ -23,7 +23,7 @@ import java.util.stream.LongStream;
 public final class ConvergenceFigures {
   private static final List<Long> ROUND_TRIPS_MILLIS = List.of(1L, 100L, 300L);
   private static final List<Double> LOSSES = List.of(0.0, 0.01, 0.05);
-  private static final int CHANGED_OF = 100;
+  private static final int DOCUMENTS_PER_CHANGE = 100;
 
   private final int runs;
 
@@ -71,7 +71,8 @@ public final class ConvergenceFigures {
     for (double loss : LOSSES) {
       CaseConditions conditions =
           new CaseConditions(Duration.ofMillis(roundTripMillis), loss, 0, false);
-      CollectionRuns cases = new CollectionRuns(documents, documents / CHANGED_OF, conditions);
+      CollectionRuns cases =
+          new CollectionRuns(documents, documents / DOCUMENTS_PER_CHANGE, conditions);
       cells.add(Cell.of(LongStream.rangeClosed(1, runs).map(seed -> run(cases, seed)).toArray()));
     }
     return new Row(documents, roundTripMillis, cells);

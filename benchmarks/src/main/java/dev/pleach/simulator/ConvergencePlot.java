@@ -20,7 +20,7 @@ final class ConvergencePlot {
   /**
    * The smallest time that is drawn. Shorter times would have no height on the logarithmic scale.
    */
-  private static final double LEAST_MILLIS = 1.2;
+  private static final double MILLIS_MIN = 1.2;
 
   private final List<ConvergenceFigures.Row> rows;
   private final List<Double> losses;
@@ -54,19 +54,19 @@ final class ConvergencePlot {
 
   private void drawRows() {
     int x = LEFT + GROUP_GAP;
-    int groupBegan = x;
+    int groupStart = x;
     for (int i = 0; i < rows.size(); i++) {
       ConvergenceFigures.Row row = rows.get(i);
       int width = BAR_STEP * row.cells().size();
       for (int j = 0; j < row.cells().size(); j++) {
         drawCell(x + j * BAR_STEP, row.cells().get(j), COLOURS.get(j));
       }
-      middle(x + width / 2, BASE + 16, row.roundTripMillis() + " ms");
+      centredText(x + width / 2, BASE + 16, row.roundTripMillis() + " ms");
       boolean isLastOfGroup =
           i + 1 == rows.size() || rows.get(i + 1).documents() != row.documents();
       if (isLastOfGroup) {
-        middle((groupBegan + x + width) / 2, BASE + 34, documents(row) + ", round trip");
-        groupBegan = x + ROW_STEP + GROUP_GAP;
+        centredText((groupStart + x + width) / 2, BASE + 34, documents(row) + ", round trip");
+        groupStart = x + ROW_STEP + GROUP_GAP;
       }
       x += isLastOfGroup ? ROW_STEP + GROUP_GAP : ROW_STEP;
     }
@@ -88,7 +88,7 @@ final class ConvergencePlot {
   }
 
   private static int height(long millis) {
-    return (int) Math.round(BASE - DECADE * Math.log10(Math.max(LEAST_MILLIS, millis)));
+    return (int) Math.round(BASE - DECADE * Math.log10(Math.max(MILLIS_MIN, millis)));
   }
 
   private void drawLegend() {
@@ -99,7 +99,7 @@ final class ConvergencePlot {
     }
   }
 
-  private void middle(int x, int y, String text) {
+  private void centredText(int x, int y, String text) {
     line("<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>", x, y, text);
   }
 

@@ -44,13 +44,13 @@ public final class FloodFigures {
    * Syncs with the honest peer while the flooders follow the script, or without flooders if the
    * script is empty.
    */
-  FloodCase.Round meet(long seed, Optional<HostileScript> script) {
+  FloodCase.Round sync(long seed, Optional<HostileScript> script) {
     return flood.meet(seed, script, THREADS::getCurrentThreadCpuTime);
   }
 
-  private double counted(Optional<HostileScript> script) {
-    long alone = flood.meet(0, Optional.empty(), new CountedLabour()).nanos();
-    return (double) alone / flood.meet(0, script, new CountedLabour()).nanos();
+  private double throughputByCountedWork(Optional<HostileScript> script) {
+    long baseline = flood.meet(0, Optional.empty(), new CountedLabour()).nanos();
+    return (double) baseline / flood.meet(0, script, new CountedLabour()).nanos();
   }
 
   /**
@@ -59,17 +59,17 @@ public final class FloodFigures {
    * code that the script exercises.
    */
   private void print(int rounds, Optional<HostileScript> script) {
-    List<FloodCase.Round> alone = new ArrayList<>();
-    List<FloodCase.Round> beside = new ArrayList<>();
+    List<FloodCase.Round> baseline = new ArrayList<>();
+    List<FloodCase.Round> flooded = new ArrayList<>();
     for (int seed = -rounds; seed < rounds; seed++) {
-      FloodCase.Round without = meet(seed, Optional.empty());
-      FloodCase.Round with = meet(seed, script);
+      FloodCase.Round baselineRound = sync(seed, Optional.empty());
+      FloodCase.Round floodedRound = sync(seed, script);
       if (seed >= 0) {
-        alone.add(without);
-        beside.add(with);
+        baseline.add(baselineRound);
+        flooded.add(floodedRound);
       }
     }
-    long pending = beside.stream().mapToLong(FloodCase.Round::pendingBytes).max().orElse(0);
+    long pending = flooded.stream().mapToLong(FloodCase.Round::pendingBytes).max().orElse(0);
     if (pending > Math.min(PENDING_MAX, flooders * PENDING_PEER_MAX)) {
       throw new IllegalStateException(pending + " bytes are pending with the script " + script);
     }
@@ -79,10 +79,10 @@ public final class FloodFigures {
             + " processor time; without flooders %.2f us per block; %d time slices, %d KiB"
             + " pending%n",
         script.map(HostileScript::name).orElse("nobody"),
-        100 * counted(script),
-        100.0 * median(alone) / median(beside),
-        median(alone) / 1e3 / blocks,
-        beside.get(0).turns(),
+        100 * throughputByCountedWork(script),
+        100.0 * median(baseline) / median(flooded),
+        median(baseline) / 1e3 / blocks,
+        flooded.get(0).turns(),
         pending >> 10);
   }
 

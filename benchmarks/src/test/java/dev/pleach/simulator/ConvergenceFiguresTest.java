@@ -14,7 +14,7 @@ import org.xml.sax.InputSource;
 class ConvergenceFiguresTest {
   @Test
   @Tag("long")
-  void rowOverGoodWire_takesWholeRoundTrips() {
+  void row_withoutLoss_takesOneToThreeRoundTrips() {
     ConvergenceFigures.Row row = new ConvergenceFigures(3).row(200, 100);
     assertThat(row.cells()).hasSize(3);
     assertThat(row.cells().get(0).medianMillis()).isBetween(100L, 300L);
@@ -23,7 +23,7 @@ class ConvergenceFiguresTest {
   }
 
   @Test
-  void plotOfRows_isWellFormedAndHasABarForEachCell() throws Exception {
+  void plot_isWellFormedAndHasOneBarPerCell() throws Exception {
     List<ConvergenceFigures.Cell> cells =
         List.of(
             new ConvergenceFigures.Cell(0, 2),

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class FloodFiguresTest {
   @Test
-  void meetingBesideFlooders_isCompleteAndBounded() {
+  void sync_withFlooders_completesWithBoundedPendingBytes() {
     FloodFigures figures = new FloodFigures(3, 100, 5);
-    FloodCase.Round round = figures.meet(1, Optional.of(HostileScript.ORPHANS));
+    FloodCase.Round round = figures.sync(1, Optional.of(HostileScript.ORPHANS));
     assertThat(round.pendingBytes()).isLessThanOrEqualTo(FloodFigures.PENDING_MAX);
     assertThat(round.nanos()).isPositive();
   }
