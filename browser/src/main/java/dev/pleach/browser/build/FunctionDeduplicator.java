@@ -12,10 +12,10 @@ import org.teavm.backend.wasm.model.instruction.WasmDefaultInstructionVisitor;
 import org.teavm.backend.wasm.model.instruction.WasmFunctionReference;
 
 /** Merges functions that compile to identical bytes. */
-final class SameFunctions extends WasmDefaultInstructionVisitor {
-  private final Map<WasmFunction, WasmFunction> same = new HashMap<>();
+final class FunctionDeduplicator extends WasmDefaultInstructionVisitor {
+  private final Map<WasmFunction, WasmFunction> replacements = new HashMap<>();
 
-  private SameFunctions() {}
+  private FunctionDeduplicator() {}
 
   /**
    * Replaces all identical functions by one of them.
@@ -24,7 +24,7 @@ final class SameFunctions extends WasmDefaultInstructionVisitor {
    * @return false if there are no identical functions
    */
   static boolean merge(WasmModule module, List<byte[]> bodies) {
-    SameFunctions functions = new SameFunctions();
+    FunctionDeduplicator functions = new FunctionDeduplicator();
     Map<List<Object>, WasmFunction> byBody = new HashMap<>();
     Iterator<byte[]> next = bodies.iterator();
     for (WasmFunction function : module.functions) {
@@ -32,29 +32,29 @@ final class SameFunctions extends WasmDefaultInstructionVisitor {
         List<Object> body = List.of(function.getType(), ByteBuffer.wrap(next.next()));
         WasmFunction first = byBody.putIfAbsent(body, function);
         if (first != null && function.getExportName() == null) {
-          functions.same.put(function, first);
+          functions.replacements.put(function, first);
         }
       }
     }
     functions.replaceIn(module);
-    return !functions.same.isEmpty();
+    return !functions.replacements.isEmpty();
   }
 
   private void replaceIn(WasmModule module) {
     module.functions.forEach(function -> visitMany(function.getBody()));
     module.globals.forEach(global -> visitMany(global.getInitialValue()));
-    Reached.keepIn(module);
+    DeadCodeEliminator.removeUnreachable(module);
   }
 
   @Override
   public void visit(WasmCall instruction) {
     WasmFunction function = instruction.getFunction();
-    instruction.setFunction(same.getOrDefault(function, function));
+    instruction.setFunction(replacements.getOrDefault(function, function));
   }
 
   @Override
   public void visit(WasmFunctionReference instruction) {
     WasmFunction function = instruction.getFunction();
-    instruction.setFunction(same.getOrDefault(function, function));
+    instruction.setFunction(replacements.getOrDefault(function, function));
   }
 }

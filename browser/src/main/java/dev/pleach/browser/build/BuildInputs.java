@@ -17,18 +17,18 @@ import java.util.stream.Stream;
  * Detects whether the build inputs have changed since the last build. Compiling takes more than a
  * minute, and most builds change none of the inputs.
  */
-final class Inputs {
-  private final Path noted;
-  private final String now;
+final class BuildInputs {
+  private final Path hashFile;
+  private final String currentHash;
 
   /**
    * Hashes the class path of this process and the options.
    *
-   * @param noted the file that stores the hash of the last build
+   * @param hashFile the file that stores the hash of the last build
    */
-  Inputs(Path noted, String options) {
-    this.noted = noted;
-    this.now = hash(options);
+  BuildInputs(Path hashFile, String options) {
+    this.hashFile = hashFile;
+    this.currentHash = hash(options);
   }
 
   private static String hash(String options) {
@@ -56,11 +56,11 @@ final class Inputs {
     }
   }
 
-  boolean areAsBefore() throws IOException {
-    return Files.exists(noted) && Files.readString(noted).equals(now);
+  boolean areUnchanged() throws IOException {
+    return Files.exists(hashFile) && Files.readString(hashFile).equals(currentHash);
   }
 
-  void note() throws IOException {
-    Files.writeString(noted, now);
+  void saveHash() throws IOException {
+    Files.writeString(hashFile, currentHash);
   }
 }

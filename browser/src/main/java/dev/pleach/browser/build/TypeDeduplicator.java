@@ -24,63 +24,63 @@ import org.teavm.backend.wasm.model.instruction.WasmTest;
  * Merges structurally equal types. Each lambda has its own type, and so do the functions that take
  * the lambda. A type is not merged if an instruction distinguishes it from other types.
  */
-final class SameTypes {
+final class TypeDeduplicator {
   private final WasmModule module;
-  private final Set<WasmCompositeType> apart = new HashSet<>();
-  private final Map<WasmCompositeType, WasmCompositeType> same = new HashMap<>();
+  private final Set<WasmCompositeType> distinct = new HashSet<>();
+  private final Map<WasmCompositeType, WasmCompositeType> replacements = new HashMap<>();
   private final Map<WasmFunctionType, WasmFunctionType> rewritten = new HashMap<>();
 
-  private SameTypes(WasmModule module) {
+  private TypeDeduplicator(WasmModule module) {
     this.module = module;
   }
 
   static void merge(WasmModule module) {
-    SameTypes types = new SameTypes(module);
-    types.findApart();
-    boolean isMore = true;
-    while (isMore) {
-      isMore = types.findSame();
+    TypeDeduplicator types = new TypeDeduplicator(module);
+    types.findDistinctTypes();
+    boolean hasChanged = true;
+    while (hasChanged) {
+      hasChanged = types.findDuplicates();
     }
     types.rewriteFunctionTypes();
     types.replace();
   }
 
-  private void apart(WasmType type) {
+  private void markDistinct(WasmType type) {
     if (type instanceof WasmType.CompositeReference reference) {
-      apart.add(reference.composite);
+      distinct.add(reference.composite);
     }
   }
 
-  private void findApart() {
+  private void findDistinctTypes() {
     WasmDefaultInstructionVisitor tests =
         new WasmDefaultInstructionVisitor() {
           @Override
           public void visit(WasmTest instruction) {
-            apart(instruction.getTestType());
+            markDistinct(instruction.getTestType());
           }
 
           @Override
           public void visit(WasmCastBranch instruction) {
-            apart(instruction.getTargetType());
+            markDistinct(instruction.getTargetType());
           }
         };
     module.functions.forEach(function -> tests.visitMany(function.getBody()));
     for (WasmCompositeType type : module.types) {
       if (type instanceof WasmArray array) {
-        apart(array.getElementType().asUnpackedType());
+        markDistinct(array.getElementType().asUnpackedType());
       }
     }
     module.tags.forEach(
         tag -> {
-          apart.add(tag.getType());
-          tag.getType().getParameterTypes().forEach(this::apart);
+          distinct.add(tag.getType());
+          tag.getType().getParameterTypes().forEach(this::markDistinct);
         });
   }
 
   private WasmCompositeType representative(WasmCompositeType type) {
     WasmCompositeType at = type;
-    while (same.containsKey(at)) {
-      at = same.get(at);
+    while (replacements.containsKey(at)) {
+      at = replacements.get(at);
     }
     return at;
   }
@@ -106,29 +106,29 @@ final class SameTypes {
       }
     } else if (type instanceof WasmFunctionType function) {
       parts.add(function.isFinal());
-      function.getSupertypes().forEach(one -> parts.add(representative(one)));
+      function.getSupertypes().forEach(member -> parts.add(representative(member)));
       parts.add("takes");
-      function.getParameterTypes().forEach(one -> parts.add(part(one)));
+      function.getParameterTypes().forEach(member -> parts.add(part(member)));
       parts.add("gives");
-      function.getReturnTypes().forEach(one -> parts.add(part(one)));
+      function.getReturnTypes().forEach(member -> parts.add(part(member)));
     } else {
       parts.add(type);
     }
     return parts;
   }
 
-  private boolean findSame() {
-    int before = same.size();
+  private boolean findDuplicates() {
+    int before = replacements.size();
     Map<List<Object>, WasmCompositeType> byParts = new HashMap<>();
     for (WasmCompositeType type : module.types) {
-      if (!apart.contains(type) && !same.containsKey(type)) {
+      if (!distinct.contains(type) && !replacements.containsKey(type)) {
         WasmCompositeType first = byParts.putIfAbsent(parts(type), type);
         if (first != null) {
-          same.put(type, first);
+          replacements.put(type, first);
         }
       }
     }
-    return same.size() > before;
+    return replacements.size() > before;
   }
 
   /** Creates new function types that use the merged types, because function types are immutable. */
@@ -136,16 +136,18 @@ final class SameTypes {
     List<WasmFunctionType> changed = new ArrayList<>();
     for (WasmCompositeType type : module.types) {
       if (type instanceof WasmFunctionType function
-          && !apart.contains(type)
-          && !same.containsKey(type)) {
+          && !distinct.contains(type)
+          && !replacements.containsKey(type)) {
         changed.add(function);
       }
     }
     for (WasmFunctionType old : changed) {
-      List<WasmType> takes = old.getParameterTypes().stream().map(this::mapped).toList();
-      List<WasmType> gives = old.getReturnTypes().stream().map(this::mapped).toList();
-      if (!takes.equals(old.getParameterTypes()) || !gives.equals(old.getReturnTypes())) {
-        WasmFunctionType function = new WasmFunctionType(old.getName(), gives, takes);
+      List<WasmType> parameterTypes = old.getParameterTypes().stream().map(this::mapped).toList();
+      List<WasmType> returnTypes = old.getReturnTypes().stream().map(this::mapped).toList();
+      if (!parameterTypes.equals(old.getParameterTypes())
+          || !returnTypes.equals(old.getReturnTypes())) {
+        WasmFunctionType function =
+            new WasmFunctionType(old.getName(), returnTypes, parameterTypes);
         function.setFinal(old.isFinal());
         rewritten.put(old, function);
         module.types.add(function);
@@ -205,7 +207,7 @@ final class SameTypes {
         }
       }
     }
-    TypeReplacement inCode = new TypeReplacement(this);
+    TypeReplacingVisitor inCode = new TypeReplacingVisitor(this);
     module.globals.forEach(
         global -> {
           global.setType(mapped(global.getType()));

@@ -23,21 +23,21 @@ import org.teavm.backend.wasm.render.WasmBinaryVersion;
 import org.teavm.backend.wasm.render.WasmBinaryWriter;
 
 /** Writes the optimized module over the file that TeaVM has written. */
-final class Output {
-  private static final int HEAD_BYTES = 8;
-  private static final int CODE = 10;
+final class ModuleWriter {
+  private static final int HEADER_BYTES = 8;
+  private static final int CODE_SECTION = 10;
 
   /** The number of indexes that LEB128 encodes in one byte. */
-  private static final int ONE_BYTE = 128;
+  private static final int ONE_BYTE_INDEXES = 128;
 
-  private static final String OF_RUNTIME = "teavm.";
+  private static final String RUNTIME_SECTION_PREFIX = "teavm.";
 
-  private Output() {}
+  private ModuleWriter() {}
 
   static void write(WasmModule module, Path file, boolean hasNames) throws IOException {
-    List<WasmCustomSection> sections = sectionsOfRuntime(ByteBuffer.wrap(Files.readAllBytes(file)));
+    List<WasmCustomSection> sections = runtimeSections(ByteBuffer.wrap(Files.readAllBytes(file)));
     byte[] written = render(module, sections, hasNames);
-    while (SameFunctions.merge(module, functions(written))) {
+    while (FunctionDeduplicator.merge(module, functionBodies(written))) {
       written = render(module, sections, hasNames);
     }
     Files.write(file, withShortLengths(written));
@@ -73,14 +73,14 @@ final class Output {
       WasmCollection<T> all, ToIntFunction<T> uses, Function<T, String> name) {
     List<T> order = new ArrayList<>();
     all.forEach(order::add);
-    Map<T, Integer> places = new HashMap<>();
+    Map<T, Integer> positions = new HashMap<>();
     order.stream()
-        .sorted(Comparator.comparingInt(one -> -uses.applyAsInt(one)))
-        .limit(ONE_BYTE)
-        .forEach(one -> places.put(one, places.size() - ONE_BYTE));
+        .sorted(Comparator.comparingInt(entity -> -uses.applyAsInt(entity)))
+        .limit(ONE_BYTE_INDEXES)
+        .forEach(entity -> positions.put(entity, positions.size() - ONE_BYTE_INDEXES));
     order.sort(Comparator.comparing(name));
-    order.forEach(one -> places.putIfAbsent(one, places.size()));
-    all.sort(Comparator.comparing(places::get));
+    order.forEach(entity -> positions.putIfAbsent(entity, positions.size()));
+    all.sort(Comparator.comparing(positions::get));
   }
 
   /**
@@ -89,12 +89,12 @@ final class Output {
   private static byte[] withShortLengths(byte[] module) {
     ByteBuffer in = ByteBuffer.wrap(module);
     WasmBinaryWriter out = new WasmBinaryWriter();
-    out.writeBytes(bytes(in, HEAD_BYTES));
+    out.writeBytes(readBytes(in, HEADER_BYTES));
     while (in.hasRemaining()) {
       int kind = in.get();
-      byte[] section = bytes(in, number(in));
-      if (kind == CODE) {
-        section = shortened(section);
+      byte[] section = readBytes(in, readLeb128(in));
+      if (kind == CODE_SECTION) {
+        section = shortenCodeSection(section);
       }
       out.writeByte(kind);
       out.writeLEB(section.length);
@@ -103,7 +103,7 @@ final class Output {
     return out.getData();
   }
 
-  private static byte[] shortened(byte[] code) {
+  private static byte[] shortenCodeSection(byte[] code) {
     WasmBinaryWriter out = new WasmBinaryWriter();
     List<byte[]> bodies = bodies(ByteBuffer.wrap(code));
     out.writeLEB(bodies.size());
@@ -116,40 +116,40 @@ final class Output {
 
   private static List<byte[]> bodies(ByteBuffer code) {
     List<byte[]> bodies = new ArrayList<>();
-    for (int left = number(code); left > 0; left--) {
-      bodies.add(bytes(code, number(code)));
+    for (int left = readLeb128(code); left > 0; left--) {
+      bodies.add(readBytes(code, readLeb128(code)));
     }
     return bodies;
   }
 
   /** Returns the encoded body of each function. */
-  private static List<byte[]> functions(byte[] module) {
+  private static List<byte[]> functionBodies(byte[] module) {
     ByteBuffer in = ByteBuffer.wrap(module);
-    in.position(HEAD_BYTES);
-    while (in.get() != CODE) {
-      int length = number(in);
+    in.position(HEADER_BYTES);
+    while (in.get() != CODE_SECTION) {
+      int length = readLeb128(in);
       in.position(in.position() + length);
     }
-    return bodies(ByteBuffer.wrap(bytes(in, number(in))));
+    return bodies(ByteBuffer.wrap(readBytes(in, readLeb128(in))));
   }
 
-  private static byte[] bytes(ByteBuffer in, int count) {
+  private static byte[] readBytes(ByteBuffer in, int count) {
     byte[] bytes = new byte[count];
     in.get(bytes);
     return bytes;
   }
 
   /** Returns the custom sections in which TeaVM passes data to its runtime. */
-  private static List<WasmCustomSection> sectionsOfRuntime(ByteBuffer bytes) {
+  private static List<WasmCustomSection> runtimeSections(ByteBuffer bytes) {
     List<WasmCustomSection> sections = new ArrayList<>();
-    bytes.position(HEAD_BYTES);
+    bytes.position(HEADER_BYTES);
     while (bytes.hasRemaining()) {
       int kind = bytes.get();
-      int end = number(bytes) + bytes.position();
+      int end = readLeb128(bytes) + bytes.position();
       if (kind == 0) {
-        String name = new String(bytes(bytes, number(bytes)), StandardCharsets.UTF_8);
-        if (name.startsWith(OF_RUNTIME)) {
-          sections.add(new WasmCustomSection(name, bytes(bytes, end - bytes.position())));
+        String name = new String(readBytes(bytes, readLeb128(bytes)), StandardCharsets.UTF_8);
+        if (name.startsWith(RUNTIME_SECTION_PREFIX)) {
+          sections.add(new WasmCustomSection(name, readBytes(bytes, end - bytes.position())));
         }
       }
       bytes.position(end);
@@ -158,7 +158,7 @@ final class Output {
   }
 
   /** Reads a LEB128 number, which ends with the first byte below 128. */
-  private static int number(ByteBuffer bytes) {
+  private static int readLeb128(ByteBuffer bytes) {
     int number = 0;
     int shift = 0;
     byte next;

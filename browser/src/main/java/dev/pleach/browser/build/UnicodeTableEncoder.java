@@ -16,10 +16,10 @@ import org.teavm.model.instructions.StringConstantInstruction;
  * Encodes RE2's Unicode tables as strings, which {@link JdkMethods#ranges} decodes. As code, the
  * tables are five times as large.
  */
-final class Ranges {
+final class UnicodeTableEncoder {
   private static final String TABLES = "dev.pleach.re2j.UnicodeTables";
 
-  private Ranges() {}
+  private UnicodeTableEncoder() {}
 
   static void shorten(ClassHolder type) {
     if (!type.getName().equals(TABLES)) {
@@ -27,7 +27,7 @@ final class Ranges {
     }
     for (MethodHolder method : type.getMethods()) {
       if (method.getName().startsWith("make_")) {
-        method.setProgram(reading(text(table(method.getName()))));
+        method.setProgram(decodingBody(encode(table(method.getName()))));
       }
     }
   }
@@ -46,7 +46,7 @@ final class Ranges {
    * Encodes a table. Each range has a start, an end and a step. The start is relative to the end of
    * the previous range.
    */
-  private static String text(int[][] ranges) {
+  private static String encode(int[][] ranges) {
     StringBuilder text = new StringBuilder();
     append(text, ranges.length);
     int end = 0;
@@ -78,7 +78,7 @@ final class Ranges {
     text.append((char) rest);
   }
 
-  private static Program reading(String text) {
+  private static Program decodingBody(String text) {
     Program program = new Program();
     program.createVariable(); // the slot for "this", which a static method does not use
     StringConstantInstruction constant = new StringConstantInstruction();

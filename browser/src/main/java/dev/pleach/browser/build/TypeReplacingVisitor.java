@@ -15,11 +15,14 @@ import org.teavm.backend.wasm.model.instruction.WasmStructSet;
 import org.teavm.backend.wasm.model.instruction.WasmTest;
 import org.teavm.backend.wasm.model.instruction.WasmTry;
 
-/** Replaces the types in instructions with the merged types that {@link SameTypes} has chosen. */
-final class TypeReplacement extends WasmDefaultInstructionVisitor {
-  private final SameTypes types;
+/**
+ * Replaces the types in instructions with the merged types that {@link TypeDeduplicator} has
+ * chosen.
+ */
+final class TypeReplacingVisitor extends WasmDefaultInstructionVisitor {
+  private final TypeDeduplicator types;
 
-  TypeReplacement(SameTypes types) {
+  TypeReplacingVisitor(TypeDeduplicator types) {
     this.types = types;
   }
 

@@ -37,9 +37,9 @@ import org.teavm.backend.wasm.model.instruction.WasmTry;
  * Removes the unreachable functions, globals and types from a module. The remaining functions and
  * globals are listed in the order in which they were reached.
  */
-final class Reached extends WasmDefaultInstructionVisitor {
+final class DeadCodeEliminator extends WasmDefaultInstructionVisitor {
   private final Set<WasmFunction> functions = new LinkedHashSet<>();
-  private final Deque<WasmFunction> open = new ArrayDeque<>();
+  private final Deque<WasmFunction> pending = new ArrayDeque<>();
   private final Set<WasmGlobal> globals = new LinkedHashSet<>();
   private final TypesInUse types = new TypesInUse();
 
@@ -48,31 +48,31 @@ final class Reached extends WasmDefaultInstructionVisitor {
 
   private boolean isInCode;
 
-  private Reached() {}
+  private DeadCodeEliminator() {}
 
-  static void keepIn(WasmModule module) {
-    Reached reached = new Reached();
-    reached.function(module.getStartFunction());
-    module.getFunctionTable().forEach(reached::function);
+  static void removeUnreachable(WasmModule module) {
+    DeadCodeEliminator eliminator = new DeadCodeEliminator();
+    eliminator.markFunction(module.getStartFunction());
+    module.getFunctionTable().forEach(eliminator::markFunction);
     module.functions.stream()
         .filter(function -> function.getExportName() != null)
-        .forEach(reached::function);
+        .forEach(eliminator::markFunction);
     module.globals.stream()
         .filter(global -> global.getExportName() != null || global.getImportName() != null)
-        .forEach(reached::global);
-    module.tags.forEach(tag -> reached.types.add(tag.getType()));
-    while (!reached.open.isEmpty()) {
-      reached.look(reached.open.remove());
+        .forEach(eliminator::markGlobal);
+    module.tags.forEach(tag -> eliminator.types.add(tag.getType()));
+    while (!eliminator.pending.isEmpty()) {
+      eliminator.scanFunction(eliminator.pending.remove());
     }
     module.functions.clear();
-    reached.functions.forEach(module.functions::add);
+    eliminator.functions.forEach(module.functions::add);
     module.globals.clear();
-    reached.globals.forEach(module.globals::add);
-    module.functions.forEach(one -> one.setReferenced(reached.declared.contains(one)));
-    reached.types.keepIn(module);
+    eliminator.globals.forEach(module.globals::add);
+    module.functions.forEach(one -> one.setReferenced(eliminator.declared.contains(one)));
+    eliminator.types.keepIn(module);
   }
 
-  private void look(WasmFunction function) {
+  private void scanFunction(WasmFunction function) {
     types.add(function.getType());
     function.getLocalVariables().forEach(local -> types.add(local.getType()));
     isInCode = true;
@@ -80,13 +80,13 @@ final class Reached extends WasmDefaultInstructionVisitor {
     isInCode = false;
   }
 
-  private void function(WasmFunction function) {
+  private void markFunction(WasmFunction function) {
     if (functions.add(function)) {
-      open.add(function);
+      pending.add(function);
     }
   }
 
-  private void global(WasmGlobal global) {
+  private void markGlobal(WasmGlobal global) {
     if (globals.add(global)) {
       types.add(global.getType());
       boolean wasInCode = isInCode;
@@ -98,12 +98,12 @@ final class Reached extends WasmDefaultInstructionVisitor {
 
   @Override
   public void visit(WasmCall instruction) {
-    function(instruction.getFunction());
+    markFunction(instruction.getFunction());
   }
 
   @Override
   public void visit(WasmFunctionReference instruction) {
-    function(instruction.getFunction());
+    markFunction(instruction.getFunction());
     if (isInCode) {
       declared.add(instruction.getFunction());
     }
@@ -111,12 +111,12 @@ final class Reached extends WasmDefaultInstructionVisitor {
 
   @Override
   public void visit(WasmGetGlobal instruction) {
-    global(instruction.getGlobal());
+    markGlobal(instruction.getGlobal());
   }
 
   @Override
   public void visit(WasmSetGlobal instruction) {
-    global(instruction.getGlobal());
+    markGlobal(instruction.getGlobal());
   }
 
   @Override

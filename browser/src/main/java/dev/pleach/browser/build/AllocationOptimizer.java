@@ -39,20 +39,20 @@ import org.teavm.backend.wasm.model.instruction.WasmTeeLocal;
  * sets its fields one by one. This class allocates lambdas together with their field values. For
  * other classes it generates a shared factory function that allocates the empty object.
  */
-final class Allocations {
-  private static final int OWN_FUNCTION_MIN = 4;
+final class AllocationOptimizer {
+  private static final int FACTORY_USES_MIN = 4;
 
   /** The number of instructions that allocate an empty object. */
-  private static final int MADE = 4;
+  private static final int ALLOCATION_INSTRUCTIONS = 4;
 
   /** The number of fields that every object has: the virtual method table and a monitor. */
-  private static final int OF_ALL = 2;
+  private static final int HEADER_FIELDS = 2;
 
   /** An allocation site, from its first instruction to the last instruction that can be removed. */
-  private record Made(
+  private record AllocationSite(
       WasmStructure type,
       WasmGlobal table,
-      Set<WasmLocal> names,
+      Set<WasmLocal> variables,
       SortedMap<Integer, WasmInstruction> fields,
       List<WasmInstruction> all) {
 
@@ -61,19 +61,19 @@ final class Allocations {
      * costs one instruction.
      */
     boolean isShorter() {
-      return type.getFields().size() - OF_ALL - fields.size() <= 2 * fields.size() + 1;
+      return type.getFields().size() - HEADER_FIELDS - fields.size() <= 2 * fields.size() + 1;
     }
   }
 
   private final WasmModule module;
-  private final Map<WasmGlobal, List<Made>> others = new LinkedHashMap<>();
+  private final Map<WasmGlobal, List<AllocationSite>> factoryCandidates = new LinkedHashMap<>();
 
-  private Allocations(WasmModule module) {
+  private AllocationOptimizer(WasmModule module) {
     this.module = module;
   }
 
   static void shorten(WasmModule module) {
-    Allocations allocations = new Allocations(module);
+    AllocationOptimizer allocations = new AllocationOptimizer(module);
     List<WasmStructNewDefault> all = new ArrayList<>();
     WasmDefaultInstructionVisitor finder =
         new WasmDefaultInstructionVisitor() {
@@ -84,7 +84,7 @@ final class Allocations {
         };
     module.functions.forEach(function -> finder.visitMany(function.getBody()));
     all.forEach(allocations::shorten);
-    allocations.others.forEach(allocations::makeByFunctions);
+    allocations.factoryCandidates.forEach(allocations::useFactoryFunctions);
   }
 
   private void shorten(WasmStructNewDefault first) {
@@ -94,8 +94,8 @@ final class Allocations {
         && set.getFieldIndex() == 0)) {
       return;
     }
-    Made made =
-        new Made(
+    AllocationSite site =
+        new AllocationSite(
             first.getType(),
             table.getGlobal(),
             new LinkedHashSet<>(List.of(tee.getLocal())),
@@ -103,12 +103,12 @@ final class Allocations {
             new ArrayList<>(List.of(first, tee, table, set)));
     WasmInstruction next = set.getNext();
     while (next != null) {
-      next = field(made, next);
+      next = recordFieldAssignment(site, next);
     }
-    if (made.isShorter()) {
-      makeAtOnce(made);
+    if (site.isShorter()) {
+      allocateWithFields(site);
     } else {
-      others.computeIfAbsent(made.table(), key -> new ArrayList<>()).add(made);
+      factoryCandidates.computeIfAbsent(site.table(), key -> new ArrayList<>()).add(site);
     }
   }
 
@@ -116,8 +116,9 @@ final class Allocations {
    * Records the field assignment that starts at {@code first}. Returns the instruction after the
    * assignment, or null if no assignment starts there.
    */
-  private static @Nullable WasmInstruction field(Made made, WasmInstruction first) {
-    if (!(first instanceof WasmGetLocal object && made.names().contains(object.getLocal()))) {
+  private static @Nullable WasmInstruction recordFieldAssignment(
+      AllocationSite site, WasmInstruction first) {
+    if (!(first instanceof WasmGetLocal object && site.variables().contains(object.getLocal()))) {
       return null;
     }
     WasmInstruction value = first.getNext();
@@ -128,23 +129,23 @@ final class Allocations {
             || value instanceof WasmInt32Constant
             || value instanceof WasmNullConstant
             || value instanceof WasmGetLocal get
-                && !made.names().contains(get.getLocal())
+                && !site.variables().contains(get.getLocal())
                 && (alias == null || get.getLocal() != alias.getLocal());
     if (!isPlain
         || !(value.getNext() instanceof WasmStructSet set)
-        || set.getFieldIndex() < OF_ALL
-        || made.fields().containsKey(set.getFieldIndex())) {
+        || set.getFieldIndex() < HEADER_FIELDS
+        || site.fields().containsKey(set.getFieldIndex())) {
       return null;
     }
-    made.fields().put(set.getFieldIndex(), value);
-    made.all().addAll(alias == null ? List.of(first, set) : List.of(first, alias, set));
+    site.fields().put(set.getFieldIndex(), value);
+    site.all().addAll(alias == null ? List.of(first, set) : List.of(first, alias, set));
     if (alias != null) {
-      made.names().add(alias.getLocal());
+      site.variables().add(alias.getLocal());
     }
     return set.getNext();
   }
 
-  private static WasmInstruction empty(WasmField field) {
+  private static WasmInstruction defaultValue(WasmField field) {
     WasmType type = field.getUnpackedType();
     if (type instanceof WasmType.Reference reference) {
       return new WasmNullConstant(reference);
@@ -157,36 +158,36 @@ final class Allocations {
     };
   }
 
-  private static void makeAtOnce(Made made) {
-    WasmInstruction last = made.all().get(made.all().size() - 1);
+  private static void allocateWithFields(AllocationSite site) {
+    WasmInstruction last = site.all().get(site.all().size() - 1);
     WasmInstruction at = last;
     List<WasmInstruction> instructions = new ArrayList<>();
-    instructions.add(new WasmGetGlobal(made.table()));
-    for (int i = 1; i < made.type().getFields().size(); i++) {
-      WasmInstruction value = made.fields().get(i);
+    instructions.add(new WasmGetGlobal(site.table()));
+    for (int i = 1; i < site.type().getFields().size(); i++) {
+      WasmInstruction value = site.fields().get(i);
       if (value != null) {
         value.delete();
       }
-      instructions.add(value == null ? empty(made.type().getFields().get(i)) : value);
+      instructions.add(value == null ? defaultValue(site.type().getFields().get(i)) : value);
     }
-    instructions.add(new WasmStructNew(made.type()));
-    instructions.addAll(stores(made));
-    for (WasmInstruction one : instructions) {
-      at.insertNext(one);
-      at = one;
+    instructions.add(new WasmStructNew(site.type()));
+    instructions.addAll(stores(site));
+    for (WasmInstruction instruction : instructions) {
+      at.insertNext(instruction);
+      at = instruction;
     }
-    made.all().forEach(WasmInstruction::delete);
+    site.all().forEach(WasmInstruction::delete);
   }
 
   /**
    * Returns instructions that store the object in all its variables. Variables that are never read
    * are removed later.
    */
-  private static List<WasmInstruction> stores(Made made) {
+  private static List<WasmInstruction> stores(AllocationSite site) {
     List<WasmInstruction> stores = new ArrayList<>();
-    for (WasmLocal name : made.names()) {
+    for (WasmLocal name : site.variables()) {
       stores.add(
-          stores.size() < made.names().size() - 1
+          stores.size() < site.variables().size() - 1
               ? new WasmTeeLocal(name)
               : new WasmSetLocal(name));
     }
@@ -197,9 +198,9 @@ final class Allocations {
    * Returns the function that is called right after the allocation, if it is a constructor without
    * parameters.
    */
-  private static Optional<WasmFunction> constructor(Made made) {
-    WasmTeeLocal name = (WasmTeeLocal) made.all().get(1);
-    return made.all().get(MADE - 1).getNext() instanceof WasmGetLocal object
+  private static Optional<WasmFunction> constructor(AllocationSite site) {
+    WasmTeeLocal name = (WasmTeeLocal) site.all().get(1);
+    return site.all().get(ALLOCATION_INSTRUCTIONS - 1).getNext() instanceof WasmGetLocal object
             && object.getLocal() == name.getLocal()
             && object.getNext() instanceof WasmCall call
             && call.getFunction().getType().getParameterTypes().size() == 1
@@ -208,27 +209,27 @@ final class Allocations {
         : Optional.empty();
   }
 
-  private void makeByFunctions(WasmGlobal table, List<Made> all) {
-    Map<Optional<WasmFunction>, List<Made>> byConstructor = new LinkedHashMap<>();
+  private void useFactoryFunctions(WasmGlobal table, List<AllocationSite> all) {
+    Map<Optional<WasmFunction>, List<AllocationSite>> byConstructor = new LinkedHashMap<>();
     all.forEach(
-        made ->
-            byConstructor.computeIfAbsent(constructor(made), key -> new ArrayList<>()).add(made));
-    List<Made> rest = new ArrayList<>();
+        site ->
+            byConstructor.computeIfAbsent(constructor(site), key -> new ArrayList<>()).add(site));
+    List<AllocationSite> rest = new ArrayList<>();
     byConstructor.forEach(
-        (constructor, some) -> {
-          if (constructor.isPresent() && some.size() >= OWN_FUNCTION_MIN) {
-            makeByFunction(table, constructor, some);
+        (constructor, group) -> {
+          if (constructor.isPresent() && group.size() >= FACTORY_USES_MIN) {
+            useFactoryFunction(table, constructor, group);
           } else {
-            rest.addAll(some);
+            rest.addAll(group);
           }
         });
-    if (rest.size() >= OWN_FUNCTION_MIN) {
-      makeByFunction(table, Optional.empty(), rest);
+    if (rest.size() >= FACTORY_USES_MIN) {
+      useFactoryFunction(table, Optional.empty(), rest);
     }
   }
 
-  private void makeByFunction(
-      WasmGlobal table, Optional<WasmFunction> constructor, List<Made> all) {
+  private void useFactoryFunction(
+      WasmGlobal table, Optional<WasmFunction> constructor, List<AllocationSite> all) {
     WasmStructure type = all.get(0).type();
     WasmFunctionType signature =
         new WasmFunctionType("makes " + type.getName(), type.getReference(), List.of());
@@ -250,17 +251,17 @@ final class Allocations {
           function.getBody().add(new WasmGetLocal(object));
         });
     module.functions.add(function);
-    for (Made made : all) {
-      WasmInstruction first = made.all().get(0);
-      WasmTeeLocal name = (WasmTeeLocal) made.all().get(1);
+    for (AllocationSite site : all) {
+      WasmInstruction first = site.all().get(0);
+      WasmTeeLocal name = (WasmTeeLocal) site.all().get(1);
       if (constructor.isPresent()) {
-        WasmInstruction last = made.all().get(MADE - 1);
+        WasmInstruction last = site.all().get(ALLOCATION_INSTRUCTIONS - 1);
         last.getNext().getNext().delete();
         last.getNext().delete();
       }
       first.insertPrevious(new WasmCall(function));
       first.insertPrevious(new WasmSetLocal(name.getLocal()));
-      made.all().subList(0, MADE).forEach(WasmInstruction::delete);
+      site.all().subList(0, ALLOCATION_INSTRUCTIONS).forEach(WasmInstruction::delete);
     }
   }
 }

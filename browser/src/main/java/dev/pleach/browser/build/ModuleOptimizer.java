@@ -38,7 +38,7 @@ import org.teavm.model.analysis.ClassMetadataRequirements;
  * of every class entry by entry, and gives every class a subtype test function. This class turns
  * the tables into constants, and retains only the subtype tests that can be called.
  */
-final class Trimmer {
+final class ModuleOptimizer {
   // The names that TeaVM gives to generated code.
   private static final String FILLS_OBJECT_TABLE = "teavm@objectVirtualTable";
   private static final String FILLS_CLASS = "teavm@fillRegularClass";
@@ -58,24 +58,24 @@ final class Trimmer {
   private final Map<WasmGlobal, SortedMap<Integer, Supplier<WasmInstruction>>> tables =
       new LinkedHashMap<>();
 
-  private final Set<WasmGlobal> askedClasses = new HashSet<>();
+  private final Set<WasmGlobal> classesWithSubtypeTest = new HashSet<>();
 
   /**
    * The lambda classes that no code distinguishes. Their instances get {@code Object} as their
    * class.
    */
-  private final Set<WasmGlobal> plain = new HashSet<>();
+  private final Set<WasmGlobal> anonymousLambdas = new HashSet<>();
 
   /** The classes that the code refers to directly, and not only as the class of an object. */
-  private final Set<WasmGlobal> namedClasses = new HashSet<>();
+  private final Set<WasmGlobal> referencedClasses = new HashSet<>();
 
   /** The classes that need neither a tag for subtype tests nor their modifiers. */
-  private final Set<WasmGlobal> unfilled = new HashSet<>();
+  private final Set<WasmGlobal> uninitializedClasses = new HashSet<>();
 
   private final WasmGlobal objectClass;
   private final Set<Integer> readFields = new HashSet<>();
 
-  private Trimmer(WasmGCCodeGenContext context) {
+  private ModuleOptimizer(WasmGCCodeGenContext context) {
     this.module = context.module();
     this.classInfo = context.classInfoProvider().reflectionTypes().classInfo().structure();
     this.subtypeTest =
@@ -85,29 +85,29 @@ final class Trimmer {
     this.start = module.getStartFunction().getBody();
   }
 
-  static void trim(WasmGCCodeGenContext context, DependencyInfo compiled) {
-    Trimmer trimmer = new Trimmer(context);
-    trimmer.findAskedClasses(context, compiled);
-    trimmer.readStart();
-    trimmer.tables.forEach(trimmer::fill);
-    Wrappers.removeFrom(context.module());
-    Reached.keepIn(context.module());
-    SameTypes.merge(context.module());
-    Allocations.shorten(context.module());
-    Locals.shorten(context.module());
-    Reached.keepIn(context.module());
+  static void optimize(WasmGCCodeGenContext context, DependencyInfo compiled) {
+    ModuleOptimizer optimizer = new ModuleOptimizer(context);
+    optimizer.findTestedClasses(context, compiled);
+    optimizer.trimStartFunction();
+    optimizer.tables.forEach(optimizer::fill);
+    WrapperRemover.removeFrom(context.module());
+    DeadCodeEliminator.removeUnreachable(context.module());
+    TypeDeduplicator.merge(context.module());
+    AllocationOptimizer.shorten(context.module());
+    LocalVariableOptimizer.shorten(context.module());
+    DeadCodeEliminator.removeUnreachable(context.module());
   }
 
   /**
    * Finds the classes whose subtype test can be called, and the interfaces that the code tests for.
    */
-  private void findAskedClasses(WasmGCCodeGenContext context, DependencyInfo compiled) {
+  private void findTestedClasses(WasmGCCodeGenContext context, DependencyInfo compiled) {
     ClassMetadataRequirements required = new ClassMetadataRequirements(compiled);
     Set<String> tested = new HashSet<>();
     for (String name : compiled.getReachableClasses()) {
       if (required.getInfo(name).isAssignable()) {
         tested.add(name);
-        askedClasses.add(pointer(context, name));
+        classesWithSubtypeTest.add(pointer(context, name));
       }
     }
     WasmDefaultInstructionVisitor inCode =
@@ -119,13 +119,13 @@ final class Trimmer {
               tested.add(name.substring(0, name.length() - TESTS_SUBTYPES.length()));
             } else if (name.equals(GETS_ARRAY_CLASS)
                 && instruction.getPrevious() instanceof WasmGetGlobal item) {
-              askedClasses.add(item.getGlobal());
+              classesWithSubtypeTest.add(item.getGlobal());
             }
           }
 
           @Override
           public void visit(WasmGetGlobal instruction) {
-            namedClasses.add(instruction.getGlobal());
+            referencedClasses.add(instruction.getGlobal());
           }
 
           @Override
@@ -143,11 +143,11 @@ final class Trimmer {
     for (String name : compiled.getReachableClasses()) {
       if (!isTested(compiled.getClassSource(), name, tested)) {
         WasmGlobal pointer = pointer(context, name);
-        if (!namedClasses.contains(pointer)) {
-          unfilled.add(pointer);
+        if (!referencedClasses.contains(pointer)) {
+          uninitializedClasses.add(pointer);
         }
         if (name.contains(LAMBDA)) {
-          plain.add(pointer);
+          anonymousLambdas.add(pointer);
         }
       }
     }
@@ -167,16 +167,16 @@ final class Trimmer {
   }
 
   /** Removes unnecessary instructions from the start function, three instructions at a time. */
-  private void readStart() {
+  private void trimStartFunction() {
     WasmInstruction at = start.getFirst();
     while (at != null) {
-      at = withoutPlainClass(at);
+      at = removeClassInitialization(at);
       WasmInstruction second = at.getNext();
       WasmInstruction third = second == null ? null : second.getNext();
       WasmInstruction next = second;
       if (at instanceof WasmGetGlobal target
           && third != null
-          && isNeedless(target, second, third)) {
+          && isRemovable(target, second, third)) {
         next = third.getNext();
         at.delete();
         second.delete();
@@ -190,10 +190,10 @@ final class Trimmer {
    * Removes the four instructions that initialize a class, as long as the class needs no
    * initialization. Returns the first remaining instruction.
    */
-  private WasmInstruction withoutPlainClass(WasmInstruction first) {
+  private WasmInstruction removeClassInitialization(WasmInstruction first) {
     WasmInstruction at = first;
     while (at instanceof WasmGetGlobal target
-        && unfilled.contains(target.getGlobal())
+        && uninitializedClasses.contains(target.getGlobal())
         && at.getNext() instanceof WasmInt32Constant tag
         && tag.getNext() instanceof WasmInt32Constant flags
         && flags.getNext() instanceof WasmCall call
@@ -205,22 +205,22 @@ final class Trimmer {
     return at;
   }
 
-  private boolean isNeedless(WasmGetGlobal target, WasmInstruction value, WasmInstruction last) {
+  private boolean isRemovable(WasmGetGlobal target, WasmInstruction value, WasmInstruction last) {
     WasmGlobal global = target.getGlobal();
     if (last instanceof WasmStructSet set) {
       if (set.getType() == classInfo) {
         return !readFields.contains(set.getFieldIndex())
-            || set.getFieldIndex() == table && !isOfArray(global)
-            || set.getFieldIndex() == subtypeTest && !askedClasses.contains(global);
+            || set.getFieldIndex() == table && !isArrayClass(global)
+            || set.getFieldIndex() == subtypeTest && !classesWithSubtypeTest.contains(global);
       }
-      return isTable(global) && keep(global, set.getFieldIndex(), value);
+      return isTable(global) && recordTableEntry(global, set.getFieldIndex(), value);
     }
     if (last instanceof WasmCall call
         && FILLS_OBJECT_TABLE.equals(call.getFunction().getName())
         && value instanceof WasmGetGlobal owner) {
       fillAsObject(global, call.getFunction());
-      keep(global, 0, owner);
-      if (isOfArray(owner.getGlobal())) {
+      recordTableEntry(global, 0, owner);
+      if (isArrayClass(owner.getGlobal())) {
         target.insertPrevious(new WasmGetGlobal(owner.getGlobal()));
         target.insertPrevious(new WasmGetGlobal(global));
         target.insertPrevious(new WasmStructSet(classInfo, table));
@@ -231,7 +231,7 @@ final class Trimmer {
   }
 
   /** Returns true for an array class. Only arrays are instantiated from their class object. */
-  private static boolean isOfArray(WasmGlobal classInfo) {
+  private static boolean isArrayClass(WasmGlobal classInfo) {
     return classInfo.getName().startsWith(ARRAY);
   }
 
@@ -239,12 +239,12 @@ final class Trimmer {
     return global.getInitialValue().getFirst() instanceof WasmStructNewDefault;
   }
 
-  private boolean keep(WasmGlobal table, int field, WasmInstruction value) {
+  private boolean recordTableEntry(WasmGlobal table, int field, WasmInstruction value) {
     Supplier<WasmInstruction> copy;
     if (value instanceof WasmFunctionReference reference) {
       copy = () -> new WasmFunctionReference(reference.getFunction());
     } else if (value instanceof WasmGetGlobal get) {
-      WasmGlobal owner = plain.contains(get.getGlobal()) ? objectClass : get.getGlobal();
+      WasmGlobal owner = anonymousLambdas.contains(get.getGlobal()) ? objectClass : get.getGlobal();
       copy = () -> new WasmGetGlobal(owner);
     } else {
       return false;
@@ -261,7 +261,7 @@ final class Trimmer {
     for (WasmInstruction one : function.getBody()) {
       if (one instanceof WasmStructSet set
           && set.getPrevious() instanceof WasmFunctionReference reference) {
-        keep(table, set.getFieldIndex(), reference);
+        recordTableEntry(table, set.getFieldIndex(), reference);
       }
     }
   }

@@ -26,7 +26,7 @@ import org.teavm.model.MethodReference;
  * by the next instruction. Sorts the remaining variables by type, because adjacent variables of one
  * type share a declaration.
  */
-final class Locals extends WasmDefaultInstructionVisitor {
+final class LocalVariableOptimizer extends WasmDefaultInstructionVisitor {
   private static final String CLASS_OBJECT = "teavm@classObject";
 
   private final Map<WasmLocal, Integer> reads = new HashMap<>();
@@ -34,21 +34,21 @@ final class Locals extends WasmDefaultInstructionVisitor {
   private final List<WasmSetLocal> sets = new ArrayList<>();
   private final List<WasmTeeLocal> tees = new ArrayList<>();
 
-  private final List<WasmCall> checks = new ArrayList<>();
+  private final List<WasmCall> nullChecks = new ArrayList<>();
 
-  private Locals() {}
+  private LocalVariableOptimizer() {}
 
   static void shorten(WasmModule module) {
     for (WasmFunction function : module.functions) {
-      of(function).dropChecks();
-      of(function).dropShortLived();
-      Locals rest = of(function);
+      of(function).removeNullChecks();
+      of(function).removeShortLived();
+      LocalVariableOptimizer rest = of(function);
       rest.sort(function);
     }
   }
 
-  private static Locals of(WasmFunction function) {
-    Locals locals = new Locals();
+  private static LocalVariableOptimizer of(WasmFunction function) {
+    LocalVariableOptimizer locals = new LocalVariableOptimizer();
     locals.visitMany(function.getBody());
     return locals;
   }
@@ -77,7 +77,7 @@ final class Locals extends WasmDefaultInstructionVisitor {
         && method.getName().equals("requireNonNull")
         && method.parameterCount() == 1
         && instruction.getNext() instanceof WasmDrop) {
-      checks.add(instruction);
+      nullChecks.add(instruction);
     }
   }
 
@@ -85,8 +85,8 @@ final class Locals extends WasmDefaultInstructionVisitor {
    * Removes the null checks that the Java compiler emits for the receiver of each method reference.
    * No null value reaches these checks.
    */
-  private void dropChecks() {
-    for (WasmCall check : checks) {
+  private void removeNullChecks() {
+    for (WasmCall check : nullChecks) {
       WasmInstruction value = check.getPrevious();
       if (value instanceof WasmCall call
           && CLASS_OBJECT.equals(call.getFunction().getName())
@@ -102,7 +102,7 @@ final class Locals extends WasmDefaultInstructionVisitor {
     }
   }
 
-  private void dropShortLived() {
+  private void removeShortLived() {
     for (WasmSetLocal set : sets) {
       WasmLocal local = set.getLocal();
       if (set.getNext() instanceof WasmGetLocal get && get.getLocal() == local) {
@@ -130,32 +130,41 @@ final class Locals extends WasmDefaultInstructionVisitor {
   private void sort(WasmFunction function) {
     List<WasmLocal> all = function.getLocalVariables();
     int parameters = Math.min(function.getType().getParameterTypes().size(), all.size());
-    List<WasmLocal> places = new ArrayList<>(all.subList(parameters, all.size()));
+    List<WasmLocal> slots = new ArrayList<>(all.subList(parameters, all.size()));
     Map<WasmType, Integer> types = new HashMap<>();
     List<WasmLocal> used = new ArrayList<>();
-    Set<WasmLocal> named = new HashSet<>(reads.keySet());
-    sets.forEach(one -> named.add(one.getLocal()));
-    tees.forEach(one -> named.add(one.getLocal()));
-    for (WasmLocal local : places) {
-      if (named.contains(local)) {
+    Set<WasmLocal> referenced = new HashSet<>(reads.keySet());
+    sets.forEach(instruction -> referenced.add(instruction.getLocal()));
+    tees.forEach(instruction -> referenced.add(instruction.getLocal()));
+    for (WasmLocal local : slots) {
+      if (referenced.contains(local)) {
         types.putIfAbsent(local.getType(), types.size());
         used.add(local);
       }
     }
     used.sort(Comparator.comparing(local -> types.get(local.getType())));
     List<WasmType> sorted = used.stream().map(WasmLocal::getType).toList();
-    Map<WasmLocal, WasmLocal> roles = new HashMap<>();
+    Map<WasmLocal, WasmLocal> newSlots = new HashMap<>();
     for (int i = 0; i < used.size(); i++) {
-      roles.put(used.get(i), places.get(i));
+      newSlots.put(used.get(i), slots.get(i));
     }
-    for (int i = 0; i < places.size(); i++) {
+    for (int i = 0; i < slots.size(); i++) {
       // An unused local costs nothing if it is next to other locals of its type.
-      places
+      slots
           .get(i)
           .setType(sorted.isEmpty() ? WasmType.INT32 : sorted.get(Math.min(i, sorted.size() - 1)));
     }
-    gets.forEach(one -> one.setLocal(roles.getOrDefault(one.getLocal(), one.getLocal())));
-    sets.forEach(one -> one.setLocal(roles.getOrDefault(one.getLocal(), one.getLocal())));
-    tees.forEach(one -> one.setLocal(roles.getOrDefault(one.getLocal(), one.getLocal())));
+    gets.forEach(
+        instruction ->
+            instruction.setLocal(
+                newSlots.getOrDefault(instruction.getLocal(), instruction.getLocal())));
+    sets.forEach(
+        instruction ->
+            instruction.setLocal(
+                newSlots.getOrDefault(instruction.getLocal(), instruction.getLocal())));
+    tees.forEach(
+        instruction ->
+            instruction.setLocal(
+                newSlots.getOrDefault(instruction.getLocal(), instruction.getLocal())));
   }
 }

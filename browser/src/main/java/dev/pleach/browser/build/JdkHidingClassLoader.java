@@ -10,25 +10,27 @@ import org.jspecify.annotations.Nullable;
  * Hides the classes of the running JDK from TeaVM. Otherwise TeaVM would silently use JDK classes
  * where its own class library has none. JDK classes have a different licence, and they use threads.
  */
-final class WithoutJdk extends ClassLoader {
-  WithoutJdk(ClassLoader parent) {
+final class JdkHidingClassLoader extends ClassLoader {
+  JdkHidingClassLoader(ClassLoader parent) {
     super(parent);
   }
 
-  private static boolean isOfJdk(URL url) {
+  private static boolean isJdkResource(URL url) {
     return url.getProtocol().equals("jrt");
   }
 
   @Override
   public Enumeration<URL> getResources(String name) throws IOException {
     return Collections.enumeration(
-        Collections.list(super.getResources(name)).stream().filter(url -> !isOfJdk(url)).toList());
+        Collections.list(super.getResources(name)).stream()
+            .filter(url -> !isJdkResource(url))
+            .toList());
   }
 
   @Override
   public @Nullable URL getResource(String name) {
     URL first = super.getResource(name);
-    if (first == null || !isOfJdk(first)) {
+    if (first == null || !isJdkResource(first)) {
       return first;
     }
     try {

@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.zip.Deflater;
 
 /** Checks that the download size of the WebAssembly module does not grow unnoticed. */
-final class Size {
+final class SizeCheck {
   /**
    * The module's size when this constant was last updated, at the best compression of {@link
    * Deflater}.
    */
-  private static final int NOTED_BYTES = 741_000;
+  private static final int BASELINE_BYTES = 741_000;
 
   private static final int GROWTH_PERCENT_MAX = 10;
 
-  private Size() {}
+  private SizeCheck() {}
 
   /** Returns an error message if the module has become much larger than the baseline. */
-  static Optional<String> growth(Path module) throws IOException {
-    int bytes = compressed(Files.readAllBytes(module));
-    return bytes <= NOTED_BYTES + NOTED_BYTES / 100 * GROWTH_PERCENT_MAX
+  static Optional<String> checkGrowth(Path module) throws IOException {
+    int bytes = compressedSize(Files.readAllBytes(module));
+    return bytes <= BASELINE_BYTES + BASELINE_BYTES / 100 * GROWTH_PERCENT_MAX
         ? Optional.empty()
         : Optional.of(
             module.getFileName()
@@ -30,16 +30,16 @@ final class Size {
                 + " bytes when compressed, more than "
                 + GROWTH_PERCENT_MAX
                 + "% above the baseline of "
-                + NOTED_BYTES
+                + BASELINE_BYTES
                 + " in "
-                + Size.class.getName()
+                + SizeCheck.class.getName()
                 + ".BASELINE_BYTES. To see what takes the space, run Build with"
                 + " -Dpleach.browser.names=true, which preserves function names, and inspect the"
                 + " module with a WebAssembly tool such as twiggy or wasm-objdump. If the growth"
                 + " is justified, update the baseline.");
   }
 
-  private static int compressed(byte[] bytes) {
+  private static int compressedSize(byte[] bytes) {
     Deflater deflater = new Deflater(Deflater.BEST_COMPRESSION);
     deflater.setInput(bytes);
     deflater.finish();

@@ -25,22 +25,22 @@ import org.teavm.backend.wasm.model.instruction.WasmTeeLocal;
  * generates a wrapper for each overriding method. If only the wrapper calls the method, the method
  * can cast the receiver itself.
  */
-final class Wrappers {
+final class WrapperRemover {
   private static final int CASTS_MAX = 2;
 
   private final Map<WasmFunction, Integer> uses = new HashMap<>();
   private final Map<WasmFunction, WasmFunction> wrapped = new LinkedHashMap<>();
   private final Set<WasmFunction> inner = new HashSet<>();
 
-  private Wrappers() {}
+  private WrapperRemover() {}
 
   static void removeFrom(WasmModule module) {
-    Wrappers wrappers = new Wrappers();
+    WrapperRemover wrappers = new WrapperRemover();
     wrappers.visitAll(module, wrappers.counter());
     for (WasmFunction function : module.functions) {
       wrappers.find(function);
     }
-    wrappers.wrapped.forEach(Wrappers::castInside);
+    wrappers.wrapped.forEach(WrapperRemover::moveCastIntoMethod);
     wrappers.visitAll(module, wrappers.replacement());
   }
 
@@ -79,7 +79,7 @@ final class Wrappers {
     };
   }
 
-  private static boolean isOutside(WasmFunction function) {
+  private static boolean isImportedOrExported(WasmFunction function) {
     return function.getExportName() != null || function.getImportName() != null;
   }
 
@@ -94,8 +94,8 @@ final class Wrappers {
             && body.get(parameters + 1) instanceof WasmCall call
             && uses.getOrDefault(call.getFunction(), 0) == 1
             && call.getFunction() != function
-            && !isOutside(call.getFunction())
-            && !isOutside(function)
+            && !isImportedOrExported(call.getFunction())
+            && !isImportedOrExported(function)
             && !wrapped.containsKey(call.getFunction())
             && !inner.contains(function);
     for (int i = 0; isWrapper && i < parameters; i++) {
@@ -110,7 +110,7 @@ final class Wrappers {
     }
   }
 
-  private static void castInside(WasmFunction wrapper, WasmFunction inner) {
+  private static void moveCastIntoMethod(WasmFunction wrapper, WasmFunction inner) {
     WasmCast cast = (WasmCast) wrapper.getBody().getFirst().getNext();
     WasmLocal object = inner.getLocalVariables().get(0);
     List<WasmGetLocal> reads = new ArrayList<>();
