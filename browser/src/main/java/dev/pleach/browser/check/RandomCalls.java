@@ -36,30 +36,30 @@ public final class RandomCalls {
       List.of("{\"n\": 1}", "{\"n\": -1, \"_id\": 1}", "{\"word\": 1}", "{\"deep.x\": -1}");
 
   private final Engine engine;
-  private final Document place;
-  private final StringBuilder said = new StringBuilder();
+  private final Document target;
+  private final StringBuilder transcript = new StringBuilder();
   private long random;
 
   private RandomCalls(Engine engine, int seed) {
     this.engine = engine;
     this.random = (seed + 1) * 0x9E3779B97F4A7C15L;
     String address = DatabaseId.of(new byte[32]).address();
-    answer("join", Document.of("invite", address));
-    this.place = Document.of("database", address, "collection", COLLECTION);
-    answer("createCollection", place);
+    callEngine("join", Document.of("invite", address));
+    this.target = Document.of("database", address, "collection", COLLECTION);
+    callEngine("createCollection", target);
   }
 
   /** Makes the calls for a seed, and returns one line for each call with its result. */
-  public static String make(Engine engine, int seed, int calls) {
-    RandomCalls made = new RandomCalls(engine, seed);
+  public static String generate(Engine engine, int seed, int calls) {
+    RandomCalls generator = new RandomCalls(engine, seed);
     for (int i = 0; i < calls; i++) {
-      made.next();
+      generator.next();
     }
-    made.deflateRepetitions();
-    return made.said.toString();
+    generator.deflateRepetitions();
+    return generator.transcript.toString();
   }
 
-  private int below(int limit) {
+  private int nextInt(int limit) {
     random ^= random << 13;
     random ^= random >>> 7;
     random ^= random << 17;
@@ -67,20 +67,20 @@ public final class RandomCalls {
   }
 
   private <T> T oneOf(List<T> all) {
-    return all.get(below(all.size()));
+    return all.get(nextInt(all.size()));
   }
 
   private void call(String name, Document arguments) {
-    said.append(name).append(' ').append(arguments.toJson()).append(" -> ");
-    Document whole = arguments;
-    for (String field : place.fields().keySet()) {
-      whole = whole.with(field, place.fields().get(field));
+    transcript.append(name).append(' ').append(arguments.toJson()).append(" -> ");
+    Document allArguments = arguments;
+    for (String field : target.fields().keySet()) {
+      allArguments = allArguments.with(field, target.fields().get(field));
     }
-    said.append(answer(name, whole));
-    said.append('\n');
+    transcript.append(callEngine(name, allArguments));
+    transcript.append('\n');
   }
 
-  private String answer(String name, Document arguments) {
+  private String callEngine(String name, Document arguments) {
     CompletableFuture<String> answer = new CompletableFuture<>();
     engine.call(
         name,
@@ -91,7 +91,7 @@ public final class RandomCalls {
   }
 
   private void next() {
-    switch (below(13)) {
+    switch (nextInt(13)) {
       case 0, 1, 2 -> call("insert", Document.of("documents", List.of(document(), document())));
       case 3, 4 ->
           call("update", Document.of("filter", filter(), "update", update(), "many", true));
@@ -99,19 +99,20 @@ public final class RandomCalls {
           call(
               "update",
               Document.of(
-                  "filter", Document.of("_id", below(IDS)), "update", update(), "upsert", true));
+                  "filter", Document.of("_id", nextInt(IDS)), "update", update(), "upsert", true));
       case 6 -> call("delete", Document.of("filter", filter()));
       case 7 -> call("distinct", Document.of("path", "word", "filter", filter()));
       case 8 -> call("count", Document.of("filter", filter()));
-      case 9 -> call(below(2) == 0 ? "createIndex" : "dropIndex", Document.of("paths", paths()));
+      case 9 -> call(nextInt(2) == 0 ? "createIndex" : "dropIndex", Document.of("paths", paths()));
       case 10 ->
           call(
-              below(2) == 0 ? "erase" : "forgetHistory",
-              Document.of("filter", below(2) == 0 ? filter() : Document.of("_id", below(IDS))));
+              nextInt(2) == 0 ? "erase" : "forgetHistory",
+              Document.of("filter", nextInt(2) == 0 ? filter() : Document.of("_id", nextInt(IDS))));
       default ->
           call(
               "find",
-              Document.of("filter", filter(), "sort", oneOf(SORTS), "skip", below(4), "limit", 30));
+              Document.of(
+                  "filter", filter(), "sort", oneOf(SORTS), "skip", nextInt(4), "limit", 30));
     }
   }
 
@@ -126,52 +127,63 @@ public final class RandomCalls {
         for (int i = 0; i < length; i++) {
           raw[i] = (byte) (i % period);
         }
-        byte[] again = RawDeflate.inflate(RawDeflate.deflate(raw, -1), length, length);
-        said.append("deflate ").append(length).append(" -> ").append(Arrays.equals(raw, again));
-        said.append('\n');
+        byte[] inflated = RawDeflate.inflate(RawDeflate.deflate(raw, -1), length, length);
+        transcript
+            .append("deflate ")
+            .append(length)
+            .append(" -> ")
+            .append(Arrays.equals(raw, inflated));
+        transcript.append('\n');
       }
     }
   }
 
   private List<String> paths() {
-    return below(2) == 0 ? List.of("n") : List.of("word", "deep.x");
+    return nextInt(2) == 0 ? List.of("n") : List.of("word", "deep.x");
   }
 
   private Document document() {
     return Document.of(
-        "_id", below(IDS), "n", number(), "word", oneOf(WORDS), "deep", Document.of("x", number()));
+        "_id",
+        nextInt(IDS),
+        "n",
+        number(),
+        "word",
+        oneOf(WORDS),
+        "deep",
+        Document.of("x", number()));
   }
 
   private Value number() {
-    return switch (below(4)) {
-      case 0 -> Value.of(below(10));
-      case 1 -> Value.of(below(1_000) / 8.0);
+    return switch (nextInt(4)) {
+      case 0 -> Value.of(nextInt(10));
+      case 1 -> Value.of(nextInt(1_000) / 8.0);
       case 2 -> Value.of(random / 3.0);
       default -> Value.of(random);
     };
   }
 
   private Document filter() {
-    return switch (below(8)) {
-      case 0 -> Document.of("_id", below(IDS));
+    return switch (nextInt(8)) {
+      case 0 -> Document.of("_id", nextInt(IDS));
       case 1 -> Document.of("n", Document.of("$gte", number()));
       case 2 -> Document.of("word", Document.of("$regex", "^" + oneOf(WORDS), "$options", "i"));
       case 3 -> Document.of("word", Document.of("$in", List.of(oneOf(WORDS), oneOf(WORDS))));
       case 4 -> Document.of("deep.x", Document.of("$lt", number()));
       case 5 -> Document.of("$or", List.of(Document.of("n", number()), Document.of("list", 1)));
-      case 6 -> Document.of("list", Document.of("$exists", below(2) == 0));
+      case 6 -> Document.of("list", Document.of("$exists", nextInt(2) == 0));
       default -> Document.EMPTY;
     };
   }
 
   private Document update() {
     List<Document> all = new ArrayList<>();
-    all.add(Document.of("$inc", Document.of("n", below(9))));
+    all.add(Document.of("$inc", Document.of("n", nextInt(9))));
     all.add(Document.of("$mul", Document.of("n", 0.5)));
     all.add(Document.of("$set", Document.of("deep.x", number(), "word", oneOf(WORDS))));
-    all.add(Document.of("$push", Document.of("list", below(3))));
-    all.add(Document.of("$addToSet", Document.of("list", below(3))));
-    all.add(Document.of("$pull", Document.of("list", below(3))));
+    all.add(Document.of("$push", Document.of("list", nextInt(3))));
+    all.add(Document.of("$addToSet", Document.of("list", nextInt(3))));
+    all.add(Document.of("$pull", Document.of("list", nextInt(3))));
     all.add(Document.of("$unset", Document.of("deep", "")));
     all.add(Document.of("$max", Document.of("n", number())));
     all.add(Document.of("$editText", Document.of("word", oneOf(WORDS))));

@@ -31,7 +31,7 @@ public final class RandomDocuments {
    *
    * @throws IllegalStateException if two authors with the same blocks have different documents
    */
-  public static String make(int firstSeed, int seeds, int edits) {
+  public static String generate(int firstSeed, int seeds, int edits) {
     StringBuilder all = new StringBuilder();
     for (int seed = firstSeed; seed < firstSeed + seeds; seed++) {
       all.append(seed)
@@ -43,19 +43,19 @@ public final class RandomDocuments {
   }
 
   private String write(int edits, int seed) {
-    Peer[] peers = new Peer[AUTHORS];
+    SimulatedAuthor[] peers = new SimulatedAuthor[AUTHORS];
     for (int i = 0; i < AUTHORS; i++) {
-      peers[i] = new Peer(i + 1);
+      peers[i] = new SimulatedAuthor(i + 1);
     }
     for (int i = 0; i < edits; i++) {
-      Peer one = peers[below(AUTHORS)];
-      if (below(5) == 0) {
-        one.pull(peers[below(AUTHORS)]);
+      SimulatedAuthor one = peers[nextInt(AUTHORS)];
+      if (nextInt(5) == 0) {
+        one.pull(peers[nextInt(AUTHORS)]);
       }
       try {
         one.edit(this::edit);
       } catch (EditException refused) {
-        below(2); // advances the generator, so every runtime must reject the edit
+        nextInt(2); // advances the generator, so every runtime must reject the edit
       }
     }
     for (int i = 0; i < 2 * AUTHORS; i++) {
@@ -63,7 +63,7 @@ public final class RandomDocuments {
       peers[i % AUTHORS].pull(peers[(i + 2) % AUTHORS]);
     }
     byte[] state = peers[0].canonicalBytes();
-    for (Peer other : peers) {
+    for (SimulatedAuthor other : peers) {
       if (!Digest.sha256(other.canonicalBytes()).equals(Digest.sha256(state))) {
         throw new IllegalStateException("the authors of seed " + seed + " see different documents");
       }
@@ -75,7 +75,7 @@ public final class RandomDocuments {
    * Returns a random number below the limit. Uses xorshift, because runtimes may have different
    * generators.
    */
-  private int below(int limit) {
+  private int nextInt(int limit) {
     random ^= random << 13;
     random ^= random >>> 7;
     random ^= random << 17;
@@ -83,19 +83,19 @@ public final class RandomDocuments {
   }
 
   private Value value(int depth) {
-    return switch (below(depth > 2 ? 7 : 9)) {
-      case 0 -> Value.of((long) below(1_000) - 500);
+    return switch (nextInt(depth > 2 ? 7 : 9)) {
+      case 0 -> Value.of((long) nextInt(1_000) - 500);
       case 1 -> Value.of(random);
-      case 2 -> Value.of(below(1 << 20) / 7.0 * (below(2) == 0 ? 1e-9 : 1e12));
-      case 3 -> Value.of("t" + below(50) + new String(Character.toChars(0x1F300 + below(99))));
-      case 4 -> Value.of(below(2) == 0);
+      case 2 -> Value.of(nextInt(1 << 20) / 7.0 * (nextInt(2) == 0 ? 1e-9 : 1e12));
+      case 3 -> Value.of("t" + nextInt(50) + new String(Character.toChars(0x1F300 + nextInt(99))));
+      case 4 -> Value.of(nextInt(2) == 0);
       case 5 -> Value.NULL;
-      case 6 -> throughJson(Value.of(random / (1.0 + below(1 << 30))));
+      case 6 -> roundTripThroughJson(Value.of(random / (1.0 + nextInt(1 << 30))));
       case 7 -> Value.of(values(depth));
       default -> {
         Map<String, Value> fields = new HashMap<>();
         for (Value one : values(depth)) {
-          fields.put("k" + below(5), one);
+          fields.put("k" + nextInt(5), one);
         }
         yield Value.of(fields);
       }
@@ -103,35 +103,35 @@ public final class RandomDocuments {
   }
 
   /** Converts a value to JSON and back, to exercise the formatting and parsing of numbers. */
-  private static Value throughJson(Value value) {
+  private static Value roundTripThroughJson(Value value) {
     return Json.parse(Json.write(value));
   }
 
   private List<Value> values(int depth) {
     List<Value> values = new ArrayList<>();
-    for (int i = below(4); i > 0; i--) {
+    for (int i = nextInt(4); i > 0; i--) {
       values.add(value(depth + 1));
     }
     return values;
   }
 
   private void edit(DocumentEditor editor) {
-    for (int i = below(3); i >= 0; i--) {
+    for (int i = nextInt(3); i >= 0; i--) {
       step(editor);
     }
   }
 
   private void step(DocumentEditor editor) {
-    Path key = Path.of("k" + below(6));
-    switch (below(14)) {
+    Path key = Path.of("k" + nextInt(6));
+    switch (nextInt(14)) {
       case 0, 1, 2 -> editor.set(key, value(0));
-      case 3 -> editor.set(key.key("k" + below(4)), value(1));
+      case 3 -> editor.set(key.key("k" + nextInt(4)), value(1));
       case 4 -> editor.unset(key);
-      case 5 -> editor.increment(Path.of("n"), Value.of(below(9)));
-      case 6 -> editor.increment(Path.of("n"), Value.of(below(99) / 10.0));
-      case 7, 8 -> editor.insertText(Path.of("text"), 0, "abc" + below(100));
-      case 9 -> editor.deleteText(Path.of("text"), 0, 1 + below(3));
-      case 10 -> editor.markText(Path.of("text"), 0, 1 + below(3), "bold", Value.of(true));
+      case 5 -> editor.increment(Path.of("n"), Value.of(nextInt(9)));
+      case 6 -> editor.increment(Path.of("n"), Value.of(nextInt(99) / 10.0));
+      case 7, 8 -> editor.insertText(Path.of("text"), 0, "abc" + nextInt(100));
+      case 9 -> editor.deleteText(Path.of("text"), 0, 1 + nextInt(3));
+      case 10 -> editor.markText(Path.of("text"), 0, 1 + nextInt(3), "bold", Value.of(true));
       case 11 -> editor.push(Path.of("list"), List.of(value(2), value(2)));
       case 12 -> editor.removeAt(Path.of("list"), 0, 1);
       default -> editor.addToSet(Path.of("set"), value(3));

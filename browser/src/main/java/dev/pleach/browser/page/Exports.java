@@ -104,16 +104,16 @@ public final class Exports {
   }
 
   /**
-   * Returns the result of {@link RandomDocuments#make}. A test compares the result with that of a
-   * JVM.
+   * Returns the result of {@link RandomDocuments#generate}. A test compares the result with that of
+   * a JVM.
    */
   @JSExport
   public static void randomDocuments(int firstSeed, int seeds, int edits, Answer answer) {
-    guarded(answer, () -> RandomDocuments.make(firstSeed, seeds, edits));
+    guarded(answer, () -> RandomDocuments.generate(firstSeed, seeds, edits));
   }
 
   /**
-   * Returns the result of {@link RandomCalls#make} for an in-memory peer. A test compares the
+   * Returns the result of {@link RandomCalls#generate} for an in-memory peer. A test compares the
    * result with that of a JVM.
    */
   @JSExport
@@ -124,7 +124,7 @@ public final class Exports {
           PleachOptions.Builder options =
               PleachOptions.builder(InMemStore.create(), InMemKeyStore.create());
           try (Engine inMemory = engine(options, (name, event) -> {})) {
-            return RandomCalls.make(inMemory, seed, calls);
+            return RandomCalls.generate(inMemory, seed, calls);
           }
         });
   }

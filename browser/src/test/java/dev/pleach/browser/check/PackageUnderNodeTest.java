@@ -23,13 +23,13 @@ class PackageUnderNodeTest {
 
   @Test
   @Timeout(300)
-  void testsInJavaScript_pass(@TempDir Path folder) throws Exception {
+  void packageTests_underNode_pass(@TempDir Path folder) throws Exception {
     assertScriptPasses("package.mjs", folder.toString());
   }
 
   @Test
   @Timeout(300)
-  void webRtcTestsInJavaScript_pass() throws Exception {
+  void webRtcTests_underNode_pass() throws Exception {
     assertScriptPasses("webrtc.mjs");
   }
 
@@ -42,7 +42,7 @@ class PackageUnderNodeTest {
     command.addAll(List.of(arguments));
     Process process =
         new ProcessBuilder(command).directory(ROOT.toFile()).redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
   }
 }

@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 /** Tests that {@link RandomCalls} is deterministic, and that most of its calls succeed. */
 @Tag("long")
 class RandomCallsTest {
-  private static String make(int seed) {
+  private static String generate(int seed) {
     PleachOptions options =
         PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build();
-    Scheduler lane = Scheduler.onOwnThread("page", failure -> {});
-    try (Engine engine = new Engine(options, lane, (name, event) -> {})) {
-      return RandomCalls.make(engine, seed, 300);
+    Scheduler executor = Scheduler.onOwnThread("page", failure -> {});
+    try (Engine engine = new Engine(options, executor, (name, event) -> {})) {
+      return RandomCalls.generate(engine, seed, 300);
     }
   }
 
   @Test
-  void oneSeed_givesTheSameAnswers_andMostCallsSucceed() {
-    String first = make(1);
-    assertThat(make(1)).isEqualTo(first);
+  void generate_sameSeed_returnsSameResultsAndMostCallsSucceed() {
+    String first = generate(1);
+    assertThat(generate(1)).isEqualTo(first);
     assertThat(first.lines().filter(line -> line.matches("(?s).* -> [\\[{\\d].*")).count())
         .isGreaterThan(150);
   }

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class RandomDocumentsTest {
   @Test
-  void oneSeed_givesTheSameDocuments_andAnotherOthers() {
-    assertThat(RandomDocuments.make(1, 5, 50)).isEqualTo(RandomDocuments.make(1, 5, 50));
-    assertThat(RandomDocuments.make(1, 5, 50)).isNotEqualTo(RandomDocuments.make(2, 5, 50));
+  void generate_sameSeed_returnsSameDocumentsUnlikeOtherSeed() {
+    assertThat(RandomDocuments.generate(1, 5, 50)).isEqualTo(RandomDocuments.generate(1, 5, 50));
+    assertThat(RandomDocuments.generate(1, 5, 50)).isNotEqualTo(RandomDocuments.generate(2, 5, 50));
   }
 }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * A simulated author of one document, with all blocks that the author has received. Uses only the
  * core modules.
  */
-final class Peer {
+final class SimulatedAuthor {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
 
   private final SigningKey key;
@@ -33,7 +33,7 @@ final class Peer {
   private final DocumentState state = DocumentCrdt.MAP.empty();
   private Optional<Block> last = Optional.empty();
 
-  Peer(int name) {
+  SimulatedAuthor(int name) {
     byte[] seed = new byte[32];
     seed[31] = (byte) name;
     key = SigningKey.ofSeed(seed);
@@ -45,7 +45,7 @@ final class Peer {
     edit.accept(editor);
     Payload payload = editor.finish();
     Block block = Block.append(author, DOCUMENT, last, heads(), payload.opCount(), payload.bytes());
-    take(SignedBlock.sign(block, key));
+    append(SignedBlock.sign(block, key));
     last = Optional.of(block);
   }
 
@@ -53,20 +53,20 @@ final class Peer {
    * Copies the missing blocks from another author. Each block is decoded from its bytes, and its
    * signature is verified.
    */
-  void pull(Peer other) {
-    for (SignedBlock one : List.copyOf(other.blocks.values())) {
-      if (!blocks.containsKey(one.block().cid())) {
-        Block block = Block.decode(one.block().bytes()).orThrow();
-        SignedBlock read = new SignedBlock(block, one.signature());
+  void pull(SimulatedAuthor other) {
+    for (SignedBlock signedBlock : List.copyOf(other.blocks.values())) {
+      if (!blocks.containsKey(signedBlock.block().cid())) {
+        Block block = Block.decode(signedBlock.block().bytes()).orThrow();
+        SignedBlock read = new SignedBlock(block, signedBlock.signature());
         if (!read.isVerified()) {
           throw new IllegalStateException("a valid signature failed verification");
         }
-        take(read);
+        append(read);
       }
     }
   }
 
-  private void take(SignedBlock signed) {
+  private void append(SignedBlock signed) {
     Block block = signed.block();
     blocks.put(block.cid(), signed);
     block.links().forEach(heads::remove);

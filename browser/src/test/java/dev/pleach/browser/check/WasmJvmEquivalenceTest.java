@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
  * a JVM.
  */
 @Tag("interop")
-class SameEverywhereTest {
+class WasmJvmEquivalenceTest {
   private static final int SEEDS = 40;
   private static final int EDITS = 60;
   private static final int CALLS = 1_000;
@@ -31,24 +31,24 @@ class SameEverywhereTest {
 
   @Test
   @Timeout(300)
-  void randomDocumentsAndCalls_areThoseOfAJvm() throws Exception {
+  void randomDocumentsAndCalls_inWebAssembly_matchJvm() throws Exception {
     Path node = ROOT.resolve("target/interop/bin/node");
     assumeTrue(
         Files.exists(node), "skipped: needs the Node version that .ci/interop-setup installs");
-    List<String> there = run(node, "browser/target/npm", SEEDS, EDITS, CALLS).lines().toList();
-    List<String> here = (RandomDocuments.make(1, SEEDS, EDITS) + calls()).lines().toList();
-    for (int i = 0; i < Math.min(here.size(), there.size()); i++) {
-      assertThat(there.get(i)).isEqualTo(here.get(i));
+    List<String> wasmLines = run(node, "browser/target/npm", SEEDS, EDITS, CALLS).lines().toList();
+    List<String> jvmLines = (RandomDocuments.generate(1, SEEDS, EDITS) + calls()).lines().toList();
+    for (int i = 0; i < Math.min(jvmLines.size(), wasmLines.size()); i++) {
+      assertThat(wasmLines.get(i)).isEqualTo(jvmLines.get(i));
     }
-    assertThat(there).hasSameSizeAs(here);
+    assertThat(wasmLines).hasSameSizeAs(jvmLines);
   }
 
   private static String calls() {
     PleachOptions options =
         PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build();
-    Scheduler lane = Scheduler.onOwnThread("page", failure -> {});
-    try (Engine engine = new Engine(options, lane, (name, event) -> {})) {
-      return RandomCalls.make(engine, 1, CALLS);
+    Scheduler executor = Scheduler.onOwnThread("page", failure -> {});
+    try (Engine engine = new Engine(options, executor, (name, event) -> {})) {
+      return RandomCalls.generate(engine, 1, CALLS);
     }
   }
 
@@ -58,13 +58,13 @@ class SameEverywhereTest {
         new ProcessBuilder(node.toString(), "browser/src/test/js/same.mjs")
             .directory(ROOT.toFile())
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    for (Object one : arguments) {
-      command.command().add(one.toString());
+    for (Object argument : arguments) {
+      command.command().add(argument.toString());
     }
     command.command().set(0, node.toAbsolutePath().toString());
     Process process = command.start();
-    String said = new String(process.getInputStream().readAllBytes(), UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
     assertThat(process.waitFor(10, TimeUnit.SECONDS)).isTrue();
-    return said;
+    return output;
   }
 }
