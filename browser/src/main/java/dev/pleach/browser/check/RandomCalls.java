@@ -1,6 +1,6 @@
 package dev.pleach.browser.check;
 
-import dev.pleach.browser.engine.Engine;
+import dev.pleach.browser.engine.PageEngine;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.history.internal.columns.RawDeflate;
@@ -35,12 +35,12 @@ public final class RandomCalls {
   private static final List<String> SORTS =
       List.of("{\"n\": 1}", "{\"n\": -1, \"_id\": 1}", "{\"word\": 1}", "{\"deep.x\": -1}");
 
-  private final Engine engine;
+  private final PageEngine engine;
   private final Document target;
   private final StringBuilder transcript = new StringBuilder();
   private long random;
 
-  private RandomCalls(Engine engine, int seed) {
+  private RandomCalls(PageEngine engine, int seed) {
     this.engine = engine;
     this.random = (seed + 1) * 0x9E3779B97F4A7C15L;
     String address = DatabaseId.of(new byte[32]).address();
@@ -50,7 +50,7 @@ public final class RandomCalls {
   }
 
   /** Makes the calls for a seed, and returns one line for each call with its result. */
-  public static String generate(Engine engine, int seed, int calls) {
+  public static String generate(PageEngine engine, int seed, int calls) {
     RandomCalls generator = new RandomCalls(engine, seed);
     for (int i = 0; i < calls; i++) {
       generator.next();

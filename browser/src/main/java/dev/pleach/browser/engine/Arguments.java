@@ -13,9 +13,15 @@ import java.util.Optional;
  * package use.
  */
 record Arguments(Document fields) {
-  private static IllegalArgumentException missing(String name, String what, Optional<Value> got) {
+  private static IllegalArgumentException invalidArgument(
+      String name, String expected, Optional<Value> actual) {
     return new IllegalArgumentException(
-        "'" + name + "' must be " + what + ", got " + got.map(Json::write).orElse("nothing"));
+        "'"
+            + name
+            + "' must be "
+            + expected
+            + ", got "
+            + actual.map(Json::write).orElse("nothing"));
   }
 
   Optional<Value> get(String name) {
@@ -27,14 +33,14 @@ record Arguments(Document fields) {
   }
 
   Value value(String name) {
-    return get(name).orElseThrow(() -> missing(name, "a value", Optional.empty()));
+    return get(name).orElseThrow(() -> invalidArgument(name, "a value", Optional.empty()));
   }
 
-  String text(String name) {
-    return optionalText(name).orElseThrow(() -> missing(name, "a string", get(name)));
+  String string(String name) {
+    return optionalString(name).orElseThrow(() -> invalidArgument(name, "a string", get(name)));
   }
 
-  Optional<String> optionalText(String name) {
+  Optional<String> optionalString(String name) {
     return get(name).orElse(Value.NULL) instanceof Value.Text text
         ? Optional.of(text.value())
         : Optional.empty();
@@ -48,12 +54,12 @@ record Arguments(Document fields) {
     if (get(name).orElse(Value.NULL) instanceof Value.MapValue map) {
       return Document.of(map.entries());
     }
-    throw missing(name, "an object", get(name));
+    throw invalidArgument(name, "an object", get(name));
   }
 
   List<Document> documents(String name) {
     return list(name).stream()
-        .map(one -> new Arguments(Document.of(name, one)).document(name))
+        .map(element -> new Arguments(Document.of(name, element)).document(name))
         .toList();
   }
 
@@ -66,42 +72,44 @@ record Arguments(Document fields) {
   }
 
   byte[] bytes(String name) {
-    return fields.bytes(name).orElseThrow(() -> missing(name, "bytes", get(name)));
+    return fields.bytes(name).orElseThrow(() -> invalidArgument(name, "bytes", get(name)));
   }
 
   Attachment attachment(String name) {
-    return fields.attachment(name).orElseThrow(() -> missing(name, "an attachment", get(name)));
+    return fields
+        .attachment(name)
+        .orElseThrow(() -> invalidArgument(name, "an attachment", get(name)));
   }
 
   List<Value> list(String name) {
     if (get(name).orElse(Value.NULL) instanceof Value.ListValue list) {
       return list.values();
     }
-    throw missing(name, "an array", get(name));
+    throw invalidArgument(name, "an array", get(name));
   }
 
-  List<String> texts(String name) {
+  List<String> strings(String name) {
     return has(name)
         ? list(name).stream()
             .map(
-                one -> {
-                  if (one instanceof Value.Text text) {
+                element -> {
+                  if (element instanceof Value.Text text) {
                     return text.value();
                   }
-                  throw missing(name, "an array of strings", Optional.of(one));
+                  throw invalidArgument(name, "an array of strings", Optional.of(element));
                 })
             .toList()
         : List.of();
   }
 
-  Optional<Long> wholeNumber(String name) {
+  Optional<Long> optionalLong(String name) {
     Optional<Value> given = get(name);
     if (given.isEmpty()) {
       return Optional.empty();
     }
-    if (given.get() instanceof Value.Int whole && whole.isInt64()) {
-      return Optional.of(whole.int64());
+    if (given.get() instanceof Value.Int integer && integer.isInt64()) {
+      return Optional.of(integer.int64());
     }
-    throw missing(name, "an integer", given);
+    throw invalidArgument(name, "an integer", given);
   }
 }

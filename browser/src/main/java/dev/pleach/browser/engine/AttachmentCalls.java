@@ -22,34 +22,34 @@ final class AttachmentCalls {
   private static final int PART_BYTES = 1 << 20;
 
   private final Attachments attachments;
-  private final Observations observations;
-  private final Map<String, AttachmentOutput> begun = new ConcurrentHashMap<>();
+  private final ObservationRegistry observations;
+  private final Map<String, AttachmentOutput> openOutputs = new ConcurrentHashMap<>();
 
-  AttachmentCalls(Attachments attachments, Observations observations) {
+  AttachmentCalls(Attachments attachments, ObservationRegistry observations) {
     this.attachments = attachments;
     this.observations = observations;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.of(
         "beginAttachment", this::begin,
         "writeAttachment", this::write,
         "finishAttachment", this::finish);
   }
 
-  Map<String, Call.Late> allLate() {
+  Map<String, CallHandler.Async> asyncHandlers() {
     return Map.of("readAttachment", this::read);
   }
 
   private Value begin(Arguments in) {
-    String name = Observations.name(in);
-    begun.put(name, attachments.begin(in.text("type")));
-    observations.begin(name, () -> begun.remove(name));
-    return Call.nothing();
+    String name = ObservationRegistry.name(in);
+    openOutputs.put(name, attachments.begin(in.string("type")));
+    observations.begin(name, () -> openOutputs.remove(name));
+    return CallHandler.noResult();
   }
 
   private AttachmentOutput output(String name) {
-    AttachmentOutput output = begun.get(name);
+    AttachmentOutput output = openOutputs.get(name);
     if (output == null) {
       throw new IllegalStateException("this attachment was not started, or is already finished");
     }
@@ -58,18 +58,18 @@ final class AttachmentCalls {
 
   private Value write(Arguments in) {
     try {
-      output(Observations.name(in)).write(in.bytes("bytes"));
+      output(ObservationRegistry.name(in)).write(in.bytes("bytes"));
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }
-    return Call.nothing();
+    return CallHandler.noResult();
   }
 
   private Value finish(Arguments in) {
-    String name = Observations.name(in);
+    String name = ObservationRegistry.name(in);
     try {
-      Attachment made = output(name).finish();
-      return new Arguments(Document.of("attachment", made)).value("attachment");
+      Attachment finished = output(name).finish();
+      return new Arguments(Document.of("attachment", finished)).value("attachment");
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     } finally {
@@ -80,31 +80,32 @@ final class AttachmentCalls {
   /** Sends the bytes as events, followed by an empty event. */
   private CompletionStage<Value> read(Arguments in) {
     Attachment attachment = in.attachment("attachment");
-    String name = Observations.name(in);
+    String name = ObservationRegistry.name(in);
     observations.begin(name, () -> {});
     return attachments
         .fetchAsync(attachment)
         .thenCompose(
-            here -> {
-              CompletableFuture<Value> told = new CompletableFuture<>();
-              observations.later(() -> tell(name, attachments.open(attachment), told));
-              return told;
+            fetched -> {
+              CompletableFuture<Value> completion = new CompletableFuture<>();
+              observations.runLater(
+                  () -> sendNextPart(name, attachments.open(attachment), completion));
+              return completion;
             })
         .whenComplete((done, failure) -> observations.end(name));
   }
 
-  private void tell(String name, InputStream bytes, CompletableFuture<Value> told) {
+  private void sendNextPart(String name, InputStream bytes, CompletableFuture<Value> completion) {
     try {
       byte[] part = bytes.readNBytes(PART_BYTES);
       if (part.length > 0 && observations.isOpen(name)) {
-        observations.tell(name, Value.of(List.of(Value.of(part))));
-        observations.later(() -> tell(name, bytes, told));
+        observations.send(name, Value.of(List.of(Value.of(part))));
+        observations.runLater(() -> sendNextPart(name, bytes, completion));
       } else {
-        observations.tell(name, Value.of(List.of()));
-        told.complete(Call.nothing());
+        observations.send(name, Value.of(List.of()));
+        completion.complete(CallHandler.noResult());
       }
     } catch (IOException | RuntimeException e) {
-      told.completeExceptionally(e);
+      completion.completeExceptionally(e);
     }
   }
 }

@@ -23,31 +23,34 @@ import java.util.concurrent.TimeUnit;
 
 /** Handles the calls that manage databases, collections and peers. */
 final class DatabaseCalls {
-  private static final long USUAL_TIMEOUT_MILLIS = 30_000;
+  private static final long DEFAULT_TIMEOUT_MILLIS = 30_000;
 
   /** The calls that name a collection but do not open it. */
-  static final Set<String> USING_NONE = Set.of("awaitCollection", "dropCollection");
+  static final Set<String> CALLS_WITHOUT_OPENING = Set.of("awaitCollection", "dropCollection");
 
   private final Pleach pleach;
-  private final Meetings meetings;
-  private final Links links;
+  private final DatabaseDiscovery discovery;
+  private final InviteLinks links;
 
-  DatabaseCalls(Pleach pleach, Meetings meetings, Links links) {
+  DatabaseCalls(Pleach pleach, DatabaseDiscovery discovery, InviteLinks links) {
     this.pleach = pleach;
-    this.meetings = meetings;
+    this.discovery = discovery;
     this.links = links;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.ofEntries(
         Map.entry(
             "databases",
-            in -> Answers.ofDocuments(pleach.databases().stream().map(DatabaseCalls::shown))),
+            in ->
+                CallResults.ofDocuments(
+                    pleach.databases().stream().map(DatabaseCalls::toDocument))),
         Map.entry("createDatabase", this::create),
         Map.entry("join", this::join),
         Map.entry("leave", this::leave),
         Map.entry("share", in -> links.of(database(in).invite())),
-        Map.entry("collections", in -> Answers.ofTexts(database(in).collectionNames().stream())),
+        Map.entry(
+            "collections", in -> CallResults.ofStrings(database(in).collectionNames().stream())),
         Map.entry("createCollection", in -> Value.of(collection(in).name())),
         Map.entry("dropCollection", this::dropCollection),
         Map.entry("addPeer", this::addPeer),
@@ -55,18 +58,18 @@ final class DatabaseCalls {
         Map.entry("status", in -> status()));
   }
 
-  Map<String, Call.Late> allLate() {
+  Map<String, CallHandler.Async> asyncHandlers() {
     return Map.of("awaitCollection", this::awaitCollection, "awaitInSync", this::awaitInSync);
   }
 
   Database database(Arguments in) {
-    return pleach.database(DatabaseId.parse(in.text("database")));
+    return pleach.database(DatabaseId.parse(in.string("database")));
   }
 
   /** Returns the named collection. Like MongoDB, creates the collection if it does not exist. */
   Collection collection(Arguments in) {
     Database database = database(in);
-    String name = in.text("collection");
+    String name = in.string("collection");
     try {
       return database.collection(name);
     } catch (UnknownCollectionException e) {
@@ -77,7 +80,7 @@ final class DatabaseCalls {
   /** Opens or creates the named collection without blocking. */
   CompletionStage<Collection> open(Arguments in) {
     Database database = database(in);
-    String name = in.text("collection");
+    String name = in.string("collection");
     return database.collectionNames().contains(name)
         ? database.collectionAsync(name)
         : database.createCollectionAsync(name);
@@ -88,38 +91,38 @@ final class DatabaseCalls {
     return pleach.replica().subscribe(scope, listener).toCompletableFuture().join();
   }
 
-  private static Document shown(Database database) {
+  private static Document toDocument(Database database) {
     return Document.of("address", database.address(), "isClosed", database.isClosed());
   }
 
   private Value create(Arguments in) {
-    Database made =
+    Database created =
         in.isSet("closed")
-            ? pleach.createClosedDatabase(in.optionalText("owner").orElse(""))
+            ? pleach.createClosedDatabase(in.optionalString("owner").orElse(""))
             : pleach.createDatabase();
-    return joined(made);
+    return onJoined(created);
   }
 
-  private Value joined(Database database) {
-    meetings.join(database.id());
-    return shown(database).toValue();
+  private Value onJoined(Database database) {
+    discovery.join(database.id());
+    return toDocument(database).toValue();
   }
 
   private Value join(Arguments in) {
-    Invite invite = Invite.parse(in.text("invite"));
-    return joined(pleach.join(invite, in.optionalText("device").orElse("")));
+    Invite invite = Invite.parse(in.string("invite"));
+    return onJoined(pleach.join(invite, in.optionalString("device").orElse("")));
   }
 
   private Value leave(Arguments in) {
-    DatabaseId database = DatabaseId.parse(in.text("database"));
+    DatabaseId database = DatabaseId.parse(in.string("database"));
     pleach.leaveDatabase(database);
-    meetings.leave(database);
-    return Call.nothing();
+    discovery.leave(database);
+    return CallHandler.noResult();
   }
 
   private Value dropCollection(Arguments in) {
     Database database = database(in);
-    String name = in.text("collection");
+    String name = in.string("collection");
     try {
       if (in.isSet("everywhere")) {
         database.dropCollectionEverywhere(name);
@@ -133,12 +136,12 @@ final class DatabaseCalls {
   }
 
   private static Duration timeout(Arguments in) {
-    return Duration.ofMillis(in.wholeNumber("timeoutMillis").orElse(USUAL_TIMEOUT_MILLIS));
+    return Duration.ofMillis(in.optionalLong("timeoutMillis").orElse(DEFAULT_TIMEOUT_MILLIS));
   }
 
   private CompletionStage<Value> awaitCollection(Arguments in) {
     return database(in)
-        .awaitCollectionAsync(in.text("collection"), timeout(in))
+        .awaitCollectionAsync(in.string("collection"), timeout(in))
         .thenApply(collection -> Value.of(collection.name()));
   }
 
@@ -146,14 +149,14 @@ final class DatabaseCalls {
     return pleach
         .replica()
         .awaitInSync()
-        .thenApply(nothing -> Call.nothing())
+        .thenApply(nothing -> CallHandler.noResult())
         .toCompletableFuture()
         .orTimeout(timeout(in).toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Adds a replicator, which keeps the peer up to date now and whenever the page is open. */
   private Value addPeer(Arguments in) {
-    PeerAddress address = new PeerAddress(in.text("address"));
+    PeerAddress address = new PeerAddress(in.string("address"));
     if (!pleach.replica().canDial(address)) {
       throw new IllegalArgumentException(
           "a web page can connect only to peers that listen for WebSockets, such as"
@@ -161,11 +164,11 @@ final class DatabaseCalls {
               + address);
     }
     pleach.replica().addReplicator(address).toCompletableFuture().join();
-    return Call.nothing();
+    return CallHandler.noResult();
   }
 
   private Value removePeer(Arguments in) {
-    PeerAddress address = new PeerAddress(in.text("address"));
+    PeerAddress address = new PeerAddress(in.string("address"));
     return Value.of(pleach.replica().removeReplicator(address).toCompletableFuture().join());
   }
 
@@ -174,20 +177,20 @@ final class DatabaseCalls {
     return Document.of(
             "peer", status.peer().toString(),
             "documents", status.documents(),
-            "peers", status.peers().stream().map(DatabaseCalls::shown).toList(),
-            "addresses", status.replicators().stream().map(DatabaseCalls::shown).toList())
+            "peers", status.peers().stream().map(DatabaseCalls::toDocument).toList(),
+            "addresses", status.replicators().stream().map(DatabaseCalls::toDocument).toList())
         .toValue();
   }
 
-  private static Document shown(PeerStatus peer) {
+  private static Document toDocument(PeerStatus peer) {
     return Document.of(
         "peer", peer.peer().toString(), "isInSync", peer.isInSync(), "behind", peer.behind());
   }
 
-  private static Document shown(Replicator duty) {
+  private static Document toDocument(Replicator replicator) {
     return Document.of(
-        "address", duty.address().text(),
-        "isConnected", duty.isConnected(),
-        "lastError", Answers.textOrNull(duty.lastError()));
+        "address", replicator.address().text(),
+        "isConnected", replicator.isConnected(),
+        "lastError", CallResults.stringOrNull(replicator.lastError()));
   }
 }

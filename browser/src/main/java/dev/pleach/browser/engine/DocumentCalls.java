@@ -32,7 +32,7 @@ final class DocumentCalls {
     this.collections = collections;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.ofEntries(
         Map.entry("insert", this::insert),
         Map.entry("update", this::update),
@@ -46,10 +46,10 @@ final class DocumentCalls {
         Map.entry("indexes", this::indexes),
         Map.entry("schema", in -> collection(in).schema().toValue()),
         Map.entry("setSchema", this::setSchema),
-        Map.entry("misfits", this::misfits));
+        Map.entry("misfits", this::schemaViolations));
   }
 
-  Map<String, Call.Late> allLate() {
+  Map<String, CallHandler.Async> asyncHandlers() {
     return Map.of("createIndex", this::createIndex);
   }
 
@@ -66,14 +66,14 @@ final class DocumentCalls {
     Document filter = in.document("filter");
     Update update = Update.parse(in.document("update"));
     Collection collection = collection(in);
-    return shown(
+    return toResult(
         in.isSet("many")
             ? collection.updateMany(filter, update, options(in))
             : collection.updateOne(filter, update, options(in)));
   }
 
   private Value replace(Arguments in) {
-    return shown(
+    return toResult(
         collection(in).replaceOne(in.document("filter"), in.document("replacement"), options(in)));
   }
 
@@ -84,7 +84,7 @@ final class DocumentCalls {
         : options;
   }
 
-  private static Value shown(UpdateResult result) {
+  private static Value toResult(UpdateResult result) {
     return Document.of(
             "matchedCount", result.matchedCount(),
             "modifiedCount", result.modifiedCount(),
@@ -106,7 +106,7 @@ final class DocumentCalls {
 
   private Value findOneAndUpdate(Arguments in) {
     Update update = Update.parse(in.document("update"));
-    return Answers.orNull(
+    return CallResults.orNull(
         collection(in)
             .findOneAndUpdate(
                 in.document("filter"), QueryCalls.sort(in), update, options(in), returned(in)));
@@ -114,7 +114,7 @@ final class DocumentCalls {
 
   private Value findOneAndReplace(Arguments in) {
     Document replacement = in.document("replacement");
-    return Answers.orNull(
+    return CallResults.orNull(
         collection(in)
             .findOneAndReplace(
                 in.document("filter"),
@@ -125,7 +125,7 @@ final class DocumentCalls {
   }
 
   private Value findOneAndDelete(Arguments in) {
-    return Answers.orNull(
+    return CallResults.orNull(
         collection(in).findOneAndDelete(in.document("filter"), QueryCalls.sort(in)));
   }
 
@@ -140,14 +140,14 @@ final class DocumentCalls {
             "modifiedCount", result.modifiedCount(),
             "deletedCount", result.deletedCount(),
             "upsertedCount", result.upsertedIds().size(),
-            "insertedIds", byPlace(result.insertedIds()),
-            "upsertedIds", byPlace(result.upsertedIds()))
+            "insertedIds", byPosition(result.insertedIds()),
+            "upsertedIds", byPosition(result.upsertedIds()))
         .toValue();
   }
 
-  private static Document byPlace(SortedMap<Integer, Value> ids) {
+  private static Document byPosition(SortedMap<Integer, Value> ids) {
     Map<String, Value> named = new TreeMap<>();
-    ids.forEach((place, id) -> named.put(String.valueOf(place), id));
+    ids.forEach((position, id) -> named.put(String.valueOf(position), id));
     return Document.of(named);
   }
 
@@ -178,7 +178,7 @@ final class DocumentCalls {
   }
 
   private static Index index(Arguments in) {
-    return Index.of(in.texts("paths"));
+    return Index.of(in.strings("paths"));
   }
 
   /**
@@ -186,26 +186,27 @@ final class DocumentCalls {
    * in between.
    */
   private CompletionStage<Value> createIndex(Arguments in) {
-    return collection(in).createIndexAsync(index(in)).thenApply(done -> Call.nothing());
+    return collection(in).createIndexAsync(index(in)).thenApply(done -> CallHandler.noResult());
   }
 
   private Value indexes(Arguments in) {
-    return Answers.ofDocuments(collection(in).indexes().stream().map(DocumentCalls::shown));
+    return CallResults.ofDocuments(collection(in).indexes().stream().map(DocumentCalls::toResult));
   }
 
-  private static Document shown(IndexStatus status) {
+  private static Document toResult(IndexStatus status) {
     return Document.of("paths", status.index().paths(), "isReady", status.isReady());
   }
 
   private Value setSchema(Arguments in) {
     collection(in).setSchema(in.document("schema"));
-    return Call.nothing();
+    return CallHandler.noResult();
   }
 
-  private Value misfits(Arguments in) {
+  private Value schemaViolations(Arguments in) {
     try (var found = collection(in).misfits()) {
-      return Answers.ofDocuments(
-          found.map(one -> Document.of(Document.ID, one.id(), "reason", one.reason())));
+      return CallResults.ofDocuments(
+          found.map(
+              violation -> Document.of(Document.ID, violation.id(), "reason", violation.reason())));
     }
   }
 }

@@ -25,20 +25,20 @@ final class ErasingCalls implements AutoCloseable {
   private final Optional<Compactor> compactor;
 
   ErasingCalls(
-      Pleach pleach, Store store, Scheduler lane, Function<Arguments, Collection> collections) {
+      Pleach pleach, Store store, Scheduler executor, Function<Arguments, Collection> collections) {
     this.pleach = pleach;
     this.collections = collections;
     compactor =
         store instanceof PageStore files
-            ? Optional.of(new Compactor(files, lane, pleach.attachments()::collectAsync))
+            ? Optional.of(new Compactor(files, executor, pleach.attachments()::collectAsync))
             : Optional.empty();
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.of("erase", this::erase, "forgetHistory", this::forgetHistory);
   }
 
-  Map<String, Call.Late> allLate() {
+  Map<String, CallHandler.Async> asyncHandlers() {
     return Map.of("compact", in -> compact());
   }
 
@@ -56,7 +56,7 @@ final class ErasingCalls implements AutoCloseable {
     return compactor
         .map(Compactor::compact)
         .orElseGet(pleach.attachments()::collectAsync)
-        .thenApply(done -> Call.nothing());
+        .thenApply(done -> CallHandler.noResult());
   }
 
   @Override

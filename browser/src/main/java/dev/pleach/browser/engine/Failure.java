@@ -16,21 +16,21 @@ import java.util.concurrent.TimeoutException;
  */
 record Failure(String kind, String message) {
   static Failure of(Throwable thrown) {
-    Throwable why = thrown;
-    while ((why instanceof CompletionException || why instanceof ExecutionException)
-        && why.getCause() != null) {
-      why = why.getCause();
+    Throwable cause = thrown;
+    while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+        && cause.getCause() != null) {
+      cause = cause.getCause();
     }
-    return why instanceof TimeoutException
+    return cause instanceof TimeoutException
         ? new Failure("Timeout", "timed out; status() returns the connected peers")
-        : new Failure(kind(why), String.valueOf(why.getMessage()));
+        : new Failure(kind(cause), String.valueOf(cause.getMessage()));
   }
 
-  private static String kind(Throwable why) {
-    if (why instanceof IOException || why instanceof UncheckedIOException) {
+  private static String kind(Throwable cause) {
+    if (cause instanceof IOException || cause instanceof UncheckedIOException) {
       return "Unavailable";
     }
-    String type = why.getClass().getSimpleName();
+    String type = cause.getClass().getSimpleName();
     return switch (type) {
       case "IllegalArgumentException" -> "InvalidArgument";
       case "IllegalStateException" -> "InvalidState";

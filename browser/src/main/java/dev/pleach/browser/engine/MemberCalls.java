@@ -19,19 +19,22 @@ import java.util.stream.Collectors;
 /** Handles the calls that list, invite and remove the members of a private database. */
 final class MemberCalls {
   private final Function<Arguments, Database> databases;
-  private final Observations observations;
-  private final Links links;
+  private final ObservationRegistry observations;
+  private final InviteLinks links;
 
-  MemberCalls(Function<Arguments, Database> databases, Observations observations, Links links) {
+  MemberCalls(
+      Function<Arguments, Database> databases,
+      ObservationRegistry observations,
+      InviteLinks links) {
     this.databases = databases;
     this.observations = observations;
     this.links = links;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.of(
         "members",
-        in -> shown(members(in).list()),
+        in -> toResult(members(in).list()),
         "observeMembers",
         this::observe,
         "invite",
@@ -45,7 +48,7 @@ final class MemberCalls {
         "removeDevice",
         this::removeDevice,
         "trouble",
-        in -> Answers.textOrNull(members(in).trouble()),
+        in -> CallResults.stringOrNull(members(in).trouble()),
         "ownUncounted",
         in -> Document.of(members(in).ownUncounted()).toValue());
   }
@@ -54,25 +57,25 @@ final class MemberCalls {
     return databases.apply(in).members();
   }
 
-  private static Value shown(List<Member> members) {
-    return Answers.ofDocuments(members.stream().map(MemberCalls::shown));
+  private static Value toResult(List<Member> members) {
+    return CallResults.ofDocuments(members.stream().map(MemberCalls::toResult));
   }
 
-  private static Document shown(Member member) {
-    Document shown =
+  private static Document toResult(Member member) {
+    Document result =
         Document.of(
             "id", member.id(),
             "name", member.name(),
-            "role", Answers.textOrNull(member.role().map(Role::word)),
+            "role", CallResults.stringOrNull(member.role().map(Role::word)),
             "collections", member.collections(),
-            "devices", member.devices().stream().map(MemberCalls::shown).toList(),
+            "devices", member.devices().stream().map(MemberCalls::toResult).toList(),
             "isSelf", member.isSelf(),
             "isInvited", member.isInvited(),
             "invites", member.invites());
-    return member.expires().map(end -> shown.with("expires", end)).orElse(shown);
+    return member.expires().map(end -> result.with("expires", end)).orElse(result);
   }
 
-  private static Document shown(Member.Device device) {
+  private static Document toResult(Member.Device device) {
     return Document.of(
         "peer", device.peer().toString(),
         "name", device.name(),
@@ -81,25 +84,25 @@ final class MemberCalls {
   }
 
   private Value observe(Arguments in) {
-    String name = Observations.name(in);
+    String name = ObservationRegistry.name(in);
     Members members = members(in);
-    Observation<List<Member>> one =
-        new Observation<>(observations, name, members::list, (last, now) -> shown(now));
-    observations.begin(name, members.watch(one::changed));
-    one.tell();
-    return Call.nothing();
+    Observation<List<Member>> observation =
+        new Observation<>(observations, name, members::list, (last, now) -> toResult(now));
+    observations.begin(name, members.watch(observation::changed));
+    observation.sendNow();
+    return CallHandler.noResult();
   }
 
   private static Role role(Arguments in) {
-    String word = in.text("role");
+    String roleName = in.string("role");
     return Arrays.stream(Role.values())
-        .filter(role -> role.word().equals(word))
+        .filter(role -> role.word().equals(roleName))
         .findFirst()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
                     "there is no role '"
-                        + word
+                        + roleName
                         + "': use one of "
                         + Arrays.stream(Role.values())
                             .map(Role::word)
@@ -110,30 +113,30 @@ final class MemberCalls {
     return in.isSet("validForEver")
         ? Optional.empty()
         : Optional.of(
-            in.wholeNumber("validForMillis").map(Duration::ofMillis).orElse(InviteTerms.USUAL));
+            in.optionalLong("validForMillis").map(Duration::ofMillis).orElse(InviteTerms.USUAL));
   }
 
   private Value invite(Arguments in) {
     InviteTerms terms =
         InviteTerms.of(role(in))
-            .withName(in.optionalText("name").orElse(""))
+            .withName(in.optionalString("name").orElse(""))
             .withExpires(validFor(in))
-            .withCollections(in.texts("collections"));
+            .withCollections(in.strings("collections"));
     return links.of(members(in).invite(terms));
   }
 
   private Value grant(Arguments in) {
-    members(in).grant(in.text("member"), role(in), in.texts("collections"));
-    return Call.nothing();
+    members(in).grant(in.string("member"), role(in), in.strings("collections"));
+    return CallHandler.noResult();
   }
 
   private Value revoke(Arguments in) {
-    members(in).revoke(in.text("member"));
-    return Call.nothing();
+    members(in).revoke(in.string("member"));
+    return CallHandler.noResult();
   }
 
   private Value removeDevice(Arguments in) {
-    members(in).removeDevice(PeerId.parse(in.text("peer")));
-    return Call.nothing();
+    members(in).removeDevice(PeerId.parse(in.string("peer")));
+    return CallHandler.noResult();
   }
 }

@@ -12,49 +12,49 @@ import java.util.function.Supplier;
  * @param <T> the type of the observed state
  */
 final class Observation<T> {
-  private final Observations observations;
+  private final ObservationRegistry observations;
   private final String name;
-  private final Supplier<T> look;
-  private final BiFunction<Optional<T>, T, Value> event;
-  private final AtomicBoolean isComing = new AtomicBoolean();
+  private final Supplier<T> stateReader;
+  private final BiFunction<Optional<T>, T, Value> eventFactory;
+  private final AtomicBoolean isScheduled = new AtomicBoolean();
   private Optional<T> last = Optional.empty();
 
   /**
    * Creates an observation.
    *
-   * @param event creates the event for the page from the previous and the current state
+   * @param eventFactory creates the event for the page from the previous and the current state
    */
   Observation(
-      Observations observations,
+      ObservationRegistry observations,
       String name,
-      Supplier<T> look,
-      BiFunction<Optional<T>, T, Value> event) {
+      Supplier<T> stateReader,
+      BiFunction<Optional<T>, T, Value> eventFactory) {
     this.observations = observations;
     this.name = name;
-    this.look = look;
-    this.event = event;
+    this.stateReader = stateReader;
+    this.eventFactory = eventFactory;
   }
 
   /** Schedules an event. Several changes before the event is sent result in one event. */
   void changed() {
-    if (!isComing.getAndSet(true)) {
-      observations.tellLater(name, this::next);
+    if (!isScheduled.getAndSet(true)) {
+      observations.sendLater(name, this::nextEvent);
     }
   }
 
   /** Sends the current state immediately. */
-  void tell() {
-    observations.tellNow(name, this::next);
+  void sendNow() {
+    observations.sendNow(name, this::nextEvent);
   }
 
-  private synchronized Optional<Value> next() {
-    isComing.set(false);
-    T now = look.get();
+  private synchronized Optional<Value> nextEvent() {
+    isScheduled.set(false);
+    T now = stateReader.get();
     if (last.equals(Optional.of(now))) {
       return Optional.empty();
     }
-    Value news = event.apply(last, now);
+    Value nextEvent = eventFactory.apply(last, now);
     last = Optional.of(now);
-    return Optional.of(news);
+    return Optional.of(nextEvent);
   }
 }

@@ -18,14 +18,14 @@ import java.util.stream.Stream;
 /** Handles the calls that query a collection, either once or again after each change. */
 final class QueryCalls {
   private final Function<Arguments, Collection> collections;
-  private final Observations observations;
+  private final ObservationRegistry observations;
 
-  QueryCalls(Function<Arguments, Collection> collections, Observations observations) {
+  QueryCalls(Function<Arguments, Collection> collections, ObservationRegistry observations) {
     this.collections = collections;
     this.observations = observations;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.of(
         "find",
         this::find,
@@ -36,7 +36,7 @@ final class QueryCalls {
         "count",
         in -> Value.of(query(in).count()),
         "distinct",
-        in -> Value.of(collections.apply(in).distinct(in.text("path"), in.filter())));
+        in -> Value.of(collections.apply(in).distinct(in.string("path"), in.filter())));
   }
 
   /** Returns the query that the arguments describe. */
@@ -46,8 +46,8 @@ final class QueryCalls {
     if (in.has("projection")) {
       find = find.projection(in.document("projection"));
     }
-    find = in.wholeNumber("skip").map(find::skip).orElse(find);
-    return in.wholeNumber("limit").map(find::limit).orElse(find);
+    find = in.optionalLong("skip").map(find::skip).orElse(find);
+    return in.optionalLong("limit").map(find::limit).orElse(find);
   }
 
   /**
@@ -55,44 +55,44 @@ final class QueryCalls {
    * matters.
    */
   static Sort sort(Arguments in) {
-    return in.optionalText("sort").map(Sort::parse).orElse(Sort.ascending(Document.ID));
+    return in.optionalString("sort").map(Sort::parse).orElse(Sort.ascending(Document.ID));
   }
 
   private Value find(Arguments in) {
     try (Stream<Document> found = query(in).stream()) {
-      return Answers.ofDocuments(found);
+      return CallResults.ofDocuments(found);
     }
   }
 
   private Value observe(Arguments in) {
-    String name = Observations.name(in);
+    String name = ObservationRegistry.name(in);
     Filter filter = in.filter();
     Observation<List<Document>> one =
-        new Observation<>(observations, name, query(in)::toList, QueryCalls::parts);
+        new Observation<>(observations, name, query(in)::toList, QueryCalls::encodeDifference);
     observations.begin(
         name, collections.apply(in).watch(filter, WatchStart.NOW, change -> one.changed()));
-    one.tell();
-    return Call.nothing();
+    one.sendNow();
+    return CallHandler.noResult();
   }
 
   /**
    * Encodes a query result as a difference, so that the page does not receive a document twice. The
    * result is an array of new documents and of ranges {@code [from, count]} of the previous result.
    */
-  private static Value parts(Optional<List<Document>> before, List<Document> now) {
+  private static Value encodeDifference(Optional<List<Document>> before, List<Document> now) {
     List<Document> last = before.orElse(List.of());
-    Map<Value, Integer> places = new HashMap<>();
+    Map<Value, Integer> previousIndexes = new HashMap<>();
     for (int i = 0; i < last.size(); i++) {
-      places.put(last.get(i).id().orElse(Value.NULL), i);
+      previousIndexes.put(last.get(i).id().orElse(Value.NULL), i);
     }
     List<Value> parts = new ArrayList<>();
     int from = 0;
     int count = 0;
     for (Document one : now) {
-      int at = places.getOrDefault(one.id().orElse(Value.NULL), -1);
+      int at = previousIndexes.getOrDefault(one.id().orElse(Value.NULL), -1);
       boolean isKnown = at >= 0 && last.get(at).equals(one);
       if (count > 0 && !(isKnown && at == from + count)) {
-        parts.add(run(from, count));
+        parts.add(range(from, count));
         count = 0;
       }
       if (isKnown) {
@@ -103,12 +103,12 @@ final class QueryCalls {
       }
     }
     if (count > 0) {
-      parts.add(run(from, count));
+      parts.add(range(from, count));
     }
     return Value.of(parts);
   }
 
-  private static Value run(int from, int count) {
+  private static Value range(int from, int count) {
     return Value.of(List.of(Value.of(from), Value.of(count)));
   }
 }

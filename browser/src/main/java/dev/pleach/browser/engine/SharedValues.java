@@ -16,14 +16,14 @@ import java.util.Set;
  */
 final class SharedValues {
   private final EphemeralValues values;
-  private final Observations observations;
+  private final ObservationRegistry observations;
   private final Map<String, Document> pages = new LinkedHashMap<>();
   private Set<String> names = Set.of();
 
-  SharedValues(EphemeralValues values, Observations observations) {
+  SharedValues(EphemeralValues values, ObservationRegistry observations) {
     this.values = values;
     this.observations = observations;
-    var unused = values.watch(others -> tell());
+    var unused = values.watch(others -> notifyPages());
   }
 
   /**
@@ -38,13 +38,13 @@ final class SharedValues {
     pages.remove(page);
     pages.put(page, own);
     try {
-      say();
+      publishToPeers();
     } catch (IllegalArgumentException e) {
       pages.put(page, before);
-      say();
+      publishToPeers();
       throw e;
     }
-    tell();
+    notifyPages();
   }
 
   /** Removes the values of a page. Returns true if no page remains. */
@@ -54,22 +54,22 @@ final class SharedValues {
       values.close();
       return true;
     }
-    say();
-    tell();
+    publishToPeers();
+    notifyPages();
     return false;
   }
 
-  private void say() {
+  private void publishToPeers() {
     Map<String, Value> all = new LinkedHashMap<>();
     pages.values().forEach(own -> all.putAll(own.fields()));
-    Set<String> gone = new HashSet<>(names);
-    gone.removeAll(all.keySet());
-    gone.forEach(values::remove);
+    Set<String> removed = new HashSet<>(names);
+    removed.removeAll(all.keySet());
+    removed.forEach(values::remove);
     all.forEach(values::set);
     names = Set.copyOf(all.keySet());
   }
 
-  private synchronized void tell() {
+  private synchronized void notifyPages() {
     for (String page : pages.keySet()) {
       List<Value> others = new ArrayList<>();
       pages.forEach(
@@ -81,9 +81,9 @@ final class SharedValues {
       values
           .others()
           .forEach(
-              (peer, its) ->
-                  others.add(Document.of("peer", peer.toString(), "values", its).toValue()));
-      observations.tell(page, Value.of(others));
+              (peer, peerValues) ->
+                  others.add(Document.of("peer", peer.toString(), "values", peerValues).toValue()));
+      observations.send(page, Value.of(others));
     }
   }
 }

@@ -22,16 +22,16 @@ import java.util.concurrent.atomic.AtomicReference;
 /** Handles the calls that read, edit and observe a collaborative text. */
 final class TextCalls {
   private final DatabaseCalls databases;
-  private final Observations observations;
+  private final ObservationRegistry observations;
 
-  TextCalls(DatabaseCalls databases, Observations observations) {
+  TextCalls(DatabaseCalls databases, ObservationRegistry observations) {
     this.databases = databases;
     this.observations = observations;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.of(
-        "spans", in -> Answers.ofDocuments(spans(databases.collection(in), in).stream()),
+        "spans", in -> CallResults.ofDocuments(spans(databases.collection(in), in).stream()),
         "mergeText", this::merge,
         "editText", this::edit,
         "observeText", this::observe,
@@ -40,7 +40,7 @@ final class TextCalls {
   }
 
   private static List<Document> spans(Collection collection, Arguments in) {
-    return collection.spans(in.value("id"), in.text("path"));
+    return collection.spans(in.value("id"), in.string("path"));
   }
 
   private static Optional<Document> change(
@@ -63,18 +63,19 @@ final class TextCalls {
    */
   private Value merge(Arguments in) {
     Collection collection = databases.collection(in);
-    String typed = in.text("text");
-    String seen = in.text("seen");
+    String typed = in.string("text");
+    String seen = in.string("seen");
     if (!typed.equals(seen)) {
-      Update update = Update.text(in.text("path"), seen, typed);
+      Update update = Update.text(in.string("path"), seen, typed);
       change(collection, byId(in), update, UpdateOptions.upsert());
     }
     String now = text(spans(collection, in));
-    List<Document> changes = TextChange.between(typed, now).stream().map(TextCalls::shown).toList();
+    List<Document> changes =
+        TextChange.between(typed, now).stream().map(TextCalls::toDocument).toList();
     return Document.of("text", now, "changes", changes).toValue();
   }
 
-  private static Document shown(TextChange change) {
+  private static Document toDocument(TextChange change) {
     return Document.of(
         "at", change.at(), "deleted", change.deleted(), "inserted", change.inserted());
   }
@@ -84,10 +85,10 @@ final class TextCalls {
    * changes nothing if the text has changed since then.
    */
   private Value edit(Arguments in) {
-    String path = in.text("path");
+    String path = in.string("path");
     Collection collection = databases.collection(in);
     Update update = Update.editText(path, in.documents("edits"));
-    Optional<String> seen = in.optionalText("seen");
+    Optional<String> seen = in.optionalString("seen");
     boolean isDone =
         seen.isPresent()
             && change(
@@ -102,7 +103,7 @@ final class TextCalls {
       }
       change(collection, byId(in), update, UpdateOptions.upsert()); // no text exists yet
     }
-    return Answers.ofDocuments(spans(collection, in).stream());
+    return CallResults.ofDocuments(spans(collection, in).stream());
   }
 
   /**
@@ -110,17 +111,17 @@ final class TextCalls {
    * underlying commits.
    */
   private Value observe(Arguments in) {
-    String name = Observations.name(in);
+    String name = ObservationRegistry.name(in);
     Collection collection = databases.collection(in);
     Value id = in.value("id");
     AtomicReference<DocumentId> document = new AtomicReference<>(collection.documentId(id));
     ScopeId scope = databases.database(in).scope(collection.name()).scopeId();
-    Observation<List<Document>> one =
+    Observation<List<Document>> observation =
         new Observation<>(
             observations,
             name,
             () -> spans(collection, in),
-            (last, now) -> Answers.ofDocuments(now.stream()));
+            (last, now) -> CallResults.ofDocuments(now.stream()));
     Subscription commits =
         databases.listen(
             scope,
@@ -128,21 +129,22 @@ final class TextCalls {
               // Erasing a document or purging its history gives the document a new id.
               DocumentId now = collection.documentId(id);
               if (!document.getAndSet(now).equals(now) || change.document().equals(now)) {
-                one.changed();
+                observation.changed();
               }
             });
     observations.begin(name, commits::close);
-    one.tell();
-    return Call.nothing();
+    observation.sendNow();
+    return CallHandler.noResult();
   }
 
   private Value cursor(Arguments in) {
-    int at = Math.toIntExact(in.wholeNumber("at").orElse(0L));
-    return Value.of(databases.collection(in).cursor(in.value("id"), in.text("path"), at));
+    int at = Math.toIntExact(in.optionalLong("at").orElse(0L));
+    return Value.of(databases.collection(in).cursor(in.value("id"), in.string("path"), at));
   }
 
   private Value indexOf(Arguments in) {
-    var at = databases.collection(in).indexOf(in.value("id"), in.text("path"), in.text("cursor"));
+    var at =
+        databases.collection(in).indexOf(in.value("id"), in.string("path"), in.string("cursor"));
     return at.isPresent() ? Value.of(at.getAsInt()) : Value.NULL;
   }
 }

@@ -22,67 +22,67 @@ final class TopicCalls {
   private static final Duration TIME_TO_LIVE = Duration.ofSeconds(15);
 
   private final Function<Arguments, Database> databases;
-  private final Observations observations;
+  private final ObservationRegistry observations;
 
   /** The topic of each subscription, by the name of its observation. */
   private final Map<String, String> listening = new ConcurrentHashMap<>();
 
   private final Map<String, SharedValues> shared = new ConcurrentHashMap<>();
 
-  TopicCalls(Function<Arguments, Database> databases, Observations observations) {
+  TopicCalls(Function<Arguments, Database> databases, ObservationRegistry observations) {
     this.databases = databases;
     this.observations = observations;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.of(
         "publish", this::publish, "subscribe", this::subscribe, "shareValues", this::share);
   }
 
   private MessageTopic topic(Arguments in) {
-    return databases.apply(in).topic(in.text("topic"));
+    return databases.apply(in).topic(in.string("topic"));
   }
 
-  private static String place(Arguments in) {
-    return in.text("database") + " " + in.text("topic");
+  private static String topicKey(Arguments in) {
+    return in.string("database") + " " + in.string("topic");
   }
 
   private Value publish(Arguments in) {
     Value message = in.value("message");
     topic(in).publish(Json.write(message));
-    String page = in.text("page");
+    String page = in.string("page");
     listening.forEach(
-        (name, place) -> {
-          if (place.equals(place(in)) && !Observations.page(name).equals(page)) {
-            observations.tell(name, Value.of(List.of(message)));
+        (name, topicKey) -> {
+          if (topicKey.equals(topicKey(in)) && !ObservationRegistry.page(name).equals(page)) {
+            observations.send(name, Value.of(List.of(message)));
           }
         });
-    return Call.nothing();
+    return CallHandler.noResult();
   }
 
   private Value subscribe(Arguments in) {
-    String name = Observations.name(in);
-    Watch others =
+    String name = ObservationRegistry.name(in);
+    Watch peerSubscription =
         topic(in)
             .subscribe(
                 (from, message) ->
-                    observations.tell(
-                        name, Value.of(List.of(read(message), Value.of(from.toString())))));
-    listening.put(name, place(in));
+                    observations.send(
+                        name, Value.of(List.of(parseMessage(message), Value.of(from.toString())))));
+    listening.put(name, topicKey(in));
     observations.begin(
         name,
         () -> {
-          others.close();
+          peerSubscription.close();
           listening.remove(name);
         });
-    return Call.nothing();
+    return CallHandler.noResult();
   }
 
   /**
    * Parses a message as JSON, or returns it as a string. Programs in other languages may send
    * messages that are not JSON.
    */
-  private static Value read(byte[] message) {
+  private static Value parseMessage(byte[] message) {
     String text = new String(message, StandardCharsets.UTF_8);
     try {
       return Json.parse(text);
@@ -93,21 +93,21 @@ final class TopicCalls {
 
   /** Starts sharing the values of a page, or replaces the values that the page shares. */
   private Value share(Arguments in) {
-    String name = Observations.name(in);
-    String place = place(in);
+    String name = ObservationRegistry.name(in);
+    String topicKey = topicKey(in);
     SharedValues values =
         shared.computeIfAbsent(
-            place, none -> new SharedValues(topic(in).shareValues(TIME_TO_LIVE), observations));
+            topicKey, none -> new SharedValues(topic(in).shareValues(TIME_TO_LIVE), observations));
     if (!observations.isOpen(name)) {
       observations.begin(
           name,
           () -> {
             if (values.leave(name)) {
-              shared.remove(place);
+              shared.remove(topicKey);
             }
           });
     }
     values.set(name, in.document("values"));
-    return Call.nothing();
+    return CallHandler.noResult();
   }
 }

@@ -4,7 +4,7 @@ import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.browser.check.RandomCalls;
 import dev.pleach.browser.check.RandomDocuments;
-import dev.pleach.browser.engine.Engine;
+import dev.pleach.browser.engine.PageEngine;
 import dev.pleach.browser.store.DiskFile;
 import dev.pleach.browser.store.PageKeys;
 import dev.pleach.browser.store.PageStore;
@@ -23,7 +23,7 @@ import org.teavm.jso.core.JSArray;
 
 /** Exports the functions that JavaScript calls. All strings except names are JSON. */
 public final class Exports {
-  private static Optional<Engine> engine = Optional.empty();
+  private static Optional<PageEngine> engine = Optional.empty();
 
   private Exports() {}
 
@@ -98,7 +98,7 @@ public final class Exports {
   /** Closes the peer. A worker that is terminated does not need this call. */
   @JSExport
   public static void close() {
-    engine.ifPresent(Engine::close);
+    engine.ifPresent(PageEngine::close);
     engine = Optional.empty();
     EventLoop.endTimers();
   }
@@ -123,15 +123,16 @@ public final class Exports {
         () -> {
           PleachOptions.Builder options =
               PleachOptions.builder(InMemStore.create(), InMemKeyStore.create());
-          try (Engine inMemory = engine(options, (name, event) -> {})) {
+          try (PageEngine inMemory = engine(options, (name, event) -> {})) {
             return RandomCalls.generate(inMemory, seed, calls);
           }
         });
   }
 
-  private static Engine engine(PleachOptions.Builder options, BiConsumer<String, String> events) {
+  private static PageEngine engine(
+      PleachOptions.Builder options, BiConsumer<String, String> events) {
     EventLoop lane = new EventLoop();
-    return new Engine(options.scheduler(lane).build(), lane, events);
+    return new PageEngine(options.scheduler(lane).build(), lane, events);
   }
 
   private static void guarded(Answer answer, Supplier<String> work) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
-import dev.pleach.browser.engine.Engine;
+import dev.pleach.browser.engine.PageEngine;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Scheduler;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +17,7 @@ class RandomCallsTest {
     PleachOptions options =
         PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build();
     Scheduler executor = Scheduler.onOwnThread("page", failure -> {});
-    try (Engine engine = new Engine(options, executor, (name, event) -> {})) {
+    try (PageEngine engine = new PageEngine(options, executor, (name, event) -> {})) {
       return RandomCalls.generate(engine, seed, 300);
     }
   }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.pleach.adapter.inmem.InMemKeyStore;
 import dev.pleach.adapter.inmem.InMemStore;
-import dev.pleach.browser.engine.Engine;
+import dev.pleach.browser.engine.PageEngine;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Scheduler;
 import java.io.IOException;
@@ -47,7 +47,7 @@ class WasmJvmEquivalenceTest {
     PleachOptions options =
         PleachOptions.builder(InMemStore.create(), InMemKeyStore.create()).build();
     Scheduler executor = Scheduler.onOwnThread("page", failure -> {});
-    try (Engine engine = new Engine(options, executor, (name, event) -> {})) {
+    try (PageEngine engine = new PageEngine(options, executor, (name, event) -> {})) {
       return RandomCalls.generate(engine, 1, CALLS);
     }
   }

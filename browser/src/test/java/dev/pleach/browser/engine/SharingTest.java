@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Test;
 /** Tests how web pages share documents, members, attachments, messages and ephemeral values. */
 class SharingTest {
   private final InMemNetwork network = InMemNetwork.create();
-  private final Page alice = new Page(network);
-  private final Page bob = new Page(network);
+  private final SimulatedPage alice = new SimulatedPage(network);
+  private final SimulatedPage bob = new SimulatedPage(network);
 
   @AfterEach
   void close() {
@@ -21,7 +21,7 @@ class SharingTest {
     bob.close();
   }
 
-  private static List<Document> members(Page page) {
+  private static List<Document> members(SimulatedPage page) {
     return new Arguments(Document.parse("{\"all\":" + page.call("members", "") + "}"))
         .documents("all");
   }
@@ -29,21 +29,21 @@ class SharingTest {
   private void share() {
     String database = alice.create("");
     alice.call("insert", "'documents': [{'_id': 1}]");
-    bob.call("join", "'invite': '" + alice.text("share", "") + "'");
-    bob.at(database, "notes");
+    bob.call("join", "'invite': '" + alice.callForString("share", "") + "'");
+    bob.select(database, "notes");
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 60000")).isEqualTo("\"notes\"");
     assertThat(bob.call("awaitInSync", "'timeoutMillis': 60000")).isEqualTo("null");
   }
 
   @Test
-  void whoJoins_getsTheDocuments() {
+  void join_byInvite_receivesDocuments() {
     share();
     assertThat(bob.call("find", "")).isEqualTo("[{\"_id\":1}]");
     assertThat(bob.call("status", "")).contains("\"isConnected\":true");
   }
 
   @Test
-  void observedText_goesOn_afterItsHistoryIsForgotten_andAfterItIsErased() throws Exception {
+  void observeText_afterHistoryPurgeAndErasure_continues() throws Exception {
     share();
     String text = "'id': 1, 'path': 'text', ";
     alice.call("mergeText", text + "'seen': '', 'text': 'milk'");
@@ -62,7 +62,7 @@ class SharingTest {
   }
 
   @Test
-  void collectionThatNobodyHas_isAwaitedForSomeTime() {
+  void awaitCollection_noPeerHasIt_failsAfterTimeout() {
     bob.create("");
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 10"))
         .startsWith("UnknownCollection: ");
@@ -73,10 +73,11 @@ class SharingTest {
     String database = alice.create("'closed': true, 'owner': 'Alice'");
     alice.call("insert", "'documents': [{'_id': 1}]");
     alice.call("observeMembers", "'observation': 'm'");
-    assertThat(alice.event()).contains("\"name\":\"Alice\"", "\"role\":\"owner\"");
-    String link = alice.text("invite", "'role': 'read', 'name': 'Bob', 'validForMillis': 60000000");
+    assertThat(alice.nextEvent()).contains("\"name\":\"Alice\"", "\"role\":\"owner\"");
+    String link =
+        alice.callForString("invite", "'role': 'read', 'name': 'Bob', 'validForMillis': 60000000");
     bob.call("join", "'invite': '" + link + "', 'device': 'phone'");
-    bob.at(database, "notes");
+    bob.select(database, "notes");
     assertThat(bob.call("awaitCollection", "'timeoutMillis': 60000")).isEqualTo("\"notes\"");
     assertThat(bob.call("trouble", "")).isEqualTo("null");
     assertThat(bob.call("insert", "'documents': [{'_id': 2}]")).startsWith("NotAllowed: ");
@@ -94,11 +95,12 @@ class SharingTest {
     assertThat(alice.call("ownUncounted", "")).isEqualTo("{}");
     assertThat(alice.call("invite", "'role': 'boss'"))
         .startsWith("InvalidArgument: there is no role 'boss': use one of relay, read, write");
-    assertThat(alice.text("inviteOwnDevice", "'validForEver': true")).startsWith("pleach:");
+    assertThat(alice.callForString("inviteOwnDevice", "'validForEver': true"))
+        .startsWith("pleach:");
   }
 
   @Test
-  void attachment_comesFromThePeerThatHasIt() throws Exception {
+  void readAttachment_storedOnOtherPeer_receivesItInParts() throws Exception {
     share();
     byte[] part = new byte[1 << 20];
     part[7] = 1;
@@ -111,32 +113,34 @@ class SharingTest {
     assertThat(alice.call("finishAttachment", "'observation': 'a'")).startsWith("InvalidState: ");
     assertThat(bob.call("readAttachment", "'observation': 'b', 'attachment': " + photo))
         .isEqualTo("null");
-    assertThat(bob.event()).startsWith("b: [{\"$bytes\":\"AAAAAAAAAAE").hasSizeGreaterThan(1 << 20);
-    assertThat(bob.event()).isEqualTo("b: [{\"$bytes\":\"AQI=\"}]");
-    assertThat(bob.event()).isEqualTo("b: []");
+    assertThat(bob.nextEvent())
+        .startsWith("b: [{\"$bytes\":\"AAAAAAAAAAE")
+        .hasSizeGreaterThan(1 << 20);
+    assertThat(bob.nextEvent()).isEqualTo("b: [{\"$bytes\":\"AQI=\"}]");
+    assertThat(bob.nextEvent()).isEqualTo("b: []");
   }
 
   @Test
-  void messages_reachOtherPeersAndOtherPages() throws Exception {
+  void publish_message_reachesOtherPeersAndOtherPages() throws Exception {
     share();
     bob.call("subscribe", "'topic': 'typing', 'observation': 'bob 1'");
     alice.call("subscribe", "'topic': 'typing', 'observation': 'tab 1'");
     alice.call("subscribe", "'topic': 'typing', 'observation': 'other 1'");
     alice.call("publish", "'topic': 'typing', 'page': 'tab', 'message': {'at': 7}");
-    assertThat(bob.event()).startsWith("bob 1: [{\"at\":7},\"");
-    assertThat(alice.event()).isEqualTo("other 1: [{\"at\":7}]");
+    assertThat(bob.nextEvent()).startsWith("bob 1: [{\"at\":7},\"");
+    assertThat(alice.nextEvent()).isEqualTo("other 1: [{\"at\":7}]");
   }
 
   @Test
-  void sharedValues_areThoseOfWhoIsThere() throws Exception {
+  void shareValues_pageStops_removesItsValues() throws Exception {
     share();
     bob.call("shareValues", "'topic': 'here', 'observation': 'bob 1', 'values': {'name': 'Bob'}");
     alice.call("shareValues", "'topic': 'here', 'observation': 'tab 1', 'values': {}");
     alice.call("shareValues", "'topic': 'here', 'observation': 'two 1', 'values': {'at': 7}");
     alice.awaitEvent("tab 1: [{\"values\":{\"at\":7}}]");
-    String last = bob.event();
+    String last = bob.nextEvent();
     while (!last.contains("{\"at\":7}")) {
-      last = bob.event();
+      last = bob.nextEvent();
     }
     alice.call("stopObserving", "'observation': 'two 1'");
     bob.awaitEvent("bob 1: []");

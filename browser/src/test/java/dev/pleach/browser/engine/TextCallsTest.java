@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the calls with which a web page edits and observes a collaborative text. */
 class TextCallsTest {
   private static final String TEXT = "'id': 'list', 'path': 'text'";
-  private final Page page = new Page(InMemNetwork.create());
+  private final SimulatedPage page = new SimulatedPage(InMemNetwork.create());
 
   @BeforeEach
   void create() {
@@ -27,7 +27,7 @@ class TextCallsTest {
   }
 
   @Test
-  void whatSeveralTyped_isMerged() {
+  void mergeText_concurrentEdits_mergesThem() {
     assertThat(call("mergeText", "'seen': '', 'text': ''"))
         .isEqualTo("{\"text\":\"\",\"changes\":[]}");
     assertThat(page.call("find", "")).as("a merge without changes writes nothing").isEqualTo("[]");
@@ -40,7 +40,7 @@ class TextCallsTest {
   }
 
   @Test
-  void editsOfWhatIsNotThereAnyMore_areRefused() {
+  void editText_textHasChanged_returnsNull() {
     assertThat(call("editText", "'seen': '', 'edits': [{'insert': 'milk'}]"))
         .isEqualTo("[{\"insert\":\"milk\"}]");
     assertThat(call("editText", "'seen': '', 'edits': [{'insert': 'eggs'}]")).isEqualTo("null");
@@ -57,18 +57,19 @@ class TextCallsTest {
   }
 
   @Test
-  void marks_areToldToo() throws Exception {
+  void observeText_markAdded_sendsEvent() throws Exception {
     call("editText", "'edits': [{'insert': 'milk'}]");
     call("observeText", "'observation': 'o'");
-    assertThat(page.event()).isEqualTo("o: [{\"insert\":\"milk\"}]");
+    assertThat(page.nextEvent()).isEqualTo("o: [{\"insert\":\"milk\"}]");
     call("editText", "'edits': [{'retain': 4, 'attributes': {'bold': true}}]");
-    assertThat(page.event()).isEqualTo("o: [{\"insert\":\"milk\",\"attributes\":{\"bold\":true}}]");
+    assertThat(page.nextEvent())
+        .isEqualTo("o: [{\"insert\":\"milk\",\"attributes\":{\"bold\":true}}]");
   }
 
   @Test
-  void cursor_staysBehindItsLetter() {
+  void cursor_insertionBeforeIt_followsItsCharacter() {
     call("editText", "'edits': [{'insert': 'milk'}]");
-    String cursor = page.text("cursor", TEXT + ", 'at': 4");
+    String cursor = page.callForString("cursor", TEXT + ", 'at': 4");
     call("editText", "'edits': [{'insert': 'oat '}]");
     assertThat(call("indexOf", "'cursor': '" + cursor + "'")).isEqualTo("8");
   }

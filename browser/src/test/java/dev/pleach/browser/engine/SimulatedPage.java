@@ -15,17 +15,17 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /** Simulates a web page with its own peer, by making the same calls as the npm package. */
-final class Page implements AutoCloseable {
-  private static final int PATIENCE_SECONDS = 60;
+final class SimulatedPage implements AutoCloseable {
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
-  private final Engine engine;
-  private String place = "";
+  private final PageEngine engine;
+  private String target = "";
 
-  Page(InMemNetwork network) {
+  SimulatedPage(InMemNetwork network) {
     KeyStore keys = InMemKeyStore.create();
     engine =
-        new Engine(
+        new PageEngine(
             PleachOptions.builder(InMemStore.create(), keys)
                 .transport(network.transport(keys.peerKey()))
                 .build(),
@@ -34,8 +34,8 @@ final class Page implements AutoCloseable {
   }
 
   /** Sets the database, and optionally the collection, that all further calls refer to. */
-  void at(String database, String collection) {
-    place =
+  void select(String database, String collection) {
+    target =
         "\"database\": \""
             + database
             + "\""
@@ -44,9 +44,9 @@ final class Page implements AutoCloseable {
 
   /** Creates a database for all further calls, and returns its address. */
   String create(String arguments) {
-    String made = call("createDatabase", arguments);
-    String database = Document.parse(made).text("address").orElseThrow();
-    at(database, "notes");
+    String created = call("createDatabase", arguments);
+    String database = Document.parse(created).text("address").orElseThrow();
+    select(database, "notes");
     return database;
   }
 
@@ -54,12 +54,13 @@ final class Page implements AutoCloseable {
    * Starts a call. The future completes with the result, or with the kind of failure and its
    * message.
    */
-  CompletableFuture<String> begin(String name, String arguments) {
-    String both = place + (place.isEmpty() || arguments.isEmpty() ? "" : ", ") + arguments;
+  CompletableFuture<String> callAsync(String name, String arguments) {
+    String allArguments =
+        target + (target.isEmpty() || arguments.isEmpty() ? "" : ", ") + arguments;
     CompletableFuture<String> answer = new CompletableFuture<>();
     engine.call(
         name,
-        "{" + both.replace('\'', '"') + "}",
+        "{" + allArguments.replace('\'', '"') + "}",
         (result, failure, message) ->
             answer.complete(failure.isEmpty() ? result : failure + ": " + message));
     return answer;
@@ -67,28 +68,28 @@ final class Page implements AutoCloseable {
 
   /** Makes a call, and waits for its result or failure. */
   String call(String name, String arguments) {
-    CompletableFuture<String> answer = begin(name, arguments);
-    assertThat(answer).succeedsWithin(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    CompletableFuture<String> answer = callAsync(name, arguments);
+    assertThat(answer).succeedsWithin(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     return answer.join();
   }
 
   /** Makes a call whose result is a string, and returns the string. */
-  String text(String name, String arguments) {
+  String callForString(String name, String arguments) {
     return Document.parse("{\"it\":" + call(name, arguments) + "}").text("it").orElseThrow();
   }
 
   /** Waits for the next event that the page receives, and returns it. */
-  String event() throws InterruptedException {
-    String event = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+  String nextEvent() throws InterruptedException {
+    String event = events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     assertThat(event).as("an event").isNotNull();
     return event;
   }
 
   /** Waits until the page receives the expected event. */
   void awaitEvent(String expected) throws InterruptedException {
-    String event = event();
+    String event = nextEvent();
     while (!event.equals(expected)) {
-      event = event();
+      event = nextEvent();
     }
   }
 

@@ -16,14 +16,14 @@ import java.util.function.Function;
  * Handles the calls that read the history and the conflicts of documents, and that restore earlier
  * versions.
  */
-final class PastCalls {
+final class HistoryCalls {
   private final Function<Arguments, Collection> collections;
 
-  PastCalls(Function<Arguments, Collection> collections) {
+  HistoryCalls(Function<Arguments, Collection> collections) {
     this.collections = collections;
   }
 
-  Map<String, Call> all() {
+  Map<String, CallHandler> handlers() {
     return Map.of(
         "history", this::history,
         "at", this::at,
@@ -32,26 +32,26 @@ final class PastCalls {
   }
 
   private Value history(Arguments in) {
-    return Answers.ofDocuments(
-        collections.apply(in).history(in.value("id")).stream().map(PastCalls::shown));
+    return CallResults.ofDocuments(
+        collections.apply(in).history(in.value("id")).stream().map(HistoryCalls::toDocument));
   }
 
-  private static Document shown(Revision one) {
-    Document shown =
+  private static Document toDocument(Revision item) {
+    Document document =
         Document.of(
-            "commit", one.commit().toString(),
-            "author", one.author().hex(),
-            "parents", Answers.ofTexts(one.parents().stream().map(Cid::toString)),
-            "counts", one.counts());
-    return one.time().map(time -> shown.with("time", time)).orElse(shown);
+            "commit", item.commit().toString(),
+            "author", item.author().hex(),
+            "parents", CallResults.ofStrings(item.parents().stream().map(Cid::toString)),
+            "counts", item.counts());
+    return item.time().map(time -> document.with("time", time)).orElse(document);
   }
 
   private static List<Cid> commits(Arguments in) {
-    return in.texts("commits").stream().map(Cid::parse).toList();
+    return in.strings("commits").stream().map(Cid::parse).toList();
   }
 
   private Value at(Arguments in) {
-    return Answers.orNull(collections.apply(in).at(in.value("id"), commits(in)));
+    return CallResults.orNull(collections.apply(in).at(in.value("id"), commits(in)));
   }
 
   /**
@@ -75,7 +75,7 @@ final class PastCalls {
   /** Returns the current document, or its last version before it was deleted. */
   private static Optional<Document> beforeDelete(Collection collection, Value id) {
     Map<Cid, List<Cid>> parents = new HashMap<>();
-    collection.history(id).forEach(one -> parents.put(one.commit(), one.parents()));
+    collection.history(id).forEach(item -> parents.put(item.commit(), item.parents()));
     Optional<Document> found = collection.findById(id);
     List<Cid> at = collection.heads(id);
     while (found.isEmpty() && !at.isEmpty()) {
@@ -91,10 +91,11 @@ final class PastCalls {
 
   private Value conflicts(Arguments in) {
     try (var found = collections.apply(in).conflicts(in.filter())) {
-      return Answers.ofDocuments(
+      return CallResults.ofDocuments(
           found.map(
-              one ->
-                  Document.of(Document.ID, one.id(), "path", one.path(), "values", one.values())));
+              item ->
+                  Document.of(
+                      Document.ID, item.id(), "path", item.path(), "values", item.values())));
     }
   }
 }

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Converts Java values to the results of engine calls. */
-final class Answers {
-  private Answers() {}
+final class CallResults {
+  private CallResults() {}
 
   static Value ofDocuments(Stream<Document> documents) {
     return Value.of(documents.<Value>map(Document::toValue).toList());
   }
 
-  static Value ofTexts(Stream<String> texts) {
+  static Value ofStrings(Stream<String> texts) {
     return Value.of(texts.<Value>map(Value::of).toList());
   }
 
@@ -21,7 +21,7 @@ final class Answers {
     return document.<Value>map(Document::toValue).orElse(Value.NULL);
   }
 
-  static Value textOrNull(Optional<String> text) {
+  static Value stringOrNull(Optional<String> text) {
     return text.<Value>map(Value::of).orElse(Value.NULL);
   }
 }

@@ -10,9 +10,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the document, query and history calls that a web page sends to its {@link Engine}. */
-class EngineTest {
-  private final Page page = new Page(InMemNetwork.create());
+/** Tests the document, query and history calls that a web page sends to its {@link PageEngine}. */
+class PageEngineTest {
+  private final SimulatedPage page = new SimulatedPage(InMemNetwork.create());
 
   @BeforeEach
   void create() {
@@ -29,7 +29,7 @@ class EngineTest {
   }
 
   @Test
-  void documents_areWrittenAndFound() {
+  void find_afterInsertAndUpdate_returnsSortedDocuments() {
     call("insert", "'documents': [{'_id': 1, 'n': 2}, {'_id': 2, 'n': 5}]");
     assertThat(call("update", "'filter': {'n': 2}, 'update': {'$inc': {'n': 1}}"))
         .isEqualTo(
@@ -39,12 +39,12 @@ class EngineTest {
   }
 
   @Test
-  void callsOfACollectionThatIsOpened_areAnsweredInTheirOrder() {
+  void call_whileCollectionIsOpening_runsInOrder() {
     List<CompletableFuture<String>> answers =
         List.of(
-            page.begin("insert", "'documents': [{'_id': 1, 'n': 2}]"),
-            page.begin("update", "'filter': {'_id': 1}, 'update': {'$inc': {'n': 1}}"),
-            page.begin("update", "'filter': {'_id': 1}, 'update': {'$mul': {'n': 2}}"));
+            page.callAsync("insert", "'documents': [{'_id': 1, 'n': 2}]"),
+            page.callAsync("update", "'filter': {'_id': 1}, 'update': {'$inc': {'n': 1}}"),
+            page.callAsync("update", "'filter': {'_id': 1}, 'update': {'$mul': {'n': 2}}"));
     assertThat(call("find", "")).isEqualTo("[{\"_id\":1,\"n\":6}]");
     assertThat(answers).allMatch(CompletableFuture::isDone);
     assertThat(call("dropCollection", "")).isEqualTo("true");
@@ -53,7 +53,7 @@ class EngineTest {
   }
 
   @Test
-  void elementsOfLists_areChosenByArrayFilters() {
+  void update_withArrayFilters_changesMatchingElements() {
     call("insert", "'documents': [{'_id': 1, 'steps': [{'hours': 2}, {'hours': 9}]}]");
     call(
         "update",
@@ -64,7 +64,7 @@ class EngineTest {
   }
 
   @Test
-  void severalWrites_areOneCall() {
+  void bulkWrite_severalOperations_appliesAllAndRejectsUnknownOnes() {
     assertThat(
             call(
                 "bulkWrite",
@@ -77,7 +77,7 @@ class EngineTest {
   }
 
   @Test
-  void failures_sayWhatWasWrong() {
+  void call_invalidArguments_reportsKindAndMessage() {
     call("insert", "'documents': [{'_id': 1}]");
     assertThat(call("insert", "'documents': [{'_id': 1}]")).startsWith("DuplicateId: ");
     assertThat(call("insert", "")).startsWith("InvalidArgument: 'documents' must be an array");
@@ -89,33 +89,33 @@ class EngineTest {
   }
 
   @Test
-  void observation_sendsOnlyWhatIsNew() throws Exception {
+  void observe_resultChanges_sendsOnlyChangedDocuments() throws Exception {
     call("insert", "'documents': [{'_id': 1}, {'_id': 2}, {'_id': 3}]");
     call("observe", "'observation': 'o'");
-    assertThat(page.event()).isEqualTo("o: [{\"_id\":1},{\"_id\":2},{\"_id\":3}]");
+    assertThat(page.nextEvent()).isEqualTo("o: [{\"_id\":1},{\"_id\":2},{\"_id\":3}]");
     call("update", "'filter': {'_id': 2}, 'update': {'$set': {'n': 1}}");
-    assertThat(page.event()).isEqualTo("o: [[0,1],{\"_id\":2,\"n\":1},[2,1]]");
+    assertThat(page.nextEvent()).isEqualTo("o: [[0,1],{\"_id\":2,\"n\":1},[2,1]]");
     call("delete", "'filter': {'_id': 1}");
-    assertThat(page.event()).isEqualTo("o: [[1,2]]");
+    assertThat(page.nextEvent()).isEqualTo("o: [[1,2]]");
     call("stopObserving", "'observation': 'o'");
     call("observe", "'observation': 'p'");
     call("delete", "'filter': {'_id': 2}");
-    assertThat(page.event()).startsWith("p: ");
-    assertThat(page.event()).startsWith("p: ");
+    assertThat(page.nextEvent()).startsWith("p: ");
+    assertThat(page.nextEvent()).startsWith("p: ");
   }
 
   @Test
-  void observation_ofPartsThatStay_saysNothing() throws Exception {
+  void observe_changeOutsideProjection_sendsNoEvent() throws Exception {
     call("insert", "'documents': [{'_id': 1, 'n': 1}]");
     call("observe", "'observation': 'o', 'projection': {'n': 1}");
-    assertThat(page.event()).isEqualTo("o: [{\"_id\":1,\"n\":1}]");
+    assertThat(page.nextEvent()).isEqualTo("o: [{\"_id\":1,\"n\":1}]");
     call("update", "'filter': {'_id': 1}, 'update': {'$set': {'other': 1}}");
     call("update", "'filter': {'_id': 1}, 'update': {'$set': {'n': 2}}");
-    assertThat(page.event()).isEqualTo("o: [{\"_id\":1,\"n\":2}]");
+    assertThat(page.nextEvent()).isEqualTo("o: [{\"_id\":1,\"n\":2}]");
   }
 
   @Test
-  void past_isReadAndRestored() {
+  void restore_earlierOrDeletedVersion_bringsItBack() {
     call("insert", "'documents': [{'_id': 1, 'n': 1}]");
     call("update", "'filter': {'_id': 1}, 'update': {'$set': {'n': 2, 'm': 1}}");
     String history = "{\"all\":" + call("history", "'id': 1") + "}";

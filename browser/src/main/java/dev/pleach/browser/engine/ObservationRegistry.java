@@ -17,18 +17,18 @@ import java.util.function.Supplier;
  *
  * <p>An event is an array. A failure is an object, and is the last event.
  */
-final class Observations {
-  private final Scheduler lane;
+final class ObservationRegistry {
+  private final Scheduler executor;
   private final BiConsumer<String, String> events;
   private final Map<String, Watch> open = new ConcurrentHashMap<>();
 
-  Observations(Scheduler lane, BiConsumer<String, String> events) {
-    this.lane = lane;
+  ObservationRegistry(Scheduler executor, BiConsumer<String, String> events) {
+    this.executor = executor;
     this.events = events;
   }
 
   static String name(Arguments in) {
-    return in.text("observation");
+    return in.string("observation");
   }
 
   /**
@@ -49,7 +49,7 @@ final class Observations {
     return open.containsKey(name);
   }
 
-  void tell(String name, Value event) {
+  void send(String name, Value event) {
     events.accept(name, Json.write(event));
   }
 
@@ -57,29 +57,29 @@ final class Observations {
    * Queues a task behind the pending tasks, and sends its result, if any, as an event. If the task
    * fails, the page receives the failure and the observation ends.
    */
-  void tellLater(String name, Supplier<Optional<Value>> event) {
-    later(
+  void sendLater(String name, Supplier<Optional<Value>> event) {
+    runLater(
         () -> {
           if (isOpen(name)) {
-            tellNow(name, event);
+            sendNow(name, event);
           }
         });
   }
 
   /** Queues a task behind the pending tasks, on an executor where blocking calls are allowed. */
-  void later(Runnable task) {
-    lane.run(task);
+  void runLater(Runnable task) {
+    executor.run(task);
   }
 
   /**
    * Runs a task immediately, and sends its result, if any, as an event. If the task fails, the page
    * receives the failure and the observation ends.
    */
-  void tellNow(String name, Supplier<Optional<Value>> event) {
+  void sendNow(String name, Supplier<Optional<Value>> event) {
     try {
-      event.get().ifPresent(value -> tell(name, value));
+      event.get().ifPresent(value -> send(name, value));
     } catch (RuntimeException e) {
-      tell(name, Failure.of(e).toValue());
+      send(name, Failure.of(e).toValue());
       end(name);
     }
   }
@@ -90,6 +90,6 @@ final class Observations {
 
   Value stop(Arguments in) {
     end(name(in));
-    return Call.nothing();
+    return CallHandler.noResult();
   }
 }

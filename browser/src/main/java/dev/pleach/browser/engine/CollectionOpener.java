@@ -17,63 +17,66 @@ import java.util.function.Function;
  * Opening a collection for the first time reads all its documents, which may take long. Calls for
  * other collections run in the meantime.
  */
-final class Openings {
+final class CollectionOpener {
   private static final Runnable NONE = () -> {};
 
   private final Function<Arguments, CompletionStage<Collection>> opener;
-  private final Consumer<Runnable> later;
+  private final Consumer<Runnable> executor;
   private final Set<String> open = new HashSet<>();
   private final Map<String, Queue<Runnable>> waiting = new HashMap<>();
 
   /**
    * Creates an opener.
    *
-   * @param later runs a task on an executor where blocking calls are allowed
+   * @param executor runs a task on an executor where blocking calls are allowed
    */
-  Openings(Function<Arguments, CompletionStage<Collection>> opener, Consumer<Runnable> later) {
+  CollectionOpener(
+      Function<Arguments, CompletionStage<Collection>> opener, Consumer<Runnable> executor) {
     this.opener = opener;
-    this.later = later;
+    this.executor = executor;
   }
 
   /**
    * Runs a call immediately, or after the earlier calls that are waiting for the same collection.
    */
   void run(Arguments in, Runnable call) {
-    if (!isWaiting(in, call)) {
+    if (!enqueueIfOpening(in, call)) {
       call.run();
     }
   }
 
-  private synchronized boolean isWaiting(Arguments in, Runnable call) {
+  private synchronized boolean enqueueIfOpening(Arguments in, Runnable call) {
     if (!in.has("collection") || !in.has("database")) {
       return false;
     }
-    String place = in.text("database") + " " + in.text("collection");
-    Queue<Runnable> others = waiting.get(place);
-    if (others != null) {
-      others.add(call);
+    String collectionKey = in.string("database") + " " + in.string("collection");
+    Queue<Runnable> queued = waiting.get(collectionKey);
+    if (queued != null) {
+      queued.add(call);
       return true;
     }
-    if (!open.add(place)) {
+    if (!open.add(collectionKey)) {
       return false;
     }
     CompletionStage<Collection> opening;
     try {
       opening = opener.apply(in);
     } catch (RuntimeException e) {
-      open.remove(place);
+      open.remove(collectionKey);
       return false; // the call fails in the same way, and reports the failure
     }
     if (opening.toCompletableFuture().isDone()) {
       return false;
     }
-    waiting.put(place, new ArrayDeque<>(List.of(call)));
-    var unused = opening.whenComplete((done, failure) -> later.accept(() -> goOn(place)));
+    waiting.put(collectionKey, new ArrayDeque<>(List.of(call)));
+    var unused =
+        opening.whenComplete(
+            (done, failure) -> executor.accept(() -> runQueuedCalls(collectionKey)));
     return true;
   }
 
-  private void goOn(String place) {
-    for (Runnable call = next(place); call != NONE; call = next(place)) {
+  private void runQueuedCalls(String collectionKey) {
+    for (Runnable call = next(collectionKey); call != NONE; call = next(collectionKey)) {
       call.run();
     }
   }
@@ -82,10 +85,10 @@ final class Openings {
    * Returns the next queued call. Calls that arrive while the queue is being drained are appended
    * to the queue.
    */
-  private synchronized Runnable next(String place) {
-    Queue<Runnable> calls = waiting.getOrDefault(place, new ArrayDeque<>());
+  private synchronized Runnable next(String collectionKey) {
+    Queue<Runnable> calls = waiting.getOrDefault(collectionKey, new ArrayDeque<>());
     if (calls.isEmpty()) {
-      waiting.remove(place);
+      waiting.remove(collectionKey);
       return NONE;
     }
     return calls.remove();

@@ -17,27 +17,28 @@ import java.util.Optional;
  * Discovers the other peers of each database, if a transport supports discovery. Pages and nodes
  * that use the same signalling server find each other there, without a node in between.
  */
-final class Meetings {
+final class DatabaseDiscovery {
   private final Pleach pleach;
-  private final boolean hasPlace;
+  private final boolean isAvailable;
   private final Map<DatabaseId, ReplicationPool> pools = new HashMap<>();
 
-  Meetings(Pleach pleach, PleachOptions options) {
+  DatabaseDiscovery(Pleach pleach, PleachOptions options) {
     this.pleach = pleach;
-    this.hasPlace =
+    this.isAvailable =
         options.transports().stream()
-            .anyMatch(one -> one.discovery().filter(PeerDiscovery::findsAll).isPresent());
+            .anyMatch(
+                transport -> transport.discovery().filter(PeerDiscovery::findsAll).isPresent());
     pleach.databases().forEach(database -> join(database.id()));
   }
 
   /** Returns true if pages can discover each other without knowing any address. */
-  boolean hasPlace() {
-    return hasPlace;
+  boolean isAvailable() {
+    return isAvailable;
   }
 
   /** Starts discovering the peers of a database. Does nothing if discovery has already started. */
   void join(DatabaseId database) {
-    if (hasPlace) {
+    if (isAvailable) {
       pools.computeIfAbsent(
           database, id -> pleach.replica().replicate(topic(id), PoolOptions.defaults()));
     }

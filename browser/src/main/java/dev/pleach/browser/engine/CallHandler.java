@@ -5,15 +5,15 @@ import java.util.concurrent.CompletionStage;
 
 /** Handles one kind of call from a web page. */
 @FunctionalInterface
-interface Call {
+interface CallHandler {
   /**
    * Runs the call and returns its result. If this method throws, the page receives the message of
    * the exception.
    */
-  Value answer(Arguments in);
+  Value handle(Arguments in);
 
   /** Returns the result of a call that has no return value. */
-  static Value nothing() {
+  static Value noResult() {
     return Value.NULL;
   }
 
@@ -22,8 +22,8 @@ interface Call {
    * must not block.
    */
   @FunctionalInterface
-  interface Late {
+  interface Async {
     /** Starts the call, and returns a stage that completes with the result. */
-    CompletionStage<Value> answer(Arguments in);
+    CompletionStage<Value> handle(Arguments in);
   }
 }

@@ -15,36 +15,37 @@ import org.slf4j.LoggerFactory;
  * that are known to have its database. While there are no such peers, the link lists the peers of
  * the page's replicators instead.
  */
-final class Links {
-  private static final Logger LOG = LoggerFactory.getLogger(Links.class);
+final class InviteLinks {
+  private static final Logger LOG = LoggerFactory.getLogger(InviteLinks.class);
 
   /** The maximum number of addresses, as in other invites. */
   private static final int ADDRESSES_MAX = 6;
 
   private final Pleach pleach;
-  private final Meetings meetings;
+  private final DatabaseDiscovery discovery;
 
-  Links(Pleach pleach, Meetings meetings) {
+  InviteLinks(Pleach pleach, DatabaseDiscovery discovery) {
     this.pleach = pleach;
-    this.meetings = meetings;
+    this.discovery = discovery;
   }
 
   Value of(Invite invite) {
     if (!invite.peers().isEmpty()) {
       return Value.of(invite.link());
     }
-    List<Replicator> known = pleach.replica().status().toCompletableFuture().join().replicators();
-    if (!meetings.hasPlace() && known.stream().allMatch(Replicator::isConnected)) {
+    List<Replicator> replicators =
+        pleach.replica().status().toCompletableFuture().join().replicators();
+    if (!discovery.isAvailable() && replicators.stream().allMatch(Replicator::isConnected)) {
       LOG.warn(
           "no peer of this page has the database yet: a device that joins by this link"
               + " receives nothing until a node has joined the database too; see \"Sharing\" in"
               + " the package's README");
     }
     List<PeerAddress> peers =
-        known.stream()
+        replicators.stream()
             .sorted(Comparator.comparingLong(Replicator::failures))
             .limit(ADDRESSES_MAX)
-            .map(Links::named)
+            .map(InviteLinks::addressWithPeerId)
             .toList();
     return Value.of(
         new Invite(invite.database(), peers, invite.signals(), invite.topic(), invite.secret())
@@ -55,9 +56,9 @@ final class Links {
    * Returns the replicator's address with its peer id. A node that joins by the link uses the id to
    * recognize its own address.
    */
-  private static PeerAddress named(Replicator duty) {
-    String text = duty.address().text();
-    String id = duty.peer().map(peer -> "/p2p/" + peer).orElse("");
-    return text.endsWith(id) ? duty.address() : new PeerAddress(text + id);
+  private static PeerAddress addressWithPeerId(Replicator replicator) {
+    String text = replicator.address().text();
+    String id = replicator.peer().map(peer -> "/p2p/" + peer).orElse("");
+    return text.endsWith(id) ? replicator.address() : new PeerAddress(text + id);
   }
 }

@@ -1,0 +1,123 @@
+package dev.pleach.browser.engine;
+
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Json;
+import dev.pleach.docdb.Pleach;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.port.Scheduler;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+
+/**
+ * Dispatches the calls of web pages to a Pleach peer, and sends the events that the pages have
+ * subscribed to. Must be called from one thread. This class also runs on a JVM.
+ */
+public final class PageEngine implements AutoCloseable {
+  private final Pleach pleach;
+  private final Map<String, CallHandler> calls = new HashMap<>();
+  private final Map<String, CallHandler.Async> asyncCalls = new HashMap<>();
+  private final CollectionOpener collectionOpener;
+  private final ErasingCalls erasing;
+
+  /** Receives the result of a call. */
+  @FunctionalInterface
+  public interface ResultCallback {
+    /**
+     * Receives the result or the failure. Called once for each call.
+     *
+     * @param answer the result as JSON, or an empty string if the call failed
+     * @param failure the kind of failure, or an empty string if the call succeeded
+     * @param message a human-readable description of the failure
+     */
+    void accept(String answer, String failure, String message);
+  }
+
+  /**
+   * Opens a peer.
+   *
+   * @param executor runs deferred tasks, such as sending events, one at a time
+   * @param events receives the name of an observation and its event as JSON
+   */
+  public PageEngine(PleachOptions options, Scheduler executor, BiConsumer<String, String> events) {
+    this.pleach = Pleach.open(options);
+    ObservationRegistry observations = new ObservationRegistry(executor, events);
+    DatabaseDiscovery discovery = new DatabaseDiscovery(pleach, options);
+    InviteLinks links = new InviteLinks(pleach, discovery);
+    DatabaseCalls databases = new DatabaseCalls(pleach, discovery, links);
+    erasing = new ErasingCalls(pleach, options.store(), executor, databases::collection);
+    DocumentCalls documents = new DocumentCalls(databases::collection);
+    AttachmentCalls attachments = new AttachmentCalls(pleach.attachments(), observations);
+    collectionOpener = new CollectionOpener(databases::open, observations::runLater);
+    calls.putAll(databases.handlers());
+    calls.putAll(new MemberCalls(databases::database, observations, links).handlers());
+    calls.putAll(new QueryCalls(databases::collection, observations).handlers());
+    calls.putAll(documents.handlers());
+    calls.putAll(new HistoryCalls(databases::collection).handlers());
+    calls.putAll(new TextCalls(databases, observations).handlers());
+    calls.putAll(erasing.handlers());
+    calls.putAll(attachments.handlers());
+    calls.putAll(new TopicCalls(databases::database, observations).handlers());
+    calls.put("stopObserving", observations::stop);
+    asyncCalls.putAll(databases.asyncHandlers());
+    asyncCalls.putAll(documents.asyncHandlers());
+    asyncCalls.putAll(attachments.asyncHandlers());
+    asyncCalls.putAll(erasing.asyncHandlers());
+  }
+
+  /**
+   * Runs a call. The result is delivered immediately, unless it depends on other peers.
+   *
+   * @param arguments a JSON object
+   */
+  public void call(String name, String arguments, ResultCallback answer) {
+    try {
+      Arguments in = new Arguments(Document.parse(arguments));
+      if (DatabaseCalls.CALLS_WITHOUT_OPENING.contains(name)) {
+        call(name, in, answer);
+      } else {
+        collectionOpener.run(in, () -> call(name, in, answer));
+      }
+    } catch (RuntimeException | Error e) {
+      fail(answer, e);
+    }
+  }
+
+  private void call(String name, Arguments in, ResultCallback answer) {
+    try {
+      CallHandler.Async asyncHandler = asyncCalls.get(name);
+      if (asyncHandler == null) {
+        answer.accept(Json.write(handlerFor(name).handle(in)), "", "");
+        return;
+      }
+      var unused =
+          asyncHandler
+              .handle(in)
+              .thenAccept(value -> answer.accept(Json.write(value), "", ""))
+              .exceptionally(
+                  thrown -> {
+                    fail(answer, thrown);
+                    return null;
+                  });
+    } catch (RuntimeException | Error e) {
+      fail(answer, e);
+    }
+  }
+
+  private CallHandler handlerFor(String name) {
+    return Optional.ofNullable(calls.get(name))
+        .orElseThrow(() -> new IllegalArgumentException("there is no call '" + name + "'"));
+  }
+
+  private static void fail(ResultCallback answer, Throwable thrown) {
+    Failure failure = Failure.of(thrown);
+    answer.accept("", failure.kind(), failure.message());
+  }
+
+  @Override
+  public void close() {
+    erasing.close();
+    pleach.close();
+  }
+}
