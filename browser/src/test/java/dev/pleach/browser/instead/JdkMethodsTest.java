@@ -27,32 +27,33 @@ class JdkMethodsTest {
         "-0044-03-15T12:00:00.000000001Z",
         "+12026-01-01T00:00:00Z"
       })
-  void instant_isPrintedAsOnJvm(String text) {
+  void toString_instant_matchesJdk(String text) {
     assertThat(JdkMethods.toString(Instant.parse(text))).isEqualTo(text);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "plain\u007f", "\u0080", "Grüße", "\u0141", "\ud83c\udf33"})
-  void bytes_areThoseOfJvm(String text) {
+  void getBytes_eachCharset_matchesJdk(String text) {
     for (Charset charset : List.of(UTF_8, US_ASCII, UTF_16BE)) {
       assertThat(JdkMethods.getBytes(text, charset)).isEqualTo(text.getBytes(charset));
     }
   }
 
   @Test
-  void format_knowsWhatMessagesUse() {
+  void format_conversionsUsedInMessages_areSupported() {
     assertThat(JdkMethods.format("%s has %d%%, '%c'", new Object[] {"a", 5, (int) 'x'}))
         .isEqualTo("a has 5%, 'x'");
   }
 
   @Test
-  void whitespace_isThatOfJvm() {
+  void isWhitespace_everyCodePoint_matchesJdk() {
     assertThat(IntStream.rangeClosed(0, Character.MAX_CODE_POINT))
-        .allMatch(letter -> JdkMethods.isWhitespace(letter) == Character.isWhitespace(letter));
+        .allMatch(
+            codePoint -> JdkMethods.isWhitespace(codePoint) == Character.isWhitespace(codePoint));
   }
 
   @Property(tries = 500)
-  void bytes_areEncodedAsByGuava(@ForAll byte[] bytes) {
+  void baseEncoding_randomBytes_matchesGuava(@ForAll byte[] bytes) {
     var base16 = dev.pleach.browser.instead.com.google.common.io.BaseEncoding.base16();
     var base32 = dev.pleach.browser.instead.com.google.common.io.BaseEncoding.base32();
     assertThat(base16.encode(bytes)).isEqualTo(BaseEncoding.base16().lowerCase().encode(bytes));

@@ -8,20 +8,22 @@ import org.objectweb.asm.commons.ClassRemapper;
 import org.objectweb.asm.commons.Remapper;
 
 /** Loads Pleach's classes with the replacements for Jackson, as in a web page. */
-final class StandInLoader extends ClassLoader {
-  private static final String PLACE = "dev/pleach/browser/instead/";
+final class ReplacementClassLoader extends ClassLoader {
+  private static final String REPLACEMENT_PATH = "dev/pleach/browser/instead/";
 
   /** Maps the name of a replacement class to the name of the class that it replaces. */
   private static final Remapper NAMES =
       new Remapper() {
         @Override
         public String map(String name) {
-          return name.startsWith(PLACE) ? name.substring(PLACE.length()) : name;
+          return name.startsWith(REPLACEMENT_PATH)
+              ? name.substring(REPLACEMENT_PATH.length())
+              : name;
         }
       };
 
-  StandInLoader() {
-    super(StandInLoader.class.getClassLoader());
+  ReplacementClassLoader() {
+    super(ReplacementClassLoader.class.getClassLoader());
   }
 
   @Override
@@ -33,12 +35,12 @@ final class StandInLoader extends ClassLoader {
         return super.loadClass(name, resolve);
       }
       Class<?> known = findLoadedClass(name);
-      return known != null ? known : define(name, isReplaced ? PLACE : "");
+      return known != null ? known : define(name, isReplaced ? REPLACEMENT_PATH : "");
     }
   }
 
-  private Class<?> define(String name, String place) throws ClassNotFoundException {
-    try (InputStream in = getResourceAsStream(place + name.replace('.', '/') + ".class")) {
+  private Class<?> define(String name, String pathPrefix) throws ClassNotFoundException {
+    try (InputStream in = getResourceAsStream(pathPrefix + name.replace('.', '/') + ".class")) {
       if (in == null) {
         throw new ClassNotFoundException(name + " has no replacement");
       }

@@ -19,11 +19,11 @@ import net.jqwik.api.Provide;
  * Tests that the replacements for Jackson accept, reject and write the same data as Jackson does on
  * a node.
  */
-class JacksonStandInsTest {
+class JacksonReplacementsTest {
   private static final Pattern FLOAT = Pattern.compile("-?[0-9]+\\.[0-9]+(E-?[0-9]+)?");
 
   private static final int BYTES_MAX = 10_000;
-  private static final ClassLoader PAGE = new StandInLoader();
+  private static final ClassLoader REPLACEMENT_LOADER = new ReplacementClassLoader();
 
   @Provide
   Arbitrary<String> json() {
@@ -177,37 +177,41 @@ class JacksonStandInsTest {
    * Normalizes floating-point numbers. JDK 17 writes some of them with an extra digit, and so does
    * the replacement when it runs in this test.
    */
-  private static String withFloats(String json) {
+  private static String normalizeFloats(String json) {
     return FLOAT
         .matcher(json)
         .replaceAll(found -> Double.toString(Double.parseDouble(found.group())));
   }
 
-  private static void assertAlike(String json) throws ReflectiveOperationException {
-    assertThat(withFloats(rewritten(PAGE, json)))
-        .isEqualTo(withFloats(rewritten(JacksonStandInsTest.class.getClassLoader(), json)));
+  private static void assertSameAsJackson(String json) throws ReflectiveOperationException {
+    assertThat(normalizeFloats(rewritten(REPLACEMENT_LOADER, json)))
+        .isEqualTo(
+            normalizeFloats(rewritten(JacksonReplacementsTest.class.getClassLoader(), json)));
   }
 
   @Property(tries = 5_000)
-  void json_isReadAndWrittenAlike(@ForAll("json") String text) throws ReflectiveOperationException {
-    assertAlike(text);
-  }
-
-  @Property(tries = 5_000)
-  void cbor_isReadAndWrittenAlike(@ForAll("cbor") byte[] bytes)
+  void json_randomInput_isHandledLikeJackson(@ForAll("json") String text)
       throws ReflectiveOperationException {
-    assertThat(decoded(PAGE, bytes)).isEqualTo(decoded(getClass().getClassLoader(), bytes));
+    assertSameAsJackson(text);
+  }
+
+  @Property(tries = 5_000)
+  void cbor_randomInput_isHandledLikeJackson(@ForAll("cbor") byte[] bytes)
+      throws ReflectiveOperationException {
+    assertThat(decoded(REPLACEMENT_LOADER, bytes))
+        .isEqualTo(decoded(getClass().getClassLoader(), bytes));
   }
 
   /** Tests Jackson's own length limits for numbers and names. */
   @Property
-  void long_isReadAlike(@ForAll("lengths") int length) throws ReflectiveOperationException {
+  void json_longNumbersAndNames_areHandledLikeJackson(@ForAll("lengths") int length)
+      throws ReflectiveOperationException {
     for (String text :
         List.of(
             "[" + "7".repeat(length) + "]",
             "[1." + "7".repeat(length) + "]",
             "{\"" + "n".repeat(50 * length) + "\":1}")) {
-      assertAlike(text);
+      assertSameAsJackson(text);
     }
   }
 
