@@ -24,7 +24,7 @@ import org.teavm.jso.JSObject;
  */
 public final class EventLoop implements Scheduler {
   private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
-  private static final long TURN_NANOS_MAX = 8_000_000;
+  private static final long TIME_SLICE_NANOS_MAX = 8_000_000;
 
   /**
    * The longest timer delay that a blocked caller waits for. Long-running work pauses after each
@@ -34,8 +34,8 @@ public final class EventLoop implements Scheduler {
 
   private static final Deque<Runnable> TASKS = new ArrayDeque<>();
   private static final List<Timer> TIMERS = new ArrayList<>();
-  private static boolean isTurnComing;
-  private static boolean hasTimers = true;
+  private static boolean isTimeSliceScheduled;
+  private static boolean areTimersEnabled = true;
 
   /** A callback that JavaScript invokes. */
   @JSFunctor
@@ -73,9 +73,9 @@ public final class EventLoop implements Scheduler {
   /** Queues a task behind the earlier tasks. The task never runs inside this call. */
   public static void execute(Runnable task) {
     TASKS.add(task);
-    if (!isTurnComing) {
-      isTurnComing = true;
-      afterEvents(EventLoop::turn);
+    if (!isTimeSliceScheduled) {
+      isTimeSliceScheduled = true;
+      afterEvents(EventLoop::runTimeSlice);
     }
   }
 
@@ -87,11 +87,11 @@ public final class EventLoop implements Scheduler {
     Timer(long millis, Runnable task) {
       this.due = System.nanoTime() + millis * 1_000_000;
       this.task = task;
-      this.handle = setTimeout(this::ring, (int) Math.min(Integer.MAX_VALUE, millis));
+      this.handle = setTimeout(this::fire, (int) Math.min(Integer.MAX_VALUE, millis));
       TIMERS.add(this);
     }
 
-    private void ring() {
+    private void fire() {
       TIMERS.remove(this);
       execute(task);
     }
@@ -105,15 +105,15 @@ public final class EventLoop implements Scheduler {
 
   /** Runs a task after a delay. */
   public static Cancellation schedule(long millis, Runnable task) {
-    return hasTimers ? new Timer(Math.max(0, millis), task) : () -> {};
+    return areTimersEnabled ? new Timer(Math.max(0, millis), task) : () -> {};
   }
 
   /**
    * Cancels all current and future timers. A pending timer would prevent a Node process from
    * exiting.
    */
-  static void endTimers() {
-    hasTimers = false;
+  static void stopTimers() {
+    areTimersEnabled = false;
     List.copyOf(TIMERS).forEach(Timer::cancel);
   }
 
@@ -147,23 +147,23 @@ public final class EventLoop implements Scheduler {
     return true;
   }
 
-  private static void run(Runnable task, String failed) {
+  private static void run(Runnable task, String failureMessage) {
     try {
       task.run();
     } catch (RuntimeException | Error e) {
-      LOG.error(failed, e);
+      LOG.error(failureMessage, e);
     }
   }
 
-  private static void turn() {
-    long end = System.nanoTime() + TURN_NANOS_MAX;
+  private static void runTimeSlice() {
+    long end = System.nanoTime() + TIME_SLICE_NANOS_MAX;
     boolean more = true;
     while (more && System.nanoTime() < end) {
       more = runNext();
     }
-    isTurnComing = !TASKS.isEmpty();
-    if (isTurnComing) {
-      afterEvents(EventLoop::turn);
+    isTimeSliceScheduled = !TASKS.isEmpty();
+    if (isTimeSliceScheduled) {
+      afterEvents(EventLoop::runTimeSlice);
     }
   }
 

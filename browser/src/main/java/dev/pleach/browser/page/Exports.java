@@ -59,7 +59,7 @@ public final class Exports {
       WindowConnections.Window window,
       Events events,
       Answer answer) {
-    guarded(
+    runAndReport(
         answer,
         () -> {
           List<DiskFile> files = new ArrayList<>();
@@ -68,8 +68,8 @@ public final class Exports {
           }
           KeyStore seeds = PageKeys.open(new OpfsFile(keys), Entropy.system());
           PleachOptions.Builder options = PleachOptions.builder(PageStore.open(files), seeds);
-          PageTransports.all(seeds.peerKey(), signals, window).forEach(options::transport);
-          engine = Optional.of(engine(options, events::tell));
+          PageTransports.create(seeds.peerKey(), signals, window).forEach(options::transport);
+          engine = Optional.of(createEngine(options, events::tell));
           return "null";
         });
   }
@@ -100,7 +100,7 @@ public final class Exports {
   public static void close() {
     engine.ifPresent(PageEngine::close);
     engine = Optional.empty();
-    EventLoop.endTimers();
+    EventLoop.stopTimers();
   }
 
   /**
@@ -109,7 +109,7 @@ public final class Exports {
    */
   @JSExport
   public static void randomDocuments(int firstSeed, int seeds, int edits, Answer answer) {
-    guarded(answer, () -> RandomDocuments.generate(firstSeed, seeds, edits));
+    runAndReport(answer, () -> RandomDocuments.generate(firstSeed, seeds, edits));
   }
 
   /**
@@ -118,24 +118,24 @@ public final class Exports {
    */
   @JSExport
   public static void randomCalls(int seed, int calls, Answer answer) {
-    guarded(
+    runAndReport(
         answer,
         () -> {
           PleachOptions.Builder options =
               PleachOptions.builder(InMemStore.create(), InMemKeyStore.create());
-          try (PageEngine inMemory = engine(options, (name, event) -> {})) {
+          try (PageEngine inMemory = createEngine(options, (name, event) -> {})) {
             return RandomCalls.generate(inMemory, seed, calls);
           }
         });
   }
 
-  private static PageEngine engine(
+  private static PageEngine createEngine(
       PleachOptions.Builder options, BiConsumer<String, String> events) {
-    EventLoop lane = new EventLoop();
-    return new PageEngine(options.scheduler(lane).build(), lane, events);
+    EventLoop eventLoop = new EventLoop();
+    return new PageEngine(options.scheduler(eventLoop).build(), eventLoop, events);
   }
 
-  private static void guarded(Answer answer, Supplier<String> work) {
+  private static void runAndReport(Answer answer, Supplier<String> work) {
     String result;
     try {
       result = work.get();

@@ -11,7 +11,7 @@ import org.teavm.jso.typedarrays.Int8Array;
  * FileSystemSyncAccessHandle}.
  */
 public final class OpfsFile implements DiskFile {
-  private static final String FULL = "this site has used up its browser storage quota";
+  private static final String QUOTA_EXCEEDED = "this site has used up its browser storage quota";
 
   /**
    * A JavaScript catch clause that returns the error message. Each browser reports a full disk
@@ -19,7 +19,7 @@ public final class OpfsFile implements DiskFile {
    */
   private static final String CATCH =
       "catch (e) { return e.name === 'QuotaExceededError' ? '"
-          + FULL
+          + QUOTA_EXCEEDED
           + "' : String(e.message || e); }";
 
   private final JSObject handle;
@@ -38,7 +38,7 @@ public final class OpfsFile implements DiskFile {
       script =
           "try { var n = handle.encode(bytes, { at: at });"
               + "return n === bytes.length ? '' : '"
-              + FULL
+              + QUOTA_EXCEEDED
               + "'; }"
               + CATCH)
   private static native String write(JSObject handle, Int8Array bytes, double at);
@@ -58,9 +58,9 @@ public final class OpfsFile implements DiskFile {
     this.handle = handle;
   }
 
-  private static void require(String trouble) {
-    if (!trouble.isEmpty()) {
-      throw new StoreException("the page's files cannot be written: " + trouble);
+  private static void throwIfFailed(String error) {
+    if (!error.isEmpty()) {
+      throw new StoreException("the page's files cannot be written: " + error);
     }
   }
 
@@ -73,12 +73,12 @@ public final class OpfsFile implements DiskFile {
   public int read(byte[] into, int from, int length, long position) {
     int done = 0;
     while (done < length) {
-      Int8Array part = PageBytes.shared(Math.min(PageBytes.SHARED_BYTES, length - done));
+      Int8Array part = PageBytes.sharedView(Math.min(PageBytes.SHARED_BYTES, length - done));
       int count = read(handle, part, position + done);
       if (count == 0) {
         break;
       }
-      PageBytes.take(into, from + done, count);
+      PageBytes.copyFromShared(into, from + done, count);
       done += count;
     }
     return done;
@@ -88,18 +88,19 @@ public final class OpfsFile implements DiskFile {
   public void write(byte[] bytes, int from, int length, long position) {
     for (int done = 0; done < length; done += PageBytes.SHARED_BYTES) {
       int count = Math.min(PageBytes.SHARED_BYTES, length - done);
-      require(write(handle, PageBytes.share(bytes, from + done, count), position + done));
+      throwIfFailed(
+          write(handle, PageBytes.copyToShared(bytes, from + done, count), position + done));
     }
   }
 
   @Override
   public void truncate(long size) {
-    require(truncate(handle, size));
+    throwIfFailed(truncate(handle, size));
   }
 
   @Override
   public void flush() {
-    require(flush(handle));
+    throwIfFailed(flush(handle));
   }
 
   @Override

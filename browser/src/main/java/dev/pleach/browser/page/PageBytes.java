@@ -26,25 +26,25 @@ final class PageBytes {
    * Returns a view of the first bytes of the shared buffer. The view is valid until the next call
    * to this class.
    */
-  static Int8Array shared(int count) {
+  static Int8Array sharedView(int count) {
     return part(Int8Array.fromJavaBuffer(SHARED.clear()), 0, count);
   }
 
   /** Copies bytes into the shared buffer, and returns a view of them. */
-  static Int8Array share(byte[] bytes, int from, int count) {
+  static Int8Array copyToShared(byte[] bytes, int from, int count) {
     SHARED.clear().put(bytes, from, count);
-    return shared(count);
+    return sharedView(count);
   }
 
   /** Copies the first bytes of the shared buffer into an array, at the given offset. */
-  static void take(byte[] into, int from, int count) {
+  static void copyFromShared(byte[] into, int from, int count) {
     SHARED.clear().get(into, from, count);
   }
 
-  static Int8Array toPage(byte[] bytes) {
+  static Int8Array toJavaScript(byte[] bytes) {
     Int8Array copy = new Int8Array(bytes.length);
     for (int done = 0; done < bytes.length; done += SHARED_BYTES) {
-      copy.set(share(bytes, done, Math.min(SHARED_BYTES, bytes.length - done)), done);
+      copy.set(copyToShared(bytes, done, Math.min(SHARED_BYTES, bytes.length - done)), done);
     }
     return copy;
   }
@@ -53,8 +53,8 @@ final class PageBytes {
     byte[] copy = new byte[bytes.getLength()];
     for (int done = 0; done < copy.length; done += SHARED_BYTES) {
       int count = Math.min(SHARED_BYTES, copy.length - done);
-      shared(count).set(part(bytes, done, count), 0);
-      take(copy, done, count);
+      sharedView(count).set(part(bytes, done, count), 0);
+      copyFromShared(copy, done, count);
     }
     return copy;
   }

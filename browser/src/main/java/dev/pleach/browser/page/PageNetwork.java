@@ -12,15 +12,15 @@ import java.util.Set;
  * detects a change.
  */
 public final class PageNetwork {
-  private static final int COUNT = 254;
+  private static final int ADDRESS_COUNT = 254;
 
   /**
    * The delay between closing the connections and dialling again, in which the engine is notified
    * of the closed connections.
    */
-  private static final int SETTLE_MILLIS = 50;
+  private static final int REDIAL_DELAY_MILLIS = 50;
 
-  private static final Set<Runnable> ENDINGS = new LinkedHashSet<>();
+  private static final Set<Runnable> CLOSE_ACTIONS = new LinkedHashSet<>();
   private static int current = 1;
   private static Runnable dial = () -> {};
 
@@ -36,20 +36,20 @@ public final class PageNetwork {
   }
 
   /**
-   * Registers the action that closes a socket of the current network, until {@link #forget} is
+   * Registers the action that closes a socket of the current network, until {@link #unregister} is
    * called.
    */
-  static void note(Runnable ending) {
-    ENDINGS.add(ending);
+  static void register(Runnable closeAction) {
+    CLOSE_ACTIONS.add(closeAction);
   }
 
-  static void forget(Runnable ending) {
-    ENDINGS.remove(ending);
+  static void unregister(Runnable closeAction) {
+    CLOSE_ACTIONS.remove(closeAction);
   }
 
   /** Sets the action that immediately dials all disconnected peers. */
-  static void dialBy(Runnable how) {
-    dial = how;
+  static void setDialer(Runnable dialer) {
+    dial = dialer;
   }
 
   /**
@@ -58,14 +58,14 @@ public final class PageNetwork {
    * transport checks the address only once a second, and does not check pending dials.
    */
   static void changed() {
-    current = current % COUNT + 1;
-    ENDINGS.forEach(EventLoop::execute);
-    ENDINGS.clear();
+    current = current % ADDRESS_COUNT + 1;
+    CLOSE_ACTIONS.forEach(EventLoop::execute);
+    CLOSE_ACTIONS.clear();
     dialSoon();
   }
 
   /** Ends the retry delay of peers that did not respond. */
   static void dialSoon() {
-    var unused = EventLoop.schedule(SETTLE_MILLIS, dial);
+    var unused = EventLoop.schedule(REDIAL_DELAY_MILLIS, dial);
   }
 }

@@ -33,14 +33,15 @@ final class PageTransports {
    * @param signals the addresses of the signalling servers, as JSON; WebRTC is disabled if there
    *     are none
    */
-  static List<Transport> all(SigningKey identity, String signals, WindowConnections.Window window) {
-    List<Transport> all = new ArrayList<>();
-    all.add(libp2p(identity));
+  static List<Transport> create(
+      SigningKey identity, String signals, WindowConnections.Window window) {
+    List<Transport> transports = new ArrayList<>();
+    transports.add(libp2p(identity));
     URI[] servers = servers(signals);
     if (servers.length > 0) {
-      all.add(webRtc(identity, servers, window));
+      transports.add(webRtc(identity, servers, window));
     }
-    return all;
+    return transports;
   }
 
   private static URI[] servers(String signals) {
@@ -62,7 +63,7 @@ final class PageTransports {
             new PageSockets(),
             IpAddresses::isPublic);
     Libp2pTransport transport = new Libp2pTransport(host, options);
-    PageNetwork.dialBy(transport::networkChanged);
+    PageNetwork.setDialer(transport::networkChanged);
     return transport;
   }
 

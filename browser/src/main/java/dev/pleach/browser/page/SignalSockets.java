@@ -10,7 +10,7 @@ import org.teavm.jso.JSObject;
 final class SignalSockets implements WebSocketFactory {
   /** A callback that receives a string. */
   @JSFunctor
-  interface Text extends JSObject {
+  interface StringCallback extends JSObject {
     void call(String text);
   }
 
@@ -23,7 +23,7 @@ final class SignalSockets implements WebSocketFactory {
               + "  socket.onclose = function(e) { ended(url + ' closed: ' + e.code); };"
               + "  return socket;"
               + "} catch (e) { ended(url + ': ' + e.message); return null; }")
-  private static native JSObject open(String url, Text text, Text ended);
+  private static native JSObject open(String url, StringCallback text, StringCallback ended);
 
   @JSBody(
       params = {"socket", "text"},
@@ -35,8 +35,8 @@ final class SignalSockets implements WebSocketFactory {
 
   @Override
   public Socket open(URI server, Listener listener) {
-    Runnable ending = () -> listener.ended("this device has left the network");
-    PageNetwork.note(ending);
+    Runnable closeAction = () -> listener.ended("this device has left the network");
+    PageNetwork.register(closeAction);
     JSObject socket =
         open(
             server.toString(),
@@ -51,7 +51,7 @@ final class SignalSockets implements WebSocketFactory {
 
       @Override
       public void close() {
-        PageNetwork.forget(ending);
+        PageNetwork.unregister(closeAction);
         SignalSockets.close(socket);
       }
     };

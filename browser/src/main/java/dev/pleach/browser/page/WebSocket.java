@@ -11,7 +11,7 @@ import org.teavm.jso.typedarrays.Int8Array;
 final class WebSocket {
   /** A callback that receives a message. */
   @JSFunctor
-  interface Received extends JSObject {
+  interface MessageCallback extends JSObject {
     void call(ArrayBuffer data);
   }
 
@@ -25,7 +25,7 @@ final class WebSocket {
               + "socket.onmessage = function(e) { received(e.data); };"
               + "socket.onclose = function() { closed(); }; return socket;")
   private static native JSObject open(
-      String url, EventLoop.Callback opened, Received received, EventLoop.Callback closed);
+      String url, EventLoop.Callback opened, MessageCallback received, EventLoop.Callback closed);
 
   @JSBody(
       params = {"socket", "data"},
@@ -54,7 +54,7 @@ final class WebSocket {
   }
 
   void send(byte[] data) {
-    send(socket, PageBytes.toPage(data));
+    send(socket, PageBytes.toJavaScript(data));
   }
 
   void close() {

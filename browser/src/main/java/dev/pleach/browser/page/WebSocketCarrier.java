@@ -25,9 +25,9 @@ final class WebSocketCarrier implements Carrier {
   private final Consumer<String> failed;
   private final Function<Carrier, Link> connected;
   private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
-  private final Runnable ending = this::abandon;
+  private final Runnable closeAction = this::abandon;
   private Optional<Link> link = Optional.empty();
-  private boolean over;
+  private boolean isClosed;
 
   private WebSocketCarrier(
       String url,
@@ -38,7 +38,7 @@ final class WebSocketCarrier implements Carrier {
     this.connected = connected;
     this.failed = failed;
     this.socket = new WebSocket(url, this::opened, this::received, this::closed);
-    PageNetwork.note(ending);
+    PageNetwork.register(closeAction);
   }
 
   static void connect(
@@ -56,39 +56,39 @@ final class WebSocketCarrier implements Carrier {
   // ---- events from the browser
 
   private void opened() {
-    if (over) {
+    if (isClosed) {
       return;
     }
-    Link made = connected.apply(this);
-    link = Optional.of(made);
-    made.sendPending();
-    tick(made);
+    Link openLink = connected.apply(this);
+    link = Optional.of(openLink);
+    openLink.sendPending();
+    tick(openLink);
   }
 
-  private void tick(Link made) {
+  private void tick(Link openLink) {
     var unused =
         EventLoop.schedule(
             TICK_MILLIS,
             () -> {
-              if (!over) {
-                made.tick();
-                tick(made);
+              if (!isClosed) {
+                openLink.tick();
+                tick(openLink);
               }
             });
   }
 
   private void received(byte[] bytes) {
-    if (!over) {
-      link.ifPresent(made -> made.receive(ByteBuffer.wrap(bytes)));
+    if (!isClosed) {
+      link.ifPresent(openLink -> openLink.receive(ByteBuffer.wrap(bytes)));
     }
   }
 
   private void closed() {
-    if (over) {
+    if (isClosed) {
       return;
     }
-    over = true;
-    PageNetwork.forget(ending);
+    isClosed = true;
+    PageNetwork.unregister(closeAction);
     if (link.isPresent()) {
       link.get().onCarrierClosed(new WireFault(WireFault.Kind.CLOSED, "the connection was lost"));
     } else {
@@ -124,7 +124,7 @@ final class WebSocketCarrier implements Carrier {
 
   @Override
   public boolean isOpen() {
-    return !over && socket.isOpen();
+    return !isClosed && socket.isOpen();
   }
 
   /**

@@ -17,28 +17,28 @@ final class WindowConnections implements PeerConnectionProvider {
 
   /** The JavaScript object that creates connections. */
   interface Window extends JSObject {
-    Connection connect(String configuration, boolean offers, Told told);
+    Connection connect(String configuration, boolean offers, EventCallback events);
   }
 
   /** A callback that receives the events of a connection. */
   @JSFunctor
-  interface Told extends JSObject {
+  interface EventCallback extends JSObject {
     void tell(String event, String first, int line, String text, ArrayBuffer message);
   }
 
   /** A callback that receives a session description, or an empty string. */
   @JSFunctor
-  interface Done extends JSObject {
+  interface DescriptionCallback extends JSObject {
     void give(String description);
   }
 
   /** The JavaScript side of one connection, with the methods of {@link PeerConnection}. */
   interface Connection extends JSObject {
-    void offer(boolean restart, Done done);
+    void offer(boolean restart, DescriptionCallback done);
 
-    void answer(String sdp, Done done);
+    void answer(String sdp, DescriptionCallback done);
 
-    void accept(String sdp, Done done);
+    void accept(String sdp, DescriptionCallback done);
 
     void candidate(String mid, int line, String text);
 
@@ -62,30 +62,30 @@ final class WindowConnections implements PeerConnectionProvider {
     String configuration =
         Document.of(
                 "iceServers",
-                servers.stream().map(WindowConnections::shown).toList(),
+                servers.stream().map(WindowConnections::toDocument).toList(),
                 "iceTransportPolicy",
                 relayOnly ? "relay" : "all")
             .toJson();
-    return new Open(window, configuration, offers, listener);
+    return new WindowConnection(window, configuration, offers, listener);
   }
 
   private static byte[] bytes(ArrayBuffer message) {
     return PageBytes.toJava(new Int8Array(message));
   }
 
-  private static Document shown(IceServer server) {
-    Document shown = Document.of("urls", server.urls());
+  private static Document toDocument(IceServer server) {
+    Document document = Document.of("urls", server.urls());
     return server.username().isEmpty() && server.credential().isEmpty()
-        ? shown
-        : shown.with("username", server.username()).with("credential", server.credential());
+        ? document
+        : document.with("username", server.username()).with("credential", server.credential());
   }
 
-  private static final class Open implements PeerConnection {
+  private static final class WindowConnection implements PeerConnection {
     private final Listener listener;
     private final Connection connection;
     private boolean closed;
 
-    Open(Window window, String configuration, boolean offers, Listener listener) {
+    WindowConnection(Window window, String configuration, boolean offers, Listener listener) {
       this.listener = listener;
       this.connection =
           window.connect(
@@ -93,11 +93,11 @@ final class WindowConnections implements PeerConnectionProvider {
               offers,
               (event, first, line, text, message) -> {
                 byte[] bytes = event.equals("message") ? bytes(message) : new byte[0];
-                EventLoop.execute(() -> heard(event, first, line, text, bytes));
+                EventLoop.execute(() -> dispatchEvent(event, first, line, text, bytes));
               });
     }
 
-    private void heard(String event, String first, int line, String text, byte[] message) {
+    private void dispatchEvent(String event, String first, int line, String text, byte[] message) {
       if (closed) {
         return;
       }
@@ -111,29 +111,29 @@ final class WindowConnections implements PeerConnectionProvider {
       }
     }
 
-    private Done whenDone(Consumer<String> given) {
+    private DescriptionCallback whenDone(Consumer<String> consumer) {
       return description ->
           EventLoop.execute(
               () -> {
                 if (!closed) {
-                  given.accept(description);
+                  consumer.accept(description);
                 }
               });
     }
 
     @Override
-    public void offer(boolean restart, Consumer<String> made) {
-      connection.offer(restart, whenDone(made));
+    public void offer(boolean restart, Consumer<String> onCreated) {
+      connection.offer(restart, whenDone(onCreated));
     }
 
     @Override
-    public void answer(String offer, Consumer<String> made) {
-      connection.answer(offer, whenDone(made));
+    public void answer(String offer, Consumer<String> onCreated) {
+      connection.answer(offer, whenDone(onCreated));
     }
 
     @Override
-    public void accept(String answer, Runnable taken) {
-      connection.accept(answer, whenDone(nothing -> taken.run()));
+    public void accept(String answer, Runnable onAccepted) {
+      connection.accept(answer, whenDone(nothing -> onAccepted.run()));
     }
 
     @Override
@@ -143,7 +143,7 @@ final class WindowConnections implements PeerConnectionProvider {
 
     @Override
     public boolean send(byte[] message) {
-      return !closed && connection.send(PageBytes.toPage(message));
+      return !closed && connection.send(PageBytes.toJavaScript(message));
     }
 
     @Override
