@@ -6,7 +6,7 @@ import dev.pleach.browser.check.RandomCalls;
 import dev.pleach.browser.check.RandomDocuments;
 import dev.pleach.browser.engine.PageEngine;
 import dev.pleach.browser.store.DiskFile;
-import dev.pleach.browser.store.PageKeys;
+import dev.pleach.browser.store.PageKeyStore;
 import dev.pleach.browser.store.PageStore;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.port.Entropy;
@@ -66,7 +66,7 @@ public final class Exports {
           for (int i = 0; i < data.getLength(); i++) {
             files.add(new OpfsFile(data.get(i)));
           }
-          KeyStore seeds = PageKeys.open(new OpfsFile(keys), Entropy.system());
+          KeyStore seeds = PageKeyStore.open(new OpfsFile(keys), Entropy.system());
           PleachOptions.Builder options = PleachOptions.builder(PageStore.open(files), seeds);
           PageTransports.create(seeds.peerKey(), signals, window).forEach(options::transport);
           engine = Optional.of(createEngine(options, events::tell));

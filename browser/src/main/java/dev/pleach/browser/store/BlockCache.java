@@ -12,17 +12,17 @@ final class BlockCache {
   static final int ENTRY_BYTES = 80;
 
   private final int bytesMax;
-  private final Map<Name, List<Entry>> blocks = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Key, List<Entry>> blocks = new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
 
   /**
    * The cache key of a block. The key includes the checksum, because another segment may reuse the
    * slot.
    *
-   * @param place the number of the slot
+   * @param slot the number of the slot
    * @param from the offset of the block in the slot
    */
-  record Name(int place, int from, int checksum) {}
+  record Key(int slot, int from, int checksum) {}
 
   BlockCache(int bytesMax) {
     this.bytesMax = bytesMax;
@@ -32,13 +32,13 @@ final class BlockCache {
     return bytes;
   }
 
-  Optional<List<Entry>> get(Name name) {
-    return Optional.ofNullable(blocks.get(name));
+  Optional<List<Entry>> get(Key key) {
+    return Optional.ofNullable(blocks.get(key));
   }
 
   /** Adds a block that is not cached yet, and returns the block. */
-  List<Entry> put(Name name, List<Entry> block) {
-    blocks.put(name, block);
+  List<Entry> put(Key key, List<Entry> block) {
+    blocks.put(key, block);
     bytes += bytes(block);
     Iterator<List<Entry>> oldest = blocks.values().iterator();
     while (bytes > bytesMax && blocks.size() > 1) {

@@ -11,7 +11,7 @@ import java.util.List;
  */
 final class Compaction {
   /** The phases of a compaction, in the order in which they run. */
-  private enum Part {
+  private enum Phase {
     LOG,
     MERGE,
     REWRITE,
@@ -20,20 +20,20 @@ final class Compaction {
     DONE
   }
 
-  private final Engine engine;
+  private final LsmTree tree;
   private final SegmentFile segments;
-  private final Merger merger;
+  private final RunMerger merger;
 
-  private Part part = Part.LOG;
+  private Phase phase = Phase.LOG;
 
   /** Segments of the oldest run that start before this key contain no obsolete data. */
   private byte[] key = Keys.LEAST;
 
   /** Slots before this slot contain nothing but their segments. */
-  private int place;
+  private int slot;
 
-  Compaction(Engine engine, SegmentFile segments, Merger merger) {
-    this.engine = engine;
+  Compaction(LsmTree tree, SegmentFile segments, RunMerger merger) {
+    this.tree = tree;
     this.segments = segments;
     this.merger = merger;
   }
@@ -43,36 +43,37 @@ final class Compaction {
    * compaction.
    */
   boolean step() {
-    engine.compacting(
+    tree.runCompactionStep(
         () -> {
-          if (!hasWorked(engine.manifest().runs())) {
-            part = Part.values()[part.ordinal() + 1];
+          if (!runPhaseStep(tree.manifest().runs())) {
+            phase = Phase.values()[phase.ordinal() + 1];
           }
         });
-    return part != Part.DONE;
+    return phase != Phase.DONE;
   }
 
   /** Runs one step of the current phase. Returns false if the phase is complete. */
-  private boolean hasWorked(List<Run> runs) {
-    return switch (part) {
+  private boolean runPhaseStep(List<SortedRun> runs) {
+    return switch (phase) {
       case LOG -> {
-        engine.makeSegments();
+        tree.flushMemtable();
         yield false;
       }
       case MERGE ->
-          runs.size() > 1 && isInstalled(merger.step(runs, Math.max(0, Merger.due(runs))));
+          runs.size() > 1
+              && installRuns(merger.step(runs, Math.max(0, RunMerger.nextRunToMerge(runs))));
       case REWRITE -> !runs.isEmpty() && rewriteNext(runs);
       case MOVE -> {
-        List<Run> moved = merger.moveLast(runs);
-        yield !moved.equals(runs) && isInstalled(moved);
+        List<SortedRun> moved = merger.moveLast(runs);
+        yield !moved.equals(runs) && installRuns(moved);
       }
       case CLEAR -> clearNext(runs);
       case DONE -> throw new IllegalStateException("this compaction is complete");
     };
   }
 
-  private boolean isInstalled(List<Run> runs) {
-    engine.install(engine.manifest().with(runs));
+  private boolean installRuns(List<SortedRun> runs) {
+    tree.install(tree.manifest().with(runs));
     return true;
   }
 
@@ -81,7 +82,7 @@ final class Compaction {
    * obsolete beginnings of partly merged segments, and small segments that fit into one slot
    * together.
    */
-  private boolean rewriteNext(List<Run> runs) {
+  private boolean rewriteNext(List<SortedRun> runs) {
     List<Segment> all = runs.get(runs.size() - 1).segments();
     int from = 0;
     while (from < all.size() && Keys.compare(all.get(from).first(), key) < 0) {
@@ -92,23 +93,23 @@ final class Compaction {
     }
     Segment segment = all.get(from);
     key = Arrays.copyOf(segment.first(), segment.first().length + 1);
-    int to = from + Math.max(1, segments.fitting(all.subList(from, all.size())));
-    if (to == from + 1 && segment.freed() == 0 && segments.countsWholly(segment)) {
+    int to = from + Math.max(1, segments.countFittingInSlot(all.subList(from, all.size())));
+    if (to == from + 1 && segment.freed() == 0 && segments.hasNoObsoletePrefix(segment)) {
       return true;
     }
     List<Segment> oldest = new ArrayList<>(all.subList(0, from));
-    oldest.addAll(merger.valuesOf(all.subList(from, to)));
+    oldest.addAll(merger.rewriteLiveValues(all.subList(from, to)));
     oldest.addAll(all.subList(to, all.size()));
-    List<Run> changed = new ArrayList<>(runs);
-    changed.set(runs.size() - 1, Run.of(oldest));
-    return isInstalled(changed);
+    List<SortedRun> changed = new ArrayList<>(runs);
+    changed.set(runs.size() - 1, SortedRun.of(oldest));
+    return installRuns(changed);
   }
 
-  private boolean clearNext(List<Run> runs) {
-    if (segments.clear(place++, runs)) {
+  private boolean clearNext(List<SortedRun> runs) {
+    if (segments.clear(slot++, runs)) {
       return true;
     }
-    engine.clearRest();
+    tree.clearLogAndManifests();
     return false;
   }
 }

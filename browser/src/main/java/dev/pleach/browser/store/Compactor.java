@@ -24,31 +24,32 @@ public final class Compactor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
   private final PageStore store;
-  private final Scheduler lane;
-  private final Supplier<CompletionStage<Void>> before;
-  private Optional<Scheduler.Cancellation> coming = Optional.empty();
+  private final Scheduler executor;
+  private final Supplier<CompletionStage<Void>> beforeCompaction;
+  private Optional<Scheduler.Cancellation> scheduled = Optional.empty();
   private boolean isClosed;
 
   /**
    * Starts watching a store for removed documents.
    *
-   * @param lane runs tasks on the store's thread
-   * @param before runs before each compaction, and deletes further data that the compaction should
-   *     remove
+   * @param executor runs tasks on the store's thread
+   * @param beforeCompaction runs before each compaction, and deletes further data that the
+   *     compaction should remove
    */
-  public Compactor(PageStore store, Scheduler lane, Supplier<CompletionStage<Void>> before) {
+  public Compactor(
+      PageStore store, Scheduler executor, Supplier<CompletionStage<Void>> beforeCompaction) {
     this.store = store;
-    this.lane = lane;
-    this.before = before;
-    store.onRemoval(this::plan);
+    this.executor = executor;
+    this.beforeCompaction = beforeCompaction;
+    store.onRemoval(this::schedule);
     if (store.isCompactionDue()) {
-      plan();
+      schedule();
     }
   }
 
-  private void plan() {
-    if (coming.isEmpty() && !isClosed) {
-      coming = Optional.of(lane.runAfter(DELAY, this::compactIfDue));
+  private void schedule() {
+    if (scheduled.isEmpty() && !isClosed) {
+      scheduled = Optional.of(executor.runAfter(DELAY, this::compactIfDue));
     }
   }
 
@@ -58,18 +59,18 @@ public final class Compactor implements AutoCloseable {
    */
   private void compactIfDue() {
     if (isClosed || !store.isCompactionDue()) {
-      coming = Optional.empty();
+      scheduled = Optional.empty();
       return;
     }
     var unused =
         compact()
             .whenComplete(
                 (done, failure) -> {
-                  coming = Optional.empty();
+                  scheduled = Optional.empty();
                   if (!isClosed && failure != null) {
                     LOG.warn("erased data is still in the files: {}", failure.getMessage());
                   } else if (!isClosed && store.isCompactionDue()) {
-                    plan();
+                    schedule();
                   }
                 });
   }
@@ -77,13 +78,13 @@ public final class Compactor implements AutoCloseable {
   /** Compacts the store like {@link PageStore#compact}, but without blocking. */
   public CompletionStage<Void> compact() {
     long removals = store.removals();
-    return before
+    return beforeCompaction
         .get()
         .thenCompose(
             deleted -> {
               CompletableFuture<Void> done = new CompletableFuture<>();
-              Compaction compaction = store.engine().compaction();
-              lane.run(() -> step(compaction, removals, done));
+              Compaction compaction = store.tree().compaction();
+              executor.run(() -> step(compaction, removals, done));
               return done;
             });
   }
@@ -91,10 +92,10 @@ public final class Compactor implements AutoCloseable {
   private void step(Compaction compaction, long removals, CompletableFuture<Void> done) {
     try {
       if (compaction.step()) {
-        lane.run(() -> step(compaction, removals, done));
+        executor.run(() -> step(compaction, removals, done));
         return;
       }
-      store.compacted(removals);
+      store.onCompacted(removals);
     } catch (RuntimeException e) {
       done.completeExceptionally(e);
       return;
@@ -105,6 +106,6 @@ public final class Compactor implements AutoCloseable {
   @Override
   public void close() {
     isClosed = true;
-    coming.ifPresent(Scheduler.Cancellation::cancel);
+    scheduled.ifPresent(Scheduler.Cancellation::cancel);
   }
 }

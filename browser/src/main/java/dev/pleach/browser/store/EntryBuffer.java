@@ -25,9 +25,9 @@ final class EntryBuffer {
   private byte[] previous = Keys.LEAST;
 
   /** Creates a buffer whose first bytes are reserved for the caller. */
-  EntryBuffer(int free) {
-    bytes = new byte[free + (1 << 12)];
-    length = free;
+  EntryBuffer(int reservedBytes) {
+    bytes = new byte[reservedBytes + (1 << 12)];
+    length = reservedBytes;
   }
 
   byte[] bytes() {
@@ -40,12 +40,12 @@ final class EntryBuffer {
 
   void add(Entry entry) {
     byte[] key = entry.key();
-    int shared = Keys.sharedBytes(previous, key);
+    int shared = Keys.commonPrefixLength(previous, key);
     reserve(entry.bytes());
     ByteBuffer.wrap(bytes, length, bytes.length - length)
         .putShort((short) shared)
         .putShort((short) (key.length - shared))
-        .putInt(entry.isDeletion() ? -1 - entry.freed() : entry.value().length)
+        .putInt(entry.isTombstone() ? -1 - entry.freed() : entry.value().length)
         .put(key, shared, key.length - shared)
         .put(entry.value());
     length += entry.bytes() - shared;
@@ -70,7 +70,7 @@ final class EntryBuffer {
   }
 
   /** Decodes the entries in a range of an array. The caller must have verified the checksum. */
-  static List<Entry> entries(byte[] bytes, int from, int to) {
+  static List<Entry> decode(byte[] bytes, int from, int to) {
     List<Entry> entries = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(bytes, from, to - from);
     byte[] previous = Keys.LEAST;
@@ -80,7 +80,7 @@ final class EntryBuffer {
       int size = in.getInt();
       in.get(key, shared, key.length - shared);
       if (size < 0) {
-        entries.add(Entry.deletion(key, -1 - size));
+        entries.add(Entry.tombstone(key, -1 - size));
       } else {
         byte[] value = new byte[size];
         in.get(value);

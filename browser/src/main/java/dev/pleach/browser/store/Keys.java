@@ -21,11 +21,11 @@ final class Keys {
   }
 
   static boolean startsWith(byte[] key, byte[] prefix) {
-    return sharedBytes(key, prefix) == prefix.length;
+    return commonPrefixLength(key, prefix) == prefix.length;
   }
 
   /** Returns the length of the common prefix of two keys. */
-  static int sharedBytes(byte[] a, byte[] b) {
+  static int commonPrefixLength(byte[] a, byte[] b) {
     int at = Arrays.mismatch(a, b);
     return at < 0 ? a.length : at;
   }

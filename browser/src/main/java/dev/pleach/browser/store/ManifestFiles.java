@@ -32,8 +32,8 @@ final class ManifestFiles {
   private static final int HEADER_BYTES = MAGIC.length + 3 * Integer.BYTES;
 
   private final List<DiskFile> files;
-  private int present;
-  private boolean isUnsure;
+  private int current;
+  private boolean isWriteInDoubt;
 
   ManifestFiles(DiskFile one, DiskFile other) {
     files = List.of(one, other);
@@ -49,17 +49,18 @@ final class ManifestFiles {
     Optional<Manifest> other = read(files.get(1));
     boolean isOther =
         other.isPresent() && one.filter(m -> m.number() > other.get().number()).isEmpty();
-    present = isOther ? 1 : 0;
+    current = isOther ? 1 : 0;
     return isOther ? other : one;
   }
 
   private static Optional<Manifest> read(DiskFile file) {
     byte[] bytes = new byte[(int) file.size()];
-    int there = file.read(bytes, 0, bytes.length, 0);
-    if (there < HEADER_BYTES || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
+    int bytesRead = file.read(bytes, 0, bytes.length, 0);
+    if (bytesRead < HEADER_BYTES
+        || !Arrays.equals(bytes, 0, MAGIC.length, MAGIC, 0, MAGIC.length)) {
       return Optional.empty();
     }
-    ByteBuffer in = ByteBuffer.wrap(bytes, MAGIC.length, there - MAGIC.length);
+    ByteBuffer in = ByteBuffer.wrap(bytes, MAGIC.length, bytesRead - MAGIC.length);
     int version = in.getInt();
     if (version > VERSION) {
       throw new StoreException(
@@ -78,33 +79,33 @@ final class ManifestFiles {
 
   /** Writes a manifest, and returns when it is durable. The manifest is then the current one. */
   void write(Manifest manifest) {
-    settle();
+    discardFailedWrite();
     byte[] content = manifest.bytes();
     int length = (HEADER_BYTES + content.length) / PAGE_BYTES * PAGE_BYTES + PAGE_BYTES;
     ByteBuffer bytes = ByteBuffer.allocate(length);
     bytes.put(MAGIC).putInt(VERSION).putInt(content.length);
     bytes.putInt(EntryBuffer.checksum(content, 0, content.length)).put(content);
-    DiskFile file = files.get(1 - present);
-    isUnsure = true;
+    DiskFile file = files.get(1 - current);
+    isWriteInDoubt = true;
     file.write(bytes.array(), 0, length, 0);
     if (file.size() > length) {
       file.truncate(length); // removes the keys that a longer manifest left there
     }
     file.flush();
-    isUnsure = false;
-    present = 1 - present;
+    isWriteInDoubt = false;
+    current = 1 - current;
   }
 
   /**
    * Deletes the manifest that a failed write may have left, because all further writes belong to
    * the previous manifest.
    */
-  void settle() {
-    if (isUnsure) {
-      DiskFile file = files.get(1 - present);
+  void discardFailedWrite() {
+    if (isWriteInDoubt) {
+      DiskFile file = files.get(1 - current);
       file.truncate(0);
       file.flush();
-      isUnsure = false;
+      isWriteInDoubt = false;
     }
   }
 

@@ -6,34 +6,34 @@ import java.util.Optional;
 
 /** Iterates over in-memory entries, which must not change during the iteration. */
 final class MemoryCursor implements Cursor {
-  private final Iterator<Entry> rest;
-  private Optional<Entry> present = Optional.empty();
+  private final Iterator<Entry> remaining;
+  private Optional<Entry> current = Optional.empty();
 
-  private MemoryCursor(Iterator<Entry> rest) {
-    this.rest = rest;
+  private MemoryCursor(Iterator<Entry> remaining) {
+    this.remaining = remaining;
     advance();
   }
 
   /** Returns a cursor that ascends from a key (inclusive), or descends from it (exclusive). */
-  static Cursor of(NavigableMap<byte[], Entry> entries, byte[] key, boolean isUp) {
+  static Cursor of(NavigableMap<byte[], Entry> entries, byte[] key, boolean isAscending) {
     return new MemoryCursor(
-        (isUp ? entries.tailMap(key, true) : entries.headMap(key, false).descendingMap())
+        (isAscending ? entries.tailMap(key, true) : entries.headMap(key, false).descendingMap())
             .values()
             .iterator());
   }
 
   @Override
   public boolean isDone() {
-    return present.isEmpty();
+    return current.isEmpty();
   }
 
   @Override
   public Entry entry() {
-    return present.orElseThrow();
+    return current.orElseThrow();
   }
 
   @Override
   public void advance() {
-    present = rest.hasNext() ? Optional.of(rest.next()) : Optional.empty();
+    current = remaining.hasNext() ? Optional.of(remaining.next()) : Optional.empty();
   }
 }

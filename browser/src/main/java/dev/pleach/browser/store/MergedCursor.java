@@ -16,10 +16,10 @@ final class MergedCursor implements Cursor {
    *
    * @param sources the cursors, newest first
    */
-  MergedCursor(List<Cursor> sources, boolean isUp) {
+  MergedCursor(List<Cursor> sources, boolean isAscending) {
     this.sources = sources;
-    sign = isUp ? 1 : -1;
-    choose();
+    sign = isAscending ? 1 : -1;
+    selectNext();
   }
 
   @Override
@@ -40,10 +40,10 @@ final class MergedCursor implements Cursor {
         source.advance();
       }
     }
-    choose();
+    selectNext();
   }
 
-  private void choose() {
+  private void selectNext() {
     newest = -1;
     for (int i = 0; i < sources.size(); i++) {
       if (!sources.get(i).isDone()

@@ -34,18 +34,18 @@ public final class PageStore implements Store {
   public static final List<String> FILES = List.of("manifest-0", "manifest-1", "log", "segments");
 
   /** The key of the flag which records that removed documents may still be in the files. */
-  private static final byte[] DUE = {1};
+  private static final byte[] COMPACTION_DUE_KEY = {1};
 
-  private final Engine engine;
+  private final LsmTree tree;
   private final StoreTables<Table> tables;
-  private final PageBlocks blocks;
+  private final PageBlockStore blocks;
   private Runnable onRemoval = () -> {};
   private long removals;
 
-  private PageStore(Engine engine) {
-    this.engine = engine;
-    tables = new StoreTables<>(engine, Table.HEADS, Table.INDEXES, Table.STATES);
-    blocks = new PageBlocks(engine);
+  private PageStore(LsmTree tree) {
+    this.tree = tree;
+    tables = new StoreTables<>(tree, Table.HEADS, Table.INDEXES, Table.STATES);
+    blocks = new PageBlockStore(tree);
   }
 
   /**
@@ -58,32 +58,32 @@ public final class PageStore implements Store {
    *     be read or written
    */
   public static PageStore open(List<DiskFile> files) {
-    return open(files, Limits.USUAL);
+    return open(files, Limits.DEFAULTS);
   }
 
   static PageStore open(List<DiskFile> files, Limits limits) {
-    return new PageStore(new Engine(files, limits));
+    return new PageStore(new LsmTree(files, limits));
   }
 
-  Engine engine() {
-    return engine;
+  LsmTree tree() {
+    return tree;
   }
 
   @Override
   public CommitResult commit(Batch batch) {
-    engine.checkOpen();
+    tree.checkOpen();
     for (HeadMove move : batch.headMoves()) {
       Frontier actual = tables.heads(move.document());
       if (!actual.equals(move.expected())) {
         return new CommitResult.HeadsMoved(move.document(), actual);
       }
     }
-    engine.prepare();
+    tree.prepareWrite();
     List<Entry> entries = entries(batch);
     if (!entries.isEmpty()) {
-      engine.write(entries);
+      tree.write(entries);
     }
-    if (isRemoving(batch)) {
+    if (removesDocuments(batch)) {
       removals++;
       onRemoval.run();
     }
@@ -94,7 +94,7 @@ public final class PageStore implements Store {
    * Returns true if a batch removes a document. Dropped blocks do not indicate a removal, because
    * packing a history also drops blocks.
    */
-  private static boolean isRemoving(Batch batch) {
+  private static boolean removesDocuments(Batch batch) {
     return batch.headMoves().stream().anyMatch(move -> move.next().isEmpty());
   }
 
@@ -113,10 +113,10 @@ public final class PageStore implements Store {
       add(entries, Table.STATES, StoreTables.stateKey(state.name()), state.value());
     }
     for (Cid dropped : batch.dropped()) {
-      add(entries, Table.BLOCKS, PageBlocks.key(dropped), Optional.empty());
+      add(entries, Table.BLOCKS, PageBlockStore.key(dropped), Optional.empty());
     }
-    if (isRemoving(batch)) {
-      add(entries, Table.NOTES, DUE, Optional.of(new byte[0]));
+    if (removesDocuments(batch)) {
+      add(entries, Table.METADATA, COMPACTION_DUE_KEY, Optional.of(new byte[0]));
     }
     return entries;
   }
@@ -124,9 +124,7 @@ public final class PageStore implements Store {
   private void add(List<Entry> entries, Table table, byte[] key, Optional<byte[]> value) {
     byte[] full = table.key(key);
     entries.add(
-        value
-            .map(bytes -> Entry.value(full, bytes.clone()))
-            .orElseGet(() -> engine.deletion(full)));
+        value.map(bytes -> Entry.value(full, bytes.clone())).orElseGet(() -> tree.tombstone(full)));
   }
 
   /**
@@ -138,8 +136,12 @@ public final class PageStore implements Store {
     for (SignedBlock block : added) {
       Cid cid = block.block().cid();
       boolean isFirst = seen.add(cid);
-      if (block.signature().isPresent() || isFirst && !blocks.isSound(cid)) {
-        add(entries, Table.BLOCKS, PageBlocks.key(cid), Optional.of(PageBlocks.value(block)));
+      if (block.signature().isPresent() || isFirst && !blocks.isIntact(cid)) {
+        add(
+            entries,
+            Table.BLOCKS,
+            PageBlockStore.key(cid),
+            Optional.of(PageBlockStore.value(block)));
       }
     }
   }
@@ -166,7 +168,7 @@ public final class PageStore implements Store {
 
   @Override
   public Optional<String> trouble() {
-    return engine.trouble();
+    return tree.maintenanceFailure();
   }
 
   /**
@@ -175,12 +177,12 @@ public final class PageStore implements Store {
    */
   @Override
   public void compact() {
-    Compaction compaction = engine.compaction();
+    Compaction compaction = tree.compaction();
     boolean hasMore = true;
     while (hasMore) {
       hasMore = compaction.step();
     }
-    compacted(removals);
+    onCompacted(removals);
   }
 
   /** Sets the listener for commits that remove documents, and replaces the previous listener. */
@@ -195,7 +197,7 @@ public final class PageStore implements Store {
 
   /** Returns true if documents were removed since the start of the last completed compaction. */
   boolean isCompactionDue() {
-    return engine.get(Table.NOTES, DUE, () -> "the compaction flag").isPresent();
+    return tree.get(Table.METADATA, COMPACTION_DUE_KEY, () -> "the compaction flag").isPresent();
   }
 
   /**
@@ -203,20 +205,20 @@ public final class PageStore implements Store {
    *
    * @param removalsBefore the value of {@link #removals} when the compaction started
    */
-  void compacted(long removalsBefore) {
+  void onCompacted(long removalsBefore) {
     if (removals == removalsBefore && isCompactionDue()) {
-      engine.prepare();
-      engine.write(List.of(engine.deletion(Table.NOTES.key(DUE))));
+      tree.prepareWrite();
+      tree.write(List.of(tree.tombstone(Table.METADATA.key(COMPACTION_DUE_KEY))));
     }
   }
 
   @Override
   public OptionalLong bytes() {
-    return OptionalLong.of(engine.fileBytes());
+    return OptionalLong.of(tree.fileBytes());
   }
 
   @Override
   public void close() {
-    engine.close();
+    tree.close();
   }
 }

@@ -7,32 +7,33 @@ final class RunCursor implements Cursor {
   private final SegmentFile file;
   private final List<Segment> segments;
   private final int step;
-  private final boolean isKept;
+  private final boolean shouldCache;
   private int segment;
   private int block;
   private List<Entry> entries = List.of();
   private int at;
 
   /** Creates a cursor that ascends from a key (inclusive), or descends from it (exclusive). */
-  RunCursor(SegmentFile file, Run run, byte[] key, boolean isUp) {
-    this(file, run, key, isUp, true);
+  RunCursor(SegmentFile file, SortedRun run, byte[] key, boolean isAscending) {
+    this(file, run, key, isAscending, true);
   }
 
   /**
    * Returns an ascending cursor that does not cache blocks, for a run that is about to be replaced.
    */
-  static RunCursor toMerge(SegmentFile file, Run run) {
+  static RunCursor forMerge(SegmentFile file, SortedRun run) {
     return new RunCursor(file, run, Keys.LEAST, true, false);
   }
 
-  private RunCursor(SegmentFile file, Run run, byte[] key, boolean isUp, boolean isKept) {
+  private RunCursor(
+      SegmentFile file, SortedRun run, byte[] key, boolean isAscending, boolean shouldCache) {
     this.file = file;
-    this.isKept = isKept;
+    this.shouldCache = shouldCache;
     segments = run.segments();
-    step = isUp ? 1 : -1;
+    step = isAscending ? 1 : -1;
     segment = run.floor(key);
     if (segment < 0) { // all keys are greater
-      segment = isUp ? 0 : -1;
+      segment = isAscending ? 0 : -1;
       if (isDone()) {
         return;
       }
@@ -40,8 +41,8 @@ final class RunCursor implements Cursor {
     } else {
       block = file.blockOf(segments.get(segment), key);
     }
-    entries = file.block(segments.get(segment), block, isKept);
-    at = Keys.ceiling(entries, key) - (isUp ? 0 : 1);
+    entries = file.block(segments.get(segment), block, shouldCache);
+    at = Keys.ceiling(entries, key) - (isAscending ? 0 : 1);
     findEntry();
   }
 
@@ -67,15 +68,15 @@ final class RunCursor implements Cursor {
       if (isDone()) {
         return;
       }
-      entries = file.block(segments.get(segment), block, isKept);
+      entries = file.block(segments.get(segment), block, shouldCache);
       at = step > 0 ? 0 : entries.size() - 1;
     }
   }
 
   private void nextBlock() {
     block += step;
-    Segment present = segments.get(segment);
-    if (block < file.firstBlock(present) || block >= file.blockCount(present)) {
+    Segment current = segments.get(segment);
+    if (block < file.firstBlock(current) || block >= file.blockCount(current)) {
       segment += step;
       if (!isDone()) {
         Segment next = segments.get(segment);

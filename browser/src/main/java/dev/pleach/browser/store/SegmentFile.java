@@ -16,12 +16,12 @@ final class SegmentFile {
    * The number of reserved slots, which merges need to turn tombstones into free slots when the
    * disk is full.
    */
-  private static final int PLACES_SPARE = 4;
+  private static final int SPARE_SLOTS = 4;
 
   private final DiskFile file;
   private final Limits limits;
   private final BlockCache cache;
-  private BitSet taken = new BitSet();
+  private BitSet usedSlots = new BitSet();
 
   SegmentFile(DiskFile file, Limits limits) {
     this.file = file;
@@ -30,69 +30,69 @@ final class SegmentFile {
   }
 
   /** Frees all slots except those of the given runs. */
-  void keep(List<Run> runs) {
-    taken = new BitSet();
-    runs.forEach(run -> run.segments().forEach(this::take));
+  void retainOnly(List<SortedRun> runs) {
+    usedSlots = new BitSet();
+    runs.forEach(run -> run.segments().forEach(this::markUsed));
   }
 
   /**
    * Resizes the file, so that it has space for its segments and for merges, and at most a few slots
    * more.
    */
-  void fit() {
-    long needed = (long) (taken.length() + PLACES_SPARE) * limits.placeBytes();
+  void resize() {
+    long needed = (long) (usedSlots.length() + SPARE_SLOTS) * limits.slotBytes();
     long excess = file.size() - needed;
-    if (excess < 0 || excess > (long) PLACES_SPARE * limits.placeBytes()) {
+    if (excess < 0 || excess > (long) SPARE_SLOTS * limits.slotBytes()) {
       file.truncate(needed);
     }
   }
 
   /** Returns true if more than half of the slots are free. */
   boolean isSparse() {
-    return taken.length() > 2 * taken.cardinality() + PLACES_SPARE;
+    return usedSlots.length() > 2 * usedSlots.cardinality() + SPARE_SLOTS;
   }
 
   /** Returns true if no other segment follows this segment in the file. */
   boolean isLast(Segment segment) {
-    return segment.place() + places(segment) == taken.length();
+    return segment.slot() + slotCount(segment) == usedSlots.length();
   }
 
   /** Writes a segment into free slots. The segment is durable after {@link #flush}. */
   Segment write(SegmentWriter writer) {
-    Segment segment = writer.end();
-    return write(segment, writer.bytes(), freePlace(places(segment)));
+    Segment segment = writer.finish();
+    return write(segment, writer.bytes(), findFreeSlots(slotCount(segment)));
   }
 
   /** Moves a segment to earlier free slots, if there are any. */
   Segment moveDown(Segment segment) {
-    int place = freePlace(places(segment));
-    return place < segment.place()
-        ? write(segment, read(segment, 0, segment.bytes()), place)
+    int slot = findFreeSlots(slotCount(segment));
+    return slot < segment.slot()
+        ? write(segment, read(segment, 0, segment.bytes()), slot)
         : segment;
   }
 
-  private Segment write(Segment segment, byte[] bytes, int place) {
-    file.write(bytes, 0, segment.bytes(), (long) place * limits.placeBytes());
-    Segment written = segment.at(place);
-    take(written);
+  private Segment write(Segment segment, byte[] bytes, int slot) {
+    file.write(bytes, 0, segment.bytes(), (long) slot * limits.slotBytes());
+    Segment written = segment.at(slot);
+    markUsed(written);
     return written;
   }
 
-  private void take(Segment segment) {
-    taken.set(segment.place(), segment.place() + places(segment));
+  private void markUsed(Segment segment) {
+    usedSlots.set(segment.slot(), segment.slot() + slotCount(segment));
   }
 
-  private int places(Segment segment) {
-    return (segment.bytes() + limits.placeBytes() - 1) / limits.placeBytes();
+  private int slotCount(Segment segment) {
+    return (segment.bytes() + limits.slotBytes() - 1) / limits.slotBytes();
   }
 
   /** Returns the first of {@code count} consecutive free slots. */
-  private int freePlace(int count) {
-    int free = taken.nextClearBit(0);
-    int end = taken.nextSetBit(free);
+  private int findFreeSlots(int count) {
+    int free = usedSlots.nextClearBit(0);
+    int end = usedSlots.nextSetBit(free);
     while (end >= 0 && end - free < count) {
-      free = taken.nextClearBit(end);
-      end = taken.nextSetBit(free);
+      free = usedSlots.nextClearBit(end);
+      end = usedSlots.nextSetBit(free);
     }
     return free;
   }
@@ -102,28 +102,28 @@ final class SegmentFile {
    * the retained runs. The change is durable after {@link #flush}. Returns false if the file ends
    * before the slot.
    */
-  boolean clear(int place, List<Run> runs) {
-    long needed = (long) (taken.length() + PLACES_SPARE) * limits.placeBytes();
+  boolean clear(int slot, List<SortedRun> runs) {
+    long needed = (long) (usedSlots.length() + SPARE_SLOTS) * limits.slotBytes();
     if (file.size() > needed) {
       file.truncate(needed);
     }
-    long begin = (long) place * limits.placeBytes();
+    long begin = (long) slot * limits.slotBytes();
     long free = begin;
-    for (Run run : runs) {
-      for (Segment one : run.segments()) {
-        if (one.place() <= place) {
-          free = Math.max(free, (long) one.place() * limits.placeBytes() + one.bytes());
+    for (SortedRun run : runs) {
+      for (Segment segment : run.segments()) {
+        if (segment.slot() <= slot) {
+          free = Math.max(free, (long) segment.slot() * limits.slotBytes() + segment.bytes());
         }
       }
     }
-    Zeros.fill(file, free, begin + limits.placeBytes());
+    ZeroFiller.fill(file, free, begin + limits.slotBytes());
     return begin < file.size();
   }
 
   /** Returns the number of leading segments that fit into one slot together. */
-  int fitting(List<Segment> segments) {
+  int countFittingInSlot(List<Segment> segments) {
     int count = 0;
-    long left = limits.placeBytes();
+    long left = limits.slotBytes();
     while (count < segments.size() && segments.get(count).bytes() <= left) {
       left -= segments.get(count++).bytes();
     }
@@ -131,7 +131,7 @@ final class SegmentFile {
   }
 
   /** Returns true if a segment contains no obsolete entries before its first key. */
-  boolean countsWholly(Segment segment) {
+  boolean hasNoObsoletePrefix(Segment segment) {
     Entry first = index(segment).get(0);
     int checksum = ByteBuffer.wrap(first.value()).getInt(Integer.BYTES);
     byte[] least = entries(segment, 0, end(first), checksum, false).get(0).key();
@@ -150,7 +150,7 @@ final class SegmentFile {
     return cache.bytes();
   }
 
-  Optional<Entry> find(Run run, byte[] key) {
+  Optional<Entry> find(SortedRun run, byte[] key) {
     int at = run.floor(key);
     if (at < 0) {
       return Optional.empty();
@@ -178,19 +178,19 @@ final class SegmentFile {
   }
 
   /** Returns the live entries of a block, and caches the block if requested. */
-  List<Entry> block(Segment segment, int number, boolean isKept) {
+  List<Entry> block(Segment segment, int number, boolean shouldCache) {
     List<Entry> index = index(segment);
     int from = number == 0 ? 0 : end(index.get(number - 1));
     int to = end(index.get(number));
     int checksum = ByteBuffer.wrap(index.get(number).value()).getInt(Integer.BYTES);
-    List<Entry> entries = entries(segment, from, to, checksum, isKept);
+    List<Entry> entries = entries(segment, from, to, checksum, shouldCache);
     return number == firstBlock(segment)
         ? entries.subList(Keys.ceiling(entries, segment.first()), entries.size())
         : entries;
   }
 
-  private static int end(Entry ofIndex) {
-    return ByteBuffer.wrap(ofIndex.value()).getInt();
+  private static int end(Entry indexEntry) {
+    return ByteBuffer.wrap(indexEntry.value()).getInt();
   }
 
   private List<Entry> index(Segment segment) {
@@ -198,33 +198,34 @@ final class SegmentFile {
     return entries(segment, from, from + segment.indexBytes(), segment.checksum(), true);
   }
 
-  private List<Entry> entries(Segment segment, int from, int to, int checksum, boolean isKept) {
-    BlockCache.Name name = new BlockCache.Name(segment.place(), from, checksum);
+  private List<Entry> entries(
+      Segment segment, int from, int to, int checksum, boolean shouldCache) {
+    BlockCache.Key cacheKey = new BlockCache.Key(segment.slot(), from, checksum);
     return cache
-        .get(name)
+        .get(cacheKey)
         .orElseGet(
             () -> {
               byte[] bytes = read(segment, from, to);
               if (EntryBuffer.checksum(bytes, 0, bytes.length) != checksum) {
                 throw new CorruptDataException(
                     "segment "
-                        + segment.place()
+                        + segment.slot()
                         + " is corrupt between bytes "
                         + from
                         + " and "
                         + to);
               }
-              List<Entry> entries = EntryBuffer.entries(bytes, 0, bytes.length);
-              return isKept ? cache.put(name, entries) : entries;
+              List<Entry> entries = EntryBuffer.decode(bytes, 0, bytes.length);
+              return shouldCache ? cache.put(cacheKey, entries) : entries;
             });
   }
 
   private byte[] read(Segment segment, int from, int to) {
     byte[] bytes = new byte[to - from];
-    long position = (long) segment.place() * limits.placeBytes() + from;
+    long position = (long) segment.slot() * limits.slotBytes() + from;
     if (file.read(bytes, 0, bytes.length, position) < bytes.length) {
       throw new CorruptDataException(
-          "segment " + segment.place() + " is corrupt: the file ends inside the segment");
+          "segment " + segment.slot() + " is corrupt: the file ends inside the segment");
     }
     return bytes;
   }

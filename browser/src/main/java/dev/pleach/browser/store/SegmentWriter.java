@@ -23,7 +23,7 @@ final class SegmentWriter {
   private byte[] first = Keys.LEAST;
   private byte[] last = Keys.LEAST;
   private byte[] blockKey = Keys.LEAST;
-  private int blockAt;
+  private int blockOffset;
   private long freed;
 
   SegmentWriter(Limits limits) {
@@ -35,7 +35,7 @@ final class SegmentWriter {
   }
 
   boolean isHalfFull() {
-    return data.length() >= limits.placeBytes() / 2;
+    return data.length() >= limits.slotBytes() / 2;
   }
 
   /**
@@ -44,7 +44,7 @@ final class SegmentWriter {
    */
   boolean fits(Entry entry) {
     int indexed = index.length() + indexBytes(blockKey) + indexBytes(entry.key());
-    return isEmpty() || data.length() + entry.bytes() + indexed <= limits.placeBytes();
+    return isEmpty() || data.length() + entry.bytes() + indexed <= limits.slotBytes();
   }
 
   private static int indexBytes(byte[] key) {
@@ -55,28 +55,28 @@ final class SegmentWriter {
   void add(Entry entry) {
     if (isEmpty()) {
       first = entry.key();
-    } else if (data.length() - blockAt >= limits.blockBytes()) {
+    } else if (data.length() - blockOffset >= limits.blockBytes()) {
       endBlock();
-      blockKey = Arrays.copyOf(entry.key(), Keys.sharedBytes(last, entry.key()) + 1);
+      blockKey = Arrays.copyOf(entry.key(), Keys.commonPrefixLength(last, entry.key()) + 1);
     }
     data.add(entry);
     last = entry.key();
-    freed += entry.isDeletion() ? entry.freed() : 0;
+    freed += entry.isTombstone() ? entry.freed() : 0;
   }
 
   private void endBlock() {
-    int checksum = EntryBuffer.checksum(data.bytes(), blockAt, data.length());
+    int checksum = EntryBuffer.checksum(data.bytes(), blockOffset, data.length());
     ByteBuffer value = ByteBuffer.allocate(INDEX_VALUE_BYTES).putInt(data.length());
     index.add(Entry.value(blockKey, value.putInt(checksum).array()));
     data.beginBlock();
-    blockAt = data.length();
+    blockOffset = data.length();
   }
 
   /**
    * Finishes the segment. The result describes the segment as if {@link #bytes} were stored in the
    * first slot.
    */
-  Segment end() {
+  Segment finish() {
     endBlock();
     int dataBytes = data.length();
     data.add(index.bytes(), index.length());

@@ -11,7 +11,7 @@ enum Table {
   STATES(4),
 
   /** The store's internal records. */
-  NOTES(5);
+  METADATA(5);
 
   private final byte number;
 
@@ -20,10 +20,10 @@ enum Table {
   }
 
   /** Returns a key of this table, prefixed with the table's number. */
-  byte[] key(byte[] own) {
-    byte[] key = new byte[1 + own.length];
+  byte[] key(byte[] tableKey) {
+    byte[] key = new byte[1 + tableKey.length];
     key[0] = number;
-    System.arraycopy(own, 0, key, 1, own.length);
+    System.arraycopy(tableKey, 0, key, 1, tableKey.length);
     return key;
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that no file contains deleted data after a compaction. */
 class PageStoreCompactionTest {
-  private static final String WORD = "SECRET";
+  private static final String SECRET = "SECRET";
   private static final int ROWS = 600;
 
   private static PageStore open(SimulatedDisk disk) {
@@ -37,7 +37,7 @@ class PageStoreCompactionTest {
 
   private static String contents(SimulatedDisk disk) {
     return disk.files.stream()
-        .map(file -> new String(file.present, ISO_8859_1))
+        .map(file -> new String(file.current, ISO_8859_1))
         .collect(Collectors.joining());
   }
 
@@ -46,11 +46,11 @@ class PageStoreCompactionTest {
   }
 
   /** Writes rows to both a store and a reference map. */
-  private static final class Rows {
+  private static final class ModelledStore {
     final TreeMap<String, String> all = new TreeMap<>();
     final PageStore store;
 
-    Rows(PageStore store) {
+    ModelledStore(PageStore store) {
       this.store = store;
     }
 
@@ -64,7 +64,7 @@ class PageStoreCompactionTest {
       store.commit(batch(IndexRow.delete("x", key.getBytes(ISO_8859_1))));
     }
 
-    void assertAreIn(PageStore other) {
+    void assertMatches(PageStore other) {
       TreeMap<String, String> found = new TreeMap<>();
       other
           .indexes()
@@ -79,29 +79,29 @@ class PageStoreCompactionTest {
   }
 
   @Property(tries = 60)
-  void plantedWord_isInNoFile_whateverIsWrittenBetweenTheSteps(@ForAll long seed) {
+  void compaction_withWritesBetweenSteps_removesDeletedDataFromFiles(@ForAll long seed) {
     Random random = new Random(seed);
     SimulatedDisk disk = new SimulatedDisk();
-    Rows rows = new Rows(open(disk));
-    int plantedOfTen = 1 + random.nextInt(10);
+    ModelledStore rows = new ModelledStore(open(disk));
+    int secretsPerTen = 1 + random.nextInt(10);
     for (int i = random.nextInt(2 * ROWS); i >= 0; i--) {
-      boolean isPlanted = i == 0 || random.nextInt(10) < plantedOfTen;
+      boolean hasSecret = i == 0 || random.nextInt(10) < secretsPerTen;
       rows.put(
-          random.nextInt(ROWS) + (isPlanted && random.nextBoolean() ? WORD : ""),
-          (isPlanted ? WORD : "public").repeat(1 + random.nextInt(i % 50 == 1 ? 3_000 : 20)));
+          random.nextInt(ROWS) + (hasSecret && random.nextBoolean() ? SECRET : ""),
+          (hasSecret ? SECRET : "public").repeat(1 + random.nextInt(i % 50 == 1 ? 3_000 : 20)));
     }
     for (String key : List.copyOf(rows.all.keySet())) {
-      if (key.contains(WORD)) {
+      if (key.contains(SECRET)) {
         rows.delete(key);
-      } else if (rows.all.get(key).contains(WORD)) {
+      } else if (rows.all.get(key).contains(SECRET)) {
         rows.put(key, "new");
       }
     }
-    assertThat(contents(disk).contains(WORD))
+    assertThat(contents(disk).contains(SECRET))
         .as("the files contain the secret before the compaction")
         .isTrue();
 
-    Compaction compaction = rows.store.engine().compaction();
+    Compaction compaction = rows.store.tree().compaction();
     int writesMax = random.nextBoolean() ? 1 : 20;
     while (compaction.step()) {
       for (int i = random.nextInt(writesMax); i > 0; i--) {
@@ -110,15 +110,15 @@ class PageStoreCompactionTest {
     }
 
     SimulatedDisk later = disk.afterPowerLoss(random);
-    assertThat(contents(later).indexOf(WORD)).as("the position of the secret").isNegative();
-    rows.assertAreIn(rows.store);
-    rows.assertAreIn(open(later));
+    assertThat(contents(later).indexOf(SECRET)).as("the position of the secret").isNegative();
+    rows.assertMatches(rows.store);
+    rows.assertMatches(open(later));
   }
 
   @Test
-  void room_isGivenBack() {
+  void compact_afterDeletions_shrinksFiles() {
     SimulatedDisk disk = new SimulatedDisk();
-    Rows rows = new Rows(open(disk));
+    ModelledStore rows = new ModelledStore(open(disk));
     for (int i = 0; i < ROWS; i++) {
       rows.put("k" + i, "v".repeat(1_000));
     }
@@ -128,11 +128,11 @@ class PageStoreCompactionTest {
     rows.store.compact();
     assertThat(rows.store.bytes()).hasValue(disk.bytes());
     assertThat(disk.bytes()).isLessThan(ROWS * 1_000 / 6);
-    rows.assertAreIn(rows.store);
+    rows.assertMatches(rows.store);
   }
 
   /** A scheduler that runs its tasks only on request. */
-  private static final class Lane implements Scheduler {
+  private static final class ManualScheduler implements Scheduler {
     final Queue<Runnable> tasks = new ArrayDeque<>();
     final List<Duration> delays = new ArrayList<>();
 
@@ -155,28 +155,28 @@ class PageStoreCompactionTest {
     }
   }
 
-  private static Compactor watch(PageStore store, Lane lane) {
-    return new Compactor(store, lane, () -> CompletableFuture.completedFuture(null));
+  private static Compactor watch(PageStore store, ManualScheduler scheduler) {
+    return new Compactor(store, scheduler, () -> CompletableFuture.completedFuture(null));
   }
 
   @Test
-  void removedDocument_goesByItself_alsoIfThePageWasClosedBefore() {
+  void compactor_documentRemovedBeforeRestart_compactsAutomatically() {
     SimulatedDisk disk = new SimulatedDisk();
     PageStore store = open(disk);
     AuthorId author = AuthorId.of(new byte[32]);
     DocumentId document = DocumentId.of(new byte[32]);
     Block block =
-        Block.append(author, document, Optional.empty(), List.of(), 1, WORD.getBytes(ISO_8859_1));
+        Block.append(author, document, Optional.empty(), List.of(), 1, SECRET.getBytes(ISO_8859_1));
     Frontier heads = Frontier.of(List.of(block.cid()));
-    Lane lane = new Lane();
-    Compactor first = watch(store, lane);
+    ManualScheduler scheduler = new ManualScheduler();
+    Compactor first = watch(store, scheduler);
     store.commit(
         new Batch(
             List.of(new SignedBlock(block, Optional.empty())),
             List.of(new HeadMove(document, Frontier.EMPTY, heads)),
             List.of(),
             List.of()));
-    assertThat(lane.tasks).isEmpty();
+    assertThat(scheduler.tasks).isEmpty();
     store.commit(
         new Batch(
             List.of(),
@@ -184,16 +184,16 @@ class PageStoreCompactionTest {
             List.of(),
             List.of(),
             List.of(block.cid())));
-    assertThat(lane.delays).containsExactly(Compactor.DELAY);
+    assertThat(scheduler.delays).containsExactly(Compactor.DELAY);
     first.close();
-    assertThat(lane.tasks).isEmpty();
-    assertThat(contents(disk)).contains(WORD);
+    assertThat(scheduler.tasks).isEmpty();
+    assertThat(contents(disk)).contains(SECRET);
 
-    watch(open(disk), lane);
-    lane.runAll();
-    assertThat(contents(disk)).doesNotContain(WORD);
+    watch(open(disk), scheduler);
+    scheduler.runAll();
+    assertThat(contents(disk)).doesNotContain(SECRET);
 
-    watch(open(disk), lane);
-    assertThat(lane.tasks).as("no compaction is due any more").isEmpty();
+    watch(open(disk), scheduler);
+    assertThat(scheduler.tasks).as("no compaction is due any more").isEmpty();
   }
 }

@@ -10,6 +10,6 @@ import org.junit.jupiter.api.Tag;
 class PageStoreContractTest extends StoreTck {
   @Override
   protected Store open(Path place) {
-    return TakingTurns.of(PageStore.open(ChannelFile.open(place)));
+    return SynchronizedStore.of(PageStore.open(ChannelFile.open(place)));
   }
 }

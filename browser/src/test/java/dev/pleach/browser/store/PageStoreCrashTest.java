@@ -31,58 +31,59 @@ class PageStoreCrashTest {
   private static final byte[] ANY = {};
 
   @Property
-  void killedAtAnyByte_holdsWhatWasAcknowledged(@ForAll long seed) {
-    new Story(seed).run(false);
+  void open_afterKillAtAnyByte_containsAcknowledgedCommits(@ForAll long seed) {
+    new Scenario(seed).run(false);
   }
 
   @Property
-  void powerFailsAtAnyByte_holdsWhatWasAcknowledged(@ForAll long seed) {
-    new Story(seed).run(true);
+  void open_afterPowerLossAtAnyByte_containsAcknowledgedCommits(@ForAll long seed) {
+    new Scenario(seed).run(true);
   }
 
   /** Runs a sequence of processes on one disk, and kills each process at a random point. */
-  private static final class Story {
+  private static final class Scenario {
     private final Random random;
     private SimulatedDisk disk = new SimulatedDisk();
     private TreeMap<String, String> rows = new TreeMap<>();
 
-    Story(long seed) {
+    Scenario(long seed) {
       random = new Random(seed);
     }
 
     void run(boolean hasPowerLosses) {
-      int lives = 1 + random.nextInt(6);
-      for (int life = 0; life < lives; life++) {
+      int processCount = 1 + random.nextInt(6);
+      for (int process = 0; process < processCount; process++) {
         disk.killAfter(random.nextInt(1 << (8 + random.nextInt(12))));
-        TreeMap<String, String> next = live();
+        TreeMap<String, String> next = runProcess();
         disk = hasPowerLosses ? disk.afterPowerLoss(random) : disk.afterKill();
         PageStore store = PageStore.open(disk.open(), SMALL);
-        TreeMap<String, String> found = found(store);
+        TreeMap<String, String> found = readAllRows(store);
         assertThat(found).isIn(rows, next);
         rows = found;
       }
     }
 
     /** Runs one process. Returns the rows that the last attempted commit would have produced. */
-    private TreeMap<String, String> live() {
+    private TreeMap<String, String> runProcess() {
       TreeMap<String, String> next = rows;
       try {
         PageStore store = PageStore.open(disk.open(), SMALL);
         for (int i = 0; i < COMMITS; i++) {
-          List<IndexRow> changes = changes();
-          next = changed(changes);
-          disk.room(random.nextInt(8) == 0 ? disk.bytes() + random.nextInt(300) : Long.MAX_VALUE);
+          List<IndexRow> changes = randomChanges();
+          next = withChanges(changes);
+          disk.setCapacity(
+              random.nextInt(8) == 0 ? disk.bytes() + random.nextInt(300) : Long.MAX_VALUE);
           if (random.nextInt(20) == 0) {
             disk.failFlushAfter(random.nextInt(4));
           }
-          if (isSaved(store, changes)) {
+          if (tryCommit(store, changes)) {
             rows = next;
           }
           if (random.nextInt(25) == 0) {
             compact(store);
           }
           if (random.nextInt(10) == 0) {
-            assertThat(found(store)).isEqualTo(rows);
+            assertThat(readAllRows(store)).isEqualTo(rows);
           }
         }
       } catch (SimulatedDisk.Killed e) {
@@ -99,7 +100,7 @@ class PageStoreCrashTest {
       }
     }
 
-    private static boolean isSaved(PageStore store, List<IndexRow> changes) {
+    private static boolean tryCommit(PageStore store, List<IndexRow> changes) {
       try {
         store.commit(new Batch(List.of(), List.of(), changes, List.of()));
         return true;
@@ -110,7 +111,7 @@ class PageStoreCrashTest {
       }
     }
 
-    private List<IndexRow> changes() {
+    private List<IndexRow> randomChanges() {
       List<IndexRow> changes = new ArrayList<>();
       int deletions = random.nextInt(4);
       for (int i = random.nextInt(12); i >= 0; i--) {
@@ -125,7 +126,7 @@ class PageStoreCrashTest {
       return changes;
     }
 
-    private TreeMap<String, String> changed(List<IndexRow> changes) {
+    private TreeMap<String, String> withChanges(List<IndexRow> changes) {
       TreeMap<String, String> changed = new TreeMap<>(rows);
       for (IndexRow row : changes) {
         String key = HEX.formatHex(row.key());
@@ -137,11 +138,11 @@ class PageStoreCrashTest {
     }
 
     /** Returns all rows, and asserts that both scan directions and lookups agree. */
-    private static TreeMap<String, String> found(PageStore store) {
+    private static TreeMap<String, String> readAllRows(PageStore store) {
       TreeMap<String, String> up = new TreeMap<>();
       TreeMap<String, String> down = new TreeMap<>();
-      store.indexes().scan("x", ANY, ANY, (key, value) -> isNew(up, key, value));
-      store.indexes().scanDown("x", new byte[] {-1}, (key, value) -> isNew(down, key, value));
+      store.indexes().scan("x", ANY, ANY, (key, value) -> addUnique(up, key, value));
+      store.indexes().scanDown("x", new byte[] {-1}, (key, value) -> addUnique(down, key, value));
       assertThat(down).isEqualTo(up);
       up.forEach(
           (key, value) ->
@@ -150,7 +151,7 @@ class PageStoreCrashTest {
       return up;
     }
 
-    private static boolean isNew(TreeMap<String, String> rows, byte[] key, byte[] value) {
+    private static boolean addUnique(TreeMap<String, String> rows, byte[] key, byte[] value) {
       assertThat(rows.put(HEX.formatHex(key), HEX.formatHex(value))).isNull();
       return true;
     }

@@ -23,32 +23,32 @@ class PageStoreSizeTest {
   private final SimulatedDisk disk = new SimulatedDisk();
 
   @Test
-  void manyRows_everythingStaysBounded() {
-    growsAndShrinks(3_000, PageStoreCrashTest.SMALL);
+  void commit_manyRows_resourceUseStaysBounded() {
+    assertBoundedWhileGrowingAndShrinking(3_000, PageStoreCrashTest.SMALL);
   }
 
   @Test
   @Tag("long")
-  void moreRowsThanMemoryHolds_everythingStaysBounded() {
-    growsAndShrinks(300_000, Limits.USUAL);
+  void commit_moreRowsThanFitInMemory_resourceUseStaysBounded() {
+    assertBoundedWhileGrowingAndShrinking(300_000, Limits.DEFAULTS);
   }
 
   /** Writes rows in random order, reads some, and deletes most of them. */
-  private void growsAndShrinks(int count, Limits limits) {
+  private void assertBoundedWhileGrowingAndShrinking(int count, Limits limits) {
     PageStore store = PageStore.open(disk.open(), limits);
     long live = (long) count * ROW_BYTES;
-    long most = 0;
+    long maxWrittenPerCommit = 0;
     for (int i = 0; i < count; i += BATCH) {
       long before = disk.written();
       commit(store, i, PageStoreSizeTest::put);
-      most = Math.max(most, disk.written() - before);
+      maxWrittenPerCommit = Math.max(maxWrittenPerCommit, disk.written() - before);
       if (i % (count / 100) == 0) {
-        assertThat(store.engine().memoryBytes())
+        assertThat(store.tree().memoryBytes())
             .isLessThan(limits.cacheBytes() + 3L * limits.logBytes());
       }
     }
     int steps = 2 + BATCH * 2 * ROW_BYTES / limits.stepBytes();
-    assertThat(most).isLessThan(2L * steps * (limits.placeBytes() + MANIFEST_BYTES));
+    assertThat(maxWrittenPerCommit).isLessThan(2L * steps * (limits.slotBytes() + MANIFEST_BYTES));
     assertThat(disk.written()).isLessThan(20 * live);
     assertThat(disk.bytes()).isLessThan(3 * live / 2);
     assertOpensQuickly(limits);
@@ -65,14 +65,14 @@ class PageStoreSizeTest {
     int[] left = new int[1];
     store.indexes().scan("x", new byte[0], new byte[0], (key, value) -> left[0]++ >= 0);
     assertThat(left[0]).isEqualTo(kept);
-    assertThat(disk.bytes()).isLessThan(3 * live / 10 + 8L * limits.placeBytes());
+    assertThat(disk.bytes()).isLessThan(3 * live / 10 + 8L * limits.slotBytes());
   }
 
   /** Asserts that opening reads only the log and the manifest. */
   private void assertOpensQuickly(Limits limits) {
     SimulatedDisk next = disk.afterKill();
-    PageStore again = PageStore.open(next.open(), limits);
-    assertThat(again.engine().runs()).isLessThan(8);
+    PageStore reopened = PageStore.open(next.open(), limits);
+    assertThat(reopened.tree().runs()).isLessThan(8);
     assertThat(next.read()).isLessThan(2L * (limits.logBytes() + MANIFEST_BYTES));
   }
 
@@ -94,13 +94,13 @@ class PageStoreSizeTest {
   }
 
   @Test
-  void diskIsFull_deletingMakesRoom() {
+  void commit_diskFull_deletionsFreeSpace() {
     PageStore store = PageStore.open(disk.open(), PageStoreCrashTest.SMALL);
     int rows = 0;
     for (; rows < 1_000; rows += BATCH) {
       commit(store, rows, PageStoreSizeTest::put);
     }
-    disk.room(disk.bytes() + 20_000);
+    disk.setCapacity(disk.bytes() + 20_000);
     int full = fill(store, rows);
     for (int i = 0; i < full / 2; i += BATCH) {
       commit(store, i, number -> IndexRow.delete("x", key(number)));

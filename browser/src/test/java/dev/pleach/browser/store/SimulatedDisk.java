@@ -15,8 +15,8 @@ final class SimulatedDisk {
   private static final int PAGE_BYTES = 512;
 
   final List<File> files;
-  private long roomBytes = Long.MAX_VALUE;
-  private long bytesToLive = Long.MAX_VALUE;
+  private long capacityBytes = Long.MAX_VALUE;
+  private long bytesUntilKill = Long.MAX_VALUE;
   private int flushesToFailure = Integer.MAX_VALUE;
   private long written;
   private long read;
@@ -39,8 +39,8 @@ final class SimulatedDisk {
   }
 
   /** Limits the total size of all files. */
-  void room(long bytes) {
-    roomBytes = bytes;
+  void setCapacity(long bytes) {
+    capacityBytes = bytes;
   }
 
   /**
@@ -67,12 +67,12 @@ final class SimulatedDisk {
 
   /** Kills the process after it has written the given number of further bytes. */
   void killAfter(long bytes) {
-    bytesToLive = bytes;
+    bytesUntilKill = bytes;
   }
 
   /** Returns the disk as the next process finds it, with all written data. */
   SimulatedDisk afterKill() {
-    return new SimulatedDisk(files.stream().map(file -> file.present.clone()).toList());
+    return new SimulatedDisk(files.stream().map(file -> file.current.clone()).toList());
   }
 
   /**
@@ -82,9 +82,9 @@ final class SimulatedDisk {
     return new SimulatedDisk(files.stream().map(file -> file.afterPowerLoss(random)).toList());
   }
 
-  private record Change(byte[] bytes, long position, boolean isCut) {
-    byte[] applied(byte[] file) {
-      if (isCut) {
+  private record Change(byte[] bytes, long position, boolean isTruncation) {
+    byte[] applyTo(byte[] file) {
+      if (isTruncation) {
         return Arrays.copyOf(file, (int) position);
       }
       int end = (int) position + bytes.length;
@@ -96,24 +96,24 @@ final class SimulatedDisk {
 
   /** A simulated file, with its contents at the last flush and all later changes. */
   final class File implements DiskFile {
-    byte[] present;
+    byte[] current;
     private byte[] durable;
     private final List<Change> changes = new ArrayList<>();
 
     File(byte[] contents) {
-      present = contents;
+      current = contents;
       durable = contents.clone();
     }
 
     private void change(Change change) {
       changes.add(change);
-      present = change.applied(present);
+      current = change.applyTo(current);
     }
 
     private byte[] afterPowerLoss(Random random) {
       List<byte[]> versions = new ArrayList<>(List.of(durable));
       for (Change change : changes) {
-        versions.add(change.applied(versions.get(versions.size() - 1).clone()));
+        versions.add(change.applyTo(versions.get(versions.size() - 1).clone()));
       }
       byte[] left = new byte[versions.get(random.nextInt(versions.size())).length];
       for (int at = 0; at < left.length; at += PAGE_BYTES) {
@@ -128,46 +128,46 @@ final class SimulatedDisk {
 
     @Override
     public long size() {
-      return present.length;
+      return current.length;
     }
 
     @Override
     public int read(byte[] into, int from, int length, long position) {
-      int there = (int) Math.max(0, Math.min(length, present.length - position));
-      read += there;
-      if (there > 0) {
-        System.arraycopy(present, (int) position, into, from, there);
+      int bytesRead = (int) Math.max(0, Math.min(length, current.length - position));
+      read += bytesRead;
+      if (bytesRead > 0) {
+        System.arraycopy(current, (int) position, into, from, bytesRead);
       }
-      return there;
+      return bytesRead;
     }
 
     @Override
     public void write(byte[] bytes, int from, int length, long position) {
-      long room = roomBytes - SimulatedDisk.this.bytes() + present.length - position;
-      long fitting = position + length <= present.length ? length : Math.min(length, room);
-      int count = (int) Math.max(0, Math.min(fitting, bytesToLive));
+      long available = capacityBytes - SimulatedDisk.this.bytes() + current.length - position;
+      long fitting = position + length <= current.length ? length : Math.min(length, available);
+      int count = (int) Math.max(0, Math.min(fitting, bytesUntilKill));
       if (count > 0) {
         change(new Change(Arrays.copyOfRange(bytes, from, from + count), position, false));
       }
       written += count;
-      live(count, length);
+      killIfDue(count, length);
       if (count < length) {
         throw new StoreException("the disk is full");
       }
     }
 
-    private void live(long bytes, long asked) {
-      if (bytesToLive < asked) {
-        bytesToLive = 0;
+    private void killIfDue(long bytes, long requested) {
+      if (bytesUntilKill < requested) {
+        bytesUntilKill = 0;
         throw new Killed();
       }
-      bytesToLive -= bytesToLive == Long.MAX_VALUE ? 0 : bytes;
+      bytesUntilKill -= bytesUntilKill == Long.MAX_VALUE ? 0 : bytes;
     }
 
     @Override
     public void truncate(long size) {
-      live(1, 1);
-      if (size - present.length > roomBytes - SimulatedDisk.this.bytes()) {
+      killIfDue(1, 1);
+      if (size - current.length > capacityBytes - SimulatedDisk.this.bytes()) {
         throw new StoreException("the disk is full");
       }
       change(new Change(new byte[0], size, true));
@@ -175,12 +175,12 @@ final class SimulatedDisk {
 
     @Override
     public void flush() {
-      live(1, 1);
+      killIfDue(1, 1);
       if (flushesToFailure-- == 0) {
         throw new StoreException("the disk fails");
       }
       for (Change change : changes) {
-        durable = change.applied(durable);
+        durable = change.applyTo(durable);
       }
       changes.clear();
     }

@@ -9,28 +9,28 @@ import java.lang.reflect.Proxy;
  * Wraps a single-threaded store in a synchronizing proxy, because the contract suite uses several
  * threads.
  */
-final class TakingTurns {
-  private TakingTurns() {}
+final class SynchronizedStore {
+  private SynchronizedStore() {}
 
   static Store of(Store store) {
     return of(Store.class, store, store);
   }
 
-  private static <T> T of(Class<T> port, Object one, Object turn) {
+  private static <T> T of(Class<T> port, Object target, Object lock) {
     return port.cast(
         Proxy.newProxyInstance(
             port.getClassLoader(),
             new Class<?>[] {port},
             (proxy, method, arguments) -> {
-              synchronized (turn) {
-                return result(method, call(method, one, arguments), turn);
+              synchronized (lock) {
+                return wrapResult(method, call(method, target, arguments), lock);
               }
             }));
   }
 
-  private static Object call(Method method, Object one, Object[] arguments) throws Throwable {
+  private static Object call(Method method, Object target, Object[] arguments) throws Throwable {
     try {
-      return method.invoke(one, arguments);
+      return method.invoke(target, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }
@@ -40,8 +40,8 @@ final class TakingTurns {
    * Wraps a result if it is one of the store's read interfaces, so that those calls are
    * synchronized too.
    */
-  private static Object result(Method method, Object result, Object turn) {
+  private static Object wrapResult(Method method, Object result, Object lock) {
     Class<?> type = method.getReturnType();
-    return type.getSimpleName().endsWith("Store") ? of(type, result, turn) : result;
+    return type.getSimpleName().endsWith("Store") ? of(type, result, lock) : result;
   }
 }

@@ -20,8 +20,10 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@link PageKeys} against the key store contract, and with truncated and corrupt files. */
-class PageKeysTest extends KeyStoreTck {
+/**
+ * Tests {@link PageKeyStore} against the key store contract, and with truncated and corrupt files.
+ */
+class PageKeyStoreTest extends KeyStoreTck {
   @TempDir private Path folder;
 
   /**
@@ -29,34 +31,34 @@ class PageKeysTest extends KeyStoreTck {
    * file.
    */
   @Override
-  protected synchronized KeyStore open(Path place) {
+  protected synchronized KeyStore open(Path path) {
     try {
-      FileChannel file = FileChannel.open(place, CREATE, READ, WRITE);
-      return PageKeys.open(new ChannelFile(file), Entropy.system());
+      FileChannel file = FileChannel.open(path, CREATE, READ, WRITE);
+      return PageKeyStore.open(new ChannelFile(file), Entropy.system());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
   @Test
-  void keyThatWasCutOffWhileItWasWritten_costsNoOther() throws IOException {
-    Path place = folder.resolve("keys");
-    KeyStore keys = open(place);
+  void open_lastKeyTruncated_preservesOtherKeys() throws IOException {
+    Path path = folder.resolve("keys");
+    KeyStore keys = open(path);
     PublicKey author = keys.authorKey().publicKey();
     keys.renewAuthorKey();
-    byte[] whole = Files.readAllBytes(place);
-    Files.write(place, Arrays.copyOf(whole, whole.length - 1));
-    assertThat(open(place).authorKey().publicKey()).isEqualTo(author);
-    assertThat(open(place).peerKey().publicKey()).isEqualTo(keys.peerKey().publicKey());
+    byte[] complete = Files.readAllBytes(path);
+    Files.write(path, Arrays.copyOf(complete, complete.length - 1));
+    assertThat(open(path).authorKey().publicKey()).isEqualTo(author);
+    assertThat(open(path).peerKey().publicKey()).isEqualTo(keys.peerKey().publicKey());
   }
 
   @Test
-  void damagedKey_isNotReplacedWithoutAWord() throws IOException {
-    Path place = folder.resolve("keys");
-    open(place);
-    byte[] damaged = Files.readAllBytes(place);
-    damaged[0] ^= 1;
-    Files.write(place, damaged);
-    assertThatThrownBy(() -> open(place)).isInstanceOf(CorruptDataException.class);
+  void open_corruptKey_throws() throws IOException {
+    Path path = folder.resolve("keys");
+    open(path);
+    byte[] corrupt = Files.readAllBytes(path);
+    corrupt[0] ^= 1;
+    Files.write(path, corrupt);
+    assertThatThrownBy(() -> open(path)).isInstanceOf(CorruptDataException.class);
   }
 }

@@ -19,9 +19,9 @@ import java.util.function.Consumer;
  * distinguishes a corrupt acknowledged record from a record that was never completely written. Two
  * markers are written alternately, so one marker is durable even if the other is lost.
  */
-final class Log {
+final class WriteAheadLog {
   private static final int SECTOR_BYTES = 4096;
-  private static final int WITNESS_BYTES = 3 * Long.BYTES + Integer.BYTES;
+  private static final int MARKER_BYTES = 3 * Long.BYTES + Integer.BYTES;
 
   /** The offset of the first record, after the durability markers. */
   static final int BEGIN = 2 * SECTOR_BYTES;
@@ -33,8 +33,8 @@ final class Log {
   private long number;
   private long end = BEGIN;
   private int checksum;
-  private int witnessAt;
-  private boolean isUnsure;
+  private int markerOffset;
+  private boolean isWriteInDoubt;
 
   /**
    * The position up to which a log was acknowledged.
@@ -43,28 +43,28 @@ final class Log {
    * @param log the number of the log
    * @param end the offset at which the last record ended
    */
-  record Witness(long manifest, long log, long end) {}
+  record DurabilityMarker(long manifest, long log, long end) {}
 
-  Log(DiskFile file) {
+  WriteAheadLog(DiskFile file) {
     this.file = file;
   }
 
   /** Starts the first log of a new store. */
-  void create(long newNumber, int room) {
-    begin(newNumber, room);
-    witness(0);
+  void create(long newNumber, int capacity) {
+    begin(newNumber, capacity);
+    durabilityMarker(0);
     file.flush();
   }
 
   /**
    * Starts a new log. The current contents of the file become obsolete.
    *
-   * @param room the number of bytes to preallocate for records, so that the file rarely grows
+   * @param capacity the number of bytes to preallocate for records, so that the file rarely grows
    */
-  void begin(long newNumber, int room) {
+  void begin(long newNumber, int capacity) {
     begin(newNumber);
-    if (file.size() != BEGIN + room) {
-      file.truncate(BEGIN + room);
+    if (file.size() != BEGIN + capacity) {
+      file.truncate(BEGIN + capacity);
     }
   }
 
@@ -86,59 +86,59 @@ final class Log {
    * @param entries the entries, with {@link #HEADER_BYTES} reserved at the beginning
    */
   void add(EntryBuffer entries, long manifest) {
-    settle();
+    discardFailedWrite();
     int length = entries.length();
     ByteBuffer header = ByteBuffer.wrap(entries.bytes());
     header.putInt(length - HEADER_BYTES).putInt(checksum);
     int sum = EntryBuffer.checksum(entries.bytes(), 0, length);
     header.putInt(Integer.BYTES, sum);
-    isUnsure = true;
+    isWriteInDoubt = true;
     file.write(entries.bytes(), 0, length, end);
     file.flush();
-    isUnsure = false;
+    isWriteInDoubt = false;
     end += length;
     checksum = sum;
-    witness(manifest);
+    durabilityMarker(manifest);
   }
 
   /**
    * Invalidates the bytes that a failed write left after the last record. Needs no additional disk
    * space.
    */
-  void settle() {
-    if (isUnsure) {
+  void discardFailedWrite() {
+    if (isWriteInDoubt) {
       int left = (int) Math.min(HEADER_BYTES, file.size() - end);
       if (left > 0) {
         file.write(new byte[left], 0, left, end);
         file.flush();
       }
-      isUnsure = false;
+      isWriteInDoubt = false;
     }
   }
 
   /** Durably overwrites the bytes after the last record with zeros. */
   void clear() {
-    Zeros.fill(file, end, Long.MAX_VALUE);
+    ZeroFiller.fill(file, end, Long.MAX_VALUE);
     file.flush();
   }
 
   /** Writes the durability marker. The flush of the next record makes the marker durable. */
-  private void witness(long manifest) {
-    witnessAt = SECTOR_BYTES - witnessAt;
-    ByteBuffer bytes = ByteBuffer.allocate(WITNESS_BYTES);
+  private void durabilityMarker(long manifest) {
+    markerOffset = SECTOR_BYTES - markerOffset;
+    ByteBuffer bytes = ByteBuffer.allocate(MARKER_BYTES);
     bytes.putLong(manifest).putLong(number).putLong(end);
     bytes.putInt(EntryBuffer.checksum(bytes.array(), 0, bytes.position()));
     try {
-      file.write(bytes.array(), 0, WITNESS_BYTES, witnessAt);
+      file.write(bytes.array(), 0, MARKER_BYTES, markerOffset);
     } catch (StoreException e) {
       // The record is durable despite this failure, and the next write will fail in the same way.
     }
   }
 
   /** Returns the latest durability marker, if there is one. */
-  Optional<Witness> witness() {
-    Optional<Witness> one = witnessAt(0);
-    Optional<Witness> other = witnessAt(SECTOR_BYTES);
+  Optional<DurabilityMarker> durabilityMarker() {
+    Optional<DurabilityMarker> one = readMarkerAt(0);
+    Optional<DurabilityMarker> other = readMarkerAt(SECTOR_BYTES);
     boolean isOther =
         other.isPresent()
             && one.filter(
@@ -146,19 +146,19 @@ final class Log {
                         w.log() > other.get().log()
                             || w.log() == other.get().log() && w.end() > other.get().end())
                 .isEmpty();
-    witnessAt = isOther ? SECTOR_BYTES : 0;
+    markerOffset = isOther ? SECTOR_BYTES : 0;
     return isOther ? other : one;
   }
 
-  private Optional<Witness> witnessAt(int position) {
-    byte[] bytes = new byte[WITNESS_BYTES];
+  private Optional<DurabilityMarker> readMarkerAt(int position) {
+    byte[] bytes = new byte[MARKER_BYTES];
     ByteBuffer in = ByteBuffer.wrap(bytes);
-    int summed = WITNESS_BYTES - Integer.BYTES;
-    if (file.read(bytes, 0, WITNESS_BYTES, position) < WITNESS_BYTES
+    int summed = MARKER_BYTES - Integer.BYTES;
+    if (file.read(bytes, 0, MARKER_BYTES, position) < MARKER_BYTES
         || in.getInt(summed) != EntryBuffer.checksum(bytes, 0, summed)) {
       return Optional.empty();
     }
-    return Optional.of(new Witness(in.getLong(), in.getLong(), in.getLong()));
+    return Optional.of(new DurabilityMarker(in.getLong(), in.getLong(), in.getLong()));
   }
 
   /**
@@ -166,24 +166,27 @@ final class Log {
    *
    * @throws CorruptDataException if an acknowledged record is corrupt
    */
-  void read(long ofNumber, Consumer<Entry> entries) {
-    begin(ofNumber);
+  void read(long logNumber, Consumer<Entry> entries) {
+    begin(logNumber);
     byte[] bytes = new byte[(int) Math.max(0, file.size() - BEGIN)];
-    int there = file.read(bytes, 0, bytes.length, BEGIN);
+    int bytesRead = file.read(bytes, 0, bytes.length, BEGIN);
     int at = 0;
-    while (at + HEADER_BYTES <= there) {
+    while (at + HEADER_BYTES <= bytesRead) {
       ByteBuffer header = ByteBuffer.wrap(bytes, at, HEADER_BYTES);
       int next = at + HEADER_BYTES + header.getInt();
       int sum = header.getInt();
-      if (next <= at + HEADER_BYTES || next > there || sum != sum(bytes, at, next)) {
+      if (next <= at + HEADER_BYTES
+          || next > bytesRead
+          || sum != chainedChecksum(bytes, at, next)) {
         break;
       }
-      EntryBuffer.entries(bytes, at + HEADER_BYTES, next).forEach(entries);
+      EntryBuffer.decode(bytes, at + HEADER_BYTES, next).forEach(entries);
       at = next;
       checksum = sum;
     }
     end += at;
-    long acknowledged = witness().filter(w -> w.log() == number).map(Witness::end).orElse(end);
+    long acknowledged =
+        durabilityMarker().filter(w -> w.log() == number).map(DurabilityMarker::end).orElse(end);
     if (end < acknowledged) {
       throw new CorruptDataException("the log is corrupt from byte " + end + " of " + acknowledged);
     }
@@ -192,7 +195,7 @@ final class Log {
     }
   }
 
-  private int sum(byte[] bytes, int from, int to) {
+  private int chainedChecksum(byte[] bytes, int from, int to) {
     ByteBuffer.wrap(bytes).putInt(from + Integer.BYTES, checksum);
     return EntryBuffer.checksum(bytes, from, to);
   }

@@ -8,13 +8,13 @@ import java.util.List;
  *
  * @param isDraining true while the run is being merged into the next older run, smallest keys first
  */
-record Run(List<Segment> segments, boolean isDraining) {
-  Run {
+record SortedRun(List<Segment> segments, boolean isDraining) {
+  SortedRun {
     segments = List.copyOf(segments);
   }
 
-  static Run of(List<Segment> segments) {
-    return new Run(segments, false);
+  static SortedRun of(List<Segment> segments) {
+    return new SortedRun(segments, false);
   }
 
   long bytes() {

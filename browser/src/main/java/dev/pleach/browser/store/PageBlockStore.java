@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * Stores blocks under their digests. A value contains one byte with the length of the signature,
  * the signature if there is one, and the bytes of the block.
  */
-record PageBlocks(Engine engine) implements BlockStore {
+record PageBlockStore(LsmTree tree) implements BlockStore {
   static byte[] key(Cid cid) {
     return cid.digest().bytes();
   }
@@ -31,7 +31,7 @@ record PageBlocks(Engine engine) implements BlockStore {
     return value;
   }
 
-  private static StoredBlock stored(Cid cid, byte[] value) {
+  private static StoredBlock decode(Cid cid, byte[] value) {
     int from = 1 + value[0];
     Optional<Signature> signature =
         Optional.of(Arrays.copyOfRange(value, 1, from))
@@ -43,7 +43,7 @@ record PageBlocks(Engine engine) implements BlockStore {
   @Override
   public Optional<SignedBlock> get(Cid cid) {
     return find(cid)
-        .map(value -> stored(cid, value))
+        .map(value -> decode(cid, value))
         .map(block -> new SignedBlock(StoreTables.block(cid, block.bytes()), block.signature()));
   }
 
@@ -53,14 +53,14 @@ record PageBlocks(Engine engine) implements BlockStore {
   }
 
   private Optional<byte[]> find(Cid cid) {
-    engine.checkOpen();
+    tree.checkOpen();
     return cid.isBlock()
-        ? engine.get(Table.BLOCKS, key(cid), () -> "block " + cid)
+        ? tree.get(Table.BLOCKS, key(cid), () -> "block " + cid)
         : Optional.empty();
   }
 
   /** Returns true if a block is stored and readable. An unreadable block may be written again. */
-  boolean isSound(Cid cid) {
+  boolean isIntact(Cid cid) {
     try {
       return get(cid).isPresent();
     } catch (CorruptDataException e) {
@@ -70,13 +70,13 @@ record PageBlocks(Engine engine) implements BlockStore {
 
   @Override
   public void forEach(Consumer<? super StoredBlock> visitor) {
-    engine.scan(
+    tree.scan(
         Table.BLOCKS,
         new byte[0],
         new byte[0],
         () -> "a block",
         (key, value) -> {
-          visitor.accept(stored(Cid.ofBlock(Digest.of(key)), value));
+          visitor.accept(decode(Cid.ofBlock(Digest.of(key)), value));
           return true;
         });
   }

@@ -13,13 +13,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a store handles corrupt files, missing files and files of later versions. */
-class PageStoreDamageTest {
+class PageStoreCorruptionTest {
   private static final int ROWS = 300;
   private static final int MANIFEST = 0;
   private static final int LOG = 2;
   private static final int SEGMENTS = 3;
 
-  private static SimulatedDisk full() {
+  private static SimulatedDisk populatedDisk() {
     SimulatedDisk disk = new SimulatedDisk();
     PageStore store = PageStore.open(disk.open(), PageStoreCrashTest.SMALL);
     for (int i = 0; i < ROWS; i++) {
@@ -40,7 +40,7 @@ class PageStoreDamageTest {
   /**
    * Returns the number of readable rows, and asserts that reading any other row reports corruption.
    */
-  private static int readable(PageStore store) {
+  private static int countReadableRows(PageStore store) {
     int readable = 0;
     for (int i = 0; i < ROWS; i++) {
       try {
@@ -57,53 +57,56 @@ class PageStoreDamageTest {
   }
 
   @Test
-  void anyByteDamaged_saysSoOrHoldsEverything() {
-    SimulatedDisk whole = full();
-    int refused = 0;
+  void read_anyByteCorrupt_reportsCorruptionOrReturnsAllRows() {
+    SimulatedDisk intact = populatedDisk();
+    int rejected = 0;
     int unreadable = 0;
     for (int file = 0; file < PageStore.FILES.size(); file++) {
-      int length = whole.files.get(file).present.length;
+      int length = intact.files.get(file).current.length;
       for (int at = 0; at < length; at += file == SEGMENTS ? 997 : 199) {
-        SimulatedDisk disk = whole.afterKill();
-        disk.files.get(file).present[at] ^= 0x10;
+        SimulatedDisk disk = intact.afterKill();
+        disk.files.get(file).current[at] ^= 0x10;
         try {
           unreadable +=
-              readable(PageStore.open(disk.open(), PageStoreCrashTest.SMALL)) < ROWS ? 1 : 0;
+              countReadableRows(PageStore.open(disk.open(), PageStoreCrashTest.SMALL)) < ROWS
+                  ? 1
+                  : 0;
         } catch (StoreException e) {
           assertThat(e.getMessage()).containsAnyOf("is corrupt", "a later version");
-          refused++;
+          rejected++;
         }
       }
     }
-    assertThat(refused).isPositive();
+    assertThat(rejected).isPositive();
     assertThat(unreadable).isPositive();
   }
 
   @Test
-  void fileMissing_isRefused() {
-    SimulatedDisk disk = full();
-    disk.files.get(SEGMENTS).present = new byte[0];
-    assertThat(readable(PageStore.open(disk.open(), PageStoreCrashTest.SMALL))).isLessThan(ROWS);
-    disk.files.get(LOG).present = new byte[0];
+  void open_segmentsOrLogMissing_reportsCorruption() {
+    SimulatedDisk disk = populatedDisk();
+    disk.files.get(SEGMENTS).current = new byte[0];
+    assertThat(countReadableRows(PageStore.open(disk.open(), PageStoreCrashTest.SMALL)))
+        .isLessThan(ROWS);
+    disk.files.get(LOG).current = new byte[0];
     assertThatThrownBy(() -> PageStore.open(disk.open(), PageStoreCrashTest.SMALL))
         .isInstanceOf(CorruptDataException.class)
         .hasMessageContaining("the log of this page is corrupt; delete this page's data");
   }
 
   @Test
-  void manifestsMissing_areRefused() {
-    SimulatedDisk disk = full();
-    disk.files.get(MANIFEST).present = new byte[0];
-    disk.files.get(MANIFEST + 1).present = new byte[0];
+  void open_manifestsMissing_throws() {
+    SimulatedDisk disk = populatedDisk();
+    disk.files.get(MANIFEST).current = new byte[0];
+    disk.files.get(MANIFEST + 1).current = new byte[0];
     assertThatThrownBy(() -> PageStore.open(disk.open(), PageStoreCrashTest.SMALL))
         .isInstanceOf(CorruptDataException.class)
         .hasMessageContaining("the manifest of this page is corrupt; delete this page's data");
   }
 
   @Test
-  void laterVersion_isRefused() {
-    SimulatedDisk disk = full();
-    ByteBuffer.wrap(disk.files.get(MANIFEST).present).putInt(8, ManifestFiles.VERSION + 1);
+  void open_laterVersion_throws() {
+    SimulatedDisk disk = populatedDisk();
+    ByteBuffer.wrap(disk.files.get(MANIFEST).current).putInt(8, ManifestFiles.VERSION + 1);
     assertThatThrownBy(() -> PageStore.open(disk.open(), PageStoreCrashTest.SMALL))
         .isInstanceOf(StoreException.class)
         .hasMessageContaining("written by a later version (format 2, this version supports 1)");
@@ -114,9 +117,9 @@ class PageStoreDamageTest {
    * failure.
    */
   @Test
-  void segmentDamaged_newRowsAreKept() {
-    SimulatedDisk disk = full();
-    byte[] segments = disk.files.get(SEGMENTS).present;
+  void commit_segmentCorrupt_storesNewRows() {
+    SimulatedDisk disk = populatedDisk();
+    byte[] segments = disk.files.get(SEGMENTS).current;
     for (int at = 0; at < segments.length; at += 200) {
       segments[at] ^= 1;
     }
@@ -127,7 +130,8 @@ class PageStoreDamageTest {
       added.add(i);
     }
     assertThat(added).allMatch(i -> store.indexes().get("x", key(i)).isPresent());
-    assertThat(store.trouble()).hasValueSatisfying(why -> assertThat(why).contains("corrupt"));
-    assertThat(store.engine().runs()).isLessThan(16);
+    assertThat(store.trouble())
+        .hasValueSatisfying(reason -> assertThat(reason).contains("corrupt"));
+    assertThat(store.tree().runs()).isLessThan(16);
   }
 }

@@ -1,8 +1,8 @@
 package dev.pleach.browser.store;
 
 /** Overwrites obsolete data in a file with zeros. */
-final class Zeros {
-  private Zeros() {}
+final class ZeroFiller {
+  private ZeroFiller() {}
 
   /**
    * Fills a range of a file with zeros, at most up to the end of the file. The change is durable

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * a write-ahead log and to memory, and are periodically written to segments. The writers perform
  * the merges, in small steps.
  */
-final class Engine implements StoreTables.Records<Table> {
+final class LsmTree implements StoreTables.Records<Table> {
   private static final String REMEDY =
       "; delete this page's data in the browser, and other devices will restore it";
 
@@ -27,12 +27,12 @@ final class Engine implements StoreTables.Records<Table> {
   private final List<DiskFile> files;
   private final Limits limits;
   private final ManifestFiles manifests;
-  private final Log log;
+  private final WriteAheadLog log;
   private final SegmentFile segments;
-  private final Merger merger;
+  private final RunMerger merger;
 
   private Manifest manifest = new Manifest(1, 1, List.of());
-  private TreeMap<byte[], Entry> memory = new TreeMap<>(Keys::compare);
+  private TreeMap<byte[], Entry> memtable = new TreeMap<>(Keys::compare);
 
   /** The bytes written and freed since the log began. This is the amount of work for merges. */
   private long workBytes;
@@ -40,34 +40,34 @@ final class Engine implements StoreTables.Records<Table> {
   /** The number of scans in progress. The data that they read must not change. */
   private int scans;
 
-  private boolean isMemoryScanned;
+  private boolean isMemtableScanned;
   private boolean isFreeingDue;
 
   /** The number of oldest runs that are excluded from merges, because one of them is corrupt. */
-  private int runsLeft;
+  private int unmergeableRuns;
 
-  private Optional<String> trouble = Optional.empty();
+  private Optional<String> maintenanceFailure = Optional.empty();
   private boolean isClosed;
 
-  Engine(List<DiskFile> files, Limits limits) {
+  LsmTree(List<DiskFile> files, Limits limits) {
     this.files = List.copyOf(files);
     this.limits = limits;
     manifests = new ManifestFiles(files.get(0), files.get(1));
-    log = new Log(files.get(2));
+    log = new WriteAheadLog(files.get(2));
     segments = new SegmentFile(files.get(3), limits);
-    merger = new Merger(segments, limits);
+    merger = new RunMerger(segments, limits);
     Optional<Manifest> found = manifests.read();
-    checkTogether(found.map(Manifest::number).orElse(0L), files.get(3).size());
+    checkFilesConsistent(found.map(Manifest::number).orElse(0L), files.get(3).size());
     found.ifPresentOrElse(this::read, this::create);
   }
 
   /** Rejects the files if one of them is missing, or is older than the other files require. */
-  private void checkTogether(long manifestNumber, long segmentBytes) {
-    Optional<Log.Witness> witness = log.witness();
+  private void checkFilesConsistent(long manifestNumber, long segmentBytes) {
+    Optional<WriteAheadLog.DurabilityMarker> marker = log.durabilityMarker();
     boolean isManifestOld =
-        witness.filter(w -> w.manifest() > manifestNumber).isPresent()
+        marker.filter(w -> w.manifest() > manifestNumber).isPresent()
             || manifestNumber == 0 && segmentBytes > 0;
-    if (isManifestOld || manifestNumber > 0 && witness.isEmpty()) {
+    if (isManifestOld || manifestNumber > 0 && marker.isEmpty()) {
       throw new CorruptDataException(
           "the " + (isManifestOld ? "manifest" : "log") + " of this page is corrupt" + REMEDY);
     }
@@ -80,11 +80,11 @@ final class Engine implements StoreTables.Records<Table> {
 
   private void read(Manifest found) {
     manifest = found;
-    segments.keep(found.runs());
-    reading(
+    segments.retainOnly(found.runs());
+    readOrExplain(
         () -> "the most recently saved data",
         () -> {
-          log.read(found.log(), this::remember);
+          log.read(found.log(), this::addToMemtable);
           return true;
         });
   }
@@ -95,14 +95,14 @@ final class Engine implements StoreTables.Records<Table> {
     }
   }
 
-  Optional<String> trouble() {
-    return trouble;
+  Optional<String> maintenanceFailure() {
+    return maintenanceFailure;
   }
 
   void close() {
     if (!isClosed) {
       isClosed = true;
-      memory = new TreeMap<>(Keys::compare);
+      memtable = new TreeMap<>(Keys::compare);
       manifests.close();
       log.close();
       segments.close();
@@ -112,7 +112,7 @@ final class Engine implements StoreTables.Records<Table> {
   /** Returns the approximate size in bytes of the entries in memory. */
   long memoryBytes() {
     return segments.memoryBytes()
-        + memory.values().stream().mapToLong(e -> e.bytes() + BlockCache.ENTRY_BYTES).sum();
+        + memtable.values().stream().mapToLong(e -> e.bytes() + BlockCache.ENTRY_BYTES).sum();
   }
 
   /** Returns the number of runs. A read may have to search all of them. */
@@ -123,23 +123,23 @@ final class Engine implements StoreTables.Records<Table> {
   // ---- writing
 
   /** Prepares for a write. Call this method before creating the tombstones of the write. */
-  void prepare() {
+  void prepareWrite() {
     try {
-      manifests.settle();
+      manifests.discardFailedWrite();
       if (log.bytes() >= 4L * limits.logBytes()) {
-        makeSegments();
+        flushMemtable();
       }
     } catch (StoreException e) {
-      throw notSaved(e);
+      throw handleWriteFailure(e);
     }
   }
 
   /** Returns a tombstone for a key. */
-  Entry deletion(byte[] key) {
+  Entry tombstone(byte[] key) {
     try {
-      return Entry.deletion(key, inSegments(key).map(Entry::bytes).orElse(0));
+      return Entry.tombstone(key, findInSegments(key).map(Entry::bytes).orElse(0));
     } catch (CorruptDataException e) {
-      return Entry.deletion(key, 1); // assume that a value exists
+      return Entry.tombstone(key, 1); // assume that a value exists
     }
   }
 
@@ -148,24 +148,24 @@ final class Engine implements StoreTables.Records<Table> {
    * the last entry wins.
    */
   void write(List<Entry> entries) {
-    EntryBuffer record = new EntryBuffer(Log.HEADER_BYTES);
+    EntryBuffer record = new EntryBuffer(WriteAheadLog.HEADER_BYTES);
     entries.forEach(record::add);
     long before = workBytes / limits.stepBytes();
     try {
       if (!isFreeing(entries)) {
-        segments.fit();
+        segments.resize();
       }
       log.add(record, manifest.number());
     } catch (StoreException e) {
-      throw notSaved(e);
+      throw handleWriteFailure(e);
     }
-    if (isMemoryScanned && scans > 0) {
-      memory = new TreeMap<>(memory);
-      isMemoryScanned = false;
+    if (isMemtableScanned && scans > 0) {
+      memtable = new TreeMap<>(memtable);
+      isMemtableScanned = false;
     }
-    entries.forEach(this::remember);
+    entries.forEach(this::addToMemtable);
     long steps = workBytes / limits.stepBytes() - before;
-    tidy(() -> work(steps));
+    runMaintenance(() -> runMaintenanceSteps(steps));
   }
 
   /**
@@ -176,14 +176,15 @@ final class Engine implements StoreTables.Records<Table> {
     return entries.stream().mapToLong(e -> Math.max(0, e.freed()) - e.bytes()).sum() > 0;
   }
 
-  private StoreException notSaved(StoreException e) {
+  private StoreException handleWriteFailure(StoreException e) {
     try {
-      log.settle();
-    } catch (StoreException again) {
-      e.addSuppressed(again); // the next write retries this first
+      log.discardFailedWrite();
+    } catch (StoreException retryFailure) {
+      e.addSuppressed(retryFailure); // the next write retries this first
     }
     if (log.bytes() > 0) {
-      tidy(this::makeSegments); // frees the log's space for the next changes, such as deletions
+      runMaintenance(
+          this::flushMemtable); // frees the log's space for the next changes, such as deletions
     }
     return new StoreException(
         ("this change was not saved (%s): free up space on this device and try again;"
@@ -192,33 +193,33 @@ final class Engine implements StoreTables.Records<Table> {
         e);
   }
 
-  private void remember(Entry entry) {
+  private void addToMemtable(Entry entry) {
     workBytes += entry.bytes() + Math.max(0, entry.freed());
-    if (entry.isDeletion() && entry.freed() == 0) {
-      memory.remove(entry.key());
+    if (entry.isTombstone() && entry.freed() == 0) {
+      memtable.remove(entry.key());
     } else {
-      memory.put(entry.key(), entry);
+      memtable.put(entry.key(), entry);
     }
   }
 
-  private void tidy(Runnable work) {
+  private void runMaintenance(Runnable work) {
     try {
-      manifests.settle();
+      manifests.discardFailedWrite();
       work.run();
-      trouble = trouble.filter(any -> runsLeft > 0);
+      maintenanceFailure = maintenanceFailure.filter(any -> unmergeableRuns > 0);
     } catch (StoreException e) { // The written entries are durable despite this failure.
-      trouble = Optional.of("maintenance of this page's data failed: " + e.getMessage());
-      freePlaces();
+      maintenanceFailure = Optional.of("maintenance of this page's data failed: " + e.getMessage());
+      freeUnusedSlots();
     }
   }
 
   /** Runs some maintenance steps, which keep the log short, the runs few and the files small. */
-  private void work(long steps) {
+  private void runMaintenanceSteps(long steps) {
     long left = steps;
     if (log.bytes() >= limits.logBytes()) {
-      makeSegments();
+      flushMemtable();
       left--;
-    } else if (steps == 0 && isBehind()) {
+    } else if (steps == 0 && hasMergeBacklog()) {
       left = 1;
     }
     while (left > 0 && step()) {
@@ -226,19 +227,19 @@ final class Engine implements StoreTables.Records<Table> {
     }
   }
 
-  private boolean isBehind() {
-    List<Run> runs = manifest.runs();
+  private boolean hasMergeBacklog() {
+    List<SortedRun> runs = manifest.runs();
     return runs.size() > RUNS_MAX
-        || 2 * runs.stream().mapToLong(Run::freed).sum()
-            > runs.stream().mapToLong(Run::bytes).sum();
+        || 2 * runs.stream().mapToLong(SortedRun::freed).sum()
+            > runs.stream().mapToLong(SortedRun::bytes).sum();
   }
 
-  void makeSegments() {
-    List<Run> runs = new ArrayList<>(manifest.runs());
+  void flushMemtable() {
+    List<SortedRun> runs = new ArrayList<>(manifest.runs());
     List<Segment> written = new ArrayList<>();
     SegmentWriter segment = new SegmentWriter(limits);
-    for (Entry entry : memory.values()) {
-      if (entry.isDeletion() && runs.isEmpty()) {
+    for (Entry entry : memtable.values()) {
+      if (entry.isTombstone() && runs.isEmpty()) {
         continue;
       }
       if (!segment.fits(entry)) {
@@ -250,27 +251,27 @@ final class Engine implements StoreTables.Records<Table> {
     if (!segment.isEmpty()) {
       written.add(segments.write(segment));
     }
-    runs.add(0, Run.of(written));
+    runs.add(0, SortedRun.of(written));
     install(manifest.withNewLog(runs));
-    memory = new TreeMap<>(Keys::compare);
+    memtable = new TreeMap<>(Keys::compare);
     workBytes = 0;
     log.begin(manifest.log(), limits.logBytes());
   }
 
   /** Runs one merge step, or moves one segment. Returns false if there is nothing to do. */
   private boolean step() {
-    List<Run> runs = manifest.runs();
-    int due = Merger.due(runs.subList(0, Math.max(0, runs.size() - runsLeft)));
+    List<SortedRun> runs = manifest.runs();
+    int due = RunMerger.nextRunToMerge(runs.subList(0, Math.max(0, runs.size() - unmergeableRuns)));
     if (due >= 0) {
       try {
         install(manifest.with(merger.step(runs, due)));
       } catch (CorruptDataException e) {
-        runsLeft = runs.size() - due;
+        unmergeableRuns = runs.size() - due;
         throw e;
       }
       return true;
     }
-    List<Run> moved = segments.isSparse() ? merger.moveLast(runs) : runs;
+    List<SortedRun> moved = segments.isSparse() ? merger.moveLast(runs) : runs;
     if (moved.equals(runs)) {
       return false;
     }
@@ -283,13 +284,13 @@ final class Engine implements StoreTables.Records<Table> {
     segments.flush();
     manifests.write(next);
     manifest = next;
-    freePlaces();
+    freeUnusedSlots();
   }
 
-  private void freePlaces() {
+  private void freeUnusedSlots() {
     isFreeingDue = scans > 0;
     if (!isFreeingDue) {
-      segments.keep(manifest.runs());
+      segments.retainOnly(manifest.runs());
     }
   }
 
@@ -304,23 +305,23 @@ final class Engine implements StoreTables.Records<Table> {
   }
 
   /** Runs one step of a compaction. No data is lost if the step fails. */
-  void compacting(Runnable step) {
+  void runCompactionStep(Runnable step) {
     checkOpen();
     if (scans > 0) {
       throw new StoreException(
           "the store cannot be compacted during a scan: try again after the scan");
     }
     try {
-      manifests.settle();
+      manifests.discardFailedWrite();
       step.run();
     } catch (StoreException e) {
-      freePlaces();
+      freeUnusedSlots();
       throw e;
     }
   }
 
   /** Overwrites the remains of earlier logs and manifests, and makes all overwriting durable. */
-  void clearRest() {
+  void clearLogAndManifests() {
     log.clear();
     install(manifest.with(manifest.runs()));
     install(manifest.with(manifest.runs())); // there are two manifest files
@@ -333,11 +334,11 @@ final class Engine implements StoreTables.Records<Table> {
 
   // ---- reading
 
-  private Optional<Entry> inSegments(byte[] key) {
-    for (Run run : manifest.runs()) {
+  private Optional<Entry> findInSegments(byte[] key) {
+    for (SortedRun run : manifest.runs()) {
       Optional<Entry> found = segments.find(run, key);
       if (found.isPresent()) {
-        return found.filter(entry -> !entry.isDeletion());
+        return found.filter(entry -> !entry.isTombstone());
       }
     }
     return Optional.empty();
@@ -347,10 +348,10 @@ final class Engine implements StoreTables.Records<Table> {
   public Optional<byte[]> get(Table table, byte[] key, Supplier<String> what) {
     checkOpen();
     byte[] full = table.key(key);
-    Optional<Entry> recent = Optional.ofNullable(memory.get(full));
+    Optional<Entry> recent = Optional.ofNullable(memtable.get(full));
     return (recent.isPresent()
-            ? recent.filter(entry -> !entry.isDeletion())
-            : reading(what, () -> inSegments(full)))
+            ? recent.filter(entry -> !entry.isTombstone())
+            : readOrExplain(what, () -> findInSegments(full)))
         .map(entry -> entry.value().clone());
   }
 
@@ -367,7 +368,9 @@ final class Engine implements StoreTables.Records<Table> {
         first,
         true,
         what,
-        entry -> Keys.startsWith(entry.key(), begin) && visitor.test(ownKey(entry), value(entry)));
+        entry ->
+            Keys.startsWith(entry.key(), begin)
+                && visitor.test(keyWithoutTable(entry), value(entry)));
   }
 
   @Override
@@ -382,10 +385,12 @@ final class Engine implements StoreTables.Records<Table> {
         table.key(before),
         false,
         what,
-        entry -> Keys.startsWith(entry.key(), begin) && visitor.test(ownKey(entry), value(entry)));
+        entry ->
+            Keys.startsWith(entry.key(), begin)
+                && visitor.test(keyWithoutTable(entry), value(entry)));
   }
 
-  private static byte[] ownKey(Entry entry) {
+  private static byte[] keyWithoutTable(Entry entry) {
     return Arrays.copyOfRange(entry.key(), 1, entry.key().length);
   }
 
@@ -394,19 +399,20 @@ final class Engine implements StoreTables.Records<Table> {
   }
 
   /** Visits a snapshot of the entries, which is not affected by writes of the visitor. */
-  private void scan(byte[] key, boolean isUp, Supplier<String> what, Predicate<Entry> visitor) {
+  private void scan(
+      byte[] key, boolean isAscending, Supplier<String> what, Predicate<Entry> visitor) {
     checkOpen();
     scans++;
-    isMemoryScanned = true;
+    isMemtableScanned = true;
     try {
-      Cursor cursor = reading(what, () -> cursor(key, isUp));
+      Cursor cursor = readOrExplain(what, () -> cursor(key, isAscending));
       while (!cursor.isDone()) {
         Entry entry = cursor.entry();
-        if (!entry.isDeletion() && !visitor.test(entry)) {
+        if (!entry.isTombstone() && !visitor.test(entry)) {
           return;
         }
         checkOpen();
-        reading(
+        readOrExplain(
             what,
             () -> {
               cursor.advance();
@@ -416,19 +422,19 @@ final class Engine implements StoreTables.Records<Table> {
     } finally {
       scans--;
       if (isFreeingDue) {
-        freePlaces();
+        freeUnusedSlots();
       }
     }
   }
 
-  private Cursor cursor(byte[] key, boolean isUp) {
+  private Cursor cursor(byte[] key, boolean isAscending) {
     List<Cursor> sources = new ArrayList<>();
-    sources.add(MemoryCursor.of(memory, key, isUp));
-    manifest.runs().forEach(run -> sources.add(new RunCursor(segments, run, key, isUp)));
-    return new MergedCursor(sources, isUp);
+    sources.add(MemoryCursor.of(memtable, key, isAscending));
+    manifest.runs().forEach(run -> sources.add(new RunCursor(segments, run, key, isAscending)));
+    return new MergedCursor(sources, isAscending);
   }
 
-  private static <T> T reading(Supplier<String> what, Supplier<T> read) {
+  private static <T> T readOrExplain(Supplier<String> what, Supplier<T> read) {
     try {
       return read.get();
     } catch (CorruptDataException e) {

@@ -14,7 +14,7 @@ import java.util.zip.CRC32;
  * the seeds of all author keys. The last author key is the current one. Each seed has 32 bytes, is
  * followed by its CRC-32, and is written once.
  */
-public final class PageKeys implements KeyStore {
+public final class PageKeyStore implements KeyStore {
   private static final int SEED_BYTES = 32;
   private static final int RECORD_BYTES = SEED_BYTES + 4;
 
@@ -22,7 +22,7 @@ public final class PageKeys implements KeyStore {
   private final Entropy entropy;
   private final List<SigningKey> keys = new ArrayList<>();
 
-  private PageKeys(DiskFile file, Entropy entropy) {
+  private PageKeyStore(DiskFile file, Entropy entropy) {
     this.file = file;
     this.entropy = entropy;
   }
@@ -32,8 +32,8 @@ public final class PageKeys implements KeyStore {
    *
    * @throws CorruptDataException if the keys are corrupt
    */
-  public static PageKeys open(DiskFile file, Entropy entropy) {
-    PageKeys keys = new PageKeys(file, entropy);
+  public static PageKeyStore open(DiskFile file, Entropy entropy) {
+    PageKeyStore keys = new PageKeyStore(file, entropy);
     keys.read();
     while (keys.keys.size() < 2) {
       keys.add();
