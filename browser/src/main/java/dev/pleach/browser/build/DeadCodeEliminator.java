@@ -5,7 +5,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.Set;
-import org.teavm.backend.wasm.model.TypesInUse;
+import org.teavm.backend.wasm.model.UsedTypeCollector;
 import org.teavm.backend.wasm.model.WasmFunction;
 import org.teavm.backend.wasm.model.WasmGlobal;
 import org.teavm.backend.wasm.model.WasmModule;
@@ -41,7 +41,7 @@ final class DeadCodeEliminator extends WasmDefaultInstructionVisitor {
   private final Set<WasmFunction> functions = new LinkedHashSet<>();
   private final Deque<WasmFunction> pending = new ArrayDeque<>();
   private final Set<WasmGlobal> globals = new LinkedHashSet<>();
-  private final TypesInUse types = new TypesInUse();
+  private final UsedTypeCollector types = new UsedTypeCollector();
 
   /** The functions that are referenced from code, and therefore must be declared. */
   private final Set<WasmFunction> declared = new HashSet<>();
@@ -69,7 +69,7 @@ final class DeadCodeEliminator extends WasmDefaultInstructionVisitor {
     module.globals.clear();
     eliminator.globals.forEach(module.globals::add);
     module.functions.forEach(one -> one.setReferenced(eliminator.declared.contains(one)));
-    eliminator.types.keepIn(module);
+    eliminator.types.removeUnused(module);
   }
 
   private void scanFunction(WasmFunction function) {

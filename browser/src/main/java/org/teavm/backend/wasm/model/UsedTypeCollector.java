@@ -6,9 +6,9 @@ import java.util.HashSet;
 import java.util.Set;
 
 /** Collects the types that a module uses: the added types, and all types that they refer to. */
-public final class TypesInUse implements WasmCompositeTypeVisitor {
+public final class UsedTypeCollector implements WasmCompositeTypeVisitor {
   private final Set<WasmCompositeType> used = new HashSet<>();
-  private final Deque<WasmCompositeType> open = new ArrayDeque<>();
+  private final Deque<WasmCompositeType> pending = new ArrayDeque<>();
 
   public void add(WasmType type) {
     if (type instanceof WasmType.CompositeReference reference) {
@@ -26,7 +26,7 @@ public final class TypesInUse implements WasmCompositeTypeVisitor {
 
   public void add(WasmCompositeType type) {
     if (type != null && used.add(type)) {
-      open.add(type);
+      pending.add(type);
     }
   }
 
@@ -49,9 +49,9 @@ public final class TypesInUse implements WasmCompositeTypeVisitor {
   }
 
   /** Removes the unused types from the module, which can then be prepared for rendering again. */
-  public void keepIn(WasmModule module) {
-    while (!open.isEmpty()) {
-      open.remove().acceptVisitor(this);
+  public void removeUnused(WasmModule module) {
+    while (!pending.isEmpty()) {
+      pending.remove().acceptVisitor(this);
     }
     module.types.removeIf(type -> !used.contains(type));
     module.types.forEach(type -> type.recursiveTypeCount = -1);
