@@ -9,7 +9,7 @@ import dev.pleach.browser.instead.JavaScript;
 public final class DoubleAnalyzer {
   public static final int DECIMAL_PRECISION = 18;
   private static final long FIRST_DIGIT = 100_000_000_000_000_000L;
-  private static final Result OF_LOG = new Result();
+  private static final Result LOG_RESULT = new Result();
 
   private DoubleAnalyzer() {}
 
@@ -32,11 +32,11 @@ public final class DoubleAnalyzer {
     }
     String digits = JavaScript.digits(Math.abs(number));
     int end = digits.indexOf('e');
-    long worth = FIRST_DIGIT;
+    long digitWeight = FIRST_DIGIT;
     for (int i = 0; i < end; i++) {
       if (i != 1) { // skips the decimal point
-        result.mantissa += worth * (digits.charAt(i) - '0');
-        worth /= 10;
+        result.mantissa += digitWeight * (digits.charAt(i) - '0');
+        digitWeight /= 10;
       }
     }
     result.exponent = Integer.parseInt(digits.substring(end + 1));
@@ -44,9 +44,9 @@ public final class DoubleAnalyzer {
 
   /** Returns the integer part of the decimal logarithm. */
   public static int fastIntLog10(double number) {
-    analyze(number, OF_LOG);
-    return OF_LOG.exponent < 0 && OF_LOG.mantissa > FIRST_DIGIT
-        ? OF_LOG.exponent + 1
-        : OF_LOG.exponent;
+    analyze(number, LOG_RESULT);
+    return LOG_RESULT.exponent < 0 && LOG_RESULT.mantissa > FIRST_DIGIT
+        ? LOG_RESULT.exponent + 1
+        : LOG_RESULT.exponent;
   }
 }
