@@ -14,7 +14,7 @@ public class TInetAddress {
   }
 
   public static TInetAddress getByName(String host) throws TUnknownHostException {
-    byte[] ip = host.indexOf(':') >= 0 ? six(host) : four(host);
+    byte[] ip = host.indexOf(':') >= 0 ? parseIpv6(host) : parseIpv4(host);
     if (ip == null) throw new TUnknownHostException(host);
     return new TInetAddress(ip);
   }
@@ -27,7 +27,7 @@ public class TInetAddress {
     return new TInetAddress(new byte[4]);
   }
 
-  private static byte[] four(String s) {
+  private static byte[] parseIpv4(String s) {
     String[] p = s.split("\\.");
     byte[] b = new byte[4];
     if (p.length != 4) return null;
@@ -43,7 +43,7 @@ public class TInetAddress {
     return b;
   }
 
-  private static byte[] six(String s) {
+  private static byte[] parseIpv6(String s) {
     int gap = s.indexOf("::");
     byte[] b = new byte[16];
     try {
@@ -71,17 +71,17 @@ public class TInetAddress {
     return bytes.clone();
   }
 
-  private boolean zero(int to) {
+  private boolean isZeroUpTo(int to) {
     for (int i = 0; i < to; i++) if (bytes[i] != 0) return false;
     return true;
   }
 
   public boolean isAnyLocalAddress() {
-    return zero(bytes.length);
+    return isZeroUpTo(bytes.length);
   }
 
   public boolean isLoopbackAddress() {
-    return bytes.length == 4 ? bytes[0] == 127 : zero(15) && bytes[15] == 1;
+    return bytes.length == 4 ? bytes[0] == 127 : isZeroUpTo(15) && bytes[15] == 1;
   }
 
   public boolean isLinkLocalAddress() {
