@@ -33,20 +33,20 @@ public class TArrayDeque<E> extends AbstractCollection<E> implements Deque<E>, C
     addAll(elements);
   }
 
-  private int place(int index) {
+  private int ringIndex(int index) {
     return (first + index) & (ring.length - 1);
   }
 
   @SuppressWarnings("unchecked")
   private E get(int index) {
-    return index < 0 || index >= size ? null : (E) ring[place(index)];
+    return index < 0 || index >= size ? null : (E) ring[ringIndex(index)];
   }
 
-  private void makeRoom() {
+  private void growIfFull() {
     if (size == ring.length) {
       Object[] longer = new Object[size * 2];
       for (int i = 0; i < size; i++) {
-        longer[i] = ring[place(i)];
+        longer[i] = ring[ringIndex(i)];
       }
       ring = longer;
       first = 0;
@@ -61,12 +61,12 @@ public class TArrayDeque<E> extends AbstractCollection<E> implements Deque<E>, C
     }
     if (index == 0) {
       ring[first] = null;
-      first = place(1);
+      first = ringIndex(1);
     } else {
       for (int i = index; i < size - 1; i++) {
-        ring[place(i)] = ring[place(i + 1)];
+        ring[ringIndex(i)] = ring[ringIndex(i + 1)];
       }
-      ring[place(size - 1)] = null;
+      ring[ringIndex(size - 1)] = null;
     }
     size--;
     return removed;
@@ -82,8 +82,8 @@ public class TArrayDeque<E> extends AbstractCollection<E> implements Deque<E>, C
   @Override
   public void addFirst(E element) {
     Objects.requireNonNull(element);
-    makeRoom();
-    first = place(-1);
+    growIfFull();
+    first = ringIndex(-1);
     ring[first] = element;
     size++;
   }
@@ -91,8 +91,8 @@ public class TArrayDeque<E> extends AbstractCollection<E> implements Deque<E>, C
   @Override
   public void addLast(E element) {
     Objects.requireNonNull(element);
-    makeRoom();
-    ring[place(size++)] = element;
+    growIfFull();
+    ring[ringIndex(size++)] = element;
   }
 
   @Override

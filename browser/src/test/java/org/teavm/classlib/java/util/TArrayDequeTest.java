@@ -28,7 +28,7 @@ class TArrayDequeTest {
         return deque.removeLastOccurrence(number);
       }
       case 7 -> {
-        return deque.removeIf(one -> one % 3 == number % 3);
+        return deque.removeIf(element -> element % 3 == number % 3);
       }
       default -> {
         List<Integer> back = new ArrayList<>();
@@ -40,7 +40,7 @@ class TArrayDequeTest {
   }
 
   @Test
-  void itDoesWhatThatOfTheJdkDoes() {
+  void operations_randomSequence_matchJdk() {
     Random random = new Random(1);
     for (int round = 0; round < 5_000; round++) {
       Deque<Integer> ours = new TArrayDeque<>();
