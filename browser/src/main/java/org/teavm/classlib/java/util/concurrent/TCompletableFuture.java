@@ -33,20 +33,20 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
 
   public TCompletableFuture() {}
 
-  private boolean settle(T result, Throwable why) {
+  private boolean completeWith(T result, Throwable error) {
     if (done) return false;
     done = true;
     value = result;
-    failure = why;
+    failure = error;
     while (dependents != null) {
-      Dependent<T> one = dependents;
-      dependents = one.next;
-      one.action.accept(result, why);
+      Dependent<T> dependent = dependents;
+      dependents = dependent.next;
+      dependent.action.accept(result, error);
     }
     return true;
   }
 
-  private void on(BiConsumer<? super T, Throwable> action) {
+  private void addDependent(BiConsumer<? super T, Throwable> action) {
     if (done) action.accept(value, failure);
     else dependents = new Dependent<>(action, dependents);
   }
@@ -56,16 +56,16 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   }
 
   public boolean complete(T result) {
-    return settle(result, null);
+    return completeWith(result, null);
   }
 
-  public boolean completeExceptionally(Throwable why) {
-    return settle(null, why);
+  public boolean completeExceptionally(Throwable error) {
+    return completeWith(null, error);
   }
 
   @Override
   public boolean cancel(boolean now) {
-    settle(null, new CancellationException());
+    completeWith(null, new CancellationException());
     return isCancelled();
   }
 
@@ -85,28 +85,31 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
 
   private <U> TCompletableFuture<U> then(BiConsumer<TCompletableFuture<U>, T> fn) {
     TCompletableFuture<U> next = new TCompletableFuture<>();
-    on(
+    addDependent(
         (v, e) -> {
           if (e != null) {
-            next.settle(null, wrapped(e));
+            next.completeWith(null, wrapped(e));
             return;
           }
           try {
             fn.accept(next, v);
           } catch (Throwable t) {
-            next.settle(null, wrapped(t));
+            next.completeWith(null, wrapped(t));
           }
         });
     return next;
   }
 
-  private static <U> void follow(TCompletionStage<? extends U> inner, TCompletableFuture<U> next) {
-    inner.toCompletableFuture().on((v, e) -> next.settle(v, e == null ? null : wrapped(e)));
+  private static <U> void forwardResult(
+      TCompletionStage<? extends U> inner, TCompletableFuture<U> next) {
+    inner
+        .toCompletableFuture()
+        .addDependent((v, e) -> next.completeWith(v, e == null ? null : wrapped(e)));
   }
 
   @Override
   public <U> TCompletableFuture<U> thenApply(Function<? super T, ? extends U> fn) {
-    return then((next, v) -> next.settle(fn.apply(v), null));
+    return then((next, v) -> next.completeWith(fn.apply(v), null));
   }
 
   @Override
@@ -114,7 +117,7 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
     return then(
         (next, v) -> {
           action.accept(v);
-          next.settle(null, null);
+          next.completeWith(null, null);
         });
   }
 
@@ -126,9 +129,9 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
                 () -> {
                   try {
                     action.accept(v);
-                    next.settle(null, null);
+                    next.completeWith(null, null);
                   } catch (Throwable t) {
-                    next.settle(null, wrapped(t));
+                    next.completeWith(null, wrapped(t));
                   }
                 }));
   }
@@ -138,7 +141,7 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
     return then(
         (next, v) -> {
           action.run();
-          next.settle(null, null);
+          next.completeWith(null, null);
         });
   }
 
@@ -146,24 +149,25 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   public <U, V> TCompletableFuture<V> thenCombine(
       TCompletionStage<? extends U> other, BiFunction<? super T, ? super U, ? extends V> fn) {
     return then(
-        (next, v) -> follow(other.toCompletableFuture().thenApply(u -> (V) fn.apply(v, u)), next));
+        (next, v) ->
+            forwardResult(other.toCompletableFuture().thenApply(u -> (V) fn.apply(v, u)), next));
   }
 
   @Override
   public <U> TCompletableFuture<U> thenCompose(
       Function<? super T, ? extends TCompletionStage<U>> fn) {
-    return then((next, v) -> follow(fn.apply(v), next));
+    return then((next, v) -> forwardResult(fn.apply(v), next));
   }
 
   @Override
   public <U> TCompletableFuture<U> handle(BiFunction<? super T, Throwable, ? extends U> fn) {
     TCompletableFuture<U> next = new TCompletableFuture<>();
-    on(
+    addDependent(
         (v, e) -> {
           try {
-            next.settle(fn.apply(v, e), null);
+            next.completeWith(fn.apply(v, e), null);
           } catch (Throwable t) {
-            next.settle(null, wrapped(t));
+            next.completeWith(null, wrapped(t));
           }
         });
     return next;
@@ -172,15 +176,15 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   @Override
   public TCompletableFuture<T> whenComplete(BiConsumer<? super T, ? super Throwable> action) {
     TCompletableFuture<T> next = new TCompletableFuture<>();
-    on(
+    addDependent(
         (v, e) -> {
-          Throwable why = e;
+          Throwable error = e;
           try {
             action.accept(v, e);
           } catch (Throwable t) {
-            if (why == null) why = t;
+            if (error == null) error = t;
           }
-          next.settle(why == null ? v : null, why == null ? null : wrapped(why));
+          next.completeWith(error == null ? v : null, error == null ? null : wrapped(error));
         });
     return next;
   }
@@ -188,16 +192,16 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   @Override
   public TCompletableFuture<T> exceptionally(Function<Throwable, ? extends T> fn) {
     TCompletableFuture<T> next = new TCompletableFuture<>();
-    on(
+    addDependent(
         (v, e) -> {
           if (e == null) {
-            next.settle(v, null);
+            next.completeWith(v, null);
             return;
           }
           try {
-            next.settle(fn.apply(e), null);
+            next.completeWith(fn.apply(e), null);
           } catch (Throwable t) {
-            next.settle(null, wrapped(t));
+            next.completeWith(null, wrapped(t));
           }
         });
     return next;
@@ -207,16 +211,16 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   public TCompletableFuture<T> exceptionallyCompose(
       Function<Throwable, ? extends TCompletionStage<T>> fn) {
     TCompletableFuture<T> next = new TCompletableFuture<>();
-    on(
+    addDependent(
         (v, e) -> {
           if (e == null) {
-            next.settle(v, null);
+            next.completeWith(v, null);
             return;
           }
           try {
-            follow(fn.apply(e), next);
+            forwardResult(fn.apply(e), next);
           } catch (Throwable t) {
-            next.settle(null, wrapped(t));
+            next.completeWith(null, wrapped(t));
           }
         });
     return next;
@@ -290,28 +294,28 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
 
   private static final TEventLoop TIMER = new TEventLoop();
 
-  public TCompletableFuture<T> completeOnTimeout(T late, long time, TimeUnit unit) {
-    TScheduledFuture<?> timer = TIMER.schedule(() -> complete(late), time, unit);
-    on((v, e) -> timer.cancel(false));
+  public TCompletableFuture<T> completeOnTimeout(T fallback, long time, TimeUnit unit) {
+    TScheduledFuture<?> timer = TIMER.schedule(() -> complete(fallback), time, unit);
+    addDependent((v, e) -> timer.cancel(false));
     return this;
   }
 
   public TCompletableFuture<T> orTimeout(long time, TimeUnit unit) {
     TScheduledFuture<?> timer =
         TIMER.schedule(() -> completeExceptionally(new TTimeoutException()), time, unit);
-    on((v, e) -> timer.cancel(false));
+    addDependent((v, e) -> timer.cancel(false));
     return this;
   }
 
   public static <U> TCompletableFuture<U> completedFuture(U value) {
     TCompletableFuture<U> f = new TCompletableFuture<>();
-    f.settle(value, null);
+    f.completeWith(value, null);
     return f;
   }
 
-  public static <U> TCompletableFuture<U> failedFuture(Throwable why) {
+  public static <U> TCompletableFuture<U> failedFuture(Throwable error) {
     TCompletableFuture<U> f = new TCompletableFuture<>();
-    f.settle(null, why);
+    f.completeWith(null, error);
     return f;
   }
 
@@ -320,9 +324,9 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
     executor.execute(
         () -> {
           try {
-            f.settle(supplier.get(), null);
+            f.completeWith(supplier.get(), null);
           } catch (Throwable t) {
-            f.settle(null, wrapped(t));
+            f.completeWith(null, wrapped(t));
           }
         });
     return f;
@@ -331,13 +335,13 @@ public class TCompletableFuture<T> implements TFuture<T>, TCompletionStage<T> {
   public static TCompletableFuture<Void> allOf(TCompletableFuture<?>... all) {
     TCompletableFuture<Void> result = new TCompletableFuture<>();
     int[] left = {all.length};
-    Throwable[] why = {null};
-    if (all.length == 0) result.settle(null, null);
-    for (TCompletableFuture<?> one : all) {
-      one.on(
+    Throwable[] error = {null};
+    if (all.length == 0) result.completeWith(null, null);
+    for (TCompletableFuture<?> dependent : all) {
+      dependent.addDependent(
           (v, e) -> {
-            if (e != null) why[0] = wrapped(e);
-            if (--left[0] == 0) result.settle(null, why[0]);
+            if (e != null) error[0] = wrapped(e);
+            if (--left[0] == 0) result.completeWith(null, error[0]);
           });
     }
     return result;
