@@ -7,9 +7,9 @@ import org.teavm.jso.JSObject;
 /** Implements {@code Matcher} with the browser's regular expressions. */
 public final class TMatcher {
   private final String text;
-  private final JSObject shared;
+  private final JSObject jsText;
   private final JSObject search;
-  private final JSObject whole;
+  private final JSObject fullMatch;
   private final List<Integer> groups;
 
   /** The current match, or null if there is none. */
@@ -18,16 +18,16 @@ public final class TMatcher {
   private int start;
   private int end;
 
-  TMatcher(String text, JSObject search, JSObject whole, List<Integer> groups) {
+  TMatcher(String text, JSObject search, JSObject fullMatch, List<Integer> groups) {
     this.text = text;
-    this.shared = JavaScript.shared(text);
+    this.jsText = JavaScript.shared(text);
     this.search = search;
-    this.whole = whole;
+    this.fullMatch = fullMatch;
     this.groups = groups;
   }
 
-  private boolean look(JSObject regExp, int from) {
-    found = from > text.length() ? null : JavaScript.exec(regExp, shared, from);
+  private boolean exec(JSObject regExp, int from) {
+    found = from > text.length() ? null : JavaScript.exec(regExp, jsText, from);
     if (found != null) {
       start = JavaScript.index(found);
       end = start + JavaScript.length(found, 0);
@@ -36,15 +36,15 @@ public final class TMatcher {
   }
 
   public boolean matches() {
-    return look(whole, 0);
+    return exec(fullMatch, 0);
   }
 
   public boolean find() {
-    return look(search, found != null && end == start ? end + 1 : end);
+    return exec(search, found != null && end == start ? end + 1 : end);
   }
 
   public boolean find(int from) {
-    return look(search, from);
+    return exec(search, from);
   }
 
   public int start() {
@@ -61,8 +61,8 @@ public final class TMatcher {
 
   /** Returns a captured group, or null if the group did not participate in the match. */
   public String group(int group) {
-    int there = groups.get(group);
-    return JavaScript.length(found, there) < 0 ? null : JavaScript.group(found, there);
+    int jsGroup = groups.get(group);
+    return JavaScript.length(found, jsGroup) < 0 ? null : JavaScript.group(found, jsGroup);
   }
 
   public String replaceAll(String replacement) {
@@ -92,12 +92,12 @@ public final class TMatcher {
    */
   private void append(StringBuilder replaced, String replacement) {
     for (int i = 0; i < replacement.length(); i++) {
-      char letter = replacement.charAt(i);
-      if (letter == '$') {
-        String kept = group(replacement.charAt(++i) - '0');
-        replaced.append(kept == null ? "" : kept);
+      char character = replacement.charAt(i);
+      if (character == '$') {
+        String captured = group(replacement.charAt(++i) - '0');
+        replaced.append(captured == null ? "" : captured);
       } else {
-        replaced.append(letter == '\\' ? replacement.charAt(++i) : letter);
+        replaced.append(character == '\\' ? replacement.charAt(++i) : character);
       }
     }
   }

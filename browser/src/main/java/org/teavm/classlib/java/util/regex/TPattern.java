@@ -51,14 +51,14 @@ public final class TPattern {
   }
 
   /** Returns the character if the pattern is a single literal character, and otherwise -1. */
-  private int letter() {
+  private int literalCharacter() {
     String source = translated.source();
     char last = source.isEmpty() ? '^' : source.charAt(source.length() - 1);
-    boolean isItself =
+    boolean isLiteral =
         source.length() == 1
             ? last != '^' && last != '|'
             : source.length() == 2 && source.charAt(0) == '\\' && !TSyntax.isLetterOrDigit(last);
-    return isItself ? last : -1;
+    return isLiteral ? last : -1;
   }
 
   /**
@@ -69,13 +69,13 @@ public final class TPattern {
     String whole = text.toString();
     List<String> parts = new ArrayList<>();
     int from = 0;
-    int letter = letter();
-    if (letter >= 0) {
-      int at = whole.indexOf(letter);
+    int separator = literalCharacter();
+    if (separator >= 0) {
+      int at = whole.indexOf(separator);
       while (at >= 0 && parts.size() != limit - 1) {
         parts.add(whole.substring(from, at));
         from = at + 1;
-        at = whole.indexOf(letter, from);
+        at = whole.indexOf(separator, from);
       }
     } else {
       TMatcher matcher = matcher(text);
@@ -91,8 +91,8 @@ public final class TPattern {
     while (limit == 0 && size > 1 && parts.get(size - 1).isEmpty()) {
       size--;
     }
-    boolean isNothing = limit == 0 && size == 1 && parts.size() > 1 && parts.get(0).isEmpty();
-    return parts.subList(0, isNothing ? 0 : size).toArray(new String[0]);
+    boolean isEmptyResult = limit == 0 && size == 1 && parts.size() > 1 && parts.get(0).isEmpty();
+    return parts.subList(0, isEmptyResult ? 0 : size).toArray(new String[0]);
   }
 
   @Override

@@ -23,10 +23,10 @@ public final class TSyntax {
    * Matches a surrogate pair. A code point beyond 16 bits is one character in Java patterns, and
    * two in JavaScript patterns.
    */
-  private static final String PAIR = "[\\ud800-\\udbff][\\udc00-\\udfff]";
+  private static final String SURROGATE_PAIR = "[\\ud800-\\udbff][\\udc00-\\udfff]";
 
   /** The letters that have the same meaning after a backslash in both languages. */
-  private static final String SAME_LETTERS = "dDwWtnrf";
+  private static final String COMMON_ESCAPES = "dDwWtnrf";
 
   private static final String IGNORING_CASE = "(?i)";
 
@@ -40,7 +40,7 @@ public final class TSyntax {
   /** The JavaScript group number of each capturing group. */
   private final List<Integer> groups = new ArrayList<>(List.of(0));
 
-  private int kept;
+  private int capturingGroups;
 
   /** The start and the end of the last group, and the number of capturing groups before it. */
   private int[] lastGroup = {0, 0, 0};
@@ -65,109 +65,112 @@ public final class TSyntax {
     if ((flags & ~(TPattern.CASE_INSENSITIVE | TPattern.DOTALL)) != 0) {
       throw new TPatternSyntaxException("flags " + flags, pattern, 0);
     }
-    boolean isInside = pattern.startsWith(IGNORING_CASE);
+    boolean hasEmbeddedFlag = pattern.startsWith(IGNORING_CASE);
     TSyntax syntax =
-        new TSyntax(pattern, isInside ? IGNORING_CASE.length() : 0, (flags & TPattern.DOTALL) != 0);
+        new TSyntax(
+            pattern, hasEmbeddedFlag ? IGNORING_CASE.length() : 0, (flags & TPattern.DOTALL) != 0);
     while (syntax.at < pattern.length()) {
       syntax.next();
     }
     return new Translated(
-        syntax.out.toString(), isInside || (flags & TPattern.CASE_INSENSITIVE) != 0, syntax.groups);
+        syntax.out.toString(),
+        hasEmbeddedFlag || (flags & TPattern.CASE_INSENSITIVE) != 0,
+        syntax.groups);
   }
 
-  private TPatternSyntaxException unknown() {
+  private TPatternSyntaxException unsupported() {
     return new TPatternSyntaxException("not supported in a web page", pattern, at);
   }
 
   private void next() {
-    char letter = pattern.charAt(at++);
-    switch (letter) {
+    char character = pattern.charAt(at++);
+    switch (character) {
       case '\\' -> escape(false);
-      case '[' -> letters();
-      case '.' -> out.append(other(isDotAll ? "" : LINE_ENDS));
+      case '[' -> characterClass();
+      case '.' -> out.append(anyExcept(isDotAll ? "" : LINE_ENDS));
       case '$' -> out.append(END);
       case '(' -> group();
       case ')' -> {
         int[] group = open.remove(open.size() - 1);
-        out.append(letter);
+        out.append(character);
         lastGroup = new int[] {group[0], group[1], out.length()};
       }
       case '*', '+', '?', '}' -> {
-        out.append(letter);
+        out.append(character);
         if (at < pattern.length() && pattern.charAt(at) == '+') {
           at++;
-          keepWhole();
+          makePossessive();
         }
       }
-      default -> out.append(letter);
+      default -> out.append(character);
     }
   }
 
   private void escape(boolean isInClass) {
-    char letter = at < pattern.length() ? pattern.charAt(at++) : 'z';
-    if (letter == 's') {
+    char character = at < pattern.length() ? pattern.charAt(at++) : 'z';
+    if (character == 's') {
       out.append(isInClass ? SPACE : "[" + SPACE + "]");
     } else if (pattern.startsWith("p{Cntrl}", at - 1)) {
       at += "{Cntrl}".length();
       out.append(isInClass ? "\\x00-\\x1f\\x7f" : "[\\x00-\\x1f\\x7f]");
-    } else if (letter == 'Q' && !isInClass) {
+    } else if (character == 'Q' && !isInClass) {
       int end = pattern.indexOf("\\E", at);
       quote(pattern.substring(at, end < 0 ? pattern.length() : end));
       at = end < 0 ? pattern.length() : end + 2;
-    } else if (SAME_LETTERS.indexOf(letter) >= 0 || !isLetterOrDigit(letter)) {
-      out.append('\\').append(letter);
+    } else if (COMMON_ESCAPES.indexOf(character) >= 0 || !isLetterOrDigit(character)) {
+      out.append('\\').append(character);
     } else {
-      throw unknown();
+      throw unsupported();
     }
   }
 
-  static boolean isLetterOrDigit(char letter) {
-    return letter >= '0' && letter <= '9'
-        || letter >= 'A' && letter <= 'Z'
-        || letter >= 'a' && letter <= 'z'
-        || letter >= 0x80;
+  static boolean isLetterOrDigit(char character) {
+    return character >= '0' && character <= '9'
+        || character >= 'A' && character <= 'Z'
+        || character >= 'a' && character <= 'z'
+        || character >= 0x80;
   }
 
   private void quote(String text) {
-    for (char letter : text.toCharArray()) {
-      out.append(isLetterOrDigit(letter) ? "" : "\\").append(letter);
+    for (char character : text.toCharArray()) {
+      out.append(isLetterOrDigit(character) ? "" : "\\").append(character);
     }
   }
 
   /** Returns a pattern that matches any character except the given ones. */
-  private static String other(String letters) {
-    return "(?:" + PAIR + "|(?!" + PAIR + ")[^" + letters + "])";
+  private static String anyExcept(String characters) {
+    return "(?:" + SURROGATE_PAIR + "|(?!" + SURROGATE_PAIR + ")[^" + characters + "])";
   }
 
   /** Translates a character class in brackets. */
-  private void letters() {
-    boolean isOther = pattern.startsWith("^", at);
-    at += isOther ? 1 : 0;
+  private void characterClass() {
+    boolean isNegated = pattern.startsWith("^", at);
+    at += isNegated ? 1 : 0;
     int begin = out.length();
     int first = at;
     while (at < pattern.length() && (pattern.charAt(at) != ']' || at == first)) {
-      char letter = pattern.charAt(at++);
-      if (letter == '\\') {
+      char character = pattern.charAt(at++);
+      if (character == '\\') {
         escape(true);
-      } else if (letter == '[' || letter == '&' || letter == ']') {
-        throw unknown();
+      } else if (character == '[' || character == '&' || character == ']') {
+        throw unsupported();
       } else {
-        out.append(letter);
+        out.append(character);
       }
     }
     at++;
-    String letters = out.substring(begin);
+    String characters = out.substring(begin);
     out.setLength(begin);
-    out.append(isOther ? other(letters) : "[" + letters + "]");
+    out.append(isNegated ? anyExcept(characters) : "[" + characters + "]");
   }
 
   private void group() {
-    open.add(new int[] {out.length(), kept});
+    open.add(new int[] {out.length(), capturingGroups});
     out.append('(');
     if (!pattern.startsWith("?", at)) {
-      groups.add(++kept);
+      groups.add(++capturingGroups);
     } else if (!List.of(":", "=", "!", "<=", "<!").contains(kind())) {
-      throw unknown();
+      throw unsupported();
     }
   }
 
@@ -177,11 +180,11 @@ public final class TSyntax {
   }
 
   /** Translates a possessive quantifier, as a capturing lookahead followed by a back reference. */
-  private void keepWhole() {
+  private void makePossessive() {
     int from = lastGroup[0];
-    if (kept != lastGroup[1] || out.length() != lastGroup[2] + 1) {
-      throw unknown();
+    if (capturingGroups != lastGroup[1] || out.length() != lastGroup[2] + 1) {
+      throw unsupported();
     }
-    out.insert(from, "(?=(").append("))(?:\\").append(++kept).append(')');
+    out.insert(from, "(?=(").append("))(?:\\").append(++capturingGroups).append(')');
   }
 }
