@@ -24,7 +24,7 @@ public class TInflater {
   }
 
   /** The result of a read that needs more input. */
-  private static final int WAIT = -1;
+  private static final int NEEDS_INPUT = -1;
 
   private static final int CODE_BITS_MAX = 15;
   private static final int WINDOW = 1 << 15;
@@ -36,9 +36,9 @@ public class TInflater {
   private int next;
   private int end;
 
-  private long pool; // bits fetched from the input, the first in the lowest position
-  private int held; // the number of fetched bits
-  private int read; // the number of those bits that the current step has read
+  private long bitBuffer; // bits fetched from the input, the first in the lowest position
+  private int bufferedBits; // the number of fetched bits
+  private int readBits; // the number of those bits that the current step has read
 
   private Step step = Step.BLOCK;
   private boolean isLast;
@@ -105,33 +105,33 @@ public class TInflater {
         }
         int value = step == Step.SYMBOL ? window[(int) (written - distance) & WINDOW - 1] : bits(8);
         if (step == Step.STORED) {
-          if (value == WAIT) {
-            read = 0;
+          if (value == NEEDS_INPUT) {
+            readBits = 0;
             break;
           }
-          taken();
+          consumeReadBits();
         }
-        out[to++] = keep(value);
+        out[to++] = appendToWindow(value);
         left--;
         if (left == 0 && step == Step.STORED) {
-          blockEnds();
+          endBlock();
         }
         continue;
       }
       int value = advance(to < limit);
-      if (value == WAIT) {
-        read = 0;
+      if (value == NEEDS_INPUT) {
+        readBits = 0;
         break;
       }
-      taken();
+      consumeReadBits();
       if (value < 256) {
-        out[to++] = keep(value);
+        out[to++] = appendToWindow(value);
       }
     }
     return to - from;
   }
 
-  private byte keep(int value) {
+  private byte appendToWindow(int value) {
     if (written == window.length && written < WINDOW) {
       window = Arrays.copyOf(window, 4 * window.length);
     }
@@ -139,23 +139,25 @@ public class TInflater {
     return (byte) value;
   }
 
-  private void blockEnds() {
+  private void endBlock() {
     step = isLast ? Step.DONE : Step.BLOCK;
     if (isLast) {
-      next -= held >> 3; // returns unused bytes after the end to the caller
-      held = 0;
-      pool = 0;
+      next -= bufferedBits >> 3; // returns unused bytes after the end to the caller
+      bufferedBits = 0;
+      bitBuffer = 0;
     }
   }
 
-  /** Runs one decoding step. Returns a byte to write, 256 if there is none, or {@link #WAIT}. */
-  private int advance(boolean hasRoom) throws DataFormatException {
+  /**
+   * Runs one decoding step. Returns a byte to write, 256 if there is none, or {@link #NEEDS_INPUT}.
+   */
+  private int advance(boolean hasOutputSpace) throws DataFormatException {
     switch (step) {
       case BLOCK:
         {
           int head = bits(3);
-          if (head == WAIT) {
-            return WAIT;
+          if (head == NEEDS_INPUT) {
+            return NEEDS_INPUT;
           }
           isLast = (head & 1) == 1;
           switch (head >> 1) {
@@ -175,18 +177,18 @@ public class TInflater {
       case CODE_LENGTHS:
         return codeLength();
       default:
-        return hasRoom ? symbol() : peekEnd();
+        return hasOutputSpace ? symbol() : peekEnd();
     }
   }
 
   private int storedSize() throws DataFormatException {
-    if (bits(held - read & 7) == WAIT) { // skips to the next byte boundary
-      return WAIT;
+    if (bits(bufferedBits - readBits & 7) == NEEDS_INPUT) { // skips to the next byte boundary
+      return NEEDS_INPUT;
     }
     int size = bits(16);
-    int check = size == WAIT ? WAIT : bits(16);
-    if (check == WAIT) {
-      return WAIT;
+    int check = size == NEEDS_INPUT ? NEEDS_INPUT : bits(16);
+    if (check == NEEDS_INPUT) {
+      return NEEDS_INPUT;
     }
     if ((size ^ check) != 0xffff) {
       throw new DataFormatException("the size of a stored block does not match its complement");
@@ -194,16 +196,16 @@ public class TInflater {
     left = size;
     step = Step.STORED;
     if (size == 0) {
-      taken();
-      blockEnds();
+      consumeReadBits();
+      endBlock();
     }
     return 256;
   }
 
   private int sizes() throws DataFormatException {
     int sizes = bits(14);
-    if (sizes == WAIT) {
-      return WAIT;
+    if (sizes == NEEDS_INPUT) {
+      return NEEDS_INPUT;
     }
     literals = (sizes & 31) + 257;
     distances = (sizes >> 5 & 31) + 1;
@@ -219,8 +221,8 @@ public class TInflater {
 
   private int orderedLength() throws DataFormatException {
     int length = bits(3);
-    if (length == WAIT) {
-      return WAIT;
+    if (length == NEEDS_INPUT) {
+      return NEEDS_INPUT;
     }
     lengths[ORDER[filled++]] = length;
     if (filled == codes) {
@@ -234,15 +236,15 @@ public class TInflater {
 
   private int codeLength() throws DataFormatException {
     int symbol = symbol(codeTable);
-    if (symbol == WAIT) {
-      return WAIT;
+    if (symbol == NEEDS_INPUT) {
+      return NEEDS_INPUT;
     }
     int times = 1;
     int length = symbol;
     if (symbol > 15) {
       int more = bits(symbol == 16 ? 2 : symbol == 17 ? 3 : 7);
-      if (more == WAIT) {
-        return WAIT;
+      if (more == NEEDS_INPUT) {
+        return NEEDS_INPUT;
       }
       times = more + (symbol == 18 ? 11 : 3);
       length = 0;
@@ -287,10 +289,10 @@ public class TInflater {
   private int peekEnd() throws DataFormatException {
     int symbol = symbol(literalTable);
     if (symbol != 256) {
-      return WAIT;
+      return NEEDS_INPUT;
     }
-    taken();
-    blockEnds();
+    consumeReadBits();
+    endBlock();
     return 256;
   }
 
@@ -300,8 +302,8 @@ public class TInflater {
       return symbol; // a literal byte, or NEEDS_INPUT
     }
     if (symbol == 256) {
-      taken();
-      blockEnds();
+      consumeReadBits();
+      endBlock();
       return 256;
     }
     int row = symbol - 257;
@@ -311,19 +313,22 @@ public class TInflater {
     int extra = row < 8 || row == 28 ? 0 : (row >> 2) - 1;
     int base = row == 28 ? 258 : row < 8 ? row + 3 : (4 + (row & 3) << extra) + 3;
     int more = bits(extra);
-    int place = more == WAIT ? WAIT : symbol(distanceTable);
-    if (place == WAIT) {
-      return WAIT;
+    int distanceCode = more == NEEDS_INPUT ? NEEDS_INPUT : symbol(distanceTable);
+    if (distanceCode == NEEDS_INPUT) {
+      return NEEDS_INPUT;
     }
-    if (place > 29) {
+    if (distanceCode > 29) {
       throw new DataFormatException("invalid distance code");
     }
-    int farExtra = place < 4 ? 0 : (place >> 1) - 1;
-    int far = bits(farExtra);
-    if (far == WAIT) {
-      return WAIT;
+    int extraDistanceBits = distanceCode < 4 ? 0 : (distanceCode >> 1) - 1;
+    int extraDistance = bits(extraDistanceBits);
+    if (extraDistance == NEEDS_INPUT) {
+      return NEEDS_INPUT;
     }
-    distance = (place < 4 ? place : 2 + (place & 1) << farExtra) + 1 + far;
+    distance =
+        (distanceCode < 4 ? distanceCode : 2 + (distanceCode & 1) << extraDistanceBits)
+            + 1
+            + extraDistance;
     if (distance > written) {
       throw new DataFormatException("a distance points before the start of the output");
     }
@@ -331,28 +336,28 @@ public class TInflater {
     return 256;
   }
 
-  /** Reads bits. Returns {@link #WAIT} if the input does not contain enough bits yet. */
+  /** Reads bits. Returns {@link #NEEDS_INPUT} if the input does not contain enough bits yet. */
   private int bits(int count) {
     fetch(count);
-    if (held - read < count) {
-      return WAIT;
+    if (bufferedBits - readBits < count) {
+      return NEEDS_INPUT;
     }
-    int value = (int) (pool >>> read) & (1 << count) - 1;
-    read += count;
+    int value = (int) (bitBuffer >>> readBits) & (1 << count) - 1;
+    readBits += count;
     return value;
   }
 
   private void fetch(int count) {
-    while (held - read < count && next < end) {
-      pool |= (input[next++] & 0xffL) << held;
-      held += 8;
+    while (bufferedBits - readBits < count && next < end) {
+      bitBuffer |= (input[next++] & 0xffL) << bufferedBits;
+      bufferedBits += 8;
     }
   }
 
-  private void taken() {
-    pool >>>= read;
-    held -= read;
-    read = 0;
+  private void consumeReadBits() {
+    bitBuffer >>>= readBits;
+    bufferedBits -= readBits;
+    readBits = 0;
   }
 
   /**
@@ -361,15 +366,15 @@ public class TInflater {
    */
   private int symbol(int[] table) throws DataFormatException {
     fetch(CODE_BITS_MAX);
-    int row = table[(int) (pool >>> read) & table.length - 1];
+    int row = table[(int) (bitBuffer >>> readBits) & table.length - 1];
     int length = row & 15;
-    if (length == 0 && held - read >= CODE_BITS_MAX) {
+    if (length == 0 && bufferedBits - readBits >= CODE_BITS_MAX) {
       throw new DataFormatException("invalid Huffman code");
     }
-    if (length == 0 || length > held - read) {
-      return WAIT;
+    if (length == 0 || length > bufferedBits - readBits) {
+      return NEEDS_INPUT;
     }
-    read += length;
+    readBits += length;
     return row >> 4;
   }
 

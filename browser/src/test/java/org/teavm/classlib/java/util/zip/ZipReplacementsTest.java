@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that {@link TCRC32} and {@link TInflater} behave like the JDK's classes. */
-class ZipStandInsTest {
+class ZipReplacementsTest {
   private final Random random = new Random(1);
 
   @Test
-  void crc_ofAnyParts_isThatOfTheJdk() {
+  void crc_anyRanges_matchesJdk() {
     byte[] bytes = new byte[100];
     CRC32 theirs = new CRC32();
     TCRC32 ours = new TCRC32();
@@ -79,7 +79,7 @@ class ZipStandInsTest {
 
   @Test
   @Tag("long")
-  void inflater_judgesSoundAndDamagedBytes_asTheJdk() {
+  void inflate_validAndCorruptInput_matchesJdk() {
     for (int i = 0; i < 1_000; i++) {
       byte[] raw = raw();
       byte[] deflated = deflated(raw);
@@ -88,9 +88,9 @@ class ZipStandInsTest {
       }
       byte[] theirs = new byte[raw.length];
       byte[] ours = new byte[raw.length];
-      boolean isSound = jdkInflates(deflated, theirs);
-      assertThat(inflates(deflated, ours)).as("try %d", i).isEqualTo(isSound);
-      assertThat(!isSound || Arrays.equals(ours, theirs)).as("try %d", i).isTrue();
+      boolean isValid = jdkInflates(deflated, theirs);
+      assertThat(inflates(deflated, ours)).as("try %d", i).isEqualTo(isValid);
+      assertThat(!isValid || Arrays.equals(ours, theirs)).as("try %d", i).isTrue();
     }
   }
 }
