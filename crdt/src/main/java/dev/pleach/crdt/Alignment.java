@@ -20,15 +20,15 @@ public final class Alignment {
 
   private final int[] left;
   private final int[] right;
-  private final int[] partners;
-  private final int kinds;
+  private final int[] matchIndexes;
+  private final int distinctCount;
 
   private <T> Alignment(List<T> before, List<T> after) {
     Map<T, Integer> numbers = new HashMap<>();
-    left = numbered(before, numbers);
-    right = numbered(after, numbers);
-    kinds = numbers.size();
-    partners = none(left.length);
+    left = toItemIds(before, numbers);
+    right = toItemIds(after, numbers);
+    distinctCount = numbers.size();
+    matchIndexes = noMatches(left.length);
   }
 
   /**
@@ -38,9 +38,9 @@ public final class Alignment {
   public static <T> int[] partners(List<T> before, List<T> after) {
     Alignment alignment = new Alignment(before, after);
     if (!alignment.compare(0, before.size(), 0, after.size())) {
-      alignment.compareInPieces();
+      alignment.compareBetweenUniqueItems();
     }
-    return alignment.partners;
+    return alignment.matchIndexes;
   }
 
   /**
@@ -52,13 +52,14 @@ public final class Alignment {
     boolean continues = true;
     int start = 0;
     for (int i = 0; i < text.length(); i += Character.charCount(text.codePointAt(i))) {
-      int letter = text.codePointAt(i);
-      boolean isInWord = Character.isLetterOrDigit(letter) && !Character.isIdeographic(letter);
+      int codePoint = text.codePointAt(i);
+      boolean isInWord =
+          Character.isLetterOrDigit(codePoint) && !Character.isIdeographic(codePoint);
       if (i > 0 && (!continues || !(isInWord || text.charAt(i - 1) == ' '))) {
         words.add(text.substring(start, i));
         start = i;
       }
-      continues = isInWord || letter == ' ';
+      continues = isInWord || codePoint == ' ';
     }
     if (!text.isEmpty()) {
       words.add(text.substring(start));
@@ -67,10 +68,10 @@ public final class Alignment {
   }
 
   /**
-   * Matches the code points of two strings, with the same result format as {@link #partners}. Equal
-   * words are matched first, and then the common code points of the remaining words.
+   * Matches the code points of two strings, with the same result format as {@link #matchIndexes}.
+   * Equal words are matched first, and then the common code points of the remaining words.
    */
-  static int[] letters(String before, String after) {
+  static int[] matchCodePoints(String before, String after) {
     List<String> left = words(before);
     List<String> right = words(after);
     int[] words = partners(left, right);
@@ -78,21 +79,21 @@ public final class Alignment {
     int[] startsAfter = starts(right);
     int[] old = before.codePoints().toArray();
     int[] changed = after.codePoints().toArray();
-    int[] letters = none(old.length);
+    int[] matches = noMatches(old.length);
     int x = 0;
     int y = 0;
     for (int i = 0; i <= words.length; i++) {
-      int partner = i < words.length ? words[i] : right.size();
-      if (partner >= 0) {
-        pairRest(old, x, starts[i], changed, y, startsAfter[partner], letters);
+      int match = i < words.length ? words[i] : right.size();
+      if (match >= 0) {
+        matchRemainder(old, x, starts[i], changed, y, startsAfter[match], matches);
         x = starts[i];
-        y = startsAfter[partner];
+        y = startsAfter[match];
         while (i < words.length && x < starts[i + 1]) {
-          letters[x++] = y++;
+          matches[x++] = y++;
         }
       }
     }
-    return letters;
+    return matches;
   }
 
   private static int[] starts(List<String> words) {
@@ -108,12 +109,12 @@ public final class Alignment {
    * words stay intact. The part between them is matched only if characters were only inserted
    * there, or only deleted.
    */
-  private static void pairRest(
-      int[] old, int x, int xEnd, int[] changed, int y, int yEnd, int[] letters) {
+  private static void matchRemainder(
+      int[] old, int x, int xEnd, int[] changed, int y, int yEnd, int[] matches) {
     int shorter = Math.min(xEnd - x, yEnd - y);
     int first = 0;
     while (first < shorter && old[x + first] == changed[y + first]) {
-      letters[x + first] = y + first;
+      matches[x + first] = y + first;
       first++;
     }
     int last = 0;
@@ -122,11 +123,11 @@ public final class Alignment {
     }
     first = last > first ? Math.min(first, shorter - last) : first;
     last = Math.min(last, shorter - first);
-    Arrays.fill(letters, x + first, xEnd, -1);
+    Arrays.fill(matches, x + first, xEnd, -1);
     int found = first + last;
     for (int i = x + first, j = y + first; i < xEnd - last && j < yEnd - last; ) {
       if (old[i] == changed[j]) {
-        letters[i++] = j++;
+        matches[i++] = j++;
         found++;
       } else if (xEnd - x > shorter) {
         i++;
@@ -135,10 +136,10 @@ public final class Alignment {
       }
     }
     if (found < shorter) {
-      Arrays.fill(letters, x + first, xEnd, -1);
+      Arrays.fill(matches, x + first, xEnd, -1);
     }
     for (int i = 1; i <= last; i++) {
-      letters[xEnd - i] = yEnd - i;
+      matches[xEnd - i] = yEnd - i;
     }
   }
 
@@ -146,16 +147,17 @@ public final class Alignment {
    * Returns a copy of the matches that retains a longest increasing subsequence and has -1 for all
    * other items.
    */
-  static int[] ascending(int[] partners) {
-    int[] ends = new int[partners.length]; // the last item of the best subsequence of each length
-    int[] before = new int[partners.length];
+  static int[] longestIncreasing(int[] matchIndexes) {
+    int[] ends =
+        new int[matchIndexes.length]; // the last item of the best subsequence of each length
+    int[] before = new int[matchIndexes.length];
     int longest = 0;
-    for (int i = 0; i < partners.length; i++) {
-      if (partners[i] >= 0) {
+    for (int i = 0; i < matchIndexes.length; i++) {
+      if (matchIndexes[i] >= 0) {
         int low = 0;
         for (int high = longest; low < high; ) {
           int middle = (low + high) >>> 1;
-          if (partners[ends[middle]] < partners[i]) {
+          if (matchIndexes[ends[middle]] < matchIndexes[i]) {
             low = middle + 1;
           } else {
             high = middle;
@@ -166,9 +168,9 @@ public final class Alignment {
         longest = Math.max(longest, low + 1);
       }
     }
-    int[] kept = none(partners.length);
+    int[] kept = noMatches(matchIndexes.length);
     for (int i = longest == 0 ? -1 : ends[longest - 1]; i >= 0; i = before[i]) {
-      kept[i] = partners[i];
+      kept[i] = matchIndexes[i];
     }
     return kept;
   }
@@ -177,40 +179,41 @@ public final class Alignment {
    * Inverts the matches, so that the result is indexed by the other sequence, which has {@code
    * size} items.
    */
-  static int[] inverse(int[] partners, int size) {
-    int[] inverse = none(size);
-    for (int i = 0; i < partners.length; i++) {
-      if (partners[i] >= 0) {
-        inverse[partners[i]] = i;
+  static int[] inverse(int[] matchIndexes, int size) {
+    int[] inverse = noMatches(size);
+    for (int i = 0; i < matchIndexes.length; i++) {
+      if (matchIndexes[i] >= 0) {
+        inverse[matchIndexes[i]] = i;
       }
     }
     return inverse;
   }
 
-  static int[] none(int size) {
-    int[] partners = new int[size];
-    Arrays.fill(partners, -1);
-    return partners;
+  static int[] noMatches(int size) {
+    int[] matchIndexes = new int[size];
+    Arrays.fill(matchIndexes, -1);
+    return matchIndexes;
   }
 
-  private static <T> int[] numbered(List<T> items, Map<T, Integer> numbers) {
+  private static <T> int[] toItemIds(List<T> items, Map<T, Integer> numbers) {
     return items.stream()
         .mapToInt(item -> numbers.computeIfAbsent(item, any -> numbers.size()))
         .toArray();
   }
 
-  private void compareInPieces() {
-    int[] inLeft = onlyPlaces(left);
-    int[] inRight = onlyPlaces(right);
+  private void compareBetweenUniqueItems() {
+    int[] inLeft = uniquePositions(left);
+    int[] inRight = uniquePositions(right);
     int[] anchors =
-        ascending(Arrays.stream(left).map(kind -> inLeft[kind] < 0 ? -1 : inRight[kind]).toArray());
-    Arrays.fill(partners, -1);
+        longestIncreasing(
+            Arrays.stream(left).map(kind -> inLeft[kind] < 0 ? -1 : inRight[kind]).toArray());
+    Arrays.fill(matchIndexes, -1);
     int x = 0;
     int y = 0;
     for (int i = 0; i < left.length; i++) {
       if (anchors[i] >= 0) {
         compare(x, i, y, anchors[i]);
-        partners[i] = anchors[i];
+        matchIndexes[i] = anchors[i];
         x = i + 1;
         y = anchors[i] + 1;
       }
@@ -222,12 +225,12 @@ public final class Alignment {
    * Returns the index of each distinct item, or a negative number if the item does not occur
    * exactly once.
    */
-  private int[] onlyPlaces(int[] items) {
-    int[] places = none(kinds);
+  private int[] uniquePositions(int[] items) {
+    int[] positions = noMatches(distinctCount);
     for (int i = 0; i < items.length; i++) {
-      places[items[i]] = places[items[i]] == -1 ? i : -2;
+      positions[items[i]] = positions[items[i]] == -1 ? i : -2;
     }
-    return places;
+    return positions;
   }
 
   /**
@@ -238,14 +241,14 @@ public final class Alignment {
     int x = leftStart;
     int y = rightStart;
     while (x < leftEnd && y < rightEnd && left[x] == right[y]) {
-      partners[x++] = y++;
+      matchIndexes[x++] = y++;
     }
     int xEnd = leftEnd;
     int yEnd = rightEnd;
     while (xEnd > x && yEnd > y && left[xEnd - 1] == right[yEnd - 1]) {
-      partners[--xEnd] = --yEnd;
+      matchIndexes[--xEnd] = --yEnd;
     }
-    return x == xEnd || y == yEnd || follow(x, xEnd, y - x, yEnd);
+    return x == xEnd || y == yEnd || searchForward(x, xEnd, y - x, yEnd);
   }
 
   /**
@@ -255,7 +258,7 @@ public final class Alignment {
    *
    * @param shift the start of the right range minus the start of the left range
    */
-  private boolean follow(int first, int leftEnd, int shift, int rightEnd) {
+  private boolean searchForward(int first, int leftEnd, int shift, int rightEnd) {
     List<int[]> reached = new ArrayList<>();
     int diagonalOfEnd = leftEnd + shift - rightEnd;
     for (int edits = 0; edits <= EDITS_MAX; edits++) {
@@ -269,7 +272,7 @@ public final class Alignment {
         }
         now[diagonal + edits] = x;
         if (diagonal == diagonalOfEnd && x >= leftEnd) {
-          goBack(reached, diagonal, shift);
+          backtrack(reached, diagonal, shift);
           return true;
         }
       }
@@ -287,12 +290,12 @@ public final class Alignment {
     return isInsertion(last, edits, diagonal) ? last[at + 1] : last[at - 1] + 1;
   }
 
-  private void goBack(List<int[]> reached, int diagonalOfEnd, int shift) {
+  private void backtrack(List<int[]> reached, int diagonalOfEnd, int shift) {
     int diagonal = diagonalOfEnd;
     for (int edits = reached.size() - 1; edits > 0; edits--) {
       int[] last = reached.get(edits - 1);
       for (int x = next(last, edits, diagonal); x < reached.get(edits)[diagonal + edits]; x++) {
-        partners[x] = x + shift - diagonal;
+        matchIndexes[x] = x + shift - diagonal;
       }
       diagonal += isInsertion(last, edits, diagonal) ? 1 : -1;
     }

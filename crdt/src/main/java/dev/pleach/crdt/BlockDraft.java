@@ -26,11 +26,11 @@ final class BlockDraft {
   final Draft root;
   private final DocumentState state;
   private final OpBuffer ops = new OpBuffer();
-  private final Emptied emptied = new Emptied();
+  private final Emptied cleared = new Emptied();
   private final Predicate<Value> isScalar;
   private final long time;
   private final boolean exists;
-  private boolean isTimeSaid;
+  private boolean hasTimestamp;
   private boolean failed;
 
   /**
@@ -68,12 +68,12 @@ final class BlockDraft {
     if (failed) {
       throw new IllegalStateException("the edit has already failed");
     }
-    return ops.joined();
+    return ops.toRuns();
   }
 
   /** Returns true if an op of this block has cleared the container or one of its ancestors. */
-  boolean isEmptied(ContainerRef container) {
-    return emptied.contains(container);
+  boolean isCleared(ContainerRef container) {
+    return cleared.contains(container);
   }
 
   /**
@@ -105,7 +105,7 @@ final class BlockDraft {
     }
   }
 
-  Value normal(Path path, Value value) {
+  Value normalize(Path path, Value value) {
     try {
       Op.checkValue(value);
     } catch (IllegalArgumentException e) {
@@ -114,11 +114,11 @@ final class BlockDraft {
     return Numbers.normalDeep(value);
   }
 
-  Draft make(Path path, Draft.Place place, ContainerType type) {
-    Draft known = place.candidate(type);
-    if (known != null) {
-      place.show(known);
-      return known;
+  Draft make(Path path, Draft.Location place, ContainerType type) {
+    Draft candidate = place.candidate(type);
+    if (candidate != null) {
+      place.setWinner(candidate);
+      return candidate;
     }
     emit(path, Op.plain(OpKind.MAKE, ref(path, place, type)));
     return place.make(type);
@@ -129,7 +129,7 @@ final class BlockDraft {
    * would otherwise report the replaced value as a conflict. Readers ignore a null in the register,
    * so a null needs no op.
    */
-  void clearRegister(Path path, Draft.Place element) {
+  void clearRegister(Path path, Draft.Location element) {
     if (element.candidate(ContainerType.REGISTER) instanceof Draft.OfLeaf register
         && !register.isOnlyNull()) {
       emit(path, Op.plain(OpKind.CLEAR, register.ref));
@@ -141,23 +141,23 @@ final class BlockDraft {
    * Returns the visible container of the given type at the path, and creates the container if
    * nothing is at the path.
    */
-  Draft open(Path path, ContainerType type) {
+  Draft getOrCreate(Path path, ContainerType type) {
     if (path.isRoot()) {
       requireType(path, root, type);
       return root;
     }
-    Draft.Place place = place(path);
-    Draft shown = place.shown();
-    if (shown == null || isNullElement(place, shown)) {
+    Draft.Location place = resolve(path);
+    Draft visible = place.winner();
+    if (visible == null || isNullElement(place, visible)) {
       return make(path, place, type);
     }
-    requireType(path, shown, type);
-    return shown;
+    requireType(path, visible, type);
+    return visible;
   }
 
-  private static boolean isNullElement(Draft.Place place, Draft shown) {
+  private static boolean isNullElement(Draft.Location place, Draft visible) {
     return place instanceof Draft.Element
-        && shown instanceof Draft.OfLeaf leaf
+        && visible instanceof Draft.OfLeaf leaf
         && leaf.value.equals(Value.NULL);
   }
 
@@ -166,13 +166,13 @@ final class BlockDraft {
       requireType(path, root, type);
       return root.ref;
     }
-    Draft.Place place = place(path);
-    Draft shown = place.shown();
-    if (shown != null && !isNullElement(place, shown)) {
-      requireType(path, shown, type);
+    Draft.Location place = resolve(path);
+    Draft visible = place.winner();
+    if (visible != null && !isNullElement(place, visible)) {
+      requireType(path, visible, type);
     }
     ContainerRef ref = ref(path, place, type);
-    place.show(new Draft.OfLeaf(type, ref, Value.NULL));
+    place.setWinner(new Draft.OfLeaf(type, ref, Value.NULL));
     return ref;
   }
 
@@ -190,20 +190,22 @@ final class BlockDraft {
    * Resolves the path to a map key, list element or tree node, and creates missing maps along the
    * path.
    */
-  Draft.Place place(Path path) {
+  Draft.Location resolve(Path path) {
     Draft at = root;
     for (String step : path.parent().steps()) {
-      Draft.Place place = step(path, at, step).orElseThrow(() -> fail(path, noStep(step)));
-      Draft shown = place.shown();
+      Draft.Location place =
+          step(path, at, step).orElseThrow(() -> fail(path, invalidStepMessage(step)));
+      Draft visible = place.winner();
       at =
-          shown == null || isNullElement(place, shown)
+          visible == null || isNullElement(place, visible)
               ? make(path, place, ContainerType.MAP)
-              : shown;
+              : visible;
     }
-    return step(path, at, path.last()).orElseThrow(() -> fail(path, noStep(path.last())));
+    return step(path, at, path.last())
+        .orElseThrow(() -> fail(path, invalidStepMessage(path.last())));
   }
 
-  private static String noStep(String step) {
+  private static String invalidStepMessage(String step) {
     return "'"
         + step
         + "' is not an index of the list or a node of the tree, or its parent is not a"
@@ -214,15 +216,15 @@ final class BlockDraft {
    * Resolves the path to a map key, list element or tree node. Returns an empty optional if a
    * container along the path is missing.
    */
-  Optional<Draft.Place> existing(Path path) {
+  Optional<Draft.Location> resolveExisting(Path path) {
     Optional<Draft> at = Optional.of(root);
     for (String step : path.parent().steps()) {
-      at = at.flatMap(d -> step(path, d, step)).flatMap(p -> Optional.ofNullable(p.shown()));
+      at = at.flatMap(d -> step(path, d, step)).flatMap(p -> Optional.ofNullable(p.winner()));
     }
     return at.flatMap(draft -> step(path, draft, path.last()));
   }
 
-  private Optional<Draft.Place> step(Path path, Draft at, String step) {
+  private Optional<Draft.Location> step(Path path, Draft at, String step) {
     if (at instanceof Draft.OfMap map) {
       return Optional.of(key(path, map, step));
     }
@@ -230,7 +232,7 @@ final class BlockDraft {
       return tree.fields(step);
     }
     if (at instanceof Draft.OfList list) {
-      decide(path, list);
+      deleteLosingElements(path, list);
       OptionalInt index = Node.OfList.index(step);
       if (index.isPresent() && index.getAsInt() < list.size()) {
         return Optional.of(list.element(index.getAsInt()));
@@ -243,7 +245,7 @@ final class BlockDraft {
    * Returns the reference to the container of the given type at a location that is about to be
    * written.
    */
-  ContainerRef ref(Path path, Draft.Place place, ContainerType type) {
+  ContainerRef ref(Path path, Draft.Location place, ContainerType type) {
     if (place instanceof Draft.Key key && key.map.takeHidden(key.key)) {
       emit(path, Op.value(OpKind.REMOVE, key.map.ref, Value.of(key.key)));
     }
@@ -264,7 +266,7 @@ final class BlockDraft {
     }
   }
 
-  Draft.Place key(Path path, Draft.OfMap map, String key) {
+  Draft.Location key(Path path, Draft.OfMap map, String key) {
     try {
       Path.checkKey(key);
       requireField(map, key);
@@ -279,8 +281,8 @@ final class BlockDraft {
       Causality causality = state.causality();
       causality.skips().toSay(causality.events()).ifPresent(ops::add);
     }
-    sayTime(op);
-    emptied.add(op);
+    addTimestampIfNeeded(op);
+    cleared.add(op);
     int number = ops.add(op);
     if (number < 0) {
       throw fail(path, "the edit has more ops than a block may contain");
@@ -293,10 +295,10 @@ final class BlockDraft {
    * from its parents. Characters are typed quickly and their order does not depend on the time, so
    * typing needs only an occasional timestamp.
    */
-  private void sayTime(Op op) {
-    long later = time - state.causality().times().newest();
-    if (!isTimeSaid && later >= (isTyping(op) ? TYPING_SECONDS : 1)) {
-      isTimeSaid = true;
+  private void addTimestampIfNeeded(Op op) {
+    long elapsedSeconds = time - state.causality().times().newest();
+    if (!hasTimestamp && elapsedSeconds >= (isTyping(op) ? TYPING_SECONDS : 1)) {
+      hasTimestamp = true;
       ops.add(Op.value(OpKind.TIME, ContainerRef.ROOT, Value.of(time)));
     }
   }
@@ -316,8 +318,8 @@ final class BlockDraft {
    * Deletes the list elements that lost a conflict, because an author who edits a list accepts its
    * visible content.
    */
-  void decide(Path path, Draft.OfList list) {
-    for (int place : list.dropLost()) {
+  void deleteLosingElements(Path path, Draft.OfList list) {
+    for (int place : list.removeLosingElements()) {
       emit(path, Op.delete(OpKind.DELETE, list.ref, place, 1));
     }
   }

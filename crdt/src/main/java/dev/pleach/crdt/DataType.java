@@ -91,10 +91,10 @@ public final class DataType<S, V, O> {
               "a custom data type must have a number from %d to %d, got %d",
               OWN_MIN, OWN_MAX, number));
     }
-    return new DataType<>(number, crdt, view, write, block -> readOwn(number, read, block));
+    return new DataType<>(number, crdt, view, write, block -> readCustom(number, read, block));
   }
 
-  private static <O> Optional<O> readOwn(int number, Function<byte[], O> read, Block block) {
+  private static <O> Optional<O> readCustom(int number, Function<byte[], O> read, Block block) {
     if (block.payloadType() != number || block.opCount() != 1) {
       return Optional.empty();
     }

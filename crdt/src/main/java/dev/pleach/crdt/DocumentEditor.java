@@ -31,14 +31,14 @@ import java.util.function.Predicate;
  */
 public final class DocumentEditor {
   private final DocumentState state;
-  private final Optional<Consumer<DocumentEditor>> next;
+  private final Optional<Consumer<DocumentEditor>> onBlockFull;
   private Predicate<Value> isScalar = value -> false;
   private long time;
   private BlockDraft block;
 
-  private DocumentEditor(DocumentState state, Optional<Consumer<DocumentEditor>> next) {
+  private DocumentEditor(DocumentState state, Optional<Consumer<DocumentEditor>> onBlockFull) {
     this.state = state;
-    this.next = next;
+    this.onBlockFull = onBlockFull;
     this.block = new BlockDraft(state, isScalar, time);
   }
 
@@ -50,11 +50,11 @@ public final class DocumentEditor {
   /**
    * Starts an edit that may span several blocks.
    *
-   * @param next the callback for a full block, which must finish the editor's current block and
-   *     advance the state by that block
+   * @param onBlockFull the callback for a full block, which must finish the editor's current block
+   *     and advance the state by that block
    */
-  public static DocumentEditor on(DocumentState state, Consumer<DocumentEditor> next) {
-    return new DocumentEditor(state, Optional.of(next));
+  public static DocumentEditor on(DocumentState state, Consumer<DocumentEditor> onBlockFull) {
+    return new DocumentEditor(state, Optional.of(onBlockFull));
   }
 
   /**
@@ -93,7 +93,9 @@ public final class DocumentEditor {
     return this;
   }
 
-  /** Returns the current block. {@link #goOn()} replaces the current block with a new one. */
+  /**
+   * Returns the current block. {@link #startNextBlock()} replaces the current block with a new one.
+   */
   BlockDraft block() {
     return block;
   }
@@ -104,25 +106,25 @@ public final class DocumentEditor {
   }
 
   /**
-   * Returns the events of the document. After {@link #goOn()}, the last event is the block that was
-   * just finished.
+   * Returns the events of the document. After {@link #startNextBlock()}, the last event is the
+   * block that was just finished.
    */
   Events<?> events() {
     return state.causality().events();
   }
 
   /** Returns true if the edit may continue in further blocks. */
-  boolean canGoOn() {
-    return next.isPresent();
+  boolean canStartNextBlock() {
+    return onBlockFull.isPresent();
   }
 
   /**
    * Finishes the current block and starts the next block, which sees the ops of the finished block
    * in the document.
    */
-  void goOn() {
+  void startNextBlock() {
     if (!block.isEmpty()) {
-      next.orElseThrow().accept(this);
+      onBlockFull.orElseThrow().accept(this);
       block = new BlockDraft(state, isScalar, time);
     }
   }
@@ -198,7 +200,7 @@ public final class DocumentEditor {
     if (path.isRoot()) {
       setRoot(path, value);
     } else {
-      Draft.Place place = block.place(path);
+      Draft.Location place = block.resolve(path);
       valueEdit().write(path, place, value);
     }
     return this;
@@ -224,7 +226,7 @@ public final class DocumentEditor {
   /** Writes a lower or upper bound. Peers that do not support bounds see a plain write. */
   private DocumentEditor setBound(Path path, Value value, int kind) {
     if (!path.isRoot()) {
-      valueEdit().writeBound(path, block.place(path), value, kind);
+      valueEdit().writeBound(path, block.resolve(path), value, kind);
       return this;
     }
     if (block.root instanceof Draft.OfLeaf) {
@@ -234,12 +236,12 @@ public final class DocumentEditor {
   }
 
   private void setRoot(Path path, Value value) {
-    ContainerType wanted = ContainerType.of(value);
-    if (wanted != block.root.type) {
-      throw block.fail(path, "the root is a " + block.root.type + ", not a " + wanted);
+    ContainerType valueType = ContainerType.of(value);
+    if (valueType != block.root.type) {
+      throw block.fail(path, "the root is a " + block.root.type + ", not a " + valueType);
     }
     if (block.root instanceof Draft.OfLeaf leaf) {
-      block.emit(path, Op.value(OpKind.SET, leaf.ref, block.normal(path, value)));
+      block.emit(path, Op.value(OpKind.SET, leaf.ref, block.normalize(path, value)));
     } else {
       if (!isBlank() || block.root.type == ContainerType.LIST) {
         clear();
@@ -258,11 +260,11 @@ public final class DocumentEditor {
    */
   public DocumentEditor clear() {
     block.emit(Path.ROOT, Op.plain(OpKind.CLEAR, block.root.ref));
-    empty(block.root);
+    clearDraft(block.root);
     return this;
   }
 
-  private static void empty(Draft draft) {
+  private static void clearDraft(Draft draft) {
     if (draft instanceof Draft.OfMap map) {
       map.clear();
     } else if (draft instanceof Draft.OfList list) {
@@ -285,7 +287,7 @@ public final class DocumentEditor {
       }
       block.emit(path, Op.plain(OpKind.MAKE, block.root.ref));
     } else {
-      block.make(path, block.place(path), type);
+      block.make(path, block.resolve(path), type);
     }
     return this;
   }
@@ -298,7 +300,7 @@ public final class DocumentEditor {
     if (path.isRoot()) {
       return clear();
     }
-    Optional<Draft.Place> place = block.existing(path);
+    Optional<Draft.Location> place = block.resolveExisting(path);
     if (place.isPresent() && place.get() instanceof Draft.Key key) {
       valueEdit().removeKey(path, key);
     } else if (place.isPresent() && place.get() instanceof TreeDraft.Fields) {
@@ -329,20 +331,20 @@ public final class DocumentEditor {
   /** Adds a member to a set, and creates the set if it is missing. */
   public DocumentEditor addToSet(Path path, Value member) {
     ContainerRef ref = block.leaf(path, ContainerType.SET);
-    block.emit(path, Op.value(OpKind.ADD, ref, block.normal(path, member)));
+    block.emit(path, Op.value(OpKind.ADD, ref, block.normalize(path, member)));
     return this;
   }
 
   /** Removes a member from a set. */
   public DocumentEditor removeFromSet(Path path, Value member) {
     ContainerRef ref = block.leaf(path, ContainerType.SET);
-    block.emit(path, Op.value(OpKind.REMOVE, ref, block.normal(path, member)));
+    block.emit(path, Op.value(OpKind.REMOVE, ref, block.normalize(path, member)));
     return this;
   }
 
   /** Appends values to a list, and creates the list if it is missing. */
   public DocumentEditor push(Path path, List<Value> values) {
-    Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
+    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
     valueEdit().insert(path, list, list.size(), values, Op::insert);
     return this;
   }
@@ -353,7 +355,7 @@ public final class DocumentEditor {
    * caller must filter out the values that the list already contains.
    */
   public DocumentEditor pushOnce(Path path, List<Value> values) {
-    Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
+    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
     valueEdit().insert(path, list, list.size(), values, Op::insertOnce);
     return this;
   }
@@ -365,12 +367,12 @@ public final class DocumentEditor {
    * @param to the index of the element after the move
    */
   public DocumentEditor move(Path path, int from, int to) {
-    Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
+    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
     block.requireRange(path, from, 1, list.size());
     block.requireRange(path, to, 1, list.size());
     if (from != to) {
-      block.decide(path, list);
-      int place = list.place(from);
+      block.deleteLosingElements(path, list);
+      int place = list.position(from);
       block.emit(path, Op.move(list.ref, place, list.move(place, to)));
     }
     return this;
@@ -378,7 +380,7 @@ public final class DocumentEditor {
 
   /** Inserts values into a list, and creates the list if it is missing. */
   public DocumentEditor insertAt(Path path, int index, List<Value> values) {
-    Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
+    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
     block.requireRange(path, index, 0, list.size());
     valueEdit().insert(path, list, index, values, Op::insert);
     return this;
@@ -386,10 +388,10 @@ public final class DocumentEditor {
 
   /** Deletes elements from a list. */
   public DocumentEditor removeAt(Path path, int index, int count) {
-    Draft.OfList list = (Draft.OfList) block.open(path, ContainerType.LIST);
+    Draft.OfList list = (Draft.OfList) block.getOrCreate(path, ContainerType.LIST);
     block.requireRange(path, index, count, list.size());
     if (count > 0) {
-      block.decide(path, list);
+      block.deleteLosingElements(path, list);
       valueEdit().delete(path, list, index, count);
     }
     return this;
@@ -477,11 +479,11 @@ public final class DocumentEditor {
    * @param index a position from 0 to the length of the text, in code points
    */
   public TextCursor cursor(Path path, int index) {
-    Letters letters =
-        Letters.at(state, path).orElseThrow(() -> block.fail(path, "there is no text"));
+    TextCharacters characters =
+        TextCharacters.at(state, path).orElseThrow(() -> block.fail(path, "there is no text"));
     int length = state.snapshot().get(path).map(DocumentEditor::length).orElse(0);
     block.requireRange(path, index, 0, length);
-    return letters.cursor(index);
+    return characters.cursor(index);
   }
 
   private static int length(Value text) {
@@ -494,8 +496,8 @@ public final class DocumentEditor {
    * the state before this edit. Returns an empty optional if the cursor belongs to another text.
    */
   public OptionalInt indexOf(Path path, TextCursor cursor) {
-    return Letters.at(state, path)
-        .map(letters -> letters.indexOf(cursor))
+    return TextCharacters.at(state, path)
+        .map(characters -> characters.indexOf(cursor))
         .orElse(OptionalInt.empty());
   }
 

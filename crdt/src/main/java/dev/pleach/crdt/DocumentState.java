@@ -79,7 +79,7 @@ public final class DocumentState {
   }
 
   /** Returns the visible container at a path. */
-  Optional<Container> shown(Path path) {
+  Optional<Container> visibleContainer(Path path) {
     Optional<Container> at = Optional.of(root);
     for (String step : path.steps()) {
       at = at.flatMap(container -> container.shown(step));
@@ -92,7 +92,8 @@ public final class DocumentState {
       throw new IllegalStateException("the state contains " + applied + " events, not " + from);
     }
     if (causality.events() != all) {
-      causality.use(all, all instanceof EventGraph<Payload> graph ? graph::others : null);
+      causality.use(
+          all, all instanceof EventGraph<Payload> graph ? graph::otherChainsVector : null);
     }
     causality.skips().advance(all, from, Payload::skips);
     causality.times().advance(all, from);
@@ -119,7 +120,7 @@ public final class DocumentState {
   }
 
   private static boolean isDelete(Payload payload) {
-    return !payload.isPlain() && Deletes.isDelete(payload.ops());
+    return !payload.onlyInsertsOrDeletes() && Deletes.isDelete(payload.ops());
   }
 
   private void apply(int event, Payload payload) {

@@ -47,46 +47,47 @@ abstract sealed class Draft
    * Creates the draft of a snapshot node. {@code opRefs} converts an op of the document to the
    * reference that a payload uses.
    */
-  static Draft of(ContainerRef ref, Node node, LongFunction<OpRef> names) {
+  static Draft of(ContainerRef ref, Node node, LongFunction<OpRef> opRefs) {
     if (node instanceof Node.OfMap map) {
-      return new OfMap(ref, map, names);
+      return new OfMap(ref, map, opRefs);
     }
     if (node instanceof Node.OfList list) {
-      return new OfList(ref, list, names);
+      return new OfList(ref, list, opRefs);
     }
     if (node instanceof Node.OfText text) {
       return new OfText(ref, text);
     }
     if (node instanceof Node.OfRegister register && register.writtenBy() >= 0) {
-      OfLeaf leaf = new OfLeaf(node.type(), ref, node.value(), names.apply(register.writtenBy()));
+      OfLeaf leaf = new OfLeaf(node.type(), ref, node.value(), opRefs.apply(register.writtenBy()));
       leaf.edited = register.text().orElse(null);
       leaf.hasConflict = register.values().size() > 1;
       return leaf;
     }
     if (node instanceof Node.OfTree tree) {
-      return new TreeDraft(ref, tree, names);
+      return new TreeDraft(ref, tree, opRefs);
     }
     return new OfLeaf(node.type(), ref, node.value());
   }
 
-  static Draft empty(ContainerType type, ContainerRef ref, LongFunction<OpRef> names) {
-    return of(ref, Node.empty(type), names);
+  static Draft empty(ContainerType type, ContainerRef ref, LongFunction<OpRef> opRefs) {
+    return of(ref, Node.empty(type), opRefs);
   }
 
   /** A location that contains containers, such as a map key or a list element. */
-  abstract static class Place {
+  abstract static class Location {
     final List<Draft> candidates = new ArrayList<>();
     private final Function<ContainerType, ContainerRef> refs;
-    private final LongFunction<OpRef> names;
+    private final LongFunction<OpRef> opRefs;
 
     /**
      * Creates a location with its visible nodes. {@code refs} returns the reference to the
      * container of each type at the location.
      */
-    Place(Function<ContainerType, ContainerRef> refs, List<Node> nodes, LongFunction<OpRef> names) {
+    Location(
+        Function<ContainerType, ContainerRef> refs, List<Node> nodes, LongFunction<OpRef> opRefs) {
       this.refs = refs;
-      this.names = names;
-      nodes.forEach(node -> candidates.add(of(refs.apply(node.type()), node, names)));
+      this.opRefs = opRefs;
+      nodes.forEach(node -> candidates.add(of(refs.apply(node.type()), node, opRefs)));
     }
 
     final ContainerRef ref(ContainerType type) {
@@ -97,7 +98,7 @@ abstract sealed class Draft
       return candidates.isEmpty();
     }
 
-    @Nullable Draft shown() {
+    @Nullable Draft winner() {
       return candidates.isEmpty() ? null : candidates.get(0);
     }
 
@@ -108,37 +109,37 @@ abstract sealed class Draft
     /**
      * Makes a draft the first candidate, because the most recently written container is visible.
      */
-    void show(Draft draft) {
+    void setWinner(Draft draft) {
       candidates.removeIf(other -> other.type == draft.type);
       candidates.add(0, draft);
     }
 
     Draft make(ContainerType type) {
-      Draft made = empty(type, ref(type), names);
-      show(made);
-      return made;
+      Draft created = empty(type, ref(type), opRefs);
+      setWinner(created);
+      return created;
     }
   }
 
   /** A key of a map. */
-  static final class Key extends Place {
+  static final class Key extends Location {
     final OfMap map;
     final String key;
 
-    Key(OfMap map, String key, List<Node> nodes, LongFunction<OpRef> names) {
-      super(type -> map.ref.child(key, type), nodes, names);
+    Key(OfMap map, String key, List<Node> nodes, LongFunction<OpRef> opRefs) {
+      super(type -> map.ref.child(key, type), nodes, opRefs);
       this.map = map;
       this.key = key;
     }
   }
 
   /** An element of a list. */
-  static final class Element extends Place {
+  static final class Element extends Location {
     final OfList list;
     final OpRef id;
 
-    Element(OfList list, OpRef id, List<Node> nodes, LongFunction<OpRef> names) {
-      super(type -> list.ref.child(id, type.number()), nodes, names);
+    Element(OfList list, OpRef id, List<Node> nodes, LongFunction<OpRef> opRefs) {
+      super(type -> list.ref.child(id, type.number()), nodes, opRefs);
       this.list = list;
       this.id = id;
     }
@@ -146,7 +147,7 @@ abstract sealed class Draft
 
   /** The draft of a map. */
   static final class OfMap extends Draft {
-    private final LongFunction<OpRef> names;
+    private final LongFunction<OpRef> opRefs;
     private final Map<String, Key> touched = new HashMap<>();
     private SortedMap<String, Node.Slot> base;
 
@@ -156,11 +157,11 @@ abstract sealed class Draft
      */
     private final Set<String> hidden;
 
-    OfMap(ContainerRef ref, Node.OfMap node, LongFunction<OpRef> names) {
+    OfMap(ContainerRef ref, Node.OfMap node, LongFunction<OpRef> opRefs) {
       super(ContainerType.MAP, ref);
       this.base = node.slots();
       this.hidden = new HashSet<>(node.hidden());
-      this.names = names;
+      this.opRefs = opRefs;
     }
 
     Key key(String key) {
@@ -169,7 +170,7 @@ abstract sealed class Draft
 
     private Key open(String key) {
       Node.Slot slot = base.get(key);
-      return new Key(this, key, slot == null ? List.of() : slot.candidates(), names);
+      return new Key(this, key, slot == null ? List.of() : slot.candidates(), opRefs);
     }
 
     /**
@@ -189,7 +190,7 @@ abstract sealed class Draft
 
   /** The draft of a list. */
   static final class OfList extends Draft {
-    private final LongFunction<OpRef> names;
+    private final LongFunction<OpRef> opRefs;
     private final Node.OfList base;
 
     /**
@@ -201,10 +202,10 @@ abstract sealed class Draft
 
     private int hiddenCount;
 
-    OfList(ContainerRef ref, Node.OfList base, LongFunction<OpRef> names) {
+    OfList(ContainerRef ref, Node.OfList base, LongFunction<OpRef> opRefs) {
       super(ContainerType.LIST, ref);
       this.base = base;
-      this.names = names;
+      this.opRefs = opRefs;
       hiddenCount = base.hidden().size();
       elements = new ArrayList<>(base.slots().size() + hiddenCount);
       for (int i = 0; i < base.slots().size(); i++) {
@@ -228,7 +229,7 @@ abstract sealed class Draft
      * Converts the index of a visible element to the position that ops use. Returns the end
      * position if no element has the index.
      */
-    int place(int index) {
+    int position(int index) {
       if (hiddenCount == 0) {
         return index;
       }
@@ -244,27 +245,27 @@ abstract sealed class Draft
     /**
      * Removes the elements that lost a conflict, and returns their positions in descending order.
      */
-    List<Integer> dropLost() {
-      List<Integer> places = new ArrayList<>();
-      for (int place = elements.size() - 1; hiddenCount > 0 && place >= 0; place--) {
-        if (elements.get(place) == Node.Hidden.LOST) {
-          places.add(place);
+    List<Integer> removeLosingElements() {
+      List<Integer> positions = new ArrayList<>();
+      for (int position = elements.size() - 1; hiddenCount > 0 && position >= 0; position--) {
+        if (elements.get(position) == Node.Hidden.LOST) {
+          positions.add(position);
         }
       }
       elements.removeIf(element -> element == Node.Hidden.LOST);
-      hiddenCount -= places.size();
-      return places;
+      hiddenCount -= positions.size();
+      return positions;
     }
 
     Element element(int index) {
-      int place = place(index);
-      if (elements.get(place) instanceof Element element) {
+      int position = position(index);
+      if (elements.get(position) instanceof Element element) {
         return element;
       }
-      int old = (int) elements.get(place);
+      int old = (int) elements.get(position);
       Element element =
-          new Element(this, names.apply(base.id(old)), base.slots().get(old).candidates(), names);
-      elements.set(place, element);
+          new Element(this, opRefs.apply(base.id(old)), base.slots().get(old).candidates(), opRefs);
+      elements.set(position, element);
       return element;
     }
 
@@ -272,31 +273,31 @@ abstract sealed class Draft
       return elements.indexOf(element);
     }
 
-    void insert(int place, int firstOp, List<Value> values) {
-      List<Element> made = new ArrayList<>(values.size());
+    void insert(int position, int firstOp, List<Value> values) {
+      List<Element> created = new ArrayList<>(values.size());
       for (int i = 0; i < values.size(); i++) {
-        Element element = new Element(this, OpRef.own(firstOp + i), List.of(), names);
-        element.show(
+        Element element = new Element(this, OpRef.own(firstOp + i), List.of(), opRefs);
+        element.setWinner(
             new OfLeaf(
                 ContainerType.REGISTER,
                 element.ref(ContainerType.REGISTER),
                 values.get(i),
                 element.id));
-        made.add(element);
+        created.add(element);
       }
-      elements.addAll(place, made);
+      elements.addAll(position, created);
     }
 
     /** Moves an element and returns its new position. */
-    int move(int place, int index) {
-      Object moved = elements.remove(place);
-      int to = place(index);
+    int move(int position, int index) {
+      Object moved = elements.remove(position);
+      int to = position(index);
       elements.add(to, moved);
       return to;
     }
 
-    void delete(int place, int count) {
-      elements.subList(place, place + count).clear();
+    void delete(int position, int count) {
+      elements.subList(position, position + count).clear();
     }
 
     void clear() {
@@ -313,13 +314,13 @@ abstract sealed class Draft
     private List<Span> spans;
 
     /** For each character, the marks that would cover a character inserted directly after it. */
-    private List<Span> behind;
+    private List<Span> insertionSpans;
 
     OfText(ContainerRef ref, Node.OfText node) {
       super(ContainerType.TEXT, ref);
       this.length = node.text().codePointCount(0, node.text().length());
       this.spans = node.spans();
-      this.behind = node.behind();
+      this.insertionSpans = node.behind();
     }
 
     /**
@@ -331,26 +332,27 @@ abstract sealed class Draft
 
     /** Returns the marks that would cover a character inserted at the index. */
     SortedMap<String, Value> marksBetween(int index) {
-      return Span.at(behind, index - 1);
+      return Span.at(insertionSpans, index - 1);
     }
 
     void insert(int index, int count) {
       List<Span> inserted = List.of(new Span(count, marksBetween(index)));
       spans = Span.replaced(spans, length, index, index, inserted);
-      behind = Span.replaced(behind, length, index, index, inserted);
+      insertionSpans = Span.replaced(insertionSpans, length, index, index, inserted);
       length += count;
     }
 
     void delete(int index, int count) {
       spans = Span.replaced(spans, length, index, index + count, List.of());
-      behind = Span.replaced(behind, length, index, index + count, List.of());
+      insertionSpans = Span.replaced(insertionSpans, length, index, index + count, List.of());
       length -= count;
     }
 
     void mark(int index, int count, String name, Value value) {
       spans = Span.marked(spans, length, index, index + count, name, value);
       int last = Span.grows(name) ? 0 : 1;
-      behind = Span.marked(behind, length, index, index + count - last, name, value);
+      insertionSpans =
+          Span.marked(insertionSpans, length, index, index + count - last, name, value);
     }
   }
 

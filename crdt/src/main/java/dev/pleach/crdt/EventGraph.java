@@ -41,7 +41,7 @@ public final class EventGraph<O> implements Events<O> {
    * the event. Otherwise it is stored as {@code -2 - back}, where {@code back} is -1 if the event
    * has none.
    */
-  private static final int STRETCH = 0;
+  private static final int SEGMENT = 0;
 
   private static final int POSITION = 1;
   private static final int BACK = 2;
@@ -54,10 +54,15 @@ public final class EventGraph<O> implements Events<O> {
    * @param position the position of the first event in the chain
    * @param lamport the Lamport number of the first event
    * @param parents the parents of the first event other than its {@code back}
-   * @param others the version vector of the events for the other chains
+   * @param otherChainsVector the version vector of the events for the other chains
    */
-  private record Stretch(
-      int chain, int position, long lamport, int opCount, int[] parents, VersionVector others) {
+  private record Segment(
+      int chain,
+      int position,
+      long lamport,
+      int opCount,
+      int[] parents,
+      VersionVector otherChainsVector) {
     long lamportAt(int at) {
       return lamport + (long) (at - position) * opCount;
     }
@@ -66,15 +71,15 @@ public final class EventGraph<O> implements Events<O> {
   /** The newest chain of each author. */
   private final Map<AuthorId, Integer> authors = new HashMap<>();
 
-  private CidIndex names = new CidIndex();
+  private CidIndex cids = new CidIndex();
 
   /** Maps each block that is not an event to its nearest ancestor events. */
-  private final Map<Digest, int[]> passed = new HashMap<>();
+  private final Map<Digest, int[]> nonEventBlocks = new HashMap<>();
 
   private Pages<O> ops = new Pages<>();
   private int[] events = new int[4 * WIDTH];
-  private Stretch[] stretches = new Stretch[4];
-  private int stretchCount;
+  private Segment[] segments = new Segment[4];
+  private int segmentCount;
 
   /**
    * The author of each chain. The next two fields store, for each chain, the first bytes of the
@@ -114,35 +119,35 @@ public final class EventGraph<O> implements Events<O> {
    * @throws IllegalStateException if a linked block is missing, which is a bug in the caller
    */
   public int append(Block block, O op, boolean counts) {
-    int back = endBelow(block);
-    boolean goesOn = back >= 0;
-    if (!goesOn) {
+    int back = findChainEnd(block);
+    boolean extendsChain = back >= 0;
+    if (!extendsChain) {
       // Only this case needs a lookup. A block that extends the end of a chain must be new, because
       // no event has that back yet.
-      int known = authors.containsKey(block.author()) ? names.find(block.cid()) : -1;
-      if (known >= 0) {
-        return known;
+      int existing = authors.containsKey(block.author()) ? cids.find(block.cid()) : -1;
+      if (existing >= 0) {
+        return existing;
       }
       Optional<Cid> previous = block.back();
-      back = previous.isEmpty() || isPassed(previous.get()) ? -1 : require(previous.get());
-      goesOn = back >= 0 && chainEnds.get(chain(back)) == back;
+      back = previous.isEmpty() || isNonEventBlock(previous.get()) ? -1 : require(previous.get());
+      extendsChain = back >= 0 && chainEnds.get(chain(back)) == back;
     }
-    int position = goesOn ? chainPosition(back) + 1 : 0;
-    int stretch =
-        goesOn && fits(block, stretch(back), position)
-            ? events[WIDTH * back + STRETCH]
-            : begin(block, back, position);
-    boolean isAlone =
-        stretches[stretch].position < position || stretches[stretch].parents.length == 0;
+    int position = extendsChain ? chainPosition(back) + 1 : 0;
+    int segment =
+        extendsChain && extendsSegment(block, segment(back), position)
+            ? events[WIDTH * back + SEGMENT]
+            : startSegment(block, back, position);
+    boolean isBackOnlyParent =
+        segments[segment].position < position || segments[segment].parents.length == 0;
     int event = size++;
     if (WIDTH * event == events.length) {
       events = Arrays.copyOf(events, 2 * events.length);
     }
-    events[WIDTH * event + STRETCH] = stretch;
+    events[WIDTH * event + SEGMENT] = segment;
     events[WIDTH * event + POSITION] = position;
-    events[WIDTH * event + BACK] = back >= 0 && isAlone ? back : -2 - back;
-    chainEnds.set(stretches[stretch].chain, event);
-    names.add(block.cid());
+    events[WIDTH * event + BACK] = back >= 0 && isBackOnlyParent ? back : -2 - back;
+    chainEnds.set(segments[segment].chain, event);
+    cids.add(block.cid());
     ops.add(op);
     if (!counts) {
       skip(event);
@@ -154,43 +159,44 @@ public final class EventGraph<O> implements Events<O> {
    * Returns the event of the block's {@code back} if that event is the last event or the end of the
    * author's newest chain. Otherwise returns -1.
    */
-  private int endBelow(Block block) {
+  private int findChainEnd(Block block) {
     Optional<Cid> back = block.back();
     if (back.isEmpty() || size == 0) {
       return -1;
     }
-    if (names.get(size - 1).equals(back.get())) {
+    if (cids.get(size - 1).equals(back.get())) {
       return size - 1;
     }
     Integer chain = authors.get(block.author());
-    return chain != null && names.get(chainEnds.get(chain)).equals(back.get())
+    return chain != null && cids.get(chainEnds.get(chain)).equals(back.get())
         ? chainEnds.get(chain)
         : -1;
   }
 
-  private static boolean fits(Block block, Stretch stretch, int position) {
+  private static boolean extendsSegment(Block block, Segment segment, int position) {
     return block.parents().isEmpty()
-        && block.opCount() == stretch.opCount
-        && block.lamport() == stretch.lamportAt(position);
+        && block.opCount() == segment.opCount
+        && block.lamport() == segment.lamportAt(position);
   }
 
   /**
    * Starts a segment with the block, and also starts a chain if the position is 0. Returns the
    * number of the segment.
    */
-  private int begin(Block block, int back, int position) {
-    int[] above = passed.isEmpty() ? requireAll(block.parents()) : events(block, back);
-    int chain = position > 0 ? chain(back) : beginChain(block.author());
-    if (stretchCount == stretches.length) {
-      stretches = Arrays.copyOf(stretches, 2 * stretchCount);
+  private int startSegment(Block block, int back, int position) {
+    int[] parentEvents =
+        nonEventBlocks.isEmpty() ? requireAll(block.parents()) : parentEvents(block, back);
+    int chain = position > 0 ? chain(back) : startChain(block.author());
+    if (segmentCount == segments.length) {
+      segments = Arrays.copyOf(segments, 2 * segmentCount);
     }
-    VersionVector others = past(chain, back, above);
-    stretches[stretchCount] =
-        new Stretch(chain, position, block.lamport(), block.opCount(), above, others);
-    return stretchCount++;
+    VersionVector others = computeVector(chain, back, parentEvents);
+    segments[segmentCount] =
+        new Segment(chain, position, block.lamport(), block.opCount(), parentEvents, others);
+    return segmentCount++;
   }
 
-  private int beginChain(AuthorId author) {
+  private int startChain(AuthorId author) {
     int chain = chainAuthors.size();
     if (chain == chainPrefixes.length) {
       chainPrefixes = Arrays.copyOf(chainPrefixes, 2 * chain);
@@ -203,8 +209,8 @@ public final class EventGraph<O> implements Events<O> {
     return chain;
   }
 
-  private Stretch stretch(int event) {
-    return stretches[events[WIDTH * event + STRETCH]];
+  private Segment segment(int event) {
+    return segments[events[WIDTH * event + SEGMENT]];
   }
 
   private void skip(int event) {
@@ -225,13 +231,13 @@ public final class EventGraph<O> implements Events<O> {
    */
   public void pass(Block block) {
     if (!contains(block.cid())) {
-      passed.put(block.cid().digest(), events(block, -1));
+      nonEventBlocks.put(block.cid().digest(), parentEvents(block, -1));
     }
   }
 
   /** Returns true if the block is in the graph, either as an event or through {@link #pass}. */
   public boolean contains(Cid block) {
-    return isPassed(block) || find(block).isPresent();
+    return isNonEventBlock(block) || find(block).isPresent();
   }
 
   /**
@@ -240,23 +246,23 @@ public final class EventGraph<O> implements Events<O> {
    * the CID index.
    */
   public boolean contains(Block block) {
-    return isPassed(block.cid())
-        || (endBelow(block) < 0
+    return isNonEventBlock(block.cid())
+        || (findChainEnd(block) < 0
             && authors.containsKey(block.author())
-            && names.find(block.cid()) >= 0);
+            && cids.find(block.cid()) >= 0);
   }
 
-  private boolean isPassed(Cid block) {
-    return !passed.isEmpty() && passed.containsKey(block.digest());
+  private boolean isNonEventBlock(Cid block) {
+    return !nonEventBlocks.isEmpty() && nonEventBlocks.containsKey(block.digest());
   }
 
   /** Returns the distinct parent events of the block, excluding {@code back}. */
-  private int[] events(Block block, int back) {
+  private int[] parentEvents(Block block, int back) {
     return block.links().stream()
         .flatMapToInt(
             link ->
-                isPassed(link)
-                    ? IntStream.of(passed.get(link.digest()))
+                isNonEventBlock(link)
+                    ? IntStream.of(nonEventBlocks.get(link.digest()))
                     : IntStream.of(require(link)))
         .filter(event -> event != back)
         .distinct()
@@ -275,7 +281,7 @@ public final class EventGraph<O> implements Events<O> {
   }
 
   private int require(Cid link) {
-    int event = names.findLink(link);
+    int event = cids.findLink(link);
     if (event < 0) {
       throw new IllegalStateException("block " + link + " is not in the graph");
     }
@@ -283,23 +289,24 @@ public final class EventGraph<O> implements Events<O> {
   }
 
   /** Computes the version vector of a new event of the chain for the other chains. */
-  private VersionVector past(int chain, int back, int[] above) {
+  private VersionVector computeVector(int chain, int back, int[] parentEvents) {
     VersionVector vector = VersionVector.EMPTY;
     if (back >= 0) {
-      vector = others(back);
+      vector = otherChainsVector(back);
       if (chain(back) != chain) {
         vector = vector.atLeast(chain(back), chainPosition(back) + 1);
       }
     }
-    for (int parent : above) {
-      vector = vector.join(others(parent)).atLeast(chain(parent), chainPosition(parent) + 1);
+    for (int parent : parentEvents) {
+      vector =
+          vector.join(otherChainsVector(parent)).atLeast(chain(parent), chainPosition(parent) + 1);
     }
     return vector;
   }
 
   /** Returns the version vector of the event for all chains other than its own. */
-  VersionVector others(int event) {
-    return stretch(event).others;
+  VersionVector otherChainsVector(int event) {
+    return segment(event).otherChainsVector;
   }
 
   @Override
@@ -320,17 +327,17 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public int opCount(int event) {
-    return stretch(event).opCount;
+    return segment(event).opCount;
   }
 
   @Override
   public Cid id(int event) {
-    return names.get(event);
+    return cids.get(event);
   }
 
   @Override
   public OptionalInt find(Cid id) {
-    int event = names.find(id);
+    int event = cids.find(id);
     return event < 0 ? OptionalInt.empty() : OptionalInt.of(event);
   }
 
@@ -341,13 +348,13 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public long lamport(int event) {
-    return stretch(event).lamportAt(chainPosition(event));
+    return segment(event).lamportAt(chainPosition(event));
   }
 
   @Override
   public int parentCount(int event) {
     int back = events[WIDTH * event + BACK];
-    return back >= 0 ? 1 : stretch(event).parents.length + (back < -1 ? 1 : 0);
+    return back >= 0 ? 1 : segment(event).parents.length + (back < -1 ? 1 : 0);
   }
 
   @Override
@@ -356,8 +363,8 @@ public final class EventGraph<O> implements Events<O> {
     if (back >= 0) {
       return back;
     }
-    int[] above = stretch(event).parents;
-    return index < above.length ? above[index] : -2 - back;
+    int[] parentEvents = segment(event).parents;
+    return index < parentEvents.length ? parentEvents[index] : -2 - back;
   }
 
   @Override
@@ -367,7 +374,7 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public int chain(int event) {
-    return stretch(event).chain;
+    return segment(event).chain;
   }
 
   @Override
@@ -377,8 +384,8 @@ public final class EventGraph<O> implements Events<O> {
 
   @Override
   public int known(int event, int chain) {
-    Stretch stretch = stretch(event);
-    return stretch.chain == chain ? chainPosition(event) + 1 : stretch.others.get(chain);
+    Segment segment = segment(event);
+    return segment.chain == chain ? chainPosition(event) + 1 : segment.otherChainsVector.get(chain);
   }
 
   @Override
@@ -389,19 +396,19 @@ public final class EventGraph<O> implements Events<O> {
     }
     int byPrefix = Long.compare(chainPrefixes[chain(event)], chainPrefixes[chain(otherEvent)]);
     int byAuthor = byPrefix != 0 ? byPrefix : author(event).compareTo(author(otherEvent));
-    return byAuthor != 0 ? byAuthor : names.get(event).compareTo(names.get(otherEvent));
+    return byAuthor != 0 ? byAuthor : cids.get(event).compareTo(cids.get(otherEvent));
   }
 
   /** Returns an independent graph with the same events. The two graphs share the op objects. */
   public EventGraph<O> copy() {
     EventGraph<O> copy = new EventGraph<>();
     copy.authors.putAll(authors);
-    copy.names = names.copy();
-    copy.passed.putAll(passed);
+    copy.cids = cids.copy();
+    copy.nonEventBlocks.putAll(nonEventBlocks);
     copy.ops = ops.copy();
     copy.events = events.clone();
-    copy.stretches = stretches.clone();
-    copy.stretchCount = stretchCount;
+    copy.segments = segments.clone();
+    copy.segmentCount = segmentCount;
     copy.chainAuthors.addAll(chainAuthors);
     copy.chainPrefixes = chainPrefixes.clone();
     copy.chainEnds = chainEnds.copy();

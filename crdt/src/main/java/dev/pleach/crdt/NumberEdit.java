@@ -16,40 +16,40 @@ final class NumberEdit {
 
   void increment(Value delta) {
     BigDecimal exact =
-        Numbers.exact(block.normal(path, delta))
+        Numbers.exact(block.normalize(path, delta))
             .orElseThrow(() -> block.fail(path, "the increment is not a number"));
     if (path.isRoot()) {
       block.requireType(path, block.root, ContainerType.NUMBER);
       block.emit(path, Op.value(OpKind.ADD, block.root.ref, Numbers.normal(delta)));
       return;
     }
-    Draft.Place place = block.place(path);
-    Draft shown = place.shown();
-    if (shown != null
-        && shown.type == ContainerType.COUNTER
+    Draft.Location place = block.resolve(path);
+    Draft visible = place.winner();
+    if (visible != null
+        && visible.type == ContainerType.COUNTER
         && delta instanceof Value.Int integer) {
       ContainerRef counter = block.leaf(path, ContainerType.COUNTER);
       block.emit(path, Op.value(OpKind.ADD, counter, integer));
       return;
     }
-    if (shown != null && shown.type != ContainerType.NUMBER) {
-      becomeNumber(place, shown);
+    if (visible != null && visible.type != ContainerType.NUMBER) {
+      convertToNumber(place, visible);
     }
     ContainerRef ref = block.ref(path, place, ContainerType.NUMBER);
     block.emit(path, Op.value(OpKind.ADD, ref, Numbers.normal(delta)));
-    BigDecimal before = shown instanceof Draft.OfLeaf leaf ? leaf.number() : BigDecimal.ZERO;
-    place.show(new Draft.OfLeaf(ContainerType.NUMBER, ref, Numbers.shown(before.add(exact))));
+    BigDecimal before = visible instanceof Draft.OfLeaf leaf ? leaf.number() : BigDecimal.ZERO;
+    place.setWinner(new Draft.OfLeaf(ContainerType.NUMBER, ref, Numbers.shown(before.add(exact))));
   }
 
   /**
    * Converts a register to a number container. A list element stores its number as a plain value
    * until the first increment.
    */
-  private void becomeNumber(Draft.Place place, Draft shown) {
-    if (!(shown instanceof Draft.OfLeaf leaf)
-        || shown.type != ContainerType.REGISTER
+  private void convertToNumber(Draft.Location place, Draft visible) {
+    if (!(visible instanceof Draft.OfLeaf leaf)
+        || visible.type != ContainerType.REGISTER
         || Numbers.exact(leaf.value).isEmpty()) {
-      throw block.fail(path, "a " + shown.type + " cannot be incremented");
+      throw block.fail(path, "a " + visible.type + " cannot be incremented");
     }
     ContainerRef number = block.ref(path, place, ContainerType.NUMBER);
     if (place instanceof Draft.Element) {

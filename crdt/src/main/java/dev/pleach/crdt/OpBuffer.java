@@ -29,22 +29,22 @@ final class OpBuffer {
     return opCount - op.opCount();
   }
 
-  List<Op> joined() {
-    List<Op> joined = new ArrayList<>();
+  List<Op> toRuns() {
+    List<Op> runs = new ArrayList<>();
     int at = 0;
     while (at < ops.size()) {
       Op first = ops.get(at++);
       if (!KindShape.isRun(first.kind())) {
-        joined.add(first);
+        runs.add(first);
         continue;
       }
       Run run = new Run(first);
-      while (at < ops.size() && run.takes(ops.get(at))) {
+      while (at < ops.size() && run.tryAppend(ops.get(at))) {
         at++;
       }
-      joined.add(run.op());
+      runs.add(run.op());
     }
-    return joined;
+    return runs;
   }
 
   /** A run that is extended as long as the next op continues it. */
@@ -63,7 +63,7 @@ final class OpBuffer {
       values = new ArrayList<>(first.values());
     }
 
-    boolean takes(Op next) {
+    boolean tryAppend(Op next) {
       if (!next.container().equals(first.container()) || !continues(next)) {
         return false;
       }

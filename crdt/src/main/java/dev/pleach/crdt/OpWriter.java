@@ -22,10 +22,10 @@ final class OpWriter {
    * The maximum number of ops to write into one block. The remainder is reserved for the timestamp,
    * the skip declaration and the nonce.
    */
-  static final int OPS_ROOM = Block.OPS_MAX - 1_024;
+  static final int OPS_PER_BLOCK = Block.OPS_MAX - 1_024;
 
   /** The maximum number of bytes to write into one block, as estimated by this class. */
-  static final int BYTES_ROOM = Block.PAYLOAD_BYTES_MAX - 16_384;
+  static final int BYTES_PER_BLOCK = Block.PAYLOAD_BYTES_MAX - 16_384;
 
   /**
    * The maximum size, in bytes, of an op without its values and text, and of a container reference
@@ -39,10 +39,10 @@ final class OpWriter {
   private final DocumentEditor editor;
 
   /** The event number of each finished block of this edit. */
-  private final List<Integer> ended = new ArrayList<>();
+  private final List<Integer> finishedEvents = new ArrayList<>();
 
   /** The containers and other blocks that the current block refers to. */
-  private final Set<Object> named = new HashSet<>();
+  private final Set<Object> referenced = new HashSet<>();
 
   private int bytes;
 
@@ -57,13 +57,13 @@ final class OpWriter {
    * @param event the event number, or a negative number for a block of this edit, starting with -1
    *     for the first block
    */
-  record Name(int event, int number) {
-    static Name of(long op) {
-      return new Name(Causality.event(op), Causality.number(op));
+  record OpId(int event, int number) {
+    static OpId of(long op) {
+      return new OpId(Causality.event(op), Causality.number(op));
     }
 
-    Name plus(int ops) {
-      return new Name(event, number + ops);
+    OpId plus(int ops) {
+      return new OpId(event, number + ops);
     }
   }
 
@@ -75,7 +75,7 @@ final class OpWriter {
     final int depth;
     private final @Nullable Target parent;
     private final Supplier<ContainerRef> ref;
-    private @Nullable Runnable first;
+    private @Nullable Runnable pendingPreparation;
 
     private Target(@Nullable Target parent, int depth, Supplier<ContainerRef> ref) {
       this.depth = depth;
@@ -87,7 +87,7 @@ final class OpWriter {
       return new Target(this, depth + 1, () -> ref.get().child(key, type));
     }
 
-    Target child(Supplier<Name> element, ContainerType type) {
+    Target child(Supplier<OpId> element, ContainerType type) {
       return new Target(this, depth + 1, () -> ref.get().child(ref(element.get()), type.number()));
     }
 
@@ -95,9 +95,9 @@ final class OpWriter {
      * Returns a target for the same container that runs the preparation once, before the first
      * write. The preparation does not run if nothing is written.
      */
-    Target after(Runnable preparation) {
+    Target withPreparation(Runnable preparation) {
       Target prepared = new Target(this, depth, ref);
-      prepared.first = preparation;
+      prepared.pendingPreparation = preparation;
       return prepared;
     }
 
@@ -105,35 +105,35 @@ final class OpWriter {
       if (parent != null) {
         parent.prepare();
       }
-      Runnable due = first;
-      first = null;
-      if (due != null) {
-        due.run();
+      Runnable pending = pendingPreparation;
+      pendingPreparation = null;
+      if (pending != null) {
+        pending.run();
       }
     }
 
-    void plain(int kind) {
+    void emitPlain(int kind) {
       emit(at -> Op.plain(kind, at));
     }
 
-    Name value(int kind, Value value) {
+    OpId emitValue(int kind, Value value) {
       return emit(at -> Op.value(kind, at, value));
     }
 
-    Name emit(Function<ContainerRef, Op> make) {
+    OpId emit(Function<ContainerRef, Op> make) {
       prepare();
       Op op = make.apply(ref.get());
       int size = HEAD_BYTES + size(op.text());
       for (Value value : op.values()) {
         size += size(value);
       }
-      int names = name(op.container());
-      if (reserve(op.opCount(), size + names)) {
+      int referenceBytes = addReference(op.container());
+      if (reserve(op.opCount(), size + referenceBytes)) {
         op = make.apply(ref.get());
-        names = name(op.container());
+        referenceBytes = addReference(op.container());
       }
-      bytes += size + names;
-      return new Name(-1 - ended.size(), editor.block().emit(Path.ROOT, op));
+      bytes += size + referenceBytes;
+      return new OpId(-1 - finishedEvents.size(), editor.block().emit(Path.ROOT, op));
     }
   }
 
@@ -146,13 +146,13 @@ final class OpWriter {
    * block.
    */
   boolean reserve(int ops, int size) {
-    boolean isFull = editor.opCount() + ops > OPS_ROOM || bytes + size > BYTES_ROOM;
-    if (!isFull || !editor.canGoOn() || editor.isEmpty()) {
+    boolean isFull = editor.opCount() + ops > OPS_PER_BLOCK || bytes + size > BYTES_PER_BLOCK;
+    if (!isFull || !editor.canStartNextBlock() || editor.isEmpty()) {
       return false;
     }
-    editor.goOn();
-    ended.add(editor.events().size() - 1);
-    named.clear();
+    editor.startNextBlock();
+    finishedEvents.add(editor.events().size() - 1);
+    referenced.clear();
     bytes = 0;
     return true;
   }
@@ -161,32 +161,33 @@ final class OpWriter {
    * Resolves the id of an op of this edit, after the last block of the edit has become the event
    * {@code lastEvent}.
    */
-  long op(Name name, int lastEvent) {
-    int block = -1 - name.event();
-    return Causality.op(block < ended.size() ? ended.get(block) : lastEvent, name.number());
+  long op(OpId id, int lastEvent) {
+    int block = -1 - id.event();
+    return Causality.op(
+        block < finishedEvents.size() ? finishedEvents.get(block) : lastEvent, id.number());
   }
 
-  private OpRef ref(Name name) {
-    int block = -1 - name.event();
-    if (block == ended.size()) {
-      return OpRef.own(name.number());
+  private OpRef ref(OpId id) {
+    int block = -1 - id.event();
+    if (block == finishedEvents.size()) {
+      return OpRef.own(id.number());
     }
-    int event = block < 0 ? name.event() : ended.get(block);
-    return OpRef.of(editor.events().id(event).digest(), name.number());
+    int event = block < 0 ? id.event() : finishedEvents.get(block);
+    return OpRef.of(editor.events().id(event).digest(), id.number());
   }
 
   /**
    * Records that the block refers to a container, and returns the number of bytes that the
    * reference adds.
    */
-  private int name(ContainerRef container) {
-    if (container.parent().isEmpty() || !named.add(container)) {
+  private int addReference(ContainerRef container) {
+    if (container.parent().isEmpty() || !referenced.add(container)) {
       return 0;
     }
-    boolean links = container.element().flatMap(OpRef::block).filter(named::add).isPresent();
+    boolean links = container.element().flatMap(OpRef::block).filter(referenced::add).isPresent();
     return HEAD_BYTES
         + container.key().map(OpWriter::size).orElse(links ? LINK_BYTES : 0)
-        + name(container.parent().orElseThrow());
+        + addReference(container.parent().orElseThrow());
   }
 
   static int size(Value value) {

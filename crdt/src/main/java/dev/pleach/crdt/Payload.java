@@ -44,7 +44,7 @@ public final class Payload {
   public static final Payload EMPTY = new Payload(List.of(), 0, new byte[0]);
 
   /** The sentinel op list of an invalid payload, which is compared by identity. */
-  private static final List<Op> VOID = Collections.unmodifiableList(new ArrayList<>());
+  private static final List<Op> INVALID = Collections.unmodifiableList(new ArrayList<>());
 
   private final int opCount;
   private final byte[] bytes;
@@ -68,17 +68,17 @@ public final class Payload {
    *     encoding is larger than {@link Block#PAYLOAD_BYTES_MAX}
    */
   public static Payload of(List<Op> ops) {
-    List<Op> own = List.copyOf(ops);
-    long count = count(own);
+    List<Op> copied = List.copyOf(ops);
+    long count = count(copied);
     if (count > Block.OPS_MAX) {
       throw new IllegalArgumentException(count + " ops, at most " + Block.OPS_MAX);
     }
-    byte[] bytes = PayloadEncoder.encode(own);
+    byte[] bytes = PayloadEncoder.encode(copied);
     if (bytes.length > Block.PAYLOAD_BYTES_MAX) {
       throw new IllegalArgumentException(
           "a payload of " + bytes.length + " bytes, at most " + Block.PAYLOAD_BYTES_MAX);
     }
-    return new Payload(ShortRun.isShort(bytes) ? null : own, (int) count, bytes);
+    return new Payload(ShortRun.isShort(bytes) ? null : copied, (int) count, bytes);
   }
 
   /**
@@ -87,7 +87,7 @@ public final class Payload {
    */
   public static Payload of(Block block) {
     boolean isOps = block.payloadType() == Block.TYPE_OPS;
-    return new Payload(isOps ? null : VOID, block.opCount(), block.payload());
+    return new Payload(isOps ? null : INVALID, block.opCount(), block.payload());
   }
 
   /**
@@ -101,8 +101,8 @@ public final class Payload {
       return new Decoded.Bad<>(bytes.length + " bytes, at most " + Block.PAYLOAD_BYTES_MAX);
     }
     try {
-      byte[] own = bytes.clone();
-      return new Decoded.Ok<>(new Payload(read(own, opCount), opCount, own));
+      byte[] copied = bytes.clone();
+      return new Decoded.Ok<>(new Payload(read(copied, opCount), opCount, copied));
     } catch (MalformedException | IllegalArgumentException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     }
@@ -112,13 +112,13 @@ public final class Payload {
    * Decodes and validates the ops. In addition to {@link MalformedException}, the method propagates
    * the exceptions that the constructors of ops and values throw if a limit is exceeded.
    */
-  private static List<Op> read(byte[] own, int opCount) {
-    List<Op> ops = List.copyOf(PayloadDecoder.decode(own, opCount));
+  private static List<Op> read(byte[] copied, int opCount) {
+    List<Op> ops = List.copyOf(PayloadDecoder.decode(copied, opCount));
     if (count(ops) != opCount) {
       throw new MalformedException(
           "the number of ops differs from the number that the block declares");
     }
-    if (!ShortRun.isShort(own) && !Arrays.equals(own, PayloadEncoder.encode(ops))) {
+    if (!ShortRun.isShort(copied) && !Arrays.equals(copied, PayloadEncoder.encode(ops))) {
       throw new MalformedException("not canonical");
     }
     return ops;
@@ -134,19 +134,19 @@ public final class Payload {
 
   /** Returns the runs of ops in order, or an empty list if the payload is invalid. */
   public List<Op> ops() {
-    List<Op> known = ops;
-    if (known == null) {
-      known = readOrVoid();
-      ops = known;
+    List<Op> cached = ops;
+    if (cached == null) {
+      cached = readOrInvalid();
+      ops = cached;
     }
-    return known;
+    return cached;
   }
 
-  private List<Op> readOrVoid() {
+  private List<Op> readOrInvalid() {
     try {
       return read(bytes, opCount);
     } catch (MalformedException | IllegalArgumentException e) {
-      return VOID;
+      return INVALID;
     }
   }
 
@@ -156,7 +156,7 @@ public final class Payload {
    */
   @SuppressWarnings("ReferenceEquality")
   boolean readInto(ShortRun run) {
-    if (ops == VOID || !ShortRun.isShort(bytes)) {
+    if (ops == INVALID || !ShortRun.isShort(bytes)) {
       return false;
     }
     try {
@@ -189,7 +189,7 @@ public final class Payload {
   /**
    * Returns true if the first bytes prove, without decoding, that the ops only insert or delete.
    */
-  boolean isPlain() {
+  boolean onlyInsertsOrDeletes() {
     return bytes.length == 0 || ShortRun.isShort(bytes) || FieldRun.is(bytes);
   }
 
@@ -197,7 +197,7 @@ public final class Payload {
    * Returns the declaration of the blocks that the author had skipped, if the payload contains one.
    */
   Optional<Value> skips() {
-    if (isPlain() || ops().isEmpty()) {
+    if (onlyInsertsOrDeletes() || ops().isEmpty()) {
       return Optional.empty();
     }
     Op first = ops().get(0);
@@ -212,7 +212,7 @@ public final class Payload {
    * comes from an earlier release or was written shortly after its parents.
    */
   public OptionalLong time() {
-    if (isPlain()) {
+    if (onlyInsertsOrDeletes()) {
       return OptionalLong.empty();
     }
     for (Op op : ops()) {
@@ -243,7 +243,7 @@ public final class Payload {
   /** Returns true if the bytes could not be decoded. Such a payload has no effect. */
   @SuppressWarnings("ReferenceEquality")
   public boolean isVoid() {
-    return ops() == VOID;
+    return ops() == INVALID;
   }
 
   @Override

@@ -33,7 +33,7 @@ public final class Reversible {
   public static final class Start {
     private final DocumentSnapshot before;
     private final int eventCount;
-    private Consumer<Causality> merged = any -> {};
+    private Consumer<Causality> onMerged = any -> {};
 
     private Start(DocumentEditor editor) {
       before = editor.state().snapshot();
@@ -53,7 +53,7 @@ public final class Reversible {
       if (count <= eventCount) {
         return Optional.empty();
       }
-      merged.accept(editor.state().causality());
+      onMerged.accept(editor.state().causality());
       DocumentSnapshot after = editor.state().snapshot();
       return Optional.of(
           new Reversible(before, after, events.id(eventCount), events.id(count - 1)));
@@ -127,12 +127,12 @@ public final class Reversible {
     OptionalInt to = editor.events().find(last);
     if (from.isPresent() && to.isPresent()) {
       OpWriter out = new OpWriter(editor);
-      Since since = new Since(editor.state(), from.getAsInt(), to.getAsInt(), copies);
-      new Undo(out, since).document(after, before, start.before);
-      start.merged =
+      UndoContext context = new UndoContext(editor.state(), from.getAsInt(), to.getAsInt(), copies);
+      new UndoMerge(out, context).mergeDocument(after, before, start.before);
+      start.onMerged =
           causality -> {
             int event = causality.events().size() - 1;
-            since.copied.forEach(
+            context.copied.forEach(
                 (op, write) ->
                     copies.originals.put(causality.fingerprint(out.op(op, event)), write));
           };

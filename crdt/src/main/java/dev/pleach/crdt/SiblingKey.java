@@ -38,21 +38,21 @@ final class SiblingKey {
         for (int shift = 24; shift >= 0; shift -= 8) {
           key.write((int) (number >>> shift));
         }
-        return withEnd(key, id);
+        return withIdSuffix(key, id);
       }
     }
-    byte[] least = before == null ? new byte[0] : before;
-    byte[] bound = after == null ? new byte[0] : after;
+    byte[] lower = before == null ? new byte[0] : before;
+    byte[] upper = after == null ? new byte[0] : after;
     for (int i = 0; ; i++) {
-      int low = i < least.length ? least[i] & 0xff : 0;
-      int high = i < bound.length ? bound[i] & 0xff : 256;
+      int low = i < lower.length ? lower[i] & 0xff : 0;
+      int high = i < upper.length ? upper[i] & 0xff : 256;
       if (high - low > 1) {
         key.write((low + high) / 2);
-        return withEnd(key, id);
+        return withIdSuffix(key, id);
       }
       key.write(low);
       if (high != low) {
-        bound = new byte[0]; // any suffix is below the upper bound
+        upper = new byte[0]; // any suffix is below the upper bound
       }
     }
   }
@@ -65,10 +65,10 @@ final class SiblingKey {
     return number;
   }
 
-  private static byte[] withEnd(ByteArrayOutputStream key, String id) {
-    byte[] end = Digest.sha256(id.getBytes(StandardCharsets.UTF_8)).bytes();
-    key.write(end[0]);
-    key.write(end[1] | 1); // there might be no free key before a key that ends in 0
+  private static byte[] withIdSuffix(ByteArrayOutputStream key, String id) {
+    byte[] idHash = Digest.sha256(id.getBytes(StandardCharsets.UTF_8)).bytes();
+    key.write(idHash[0]);
+    key.write(idHash[1] | 1); // there might be no free key before a key that ends in 0
     return key.toByteArray();
   }
 }

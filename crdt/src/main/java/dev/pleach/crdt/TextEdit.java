@@ -18,7 +18,7 @@ final class TextEdit {
    * The maximum number of text ops to write into one block. The remainder is reserved for later ops
    * of the same edit.
    */
-  private static final int ROOM = Block.OPS_MAX - 4_096;
+  private static final int OPS_PER_BLOCK = Block.OPS_MAX - 4_096;
 
   /**
    * The maximum number of code points of a long text in one block, which allows four bytes per code
@@ -41,26 +41,26 @@ final class TextEdit {
    */
   private Draft.OfText text() {
     BlockDraft block = editor.block();
-    Draft shown = path.isRoot() ? block.root : block.place(path).shown();
-    if (shown instanceof Draft.OfLeaf leaf) {
-      if (leaf.isBlank() && !path.isRoot() && block.place(path) instanceof Draft.Key key) {
+    Draft visible = path.isRoot() ? block.root : block.resolve(path).winner();
+    if (visible instanceof Draft.OfLeaf leaf) {
+      if (leaf.isBlank() && !path.isRoot() && block.resolve(path) instanceof Draft.Key key) {
         new ValueEdit(block).removeKey(path, key);
       } else if (leaf.text().isPresent()) {
         return leaf.text().get();
       }
     }
-    return (Draft.OfText) block.open(path, ContainerType.TEXT);
+    return (Draft.OfText) block.getOrCreate(path, ContainerType.TEXT);
   }
 
-  private boolean isTooMuch(int elements) {
-    return editor.canGoOn() && elements > ROOM - editor.opCount();
+  private boolean needsNewBlock(int elements) {
+    return editor.canStartNextBlock() && elements > OPS_PER_BLOCK - editor.opCount();
   }
 
   /**
    * Inserts a string with the given marks. If no marks are given, the string inherits marks as
    * typed text does.
    */
-  void insert(int index, String inserted, Optional<Map<String, Value>> wanted) {
+  void insert(int index, String inserted, Optional<Map<String, Value>> explicitMarks) {
     Draft.OfText before = text();
     editor.block().requireRange(path, index, 0, before.length);
     if (inserted.isEmpty()) {
@@ -68,17 +68,17 @@ final class TextEdit {
     }
     Value.of(inserted); // rejects an unpaired surrogate
     SortedMap<String, Value> marks = new TreeMap<>(Value.KEY_ORDER);
-    marks.putAll(wanted.orElseGet(() -> takenOn(before, index)));
+    marks.putAll(explicitMarks.orElseGet(() -> inheritedMarks(before, index)));
     marks.values().removeIf(Value.NULL::equals);
     int count = inserted.codePointCount(0, inserted.length());
-    boolean isTooMuch = isTooMuch(count);
-    int partMax = isTooMuch ? PART_MAX : count;
+    boolean needsNewBlock = needsNewBlock(count);
+    int partMax = needsNewBlock ? PART_MAX : count;
     int from = 0;
     for (int done = 0; done < count; done += partMax) {
       int part = Math.min(count - done, partMax);
       int to = inserted.offsetByCodePoints(from, part);
-      if (isTooMuch) {
-        editor.goOn();
+      if (needsNewBlock) {
+        editor.startNextBlock();
       }
       insertPart(index + done, inserted.substring(from, to), part, marks);
       from = to;
@@ -89,14 +89,14 @@ final class TextEdit {
     editor.block().requireOneRun(path, count);
     Draft.OfText text = text();
     editor.block().emit(path, Op.insertText(text.ref, index, inserted));
-    SortedMap<String, Value> there = text.marksBetween(index);
+    SortedMap<String, Value> coveringMarks = text.marksBetween(index);
     text.insert(index, count);
-    there.keySet().stream()
+    coveringMarks.keySet().stream()
         .filter(name -> !marks.containsKey(name))
         .forEach(name -> mark(text, index, count, name, Value.NULL));
     marks.forEach(
         (name, value) -> {
-          if (!value.equals(there.get(name))) {
+          if (!value.equals(coveringMarks.get(name))) {
             mark(text, index, count, name, value);
           }
         });
@@ -106,7 +106,7 @@ final class TextEdit {
    * Returns the marks that typed text inherits: the marks of the preceding character that expand or
    * that also cover the following character.
    */
-  private static Map<String, Value> takenOn(Draft.OfText text, int index) {
+  private static Map<String, Value> inheritedMarks(Draft.OfText text, int index) {
     Map<String, Value> marks = new HashMap<>(text.marksAt(index - 1));
     SortedMap<String, Value> next = text.marksAt(index);
     marks
@@ -126,23 +126,23 @@ final class TextEdit {
     Draft.OfText text = text();
     editor.block().requireRange(path, index, count, text.length);
     if (count > 0) {
-      mark(text, index, count, name, editor.block().normal(path, value));
+      mark(text, index, count, name, editor.block().normalize(path, value));
     }
   }
 
   void delete(int index, int count) {
     editor.block().requireRange(path, index, count, text().length);
-    int left = count;
-    while (left > 0) {
-      if (isTooMuch(left)) {
-        editor.goOn();
+    int remaining = count;
+    while (remaining > 0) {
+      if (needsNewBlock(remaining)) {
+        editor.startNextBlock();
       }
-      int part = editor.canGoOn() ? Math.min(left, ROOM) : left;
+      int part = editor.canStartNextBlock() ? Math.min(remaining, OPS_PER_BLOCK) : remaining;
       editor.block().requireOneRun(path, part);
       Draft.OfText text = text();
       editor.block().emit(path, Op.delete(OpKind.DELETE, text.ref, index, part));
       text.delete(index, part);
-      left -= part;
+      remaining -= part;
     }
   }
 }

@@ -19,16 +19,16 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Performs the merge of {@link Undo} for a text or string. Characters are matched by their ids, so
- * a character of another author is never mistaken for an equal local character. The characters of a
- * text that was restored entirely are matched by content.
+ * Performs the merge of {@link UndoMerge} for a text or string. Characters are matched by their
+ * ids, so a character of another author is never mistaken for an equal local character. The
+ * characters of a text that was restored entirely are matched by content.
  */
 final class TextUndo {
-  private final Since since;
-  private final Optional<Letters> letters;
-  private final Side after;
-  private final Side before;
-  private final Side now;
+  private final UndoContext context;
+  private final Optional<TextCharacters> characters;
+  private final TextVersion after;
+  private final TextVersion before;
+  private final TextVersion current;
 
   /**
    * For each character after the step, its index before the step, or -1. The next field contains
@@ -36,7 +36,7 @@ final class TextUndo {
    */
   private final int[] toBefore;
 
-  private final int[] toNow;
+  private final int[] toCurrent;
 
   /** The ids of the characters before the step. The array is empty if the ids are unknown. */
   private final int[] idsBefore;
@@ -49,44 +49,52 @@ final class TextUndo {
 
   private int length;
 
-  private record Side(String text, int[] letters, List<Map<String, Value>> marks) {
-    static Side of(Node node) {
+  private record TextVersion(String text, int[] characters, List<Map<String, Value>> marks) {
+    static TextVersion of(Node node) {
       String text = ((Value.Text) node.value()).value();
-      int[] letters = text.codePoints().toArray();
-      return new Side(text, letters, TextRedo.marks(node, letters.length));
+      int[] characters = text.codePoints().toArray();
+      return new TextVersion(text, characters, TextMerge.marks(node, characters.length));
     }
 
     int size() {
-      return letters.length;
+      return characters.length;
     }
 
     String at(int[] indexes) {
-      return new String(Arrays.stream(indexes).map(i -> letters[i]).toArray(), 0, indexes.length);
+      return new String(
+          Arrays.stream(indexes).map(i -> characters[i]).toArray(), 0, indexes.length);
     }
   }
 
-  TextUndo(Since since, Node afterStep, Node beforeStep, Node text) {
-    this.since = since;
-    after = Side.of(afterStep);
-    before = Side.of(beforeStep);
-    now = Side.of(text);
-    letters = since.letters(text);
-    int[] idsNow = ids(op -> true, now);
-    int[] idsAfter = ids(since::isKnown, after);
-    int[] idsOld = ids(since::isBefore, before);
+  TextUndo(UndoContext context, Node afterStep, Node beforeStep, Node text) {
+    this.context = context;
+    after = TextVersion.of(afterStep);
+    before = TextVersion.of(beforeStep);
+    current = TextVersion.of(text);
+    characters = context.characters(text);
+    int[] idsCurrent = ids(op -> true, current);
+    int[] idsAfter = ids(context::isInOrBeforeStep, after);
+    int[] idsOld = ids(context::isBeforeStep, before);
     // A text that was restored entirely has no op of the step in its history.
-    boolean hasPast =
-        idsNow.length == now.size()
+    boolean hasHistory =
+        idsCurrent.length == current.size()
             && idsAfter.length == after.size()
             && idsOld.length == before.size()
             && (after.text.equals(before.text) || !Arrays.equals(idsAfter, idsOld));
-    idsBefore = hasPast ? idsOld : new int[0];
-    toBefore = hasPast ? same(idsAfter, idsOld) : Alignment.letters(after.text, before.text);
-    toNow = hasPast ? withCopies(idsAfter, idsNow) : Alignment.none(after.size());
-    findAlike(i -> i < idsNow.length && since.isOfOthers(letters.orElseThrow().op(idsNow[i])));
-    Optional<Node.OfText> typedInto =
+    idsBefore = hasHistory ? idsOld : new int[0];
+    toBefore =
+        hasHistory
+            ? matchByIds(idsAfter, idsOld)
+            : Alignment.matchCodePoints(after.text, before.text);
+    toCurrent =
+        hasHistory ? matchIncludingCopies(idsAfter, idsCurrent) : Alignment.noMatches(after.size());
+    matchGapsByContent(
+        i ->
+            i < idsCurrent.length
+                && context.isUnseenRemoteOp(characters.orElseThrow().op(idsCurrent[i])));
+    Optional<Node.OfText> editedText =
         text instanceof Node.OfRegister string ? string.text() : Optional.of((Node.OfText) text);
-    typedInto.stream()
+    editedText.stream()
         .flatMap(one -> Stream.concat(one.spans().stream(), one.behind().stream()))
         .forEach(span -> span.marks().keySet().forEach(name -> unmarked.put(name, Value.NULL)));
   }
@@ -95,61 +103,63 @@ final class TextUndo {
    * Returns the ids of the characters that remain after the matching ops, or an empty array if
    * their number differs from the length of the given version.
    */
-  private int[] ids(LongPredicate ops, Side side) {
-    return letters
+  private int[] ids(LongPredicate ops, TextVersion version) {
+    return characters
         .map(all -> all.ids(ops))
-        .filter(ids -> ids.length == side.size())
+        .filter(ids -> ids.length == version.size())
         .orElse(new int[0]);
   }
 
-  /** Matches ids like {@link #same}, but also matches a restored character with its original. */
-  private int[] withCopies(int[] from, int[] to) {
-    int[] partners = same(from, to);
+  /**
+   * Matches ids like {@link #matchByIds}, but also matches a restored character with its original.
+   */
+  private int[] matchIncludingCopies(int[] from, int[] to) {
+    int[] matches = matchByIds(from, to);
     Map<Long, Integer> missing = new HashMap<>();
-    for (int i : ListRedo.single(partners)) {
+    for (int i : ListMerge.unmatchedIndexes(matches)) {
       missing.put(original(from[i]), i);
     }
     if (missing.isEmpty()) {
-      return partners;
+      return matches;
     }
-    for (int j : ListRedo.single(Alignment.inverse(partners, to.length))) {
+    for (int j : ListMerge.unmatchedIndexes(Alignment.inverse(matches, to.length))) {
       Integer index = missing.get(original(to[j]));
       if (index != null) {
-        partners[index] = j;
+        matches[index] = j;
       }
     }
-    return Alignment.ascending(partners);
+    return Alignment.longestIncreasing(matches);
   }
 
   private long original(int id) {
-    return since.original(letters.orElseThrow().fingerprint(id));
+    return context.original(characters.orElseThrow().fingerprint(id));
   }
 
-  private static int[] same(int[] from, int[] to) {
+  private static int[] matchByIds(int[] from, int[] to) {
     int ids = IntStream.concat(Arrays.stream(from), Arrays.stream(to)).max().orElse(-1) + 1;
     int[] indexes = Alignment.inverse(to, ids);
     return Arrays.stream(from).map(id -> indexes[id]).toArray();
   }
 
   /** Matches the unmatched characters between two matched characters by content. */
-  private void findAlike(IntPredicate isOfOthers) {
+  private void matchGapsByContent(IntPredicate isRemote) {
     int from = 0;
-    int fromNow = 0;
-    for (int i = 0; i <= toNow.length; i++) {
-      int index = i < toNow.length ? toNow[i] : now.size();
+    int fromCurrent = 0;
+    for (int i = 0; i <= toCurrent.length; i++) {
+      int index = i < toCurrent.length ? toCurrent[i] : current.size();
       if (index < 0) {
         continue;
       }
-      if (from < i && fromNow < index) {
+      if (from < i && fromCurrent < index) {
         int[] missing = IntStream.range(from, i).toArray();
-        int[] own = IntStream.range(fromNow, index).filter(isOfOthers.negate()).toArray();
-        int[] alike = Alignment.letters(after.at(missing), now.at(own));
-        for (int k = 0; k < alike.length; k++) {
-          toNow[from + k] = alike[k] < 0 ? -1 : own[alike[k]];
+        int[] local = IntStream.range(fromCurrent, index).filter(isRemote.negate()).toArray();
+        int[] contentMatches = Alignment.matchCodePoints(after.at(missing), current.at(local));
+        for (int k = 0; k < contentMatches.length; k++) {
+          toCurrent[from + k] = contentMatches[k] < 0 ? -1 : local[contentMatches[k]];
         }
       }
       from = i + 1;
-      fromNow = index + 1;
+      fromCurrent = index + 1;
     }
   }
 
@@ -158,53 +168,55 @@ final class TextUndo {
    * still exists. Marks are written last.
    */
   void write(Target text) {
-    Map<Integer, List<Integer>> behind = new HashMap<>();
+    Map<Integer, List<Integer>> restoredAfter = new HashMap<>();
     int[] fromBefore = Alignment.inverse(toBefore, before.size());
     for (int i = 0, last = -1; i < fromBefore.length; i++) {
       if (fromBefore[i] < 0) {
-        behind.computeIfAbsent(last, any -> new ArrayList<>()).add(i);
-      } else if (toNow[fromBefore[i]] >= 0) {
-        last = toNow[fromBefore[i]];
+        restoredAfter.computeIfAbsent(last, any -> new ArrayList<>()).add(i);
+      } else if (toCurrent[fromBefore[i]] >= 0) {
+        last = toCurrent[fromBefore[i]];
       }
     }
-    int[] fromNow = Alignment.inverse(toNow, now.size());
-    type(text, behind.getOrDefault(-1, List.of()));
+    int[] fromCurrent = Alignment.inverse(toCurrent, current.size());
+    insert(text, restoredAfter.getOrDefault(-1, List.of()));
     int deleted = 0;
-    for (int i = 0; i < fromNow.length; i++) {
-      if (fromNow[i] >= 0 && toBefore[fromNow[i]] < 0) {
+    for (int i = 0; i < fromCurrent.length; i++) {
+      if (fromCurrent[i] >= 0 && toBefore[fromCurrent[i]] < 0) {
         deleted++;
         continue;
       }
       delete(text, deleted);
       deleted = 0;
-      pass(fromNow[i] < 0 ? Map.of() : marksBack(fromNow[i]));
-      type(text, behind.getOrDefault(i, List.of()));
+      advance(fromCurrent[i] < 0 ? Map.of() : revertedMarks(fromCurrent[i]));
+      insert(text, restoredAfter.getOrDefault(i, List.of()));
     }
     delete(text, deleted);
-    NodeCopy.mark(text, marks);
+    SnapshotWriter.writeMarks(text, marks);
   }
 
   private void delete(Target text, int count) {
-    for (int left = count; left > 0; left -= NodeCopy.LETTERS_MAX) {
-      int part = Math.min(left, NodeCopy.LETTERS_MAX);
+    for (int left = count; left > 0; left -= SnapshotWriter.CODE_POINTS_MAX) {
+      int part = Math.min(left, SnapshotWriter.CODE_POINTS_MAX);
       text.emit(ref -> Op.delete(OpKind.DELETE, ref, length, part));
     }
   }
 
-  private void type(Target text, List<Integer> indexes) {
-    for (int done = 0; done < indexes.size(); done += NodeCopy.LETTERS_MAX) {
+  private void insert(Target text, List<Integer> indexes) {
+    for (int done = 0; done < indexes.size(); done += SnapshotWriter.CODE_POINTS_MAX) {
       int[] run =
-          indexes.subList(done, Math.min(indexes.size(), done + NodeCopy.LETTERS_MAX)).stream()
+          indexes
+              .subList(done, Math.min(indexes.size(), done + SnapshotWriter.CODE_POINTS_MAX))
+              .stream()
               .mapToInt(index -> index)
               .toArray();
-      OpWriter.Name first = text.emit(ref -> Op.insertText(ref, length, before.at(run)));
+      OpWriter.OpId first = text.emit(ref -> Op.insertText(ref, length, before.at(run)));
       for (int k = 0; k < run.length; k++) {
         if (idsBefore.length > 0) {
-          since.copy(first.plus(k), original(idsBefore[run[k]]));
+          context.recordCopy(first.plus(k), original(idsBefore[run[k]]));
         }
         Map<String, Value> all = new TreeMap<>(unmarked);
         all.putAll(before.marks.get(run[k]));
-        pass(all);
+        advance(all);
       }
     }
   }
@@ -213,23 +225,23 @@ final class TextUndo {
    * Returns the previous values of the marks of a character that the step changed and that have not
    * been changed since.
    */
-  private Map<String, Value> marksBack(int index) {
+  private Map<String, Value> revertedMarks(int index) {
     Map<String, Value> left = after.marks.get(index);
     Map<String, Value> old = before.marks.get(toBefore[index]);
     if (left.equals(old)) {
       return Map.of();
     }
-    Map<String, Value> shown = now.marks.get(toNow[index]);
-    Map<String, Value> back = new HashMap<>();
+    Map<String, Value> currentMarks = current.marks.get(toCurrent[index]);
+    Map<String, Value> reverted = new HashMap<>();
     Stream.concat(left.keySet().stream(), old.keySet().stream())
         .filter(name -> !Objects.equals(left.get(name), old.get(name)))
-        .filter(name -> Objects.equals(left.get(name), shown.get(name)))
-        .forEach(name -> back.put(name, old.getOrDefault(name, Value.NULL)));
-    return back;
+        .filter(name -> Objects.equals(left.get(name), currentMarks.get(name)))
+        .forEach(name -> reverted.put(name, old.getOrDefault(name, Value.NULL)));
+    return reverted;
   }
 
   /** Advances over one character that must get the given marks. A null value removes a mark. */
-  private void pass(Map<String, Value> changed) {
+  private void advance(Map<String, Value> changed) {
     int last = marks.size() - 1;
     if (last >= 0 && marks.get(last).marks().equals(changed)) {
       marks.set(last, new Span(marks.get(last).length() + 1, marks.get(last).marks()));

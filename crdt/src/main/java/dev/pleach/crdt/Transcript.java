@@ -33,7 +33,7 @@ public final class Transcript {
    * Writes a state into an empty document. If {@code isIdempotent} is false, texts and counters
    * keep their types, as they do when {@link #redo} copies them.
    */
-  static void write(DocumentSnapshot state, DocumentEditor editor, boolean isOnce) {
+  static void write(DocumentSnapshot state, DocumentEditor editor, boolean isIdempotent) {
     ContainerType root = editor.block().root.type;
     if (state.rootType() != root) {
       throw new IllegalArgumentException(
@@ -45,7 +45,7 @@ public final class Transcript {
     }
     if (state.exists()) {
       OpWriter out = new OpWriter(editor);
-      new NodeCopy(out, isOnce).fill(out.root(), state.root());
+      new SnapshotWriter(out, isIdempotent).fill(out.root(), state.root());
     }
   }
 
@@ -75,7 +75,7 @@ public final class Transcript {
       DocumentSnapshot now,
       DocumentEditor editor) {
     if (with.rootType() == now.rootType()) {
-      new Redo(new OpWriter(editor)).document(without, with, now);
+      new ThreeWayMerge(new OpWriter(editor)).mergeDocument(without, with, now);
     }
   }
 }

@@ -26,12 +26,12 @@ final class TreeDraft extends Draft {
     byte[] key;
 
     /** True if the node was deleted and is retained only because it has live descendants. */
-    boolean isKept;
+    boolean isRetained;
 
-    private final Node shown;
+    private final Node fieldsSnapshot;
 
-    private Branch(String id, @Nullable Branch parent, byte[] key, Node shown) {
-      this.shown = shown;
+    private Branch(String id, @Nullable Branch parent, byte[] key, Node fieldsSnapshot) {
+      this.fieldsSnapshot = fieldsSnapshot;
       this.id = id;
       this.parent = parent == null ? this : parent;
       this.key = key;
@@ -67,9 +67,9 @@ final class TreeDraft extends Draft {
   /**
    * The location of the field map of a tree node. A node can contain no other type of container.
    */
-  static final class Fields extends Place {
-    private Fields(ContainerRef tree, String id, Node shown, LongFunction<OpRef> names) {
-      super(type -> ref(tree, id, type), List.of(shown), names);
+  static final class Fields extends Location {
+    private Fields(ContainerRef tree, String id, Node fieldsSnapshot, LongFunction<OpRef> opRefs) {
+      super(type -> ref(tree, id, type), List.of(fieldsSnapshot), opRefs);
     }
 
     private static ContainerRef ref(ContainerRef tree, String id, ContainerType type) {
@@ -81,7 +81,7 @@ final class TreeDraft extends Draft {
   }
 
   final Branch top = new Branch("", null, NO_KEY, NO_FIELDS);
-  private final LongFunction<OpRef> names;
+  private final LongFunction<OpRef> opRefs;
 
   /** The field drafts of the nodes, which are created when the edit touches a node. */
   private final Map<String, Fields> fields = new HashMap<>();
@@ -94,39 +94,39 @@ final class TreeDraft extends Draft {
    */
   private Optional<Node.OfTree> base;
 
-  TreeDraft(ContainerRef ref, Node.OfTree tree, LongFunction<OpRef> names) {
+  TreeDraft(ContainerRef ref, Node.OfTree tree, LongFunction<OpRef> opRefs) {
     super(ContainerType.TREE, ref);
-    this.names = names;
+    this.opRefs = opRefs;
     base = Optional.of(tree);
   }
 
   /** Returns the fields of a node, or an empty optional if the node does not exist. */
-  Optional<Place> fields(String id) {
-    Optional<Node> shown =
+  Optional<Location> fields(String id) {
+    Optional<Node> fieldsSnapshot =
         base.isPresent()
             ? base.get().find(id).map(item -> item.fields)
-            : Optional.ofNullable(branches.get(id)).map(branch -> branch.shown);
-    return shown.map(
-        node -> fields.computeIfAbsent(id, name -> new Fields(ref, name, node, names)));
+            : Optional.ofNullable(branches.get(id)).map(branch -> branch.fieldsSnapshot);
+    return fieldsSnapshot.map(
+        node -> fields.computeIfAbsent(id, name -> new Fields(ref, name, node, opRefs)));
   }
 
   Optional<Branch> find(String id) {
-    open();
+    loadStructure();
     return Optional.ofNullable(branches.get(id));
   }
 
   /**
    * Loads the positions of all nodes. An edit that only changes fields does not need the positions.
    */
-  private void open() {
+  private void loadStructure() {
     List<TreeItem> items = base.map(Node.OfTree::top).orElse(List.of());
     base = Optional.empty();
     TreeItem.forEach(
         items,
-        (item, in) -> {
-          Branch parent = in == null ? top : branches.getOrDefault(in.id, top);
+        (item, parentItem) -> {
+          Branch parent = parentItem == null ? top : branches.getOrDefault(parentItem.id, top);
           Branch branch = new Branch(item.id, parent, item.key, item.fields);
-          branch.isKept = item.isKept;
+          branch.isRetained = item.isKept;
           parent.children.add(branch);
           branches.put(item.id, branch);
         });
@@ -134,7 +134,7 @@ final class TreeDraft extends Draft {
 
   /** Creates a node without fields. The caller must place the node. */
   Branch add(String id) {
-    open();
+    loadStructure();
     Branch branch = new Branch(id, top, NO_KEY, NO_FIELDS);
     branches.put(id, branch);
     return branch;

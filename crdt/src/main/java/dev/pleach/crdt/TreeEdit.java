@@ -14,7 +14,7 @@ final class TreeEdit {
   TreeEdit(BlockDraft block, Path path) {
     this.block = block;
     this.path = path;
-    this.tree = (TreeDraft) block.open(path, ContainerType.TREE);
+    this.tree = (TreeDraft) block.getOrCreate(path, ContainerType.TREE);
   }
 
   /** Adds a node. */
@@ -36,11 +36,11 @@ final class TreeEdit {
 
   void move(String id, TreePlace place) {
     TreeDraft.Branch moved = find(id);
-    TreeDraft.Branch former = moved.parent;
+    TreeDraft.Branch formerParent = moved.parent;
     requireNotBelow(moved, place);
-    former.children.remove(moved);
+    formerParent.children.remove(moved);
     put(moved, place);
-    keep(former);
+    restoreRetainedAncestors(formerParent);
   }
 
   private void requireNotBelow(TreeDraft.Branch moved, TreePlace place) {
@@ -64,11 +64,11 @@ final class TreeEdit {
     for (TreeDraft.Branch branch : all) {
       block.emit(path, Op.value(OpKind.REMOVE, tree.ref, Value.of(branch.id)));
     }
-    TreeDraft.Branch former = removed.parent;
+    TreeDraft.Branch formerParent = removed.parent;
     for (int i = all.size() - 1; i >= 0; i--) {
       tree.remove(all.get(i));
     }
-    keep(former);
+    restoreRetainedAncestors(formerParent);
   }
 
   private TreeDraft.Branch find(String id) {
@@ -84,7 +84,7 @@ final class TreeEdit {
         isInto
             ? siblings.size()
             : siblings.indexOf(other) + (place.side() == TreePlace.Side.AFTER ? 1 : 0);
-    requireRoom(branch, parent);
+    requireDepthWithinLimit(branch, parent);
     byte[] key =
         SiblingKey.between(
             index == 0 ? null : siblings.get(index - 1).key,
@@ -95,7 +95,7 @@ final class TreeEdit {
     block.emit(path, Op.value(OpKind.PLACE, tree.ref, put));
     branch.parent = parent;
     branch.key = key;
-    branch.isKept = false;
+    branch.isRetained = false;
     siblings.add(index, branch);
   }
 
@@ -103,7 +103,7 @@ final class TreeEdit {
    * Enforces the depth limit. A subtree that a merge has made too deep may still be moved, but not
    * to a deeper level.
    */
-  private void requireRoom(TreeDraft.Branch branch, TreeDraft.Branch parent) {
+  private void requireDepthWithinLimit(TreeDraft.Branch branch, TreeDraft.Branch parent) {
     int levels = parent.level() + branch.height();
     if (levels > TreeItem.LEVELS_MAX && parent.level() > branch.parent.level()) {
       throw block.fail(
@@ -115,11 +115,11 @@ final class TreeEdit {
    * Restores the deleted ancestors that were visible only because of a departing node, so that they
    * stay visible.
    */
-  private void keep(TreeDraft.Branch former) {
-    for (TreeDraft.Branch at = former; at != tree.top; at = at.parent) {
-      if (at.isKept) {
+  private void restoreRetainedAncestors(TreeDraft.Branch formerParent) {
+    for (TreeDraft.Branch at = formerParent; at != tree.top; at = at.parent) {
+      if (at.isRetained) {
         block.emit(path, Op.plain(OpKind.MAKE, tree.ref.child(at.id, ContainerType.MAP)));
-        at.isKept = false;
+        at.isRetained = false;
       }
     }
   }

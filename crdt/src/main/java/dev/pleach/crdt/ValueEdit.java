@@ -20,8 +20,8 @@ final class ValueEdit {
     Op of(ContainerRef list, int position, List<Value> values);
   }
 
-  void write(Path path, Draft.Place place, Value value) {
-    writeBound(path, place, value, OpKind.SET);
+  void write(Path path, Draft.Location location, Value value) {
+    writeBound(path, location, value, OpKind.SET);
   }
 
   /**
@@ -30,80 +30,81 @@ final class ValueEdit {
    *
    * @param kind the kind of bound, or {@link OpKind#SET} for a plain write
    */
-  void writeBound(Path path, Draft.Place place, Value value, int kind) {
+  void writeBound(Path path, Draft.Location location, Value value, int kind) {
     ContainerType type = block.type(value);
     boolean nested = type == ContainerType.MAP || type == ContainerType.LIST;
     if (nested) {
-      vacate(path, place);
-      if (place instanceof Draft.Element) {
-        block.clearRegister(path, place);
+      clearLocation(path, location);
+      if (location instanceof Draft.Element) {
+        block.clearRegister(path, location);
       }
-      ContainerRef ref = block.ref(path, place, type);
+      ContainerRef ref = block.ref(path, location, type);
       boolean isNew = type == ContainerType.MAP && block.isNew(ref);
-      if (!isNew && !block.isEmptied(ref)) {
+      if (!isNew && !block.isCleared(ref)) {
         // The clear op signals to readers that the array or object is one atomic value.
         block.emit(path, Op.plain(OpKind.CLEAR, ref));
       }
-      Draft made = block.make(path, place, type);
-      fill(path, made, value);
-    } else if (place instanceof Draft.Element element) {
-      writeElement(path, element, block.normal(path, value), kind);
+      Draft created = block.make(path, location, type);
+      fill(path, created, value);
+    } else if (location instanceof Draft.Element element) {
+      writeElement(path, element, block.normalize(path, value), kind);
     } else {
-      boolean otherType = place.candidates.stream().anyMatch(draft -> draft.type != type);
+      boolean otherType = location.candidates.stream().anyMatch(draft -> draft.type != type);
       if (otherType) {
-        vacate(path, place);
+        clearLocation(path, location);
       }
-      writeLeaf(path, place, type, block.normal(path, value), kind);
+      writeLeaf(path, location, type, block.normalize(path, value), kind);
     }
   }
 
-  private void writeLeaf(Path path, Draft.Place place, ContainerType type, Value value, int kind) {
-    ContainerRef ref = block.ref(path, place, type);
-    announce(path, ref, kind);
+  private void writeLeaf(
+      Path path, Draft.Location location, ContainerType type, Value value, int kind) {
+    ContainerRef ref = block.ref(path, location, type);
+    declareBound(path, ref, kind);
     int number = block.emit(path, Op.value(OpKind.SET, ref, value));
-    place.show(new Draft.OfLeaf(type, ref, value, OpRef.own(number)));
+    location.setWinner(new Draft.OfLeaf(type, ref, value, OpRef.own(number)));
   }
 
-  private void announce(Path path, ContainerRef ref, int kind) {
+  private void declareBound(Path path, ContainerRef ref, int kind) {
     if (kind != OpKind.SET) {
       block.emit(path, Op.plain(kind, ref));
     }
   }
 
   private void writeElement(Path path, Draft.Element element, Value value, int kind) {
-    Draft shown = element.shown();
-    boolean isNumber = shown != null && shown.type == ContainerType.NUMBER;
+    Draft visible = element.winner();
+    boolean isNumber = visible != null && visible.type == ContainerType.NUMBER;
     if (isNumber && Numbers.exact(value).isPresent()) {
       clearContainers(path, element, type -> type != ContainerType.NUMBER);
       block.clearRegister(path, element);
       writeLeaf(path, element, ContainerType.NUMBER, value, kind);
       return;
     }
-    vacate(path, element);
+    clearLocation(path, element);
     int index = element.list.indexOf(element);
     ContainerRef ref = element.ref(ContainerType.REGISTER);
-    announce(path, ref, kind);
+    declareBound(path, ref, kind);
     int number = block.emit(path, Op.setAt(element.list.ref, index, value));
-    element.show(new Draft.OfLeaf(ContainerType.REGISTER, ref, value, OpRef.own(number)));
+    element.setWinner(new Draft.OfLeaf(ContainerType.REGISTER, ref, value, OpRef.own(number)));
   }
 
   /**
    * Removes the existing content of a location, so that none of it reappears under the new value.
    */
-  private void vacate(Path path, Draft.Place place) {
-    if (place instanceof Draft.Key key) {
+  private void clearLocation(Path path, Draft.Location location) {
+    if (location instanceof Draft.Key key) {
       removeKey(path, key);
       return;
     }
-    clearContainers(path, place, type -> true);
+    clearContainers(path, location, type -> true);
   }
 
   /** Clears the containers of a list element that have the given types, except the register. */
-  private void clearContainers(Path path, Draft.Place place, Predicate<ContainerType> types) {
-    for (Draft draft : List.copyOf(place.candidates)) {
+  private void clearContainers(Path path, Draft.Location location, Predicate<ContainerType> types) {
+    for (Draft draft : List.copyOf(location.candidates)) {
       if (draft.type != ContainerType.REGISTER && types.test(draft.type)) {
         block.emit(path, Op.plain(OpKind.CLEAR, draft.ref));
-        place.candidates.remove(draft);
+        location.candidates.remove(draft);
       }
     }
   }
@@ -131,13 +132,13 @@ final class ValueEdit {
     }
     List<Value> plain = new ArrayList<>(values.size());
     for (Value value : values) {
-      plain.add(isContainer(value) ? Value.NULL : block.normal(path, value));
+      plain.add(isContainer(value) ? Value.NULL : block.normalize(path, value));
     }
     block.requireOneRun(path, plain.size());
-    block.decide(path, list);
-    int place = list.place(index);
-    int first = block.emit(path, insertion.of(list.ref, place, plain));
-    list.insert(place, first, plain);
+    block.deleteLosingElements(path, list);
+    int location = list.position(index);
+    int first = block.emit(path, insertion.of(list.ref, location, plain));
+    list.insert(location, first, plain);
     for (int i = 0; i < values.size(); i++) {
       if (isContainer(values.get(i))) {
         write(path, list.element(index + i), values.get(i));
@@ -151,8 +152,8 @@ final class ValueEdit {
   }
 
   void delete(Path path, Draft.OfList list, int index, int count) {
-    int last = list.place(index + count - 1);
-    if (last - list.place(index) == count - 1) {
+    int last = list.position(index + count - 1);
+    if (last - list.position(index) == count - 1) {
       block.emit(path, Op.delete(OpKind.DELETE, list.ref, last - count + 1, count));
       list.delete(last - count + 1, count);
     } else {

@@ -87,8 +87,8 @@ public final class ValueOrder implements Comparator<Value> {
   }
 
   private static BigDecimal decimal(Value number) {
-    return number instanceof Value.Int whole
-        ? new BigDecimal(whole.big())
+    return number instanceof Value.Int integer
+        ? new BigDecimal(integer.big())
         : new BigDecimal(((Value.Float64) number).value());
   }
 

@@ -11,24 +11,24 @@ import net.jqwik.api.Property;
 /** Tests the sequence matching and word splitting of {@link Alignment}. */
 class AlignmentTest {
   @Property(tries = 100)
-  void partnersAreEqualAndAscend(@ForAll long seed) {
+  void partners_randomSequences_matchesEqualItemsInAscendingOrder(@ForAll long seed) {
     Random random = new Random(seed);
-    int kinds = 1 + random.nextInt(1 << random.nextInt(12));
-    List<Integer> before = random.ints(random.nextInt(900), 0, kinds).boxed().toList();
-    List<Integer> after = random.ints(random.nextInt(900), 0, kinds).boxed().toList();
-    int[] partners = Alignment.partners(before, after);
+    int distinctCount = 1 + random.nextInt(1 << random.nextInt(12));
+    List<Integer> before = random.ints(random.nextInt(900), 0, distinctCount).boxed().toList();
+    List<Integer> after = random.ints(random.nextInt(900), 0, distinctCount).boxed().toList();
+    int[] matches = Alignment.partners(before, after);
     int last = -1;
-    for (int i = 0; i < partners.length; i++) {
-      if (partners[i] >= 0) {
-        assertThat(partners[i]).isGreaterThan(last);
-        assertThat(after.get(partners[i])).isEqualTo(before.get(i));
-        last = partners[i];
+    for (int i = 0; i < matches.length; i++) {
+      if (matches[i] >= 0) {
+        assertThat(matches[i]).isGreaterThan(last);
+        assertThat(after.get(matches[i])).isEqualTo(before.get(i));
+        last = matches[i];
       }
     }
   }
 
   @Property(tries = 100)
-  void whereItemsWereOnlyPutInEachHasAPartner(@ForAll long seed) {
+  void partners_onlyInsertions_matchesEveryItem(@ForAll long seed) {
     Random random = new Random(seed);
     List<Integer> before = random.ints(random.nextInt(50), 0, 4).boxed().toList();
     List<Integer> after = new ArrayList<>(before);
@@ -39,7 +39,7 @@ class AlignmentTest {
   }
 
   @Property(tries = 100)
-  void wordsMakeTheText(@ForAll String text) {
+  void words_concatenated_equalTheInput(@ForAll String text) {
     assertThat(String.join("", Alignment.words(text))).isEqualTo(text);
   }
 }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** Tests that {@link BranchOrder} orders events causally and processes one branch at a time. */
 class BranchOrderTest {
   @Property(tries = 60)
-  void order_ofAnyGraph_hasEachEventOnceBehindItsPast(@ForAll long seed) {
+  void of_randomGraph_listsEachEventOnceAfterItsParents(@ForAll long seed) {
     Random random = new Random(seed);
     EventGraph<Integer> graph = new EventGraph<>();
     List<Block> blocks = EventGraphTest.randomBlocks(random, 120, 4);
@@ -35,7 +35,7 @@ class BranchOrderTest {
   }
 
   @Test
-  void order_ofBranchesThatArriveInTurns_followsOneAfterTheOther() {
+  void of_interleavedBranches_listsOneBranchAtATime() {
     Replica alice = new Replica(1, ContainerType.TEXT);
     Replica bob = new Replica(2, ContainerType.TEXT);
     Replica reader = new Replica(3, ContainerType.TEXT);

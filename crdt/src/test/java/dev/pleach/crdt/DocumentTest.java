@@ -20,15 +20,15 @@ class DocumentTest {
     return Path.parse(path);
   }
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     assertThat(alice.snapshot().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
     assertThat(alice.replayed().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
-    assertReadsBack(alice.snapshot());
+    assertCanonicalRoundTrip(alice.snapshot());
   }
 
-  static void assertReadsBack(DocumentSnapshot state) {
+  static void assertCanonicalRoundTrip(DocumentSnapshot state) {
     DocumentSnapshot read = DocumentSnapshot.ofCanonical(state.canonicalBytes()).orElseThrow();
     assertThat(read.canonicalBytes()).isEqualTo(state.canonicalBytes());
     assertThat(read.toValue()).isEqualTo(state.toValue());
@@ -36,7 +36,7 @@ class DocumentTest {
   }
 
   @Test
-  void ofCanonical_otherBytes_areNoState() {
+  void ofCanonical_invalidBytes_returnsEmpty() {
     assertThat(DocumentSnapshot.ofCanonical(new byte[] {1, 2, 3})).isEmpty();
     assertThat(DocumentSnapshot.ofCanonical(new byte[0])).isEmpty();
     byte[] unknown = DagCbor.encode(Value.of(List.of(Value.of(true), Value.of(List.of()))));
@@ -44,7 +44,7 @@ class DocumentTest {
   }
 
   @Test
-  void set_nestedObject_showsIt() {
+  void set_nestedObject_isReadable() {
     Value pet =
         Value.of(Map.of("name", Value.of("Rex"), "age", Value.of(3), "tags", Value.of(Map.of())));
     alice.edit(e -> e.set(Path.ROOT, Value.of(Map.of("pet", pet))));
@@ -55,54 +55,54 @@ class DocumentTest {
   void set_concurrently_keepsTheLoserReadable() {
     alice.edit(e -> e.set(at("name"), Value.of("a")));
     bob.edit(e -> e.set(at("name"), Value.of("b")));
-    meet();
+    sync();
     assertThat(alice.get("name")).isEqualTo(Value.of("b"));
     assertThat(alice.snapshot().conflicts(at("name")))
         .containsExactly(Value.of("b"), Value.of("a"));
     alice.edit(e -> e.set(at("name"), Value.of("c")));
-    meet();
+    sync();
     assertThat(bob.snapshot().conflicts(at("name"))).containsExactly(Value.of("c"));
   }
 
   @Test
   void unset_againstConcurrentUpdate_updateWins() {
     alice.edit(e -> e.set(at("pet"), Value.of(Map.of("name", Value.of("Rex"), "age", ONE))));
-    meet();
+    sync();
     alice.edit(e -> e.unset(at("pet")));
     bob.edit(e -> e.increment(at("pet.age"), ONE));
-    meet();
+    sync();
     assertThat(alice.value()).isEqualTo(Value.of(Map.of("pet", Value.of(Map.of("age", ONE)))));
   }
 
   @Test
-  void unset_aloneDeletes() {
+  void unset_withoutConcurrentUpdate_deletesTheKey() {
     alice.edit(e -> e.set(at("pet"), ONE).set(at("other"), ONE));
     alice.edit(e -> e.unset(at("pet")));
-    meet();
+    sync();
     assertThat(bob.value()).isEqualTo(Value.of(Map.of("other", ONE)));
   }
 
   @Test
-  void set_objectOverObject_replacesButJoinsConcurrentOnes() {
+  void set_objectOverObject_replacesOldAndMergesConcurrentObjects() {
     alice.edit(e -> e.set(at("o"), Value.of(Map.of("old", ONE))));
-    meet();
+    sync();
     alice.edit(e -> e.set(at("o"), Value.of(Map.of("a", ONE))));
     bob.edit(e -> e.set(at("o"), Value.of(Map.of("b", ONE))));
-    meet();
+    sync();
     assertThat(alice.get("o")).isEqualTo(Value.of(Map.of("a", ONE, "b", ONE)));
   }
 
   @Test
-  void increment_concurrentWithSet_staysBesideIt() {
+  void increment_concurrentWithSet_isAddedToTheNewValue() {
     alice.edit(e -> e.set(at("n"), Value.of(5)));
-    meet();
+    sync();
     alice.edit(e -> e.increment(at("n"), ONE));
     bob.edit(e -> e.increment(at("n"), Value.of(2)));
-    meet();
+    sync();
     assertThat(alice.get("n")).isEqualTo(Value.of(8));
     alice.edit(e -> e.set(at("n"), Value.of(100)));
     bob.edit(e -> e.increment(at("n"), ONE));
-    meet();
+    sync();
     assertThat(bob.get("n")).isEqualTo(Value.of(101));
   }
 
@@ -124,28 +124,28 @@ class DocumentTest {
   }
 
   @Test
-  void set_ofDifferentTypesConcurrently_showsTheGreaterKey() {
+  void set_differentTypesConcurrently_greaterOrderKeyWins() {
     alice.edit(e -> e.set(at("x"), Value.of(Map.of("a", ONE))));
     bob.edit(e -> e.set(at("x"), Value.of("text")));
-    meet();
+    sync();
     assertThat(alice.get("x")).isEqualTo(Value.of(Map.of("a", ONE)));
     assertThat(alice.snapshot().conflicts(at("x"))).hasSize(2);
   }
 
   @Test
-  void counterAndSet_work() {
+  void counterAndSet_concurrentEdits_sumAndAddWins() {
     alice.edit(
         e -> e.addToCounter(at("c"), 3).addToSet(at("s"), ONE).addToSet(at("s"), Value.of("x")));
-    meet();
+    sync();
     alice.edit(e -> e.removeFromSet(at("s"), ONE).addToCounter(at("c"), 1));
     bob.edit(e -> e.addToSet(at("s"), ONE).addToCounter(at("c"), 1));
-    meet();
+    sync();
     assertThat(alice.get("c")).isEqualTo(Value.of(5));
     assertThat(alice.snapshot().members(at("s")).orElseThrow()).containsExactly(ONE, Value.of("x"));
   }
 
   @Test
-  void clear_deletesTheDocumentUnlessSomebodyStillWrites() {
+  void clear_deletesTheDocumentUnlessAWriteIsConcurrent() {
     alice.edit(e -> e.set(Path.ROOT, Value.of(Map.of("a", ONE))));
     assertThat(alice.snapshot().exists()).isTrue();
     alice.edit(DocumentEditor::clear);
@@ -153,12 +153,12 @@ class DocumentTest {
     bob.pull(alice);
     alice.edit(e -> e.set(at("b"), ONE));
     bob.edit(DocumentEditor::clear);
-    meet();
+    sync();
     assertThat(bob.value()).isEqualTo(Value.of(Map.of("b", ONE)));
   }
 
   @Test
-  void editsThatCannotBe_throwAndSpoilTheEditor() {
+  void edit_invalidPathTypeOrDepth_throwsEditException() {
     alice.edit(e -> e.set(at("x"), Value.of("text")));
     assertThatThrownBy(() -> alice.edit(e -> e.set(at("x.y"), ONE)))
         .isInstanceOf(EditException.class)
@@ -184,7 +184,7 @@ class DocumentTest {
   }
 
   @Test
-  void clearsOfOneBlock_eachTakeWhatWasWrittenInBetween() {
+  void clear_repeatedInOneBlock_removesTheWritesInBetween() {
     ContainerRef map = ContainerRef.ROOT.child("a", ContainerType.MAP);
     Op set = Op.value(OpKind.SET, map.child("x", ContainerType.NUMBER), ONE);
     Op remove = Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of("a"));

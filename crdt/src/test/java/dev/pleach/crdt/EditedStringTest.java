@@ -22,7 +22,7 @@ class EditedStringTest {
   private final Replica alice = Replica.map(1);
   private final Replica bob = Replica.map(2);
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     byte[] state = alice.snapshot().canonicalBytes();
@@ -30,9 +30,9 @@ class EditedStringTest {
     assertThat(alice.replayed().canonicalBytes()).isEqualTo(state);
   }
 
-  private void begin(String note) {
+  private void setInitialString(String note) {
     alice.edit(editor -> editor.set(NOTE, Value.of(note)));
-    meet();
+    sync();
   }
 
   private static List<Value> texts(String... texts) {
@@ -40,78 +40,78 @@ class EditedStringTest {
   }
 
   @Test
-  void twoWhoBeginApart_editTheSameLetters() {
-    begin("buy milk");
+  void firstTextEdits_concurrently_editTheSameCharacters() {
+    setInitialString("buy milk");
     alice.edit(editor -> editor.insertText(NOTE, 8, " and eggs"));
     bob.edit(editor -> editor.deleteText(NOTE, 0, 3).insertText(NOTE, 0, "get"));
-    meet();
+    sync();
     assertThat(alice.get("note")).isEqualTo(Value.of("get milk and eggs"));
     assertThat(alice.snapshot().conflicts(NOTE)).hasSize(1);
   }
 
   @Test
-  void stringSetBesideAnEdit_leavesBothReadable() {
-    begin("milk");
+  void set_concurrentWithTextEdit_keepsBothAsConflicts() {
+    setInitialString("milk");
     alice.edit(editor -> editor.insertText(NOTE, 4, " and eggs"));
     bob.edit(editor -> editor.set(NOTE, Value.of("oat milk")));
-    meet();
+    sync();
     assertThat(alice.snapshot().conflicts(NOTE))
         .containsExactlyInAnyOrderElementsOf(texts("milk and eggs", "oat milk"));
     bob.edit(editor -> editor.insertText(NOTE, 0, "1 "));
-    meet();
+    sync();
     assertThat(alice.snapshot().conflicts(NOTE)).hasSize(1);
   }
 
   @Test
-  void editBesideARemoval_keepsTheWholeString() {
-    begin("milk");
+  void textEdit_concurrentWithUnset_keepsTheEntireString() {
+    setInitialString("milk");
     alice.edit(editor -> editor.insertText(NOTE, 4, " and eggs"));
     bob.edit(editor -> editor.unset(NOTE));
-    meet();
+    sync();
     assertThat(alice.get("note")).isEqualTo(Value.of("milk and eggs"));
   }
 
   @Test
-  void emptyStringsThatWereSetApart_joinWhatIsTyped() {
+  void insertText_intoConcurrentlySetEmptyStrings_mergesBothTexts() {
     alice.edit(editor -> editor.set(NOTE, Value.of("")));
     bob.edit(editor -> editor.set(NOTE, Value.of("")));
     alice.edit(editor -> editor.insertText(NOTE, 0, "milk "));
     bob.edit(editor -> editor.insertText(NOTE, 0, "eggs "));
-    meet();
+    sync();
     assertThat(alice.snapshot().conflicts(NOTE)).hasSize(1);
     assertThat(alice.get("note")).isIn(texts("milk eggs ", "eggs milk "));
   }
 
   @Test
-  void stringThatWasEmptied_isTheSameTextStill() {
-    begin("milk");
+  void insertText_afterDeletingAllCharacters_editsTheSameText() {
+    setInitialString("milk");
     alice.edit(editor -> editor.deleteText(NOTE, 0, 4));
     alice.edit(editor -> editor.insertText(NOTE, 0, "tea"));
     bob.edit(editor -> editor.insertText(NOTE, 4, "!"));
-    meet();
+    sync();
     assertThat(alice.get("note")).isEqualTo(Value.of("tea!"));
   }
 
-  private static int indexOf(Replica who, String path, TextCursor cursor) {
-    return who.ask(editor -> editor.indexOf(Path.parse(path), cursor)).orElse(-1);
+  private static int indexOf(Replica replica, String path, TextCursor cursor) {
+    return replica.query(editor -> editor.indexOf(Path.parse(path), cursor)).orElse(-1);
   }
 
   @Test
-  void cursor_staysBehindItsLetter_onAllReplicas() {
-    begin("buy milk");
+  void cursor_concurrentEdits_staysAfterItsCharacterOnAllReplicas() {
+    setInitialString("buy milk");
     alice.edit(editor -> editor.insertText(NOTE, 8, " and eggs"));
     for (int i = 0; i <= 17; i++) {
       int at = i;
-      TextCursor cursor = alice.ask(editor -> editor.cursor(NOTE, at));
+      TextCursor cursor = alice.query(editor -> editor.cursor(NOTE, at));
       assertThat(indexOf(alice, "note", cursor)).isEqualTo(at);
       assertThat(TextCursor.parse(cursor.toString())).isEqualTo(cursor);
     }
-    TextCursor old = alice.ask(editor -> editor.cursor(NOTE, 3));
-    TextCursor typed = alice.ask(editor -> editor.cursor(NOTE, 12));
+    TextCursor old = alice.query(editor -> editor.cursor(NOTE, 3));
+    TextCursor typed = alice.query(editor -> editor.cursor(NOTE, 12));
     bob.edit(editor -> editor.insertText(NOTE, 0, "please "));
     bob.edit(editor -> editor.insertText(NOTE, 10, "!"));
     assertThat(indexOf(bob, "note", typed)).isEqualTo(-1); // Bob does not have the character yet
-    meet();
+    sync();
     for (Replica one : List.of(alice, bob)) {
       assertThat(indexOf(one, "note", old)).isEqualTo("please buy".length());
       assertThat(indexOf(one, "note", typed)).isEqualTo("please buy! milk and".length());
@@ -122,28 +122,28 @@ class EditedStringTest {
     alice.edit(editor -> editor.set(NOTE, Value.of("tea")));
     assertThat(indexOf(alice, "note", old)).isEqualTo(-1);
     alice.edit(editor -> editor.set(Path.of("items"), Value.of(texts("a", "bcd"))));
-    TextCursor inList = alice.ask(editor -> editor.cursor(Path.parse("items.1"), 2));
+    TextCursor inList = alice.query(editor -> editor.cursor(Path.parse("items.1"), 2));
     alice.edit(editor -> editor.insertText(Path.parse("items.1"), 0, "x"));
     assertThat(indexOf(alice, "items.1", inList)).isEqualTo(3);
     assertThat(indexOf(alice, "items.0", inList)).isEqualTo(-1);
   }
 
   @Test
-  void elementsOfLists_areEditedInPlace() {
+  void insertText_intoListElements_editsThemInPlace() {
     List<Value> items = texts("milk", "eggs", "");
     alice.edit(editor -> editor.set(Path.of("items"), Value.of(items)));
-    meet();
+    sync();
     alice.edit(editor -> editor.insertText(Path.parse("items.0"), 0, "oat "));
     bob.edit(
         editor -> editor.move(Path.of("items"), 0, 1).insertText(Path.parse("items.1"), 4, "!"));
     alice.edit(editor -> editor.insertText(Path.parse("items.2"), 0, "a"));
     bob.edit(editor -> editor.insertText(Path.parse("items.2"), 0, "a"));
-    meet();
+    sync();
     assertThat(alice.get("items")).isEqualTo(Value.of(texts("eggs", "oat milk!", "aa")));
   }
 
   @Test
-  void oneEdit_setsAndEdits() {
+  void setAndTextEdits_inOneBlock_areAllApplied() {
     alice.edit(
         editor ->
             editor
@@ -157,8 +157,8 @@ class EditedStringTest {
   }
 
   @Test
-  void opOnAStringThatNobodyWrote_doesNothing() {
-    begin("milk");
+  void insertText_intoNonexistentString_hasNoEffect() {
+    setInitialString("milk");
     byte[] before = alice.snapshot().canonicalBytes();
     ContainerRef register = ContainerRef.ROOT.child("note", ContainerType.REGISTER);
     int text = ContainerType.TEXT.number();
@@ -175,99 +175,100 @@ class EditedStringTest {
   /**
    * A random scenario in which three authors type, delete and set a string, and sync occasionally.
    */
-  private static final class Story {
-    private final List<Replica> people = List.of(Replica.map(1), Replica.map(2), Replica.map(3));
+  private static final class Scenario {
+    private final List<Replica> replicas = List.of(Replica.map(1), Replica.map(2), Replica.map(3));
     private final TreeSet<Integer> typed = new TreeSet<>();
     private final TreeSet<Integer> deleted = new TreeSet<>();
     private final Random random;
-    private int letters = 'a';
+    private int nextCodePoint = 'a';
 
-    Story(long seed) {
+    Scenario(long seed) {
       random = new Random(seed);
-      Replica first = people.get(0);
-      first.edit(editor -> editor.set(NOTE, Value.of(letters(3))));
-      people.forEach(one -> one.pull(first));
+      Replica first = replicas.get(0);
+      first.edit(editor -> editor.set(NOTE, Value.of(uniqueCharacters(3))));
+      replicas.forEach(one -> one.pull(first));
     }
 
     /** Returns new characters, each of which is typed only once in the scenario. */
-    private String letters(int count) {
+    private String uniqueCharacters(int count) {
       StringBuilder text = new StringBuilder();
       for (int i = 0; i < count; i++) {
-        typed.add(letters);
-        text.appendCodePoint(letters++);
+        typed.add(nextCodePoint);
+        text.appendCodePoint(nextCodePoint++);
       }
       return text.toString();
     }
 
-    private static int[] shown(Replica who) {
-      return ((Value.Text) who.get("note")).value().codePoints().toArray();
+    private static int[] visibleCodePoints(Replica replica) {
+      return ((Value.Text) replica.get("note")).value().codePoints().toArray();
     }
 
     void step(boolean maySet) {
-      Replica who = people.get(random.nextInt(3));
-      int[] text = shown(who);
+      Replica replica = replicas.get(random.nextInt(3));
+      int[] text = visibleCodePoints(replica);
       int at = random.nextInt(text.length + 1);
       switch (random.nextInt(maySet ? 5 : 4)) {
         case 0, 1 -> {
-          String inserted = letters(1 + random.nextInt(3));
-          who.edit(editor -> editor.insertText(NOTE, at, inserted));
+          String inserted = uniqueCharacters(1 + random.nextInt(3));
+          replica.edit(editor -> editor.insertText(NOTE, at, inserted));
         }
         case 2 -> {
           int count = Math.min(text.length - at, 1 + random.nextInt(2));
           if (count > 0) {
             IntStream.range(at, at + count).forEach(i -> deleted.add(text[i]));
-            who.edit(editor -> editor.deleteText(NOTE, at, count));
+            replica.edit(editor -> editor.deleteText(NOTE, at, count));
           }
         }
-        case 3 -> who.pull(people.get(random.nextInt(3)));
-        default -> who.edit(editor -> editor.set(NOTE, Value.of(letters(2))));
+        case 3 -> replica.pull(replicas.get(random.nextInt(3)));
+        default -> replica.edit(editor -> editor.set(NOTE, Value.of(uniqueCharacters(2))));
       }
     }
 
-    Replica end() {
-      Replica first = people.get(0).pull(people.get(1), people.get(2));
+    Replica syncAndVerify() {
+      Replica first = replicas.get(0).pull(replicas.get(1), replicas.get(2));
       byte[] state = first.snapshot().canonicalBytes();
       assertThat(first.replayed().canonicalBytes()).isEqualTo(state);
       assertThat(shuffled(first).snapshot().canonicalBytes()).isEqualTo(state);
-      for (Replica other : people) {
+      for (Replica other : replicas) {
         assertThat(other.pull(first).snapshot().canonicalBytes()).isEqualTo(state);
       }
       return first;
     }
 
     private Replica shuffled(Replica all) {
-      Replica late = Replica.map(9);
+      Replica newReplica = Replica.map(9);
       List<Block> waiting = new ArrayList<>(all.blocks.values());
       while (!waiting.isEmpty()) {
         Block next = waiting.get(random.nextInt(waiting.size()));
-        if (late.blocks.keySet().containsAll(next.links())) {
-          late.receive(next);
-          late.receive(next);
+        if (newReplica.blocks.keySet().containsAll(next.links())) {
+          newReplica.receive(next);
+          newReplica.receive(next);
           waiting.remove(next);
         }
       }
-      return late;
+      return newReplica;
     }
   }
 
-  private static void play(Story story, int steps, boolean maySet, Consumer<Replica> end) {
+  private static void runScenario(
+      Scenario scenario, int steps, boolean maySet, Consumer<Replica> end) {
     for (int i = 0; i < steps; i++) {
-      story.step(maySet);
+      scenario.step(maySet);
     }
-    end.accept(story.end());
+    end.accept(scenario.syncAndVerify());
   }
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-  void whoeverEdits_losesNoLetterAndDoublesNone(@ForAll long seed) {
-    Story story = new Story(seed);
-    play(
-        story,
+  void randomTextEdits_loseAndDuplicateNoCharacter(@ForAll long seed) {
+    Scenario scenario = new Scenario(seed);
+    runScenario(
+        scenario,
         40,
         false,
         end -> {
-          TreeSet<Integer> left = new TreeSet<>(story.typed);
-          left.removeAll(story.deleted);
-          assertThat(Story.shown(end)).containsExactlyInAnyOrder(ints(left));
+          TreeSet<Integer> remaining = new TreeSet<>(scenario.typed);
+          remaining.removeAll(scenario.deleted);
+          assertThat(Scenario.visibleCodePoints(end)).containsExactlyInAnyOrder(ints(remaining));
         });
   }
 
@@ -276,9 +277,9 @@ class EditedStringTest {
   }
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-  void whoeverSetsAndEdits_allEndEqual(@ForAll long seed) {
-    play(
-        new Story(seed),
+  void randomSetsAndTextEdits_converge(@ForAll long seed) {
+    runScenario(
+        new Scenario(seed),
         40,
         true,
         end ->

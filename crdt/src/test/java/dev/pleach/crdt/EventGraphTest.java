@@ -48,7 +48,7 @@ class EventGraphTest {
   }
 
   @Property(tries = 60)
-  void ancestry_isThatOfAClosure(@ForAll long seed) {
+  void isAncestor_randomGraph_matchesTheTransitiveClosure(@ForAll long seed) {
     Random random = new Random(seed);
     List<Block> blocks = randomBlocks(random, 120, random.nextBoolean() ? 4 : 300);
     EventGraph<Integer> graph = new EventGraph<>();
@@ -79,36 +79,36 @@ class EventGraphTest {
   }
 
   @Property(tries = 60)
-  void passedBlocks_areNoEventsAndHideNoAncestry(@ForAll long seed) {
+  void pass_randomBlocks_createsNoEventsAndPreservesAncestry(@ForAll long seed) {
     Random random = new Random(seed);
     List<Block> blocks = randomBlocks(random, 120, random.nextBoolean() ? 4 : 300);
     EventGraph<Integer> all = new EventGraph<>();
-    EventGraph<Integer> some = new EventGraph<>();
+    EventGraph<Integer> partial = new EventGraph<>();
     List<Integer> numbers = new ArrayList<>();
     List<BitSet> pasts = new ArrayList<>();
     for (Block block : blocks) {
       all.append(block, 0);
       if (random.nextInt(3) == 0) {
-        some.pass(block);
-        some.pass(block);
-        assertThat(some.find(block.cid())).isEmpty();
+        partial.pass(block);
+        partial.pass(block);
+        assertThat(partial.find(block.cid())).isEmpty();
       } else {
-        int event = some.append(block, 0);
+        int event = partial.append(block, 0);
         numbers.add(all.size() - 1);
         BitSet past = new BitSet();
-        for (int i = 0; i < some.parentCount(event); i++) {
-          past.set(some.parent(event, i));
-          past.or(pasts.get(some.parent(event, i)));
+        for (int i = 0; i < partial.parentCount(event); i++) {
+          past.set(partial.parent(event, i));
+          past.or(pasts.get(partial.parent(event, i)));
         }
         pasts.add(past);
       }
-      assertThat(some.contains(block.cid())).isTrue();
+      assertThat(partial.contains(block.cid())).isTrue();
     }
-    assertThat(some.size()).isEqualTo(numbers.size());
-    for (int x = 0; x < some.size(); x++) {
-      for (int y = 0; y < some.size(); y++) {
+    assertThat(partial.size()).isEqualTo(numbers.size());
+    for (int x = 0; x < partial.size(); x++) {
+      for (int y = 0; y < partial.size(); y++) {
         boolean expected = all.isAncestor(numbers.get(x), numbers.get(y));
-        assertThat(some.isAncestor(x, y)).isEqualTo(expected);
+        assertThat(partial.isAncestor(x, y)).isEqualTo(expected);
         assertThat(pasts.get(y).get(x)).isEqualTo(expected);
       }
     }
@@ -127,7 +127,7 @@ class EventGraphTest {
   }
 
   @Test
-  void append_withoutItsLinks_throws() {
+  void append_missingLink_throws() {
     Block first = block(1, null, List.of(), 0);
     Block second = block(1, first, List.of(), 0);
     assertThatThrownBy(() -> new EventGraph<String>().append(second, ""))
@@ -137,13 +137,13 @@ class EventGraphTest {
 
   /** The chain is ten times longer than any call stack is deep. */
   @Test
-  void chainOfAHundredThousandBlocks_isWalkedWithoutAStack() {
+  void replay_hundredThousandBlocks_doesNotOverflowTheStack() {
     walkChain(100_000);
   }
 
   @Test
   @Tag("soak")
-  void chainOfAMillionBlocks_isWalkedWithoutAStack() {
+  void replay_millionBlocks_doesNotOverflowTheStack() {
     walkChain(1_000_000);
   }
 

@@ -32,7 +32,7 @@ class ListDocumentTest {
     return Value.of(Map.of(key, value));
   }
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     assertThat(alice.snapshot().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
@@ -44,7 +44,7 @@ class ListDocumentTest {
     alice.edit(
         e -> e.set(at("todos"), list(map("t", Value.of("a")), ONE, map("t", Value.of("b")))));
     alice.edit(e -> e.set(at("todos.2.t"), Value.of("c")).set(at("todos.1"), TWO));
-    meet();
+    sync();
     assertThat(bob.get("todos"))
         .isEqualTo(list(map("t", Value.of("a")), TWO, map("t", Value.of("c"))));
   }
@@ -55,7 +55,7 @@ class ListDocumentTest {
    */
   @Test
   @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void listsInLists_areMergedAndHashedHoweverDeep() {
+  void deeplyNestedLists_areMergedAndHashedQuickly() {
     Value deep = ONE;
     for (int level = 0; level < 60; level++) {
       deep = level % 7 == 3 ? map("in", deep) : list(deep, TWO);
@@ -63,9 +63,9 @@ class ListDocumentTest {
     Value all = deep;
     alice.edit(e -> e.set(at("deep"), all));
     bob.edit(e -> e.set(at("deep"), list(all)));
-    meet();
+    sync();
     alice.edit(e -> e.set(at("other"), all));
-    meet();
+    sync();
     assertThat(alice.snapshot().contentHash()).isEqualTo(bob.snapshot().contentHash());
   }
 
@@ -74,16 +74,16 @@ class ListDocumentTest {
    * not exist.
    */
   @Test
-  void arraysJoinedByAnOpThatFindsNothing_showTheSameStepByStep() {
+  void arraysCombinedByOpOnMissingElement_incrementalMergeEqualsReplay() {
     alice.edit(e -> e.set(at("l"), list(ONE)));
     bob.edit(e -> e.set(at("l"), list(TWO)));
-    meet();
-    ContainerRef nowhere =
+    sync();
+    ContainerRef missingElement =
         ContainerRef.ROOT
             .child("l", ContainerType.LIST)
             .child(OpRef.of(Digest.of(new byte[32]), 0), ContainerType.MAP.number());
-    alice.commit(Op.plain(OpKind.MAKE, nowhere));
-    meet();
+    alice.commit(Op.plain(OpKind.MAKE, missingElement));
+    sync();
   }
 
   @Test
@@ -95,20 +95,20 @@ class ListDocumentTest {
                 .set(at("l.2.x"), Value.of("set"))
                 .removeAt(at("l"), 1, 1)
                 .increment(at("l.0"), ONE));
-    meet();
+    sync();
     assertThat(bob.get("l")).isEqualTo(list(Value.of(3), map("x", Value.of("set"))));
   }
 
   @Test
   void increment_ofAnElementConcurrently_countsBoth() {
     alice.edit(e -> e.push(at("l"), List.of(Value.of(5))));
-    meet();
+    sync();
     alice.edit(e -> e.increment(at("l.0"), ONE));
     bob.edit(e -> e.increment(at("l.0"), TWO));
-    meet();
+    sync();
     assertThat(bob.get("l")).isEqualTo(list(Value.of(8)));
     bob.edit(e -> e.set(at("l.0"), Value.of("text")));
-    meet();
+    sync();
     assertThat(alice.snapshot().conflicts(at("l.0"))).containsExactly(Value.of("text"));
   }
 
@@ -118,7 +118,7 @@ class ListDocumentTest {
     alice.edit(e -> e.set(at("l.0"), map("x", TWO)).set(at("l.1"), list(TWO)));
     alice.edit(e -> e.increment(at("l.2"), ONE));
     alice.edit(e -> e.push(at("l"), List.of(ONE)).set(at("l.3"), list()));
-    meet();
+    sync();
     assertThat(bob.get("l")).isEqualTo(list(map("x", TWO), list(TWO), TWO, list()));
     assertThat(bob.snapshot().conflicts()).isEmpty();
   }
@@ -127,53 +127,53 @@ class ListDocumentTest {
   void concurrentValuesOfAnElement_areAConflictUntilTheElementIsSet() {
     Value text = Value.of("text");
     alice.edit(e -> e.set(at("l"), list(ONE, ONE, ONE, ONE)));
-    meet();
+    sync();
     // Each replica writes each value once, so both results of the tie-break are covered.
     alice.edit(e -> e.increment(at("l.0"), ONE).set(at("l.1"), text));
     bob.edit(e -> e.set(at("l.0"), text).increment(at("l.1"), ONE));
     alice.edit(e -> e.set(at("l.2"), Value.NULL).set(at("l.3"), text));
     bob.edit(e -> e.set(at("l.2"), text).set(at("l.3"), Value.NULL));
-    meet();
+    sync();
     assertThat(bob.snapshot().conflicts(at("l.0"))).containsExactlyInAnyOrder(TWO, text);
     assertThat(bob.snapshot().conflicts(at("l.1"))).containsExactlyInAnyOrder(TWO, text);
 
     alice.edit(e -> e.set(at("l.0"), ONE).set(at("l.1"), ONE));
     alice.edit(e -> e.set(at("l.2"), list()).set(at("l.3"), list()));
-    meet();
+    sync();
     assertThat(bob.snapshot().conflicts()).isEmpty();
   }
 
   @Test
   void setOfANumberElement_replacesAConcurrentObject() {
     alice.edit(e -> e.set(at("l"), list(ONE, ONE)));
-    meet();
+    sync();
     alice.edit(e -> e.increment(at("l.0"), ONE).set(at("l.1"), map("x", ONE)));
     bob.edit(e -> e.set(at("l.0"), map("x", ONE)).increment(at("l.1"), ONE));
-    meet();
+    sync();
     assertThat(bob.snapshot().conflicts()).containsOnlyKeys(at("l.0"), at("l.1"));
 
     alice.edit(e -> e.set(at("l.0"), ONE).set(at("l.1"), ONE));
-    meet();
+    sync();
     assertThat(bob.snapshot().conflicts()).isEmpty();
   }
 
   @Test
   void push_concurrently_keepsRunsTogether() {
     alice.edit(e -> e.set(at("l"), list()));
-    meet();
+    sync();
     alice.edit(e -> e.push(at("l"), List.of(ONE, ONE)));
     bob.edit(e -> e.push(at("l"), List.of(TWO, TWO)));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(list(ONE, ONE, TWO, TWO));
   }
 
   @Test
-  void removeAt_againstConcurrentEditOfTheElement_deleteWins() {
+  void removeAt_concurrentWithEditOfTheElement_deleteWins() {
     alice.edit(e -> e.push(at("l"), List.of(map("x", ONE), TWO)));
-    meet();
+    sync();
     alice.edit(e -> e.removeAt(at("l"), 0, 1));
     bob.edit(e -> e.set(at("l.0.x"), TWO));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(list(TWO));
   }
 
@@ -181,33 +181,33 @@ class ListDocumentTest {
   void set_objectOverElement_replacesIt() {
     alice.edit(e -> e.push(at("l"), List.of(map("x", ONE))));
     alice.edit(e -> e.set(at("l.0"), map("y", TWO)));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(list(map("y", TWO)));
     alice.edit(e -> e.set(at("l.0"), list(list(ONE))).unset(at("l.0.0")));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(list(list(Value.NULL)));
   }
 
   @Test
   void unset_listWithConcurrentPush_keepsOnlyThePushed() {
     alice.edit(e -> e.push(at("l"), List.of(ONE, TWO)));
-    meet();
+    sync();
     alice.edit(e -> e.unset(at("l")));
     bob.edit(e -> e.push(at("l"), List.of(Value.of(3))));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(list(Value.of(3)));
     alice.edit(e -> e.insertAt(at("l"), 1, List.of(Value.of(4))));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(list(Value.of(3), Value.of(4)));
   }
 
   @Test
   void insertText_concurrently_merges() {
     alice.edit(e -> e.insertText(at("t"), 0, "grün 😀 "));
-    meet();
+    sync();
     alice.edit(e -> e.insertText(at("t"), 7, "ende"));
     bob.edit(e -> e.deleteText(at("t"), 0, 5).insertText(at("t"), 0, "rot "));
-    meet();
+    sync();
     assertThat(alice.snapshot().text(at("t"))).contains("rot 😀 ende");
   }
 
@@ -234,7 +234,7 @@ class ListDocumentTest {
   }
 
   @Test
-  void moreElementsThanABlockHasOps_throw() {
+  void insert_moreElementsThanTheOpLimit_throws() {
     List<Value> tooMany = Collections.nCopies(Block.OPS_MAX + 1, ONE);
     assertThatThrownBy(() -> alice.edit(e -> e.push(at("l"), tooMany)))
         .isInstanceOf(EditException.class)
@@ -245,7 +245,7 @@ class ListDocumentTest {
   }
 
   @Test
-  void opsOnForeignElements_areNoOps() {
+  void opOnElementOutsideItsCausalPast_hasNoEffect() {
     alice.edit(e -> e.push(at("l"), List.of(map("x", ONE))));
     bob.pull(alice);
     bob.edit(e -> e.push(at("l"), List.of(map("y", ONE))));
@@ -255,12 +255,12 @@ class ListDocumentTest {
     // Alice refers to an element that she has not seen. The result must not depend on the order of
     // arrival.
     alice.commit(Op.value(OpKind.SET, child.child("z", ContainerType.NUMBER), ONE));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(list(map("x", ONE), map("y", ONE)));
   }
 
   @Test
-  void clearedRegisterOfAnElement_showsNull() {
+  void clear_registerOfAnElement_readsAsNull() {
     alice.edit(e -> e.push(at("l"), List.of(ONE)));
     ContainerRef list = ContainerRef.ROOT.child("l", ContainerType.LIST);
     OpRef element = OpRef.of(alice.heads().get(0).cid().digest(), 1);

@@ -26,17 +26,17 @@ class MarksTest {
   private final Replica alice = Replica.map(1);
   private final Replica bob = Replica.map(2);
 
-  private void begin(String text) {
+  private void setInitialString(String text) {
     alice.edit(editor -> editor.set(NOTE, Value.of(text)));
     bob.pull(alice);
   }
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     assertThat(bob.snapshot().canonicalBytes()).isEqualTo(alice.snapshot().canonicalBytes());
     assertThat(alice.replayed().canonicalBytes()).isEqualTo(alice.snapshot().canonicalBytes());
-    DocumentTest.assertReadsBack(alice.snapshot());
+    DocumentTest.assertCanonicalRoundTrip(alice.snapshot());
   }
 
   private static Map<String, Value> marks(Value span) {
@@ -50,7 +50,7 @@ class MarksTest {
   }
 
   /** Renders the text with the names of its marks, such as {@code the [fox|b,i] jumped}. */
-  private static String shown(Replica replica) {
+  private static String render(Replica replica) {
     return replica.snapshot().spans(NOTE).orElseThrow().stream()
         .map(
             span ->
@@ -60,49 +60,49 @@ class MarksTest {
         .collect(Collectors.joining());
   }
 
-  private static void mark(Replica who, String words, String name, Value value) {
-    int index = ((Value.Text) who.get("note")).value().indexOf(words);
-    who.edit(editor -> editor.markText(NOTE, index, words.length(), name, value));
+  private static void mark(Replica replica, String words, String name, Value value) {
+    int index = ((Value.Text) replica.get("note")).value().indexOf(words);
+    replica.edit(editor -> editor.markText(NOTE, index, words.length(), name, value));
   }
 
-  private static void type(Replica who, String behind, String text) {
-    int index = ((Value.Text) who.get("note")).value().indexOf(behind) + behind.length();
-    who.edit(editor -> editor.insertText(NOTE, index, text));
+  private static void type(Replica replica, String after, String text) {
+    int index = ((Value.Text) replica.get("note")).value().indexOf(after) + after.length();
+    replica.edit(editor -> editor.insertText(NOTE, index, text));
   }
 
   @Test
-  void textTypedIntoWhatIsMadeBold_isBold() {
-    begin("The fox jumped.");
+  void insertText_intoConcurrentlyBoldedRange_isBold() {
+    setInitialString("The fox jumped.");
     mark(alice, "The fox jumped.", "b", YES);
     type(bob, "The ", "quick ");
-    meet();
-    assertThat(shown(alice)).isEqualTo("[The quick fox jumped.|b]");
+    sync();
+    assertThat(render(alice)).isEqualTo("[The quick fox jumped.|b]");
   }
 
   @Test
-  void overlappingMarksOfOneName_join() {
-    begin("The fox jumped.");
+  void overlappingMarks_sameName_areMerged() {
+    setInitialString("The fox jumped.");
     mark(alice, "The fox", "b", YES);
     mark(bob, "fox jumped", "b", YES);
-    meet();
-    assertThat(shown(alice)).isEqualTo("[The fox jumped|b].");
+    sync();
+    assertThat(render(alice)).isEqualTo("[The fox jumped|b].");
   }
 
   @Test
-  void overlappingMarksOfTwoNames_lieOverEachOther() {
-    begin("The fox jumped.");
+  void overlappingMarks_differentNames_bothApply() {
+    setInitialString("The fox jumped.");
     mark(alice, "The fox", "b", YES);
     mark(bob, "fox jumped", "i", YES);
-    meet();
-    assertThat(shown(alice)).isEqualTo("[The |b][fox|b,i][ jumped|i].");
+    sync();
+    assertThat(render(alice)).isEqualTo("[The |b][fox|b,i][ jumped|i].");
   }
 
   @Test
-  void overlappingColours_haveOneOnEachLetter() {
-    begin("The fox jumped.");
+  void overlappingColours_oneWinsForEachCharacter() {
+    setInitialString("The fox jumped.");
     mark(alice, "The fox", "color", Value.of("red"));
     mark(bob, "fox jumped", "color", Value.of("blue"));
-    meet();
+    sync();
     List<Value> spans = alice.snapshot().spans(NOTE).orElseThrow();
     assertThat(spans).hasSize(3);
     assertThat(marks(spans.get(0))).containsValue(Value.of("red"));
@@ -110,24 +110,24 @@ class MarksTest {
   }
 
   @Test
-  void markTakenOffByOne_andUnlikeByTheOther_isGoneFromBoth() {
-    begin("The fox jumped over the dog.");
+  void removeMark_concurrentlyFromDifferentRanges_removesItFromBoth() {
+    setInitialString("The fox jumped over the dog.");
     mark(alice, "The fox jumped", "b", YES);
-    meet();
+    sync();
     mark(alice, "jumped", "b", Value.NULL);
     mark(bob, "fox jumped", "b", Value.NULL);
     mark(bob, "dog", "b", YES);
-    meet();
-    assertThat(shown(alice)).isEqualTo("[The |b]fox jumped over the [dog|b].");
+    sync();
+    assertThat(render(alice)).isEqualTo("[The |b]fox jumped over the [dog|b].");
   }
 
   @Test
-  void comments_haveTheirOwnNames_andStayBeside() {
-    begin("The fox jumped.");
+  void overlappingComments_differentNames_bothApply() {
+    setInitialString("The fox jumped.");
     mark(alice, "The fox", "comment:1", Value.of("which?"));
     mark(bob, "fox jumped", "comment:2", Value.of("far?"));
-    meet();
-    assertThat(shown(alice))
+    sync();
+    assertThat(render(alice))
         .isEqualTo("[The |comment:1][fox|comment:1,comment:2][ jumped|comment:2].");
   }
 
@@ -140,14 +140,14 @@ class MarksTest {
         "comment:1, [fox|comment:1]!",
         "header,    [fox|header]!"
       })
-  void whatIsTypedAtTheEnd_isMarkedWhereTheMarkGrows(String name, String expected) {
-    begin("The fox jumped.");
+  void insertText_atEndOfMark_isMarkedOnlyIfTheMarkExpands(String name, String expected) {
+    setInitialString("The fox jumped.");
     mark(alice, "fox", name, YES);
-    meet();
+    sync();
     type(alice, "The ", "red ");
     type(bob, "fox", "!");
-    meet();
-    assertThat(shown(alice)).isEqualTo("The red " + expected + " jumped.");
+    sync();
+    assertThat(render(alice)).isEqualTo("The red " + expected + " jumped.");
   }
 
   /**
@@ -155,26 +155,26 @@ class MarksTest {
    * be covered too.
    */
   @Test
-  void whatIsTypedBehindALinkWhoseEndWasDeleted_isNoLink() {
-    begin("See foxes here.");
+  void insertText_afterLinkWithDeletedEnd_isNotALink() {
+    setInitialString("See foxes here.");
     mark(alice, "foxes", "link", Value.of("https://example.org"));
     alice.edit(editor -> editor.deleteText(NOTE, 7, 2));
     type(alice, "fox", "!");
-    assertThat(shown(alice)).isEqualTo("See [fox|link]! here.");
+    assertThat(render(alice)).isEqualTo("See [fox|link]! here.");
   }
 
   @Test
-  void linkOverWhatIsReplacedMeanwhile_staysAtTheRest() {
-    begin("Hello World");
+  void link_overConcurrentlyReplacedText_coversTheRemainingText() {
+    setInitialString("Hello World");
     mark(alice, "Hello", "link", YES);
     bob.edit(editor -> editor.deleteText(NOTE, 2, 3).insertText(NOTE, 2, "y"));
-    meet();
-    assertThat(shown(alice)).isEqualTo("[Hey|link] World");
+    sync();
+    assertThat(render(alice)).isEqualTo("[Hey|link] World");
   }
 
   @Test
-  void whatIsNoMark_doesNothing() {
-    begin("fox");
+  void markOp_invalidValueOrRange_hasNoEffect() {
+    setInitialString("fox");
     alice.edit(editor -> editor.insertText(Path.of("x"), 0, "fox"));
     byte[] before = alice.snapshot().canonicalBytes();
     ContainerRef text = ContainerRef.ROOT.child("x", ContainerType.TEXT);
@@ -190,8 +190,8 @@ class MarksTest {
   }
 
   @Test
-  void manyMarksOverOneLetter_showTheFirst() {
-    begin("fox");
+  void tooManyMarksOnOneCharacter_onlyTheFirstAreVisible() {
+    setInitialString("fox");
     alice.edit(
         editor -> {
           for (int i = 0; i < 3 * Marks.SHOWN_MAX; i++) {
@@ -207,83 +207,86 @@ class MarksTest {
    * A random scenario in which three authors type, delete and mark. Each edit must immediately have
    * exactly the intended effect for its author.
    */
-  private static final class Story {
+  private static final class Scenario {
     private static final List<String> NAMES = List.of("b", "i", "link", "c:1");
 
-    private final List<Replica> people = List.of(Replica.map(1), Replica.map(2), Replica.map(3));
+    private final List<Replica> replicas = List.of(Replica.map(1), Replica.map(2), Replica.map(3));
     private final Random random;
 
-    Story(long seed) {
+    Scenario(long seed) {
       random = new Random(seed);
-      Replica first = people.get(0);
+      Replica first = replicas.get(0);
       if (random.nextBoolean()) {
         first.edit(editor -> editor.set(NOTE, Value.of("abc")));
       } else {
         first.edit(editor -> editor.insertText(NOTE, 0, "abc"));
       }
-      people.forEach(one -> one.pull(first));
+      replicas.forEach(one -> one.pull(first));
     }
 
     /** One character with its marks. */
-    private record Letter(int letter, Map<String, Value> marks) {
-      Letter with(String name, Value value) {
+    private record MarkedCharacter(int character, Map<String, Value> marks) {
+      MarkedCharacter with(String name, Value value) {
         Map<String, Value> all = new HashMap<>(marks);
         all.put(name, value);
         all.values().removeIf(Value.NULL::equals);
-        return new Letter(letter, all);
+        return new MarkedCharacter(character, all);
       }
     }
 
-    private static List<Letter> letters(Replica who) {
-      List<Letter> letters = new ArrayList<>();
-      for (Value span : who.snapshot().spans(NOTE).orElseThrow()) {
-        text(span).codePoints().forEach(letter -> letters.add(new Letter(letter, marks(span))));
+    private static List<MarkedCharacter> characters(Replica replica) {
+      List<MarkedCharacter> characters = new ArrayList<>();
+      for (Value span : replica.snapshot().spans(NOTE).orElseThrow()) {
+        text(span)
+            .codePoints()
+            .forEach(character -> characters.add(new MarkedCharacter(character, marks(span))));
       }
-      return letters;
+      return characters;
     }
 
-    private Map<String, Value> someMarks() {
+    private Map<String, Value> randomMarks() {
       Map<String, Value> some = new HashMap<>();
       NAMES.stream().filter(name -> random.nextInt(3) == 0).forEach(name -> some.put(name, YES));
       return some;
     }
 
     void step() {
-      Replica who = people.get(random.nextInt(3));
-      List<Letter> expected = letters(who);
+      Replica replica = replicas.get(random.nextInt(3));
+      List<MarkedCharacter> expected = characters(replica);
       int at = random.nextInt(expected.size() + 1);
       int count = Math.min(expected.size() - at, 1 + random.nextInt(3));
       switch (random.nextInt(6)) {
-        case 0 -> who.pull(people.get(random.nextInt(3)));
+        case 0 -> replica.pull(replicas.get(random.nextInt(3)));
         case 1 -> {
-          Map<String, Value> marks = someMarks();
-          who.edit(editor -> editor.insertText(NOTE, at, "xy", marks));
-          expected.addAll(at, List.of(new Letter('x', marks), new Letter('y', marks)));
-          assertThat(letters(who)).isEqualTo(expected);
+          Map<String, Value> marks = randomMarks();
+          replica.edit(editor -> editor.insertText(NOTE, at, "xy", marks));
+          expected.addAll(
+              at, List.of(new MarkedCharacter('x', marks), new MarkedCharacter('y', marks)));
+          assertThat(characters(replica)).isEqualTo(expected);
         }
         case 2 -> {
-          who.edit(editor -> editor.insertText(NOTE, at, "z"));
-          expected.add(at, new Letter('z', takenOn(expected, at)));
-          assertThat(letters(who)).isEqualTo(expected);
+          replica.edit(editor -> editor.insertText(NOTE, at, "z"));
+          expected.add(at, new MarkedCharacter('z', inheritedMarks(expected, at)));
+          assertThat(characters(replica)).isEqualTo(expected);
         }
         case 3 -> {
-          who.edit(editor -> editor.deleteText(NOTE, at, count));
+          replica.edit(editor -> editor.deleteText(NOTE, at, count));
           expected.subList(at, at + count).clear();
-          assertThat(letters(who)).isEqualTo(expected);
+          assertThat(characters(replica)).isEqualTo(expected);
         }
         default -> {
           String name = NAMES.get(random.nextInt(NAMES.size()));
           Value value = List.of(YES, Value.of("other"), Value.NULL).get(random.nextInt(3));
-          who.edit(editor -> editor.markText(NOTE, at, count, name, value));
-          expected.subList(at, at + count).replaceAll(letter -> letter.with(name, value));
-          assertThat(letters(who)).isEqualTo(expected);
+          replica.edit(editor -> editor.markText(NOTE, at, count, name, value));
+          expected.subList(at, at + count).replaceAll(character -> character.with(name, value));
+          assertThat(characters(replica)).isEqualTo(expected);
         }
       }
     }
 
-    private static Map<String, Value> takenOn(List<Letter> letters, int at) {
-      Map<String, Value> marks = new HashMap<>(at == 0 ? Map.of() : letters.get(at - 1).marks());
-      Map<String, Value> next = at == letters.size() ? Map.of() : letters.get(at).marks();
+    private static Map<String, Value> inheritedMarks(List<MarkedCharacter> characters, int at) {
+      Map<String, Value> marks = new HashMap<>(at == 0 ? Map.of() : characters.get(at - 1).marks());
+      Map<String, Value> next = at == characters.size() ? Map.of() : characters.get(at).marks();
       marks
           .entrySet()
           .removeIf(
@@ -292,28 +295,28 @@ class MarksTest {
       return marks;
     }
 
-    void end() {
-      Replica first = people.get(0).pull(people.get(1), people.get(2));
+    void syncAndVerify() {
+      Replica first = replicas.get(0).pull(replicas.get(1), replicas.get(2));
       byte[] state = first.snapshot().canonicalBytes();
       assertThat(first.replayed().canonicalBytes()).isEqualTo(state);
       DocumentSnapshot read = DocumentSnapshot.ofCanonical(state).orElseThrow();
       assertThat(read.canonicalBytes()).isEqualTo(state);
       assertThat(read.spans(NOTE)).isEqualTo(first.snapshot().spans(NOTE));
-      Replica late = Replica.map(9);
+      Replica newReplica = Replica.map(9);
       List<Block> waiting = new ArrayList<>(first.blocks.values());
       while (!waiting.isEmpty()) {
         Block next = waiting.get(random.nextInt(waiting.size()));
-        if (late.blocks.keySet().containsAll(next.links())) {
-          late.receive(next);
-          late.receive(next);
+        if (newReplica.blocks.keySet().containsAll(next.links())) {
+          newReplica.receive(next);
+          newReplica.receive(next);
           waiting.remove(next);
         }
         if (random.nextInt(9) == 0) {
-          late.snapshot();
+          newReplica.snapshot();
         }
       }
-      assertThat(late.snapshot().canonicalBytes()).isEqualTo(state);
-      people.forEach(
+      assertThat(newReplica.snapshot().canonicalBytes()).isEqualTo(state);
+      replicas.forEach(
           one -> assertThat(one.pull(first).snapshot().canonicalBytes()).isEqualTo(state));
       checkCopy(first, state);
     }
@@ -327,22 +330,22 @@ class MarksTest {
       EventGraph<Payload> graph = new EventGraph<>();
       blocks.subList(0, half).forEach(block -> graph.append(block, Payload.of(block)));
       DocumentState original = all.crdt.replay(graph);
-      byte[] then = original.snapshot().canonicalBytes();
+      byte[] originalBytes = original.snapshot().canonicalBytes();
       DocumentState copy = original.copy();
       blocks.subList(half, blocks.size()).forEach(block -> graph.append(block, Payload.of(block)));
       assertThat(all.crdt.advance(copy, graph, half).snapshot().canonicalBytes()).isEqualTo(end);
-      assertThat(original.snapshot().canonicalBytes()).isEqualTo(then);
+      assertThat(original.snapshot().canonicalBytes()).isEqualTo(originalBytes);
       assertThat(all.crdt.advance(original, graph, half).snapshot().canonicalBytes())
           .isEqualTo(end);
     }
   }
 
   @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-  void whoeverMarksApart_seesWhatWasMeant_andAllEndEqual(@ForAll long seed) {
-    Story story = new Story(seed);
+  void randomConcurrentMarks_matchTheIntentAndConverge(@ForAll long seed) {
+    Scenario scenario = new Scenario(seed);
     for (int i = 0; i < 40; i++) {
-      story.step();
+      scenario.step();
     }
-    story.end();
+    scenario.syncAndVerify();
   }
 }

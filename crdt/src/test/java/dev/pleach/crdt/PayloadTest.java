@@ -142,26 +142,26 @@ class PayloadTest {
   }
 
   @Test
-  void goldenVectors_areWrittenAndRead() throws IOException {
+  void goldenVectors_areEncodedAndDecoded() throws IOException {
     Map<String, List<Op>> golden = golden();
-    StringBuilder ours = new StringBuilder();
+    StringBuilder actual = new StringBuilder();
     golden.forEach(
         (name, ops) -> {
           Payload payload = Payload.of(ops);
           String hex = payload.bytes().length == 0 ? "-" : HEX.encode(payload.bytes());
-          ours.append(name + " " + payload.opCount() + " " + hex + "\n");
+          actual.append(name + " " + payload.opCount() + " " + hex + "\n");
         });
-    StringBuilder theirs = new StringBuilder();
+    StringBuilder expected = new StringBuilder();
     for (String[] line : lines("payloads.txt")) {
-      theirs.append(String.join(" ", line)).append("\n");
+      expected.append(String.join(" ", line)).append("\n");
       Payload read = Payload.decode(hex(line[2]), Integer.parseInt(line[1])).orThrow();
       assertThat(read.ops()).as(line[0]).isEqualTo(golden.get(line[0]));
     }
-    assertThat(ours.toString()).isEqualTo(theirs.toString());
+    assertThat(actual.toString()).isEqualTo(expected.toString());
   }
 
   @Test
-  void goldenVoids_areRefused() throws IOException {
+  void decode_goldenInvalidPayloads_rejectsThem() throws IOException {
     for (String[] line : lines("voids.txt")) {
       Decoded<Payload> read = Payload.decode(hex(line[2]), Integer.parseInt(line[1]));
       assertThat(read).as(line[0]).isInstanceOf(Decoded.Bad.class);
@@ -178,7 +178,7 @@ class PayloadTest {
   }
 
   @Test
-  void everyKindOf256_isCarried() {
+  void encodeThenDecode_all256Kinds_preservesTheOps() {
     for (int kind = 0; kind < 256; kind++) {
       Op op = new RandomOps(new Random(kind)).of(kind);
       Payload payload = Payload.of(List.of(op, op, op));
@@ -188,19 +188,19 @@ class PayloadTest {
   }
 
   @Property(tries = 3000)
-  void decode_ofDamagedBytes_givesOpsOrVoidAndOneFormOnly(
+  void decode_corruptedBytes_acceptsOnlyCanonicalEncodings(
       @ForAll long seed, @ForAll @IntRange(max = 300) int at, @ForAll byte with) {
     Random random = new Random(seed);
     Payload payload = Payload.of(new RandomOps(random).ops());
     byte[] bytes = payload.bytes();
-    byte[] damaged =
+    byte[] corrupted =
         switch (random.nextInt(3)) {
           case 0 -> Arrays.copyOf(bytes, Math.min(at, bytes.length));
           case 1 -> replaced(bytes, at, with);
           default -> inserted(bytes, at, with);
         };
-    Decoded<Payload> read = Payload.decode(damaged, payload.opCount());
-    read.value().ifPresent(p -> assertThat(Payload.of(p.ops()).bytes()).isEqualTo(damaged));
+    Decoded<Payload> read = Payload.decode(corrupted, payload.opCount());
+    read.value().ifPresent(p -> assertThat(Payload.of(p.ops()).bytes()).isEqualTo(corrupted));
   }
 
   /**
@@ -208,36 +208,36 @@ class PayloadTest {
    * makes the second run claim one code point too many.
    */
   @Test
-  void decode_ofLengthsBeyondTheCodePoints_isVoid() {
+  void decode_lengthsBeyondTheCodePoints_doesNotThrow() {
     Op first = Op.insertText(ContainerRef.ROOT, 0, "\ud83c\udf33");
     Op second = Op.insertText(ContainerRef.ROOT, 5, "\ud83c\udf33\ud83c\udf33");
     byte[] bytes = Payload.of(List.of(first, second)).bytes();
     for (int at = 0; at < bytes.length; at++) {
       for (int delta = 1; delta < 4; delta++) {
-        byte[] damaged = bytes.clone();
-        damaged[at] += (byte) delta;
+        byte[] corrupted = bytes.clone();
+        corrupted[at] += (byte) delta;
         for (int ops = 2; ops < 8; ops++) {
-          Payload.decode(damaged, ops).value();
+          Payload.decode(corrupted, ops).value();
         }
       }
     }
   }
 
   private static byte[] replaced(byte[] bytes, int at, byte with) {
-    byte[] damaged = bytes.clone();
-    if (damaged.length > 0) {
-      damaged[at % damaged.length] = with;
+    byte[] corrupted = bytes.clone();
+    if (corrupted.length > 0) {
+      corrupted[at % corrupted.length] = with;
     }
-    return damaged;
+    return corrupted;
   }
 
   private static byte[] inserted(byte[] bytes, int at, byte with) {
-    ByteArrayOutputStream damaged = new ByteArrayOutputStream();
+    ByteArrayOutputStream corrupted = new ByteArrayOutputStream();
     int place = at % (bytes.length + 1);
-    damaged.write(bytes, 0, place);
-    damaged.write(with);
-    damaged.write(bytes, place, bytes.length - place);
-    return damaged.toByteArray();
+    corrupted.write(bytes, 0, place);
+    corrupted.write(with);
+    corrupted.write(bytes, place, bytes.length - place);
+    return corrupted.toByteArray();
   }
 
   @Property(tries = 3000)
@@ -261,7 +261,7 @@ class PayloadTest {
   }
 
   @Test
-  void valuesNested64Deep_pass_65AreVoid() {
+  void valueNesting_accepts64LevelsAndRejects65() {
     Value deep = Value.NULL;
     for (int i = 0; i < Op.VALUE_NESTING_MAX; i++) {
       deep = Value.of(List.of(deep));
@@ -279,7 +279,7 @@ class PayloadTest {
   }
 
   @Test
-  void containersNested64Deep_pass_65AreRefused() {
+  void containerNesting_accepts64LevelsAndRejects65() {
     ContainerRef deep = ROOT;
     for (int i = 0; i < ContainerRef.DEPTH_MAX; i++) {
       deep = deep.child("k", ContainerType.MAP);
@@ -308,7 +308,7 @@ class PayloadTest {
   }
 
   @Test
-  void worstPayloads_areReadInBoundedTime() {
+  void decode_worstCaseContainerTable_isRejectedInBoundedTime() {
     Column table = new Column();
     int rows = 65_000;
     for (int i = 0; i < rows; i++) {

@@ -39,8 +39,8 @@ final class RandomEdits {
     return one;
   }
 
-  void edit(Replica replica, int most) {
-    for (int left = random.nextInt(most); left > 0; left--) {
+  void edit(Replica replica, int maxEdits) {
+    for (int remaining = random.nextInt(maxEdits); remaining > 0; remaining--) {
       Node root = replica.snapshot().root();
       try {
         replica.editInBlocks(
@@ -53,7 +53,7 @@ final class RandomEdits {
                 edit(editor, Path.ROOT, root);
               }
             });
-      } catch (EditException refused) {
+      } catch (EditException rejected) {
         // Invalid edits, such as moving a node into itself, are ignored.
       }
     }
@@ -86,10 +86,10 @@ final class RandomEdits {
     switch (node.type()) {
       case MAP -> {
         String key = pick(List.of("a", "b", "c", "d"));
-        place(editor, path.key(key), ((Node.OfMap) node).slots().get(key));
+        editLocation(editor, path.key(key), ((Node.OfMap) node).slots().get(key));
       }
-      case LIST -> list(editor, path, ((Node.OfList) node).slots());
-      case TREE -> tree(editor, path, (Node.OfTree) node);
+      case LIST -> editList(editor, path, ((Node.OfList) node).slots());
+      case TREE -> editTree(editor, path, (Node.OfTree) node);
       case COUNTER -> editor.addToCounter(path, pick(List.of(1L, -3L, 0L, Long.MAX_VALUE)));
       case SET -> {
         if (random.nextBoolean()) {
@@ -107,7 +107,7 @@ final class RandomEdits {
       }
       default -> {
         if (node.value() instanceof Value.Text text) {
-          text(editor, path, text.value().codePointCount(0, text.value().length()));
+          editText(editor, path, text.value().codePointCount(0, text.value().length()));
         } else if (node.value() instanceof Value.Int) {
           editor.increment(path, Value.of(1));
         } else {
@@ -117,7 +117,7 @@ final class RandomEdits {
     }
   }
 
-  private void place(DocumentEditor editor, Path path, Node.Slot slot) {
+  private void editLocation(DocumentEditor editor, Path path, Node.Slot slot) {
     if (slot == null || slot.shown().value().equals(Value.NULL)) {
       if (random.nextBoolean()) {
         ContainerType type = pick(List.of(ContainerType.values()));
@@ -135,18 +135,18 @@ final class RandomEdits {
     }
   }
 
-  private void list(DocumentEditor editor, Path path, List<Node.Slot> slots) {
+  private void editList(DocumentEditor editor, Path path, List<Node.Slot> slots) {
     int index = random.nextInt(Math.max(1, slots.size()));
     switch (slots.isEmpty() ? 0 : random.nextInt(7)) {
       case 0 -> editor.push(path, List.of(value(2), value(1)));
       case 1 -> editor.insertAt(path, index, List.of(value(2)));
       case 2 -> editor.removeAt(path, index, 1);
       case 3 -> editor.move(path, index, random.nextInt(slots.size()));
-      default -> place(editor, path.index(index), slots.get(index));
+      default -> editLocation(editor, path.index(index), slots.get(index));
     }
   }
 
-  private void text(DocumentEditor editor, Path path, int length) {
+  private void editText(DocumentEditor editor, Path path, int length) {
     int index = random.nextInt(length + 1);
     int count = random.nextInt(length - index + 1);
     Value mark = pick(List.of(Value.NULL, Value.of(true), Value.of("x")));
@@ -157,7 +157,7 @@ final class RandomEdits {
     }
   }
 
-  private void tree(DocumentEditor editor, Path path, Node.OfTree tree) {
+  private void editTree(DocumentEditor editor, Path path, Node.OfTree tree) {
     List<TreeItem> items = new ArrayList<>();
     TreeItem.forEach(tree.top(), (item, in) -> items.add(item));
     TreePlace place = TreePlace.top();

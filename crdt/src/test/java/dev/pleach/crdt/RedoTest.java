@@ -1,8 +1,8 @@
 package dev.pleach.crdt;
 
-import static dev.pleach.crdt.TranscriptTest.assertShows;
-import static dev.pleach.crdt.TranscriptTest.once;
-import static dev.pleach.crdt.TranscriptTest.transcript;
+import static dev.pleach.crdt.TranscriptTest.assertHasState;
+import static dev.pleach.crdt.TranscriptTest.copyIdempotently;
+import static dev.pleach.crdt.TranscriptTest.copyKeepingTypes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
@@ -28,8 +28,8 @@ class RedoTest {
   private static final Path TEXT = Path.of("text");
   private static final Path N = Path.of("n");
 
-  private static int redo(DocumentSnapshot without, DocumentSnapshot with, Replica next) {
-    return next.editInBlocks(editor -> Transcript.redo(without, with, next.snapshot(), editor));
+  private static int redo(DocumentSnapshot without, DocumentSnapshot with, Replica copy) {
+    return copy.editInBlocks(editor -> Transcript.redo(without, with, copy.snapshot(), editor));
   }
 
   /**
@@ -38,16 +38,16 @@ class RedoTest {
    */
   private static Replica merged(
       Consumer<DocumentEditor> base,
-      Consumer<DocumentEditor> own,
-      Consumer<DocumentEditor> others) {
-    Replica old = Replica.map(1);
-    old.editInBlocks(base);
-    Replica next = transcript(5, old.snapshot());
-    next.editInBlocks(others);
-    Replica device = Replica.map(2).pull(old);
-    device.editInBlocks(own);
-    redo(device.without(device), device.snapshot(), next);
-    return next;
+      Consumer<DocumentEditor> local,
+      Consumer<DocumentEditor> remote) {
+    Replica original = Replica.map(1);
+    original.editInBlocks(base);
+    Replica copy = copyKeepingTypes(5, original.snapshot());
+    copy.editInBlocks(remote);
+    Replica device = Replica.map(2).pull(original);
+    device.editInBlocks(local);
+    redo(device.without(device), device.snapshot(), copy);
+    return copy;
   }
 
   private static Value.MapValue item(String name, boolean isDone) {
@@ -61,90 +61,94 @@ class RedoTest {
   @Example
   void incrementOfAListElement_leavesNoConflict() {
     Path first = LIST.index(0);
-    Replica next =
+    Replica copy =
         merged(
             e -> e.push(LIST, List.of(Value.of(5))),
             e -> e.increment(first, Value.of(1)),
             e -> e.set(N, Value.of(1)));
-    assertThat(next.snapshot().conflicts(first)).containsExactly(Value.of(6));
+    assertThat(copy.snapshot().conflicts(first)).containsExactly(Value.of(6));
   }
 
   @Property(tries = 300)
-  void aTranscriptThatNobodyEditedShowsTheOwnState(@ForAll long seed, @ForAll ContainerType root) {
+  void redo_intoUneditedCopy_givesTheLocalState(@ForAll long seed, @ForAll ContainerType root) {
     RandomEdits edits = new RandomEdits(new Random(seed));
-    Replica old = edits.document(root);
-    DocumentSnapshot without = old.snapshot();
-    edits.edit(old, 25);
-    Replica next = transcript(5, without);
-    redo(without, old.snapshot(), next);
-    assertShows(next, old.snapshot());
+    Replica original = edits.document(root);
+    DocumentSnapshot without = original.snapshot();
+    edits.edit(original, 25);
+    Replica copy = copyKeepingTypes(5, without);
+    redo(without, original.snapshot(), copy);
+    assertHasState(copy, original.snapshot());
   }
 
   @Property(tries = 100)
-  void soDoesOneThatWasWrittenTwice(@ForAll long seed) {
+  void redo_intoCopyWrittenTwice_givesTheLocalState(@ForAll long seed) {
     RandomEdits edits = new RandomEdits(new Random(seed));
-    Replica old = edits.document(ContainerType.MAP);
-    DocumentSnapshot without = old.snapshot();
+    Replica original = edits.document(ContainerType.MAP);
+    DocumentSnapshot without = original.snapshot();
     // A counter keeps counting beyond the saturated value that readers see, but the number that it
     // is copied to does not.
     Assume.that(!RandomEdits.shape(without).toString().contains("COUNTER"));
-    edits.edit(old, 25);
-    Replica next = once(5, without).pull(once(6, without));
-    redo(without, old.snapshot(), next);
-    assertThat(next.value()).isEqualTo(old.value());
+    edits.edit(original, 25);
+    Replica copy = copyIdempotently(5, without).pull(copyIdempotently(6, without));
+    redo(without, original.snapshot(), copy);
+    assertThat(copy.value()).isEqualTo(original.value());
   }
 
   @Property(tries = 100)
-  void noEditWritesNothing(@ForAll long seed, @ForAll ContainerType root) {
+  void redo_withoutLocalEdits_writesNothing(@ForAll long seed, @ForAll ContainerType root) {
     RandomEdits edits = new RandomEdits(new Random(seed));
-    Replica old = edits.document(root);
-    Replica next = transcript(5, old.snapshot());
-    edits.edit(next, 20);
-    DocumentSnapshot reordered = new Replica(3, root).pull(old).replayed();
-    assertThat(redo(reordered, old.snapshot(), next)).isZero();
+    Replica original = edits.document(root);
+    Replica copy = copyKeepingTypes(5, original.snapshot());
+    edits.edit(copy, 20);
+    DocumentSnapshot reordered = new Replica(3, root).pull(original).replayed();
+    assertThat(redo(reordered, original.snapshot(), copy)).isZero();
   }
 
   @Property(tries = 250)
-  void anyThreeStatesAreTaken(@ForAll long seed, @ForAll ContainerType root) {
+  void redo_anyThreeStates_succeeds(@ForAll long seed, @ForAll ContainerType root) {
     RandomEdits edits = new RandomEdits(new Random(seed));
     ContainerType other = edits.pick(List.of(ContainerType.values()));
-    Replica old = edits.document(root);
-    DocumentSnapshot base = old.snapshot();
-    edits.edit(old, 25);
-    Replica next =
+    Replica original = edits.document(root);
+    DocumentSnapshot base = original.snapshot();
+    edits.edit(original, 25);
+    Replica copy =
         edits.pick(
-            List.of(transcript(5, base), once(5, base).pull(once(6, base)), edits.document(root)));
-    edits.edit(next, 25);
+            List.of(
+                copyKeepingTypes(5, base),
+                copyIdempotently(5, base).pull(copyIdempotently(6, base)),
+                edits.document(root)));
+    edits.edit(copy, 25);
     redo(
         edits.pick(List.of(base, base, edits.document(other).snapshot())),
-        edits.pick(List.of(old.snapshot(), old.snapshot(), edits.document(other).snapshot())),
-        next);
-    assertThat(next.replayed().canonicalBytes()).isEqualTo(next.snapshot().canonicalBytes());
+        edits.pick(
+            List.of(original.snapshot(), original.snapshot(), edits.document(other).snapshot())),
+        copy);
+    assertThat(copy.replayed().canonicalBytes()).isEqualTo(copy.snapshot().canonicalBytes());
   }
 
   @Property(tries = 100)
-  void editsMadeApartAreAllThereAsInATrueMerge(@ForAll long seed, @ForAll boolean isOnce) {
+  void redo_concurrentEdits_matchesARegularMerge(@ForAll long seed, @ForAll boolean isIdempotent) {
     Random random = new Random(seed);
-    Replica old = Replica.map(1);
-    old.edit(
+    Replica original = Replica.map(1);
+    original.edit(
         e ->
             e.insertText(TEXT, 0, " one two three two")
                 .set(N, Value.of(7))
                 .push(LIST, List.of(Value.of(1))));
-    DocumentSnapshot base = old.snapshot();
-    Replica next = isOnce ? once(5, base) : transcript(5, base);
-    Replica device = Replica.map(2).pull(old);
+    DocumentSnapshot base = original.snapshot();
+    Replica copy = isIdempotent ? copyIdempotently(5, base) : copyKeepingTypes(5, base);
+    Replica device = Replica.map(2).pull(original);
     for (int i = random.nextInt(10); i > 0; i--) {
-      device.edit(apart(random, "own" + i, device));
-      Consumer<DocumentEditor> edit = apart(random, "other" + i, old);
-      old.edit(edit);
-      next.edit(edit);
+      device.edit(randomEdit(random, "own" + i, device));
+      Consumer<DocumentEditor> edit = randomEdit(random, "other" + i, original);
+      original.edit(edit);
+      copy.edit(edit);
     }
-    redo(base, device.snapshot(), next);
-    assertThat(unordered(next)).isEqualTo(unordered(old.pull(device)));
+    redo(base, device.snapshot(), copy);
+    assertThat(unordered(copy)).isEqualTo(unordered(original.pull(device)));
   }
 
-  private static Consumer<DocumentEditor> apart(Random random, String name, Replica replica) {
+  private static Consumer<DocumentEditor> randomEdit(Random random, String name, Replica replica) {
     String text = ((Value.Text) replica.get("text")).value() + " ";
     int gap = text.indexOf(' ', random.nextInt(text.length()));
     Value number = Value.of(random.nextInt(3));
@@ -183,21 +187,21 @@ class RedoTest {
   }
 
   @Example
-  void aNumberThatWasSetIsSetAndOneThatWasAddedToIsAddedTo() {
+  void redo_numbers_repeatsSetsAsSetsAndIncrementsAsIncrements() {
     Consumer<DocumentEditor> base = e -> e.set(N, Value.of(5)).push(LIST, List.of(Value.of(5)));
-    Consumer<DocumentEditor> others =
+    Consumer<DocumentEditor> remote =
         e -> e.set(N, Value.of(100)).increment(LIST.index(0), Value.of(10));
-    assertThat(merged(base, e -> e.set(N, Value.of(7)), others).get("n")).isEqualTo(Value.of(7));
+    assertThat(merged(base, e -> e.set(N, Value.of(7)), remote).get("n")).isEqualTo(Value.of(7));
     Replica added =
         merged(
-            base, e -> e.increment(N, Value.of(2)).increment(LIST.index(0), Value.of(2)), others);
+            base, e -> e.increment(N, Value.of(2)).increment(LIST.index(0), Value.of(2)), remote);
     assertThat(added.get("n")).isEqualTo(Value.of(102));
     assertThat(added.get("list.0")).isEqualTo(Value.of(17));
   }
 
   @Example
-  void elementsAreFoundAgainWhereOthersHaveChangedAndMovedThem() {
-    Replica next =
+  void redo_elementsChangedAndMovedRemotely_areStillMatched() {
+    Replica copy =
         merged(
             e -> e.push(LIST, List.of(item("a", false), item("b", false), item("c", false))),
             e ->
@@ -205,14 +209,14 @@ class RedoTest {
                     .removeAt(LIST, 2, 1)
                     .push(LIST, List.of(item("d", false))),
             e -> e.set(LIST.index(1).key("done"), Value.of(true)).move(LIST, 1, 0));
-    assertThat(next.get("list"))
+    assertThat(copy.get("list"))
         .isEqualTo(Value.of(List.of(item("B", true), item("a", false), item("d", false))));
   }
 
   @Example
-  void lettersAndMarksStayAmongThoseOfOthers() {
+  void redo_charactersAndMarks_mergeWithRemoteEdits() {
     Value yes = Value.of(true);
-    Replica next =
+    Replica copy =
         merged(
             e -> e.insertText(TEXT, 0, "the red fox runs"),
             e ->
@@ -220,7 +224,7 @@ class RedoTest {
                     .markText(TEXT, 8, 3, "bold", yes)
                     .deleteText(TEXT, 4, 4),
             e -> e.insertText(TEXT, 12, "never ").insertText(TEXT, 0, "so "));
-    assertThat(next.snapshot().spans(TEXT).orElseThrow())
+    assertThat(copy.snapshot().spans(TEXT).orElseThrow())
         .containsExactly(
             one("insert", Value.of("so the ")),
             Value.of(Map.of("insert", Value.of("fox"), "attributes", one("bold", yes))),
@@ -228,21 +232,21 @@ class RedoTest {
   }
 
   @Example
-  void manyChangesOfALongTextAreEachAtTheirPlace() {
+  void redo_manyEditsOfALongText_keepTheirPositions() {
     String text =
         IntStream.range(0, 4_000).mapToObj(i -> " w" + (1_000 + i)).collect(Collectors.joining());
-    Replica next =
+    Replica copy =
         merged(
             e -> e.insertText(TEXT, 0, text),
             e -> IntStream.range(0, 1_000).forEach(i -> e.insertText(TEXT, 24 * (999 - i), " own")),
             e ->
                 IntStream.range(0, 1_000).forEach(i -> e.deleteText(TEXT, 24 * (999 - i) + 12, 6)));
-    assertThat(next.get("text"))
+    assertThat(copy.get("text"))
         .isEqualTo(Value.of(text.replaceAll("(.{12}).{6}(.{6})", " own$1$2")));
   }
 
   @Example
-  void anEditInWhatOthersTookOutStandsThereAlone() {
+  void redo_editInRemotelyRemovedContent_restoresOnlyTheEdit() {
     Path tree = Path.of("tree");
     Consumer<DocumentEditor> base =
         e ->
@@ -254,7 +258,7 @@ class RedoTest {
                 .addNode(tree, "x", item("secret", false), TreePlace.top())
                 .addNode(tree, "secret", item("secret", false), TreePlace.top());
     Value yes = Value.of(true);
-    Consumer<DocumentEditor> own =
+    Consumer<DocumentEditor> local =
         e ->
             e.set(A.key("done"), yes)
                 .insertText(TEXT, 6, " own")
@@ -264,7 +268,7 @@ class RedoTest {
                 .set(tree.key("x").key("done"), yes);
     Value node =
         Value.of(Map.of("_id", Value.of("x"), "done", yes, "children", Value.of(List.of())));
-    assertThat(merged(base, own, DocumentEditor::clear).value())
+    assertThat(merged(base, local, DocumentEditor::clear).value())
         .isEqualTo(
             Value.of(
                 Map.of(
@@ -277,11 +281,11 @@ class RedoTest {
   }
 
   @Example
-  void whatOthersWroteOutlivesAnUnsetAndADelete() {
+  void redo_unsetOrDelete_preservesRemoteWrites() {
     Consumer<DocumentEditor> base = e -> e.set(A, item("a", false)).set(N, Value.of(1));
-    Consumer<DocumentEditor> others = e -> e.set(A.key("more"), Value.of(1));
-    assertThat(merged(base, e -> e.unset(A), others).get("a")).isEqualTo(one("more", Value.of(1)));
-    assertThat(merged(base, DocumentEditor::clear, others).get("a.name")).isEqualTo(Value.of("a"));
+    Consumer<DocumentEditor> remote = e -> e.set(A.key("more"), Value.of(1));
+    assertThat(merged(base, e -> e.unset(A), remote).get("a")).isEqualTo(one("more", Value.of(1)));
+    assertThat(merged(base, DocumentEditor::clear, remote).get("a.name")).isEqualTo(Value.of("a"));
     assertThat(merged(base, DocumentEditor::clear, e -> {}).snapshot().exists()).isFalse();
   }
 }

@@ -69,8 +69,8 @@ final class Replica {
   }
 
   /** Runs a query on an editor without writing anything. */
-  <T> T ask(Function<DocumentEditor, T> question) {
-    return question.apply(DocumentEditor.on(state));
+  <T> T query(Function<DocumentEditor, T> query) {
+    return query.apply(DocumentEditor.on(state));
   }
 
   Block commit(Op... ops) {
@@ -85,22 +85,22 @@ final class Replica {
   }
 
   List<Block> heads() {
-    Set<Cid> below = new HashSet<>();
-    blocks.values().forEach(block -> below.addAll(block.links()));
+    Set<Cid> linked = new HashSet<>();
+    blocks.values().forEach(block -> linked.addAll(block.links()));
     List<Block> heads = new ArrayList<>(blocks.values());
-    heads.removeIf(block -> below.contains(block.cid()));
+    heads.removeIf(block -> linked.contains(block.cid()));
     return heads;
   }
 
   void receive(Block block) {
     if (blocks.putIfAbsent(block.cid(), block) == null) {
       int from = graph.size();
-      graph.append(block, Payload.of(block), counts(block));
+      graph.append(block, Payload.of(block), takesEffect(block));
       crdt.advance(state, graph, from);
     }
   }
 
-  private boolean counts(Block block) {
+  private boolean takesEffect(Block block) {
     return block.seq() < skipped.getOrDefault(block.author(), Integer.MAX_VALUE);
   }
 
@@ -127,11 +127,12 @@ final class Replica {
   DocumentSnapshot without(Replica... skipped) {
     Set<AuthorId> authors = new HashSet<>();
     List.of(skipped).forEach(replica -> authors.add(replica.author));
-    EventGraph<Payload> some = new EventGraph<>();
+    EventGraph<Payload> filtered = new EventGraph<>();
     blocks
         .values()
-        .forEach(block -> some.append(block, Payload.of(block), !authors.contains(block.author())));
-    return crdt.replay(some).snapshot();
+        .forEach(
+            block -> filtered.append(block, Payload.of(block), !authors.contains(block.author())));
+    return crdt.replay(filtered).snapshot();
   }
 
   /** Returns the state of a new replica that merges all blocks in one batch. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * Tests objects that an application stores as scalars with {@link DocumentEditor#treatAsScalar}.
  */
 class ScalarObjectsTest {
-  private static final Path PLACE = Path.of("a");
+  private static final Path FIELD = Path.of("a");
 
   private final Replica alice = Replica.map(1);
   private final Replica bob = Replica.map(2);
@@ -25,7 +25,7 @@ class ScalarObjectsTest {
     return value instanceof Value.MapValue map && map.entries().containsKey("x");
   }
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     assertThat(alice.snapshot().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
@@ -33,12 +33,12 @@ class ScalarObjectsTest {
   }
 
   @Test
-  void writtenApart_oneShowsAndNoMixture() {
-    alice.edit(e -> e.treatAsScalar(ScalarObjectsTest::isPoint).set(PLACE, point(1, 2)));
-    bob.edit(e -> e.treatAsScalar(ScalarObjectsTest::isPoint).set(PLACE, point(3, 4)));
-    meet();
-    assertThat(alice.snapshot().type(PLACE)).hasValue(ContainerType.REGISTER);
-    assertThat(alice.snapshot().conflicts(PLACE))
+  void set_scalarObjectsConcurrently_oneWinsWithoutMixingFields() {
+    alice.edit(e -> e.treatAsScalar(ScalarObjectsTest::isPoint).set(FIELD, point(1, 2)));
+    bob.edit(e -> e.treatAsScalar(ScalarObjectsTest::isPoint).set(FIELD, point(3, 4)));
+    sync();
+    assertThat(alice.snapshot().type(FIELD)).hasValue(ContainerType.REGISTER);
+    assertThat(alice.snapshot().conflicts(FIELD))
         .containsExactlyInAnyOrder(point(1, 2), point(3, 4));
     assertThat(
             DocumentSnapshot.ofCanonical(alice.snapshot().canonicalBytes()).orElseThrow().toValue())
@@ -46,21 +46,21 @@ class ScalarObjectsTest {
   }
 
   @Test
-  void inLists_theyAreElements() {
+  void scalarObjects_inLists_areStoredAsRegisters() {
     alice.edit(
         e ->
             e.treatAsScalar(ScalarObjectsTest::isPoint)
-                .set(PLACE, Value.of(List.of(point(1, 2))))
-                .pushOnce(PLACE, List.of(point(3, 4))));
+                .set(FIELD, Value.of(List.of(point(1, 2))))
+                .pushOnce(FIELD, List.of(point(3, 4))));
     assertThat(alice.get("a")).isEqualTo(Value.of(List.of(point(1, 2), point(3, 4))));
     assertThat(alice.snapshot().type(Path.of("a", "1"))).hasValue(ContainerType.REGISTER);
   }
 
   @Test
-  void saidTooLate_isRefused() {
+  void treatAsScalar_afterFirstWrite_throws() {
     assertThatThrownBy(
             () ->
-                alice.edit(e -> e.set(PLACE, Value.NULL).treatAsScalar(ScalarObjectsTest::isPoint)))
+                alice.edit(e -> e.set(FIELD, Value.NULL).treatAsScalar(ScalarObjectsTest::isPoint)))
         .isInstanceOf(IllegalStateException.class);
   }
 }

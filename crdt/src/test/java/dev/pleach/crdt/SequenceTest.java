@@ -16,21 +16,21 @@ import net.jqwik.api.Property;
  */
 class SequenceTest {
 
-  private static Op randomOp(Random random, String letters) {
+  private static Op randomOp(Random random, String characters) {
     int position = random.nextInt(12);
     return switch (random.nextInt(8)) {
       case 0, 1, 2, 3 ->
           Op.insertText(
               ContainerRef.ROOT,
               position,
-              letters.substring(0, letters.offsetByCodePoints(0, 1 + random.nextInt(4))));
+              characters.substring(0, characters.offsetByCodePoints(0, 1 + random.nextInt(4))));
       case 4, 5 -> Op.delete(OpKind.DELETE, ContainerRef.ROOT, position, 1 + random.nextInt(3));
       case 6 ->
           Op.delete(OpKind.DELETE_BACKWARD, ContainerRef.ROOT, position, 1 + random.nextInt(3));
       default ->
           random.nextInt(6) == 0
               ? Op.plain(OpKind.CLEAR, ContainerRef.ROOT)
-              : Op.insertText(ContainerRef.ROOT, 0, letters);
+              : Op.insertText(ContainerRef.ROOT, 0, characters);
     };
   }
 
@@ -55,8 +55,8 @@ class SequenceTest {
       } else {
         List<Op> ops = new ArrayList<>();
         for (int i = 0; i < 1 + random.nextInt(3); i++) {
-          char letter = (char) ('a' + random.nextInt(26));
-          Op op = randomOp(random, "" + letter + Character.toUpperCase(letter) + "é😀");
+          char character = (char) ('a' + random.nextInt(26));
+          Op op = randomOp(random, "" + character + Character.toUpperCase(character) + "é😀");
           ops.add(type == ContainerType.TEXT ? op : asListOp(op));
         }
         replica.commit(Payload.of(ops));
@@ -66,7 +66,7 @@ class SequenceTest {
   }
 
   @Property(tries = 400)
-  void text_hasTheOrderOfTheDefinition(@ForAll long seed) {
+  void text_randomHistory_matchesTheReference(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> replicas = randomHistory(random, ContainerType.TEXT, 30);
     for (Replica replica : replicas) {
@@ -85,7 +85,7 @@ class SequenceTest {
 
   /** Skipped characters anchor the positions of the other characters, but are never visible. */
   @Property(tries = 400)
-  void textWithSkippedEvents_hasTheOrderOfTheDefinition(@ForAll long seed) {
+  void text_withSkippedEvents_matchesTheReference(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> replicas = randomHistory(random, ContainerType.TEXT, 30);
     replicas.forEach(replicas.get(0)::pull);
@@ -103,7 +103,7 @@ class SequenceTest {
   }
 
   @Property(tries = 200)
-  void list_hasTheOrderOfText(@ForAll long seed) {
+  void list_sameHistoryAsText_hasTheSameLength(@ForAll long seed) {
     List<Replica> texts = randomHistory(new Random(seed), ContainerType.TEXT, 30);
     List<Replica> lists = randomHistory(new Random(seed), ContainerType.LIST, 30);
     for (int i = 0; i < 4; i++) {
@@ -117,7 +117,7 @@ class SequenceTest {
   }
 
   @Property(tries = 100)
-  void blocksInAnyOrder_giveOneText(@ForAll long seed) {
+  void text_blocksInAnyCausalOrder_converges(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> replicas = randomHistory(random, ContainerType.TEXT, 40);
     Replica all = replicas.get(0);
@@ -139,7 +139,7 @@ class SequenceTest {
    * occasionally.
    */
   @Property(tries = 15)
-  void branchesThatArriveInTurns_areMergedAsInOneGo(@ForAll long seed) {
+  void interleavedBranches_incrementalMergeEqualsReplay(@ForAll long seed) {
     Random random = new Random(seed);
     ContainerType type = random.nextBoolean() ? ContainerType.TEXT : ContainerType.LIST;
     Replica all = new Replica(99, type);

@@ -35,7 +35,7 @@ class TraceTest {
         buffer.add(Op.insertText(ContainerRef.ROOT, patch.position(), patch.inserted()));
       }
     }
-    return buffer.joined();
+    return buffer.toRuns();
   }
 
   private static AuthorId author(int number) {
@@ -73,14 +73,14 @@ class TraceTest {
   }
 
   @Test
-  void automergePaper_blockByBlock() throws IOException {
+  void automergePaper_blockByBlock_givesTheFinalText() throws IOException {
     assertThat(applySequential("automerge-paper")).isEqualTo(4_060);
     assertThat(hash())
         .isEqualTo("a489e9022976c14e46627aea174d07797edcb3fd17df42605956d4cf01bf9039");
   }
 
   @Test
-  void automergePaper_asColumns_isHardlyMoreThanItsText() throws IOException {
+  void automergePaper_columnEncoding_isSmallAndRoundTrips() throws IOException {
     applySequential("automerge-paper");
     byte[] columns = BlockColumns.write(blocks);
     assertThat(columns.length).isLessThan(77_000);
@@ -88,14 +88,14 @@ class TraceTest {
   }
 
   @Test
-  void svelteComponent_blockByBlock() throws IOException {
+  void svelteComponent_blockByBlock_givesTheFinalText() throws IOException {
     applySequential("sveltecomponent");
     assertThat(hash())
         .isEqualTo("d8bb93b7cf87b4c3a0394fddc028284a093d90d5794a213d1ccb0794eb4ede8f");
   }
 
   @Test
-  void friendsForever_blockByBlockAndAtOnce() throws IOException {
+  void friendsForever_blockByBlockAndReplayed_givesTheFinalText() throws IOException {
     List<Traces.Transaction> transactions = Traces.read("friendsforever");
     List<Block> all = new ArrayList<>();
     Map<Integer, Block> tips = new HashMap<>();

@@ -21,21 +21,21 @@ import net.jqwik.api.Tag;
 class TranscriptTest {
   private static final Path A = Path.of("a");
 
-  static Replica transcript(int name, DocumentSnapshot state) {
-    Replica next = new Replica(name, state.rootType());
-    next.clock = 2;
-    next.editInBlocks(editor -> Transcript.write(state, editor, false));
-    return next;
+  static Replica copyKeepingTypes(int name, DocumentSnapshot state) {
+    Replica copy = new Replica(name, state.rootType());
+    copy.clock = 2;
+    copy.editInBlocks(editor -> Transcript.write(state, editor, false));
+    return copy;
   }
 
-  static Replica once(int name, DocumentSnapshot state) {
-    Replica next = new Replica(name, state.rootType());
-    next.clock = 2;
-    next.editInBlocks(editor -> Transcript.writeOnce(state, editor));
-    return next;
+  static Replica copyIdempotently(int name, DocumentSnapshot state) {
+    Replica copy = new Replica(name, state.rootType());
+    copy.clock = 2;
+    copy.editInBlocks(editor -> Transcript.writeOnce(state, editor));
+    return copy;
   }
 
-  static void assertShows(Replica replica, DocumentSnapshot state) {
+  static void assertHasState(Replica replica, DocumentSnapshot state) {
     assertThat(replica.value()).isEqualTo(state.toValue());
     assertThat(replica.snapshot().exists()).isEqualTo(state.exists());
     assertThat(RandomEdits.shape(replica.snapshot())).isEqualTo(RandomEdits.shape(state));
@@ -52,104 +52,110 @@ class TranscriptTest {
   }
 
   @Property(tries = 150)
-  void showsTheSame(@ForAll long seed, @ForAll ContainerType root) {
+  void write_randomDocument_givesTheSameState(@ForAll long seed, @ForAll ContainerType root) {
     DocumentSnapshot state = new RandomEdits(new Random(seed)).document(root).snapshot();
-    assertShows(transcript(5, state), state);
-    assertShows(
-        transcript(5, DocumentSnapshot.ofCanonical(state.canonicalBytes()).orElseThrow()), state);
+    assertHasState(copyKeepingTypes(5, state), state);
+    assertHasState(
+        copyKeepingTypes(5, DocumentSnapshot.ofCanonical(state.canonicalBytes()).orElseThrow()),
+        state);
   }
 
   @Property(tries = 100)
-  void whatTwoWriteOnceShowsOnce(@ForAll long seed) {
+  void writeOnce_byTwoAuthors_doesNotDuplicateContent(@ForAll long seed) {
     DocumentSnapshot state =
         new RandomEdits(new Random(seed)).document(ContainerType.MAP).snapshot();
-    assertThat(once(5, state).pull(once(6, state)).value()).isEqualTo(state.toValue());
+    assertThat(copyIdempotently(5, state).pull(copyIdempotently(6, state)).value())
+        .isEqualTo(state.toValue());
   }
 
   @Example
-  void ofTwoThatDifferOneShowsAndTheOtherIsAConflict() {
-    Replica old = Replica.map(1);
-    old.edit(e -> e.insertText(A, 0, "one").markText(A, 0, 3, "bold", Value.of(true)));
-    Replica first = once(5, old.snapshot());
-    assertThat(first.snapshot().spans(A)).isEqualTo(old.snapshot().spans(A));
-    old.edit(e -> e.insertText(A, 3, " two"));
-    assertThat(first.pull(once(6, old.snapshot())).snapshot().conflicts(A))
+  void writeOnce_differentStates_oneWinsAndTheOtherIsAConflict() {
+    Replica original = Replica.map(1);
+    original.edit(e -> e.insertText(A, 0, "one").markText(A, 0, 3, "bold", Value.of(true)));
+    Replica first = copyIdempotently(5, original.snapshot());
+    assertThat(first.snapshot().spans(A)).isEqualTo(original.snapshot().spans(A));
+    original.edit(e -> e.insertText(A, 3, " two"));
+    assertThat(first.pull(copyIdempotently(6, original.snapshot())).snapshot().conflicts(A))
         .containsExactlyInAnyOrder(Value.of("one"), Value.of("one two"));
   }
 
   @Example
-  void textsAndCountersThatKeepTheirTypesAddUp() {
-    Replica old = Replica.map(1);
-    old.edit(e -> e.insertText(A, 0, "x").addToCounter(Path.of("n"), 2));
-    Replica both = transcript(5, old.snapshot()).pull(transcript(6, old.snapshot()));
+  void write_keepingTypesByTwoAuthors_doublesTextsAndCounters() {
+    Replica original = Replica.map(1);
+    original.edit(e -> e.insertText(A, 0, "x").addToCounter(Path.of("n"), 2));
+    Replica both =
+        copyKeepingTypes(5, original.snapshot()).pull(copyKeepingTypes(6, original.snapshot()));
     assertThat(List.of(both.get("a"), both.get("n"))).containsExactly(Value.of("xx"), Value.of(4));
   }
 
   @Example
-  void whatIsNotShownStaysBehind() {
-    Replica old = Replica.map(1);
+  void write_deletedContent_isNotCopied() {
+    Replica original = Replica.map(1);
     Path tree = Path.of("tree");
     Value.MapValue fields = (Value.MapValue) Value.of(Map.of("f", Value.of("secret")));
-    old.edit(
+    original.edit(
         e ->
             e.insertText(A, 0, "secret open")
                 .set(Path.of("string"), Value.of("secret open"))
                 .set(Path.of("list"), Value.of(List.of(fields, Value.of(1))))
                 .set(Path.of("secret"), fields)
                 .addNode(tree, "secret", fields, TreePlace.top()));
-    old.edit(
+    original.edit(
         e ->
             e.deleteText(A, 0, 7)
                 .deleteText(Path.of("string"), 0, 7)
                 .removeAt(Path.of("list"), 0, 1)
                 .unset(Path.of("secret"))
                 .removeNode(tree, "secret"));
-    assertThat(bytes(old)).contains("secret");
-    assertThat(bytes(transcript(5, old.snapshot()))).contains("open").doesNotContain("secret");
+    assertThat(bytes(original)).contains("secret");
+    assertThat(bytes(copyKeepingTypes(5, original.snapshot())))
+        .contains("open")
+        .doesNotContain("secret");
   }
 
   @Example
   @Tag("long")
-  void longTextsAndStringsGoOnInFurtherBlocks() {
-    Replica old = Replica.map(1);
+  void write_longTextsAndStrings_continuesInFurtherBlocks() {
+    Replica original = Replica.map(1);
     Path string = Path.of("list", "0");
-    old.edit(e -> e.push(Path.of("list"), List.of(Value.of("x"))));
-    old.editInBlocks(
+    original.edit(e -> e.push(Path.of("list"), List.of(Value.of("x"))));
+    original.editInBlocks(
         e ->
             e.insertText(A, 0, "word 😀 ".repeat(40_000))
                 .insertText(string, 1, "😀".repeat(80_000)));
-    old.edit(
+    original.edit(
         e -> {
           e.markText(string, 5, 70_000, "link", Value.of("x"));
           IntStream.range(0, 200).forEach(i -> e.markText(A, i * 1_400, 9, "bold", Value.of(true)));
         });
-    assertShows(transcript(5, old.snapshot()), old.snapshot());
-    Replica both = once(5, old.snapshot()).pull(once(6, old.snapshot()));
-    assertThat(both.value()).isEqualTo(old.value());
-    assertThat(both.snapshot().spans(A)).isEqualTo(old.snapshot().spans(A));
+    assertHasState(copyKeepingTypes(5, original.snapshot()), original.snapshot());
+    Replica both =
+        copyIdempotently(5, original.snapshot()).pull(copyIdempotently(6, original.snapshot()));
+    assertThat(both.value()).isEqualTo(original.value());
+    assertThat(both.snapshot().spans(A)).isEqualTo(original.snapshot().spans(A));
   }
 
   @Example
   @Tag("long")
-  void longListsGoOnInFurtherBlocks() {
-    Replica old = new Replica(1, ContainerType.LIST);
+  void write_longList_continuesInFurtherBlocks() {
+    Replica original = new Replica(1, ContainerType.LIST);
     Value items = list(35_000, i -> Value.of(i * 1_000L));
     for (int i = 0; i < 2; i++) {
-      old.edit(e -> e.push(Path.ROOT, ((Value.ListValue) items).values()));
+      original.edit(e -> e.push(Path.ROOT, ((Value.ListValue) items).values()));
     }
-    assertShows(transcript(5, old.snapshot()), old.snapshot());
+    assertHasState(copyKeepingTypes(5, original.snapshot()), original.snapshot());
   }
 
   @Example
-  void largeListsMapsAndTreesShowOnceThoughTheyTakeSeveralBlocks() {
-    Replica old = Replica.map(1);
+  void write_multiBlockListsMapsAndTreesTwice_doesNotDuplicateContent() {
+    Replica original = Replica.map(1);
     Value text = Value.of("t".repeat(300));
     Value.MapValue fields = (Value.MapValue) Value.of(Map.of("f", text));
     for (int round = 0; round < 12; round++) {
       Map<String, Value> entries = new HashMap<>();
       IntStream.range(0, 100).forEach(i -> entries.put("k" + i, text));
       String name = "r" + round;
-      old.edit(
+      original.edit(
           e -> {
             e.push(A, ((Value.ListValue) list(200, i -> i % 2 == 0 ? text : fields)).values());
             e.set(Path.of("map", name), Value.of(entries));
@@ -158,14 +164,14 @@ class TranscriptTest {
                 .forEach(k -> e.addNode(Path.of("t"), name + k, fields, TreePlace.top()));
           });
     }
-    Replica first = transcript(5, old.snapshot());
+    Replica first = copyKeepingTypes(5, original.snapshot());
     assertThat(first.blocks.size()).isGreaterThan(5);
-    assertShows(first, old.snapshot());
-    assertShows(first.pull(transcript(6, old.snapshot())), old.snapshot());
+    assertHasState(first, original.snapshot());
+    assertHasState(first.pull(copyKeepingTypes(6, original.snapshot())), original.snapshot());
   }
 
   @Example
-  void anotherRootIsRefused() {
+  void writeOnce_differentRootType_throws() {
     DocumentSnapshot text = new Replica(1, ContainerType.TEXT).snapshot();
     assertThatThrownBy(() -> Replica.map(2).edit(editor -> Transcript.writeOnce(text, editor)))
         .hasMessageContaining("a TEXT cannot be copied into a MAP");

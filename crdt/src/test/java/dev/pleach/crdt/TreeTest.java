@@ -26,119 +26,119 @@ class TreeTest {
   private final Replica alice = Replica.map(1);
   private final Replica bob = Replica.map(2);
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     assertThat(alice.snapshot().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
     assertThat(alice.replayed().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
   }
 
-  private static void add(Replica who, String id, TreePlace place) {
+  private static void add(Replica replica, String id, TreePlace place) {
     Value.MapValue fields = (Value.MapValue) Value.of(Map.of("title", Value.of(id)));
-    who.edit(editor -> editor.addNode(TREE, id, fields, place));
+    replica.edit(editor -> editor.addNode(TREE, id, fields, place));
   }
 
-  private static void move(Replica who, String id, TreePlace place) {
-    who.edit(editor -> editor.moveNode(TREE, id, place));
+  private static void move(Replica replica, String id, TreePlace place) {
+    replica.edit(editor -> editor.moveNode(TREE, id, place));
   }
 
-  private static void remove(Replica who, String id) {
-    who.edit(editor -> editor.removeNode(TREE, id));
+  private static void remove(Replica replica, String id) {
+    replica.edit(editor -> editor.removeNode(TREE, id));
   }
 
   /** Renders the tree in the form {@code a(b c(d))}. */
-  private static String outline(Replica who) {
-    return who.snapshot().get(TREE).map(TreeTest::outline).orElse("");
+  private static String outline(Replica replica) {
+    return replica.snapshot().get(TREE).map(TreeTest::outline).orElse("");
   }
 
   private static String outline(Value nodes) {
     StringBuilder all = new StringBuilder();
     for (Value node : ((Value.ListValue) nodes).values()) {
-      Map<String, Value> shown = ((Value.MapValue) node).entries();
-      String below = outline(shown.get("children"));
-      all.append(all.isEmpty() ? "" : " ").append(((Value.Text) shown.get("_id")).value());
-      all.append(below.isEmpty() ? "" : "(" + below + ")");
+      Map<String, Value> visible = ((Value.MapValue) node).entries();
+      String childOutline = outline(visible.get("children"));
+      all.append(all.isEmpty() ? "" : " ").append(((Value.Text) visible.get("_id")).value());
+      all.append(childOutline.isEmpty() ? "" : "(" + childOutline + ")");
     }
     return all.toString();
   }
 
-  private void begin(String... ids) {
+  private void addTopLevelNodes(String... ids) {
     for (String id : ids) {
       add(alice, id, TreePlace.top());
     }
-    meet();
+    sync();
   }
 
   @Test
-  void nodes_standWhereTheyArePut() {
-    begin("a", "b");
+  void addAndMove_placeNodesAtTheGivenPositions() {
+    addTopLevelNodes("a", "b");
     add(alice, "c", TreePlace.into("a"));
     add(alice, "d", TreePlace.before("c"));
     add(alice, "e", TreePlace.after("d"));
     assertThat(outline(alice)).isEqualTo("a(d e c) b");
     move(alice, "a", TreePlace.after("b"));
     move(alice, "c", TreePlace.top());
-    meet();
+    sync();
     assertThat(outline(bob)).isEqualTo("b a(d e) c");
   }
 
   @Test
-  void movesIntoEachOther_oneStands() {
-    begin("a", "b");
+  void move_concurrentlyIntoEachOther_onlyOneTakesEffect() {
+    addTopLevelNodes("a", "b");
     move(alice, "a", TreePlace.into("b"));
     move(bob, "b", TreePlace.into("a"));
-    meet();
+    sync();
     assertThat(outline(alice)).isIn("a(b)", "b(a)");
   }
 
   @Test
-  void moveToTwoPlaces_isAtOne() {
-    begin("a", "b", "c");
+  void move_concurrentlyToTwoParents_nodeHasOneParent() {
+    addTopLevelNodes("a", "b", "c");
     move(alice, "c", TreePlace.into("a"));
     move(bob, "c", TreePlace.into("b"));
     bob.edit(editor -> editor.set(TREE.key("c").key("title"), Value.of("new")));
-    meet();
+    sync();
     assertThat(outline(alice)).isIn("a(c) b", "a b(c)");
     assertThat(alice.get("t.c.title")).isEqualTo(Value.of("new"));
   }
 
   @Test
-  void deleteBesideAnEditBelow_keepsTheWayToIt() {
-    begin("folder");
+  void remove_concurrentWithEditOfDescendant_keepsItsAncestors() {
+    addTopLevelNodes("folder");
     add(alice, "one", TreePlace.into("folder"));
     add(alice, "two", TreePlace.into("folder"));
-    meet();
+    sync();
     remove(alice, "folder");
     assertThat(outline(alice)).isEmpty();
     bob.edit(editor -> editor.set(TREE.key("one").key("done"), Value.of(true)));
     add(bob, "three", TreePlace.into("folder"));
-    meet();
+    sync();
     assertThat(outline(alice)).isEqualTo("folder(one three)");
     assertThat(alice.get("t.one.title")).isEqualTo(Value.of("one"));
     assertThat(alice.get("t.folder.title")).isEqualTo(Value.of("folder"));
     remove(alice, "one");
     move(alice, "three", TreePlace.top());
-    meet();
+    sync();
     assertThat(outline(bob)).isEqualTo("folder three");
     remove(bob, "folder");
-    meet();
+    sync();
     assertThat(outline(alice)).isEqualTo("three");
   }
 
   @Test
-  void moveOutOfADeletedNode_saves() {
-    begin("folder");
+  void move_outOfConcurrentlyRemovedParent_keepsTheNode() {
+    addTopLevelNodes("folder");
     add(alice, "one", TreePlace.into("folder"));
-    meet();
+    sync();
     remove(alice, "folder");
     move(bob, "one", TreePlace.top());
-    meet();
+    sync();
     assertThat(outline(alice)).isEqualTo("one");
   }
 
   @Test
-  void nodeAddedAgain_hasItsNewFieldsAlone() {
-    begin("a");
+  void add_afterRemoval_hasOnlyTheNewFields() {
+    addTopLevelNodes("a");
     alice.edit(editor -> editor.set(TREE.key("a").key("old"), Value.of(1)));
     remove(alice, "a");
     add(alice, "a", TreePlace.top());
@@ -146,13 +146,13 @@ class TreeTest {
         .hasValue(Value.of(Map.of("title", Value.of("a"))));
     alice.edit(editor -> editor.unset(TREE));
     add(alice, "b", TreePlace.top());
-    meet();
+    sync();
     assertThat(outline(bob)).isEqualTo("b");
   }
 
   @Test
-  void whatCannotBe_isRefused() {
-    begin("a", "b");
+  void invalidTreeEdits_areRejected() {
+    addTopLevelNodes("a", "b");
     add(alice, "c", TreePlace.into("a"));
     assertThatThrownBy(() -> move(alice, "a", TreePlace.into("c")))
         .isInstanceOf(EditException.class)
@@ -170,8 +170,8 @@ class TreeTest {
   }
 
   @Test
-  void levels_areAsManyAsAreShown() {
-    begin("n1", "m1");
+  void move_beyondTheLevelLimit_isRejected() {
+    addTopLevelNodes("n1", "m1");
     for (int i = 2; i <= TreeItem.LEVELS_MAX; i++) {
       add(alice, "n" + i, TreePlace.into("n" + (i - 1)));
     }
@@ -180,7 +180,7 @@ class TreeTest {
     assertThatThrownBy(() -> move(alice, "n1", TreePlace.into("m1"))).hasMessageContaining("25");
     move(bob, "m1", TreePlace.into("n1"));
     move(alice, "n1", TreePlace.after("m1"));
-    meet();
+    sync();
     assertThat(ids(bob)).hasSize(TreeItem.LEVELS_MAX + 1);
   }
 
@@ -189,7 +189,7 @@ class TreeTest {
    * overflow the stack.
    */
   @Test
-  void treeDeeperThanItIsShown_losesNothing() {
+  void treeDeeperThanTheLevelLimit_losesNoNodes() {
     List<Op> ops = new ArrayList<>();
     ContainerRef tree = ContainerRef.ROOT.child("t", ContainerType.TREE);
     int count = 10_000;
@@ -204,7 +204,7 @@ class TreeTest {
     alice.commit(ops.toArray(Op[]::new));
     Set<String> ids = new HashSet<>(ids(alice));
     assertThat(ids).hasSize(count);
-    meet();
+    sync();
   }
 
   private static Op placed(ContainerRef tree, String id, Value parent) {
@@ -212,48 +212,48 @@ class TreeTest {
     return Op.value(OpKind.PLACE, tree, place);
   }
 
-  private static List<String> ids(Replica who) {
-    return Arrays.stream(outline(who).split("[ ()]+")).filter(id -> !id.isEmpty()).toList();
+  private static List<String> ids(Replica replica) {
+    return Arrays.stream(outline(replica).split("[ ()]+")).filter(id -> !id.isEmpty()).toList();
   }
 
   @Property(tries = 200)
-  void anyHistory_isOneTreeThatLosesNothing(@ForAll long seed) {
+  void randomHistory_convergesToOneTreeWithoutLosingNodes(@ForAll long seed) {
     Random random = new Random(seed);
-    List<Replica> people = IntStream.rangeClosed(1, 3).mapToObj(Replica::map).toList();
+    List<Replica> replicas = IntStream.rangeClosed(1, 3).mapToObj(Replica::map).toList();
     Set<String> added = new HashSet<>();
     Set<String> removed = new HashSet<>();
     for (int i = 0; i < 40; i++) {
-      Replica who = people.get(random.nextInt(3));
-      List<String> ids = ids(who);
+      Replica replica = replicas.get(random.nextInt(3));
+      List<String> ids = ids(replica);
       if (random.nextInt(4) == 0) {
-        who.pull(people.get(random.nextInt(3)));
+        replica.pull(replicas.get(random.nextInt(3)));
       } else if (ids.isEmpty() || random.nextInt(3) == 0) {
-        add(who, "n" + i, place(ids, random));
+        add(replica, "n" + i, place(ids, random));
         added.add("n" + i);
       } else {
-        change(who, ids, random, removed);
+        change(replica, ids, random, removed);
       }
-      checkTree(who, added);
+      checkTree(replica, added);
     }
     List<Block> blocks = new ArrayList<>();
-    people.forEach(one -> blocks.addAll(one.blocks.values()));
-    people.get(0).pull(people.get(1), people.get(2));
-    List<String> shown = checkTree(people.get(0), added);
+    replicas.forEach(one -> blocks.addAll(one.blocks.values()));
+    replicas.get(0).pull(replicas.get(1), replicas.get(2));
+    List<String> visible = checkTree(replicas.get(0), added);
     added.removeAll(removed);
-    assertThat(shown).containsAll(added);
-    Replica late = Replica.map(9);
-    while (late.blocks.size() < people.get(0).blocks.size()) {
+    assertThat(visible).containsAll(added);
+    Replica newReplica = Replica.map(9);
+    while (newReplica.blocks.size() < replicas.get(0).blocks.size()) {
       Collections.shuffle(blocks, random);
       blocks.stream()
-          .filter(block -> late.blocks.keySet().containsAll(block.links()))
-          .forEach(late::receive);
+          .filter(block -> newReplica.blocks.keySet().containsAll(block.links()))
+          .forEach(newReplica::receive);
     }
-    byte[] state = people.get(0).snapshot().canonicalBytes();
-    assertThat(late.snapshot().canonicalBytes()).isEqualTo(state);
-    assertThat(late.replayed().canonicalBytes()).isEqualTo(state);
+    byte[] state = replicas.get(0).snapshot().canonicalBytes();
+    assertThat(newReplica.snapshot().canonicalBytes()).isEqualTo(state);
+    assertThat(newReplica.replayed().canonicalBytes()).isEqualTo(state);
     DocumentSnapshot read = DocumentSnapshot.ofCanonical(state).orElseThrow();
     assertThat(read.canonicalBytes()).isEqualTo(state);
-    assertThat(read.toValue()).isEqualTo(late.value());
+    assertThat(read.toValue()).isEqualTo(newReplica.value());
   }
 
   private static TreePlace place(List<String> ids, Random random) {
@@ -268,31 +268,33 @@ class TreeTest {
     };
   }
 
-  private static void change(Replica who, List<String> ids, Random random, Set<String> removed) {
+  private static void change(
+      Replica replica, List<String> ids, Random random, Set<String> removed) {
     String id = ids.get(random.nextInt(ids.size()));
     switch (random.nextInt(5)) {
       case 0 -> {
-        remove(who, id);
-        Set<String> gone = new HashSet<>(ids);
-        gone.removeAll(ids(who));
-        removed.addAll(gone);
-        assertThat(gone).contains(id);
+        remove(replica, id);
+        Set<String> removedIds = new HashSet<>(ids);
+        removedIds.removeAll(ids(replica));
+        removed.addAll(removedIds);
+        assertThat(removedIds).contains(id);
       }
-      case 1 -> who.edit(editor -> editor.set(TREE.key(id).key("x"), Value.of(random.nextInt(9))));
+      case 1 ->
+          replica.edit(editor -> editor.set(TREE.key(id).key("x"), Value.of(random.nextInt(9))));
       default -> {
         try {
-          move(who, id, place(ids, random));
+          move(replica, id, place(ids, random));
         } catch (EditException e) {
           assertThat(e).hasMessageContaining("itself");
         }
-        assertThat(ids(who)).containsExactlyInAnyOrderElementsOf(ids);
+        assertThat(ids(replica)).containsExactlyInAnyOrderElementsOf(ids);
       }
     }
   }
 
-  private static List<String> checkTree(Replica who, Set<String> added) {
-    List<String> shown = ids(who);
-    assertThat(shown).doesNotHaveDuplicates().isSubsetOf(added);
-    return shown;
+  private static List<String> checkTree(Replica replica, Set<String> added) {
+    List<String> visible = ids(replica);
+    assertThat(visible).doesNotHaveDuplicates().isSubsetOf(added);
+    return visible;
   }
 }

@@ -13,9 +13,9 @@ import java.util.Optional;
  * Relates the current state of a document to the step that is being undone. A step is a run of
  * consecutive blocks by one author.
  */
-final class Since {
+final class UndoContext {
   /** Maps the ops of the undo edit that restore something to the fingerprints of the originals. */
-  final Map<OpWriter.Name, Long> copied = new HashMap<>();
+  final Map<OpWriter.OpId, Long> copied = new HashMap<>();
 
   private final Reversible.Copies copies;
   private final DocumentState state;
@@ -27,7 +27,7 @@ final class Since {
   /** The paths of all texts and strings, which are computed on first use. */
   private final Map<Node, Path> paths = new IdentityHashMap<>();
 
-  Since(DocumentState state, int first, int last, Reversible.Copies copies) {
+  UndoContext(DocumentState state, int first, int last, Reversible.Copies copies) {
     this.copies = copies;
     this.state = state;
     this.root = state.snapshot().root();
@@ -37,18 +37,18 @@ final class Since {
   }
 
   /** Returns true if the op is in the causal past of the step. */
-  boolean isBefore(long op) {
+  boolean isBeforeStep(long op) {
     return Causality.event(op) != first && events.isAncestor(Causality.event(op), first);
   }
 
   /** Returns true if the op is part of the step or in its causal past. */
-  boolean isKnown(long op) {
+  boolean isInOrBeforeStep(long op) {
     return Causality.event(op) == last || events.isAncestor(Causality.event(op), last);
   }
 
   /** Returns true if the op is by another author and is not in the causal past of the step. */
-  boolean isOfOthers(long op) {
-    return !isKnown(op) && !events.author(Causality.event(op)).equals(events.author(last));
+  boolean isUnseenRemoteOp(long op) {
+    return !isInOrBeforeStep(op) && !events.author(Causality.event(op)).equals(events.author(last));
   }
 
   /** Returns the fingerprint of the original of a copy, or the argument if it is not a copy. */
@@ -56,41 +56,41 @@ final class Since {
     return copies.original(copy);
   }
 
-  void copy(OpWriter.Name op, long of) {
-    copied.put(op, original(of));
+  void recordCopy(OpWriter.OpId op, long originalFingerprint) {
+    copied.put(op, original(originalFingerprint));
   }
 
   /** Returns the characters of a currently visible text or string. */
-  Optional<Letters> letters(Node text) {
+  Optional<TextCharacters> characters(Node text) {
     if (paths.isEmpty()) {
-      find(Path.ROOT, root);
+      collectPaths(Path.ROOT, root);
     }
     // An edit that spans several blocks has advanced the state, so the path may have another value
     // now.
     return Optional.ofNullable(paths.get(text))
-        .flatMap(path -> Letters.at(state, path))
-        .filter(letters -> letters.value().equals(text.value()));
+        .flatMap(path -> TextCharacters.at(state, path))
+        .filter(characters -> characters.value().equals(text.value()));
   }
 
-  private void find(Path path, Node node) {
+  private void collectPaths(Path path, Node node) {
     if (node instanceof Node.OfText || node instanceof Node.OfRegister) {
       if (node.value() instanceof Value.Text) {
         paths.put(node, path);
       }
     } else if (path.steps().size() < Path.STEPS_MAX) {
-      findWithin(path, node);
+      collectChildPaths(path, node);
     }
   }
 
-  private void findWithin(Path path, Node node) {
+  private void collectChildPaths(Path path, Node node) {
     if (node instanceof Node.OfMap map) {
-      map.slots().forEach((key, slot) -> find(path.key(key), slot.shown()));
+      map.slots().forEach((key, slot) -> collectPaths(path.key(key), slot.shown()));
     } else if (node instanceof Node.OfList list) {
       for (int i = 0; i < list.slots().size(); i++) {
-        find(path.index(i), list.slots().get(i).shown());
+        collectPaths(path.index(i), list.slots().get(i).shown());
       }
     } else if (node instanceof Node.OfTree tree) {
-      TreeItem.forEach(tree.top(), (item, parent) -> find(path.key(item.id), item.fields));
+      TreeItem.forEach(tree.top(), (item, parent) -> collectPaths(path.key(item.id), item.fields));
     }
   }
 }

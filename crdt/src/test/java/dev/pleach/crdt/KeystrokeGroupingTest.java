@@ -16,15 +16,16 @@ import net.jqwik.api.Property;
  * Tests that merging consecutive keystrokes as one group gives the same result as merging them
  * block by block.
  */
-class StreakTest {
+class KeystrokeGroupingTest {
   private static final ContainerRef FIELD = ContainerRef.ROOT.child("body", ContainerType.TEXT);
-  private static final List<String> LETTERS = List.of("a", "b", "c", "d", "e", "é", "😀", "xy");
+  private static final List<String> CHARACTERS = List.of("a", "b", "c", "d", "e", "é", "😀", "xy");
 
   /**
    * Returns the blocks of authors who type and who sync up to any character, including the middle
    * of a word.
    */
-  private static List<Block> typed(Random random, ContainerRef text, int bursts, boolean marks) {
+  private static List<Block> randomTypingHistory(
+      Random random, ContainerRef text, int bursts, boolean marks) {
     ContainerType type = text.equals(FIELD) ? ContainerType.MAP : ContainerType.TEXT;
     List<Replica> writers = new ArrayList<>();
     for (int i = random.nextBoolean() ? 2 : 12; i > 0; i--) {
@@ -32,8 +33,11 @@ class StreakTest {
     }
     for (int burst = 0; burst < bursts; burst++) {
       Replica writer = writers.get(random.nextInt(writers.size()));
-      List<Block> heard = List.copyOf(writers.get(random.nextInt(writers.size())).blocks.values());
-      heard.subList(0, Math.max(0, heard.size() - random.nextInt(6))).forEach(writer::receive);
+      List<Block> received =
+          List.copyOf(writers.get(random.nextInt(writers.size())).blocks.values());
+      received
+          .subList(0, Math.max(0, received.size() - random.nextInt(6)))
+          .forEach(writer::receive);
       if (marks && random.nextInt(4) == 0) {
         writer.commit(Op.mark(text, random.nextInt(9), 3, "bold", Value.of(burst)));
       }
@@ -51,7 +55,7 @@ class StreakTest {
   private static void type(Random random, Replica writer, ContainerRef text, int start) {
     int cursor = start;
     int key = random.nextInt(5);
-    for (int left = 1 + random.nextInt(7); left > 0; left--) {
+    for (int remaining = 1 + random.nextInt(7); remaining > 0; remaining--) {
       key = random.nextInt(6) == 0 ? random.nextInt(5) : key;
       int length = random.nextInt(6) == 0 ? 2 : 1;
       if (key == 0) {
@@ -60,7 +64,7 @@ class StreakTest {
         cursor -= length;
         writer.commit(Op.delete(OpKind.DELETE, text, cursor, length));
       } else {
-        Op op = Op.insertText(text, cursor, LETTERS.get(random.nextInt(LETTERS.size())));
+        Op op = Op.insertText(text, cursor, CHARACTERS.get(random.nextInt(CHARACTERS.size())));
         cursor += op.length();
         writer.commit(op);
       }
@@ -72,17 +76,17 @@ class StreakTest {
    * takes a snapshot or continues with a copy.
    */
   private static DocumentSnapshot merged(
-      ContainerType type, List<Block> blocks, Random random, int atOnce) {
+      ContainerType type, List<Block> blocks, Random random, int batchSize) {
     DocumentCrdt crdt = new DocumentCrdt(type);
     EventGraph<Payload> graph = new EventGraph<>();
     DocumentState state = crdt.empty();
     for (Block block : blocks) {
       graph.append(block, Payload.of(block));
-      if (random.nextInt(atOnce) == 0) {
+      if (random.nextInt(batchSize) == 0) {
         state = crdt.advance(state, graph, state.eventCount());
         state = random.nextInt(20) == 0 ? state.copy() : state;
         graph = random.nextInt(20) == 0 ? graph.copy() : graph;
-        if (atOnce == 1 || random.nextBoolean()) {
+        if (batchSize == 1 || random.nextBoolean()) {
           state.snapshot();
         }
       }
@@ -91,11 +95,11 @@ class StreakTest {
   }
 
   @Property(tries = 150)
-  void streaks_ofWhichSomeBlocksMayBeSkipped_giveTheTextOfTheDefinition(@ForAll long seed) {
+  void groupedKeystrokes_withSomeBlocksSkipped_matchTheReference(@ForAll long seed) {
     Random random = new Random(seed);
     boolean skips = random.nextInt(3) == 0;
     EventGraph<Payload> graph = new EventGraph<>();
-    for (Block block : typed(random, ContainerRef.ROOT, 24, false)) {
+    for (Block block : randomTypingHistory(random, ContainerRef.ROOT, 24, false)) {
       graph.append(block, Payload.of(block), !skips || random.nextInt(12) > 0);
     }
     assertThat(new DocumentCrdt(ContainerType.TEXT).replay(graph).snapshot().text(Path.ROOT))
@@ -103,28 +107,28 @@ class StreakTest {
   }
 
   @Property(tries = 60)
-  void streaks_inAnyBatchesAndInTheOrderOfPacks_giveWhatSingleBlocksDo(@ForAll long seed) {
+  void groupedKeystrokes_inAnyBatchesOrPackOrder_matchBlockByBlockMerge(@ForAll long seed) {
     Random random = new Random(seed);
     boolean isField = random.nextBoolean();
     ContainerType type = isField ? ContainerType.MAP : ContainerType.TEXT;
-    List<Block> blocks = typed(random, isField ? FIELD : ContainerRef.ROOT, 60, true);
+    List<Block> blocks = randomTypingHistory(random, isField ? FIELD : ContainerRef.ROOT, 60, true);
     byte[] singly = merged(type, blocks, random, 1).canonicalBytes();
     List<Block> packed = blocks.stream().sorted(Block.TOPOLOGICAL).toList();
-    for (int atOnce : new int[] {2, 20, 10_000}) {
-      assertThat(merged(type, blocks, random, atOnce).canonicalBytes()).isEqualTo(singly);
-      assertThat(merged(type, packed, random, atOnce).canonicalBytes()).isEqualTo(singly);
+    for (int batchSize : new int[] {2, 20, 10_000}) {
+      assertThat(merged(type, blocks, random, batchSize).canonicalBytes()).isEqualTo(singly);
+      assertThat(merged(type, packed, random, batchSize).canonicalBytes()).isEqualTo(singly);
     }
   }
 
   @Property(tries = 3_000)
-  void payloadBehindOneOfTheSameField_whateverIsChangedInIt_isReadAsByItself(@ForAll long seed) {
+  void fieldRunReader_mutatedPayloadOfCachedField_matchesFullDecoding(@ForAll long seed) {
     Random random = new Random(seed);
     FieldRun reader = new FieldRun();
     payload(Payload.of(List.of(Op.insertText(FIELD, 7, "a"))).bytes(), 1).ops(reader);
     int position = random.nextInt(1 << random.nextInt(31));
     Op op =
         random.nextBoolean()
-            ? Op.insertText(FIELD, position, LETTERS.get(random.nextInt(LETTERS.size())))
+            ? Op.insertText(FIELD, position, CHARACTERS.get(random.nextInt(CHARACTERS.size())))
             : Op.delete(OpKind.DELETE + random.nextInt(2), FIELD, position, 1 + position % 300);
     byte[] bytes = Payload.of(List.of(op)).bytes();
     assertThat(reader.read(bytes, op.opCount())).contains(op);

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * Tests merging when all blocks of one author, Mallory, are skipped, although blocks of Alice and
  * Bob may depend on them.
  */
-class SkippedTest {
+class SkippedBlocksTest {
   private static final Value ONE = Value.of(1L);
 
   private final Replica alice = Replica.map(1);
@@ -40,7 +40,7 @@ class SkippedTest {
   }
 
   @BeforeEach
-  void begin() {
+  void writeInitialDocument() {
     alice.edit(
         e ->
             e.set(at("title"), text("milk"))
@@ -50,35 +50,35 @@ class SkippedTest {
   }
 
   /** Returns the visible value if all blocks of Mallory are skipped. */
-  private Value shown() {
+  private Value visibleValue() {
     alice.pull(bob, mallory);
     return alice.without(mallory).toValue();
   }
 
-  private Value shown(String path) {
-    shown();
+  private Value visibleValue(String path) {
+    visibleValue();
     return alice.without(mallory).get(at(path)).orElseThrow();
   }
 
   @Test
-  void letters_standWhereTheirAuthorsPutThem_amongThoseThatAreNotShown() {
+  void insertText_amongSkippedCharacters_keepsItsPosition() {
     mallory.edit(e -> e.insertText(at("note"), 4, "bad ").deleteText(at("note"), 0, 2));
     bob.pull(mallory);
     assertThat(bob.get("note")).isEqualTo(text("e bad two"));
     bob.edit(e -> e.insertText(at("note"), 6, "and ").insertText(at("note"), 2, "big "));
-    assertThat(shown("note")).isEqualTo(text("one big and two"));
+    assertThat(visibleValue("note")).isEqualTo(text("one big and two"));
   }
 
   @Test
-  void lettersDeletedByOthersToo_stayDeleted() {
+  void skippedDelete_charactersAlsoDeletedByOthers_stayDeleted() {
     bob.pull(alice);
     bob.edit(e -> e.deleteText(at("note"), 0, 4));
     mallory.edit(e -> e.deleteText(at("note"), 0, 7));
-    assertThat(shown("note")).isEqualTo(text("two"));
+    assertThat(visibleValue("note")).isEqualTo(text("two"));
   }
 
   @Test
-  void elements_goWithWhatOthersPutIntoThem_andComeBackIfDeleted() {
+  void skippedListEdits_hideInsertedElementsAndRestoreDeletedOnes() {
     mallory.edit(
         e ->
             e.insertAt(at("tags"), 1, List.of(Value.of(Map.of("x", ONE))))
@@ -91,50 +91,50 @@ class SkippedTest {
             e.set(at("tags.1.y"), ONE)
                 .set(at("tags.0"), text("B"))
                 .push(at("tags"), List.of(text("d"))));
-    assertThat(shown("tags")).isEqualTo(list("a", "B", "c", "d"));
+    assertThat(visibleValue("tags")).isEqualTo(list("a", "B", "c", "d"));
   }
 
   @Test
-  void overwrittenValue_isShownAgain_unlessSomebodyElseOverwroteItToo() {
+  void skippedOverwrite_restoresTheValueUnlessOverwrittenAgain() {
     mallory.edit(e -> e.set(at("title"), text("bad")).unset(at("tags")));
-    assertThat(shown("title")).isEqualTo(text("milk"));
-    assertThat(shown("tags")).isEqualTo(list("a", "b", "c"));
+    assertThat(visibleValue("title")).isEqualTo(text("milk"));
+    assertThat(visibleValue("tags")).isEqualTo(list("a", "b", "c"));
     bob.pull(mallory);
     bob.edit(e -> e.set(at("title"), text("tea")));
-    assertThat(shown("title")).isEqualTo(text("tea"));
+    assertThat(visibleValue("title")).isEqualTo(text("tea"));
     assertThat(alice.without(mallory).conflicts(at("title"))).containsExactly(text("tea"));
   }
 
   @Test
-  void fieldsOfAnObjectThatIsNotShown_areShown() {
+  void fieldAddedToSkippedObject_isVisible() {
     mallory.edit(e -> e.set(at("plan"), Value.of(Map.of("bad", ONE))));
     bob.pull(mallory);
     bob.edit(e -> e.set(at("plan.good"), ONE));
-    assertThat(shown("plan")).isEqualTo(Value.of(Map.of("good", ONE)));
+    assertThat(visibleValue("plan")).isEqualTo(Value.of(Map.of("good", ONE)));
   }
 
   @Test
-  void editsOfAStringThatIsNotShown_leaveWhatTheyTyped() {
+  void editOfSkippedString_keepsOnlyTheInsertedCharacters() {
     mallory.edit(e -> e.set(at("title"), text("bad")));
     bob.pull(mallory);
     bob.edit(e -> e.insertText(at("title"), 3, "ge").deleteText(at("title"), 0, 1));
     assertThat(bob.get("title")).isEqualTo(text("adge"));
-    assertThat(shown("title")).isEqualTo(text("ge"));
+    assertThat(visibleValue("title")).isEqualTo(text("ge"));
   }
 
   @Test
-  void documentThatWasDeleted_isThereAgain_withWhatWasWrittenSince() {
+  void skippedDocumentDelete_restoresTheDocumentWithLaterEdits() {
     Value before = alice.value();
     mallory.edit(DocumentEditor::clear);
-    assertThat(shown()).isEqualTo(before);
+    assertThat(visibleValue()).isEqualTo(before);
     bob.pull(mallory);
     bob.edit(e -> e.insertText(at("note"), 0, "three").set(at("title"), text("tea")));
-    assertThat(shown("title")).isEqualTo(text("tea"));
-    assertThat(shown("note").toString()).contains("one two").contains("three");
+    assertThat(visibleValue("title")).isEqualTo(text("tea"));
+    assertThat(visibleValue("note").toString()).contains("one two").contains("three");
   }
 
   @Test
-  void writesBesideADelete_doNotKeepTheDocument() {
+  void skippedWrite_concurrentWithDelete_doesNotOverrideTheDelete() {
     bob.pull(alice);
     mallory.edit(e -> e.set(at("title"), text("bad")));
     bob.edit(DocumentEditor::clear);
@@ -148,7 +148,7 @@ class SkippedTest {
    * removes it.
    */
   @Test
-  void whatWasDeletedBefore_doesNotOutliveTheDocument() {
+  void documentDelete_afterSkippedDeletions_removesAllContent() {
     mallory.edit(e -> e.deleteText(at("note"), 0, 3).removeAt(at("tags"), 0, 2));
     bob.pull(mallory);
     bob.edit(DocumentEditor::clear);
@@ -161,7 +161,7 @@ class SkippedTest {
    * full state.
    */
   @Property(tries = 100)
-  void edits_meanWhatTheirAuthorsSaw(@ForAll long seed) {
+  void randomEdits_withSkippedBlocks_applyToTheAuthorsVersion(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> all = new ArrayList<>();
     for (int name = 1; name <= 4; name++) {
@@ -175,29 +175,29 @@ class SkippedTest {
                     .set(at("l"), list("b", "e", "g", "i", "n")));
     all.forEach(replica -> replica.pull(all.get(0)));
     write(all, random, 12);
-    List<Replica> informed = new ArrayList<>();
+    List<Replica> skippingReplicas = new ArrayList<>();
     for (int name = 5; name <= 6; name++) {
       Replica replica = Replica.map(name);
       replica.skipped.put(all.get(3).author, 1 + random.nextInt(4));
       replica.skipped.put(all.get(2).author, random.nextBoolean() ? 1 : Integer.MAX_VALUE);
-      informed.add(replica);
+      skippingReplicas.add(replica);
     }
-    all.addAll(informed);
-    informed.forEach(replica -> replica.pull(all.get(random.nextInt(4))));
+    all.addAll(skippingReplicas);
+    skippingReplicas.forEach(replica -> replica.pull(all.get(random.nextInt(4))));
     write(all, random, 20);
     for (Replica replica : all) {
       all.forEach(replica::pull);
       assertThat(replica.replayed().canonicalBytes())
           .isEqualTo(replica.snapshot().canonicalBytes());
     }
-    expectOneState(List.copyOf(all.get(0).blocks.values()), random);
+    assertConverges(List.copyOf(all.get(0).blocks.values()), random);
   }
 
   /**
    * Asserts that the order of arrival does not matter, whichever blocks are skipped now or were
    * skipped by their authors.
    */
-  private static void expectOneState(List<Block> blocks, Random random) {
+  private static void assertConverges(List<Block> blocks, Random random) {
     Set<Cid> skipped = new HashSet<>();
     blocks.stream().filter(block -> random.nextInt(5) == 0).forEach(b -> skipped.add(b.cid()));
     EventGraph<Payload> graph = new EventGraph<>();
@@ -234,47 +234,47 @@ class SkippedTest {
     }
   }
 
-  private static void writeText(Replica writer, Path path, Random random, String letter) {
-    StringBuilder meant = new StringBuilder(shownText(writer, path));
-    int place = random.nextInt(meant.length() + 1);
-    boolean isThere = writer.snapshot().get(path).isPresent();
-    if (path.equals(at("s")) && (!isThere || random.nextInt(4) == 0)) {
-      meant.replace(0, meant.length(), "new" + letter);
-      writer.edit(e -> e.set(path, text("new" + letter)));
-    } else if (random.nextInt(3) == 0 && place < meant.length()) {
-      int count = 1 + random.nextInt(Math.min(3, meant.length() - place));
-      meant.delete(place, place + count);
-      writer.edit(e -> e.deleteText(path, place, count));
+  private static void writeText(Replica writer, Path path, Random random, String character) {
+    StringBuilder expected = new StringBuilder(visibleText(writer, path));
+    int index = random.nextInt(expected.length() + 1);
+    boolean exists = writer.snapshot().get(path).isPresent();
+    if (path.equals(at("s")) && (!exists || random.nextInt(4) == 0)) {
+      expected.replace(0, expected.length(), "new" + character);
+      writer.edit(e -> e.set(path, text("new" + character)));
+    } else if (random.nextInt(3) == 0 && index < expected.length()) {
+      int count = 1 + random.nextInt(Math.min(3, expected.length() - index));
+      expected.delete(index, index + count);
+      writer.edit(e -> e.deleteText(path, index, count));
     } else {
-      meant.insert(place, letter);
-      writer.edit(e -> e.insertText(path, place, letter));
+      expected.insert(index, character);
+      writer.edit(e -> e.insertText(path, index, character));
     }
-    assertThat(shownText(writer, path)).isEqualTo(meant.toString());
+    assertThat(visibleText(writer, path)).isEqualTo(expected.toString());
   }
 
-  private static String shownText(Replica writer, Path path) {
-    return writer.snapshot().get(path).map(shown -> ((Value.Text) shown).value()).orElse("");
+  private static String visibleText(Replica writer, Path path) {
+    return writer.snapshot().get(path).map(value -> ((Value.Text) value).value()).orElse("");
   }
 
-  private static void writeList(Replica writer, Random random, String letter) {
-    List<Value> meant =
+  private static void writeList(Replica writer, Random random, String character) {
+    List<Value> expected =
         new ArrayList<>(
             writer
                 .snapshot()
                 .get(at("l"))
                 .map(l -> ((Value.ListValue) l).values())
                 .orElse(List.of()));
-    int place = random.nextInt(meant.size() + 1);
-    if (random.nextInt(3) == 0 && place < meant.size()) {
-      meant.remove(place);
-      writer.edit(e -> e.removeAt(at("l"), place, 1));
-    } else if (random.nextInt(3) == 0 && place < meant.size()) {
-      int to = random.nextInt(meant.size());
-      meant.add(to, meant.remove(place));
-      writer.edit(e -> e.move(at("l"), place, to));
+    int index = random.nextInt(expected.size() + 1);
+    if (random.nextInt(3) == 0 && index < expected.size()) {
+      expected.remove(index);
+      writer.edit(e -> e.removeAt(at("l"), index, 1));
+    } else if (random.nextInt(3) == 0 && index < expected.size()) {
+      int to = random.nextInt(expected.size());
+      expected.add(to, expected.remove(index));
+      writer.edit(e -> e.move(at("l"), index, to));
     } else {
-      meant.add(place, text(letter));
-      writer.edit(e -> e.insertAt(at("l"), place, List.of(text(letter))));
+      expected.add(index, text(character));
+      writer.edit(e -> e.insertAt(at("l"), index, List.of(text(character))));
     }
     assertThat(
             writer
@@ -282,6 +282,6 @@ class SkippedTest {
                 .get(at("l"))
                 .map(l -> ((Value.ListValue) l).values())
                 .orElse(List.of()))
-        .isEqualTo(meant);
+        .isEqualTo(expected);
   }
 }

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.Test;
  * Tests that merge bugs known from other databases do not occur in Pleach. The comment of each test
  * names the source of the bug.
  */
-class PeerBugsTest {
+class OtherDatabaseBugsTest {
   private static final Path K = Path.of("k");
 
   private final Replica alice = Replica.map(1);
   private final Replica bob = Replica.map(2);
   private final Replica carol = Replica.map(3);
 
-  private void meetAll() {
+  private void syncAll() {
     alice.pull(bob, carol);
     bob.pull(alice);
     carol.pull(alice);
@@ -36,20 +36,20 @@ class PeerBugsTest {
   }
 
   /** Returns a new replica that has received the blocks in a random causal order. */
-  private static Replica late(List<Block> blocks, Random random) {
-    Replica late = Replica.map(9);
+  private static Replica receiveInRandomOrder(List<Block> blocks, Random random) {
+    Replica newReplica = Replica.map(9);
     List<Block> waiting = new ArrayList<>(blocks);
     while (!waiting.isEmpty()) {
       Collections.shuffle(waiting, random);
       Block next =
           waiting.stream()
-              .filter(b -> late.blocks.keySet().containsAll(b.links()))
+              .filter(b -> newReplica.blocks.keySet().containsAll(b.links()))
               .findFirst()
               .get();
       waiting.remove(next);
-      late.receive(next);
+      newReplica.receive(next);
     }
-    return late;
+    return newReplica;
   }
 
   /**
@@ -62,7 +62,7 @@ class PeerBugsTest {
       alice.edit(e -> e.set(K, Value.of("alice" + suffix)));
       bob.edit(e -> e.set(K, Value.of("bob" + suffix)));
     }
-    meetAll();
+    syncAll();
     assertThat(alice.get("k")).isEqualTo(Value.of("bob 4"));
     assertThat(alice.snapshot().conflicts(K))
         .containsExactly(Value.of("bob 4"), Value.of("alice 4"));
@@ -72,7 +72,7 @@ class PeerBugsTest {
   @Test
   void defra1066_mergeOrderDoesNotMatter() {
     bob.edit(e -> e.set(K, Value.of(Map.of("x", Value.of(1)))));
-    meetAll();
+    syncAll();
     for (int i = 0; i < 6; i++) {
       Value value = Value.of(i);
       alice.edit(e -> e.set(K.key("a"), value).push(Path.of("l"), List.of(value)));
@@ -82,11 +82,12 @@ class PeerBugsTest {
         carol.edit(e -> e.increment(K.key("a"), value));
       }
     }
-    meetAll();
+    syncAll();
     List<Block> blocks = List.copyOf(alice.blocks.values());
     for (int seed = 0; seed < 50; seed++) {
-      Replica late = late(blocks, new Random(seed));
-      assertThat(late.snapshot().canonicalBytes()).isEqualTo(alice.snapshot().canonicalBytes());
+      Replica newReplica = receiveInRandomOrder(blocks, new Random(seed));
+      assertThat(newReplica.snapshot().canonicalBytes())
+          .isEqualTo(alice.snapshot().canonicalBytes());
     }
   }
 
@@ -98,7 +99,7 @@ class PeerBugsTest {
   void defra2179_sameIncrementTwoAuthors() {
     alice.edit(e -> e.addToCounter(K, 1).increment(Path.of("n"), Value.of(1)));
     bob.edit(e -> e.addToCounter(K, 1).increment(Path.of("n"), Value.of(1)));
-    meetAll();
+    syncAll();
     assertThat(carol.get("k")).isEqualTo(Value.of(2));
     assertThat(carol.get("n")).isEqualTo(Value.of(2));
   }
@@ -114,7 +115,7 @@ class PeerBugsTest {
     bob.edit(e -> e.addToCounter(K, 100));
     blocks.forEach(bob::receive);
     blocks.subList(0, 3).forEach(bob::receive);
-    meetAll();
+    syncAll();
     assertThat(bob.snapshot().counter(K)).contains(BigInteger.valueOf(110));
   }
 
@@ -122,20 +123,20 @@ class PeerBugsTest {
   @Test
   void defra5135_counterThroughDiamond() {
     alice.edit(e -> e.addToCounter(K, 1));
-    meetAll();
+    syncAll();
     for (int round = 0; round < 20; round++) {
       alice.edit(e -> e.addToCounter(K, 1));
       bob.edit(e -> e.addToCounter(K, 1));
       carol.pull(alice, bob);
       carol.edit(e -> e.addToCounter(K, 1));
       if (round % 3 == 0) {
-        meetAll();
+        syncAll();
       } else {
         alice.pull(bob);
         bob.pull(carol);
       }
     }
-    meetAll();
+    syncAll();
     assertThat(alice.snapshot().counter(K)).contains(BigInteger.valueOf(61));
   }
 
@@ -156,7 +157,7 @@ class PeerBugsTest {
                             ContainerRef.ROOT.child("k", ContainerType.COUNTER),
                             Value.of(3))))
                 .bytes());
-    meetAll();
+    syncAll();
     assertThat(carol.snapshot().counter(K)).contains(BigInteger.valueOf(-2));
   }
 
@@ -167,12 +168,12 @@ class PeerBugsTest {
     alice.edit(e -> e.set(K, Value.of("second")));
     alice.edit(e -> e.unset(K));
     bob.edit(e -> e.set(K, Value.of("other")));
-    meetAll();
+    syncAll();
     assertThat(carol.get("k")).isEqualTo(Value.of("other"));
     assertThat(carol.snapshot().conflicts(K)).containsExactly(Value.of("other"));
     List<Block> blocks = List.copyOf(alice.blocks.values());
     for (int seed = 0; seed < 20; seed++) {
-      assertThat(late(blocks, new Random(seed)).value()).isEqualTo(carol.value());
+      assertThat(receiveInRandomOrder(blocks, new Random(seed)).value()).isEqualTo(carol.value());
     }
   }
 
@@ -211,11 +212,11 @@ class PeerBugsTest {
   @Test
   void defra_heightDoesNotDecide() {
     bob.edit(e -> e.set(K, Value.of("base")));
-    meetAll();
+    syncAll();
     alice.edit(e -> e.set(K, Value.of("many 1")));
     alice.edit(e -> e.set(K, Value.of("many 2")));
     bob.edit(e -> e.set(K, Value.of("single")));
-    meetAll();
+    syncAll();
     assertThat(carol.snapshot().conflicts(K))
         .containsExactly(Value.of("many 2"), Value.of("single"));
   }
@@ -233,7 +234,7 @@ class PeerBugsTest {
     for (int i = 1; i < order.length; i++) {
       order[i].pull(order[i - 1]);
     }
-    meetAll();
+    syncAll();
     assertThat(alice.get("k")).isEqualTo(Value.of("c"));
   }
 
@@ -244,7 +245,7 @@ class PeerBugsTest {
   @Test
   void avion_orderOfArrival() {
     alice.edit(e -> e.set(K, Value.of(5)));
-    meetAll();
+    syncAll();
     alice.edit(e -> e.increment(K, Value.of(1)));
     bob.edit(e -> e.set(K, Value.of(10)));
     Replica aliceFirst = Replica.map(7).pull(alice, bob);

@@ -15,29 +15,31 @@ import java.util.function.LongPredicate;
  * Gives access to the characters of one text in a document through identities that are the same on
  * all replicas.
  */
-final class Letters {
+final class TextCharacters {
   private final Causality causality;
   private final TextContainer text;
 
   /** The op that wrote the initial string of the text, or -1 if the text started empty. */
   private final long writtenBy;
 
-  private Letters(Causality causality, TextContainer text, long writtenBy) {
+  private TextCharacters(Causality causality, TextContainer text, long writtenBy) {
     this.causality = causality;
     this.text = text;
     this.writtenBy = writtenBy;
   }
 
   /** Returns the characters of the visible text or string at a path. */
-  static Optional<Letters> at(DocumentState state, Path path) {
+  static Optional<TextCharacters> at(DocumentState state, Path path) {
     Causality causality = state.causality();
-    Optional<Container> shown = state.shown(path);
-    if (shown.isPresent() && shown.get() instanceof RegisterContainer register) {
-      return register.text().map(string -> new Letters(causality, string.text(), string.writtenBy));
+    Optional<Container> visible = state.visibleContainer(path);
+    if (visible.isPresent() && visible.get() instanceof RegisterContainer register) {
+      return register
+          .text()
+          .map(string -> new TextCharacters(causality, string.text(), string.writtenBy));
     }
-    return shown
+    return visible
         .filter(TextContainer.class::isInstance)
-        .map(found -> new Letters(causality, (TextContainer) found, -1));
+        .map(found -> new TextCharacters(causality, (TextContainer) found, -1));
   }
 
   /** Returns the visible content of the text. */
@@ -60,8 +62,10 @@ final class Letters {
 
   /** Returns a hash that identifies the character in every state of the document. */
   long fingerprint(int id) {
-    long ofOp = causality.fingerprint(op(id));
-    return id < text.ids().startLength() ? ofOp + ((long) id << Short.SIZE) : ofOp;
+    long opFingerprint = causality.fingerprint(op(id));
+    return id < text.ids().startLength()
+        ? opFingerprint + ((long) id << Short.SIZE)
+        : opFingerprint;
   }
 
   TextCursor cursor(int index) {
@@ -70,11 +74,11 @@ final class Letters {
     }
     TextIds ids = text.ids();
     int id = ids.idAt(index - 1);
-    boolean isOfStart = id < ids.startLength();
+    boolean isInInitialString = id < ids.startLength();
     long op = op(id);
-    OpRef letter =
+    OpRef character =
         OpRef.of(causality.events().id(Causality.event(op)).digest(), Causality.number(op));
-    return new TextCursor(Optional.of(letter), isOfStart ? id : 0);
+    return new TextCursor(Optional.of(character), isInInitialString ? id : 0);
   }
 
   /**
@@ -85,19 +89,19 @@ final class Letters {
     if (cursor.letter().isEmpty()) {
       return OptionalInt.of(0);
     }
-    OpRef letter = cursor.letter().get();
+    OpRef character = cursor.letter().get();
     OptionalInt event =
-        letter.block().isEmpty()
+        character.block().isEmpty()
             ? OptionalInt.empty()
-            : causality.events().find(Cid.ofBlock(letter.block().get()));
+            : causality.events().find(Cid.ofBlock(character.block().get()));
     if (event.isEmpty()) {
       return OptionalInt.empty();
     }
-    long op = Causality.op(event.getAsInt(), letter.number());
+    long op = Causality.op(event.getAsInt(), character.number());
     TextIds ids = text.ids();
-    boolean isOfStart =
+    boolean isInInitialString =
         op == writtenBy && cursor.index() >= 0 && cursor.index() < ids.startLength();
-    OptionalInt id = isOfStart ? OptionalInt.of(cursor.index()) : ids.idOf(op);
+    OptionalInt id = isInInitialString ? OptionalInt.of(cursor.index()) : ids.idOf(op);
     return id.isPresent() ? OptionalInt.of(ids.indexBehind(id.getAsInt())) : OptionalInt.empty();
   }
 }

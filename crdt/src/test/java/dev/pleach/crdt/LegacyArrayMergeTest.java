@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
  * Tests concurrently replaced arrays in blocks from earlier releases, which concatenated such
  * arrays.
  */
-class WholeTest {
+class LegacyArrayMergeTest {
   private static final Path LIST = Path.of("l");
   private static final ContainerRef REF = ContainerRef.ROOT.child("l", ContainerType.LIST);
   private static final Value A = Value.of(Map.of("x", Value.of("a")));
@@ -22,12 +22,12 @@ class WholeTest {
   private final Replica bob = Replica.map(2);
 
   @BeforeEach
-  void replaceApart() {
+  void replaceConcurrently() {
     alice.edit(e -> e.set(LIST, Value.of(List.of())));
-    meet();
+    sync();
     replace(alice, "a");
     replace(bob, "b");
-    meet();
+    sync();
   }
 
   private static void replace(Replica replica, String x) {
@@ -39,7 +39,7 @@ class WholeTest {
         Op.value(OpKind.SET, element.child("x", ContainerType.REGISTER), Value.of(x)));
   }
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     assertThat(alice.snapshot().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
@@ -47,22 +47,22 @@ class WholeTest {
   }
 
   @Test
-  void arraysThatReplacedOne_areOne() {
+  void concurrentReplacements_oneArrayWins() {
     assertThat(alice.get("l")).isEqualTo(Value.of(List.of(B)));
     assertThat(alice.snapshot().conflicts(LIST))
         .containsExactly(Value.of(List.of(B)), Value.of(List.of(A)));
   }
 
   @Test
-  void arraysThatSomebodyWentOnWith_stayJoined() {
+  void insert_intoConcatenatedArrays_keepsThemConcatenated() {
     alice.commit(Op.insert(REF, 2, List.of(Value.of("c"))));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(Value.of(List.of(A, B, Value.of("c"))));
     assertThat(alice.snapshot().conflicts(LIST)).hasSize(1);
   }
 
   @Test
-  void arraysWithAnElementThatSomebodyWentOnWith_stayJoined() {
+  void editOfElement_inConcatenatedArrays_keepsThemConcatenated() {
     OpRef first =
         OpRef.of(
             alice.blocks.values().stream()
@@ -75,7 +75,7 @@ class WholeTest {
     ContainerRef x =
         REF.child(first, ContainerType.MAP.number()).child("x", ContainerType.REGISTER);
     bob.commit(Op.value(OpKind.SET, x, Value.of("b")));
-    meet();
+    sync();
     assertThat(alice.get("l")).isEqualTo(Value.of(List.of(B, B)));
   }
 }

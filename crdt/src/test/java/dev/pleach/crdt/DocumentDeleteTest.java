@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests how the deletion of an entire document merges with concurrent edits. */
-class DeleteTest {
+class DocumentDeleteTest {
   private static final Value ONE = Value.of(1);
 
   private final Replica alice = Replica.map(1);
@@ -39,16 +39,16 @@ class DeleteTest {
   }
 
   @BeforeEach
-  void writeAndMeet() {
+  void writeAndSync() {
     alice.edit(e -> e.set(at("title"), Value.of("milk")).set(at("tags"), list(Value.of("a"), ONE)));
-    meet();
+    sync();
   }
 
   /**
    * Syncs all replicas, asserts that every delivery order gives the same state, and returns the
    * merged value.
    */
-  private Value meet() {
+  private Value sync() {
     alice.pull(bob, carol, dave);
     List.of(bob, carol, dave).forEach(replica -> replica.pull(alice));
     byte[] state = alice.snapshot().canonicalBytes();
@@ -58,31 +58,32 @@ class DeleteTest {
     }
     List<Block> blocks = List.copyOf(alice.blocks.values());
     for (int seed = 0; seed < 10; seed++) {
-      assertThat(received(blocks, new Random(seed)).snapshot().canonicalBytes()).isEqualTo(state);
+      assertThat(receiveInRandomOrder(blocks, new Random(seed)).snapshot().canonicalBytes())
+          .isEqualTo(state);
     }
     return alice.value();
   }
 
-  private static Replica received(List<Block> blocks, Random random) {
-    Replica late = Replica.map(9);
+  private static Replica receiveInRandomOrder(List<Block> blocks, Random random) {
+    Replica newReplica = Replica.map(9);
     List<Block> waiting = new ArrayList<>(blocks);
     while (!waiting.isEmpty()) {
       Collections.shuffle(waiting, random);
       int next =
           IntStream.range(0, waiting.size())
-              .filter(i -> late.blocks.keySet().containsAll(waiting.get(i).links()))
+              .filter(i -> newReplica.blocks.keySet().containsAll(waiting.get(i).links()))
               .findFirst()
               .orElseThrow();
-      late.receive(waiting.remove(next));
+      newReplica.receive(waiting.remove(next));
     }
-    return late;
+    return newReplica;
   }
 
   @Test
-  void deleteBesideAnEdit_leavesTheWholeDocument_andADeleteThatSawBothDoesNot() {
+  void delete_concurrentWithEdit_keepsDocumentUntilALaterDelete() {
     alice.edit(DocumentEditor::clear);
     bob.edit(e -> e.set(at("done"), Value.of(true)));
-    assertThat(meet())
+    assertThat(sync())
         .isEqualTo(
             map(
                 "title",
@@ -92,18 +93,18 @@ class DeleteTest {
                 "done",
                 Value.of(true)));
     carol.edit(DocumentEditor::clear);
-    meet();
+    sync();
     assertThat(dave.snapshot().exists()).isFalse();
   }
 
   @Test
-  void deletesAlone_delete() {
+  void concurrentDeletes_withoutEdits_deleteTheDocument() {
     alice.edit(DocumentEditor::clear);
     bob.edit(DocumentEditor::clear);
-    meet();
+    sync();
     assertThat(carol.snapshot().exists()).isFalse();
     carol.edit(e -> e.set(at("title"), Value.of("tea")));
-    assertThat(meet()).isEqualTo(map("title", Value.of("tea")));
+    assertThat(sync()).isEqualTo(map("title", Value.of("tea")));
   }
 
   /**
@@ -111,14 +112,14 @@ class DeleteTest {
    * intact document.
    */
   @Test
-  void whoeverBuiltOnTheWholeDocument_keepsItWhole() {
+  void editOfRestoredDocument_concurrentWithSecondDelete_keepsDocumentIntact() {
     alice.edit(DocumentEditor::clear);
     bob.edit(e -> e.set(at("done"), ONE));
     carol.pull(alice, bob);
     dave.pull(bob);
     carol.edit(e -> e.push(at("tags"), List.of(Value.of("c"))));
     dave.edit(DocumentEditor::clear);
-    assertThat(meet())
+    assertThat(sync())
         .isEqualTo(
             map(
                 "title",
@@ -134,30 +135,30 @@ class DeleteTest {
    * overridden.
    */
   @Test
-  void indexesAfterAnOverruledDelete_meanWhatTheirAuthorSaw() {
+  void indexes_afterOverriddenDelete_referToTheAuthorsVersion() {
     alice.edit(DocumentEditor::clear);
     alice.edit(e -> e.push(at("tags"), List.of(Value.of("x"), Value.of("y"), Value.of("z"))));
     alice.edit(e -> e.removeAt(at("tags"), 1, 1).insertText(at("text"), 0, "new"));
     alice.edit(e -> e.set(at("tags.1"), Value.of("last")).deleteText(at("text"), 0, 1));
     bob.edit(e -> e.insertText(at("text"), 0, "old").removeAt(at("tags"), 0, 1));
-    Value both = meet();
+    Value both = sync();
     assertThat(((Value.ListValue) alice.get("tags")).values())
         .containsExactlyInAnyOrder(ONE, Value.of("x"), Value.of("last"));
     assertThat(alice.snapshot().text(at("text")).orElseThrow()).isIn("ewold", "oldew");
     int last = ((Value.ListValue) alice.get("tags")).values().indexOf(Value.of("last"));
     carol.edit(e -> e.removeAt(at("tags"), last, 1));
     dave.edit(DocumentEditor::clear);
-    assertThat(meet()).isNotEqualTo(both);
+    assertThat(sync()).isNotEqualTo(both);
     assertThat(((Value.ListValue) alice.get("tags")).values())
         .containsExactlyInAnyOrder(ONE, Value.of("x"));
   }
 
   /** Replacing the content of a document is not a delete of the document. */
   @Test
-  void replacedRoots_join() {
+  void setRoot_concurrently_mergesFields() {
     alice.edit(e -> e.set(Path.ROOT, map("a", ONE)));
     bob.edit(e -> e.set(Path.ROOT, map("b", ONE)));
-    assertThat(meet()).isEqualTo(map("a", ONE, "b", ONE));
+    assertThat(sync()).isEqualTo(map("a", ONE, "b", ONE));
   }
 
   /**
@@ -165,12 +166,12 @@ class DeleteTest {
    * readers.
    */
   @Test
-  void elementsRemovedWithAnOverruledDelete_stayRemoved() {
+  void removeAt_inBlockOfOverriddenDelete_staysRemoved() {
     alice.edit(e -> e.removeAt(at("tags"), 0, 1).clear());
     bob.edit(e -> e.set(at("done"), ONE));
-    assertThat(meet()).isEqualTo(map("title", Value.of("milk"), "tags", list(ONE), "done", ONE));
+    assertThat(sync()).isEqualTo(map("title", Value.of("milk"), "tags", list(ONE), "done", ONE));
     bob.edit(e -> e.insertAt(at("tags"), 1, List.of(Value.of("b"))).removeAt(at("tags"), 0, 1));
-    meet();
+    sync();
     assertThat(alice.get("tags")).isEqualTo(list(Value.of("b")));
   }
 
@@ -178,24 +179,24 @@ class DeleteTest {
    * If there are more heads than one block can link to, blocks without ops merge the heads first.
    */
   @Test
-  void blockThatOnlyJoinsDeletes_isNoWrite() {
+  void emptyMergeBlock_afterDelete_doesNotOverrideAnotherDelete() {
     alice.edit(DocumentEditor::clear);
     carol.pull(alice);
     carol.commit(Payload.EMPTY);
     bob.edit(DocumentEditor::clear);
-    meet();
+    sync();
     assertThat(dave.snapshot().exists()).isFalse();
     dave.edit(e -> e.set(at("title"), Value.of("tea")));
-    assertThat(meet()).isEqualTo(map("title", Value.of("tea")));
+    assertThat(sync()).isEqualTo(map("title", Value.of("tea")));
   }
 
   @Test
-  void textLeftOfAnOverruledDelete_standsBehindWhatWasWrittenInItsPlace() {
+  void textRestoredByOverriddenDelete_losesAgainstLaterValue() {
     bob.edit(e -> e.set(at("note"), Value.of("apart")));
     alice.edit(e -> e.make(at("note"), ContainerType.TEXT).insertText(at("note"), 0, "typed"));
     alice.edit(DocumentEditor::clear);
     alice.edit(e -> e.set(at("note"), Value.of("again")).set(at("note"), ONE));
-    meet();
+    sync();
     assertThat(alice.get("note")).isEqualTo(ONE);
   }
 }

@@ -1,6 +1,6 @@
 package dev.pleach.crdt;
 
-import dev.pleach.crdt.OpWriter.Name;
+import dev.pleach.crdt.OpWriter.OpId;
 import dev.pleach.crdt.OpWriter.Target;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
@@ -20,12 +20,12 @@ import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Writes the ops that copy the visible content of snapshot nodes into empty containers. */
-final class NodeCopy {
+final class SnapshotWriter {
   /**
    * The maximum number of code points in one op. A block fits two such ops, or one op whose code
    * points take four bytes each.
    */
-  static final int LETTERS_MAX = 32_000;
+  static final int CODE_POINTS_MAX = 32_000;
 
   /** The maximum number of elements in one op. */
   private static final int ELEMENTS_MAX = 60_000;
@@ -44,39 +44,40 @@ final class NodeCopy {
    * True if texts are written as strings and counters as numbers, so that concurrent copies do not
    * add up.
    */
-  private final boolean isOnce;
+  private final boolean isIdempotent;
 
   /** The listener that is notified of each op that sets a number. */
-  private final BiConsumer<Name, Node.OfNumber> numbers;
+  private final BiConsumer<OpId, Node.OfNumber> numberListener;
 
   /**
    * True if the originals may become visible again, which happens if a concurrent edit overrides
    * their deletion.
    */
-  private final boolean mayMeetOriginals;
+  private final boolean mayOriginalsReappear;
 
-  NodeCopy(OpWriter out, boolean isOnce) {
-    this(out, isOnce, (op, number) -> {});
+  SnapshotWriter(OpWriter out, boolean isIdempotent) {
+    this(out, isIdempotent, (op, number) -> {});
   }
 
-  NodeCopy(OpWriter out, boolean isOnce, BiConsumer<Name, Node.OfNumber> numbers) {
-    this(out, isOnce, numbers, false);
+  SnapshotWriter(
+      OpWriter out, boolean isIdempotent, BiConsumer<OpId, Node.OfNumber> numberListener) {
+    this(out, isIdempotent, numberListener, false);
   }
 
-  private NodeCopy(
+  private SnapshotWriter(
       OpWriter out,
-      boolean isOnce,
-      BiConsumer<Name, Node.OfNumber> numbers,
-      boolean mayMeetOriginals) {
-    this.mayMeetOriginals = mayMeetOriginals;
+      boolean isIdempotent,
+      BiConsumer<OpId, Node.OfNumber> numberListener,
+      boolean mayOriginalsReappear) {
+    this.mayOriginalsReappear = mayOriginalsReappear;
     this.out = out;
-    this.numbers = numbers;
-    this.isOnce = isOnce;
+    this.numberListener = numberListener;
+    this.isIdempotent = isIdempotent;
   }
 
   /** Returns a writer with the same settings for restoring the content of a deleted document. */
-  NodeCopy ofDeleted() {
-    return new NodeCopy(out, isOnce, numbers, true);
+  SnapshotWriter forDeletedDocument() {
+    return new SnapshotWriter(out, isIdempotent, numberListener, true);
   }
 
   /**
@@ -85,13 +86,13 @@ final class NodeCopy {
    */
   void put(Function<ContainerType, Target> place, Node node) {
     Target target = place.apply(node.type());
-    if (isOnce && node instanceof Node.OfCounter) {
-      place.apply(ContainerType.NUMBER).value(OpKind.SET, node.value());
-    } else if (isOnce
+    if (isIdempotent && node instanceof Node.OfCounter) {
+      place.apply(ContainerType.NUMBER).emitValue(OpKind.SET, node.value());
+    } else if (isIdempotent
         && node instanceof Node.OfText text
         && !text.text().isEmpty()
         && target.depth < ContainerRef.DEPTH_MAX) {
-      string(place.apply(ContainerType.REGISTER), text.text(), text.spans());
+      writeString(place.apply(ContainerType.REGISTER), text.text(), text.spans());
     } else {
       fill(target, node);
     }
@@ -99,33 +100,33 @@ final class NodeCopy {
 
   void fill(Target target, Node node) {
     if (node instanceof Node.OfMap map) {
-      target.plain(OpKind.MAKE);
-      fields(target, map);
+      target.emitPlain(OpKind.MAKE);
+      writeFields(target, map);
     } else if (node instanceof Node.OfList list) {
-      list(target, ListRedo.shown(list), twins(list));
+      writeList(target, ListMerge.visible(list), selectInsertOnce(list));
     } else if (node instanceof Node.OfText text) {
-      target.plain(OpKind.MAKE);
-      type(target, 0, text.text());
-      mark(target, text.spans());
+      target.emitPlain(OpKind.MAKE);
+      insertText(target, 0, text.text());
+      writeMarks(target, text.spans());
     } else if (node instanceof Node.OfTree tree) {
-      tree(target, tree);
+      writeTree(target, tree);
     } else if (node instanceof Node.OfCounter counter) {
       add(target, counter.total(), true);
     } else if (node instanceof Node.OfSet set) {
       if (set.members().isEmpty()) {
-        target.plain(OpKind.MAKE);
+        target.emitPlain(OpKind.MAKE);
       }
-      set.members().forEach(member -> target.value(OpKind.ADD, member));
+      set.members().forEach(member -> target.emitValue(OpKind.ADD, member));
     } else if (node instanceof Node.OfNumber number) {
-      numbers.accept(target.value(OpKind.SET, node.value()), number);
+      numberListener.accept(target.emitValue(OpKind.SET, node.value()), number);
     } else if (node.value() instanceof Value.Text string) {
-      string(target, string.value(), node.spans());
+      writeString(target, string.value(), node.spans());
     } else {
-      target.value(OpKind.SET, node.value());
+      target.emitValue(OpKind.SET, node.value());
     }
   }
 
-  void fields(Target target, Node.OfMap map) {
+  void writeFields(Target target, Node.OfMap map) {
     map.slots().forEach((key, slot) -> put(type -> target.child(key, type), slot.shown()));
   }
 
@@ -136,7 +137,7 @@ final class NodeCopy {
     BigDecimal rest = sum;
     do {
       Value part = isCounter ? new Node.OfCounter(rest).value() : Numbers.shown(rest);
-      target.value(OpKind.ADD, part);
+      target.emitValue(OpKind.ADD, part);
       rest = rest.subtract(Numbers.exact(part).orElseThrow());
     } while (rest.signum() != 0);
   }
@@ -145,21 +146,21 @@ final class NodeCopy {
    * Writes a string. A string that is too long for one block was originally built by text
    * insertions, and is written in the same way.
    */
-  private static void string(Target register, String string, List<Span> spans) {
-    boolean fits = OpWriter.size(Value.of(string)) <= OpWriter.BYTES_ROOM;
-    int end = fits ? string.length() : string.offsetByCodePoints(0, LETTERS_MAX);
-    Name written = register.value(OpKind.SET, Value.of(string.substring(0, end)));
+  private static void writeString(Target register, String string, List<Span> spans) {
+    boolean fits = OpWriter.size(Value.of(string)) <= OpWriter.BYTES_PER_BLOCK;
+    int end = fits ? string.length() : string.offsetByCodePoints(0, CODE_POINTS_MAX);
+    OpId written = register.emitValue(OpKind.SET, Value.of(string.substring(0, end)));
     Target text = register.child(() -> written, ContainerType.TEXT);
-    type(text, LETTERS_MAX, string.substring(end));
-    mark(text, spans);
+    insertText(text, CODE_POINTS_MAX, string.substring(end));
+    writeMarks(text, spans);
   }
 
-  static void type(Target text, int index, String letters) {
-    int count = letters.codePointCount(0, letters.length());
+  static void insertText(Target text, int index, String inserted) {
+    int count = inserted.codePointCount(0, inserted.length());
     int from = 0;
-    for (int done = 0; done < count; done += LETTERS_MAX) {
-      int to = letters.offsetByCodePoints(from, Math.min(LETTERS_MAX, count - done));
-      String part = letters.substring(from, to);
+    for (int done = 0; done < count; done += CODE_POINTS_MAX) {
+      int to = inserted.offsetByCodePoints(from, Math.min(CODE_POINTS_MAX, count - done));
+      String part = inserted.substring(from, to);
       int at = index + done;
       text.emit(ref -> Op.insertText(ref, at, part));
       from = to;
@@ -170,7 +171,7 @@ final class NodeCopy {
    * Writes the marks of a text from its start, with one op for each mark even if the mark covers
    * several adjacent spans.
    */
-  static void mark(Target text, List<Span> spans) {
+  static void writeMarks(Target text, List<Span> spans) {
     Map<String, Integer> starts = new HashMap<>();
     Map<String, Value> open = Map.of();
     int at = 0;
@@ -197,55 +198,55 @@ final class NodeCopy {
    * written atomically loses against the copy. An element that equals an earlier element is not
    * selected, because it would be hidden as a duplicate of the earlier element.
    */
-  private IntPredicate twins(Node.OfList list) {
-    if (!mayMeetOriginals) {
+  private IntPredicate selectInsertOnce(Node.OfList list) {
+    if (!mayOriginalsReappear) {
       return index -> false;
     }
     Set<Value> seen = new HashSet<>();
-    boolean[] twins = new boolean[list.slots().size()];
-    for (int i = 0; i < twins.length; i++) {
-      twins[i] = seen.add(list.slots().get(i).shown().value()) && list.standsAlone(i);
+    boolean[] insertOnce = new boolean[list.slots().size()];
+    for (int i = 0; i < insertOnce.length; i++) {
+      insertOnce[i] = seen.add(list.slots().get(i).shown().value()) && list.standsAlone(i);
     }
-    return index -> twins[index];
+    return index -> insertOnce[index];
   }
 
   /**
    * Writes a list. The elements that a block inserts after clearing and creating a list form one
    * atomic value, so only the elements that fit into that block are atomic.
    */
-  private void list(Target list, List<Node> nodes, IntPredicate twins) {
-    List<Node> whole = nodes.subList(0, Math.min(nodes.size(), ELEMENTS_MAX));
-    List<Value> values = plain(whole);
+  private void writeList(Target list, List<Node> nodes, IntPredicate insertOnce) {
+    List<Node> atomicPart = nodes.subList(0, Math.min(nodes.size(), ELEMENTS_MAX));
+    List<Value> values = insertValues(atomicPart);
     list.prepare();
     out.reserve(2 + values.size(), LIST_BYTES + OpWriter.size(Value.of(values)));
-    list.plain(OpKind.CLEAR);
-    list.plain(OpKind.MAKE);
-    insert(list, 0, whole, values, twins);
-    insert(list, whole.size(), nodes.subList(whole.size(), nodes.size()));
+    list.emitPlain(OpKind.CLEAR);
+    list.emitPlain(OpKind.MAKE);
+    insert(list, 0, atomicPart, values, insertOnce);
+    insert(list, atomicPart.size(), nodes.subList(atomicPart.size(), nodes.size()));
   }
 
   void insert(Target list, int place, List<Node> nodes) {
     for (int done = 0; done < nodes.size(); done += ELEMENTS_MAX) {
       List<Node> run = nodes.subList(done, Math.min(nodes.size(), done + ELEMENTS_MAX));
-      insert(list, place + done, run, plain(run), index -> false);
+      insert(list, place + done, run, insertValues(run), index -> false);
     }
   }
 
   private void insert(
-      Target list, int place, List<Node> nodes, List<Value> values, IntPredicate twins) {
-    List<Name> elements = new ArrayList<>(nodes.size());
+      Target list, int place, List<Node> nodes, List<Value> values, IntPredicate insertOnce) {
+    List<OpId> elements = new ArrayList<>(nodes.size());
     while (elements.size() < nodes.size()) {
       int from = elements.size();
-      boolean isTwin = twins.test(from);
+      boolean isInsertOnce = insertOnce.test(from);
       int to = from + 1;
-      while (to < nodes.size() && twins.test(to) == isTwin) {
+      while (to < nodes.size() && insertOnce.test(to) == isInsertOnce) {
         to++;
       }
       List<Value> run = values.subList(from, to);
-      Name first =
+      OpId first =
           list.emit(
               ref ->
-                  isTwin
+                  isInsertOnce
                       ? Op.insertOnce(ref, place + from, run)
                       : Op.insert(ref, place + from, run));
       for (int i = 0; i < run.size(); i++) {
@@ -254,10 +255,10 @@ final class NodeCopy {
     }
     for (int i = 0; i < nodes.size(); i++) {
       Node node = nodes.get(i);
-      Name element = elements.get(i);
+      OpId element = elements.get(i);
       Target target = list.child(() -> element, node.type());
       if (node.type() == ContainerType.REGISTER && node.value().equals(values.get(i))) {
-        mark(target.child(() -> element, ContainerType.TEXT), node.spans());
+        writeMarks(target.child(() -> element, ContainerType.TEXT), node.spans());
       } else {
         fill(target, node);
       }
@@ -268,28 +269,28 @@ final class NodeCopy {
    * Returns the values for the insert op. Containers and values that do not fit into the op get a
    * null placeholder.
    */
-  private static List<Value> plain(List<Node> nodes) {
+  private static List<Value> insertValues(List<Node> nodes) {
     List<Value> values = new ArrayList<>(nodes.size());
-    int room = RUN_BYTES_MAX;
+    int remainingBytes = RUN_BYTES_MAX;
     for (Node node : nodes) {
       Value value = node.type() == ContainerType.REGISTER ? node.value() : Value.NULL;
-      int more = OpWriter.size(value) - 1;
-      values.add(more <= room ? value : Value.NULL);
-      room -= more <= room ? more : 0;
+      int extraBytes = OpWriter.size(value) - 1;
+      values.add(extraBytes <= remainingBytes ? value : Value.NULL);
+      remainingBytes -= extraBytes <= remainingBytes ? extraBytes : 0;
     }
     return values;
   }
 
-  private void tree(Target tree, Node.OfTree node) {
-    tree.plain(OpKind.MAKE);
+  private void writeTree(Target tree, Node.OfTree node) {
+    tree.emitPlain(OpKind.MAKE);
     Map<Value, byte[]> lastKeys = new HashMap<>();
     TreeItem.forEach(
         node.top(),
         (item, parent) -> {
           byte[] key = SiblingKey.between(lastKeys.get(id(parent)), null, item.id);
           lastKeys.put(id(parent), key);
-          place(tree, item.id, id(parent), key);
-          fields(clearFields(tree, item.id), item.fields);
+          writePlacement(tree, item.id, id(parent), key);
+          writeFields(clearFields(tree, item.id), item.fields);
         });
   }
 
@@ -298,8 +299,8 @@ final class NodeCopy {
     return item == null ? Value.NULL : Value.of(item.id);
   }
 
-  static void place(Target tree, String id, Value parent, byte[] key) {
-    tree.value(OpKind.PLACE, Value.of(List.of(Value.of(id), parent, Value.of(key))));
+  static void writePlacement(Target tree, String id, Value parent, byte[] key) {
+    tree.emitValue(OpKind.PLACE, Value.of(List.of(Value.of(id), parent, Value.of(key))));
   }
 
   /**
@@ -308,7 +309,7 @@ final class NodeCopy {
    */
   static Target clearFields(Target tree, String id) {
     Target fields = tree.child(id, ContainerType.MAP);
-    fields.plain(OpKind.CLEAR);
+    fields.emitPlain(OpKind.CLEAR);
     return fields;
   }
 }

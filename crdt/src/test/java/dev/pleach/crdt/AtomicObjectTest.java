@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
  * Tests that objects that are set atomically and concurrently are not mixed, so that one object is
  * visible exactly as its author wrote it.
  */
-class WholeObjectTest {
+class AtomicObjectTest {
   private static final Path ADDRESS = Path.parse("address");
   private static final Path TOWN = Path.parse("address.town");
   private static final Path PHONE = Path.parse("address.phone");
@@ -28,72 +28,72 @@ class WholeObjectTest {
   private final Replica bob = Replica.map(1);
 
   @BeforeEach
-  void clocks() {
+  void setUpClocks() {
     alice.clock = 1_000;
     bob.clock = 1_001;
     alice.edit(e -> e.set(Path.parse("name"), Value.of("x")));
-    meet();
+    sync();
   }
 
   private static Value address(String street, String key, String value) {
     return Value.of(Map.of("street", Value.of(street), key, Value.of(value)));
   }
 
-  private void meet() {
+  private void sync() {
     alice.pull(bob);
     bob.pull(alice);
     assertThat(alice.snapshot().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
     assertThat(alice.replayed().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
-    DocumentTest.assertReadsBack(alice.snapshot());
+    DocumentTest.assertCanonicalRoundTrip(alice.snapshot());
   }
 
-  private void twoAddresses() {
+  private void setTwoAddressesConcurrently() {
     alice.edit(e -> e.set(ADDRESS, VIENNA));
     bob.edit(e -> e.set(ADDRESS, OHIO));
-    meet();
+    sync();
   }
 
   @Test
-  void oneShows_andTheOtherIsAConflict_whetherOrNotThereWasOneBefore() {
+  void set_concurrentObjects_oneWinsWithOrWithoutAPreviousValue() {
     for (int i = 0; i < 2; i++) {
-      twoAddresses();
+      setTwoAddressesConcurrently();
       assertThat(alice.get("address")).isEqualTo(OHIO);
       assertThat(alice.snapshot().conflicts(ADDRESS)).containsExactly(OHIO, VIENNA);
       alice.clock = bob.clock++;
     }
     alice.edit(e -> e.set(ADDRESS, VIENNA));
-    meet();
+    sync();
     assertThat(bob.snapshot().conflicts(ADDRESS)).containsExactly(VIENNA);
   }
 
   @Test
-  void fieldsThatAreSetByTheirPath_join() {
+  void setFieldByPath_concurrentWithObject_isMerged() {
     alice.edit(e -> e.set(ADDRESS, VIENNA));
-    meet();
+    sync();
     alice.edit(e -> e.set(ADDRESS, OHIO));
     bob.edit(e -> e.set(PHONE, Value.of(1)));
-    meet();
+    sync();
     assertThat(alice.snapshot().get(PHONE)).contains(Value.of(1));
     assertThat(alice.snapshot().get(TOWN)).isEmpty();
   }
 
   @Test
-  void aFieldOfTheOneThatLost_beginsAnewWhereItIsWritten() {
+  void increment_fieldOfLosingObject_startsFromZero() {
     alice.edit(e -> e.set(ADDRESS, Value.of(Map.of("n", Value.of(5)))));
     bob.edit(e -> e.set(ADDRESS, OHIO));
-    meet();
+    sync();
     assertThat(alice.get("address")).isEqualTo(OHIO);
     alice.edit(e -> e.increment(Path.parse("address.n"), Value.of(1)));
-    meet();
+    sync();
     assertThat(bob.get("address.n")).isEqualTo(Value.of(1));
     assertThat(bob.get("address.state")).isEqualTo(Value.of("Ohio"));
   }
 
   @Test
-  void objectsInObjects_goTogether() {
+  void nestedContainers_winOrLoseWithTheirObject() {
     alice.edit(e -> e.set(ADDRESS, Value.of(Map.of("at", VIENNA, "l", Value.of(List.of(VIENNA))))));
     bob.edit(e -> e.set(ADDRESS, Value.of(Map.of("at", OHIO))));
-    meet();
+    sync();
     assertThat(alice.get("address")).isEqualTo(Value.of(Map.of("at", OHIO)));
   }
 
@@ -102,14 +102,14 @@ class WholeObjectTest {
    * individually by path.
    */
   @Property(tries = 300)
-  void nobodySeesAMixture(@ForAll long seed) {
+  void randomConcurrentObjects_areNeverMixed(@ForAll long seed) {
     Random random = new Random(seed);
     List<Replica> all = List.of(Replica.map(1), Replica.map(2), Replica.map(3));
     all.get(0).edit(e -> e.set(Path.parse("name"), Value.of("x")));
-    all.forEach(one -> one.pull(all.get(0)));
+    all.forEach(replica -> replica.pull(all.get(0)));
     for (int i = 0; i < 30; i++) {
-      Replica one = all.get(random.nextInt(all.size()));
-      one.clock = 1_000L + random.nextInt(5);
+      Replica replica = all.get(random.nextInt(all.size()));
+      replica.clock = 1_000L + random.nextInt(5);
       Value mark = Value.of(i);
       Map<String, Value> fields = new HashMap<>();
       for (String key : List.of("a", "b", "c")) {
@@ -118,22 +118,22 @@ class WholeObjectTest {
         }
       }
       if (random.nextInt(3) == 0) {
-        one.pull(all.get(random.nextInt(all.size())));
+        replica.pull(all.get(random.nextInt(all.size())));
       } else {
-        one.edit(e -> e.set(ADDRESS, Value.of(fields)));
+        replica.edit(e -> e.set(ADDRESS, Value.of(fields)));
       }
     }
     all.get(0).pull(all.get(1), all.get(2));
-    for (Replica one : all) {
-      one.pull(all.get(0));
-      assertThat(one.snapshot().canonicalBytes())
+    for (Replica replica : all) {
+      replica.pull(all.get(0));
+      assertThat(replica.snapshot().canonicalBytes())
           .isEqualTo(all.get(0).snapshot().canonicalBytes())
-          .isEqualTo(one.replayed().canonicalBytes());
-      one.snapshot().conflicts(ADDRESS).forEach(WholeObjectTest::assertIsOfOneWriter);
+          .isEqualTo(replica.replayed().canonicalBytes());
+      replica.snapshot().conflicts(ADDRESS).forEach(AtomicObjectTest::assertFromOneWrite);
     }
   }
 
-  private static void assertIsOfOneWriter(Value address) {
+  private static void assertFromOneWrite(Value address) {
     assertThat(
             ((Value.MapValue) address)
                 .entries().values().stream()

@@ -12,16 +12,16 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Performs the three-way merge of {@link Redo} for a text or string, by inserting, deleting and
- * marking characters.
+ * Performs the three-way merge of {@link ThreeWayMerge} for a text or string, by inserting,
+ * deleting and marking characters.
  */
-final class TextRedo {
-  private final int[] letters;
-  private final int[] toOwn;
-  private final int[] toNow;
-  private final int nowLength;
+final class TextMerge {
+  private final int[] codePoints;
+  private final int[] baseToLocal;
+  private final int[] baseToCurrent;
+  private final int currentLength;
   private final List<Map<String, Value>> baseMarks;
-  private final List<Map<String, Value>> ownMarks;
+  private final List<Map<String, Value>> localMarks;
 
   /**
    * The marks to write for the part of the text that has been processed. A null value removes a
@@ -31,13 +31,13 @@ final class TextRedo {
 
   private int length;
 
-  TextRedo(Node base, Node own, Node now) {
-    letters = text(own).codePoints().toArray();
-    toOwn = Alignment.letters(text(base), text(own));
-    toNow = Alignment.letters(text(base), text(now));
-    nowLength = text(now).codePointCount(0, text(now).length());
-    baseMarks = marks(base, toOwn.length);
-    ownMarks = marks(own, letters.length);
+  TextMerge(Node base, Node local, Node current) {
+    codePoints = text(local).codePoints().toArray();
+    baseToLocal = Alignment.matchCodePoints(text(base), text(local));
+    baseToCurrent = Alignment.matchCodePoints(text(base), text(current));
+    currentLength = text(current).codePointCount(0, text(current).length());
+    baseMarks = marks(base, baseToLocal.length);
+    localMarks = marks(local, codePoints.length);
   }
 
   private static String text(Node node) {
@@ -61,45 +61,45 @@ final class TextRedo {
    * Marks are written last, so that no character inherits them unintentionally.
    */
   void write(Target text) {
-    int passed = 0; // processed characters of the current text
-    int typed = 0; // the first unprocessed local character
+    int currentIndex = 0; // processed characters of the current text
+    int localIndex = 0; // the first unprocessed local character
     int last = -1; // the last base character that the local text retains
-    int[] nextOwn = following(toOwn, letters.length);
-    int[] nextNow = following(toNow, nowLength);
-    for (int i = 0; i <= toOwn.length; i++) {
-      if (i == last + 1 && typed < nextOwn[i]) {
-        if (last >= 0 && toNow[last] < 0) {
-          pass(nextNow[i] - passed, Map.of(), Map.of());
-          passed = nextNow[i];
+    int[] nextLocal = nextMatches(baseToLocal, codePoints.length);
+    int[] nextCurrent = nextMatches(baseToCurrent, currentLength);
+    for (int i = 0; i <= baseToLocal.length; i++) {
+      if (i == last + 1 && localIndex < nextLocal[i]) {
+        if (last >= 0 && baseToCurrent[last] < 0) {
+          advance(nextCurrent[i] - currentIndex, Map.of(), Map.of());
+          currentIndex = nextCurrent[i];
         }
-        type(text, typed, nextOwn[i], last);
+        insert(text, localIndex, nextLocal[i], last);
       }
-      if (i < toOwn.length && toNow[i] >= 0) {
-        pass(toNow[i] - passed, Map.of(), Map.of());
-        passed = toNow[i] + 1;
-        if (toOwn[i] >= 0) {
-          pass(1, baseMarks.get(i), ownMarks.get(toOwn[i]));
+      if (i < baseToLocal.length && baseToCurrent[i] >= 0) {
+        advance(baseToCurrent[i] - currentIndex, Map.of(), Map.of());
+        currentIndex = baseToCurrent[i] + 1;
+        if (baseToLocal[i] >= 0) {
+          advance(1, baseMarks.get(i), localMarks.get(baseToLocal[i]));
         } else {
           text.emit(ref -> Op.delete(OpKind.DELETE, ref, length, 1));
         }
       }
-      if (i < toOwn.length && toOwn[i] >= 0) {
+      if (i < baseToLocal.length && baseToLocal[i] >= 0) {
         last = i;
-        typed = toOwn[i] + 1;
+        localIndex = baseToLocal[i] + 1;
       }
     }
-    NodeCopy.mark(text, marks);
+    SnapshotWriter.writeMarks(text, marks);
   }
 
   /**
    * Returns, for each index, the first match at or after the index, or {@code end} if there is
    * none.
    */
-  private static int[] following(int[] partners, int end) {
-    int[] next = new int[partners.length + 1];
-    next[partners.length] = end;
-    for (int i = partners.length - 1; i >= 0; i--) {
-      next[i] = partners[i] >= 0 ? partners[i] : next[i + 1];
+  private static int[] nextMatches(int[] matches, int end) {
+    int[] next = new int[matches.length + 1];
+    next[matches.length] = end;
+    for (int i = matches.length - 1; i >= 0; i--) {
+      next[i] = matches[i] >= 0 ? matches[i] : next[i + 1];
     }
     return next;
   }
@@ -108,27 +108,28 @@ final class TextRedo {
    * Inserts local characters. Marks that already cover the position are not written again,
    * regardless of their author.
    */
-  private void type(Target text, int from, int to, int behind) {
-    NodeCopy.type(text, length, new String(letters, from, to - from));
-    Map<String, Value> over = new TreeMap<>();
-    if (behind >= 0 && toNow[behind] >= 0) {
-      Map<String, Value> next = behind + 1 < toOwn.length ? baseMarks.get(behind + 1) : Map.of();
+  private void insert(Target text, int from, int to, int preceding) {
+    SnapshotWriter.insertText(text, length, new String(codePoints, from, to - from));
+    Map<String, Value> coveringMarks = new TreeMap<>();
+    if (preceding >= 0 && baseToCurrent[preceding] >= 0) {
+      Map<String, Value> next =
+          preceding + 1 < baseToLocal.length ? baseMarks.get(preceding + 1) : Map.of();
       baseMarks
-          .get(behind)
+          .get(preceding)
           .forEach(
               (name, value) -> {
                 if (Span.grows(name) || value.equals(next.get(name))) {
-                  over.put(name, value);
+                  coveringMarks.put(name, value);
                 }
               });
     }
     for (int i = from; i < to; i++) {
-      pass(1, over, ownMarks.get(i));
+      advance(1, coveringMarks, localMarks.get(i));
     }
   }
 
   /** Advances over characters whose marks must change from {@code before} to {@code after}. */
-  private void pass(int count, Map<String, Value> before, Map<String, Value> after) {
+  private void advance(int count, Map<String, Value> before, Map<String, Value> after) {
     if (count == 0) {
       return;
     }

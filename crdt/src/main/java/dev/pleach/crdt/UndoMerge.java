@@ -1,0 +1,245 @@
+package dev.pleach.crdt;
+
+import dev.pleach.crdt.OpWriter.OpId;
+import dev.pleach.crdt.OpWriter.Target;
+import dev.pleach.crdt.internal.container.Node;
+import dev.pleach.dag.Value;
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Performs the three-way merge of {@link Reversible#undo}, which applies the changes from the state
+ * {@code after} a step back to the state {@code before} it to the {@code current} state. All later
+ * changes by other authors take precedence.
+ */
+@SuppressWarnings("ReferenceEquality") // snapshots share unchanged nodes
+final class UndoMerge extends ThreeWayMerge {
+  private final UndoContext context;
+
+  UndoMerge(OpWriter out, UndoContext context) {
+    // A text is restored as a string. Restored characters would otherwise be merged with those that
+    // another undo restores, or with the originals if a concurrent edit overrides the delete.
+    super(
+        out, new SnapshotWriter(out, true, (op, number) -> context.recordCopy(op, number.write())));
+    this.context = context;
+  }
+
+  @Override
+  boolean prefersRemoteChanges() {
+    return true;
+  }
+
+  @Override
+  void mergeDocument(DocumentSnapshot after, DocumentSnapshot before, DocumentSnapshot current) {
+    if (after.exists() != current.exists()) {
+      return;
+    }
+    if (!after.exists()) {
+      if (before.exists()) {
+        snapshotWriter.forDeletedDocument().fill(out.root(), before.root());
+      }
+    } else if (before.exists()) {
+      mergeLocation(
+          new Location(type -> out.root(), List.of(current.root()), false),
+          after.root(),
+          before.root());
+    } else if (isSame(after.root(), current.root()) && current.conflicts().isEmpty()) {
+      out.root().emitPlain(OpKind.CLEAR);
+    }
+  }
+
+  @Override
+  void mergeMap(Target map, Node.OfMap after, Node.OfMap before, Node.OfMap current) {
+    before
+        .slots()
+        .forEach(
+            (key, slot) -> {
+              Node.Slot afterStep = after.slots().get(key);
+              mergeLocation(
+                  key(map, current, key),
+                  afterStep == null ? null : afterStep.shown(),
+                  slot.shown());
+            });
+    Target emptied =
+        before.slots().isEmpty() ? map.withPreparation(() -> map.emitPlain(OpKind.MAKE)) : map;
+    after
+        .slots()
+        .forEach(
+            (key, slot) -> {
+              if (!before.slots().containsKey(key) && current.slots().containsKey(key)) {
+                Runnable remove = () -> emptied.emitValue(OpKind.REMOVE, Value.of(key));
+                revertCreatedKey(key(map, current, key), slot.shown(), remove);
+              }
+            });
+  }
+
+  /**
+   * Removes a key that the step created. If the key has changed since, removes only what the step
+   * added to it.
+   */
+  private void revertCreatedKey(Location place, Node after, Runnable remove) {
+    Node current = place.nodes().get(0);
+    if (isUntouched(after, current)) {
+      runnerUp(place).ifPresentOrElse(other -> replace(place, other), remove);
+    } else if (after instanceof Node.OfNumber number ? number.write() == 0 : hasParts(after)) {
+      revertContent(place, after, Node.empty(after.type()), current);
+    }
+  }
+
+  @Override
+  void mergeLocation(Location place, @Nullable Node after, Node before) {
+    if (after == before) {
+      return;
+    }
+    Node current = place.nodes().isEmpty() ? null : place.nodes().get(0);
+    if (current == null) {
+      if (after == null) {
+        replace(place, before);
+      }
+    } else if (after == null) {
+      // If the value equals the old one, another author who had also removed it has already
+      // restored it.
+      if (hasParts(before) && before.type() == current.type() && !isSame(before, current)) {
+        revertContent(place, Node.empty(before.type()), before, current);
+      }
+    } else if (isEdited(place, before, after) && !hasWonArrayConflict(before, after, current)) {
+      revertContent(place, after, before, current);
+    } else if (before.type() != after.type() || !isSame(before, after)) {
+      restore(place, after, before, current);
+    }
+  }
+
+  private static boolean hasParts(Node node) {
+    return node.type() != ContainerType.REGISTER && node.type() != ContainerType.NUMBER;
+  }
+
+  /** Returns true if the step edited the existing value instead of replacing it. */
+  private static boolean isEdited(Location place, Node before, Node after) {
+    if (after instanceof Node.OfNumber number) {
+      // A list element stores its number as a plain value until the first increment.
+      return before instanceof Node.OfNumber old
+          ? old.write() == number.write()
+          : place.isElement() && isPlainNumber(before);
+    }
+    if (before instanceof Node.OfRegister old && after instanceof Node.OfRegister string) {
+      return string.text().isPresent() && old.writtenBy() == string.writtenBy();
+    }
+    // Typing into an empty string converts the string to a text.
+    return before.type() == after.type()
+        || (after instanceof Node.OfText && before.value().equals(Value.of("")));
+  }
+
+  /**
+   * Returns true if the step wrote an array that won against a concurrent array, which an in-place
+   * edit would discard.
+   */
+  private static boolean hasWonArrayConflict(Node before, Node after, Node current) {
+    return before instanceof Node.OfList old
+        && after instanceof Node.OfList list
+        && !current.losers().isEmpty()
+        && Arrays.stream(ListMerge.matchByFingerprint(list, old)).allMatch(index -> index < 0);
+  }
+
+  private void restore(Location place, Node after, Node before, Node current) {
+    if (isUntouched(after, current)) {
+      replace(place, runnerUp(place).orElse(before));
+    } else if (before instanceof Node.OfNumber old && hasSameBaseWrite(after, current)) {
+      BigDecimal withRemoteIncrements = exact(old).add(exact(current)).subtract(exact(after));
+      replace(place, new Node.OfNumber(List.of(withRemoteIncrements), old.write()));
+    }
+  }
+
+  private boolean isUntouched(Node after, Node current) {
+    if (current instanceof Node.OfRegister value && value.writtenBy() >= 0) {
+      return isSame(after, current) && !context.isUnseenRemoteOp(value.writtenBy());
+    }
+    return isSame(after, current);
+  }
+
+  /**
+   * Returns true if the number has not been set since the step. Other authors may have incremented
+   * it.
+   */
+  private boolean hasSameBaseWrite(Node after, Node current) {
+    return after instanceof Node.OfNumber afterStep
+        && current instanceof Node.OfNumber number
+        && context.original(afterStep.write()) == context.original(number.write());
+  }
+
+  /**
+   * Returns the value that would be visible without the winning write. The register of a list
+   * element is ignored.
+   */
+  private static Optional<Node> runnerUp(Location place) {
+    return Stream.<Node>concat(
+            place.nodes().get(0).losers().stream(),
+            place.isElement() ? Stream.empty() : place.nodes().stream().skip(1))
+        .findFirst();
+  }
+
+  private void revertContent(Location place, Node after, Node before, Node current) {
+    if (after.value() instanceof Value.Text) {
+      revertText(place, after, before, current);
+    } else if (after instanceof Node.OfNumber || after instanceof Node.OfCounter) {
+      subtract(place, after, before, current);
+    } else if (after.type() == current.type()) {
+      mergeContent(place.target(current.type()), after, before, current);
+    } else if (isSame(after, current) && !isSame(after, before)) {
+      replace(place, before);
+    }
+  }
+
+  private void subtract(Location place, Node after, Node before, Node current) {
+    boolean isCounter = after instanceof Node.OfCounter && current instanceof Node.OfCounter;
+    if (exact(before).compareTo(exact(after)) == 0) {
+      return;
+    }
+    if (isCounter || hasSameBaseWrite(after, current)) {
+      // A restored number has the rounded value that was visible.
+      BigDecimal from = exact(isSame(after, current) ? current : after);
+      SnapshotWriter.add(place.target(current.type()), exact(before).subtract(from), isCounter);
+    } else if (isUntouched(after, current)) {
+      replace(place, before);
+    }
+  }
+
+  private void revertText(Location place, Node after, Node before, Node current) {
+    if (isSame(after, before) || !(current.value() instanceof Value.Text)) {
+      return;
+    }
+    Target text = place.target(current.type());
+    if (current instanceof Node.OfRegister string) {
+      if (context.isUnseenRemoteOp(string.writtenBy())) {
+        return;
+      }
+      text = text.child(() -> OpId.of(string.writtenBy()), ContainerType.TEXT);
+    }
+    new TextUndo(context, after, before, current).write(text);
+  }
+
+  /** Matches list elements by identity, and restored elements by content. */
+  @Override
+  int[] matchElements(Node.OfList after, Node.OfList current) {
+    int[] matches = ListMerge.matchByFingerprint(after, current);
+    int[] missing = ListMerge.unmatchedIndexes(matches);
+    int[] restored =
+        Arrays.stream(
+                ListMerge.unmatchedIndexes(Alignment.inverse(matches, current.slots().size())))
+            .filter(index -> !context.isUnseenRemoteOp(current.id(index)))
+            .toArray();
+    int[] contentMatches =
+        ListMerge.matchBySimilarity(nodes(after, missing), nodes(current, restored));
+    for (int i = 0; i < missing.length; i++) {
+      matches[missing[i]] = contentMatches[i] < 0 ? -1 : restored[contentMatches[i]];
+    }
+    return matches;
+  }
+
+  private static List<Node> nodes(Node.OfList list, int[] indexes) {
+    return Arrays.stream(indexes).mapToObj(index -> list.slots().get(index).shown()).toList();
+  }
+}
