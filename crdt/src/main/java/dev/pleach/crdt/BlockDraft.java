@@ -1,6 +1,6 @@
 package dev.pleach.crdt;
 
-import dev.pleach.crdt.internal.container.Emptied;
+import dev.pleach.crdt.internal.container.ClearedContainers;
 import dev.pleach.crdt.internal.container.Node;
 import dev.pleach.crdt.internal.container.Numbers;
 import dev.pleach.crdt.internal.container.TreeItem;
@@ -26,7 +26,7 @@ final class BlockDraft {
   final Draft root;
   private final DocumentState state;
   private final OpBuffer ops = new OpBuffer();
-  private final Emptied cleared = new Emptied();
+  private final ClearedContainers cleared = new ClearedContainers();
   private final Predicate<Value> isScalar;
   private final long time;
   private final boolean exists;
@@ -111,7 +111,7 @@ final class BlockDraft {
     } catch (IllegalArgumentException e) {
       throw fail(path, String.valueOf(e.getMessage()));
     }
-    return Numbers.normalDeep(value);
+    return Numbers.normalizeDeep(value);
   }
 
   Draft make(Path path, Draft.Location place, ContainerType type) {

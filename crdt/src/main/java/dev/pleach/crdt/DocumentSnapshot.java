@@ -144,7 +144,7 @@ public final class DocumentSnapshot {
     if (values.stream().distinct().count() > 1) {
       found.put(path, values);
     }
-    conflictsWithin(path, slot.shown(), found);
+    conflictsWithin(path, slot.visible(), found);
   }
 
   /**
@@ -185,7 +185,7 @@ public final class DocumentSnapshot {
   private Optional<Node> node(Path path) {
     Optional<Node> at = Optional.of(root);
     for (String step : path.steps()) {
-      at = at.flatMap(node -> slot(node, step)).map(Node.Slot::shown);
+      at = at.flatMap(node -> slot(node, step)).map(Node.Slot::visible);
     }
     return at;
   }

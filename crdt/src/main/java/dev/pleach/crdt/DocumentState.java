@@ -1,6 +1,6 @@
 package dev.pleach.crdt;
 
-import dev.pleach.crdt.internal.container.BlockOps;
+import dev.pleach.crdt.internal.container.BlockApplier;
 import dev.pleach.crdt.internal.container.Container;
 import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.BranchOrder;
@@ -70,7 +70,7 @@ public final class DocumentState {
       return snapshot().get(path);
     }
     Path rest = new Path(path.steps().subList(1, path.steps().size()));
-    return root.shown(path.steps().get(0))
+    return root.visibleChild(path.steps().get(0))
         .flatMap(field -> new DocumentSnapshot(field.node(), true).get(rest));
   }
 
@@ -82,7 +82,7 @@ public final class DocumentState {
   Optional<Container> visibleContainer(Path path) {
     Optional<Container> at = Optional.of(root);
     for (String step : path.steps()) {
-      at = at.flatMap(container -> container.shown(step));
+      at = at.flatMap(container -> container.visibleChild(step));
     }
     return at;
   }
@@ -114,7 +114,7 @@ public final class DocumentState {
       apply(next, all.op(next));
     }
     if (root instanceof TextContainer text) {
-      text.settle();
+      text.flush();
     }
     applied = all.size();
   }
@@ -138,7 +138,7 @@ public final class DocumentState {
     }
   }
 
-  private BlockOps ops() {
-    return new BlockOps(root, ContainerRef.ROOT);
+  private BlockApplier ops() {
+    return new BlockApplier(root, ContainerRef.ROOT);
   }
 }

@@ -320,7 +320,7 @@ abstract sealed class Draft
       super(ContainerType.TEXT, ref);
       this.length = node.text().codePointCount(0, node.text().length());
       this.spans = node.spans();
-      this.insertionSpans = node.behind();
+      this.insertionSpans = node.insertionSpans();
     }
 
     /**

@@ -171,7 +171,7 @@ final class ListMerge {
   }
 
   private static Node visible(Node.OfList list, int index) {
-    return list.slots().get(index).shown();
+    return list.slots().get(index).visible();
   }
 
   private static Value value(Node.OfList list, int index) {
@@ -179,7 +179,7 @@ final class ListMerge {
   }
 
   static List<Node> visible(Node.OfList list) {
-    return list.slots().stream().map(Node.Slot::shown).toList();
+    return list.slots().stream().map(Node.Slot::visible).toList();
   }
 
   private static List<Value> values(List<Node> nodes) {

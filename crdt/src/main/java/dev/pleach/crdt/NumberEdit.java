@@ -20,7 +20,7 @@ final class NumberEdit {
             .orElseThrow(() -> block.fail(path, "the increment is not a number"));
     if (path.isRoot()) {
       block.requireType(path, block.root, ContainerType.NUMBER);
-      block.emit(path, Op.value(OpKind.ADD, block.root.ref, Numbers.normal(delta)));
+      block.emit(path, Op.value(OpKind.ADD, block.root.ref, Numbers.normalize(delta)));
       return;
     }
     Draft.Location place = block.resolve(path);
@@ -36,9 +36,10 @@ final class NumberEdit {
       convertToNumber(place, visible);
     }
     ContainerRef ref = block.ref(path, place, ContainerType.NUMBER);
-    block.emit(path, Op.value(OpKind.ADD, ref, Numbers.normal(delta)));
+    block.emit(path, Op.value(OpKind.ADD, ref, Numbers.normalize(delta)));
     BigDecimal before = visible instanceof Draft.OfLeaf leaf ? leaf.number() : BigDecimal.ZERO;
-    place.setWinner(new Draft.OfLeaf(ContainerType.NUMBER, ref, Numbers.shown(before.add(exact))));
+    place.setWinner(
+        new Draft.OfLeaf(ContainerType.NUMBER, ref, Numbers.toValue(before.add(exact))));
   }
 
   /**

@@ -127,7 +127,7 @@ final class SnapshotWriter {
   }
 
   void writeFields(Target target, Node.OfMap map) {
-    map.slots().forEach((key, slot) -> put(type -> target.child(key, type), slot.shown()));
+    map.slots().forEach((key, slot) -> put(type -> target.child(key, type), slot.visible()));
   }
 
   /**
@@ -136,7 +136,7 @@ final class SnapshotWriter {
   static void add(Target target, BigDecimal sum, boolean isCounter) {
     BigDecimal rest = sum;
     do {
-      Value part = isCounter ? new Node.OfCounter(rest).value() : Numbers.shown(rest);
+      Value part = isCounter ? new Node.OfCounter(rest).value() : Numbers.toValue(rest);
       target.emitValue(OpKind.ADD, part);
       rest = rest.subtract(Numbers.exact(part).orElseThrow());
     } while (rest.signum() != 0);
@@ -205,7 +205,8 @@ final class SnapshotWriter {
     Set<Value> seen = new HashSet<>();
     boolean[] insertOnce = new boolean[list.slots().size()];
     for (int i = 0; i < insertOnce.length; i++) {
-      insertOnce[i] = seen.add(list.slots().get(i).shown().value()) && list.standsAlone(i);
+      insertOnce[i] =
+          seen.add(list.slots().get(i).visible().value()) && list.isInsertedIndividually(i);
     }
     return index -> insertOnce[index];
   }

@@ -210,7 +210,7 @@ sealed class ThreeWayMerge permits UndoMerge {
       target.emitValue(OpKind.SET, plain.map(Node::value).orElse(Value.of(0)));
     }
     // A copied state contains the rounded, visible value of a number.
-    BigDecimal written = isCounter ? before : Numbers.exact(Numbers.shown(before)).orElseThrow();
+    BigDecimal written = isCounter ? before : Numbers.exact(Numbers.toValue(before)).orElseThrow();
     SnapshotWriter.add(target, exact(local).subtract(written), isCounter);
   }
 
@@ -246,7 +246,8 @@ sealed class ThreeWayMerge permits UndoMerge {
         .forEach(
             (key, slot) -> {
               Node.Slot old = base.slots().get(key);
-              mergeLocation(key(map, current, key), old == null ? null : old.shown(), slot.shown());
+              mergeLocation(
+                  key(map, current, key), old == null ? null : old.visible(), slot.visible());
             });
     base.slots()
         .forEach(
@@ -255,11 +256,11 @@ sealed class ThreeWayMerge permits UndoMerge {
               if (existing == null || local.slots().containsKey(key)) {
                 return;
               }
-              if (canRemoveEntirely(slot.shown(), existing.shown())) {
+              if (canRemoveEntirely(slot.visible(), existing.visible())) {
                 map.emitValue(OpKind.REMOVE, Value.of(key));
               } else {
                 mergeLocation(
-                    key(map, current, key), slot.shown(), Node.empty(slot.shown().type()));
+                    key(map, current, key), slot.visible(), Node.empty(slot.visible().type()));
               }
             });
   }

@@ -126,7 +126,7 @@ final class TreeDraft extends Draft {
         (item, parentItem) -> {
           Branch parent = parentItem == null ? top : branches.getOrDefault(parentItem.id, top);
           Branch branch = new Branch(item.id, parent, item.key, item.fields);
-          branch.isRetained = item.isKept;
+          branch.isRetained = item.isRetained;
           parent.children.add(branch);
           branches.put(item.id, branch);
         });

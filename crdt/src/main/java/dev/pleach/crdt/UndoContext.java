@@ -84,10 +84,10 @@ final class UndoContext {
 
   private void collectChildPaths(Path path, Node node) {
     if (node instanceof Node.OfMap map) {
-      map.slots().forEach((key, slot) -> collectPaths(path.key(key), slot.shown()));
+      map.slots().forEach((key, slot) -> collectPaths(path.key(key), slot.visible()));
     } else if (node instanceof Node.OfList list) {
       for (int i = 0; i < list.slots().size(); i++) {
-        collectPaths(path.index(i), list.slots().get(i).shown());
+        collectPaths(path.index(i), list.slots().get(i).visible());
       }
     } else if (node instanceof Node.OfTree tree) {
       TreeItem.forEach(tree.top(), (item, parent) -> collectPaths(path.key(item.id), item.fields));

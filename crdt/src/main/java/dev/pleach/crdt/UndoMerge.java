@@ -61,8 +61,8 @@ final class UndoMerge extends ThreeWayMerge {
               Node.Slot afterStep = after.slots().get(key);
               mergeLocation(
                   key(map, current, key),
-                  afterStep == null ? null : afterStep.shown(),
-                  slot.shown());
+                  afterStep == null ? null : afterStep.visible(),
+                  slot.visible());
             });
     Target emptied =
         before.slots().isEmpty() ? map.withPreparation(() -> map.emitPlain(OpKind.MAKE)) : map;
@@ -72,7 +72,7 @@ final class UndoMerge extends ThreeWayMerge {
             (key, slot) -> {
               if (!before.slots().containsKey(key) && current.slots().containsKey(key)) {
                 Runnable remove = () -> emptied.emitValue(OpKind.REMOVE, Value.of(key));
-                revertCreatedKey(key(map, current, key), slot.shown(), remove);
+                revertCreatedKey(key(map, current, key), slot.visible(), remove);
               }
             });
   }
@@ -240,6 +240,6 @@ final class UndoMerge extends ThreeWayMerge {
   }
 
   private static List<Node> nodes(Node.OfList list, int[] indexes) {
-    return Arrays.stream(indexes).mapToObj(index -> list.slots().get(index).shown()).toList();
+    return Arrays.stream(indexes).mapToObj(index -> list.slots().get(index).visible()).toList();
   }
 }

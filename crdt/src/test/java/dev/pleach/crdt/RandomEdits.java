@@ -72,10 +72,10 @@ final class RandomEdits {
   private static void shape(Map<String, String> shape, String path, Node node) {
     shape.put(path, node.type() + " " + node.spans());
     if (node instanceof Node.OfMap map) {
-      map.slots().forEach((key, slot) -> shape(shape, path + "." + key, slot.shown()));
+      map.slots().forEach((key, slot) -> shape(shape, path + "." + key, slot.visible()));
     } else if (node instanceof Node.OfList list) {
       for (int i = 0; i < list.slots().size(); i++) {
-        shape(shape, path + "." + i, list.slots().get(i).shown());
+        shape(shape, path + "." + i, list.slots().get(i).visible());
       }
     } else if (node instanceof Node.OfTree tree) {
       TreeItem.forEach(tree.top(), (item, in) -> shape(shape, path + "." + item.id, item.fields));
@@ -118,7 +118,7 @@ final class RandomEdits {
   }
 
   private void editLocation(DocumentEditor editor, Path path, Node.Slot slot) {
-    if (slot == null || slot.shown().value().equals(Value.NULL)) {
+    if (slot == null || slot.visible().value().equals(Value.NULL)) {
       if (random.nextBoolean()) {
         ContainerType type = pick(List.of(ContainerType.values()));
         editor.make(path, type);
@@ -131,7 +131,7 @@ final class RandomEdits {
     switch (random.nextInt(16)) {
       case 0 -> editor.unset(path);
       case 1 -> editor.set(path, value(2));
-      default -> edit(editor, path, slot.shown());
+      default -> edit(editor, path, slot.visible());
     }
   }
 

@@ -22,12 +22,12 @@ class Antichain<T> {
   /** Returns a copy whose values are copied with the given function. */
   Antichain<T> copy(UnaryOperator<T> copyOf) {
     Antichain<T> copy = new Antichain<>();
-    fill(copy, copyOf);
+    copyInto(copy, copyOf);
     return copy;
   }
 
   /** Copies all entries into an empty antichain. */
-  final void fill(Antichain<T> copy, UnaryOperator<T> copyOf) {
+  final void copyInto(Antichain<T> copy, UnaryOperator<T> copyOf) {
     contents.forEach(content -> copy.contents.add(copyOf.apply(content)));
     copy.ops = ops.clone();
   }
@@ -73,7 +73,7 @@ class Antichain<T> {
    * Adds an op whose only direct predecessor is the already added op {@code before}, and reuses the
    * value of the last entry.
    */
-  final void goOn(long before, long op, Causality causality) {
+  final void addSuccessor(long before, long op, Causality causality) {
     int last = contents.size() - 1;
     if (ops[last] == before) {
       ops[last] = op;
@@ -97,7 +97,7 @@ class Antichain<T> {
   }
 
   /** Removes the ops that match the filter and that the given op dominates. */
-  final boolean removePast(long op, Causality causality, LongPredicate ofThese) {
+  final boolean removePast(long op, Causality causality, LongPredicate filter) {
     int size = contents.size();
     int event = Causality.event(op);
     // With many concurrent writers, most entries are newer than all parents of the op and need no
@@ -107,7 +107,7 @@ class Antichain<T> {
     for (int i = 0; i < size; i++) {
       int other = Causality.event(ops[i]);
       boolean mayBePast = other <= newest || other == event;
-      if (!mayBePast || !ofThese.test(ops[i]) || !causality.isPast(ops[i], op)) {
+      if (!mayBePast || !filter.test(ops[i]) || !causality.isPast(ops[i], op)) {
         if (kept < i) {
           ops[kept] = ops[i];
           contents.set(kept, contents.get(i));
@@ -122,7 +122,7 @@ class Antichain<T> {
   }
 
   /** Returns true if some op in this set has both given ops in its causal past. */
-  boolean anyAfter(long one, long other, Causality causality) {
+  boolean anyDominatesBoth(long one, long other, Causality causality) {
     return Arrays.stream(ops, 0, size())
         .anyMatch(op -> causality.isPast(one, op) && causality.isPast(other, op));
   }

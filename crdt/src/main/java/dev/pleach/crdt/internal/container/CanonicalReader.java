@@ -24,10 +24,10 @@ public final class CanonicalReader {
   private CanonicalReader() {}
 
   /** Thrown if the input contains something that this release does not write. */
-  private static final class UnknownException extends RuntimeException {
+  private static final class UnknownContentException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    UnknownException(Value value) {
+    UnknownContentException(Value value) {
       super("not a canonical state: " + value);
     }
   }
@@ -46,7 +46,7 @@ public final class CanonicalReader {
       List<Value> parts = list(state.get());
       boolean exists = parts.get(0).equals(Value.of(true));
       return Optional.of(make.apply(node(parts.get(1)), exists));
-    } catch (UnknownException | ArithmeticException | IndexOutOfBoundsException e) {
+    } catch (UnknownContentException | ArithmeticException | IndexOutOfBoundsException e) {
       return Optional.empty();
     }
   }
@@ -55,21 +55,21 @@ public final class CanonicalReader {
     if (value instanceof Value.ListValue list) {
       return list.values();
     }
-    throw new UnknownException(value);
+    throw new UnknownContentException(value);
   }
 
   private static Node node(Value value) {
     List<Value> tagged = list(value);
     Value content = tagged.get(1);
-    int number = Math.toIntExact(whole(tagged.get(0)).longValueExact());
+    int number = Math.toIntExact(exactNumber(tagged.get(0)).longValueExact());
     ContainerType type =
-        ContainerType.of(number).orElseThrow(() -> new UnknownException(tagged.get(0)));
-    List<Value> beside = tagged.size() > 2 ? list(tagged.get(2)) : List.of();
+        ContainerType.of(number).orElseThrow(() -> new UnknownContentException(tagged.get(0)));
+    List<Value> extra = tagged.size() > 2 ? list(tagged.get(2)) : List.of();
     return switch (type) {
-      case MAP -> map(content, beside);
-      case LIST -> list(content, beside);
-      case TEXT -> marked(content, beside);
-      case REGISTER -> register(list(content), beside);
+      case MAP -> map(content, extra);
+      case LIST -> list(content, extra);
+      case TEXT -> markedText(content, extra);
+      case REGISTER -> register(list(content), extra);
       case NUMBER ->
           new Node.OfNumber(list(content).stream().map(CanonicalReader::number).toList(), 0);
       case COUNTER -> new Node.OfCounter(number(content));
@@ -86,11 +86,11 @@ public final class CanonicalReader {
     Map<Value, List<TreeItem>> children = new HashMap<>();
     for (int i = nodes.size() - 1; i >= 0; i--) {
       List<Value> node = list(nodes.get(i));
-      List<TreeItem> below = children.getOrDefault(node.get(0), List.of());
+      List<TreeItem> childItems = children.getOrDefault(node.get(0), List.of());
       if (!(node(node.get(2)) instanceof Node.OfMap fields)) {
-        throw new UnknownException(nodes.get(i));
+        throw new UnknownContentException(nodes.get(i));
       }
-      TreeItem item = new TreeItem(text(node.get(0)), new byte[0], false, fields, below);
+      TreeItem item = new TreeItem(text(node.get(0)), new byte[0], false, fields, childItems);
       children.computeIfAbsent(node.get(1), parent -> new LinkedList<>()).add(0, item);
     }
     return new Node.OfTree(List.copyOf(children.getOrDefault(Value.NULL, List.of())));
@@ -98,16 +98,16 @@ public final class CanonicalReader {
 
   private static Node map(Value content, List<Value> lost) {
     List<Node.OfMap> others = new ArrayList<>();
-    lost.forEach(object -> others.add(new Node.OfMap(places(object))));
-    return new Node.OfMap(places(content), others, Set.of());
+    lost.forEach(object -> others.add(new Node.OfMap(mapSlots(object))));
+    return new Node.OfMap(mapSlots(content), others, Set.of());
   }
 
-  private static TreeMap<String, Node.Slot> places(Value content) {
+  private static TreeMap<String, Node.Slot> mapSlots(Value content) {
     if (!(content instanceof Value.MapValue map)) {
-      throw new UnknownException(content);
+      throw new UnknownContentException(content);
     }
     TreeMap<String, Node.Slot> slots = new TreeMap<>(Value.KEY_ORDER);
-    map.entries().forEach((key, place) -> slots.put(key, slot(place)));
+    map.entries().forEach((key, encodedSlot) -> slots.put(key, slot(encodedSlot)));
     return slots;
   }
 
@@ -115,7 +115,7 @@ public final class CanonicalReader {
    * Decodes a text with its marks. The marks that inserted characters would inherit are omitted,
    * because only editors need them.
    */
-  private static Node.OfText marked(Value text, List<Value> spans) {
+  private static Node.OfText markedText(Value text, List<Value> spans) {
     return new Node.OfText(
         text(text), spans.stream().map(CanonicalReader::span).toList(), List.of());
   }
@@ -123,16 +123,16 @@ public final class CanonicalReader {
   private static Span span(Value value) {
     List<Value> span = list(value);
     if (!(span.get(1) instanceof Value.MapValue marks)) {
-      throw new UnknownException(value);
+      throw new UnknownContentException(value);
     }
-    return new Span(whole(span.get(0)).intValueExact(), marks.entries());
+    return new Span(exactNumber(span.get(0)).intValueExact(), marks.entries());
   }
 
   private static Node register(List<Value> values, List<Value> spans) {
     Map<Integer, Node.OfText> edited = new HashMap<>();
     for (int i = 0; i < spans.size(); i++) {
       if (!list(spans.get(i)).isEmpty()) {
-        edited.put(i, marked(values.get(i), list(spans.get(i))));
+        edited.put(i, markedText(values.get(i), list(spans.get(i))));
       }
     }
     return new Node.OfRegister(values, -1, edited);
@@ -151,26 +151,26 @@ public final class CanonicalReader {
         slots, unknown, unknown, new boolean[slots.size()], new TreeMap<>(), others);
   }
 
-  private static List<Node.Slot> slots(Value places) {
-    return list(places).stream().map(CanonicalReader::slot).toList();
+  private static List<Node.Slot> slots(Value encodedSlots) {
+    return list(encodedSlots).stream().map(CanonicalReader::slot).toList();
   }
 
-  private static Node.Slot slot(Value place) {
-    return new Node.Slot(list(place).stream().map(CanonicalReader::node).toList());
+  private static Node.Slot slot(Value encodedSlot) {
+    return new Node.Slot(list(encodedSlot).stream().map(CanonicalReader::node).toList());
   }
 
   private static String text(Value value) {
     if (value instanceof Value.Text text) {
       return text.value();
     }
-    throw new UnknownException(value);
+    throw new UnknownContentException(value);
   }
 
-  private static BigDecimal whole(Value value) {
-    return Numbers.exact(value).orElseThrow(() -> new UnknownException(value));
+  private static BigDecimal exactNumber(Value value) {
+    return Numbers.exact(value).orElseThrow(() -> new UnknownContentException(value));
   }
 
   private static BigDecimal number(Value value) {
-    return value instanceof Value.Text text ? new BigDecimal(text.value()) : whole(value);
+    return value instanceof Value.Text text ? new BigDecimal(text.value()) : exactNumber(value);
   }
 }

@@ -70,14 +70,14 @@ public abstract class Container {
   }
 
   /** Sets the parent of a container that the parent constructed directly. */
-  final void standIn(Container above) {
-    parent = above;
+  final void setParent(Container newParent) {
+    parent = newParent;
   }
 
   /** Returns a deep copy that uses the given causality and has the given parent. */
-  public final Container copy(Causality ofCopy, @Nullable Container parentOfCopy) {
-    Container copy = copy(ofCopy);
-    copy.parent = parentOfCopy;
+  public final Container copy(Causality newCausality, @Nullable Container newParent) {
+    Container copy = copy(newCausality);
+    copy.parent = newParent;
     return copy;
   }
 
@@ -92,7 +92,7 @@ public abstract class Container {
       case OpKind.MAKE -> {
         if (causality.counts(first)) {
           makes.add(first, true, causality);
-          changed();
+          invalidate();
         }
       }
       default -> {
@@ -101,7 +101,7 @@ public abstract class Container {
         } else {
           skip(first, run);
         }
-        changed();
+        invalidate();
       }
     }
   }
@@ -116,9 +116,9 @@ public abstract class Container {
       if (causality.clears(op)) {
         makes.removePast(op, causality);
         clearOwn(op);
-        changed();
+        invalidate();
       } else {
-        passClear(op);
+        recordIneffectiveClear(op);
       }
       clearedBy = event;
     }
@@ -128,7 +128,7 @@ public abstract class Container {
    * Records a clear that has no effect on the merged state. The authors of later ops may still have
    * seen the clear, so their indexes refer to an empty container.
    */
-  void passClear(long op) {}
+  void recordIneffectiveClear(long op) {}
 
   /** Returns true if the container has live content. */
   public final boolean isVisible() {
@@ -136,7 +136,7 @@ public abstract class Container {
   }
 
   /** Returns true if the container has no state that could affect a later op. */
-  boolean isGone() {
+  boolean isDiscardable() {
     return !isVisible();
   }
 
@@ -144,7 +144,7 @@ public abstract class Container {
    * Returns true for a number that has only increments, because its base value was removed. Such a
    * number loses against any other value.
    */
-  boolean isMereSum() {
+  boolean hasOnlyIncrements() {
     return false;
   }
 
@@ -154,12 +154,12 @@ public abstract class Container {
     // double with each level.
     if (greatest == UNKNOWN) {
       int make = makes.greatest(causality);
-      greatest = later(make < 0 ? -1 : makes.op(make), hasContent() ? greatestOwn() : -1);
+      greatest = maxOp(make < 0 ? -1 : makes.op(make), hasContent() ? greatestOwn() : -1);
     }
     return greatest;
   }
 
-  final long later(long op, long other) {
+  final long maxOp(long op, long other) {
     if (op < 0 || other < 0) {
       return Math.max(op, other);
     }
@@ -176,7 +176,7 @@ public abstract class Container {
   }
 
   /** Invalidates the cached results of this container and all its ancestors. */
-  final void changed() {
+  final void invalidate() {
     for (Container at = this; at != null; at = at.parent) {
       at.node = null;
       at.greatest = UNKNOWN;
@@ -184,7 +184,7 @@ public abstract class Container {
     }
   }
 
-  public abstract Container copy(Causality ofCopy);
+  public abstract Container copy(Causality newCausality);
 
   /** Applies an op other than make and clear. Unknown kinds are ignored. */
   abstract void applyOwn(long first, Op run);
@@ -203,7 +203,7 @@ public abstract class Container {
   abstract Node build();
 
   /** Returns the visible child container at a path step, or an empty optional if there is none. */
-  public Optional<Container> shown(String step) {
+  public Optional<Container> visibleChild(String step) {
     return Optional.empty();
   }
 

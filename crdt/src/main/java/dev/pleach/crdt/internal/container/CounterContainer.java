@@ -9,11 +9,11 @@ import java.math.BigDecimal;
 
 /** Merges a counter, whose value is the sum of the deltas of all distinct ops. */
 final class CounterContainer extends Container {
-  private final AddLog adds;
+  private final IncrementLog adds;
 
   CounterContainer(Causality causality) {
     super(ContainerType.COUNTER, causality);
-    adds = new AddLog(causality);
+    adds = new IncrementLog(causality);
   }
 
   private CounterContainer(CounterContainer original, Causality causality) {
@@ -22,8 +22,8 @@ final class CounterContainer extends Container {
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    return new CounterContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    return new CounterContainer(this, newCausality);
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.Optional;
  * <p>Every edit counts as a write to the register. Clearing the register removes these writes, but
  * does not delete any characters.
  */
-public final class EditedString extends Container implements RegisterContainer.Written {
+public final class EditedString extends Container implements RegisterContainer.WriteContent {
   /** The op that wrote the string. */
   public final long writtenBy;
 
@@ -27,7 +27,7 @@ public final class EditedString extends Container implements RegisterContainer.W
     this.register = register;
     this.writtenBy = writtenBy;
     text = new TextContainer(causality, string, Causality.event(writtenBy));
-    standIn(register);
+    setParent(register);
   }
 
   private EditedString(EditedString original, RegisterContainer register) {
@@ -35,25 +35,25 @@ public final class EditedString extends Container implements RegisterContainer.W
     this.register = register;
     writtenBy = original.writtenBy;
     text = (TextContainer) original.text.copy(causality, null);
-    standIn(register);
+    setParent(register);
   }
 
   public TextContainer text() {
     return text;
   }
 
-  public EditedString copy(RegisterContainer registerOfCopy) {
-    return new EditedString(this, registerOfCopy);
+  public EditedString copy(RegisterContainer newRegister) {
+    return new EditedString(this, newRegister);
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
+  public Container copy(Causality newCausality) {
     throw new IllegalStateException("an edited string must be copied by its register");
   }
 
   @Override
   void applyOwn(long first, Op run) {
-    if (TextContainer.knows(run.kind())) {
+    if (TextContainer.isTextEdit(run.kind())) {
       text.apply(first, run);
       register.write(first, this);
     }
@@ -70,7 +70,7 @@ public final class EditedString extends Container implements RegisterContainer.W
   }
 
   @Override
-  void passClear(long op) {
+  void recordIneffectiveClear(long op) {
     text.clear(op);
   }
 

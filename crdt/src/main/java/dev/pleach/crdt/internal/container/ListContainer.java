@@ -41,23 +41,23 @@ final class ListContainer extends SequenceContainer {
   private int count;
 
   /** The most recent op that started an atomic write of the list, or -1 if there is none. */
-  private long whole = -1;
+  private long atomicWrite = -1;
 
   /** The latest ops on containers inside the elements. */
-  private final Antichain<Boolean> visits;
+  private final Antichain<Boolean> nestedOps;
 
-  private boolean hasOnce;
+  private boolean hasInsertOnce;
 
   /**
    * The lowest id that may be concurrent with another insertion. Elements with lower ids are in the
    * causal past of all later insertions.
    */
-  private int apartFrom = Integer.MAX_VALUE;
+  private int firstConcurrentId = Integer.MAX_VALUE;
 
   ListContainer(Causality causality) {
     super(ContainerType.LIST, causality);
     walker = new SequenceWalker(log, causality, 0, 0);
-    visits = new Antichain<>();
+    nestedOps = new Antichain<>();
   }
 
   private ListContainer(ListContainer original, Causality causality) {
@@ -69,15 +69,15 @@ final class ListContainer extends SequenceContainer {
           element == null ? null : copies.computeIfAbsent(element, one -> new Element(one, this)));
     }
     count = original.count;
-    whole = original.whole;
-    visits = original.visits.copy();
-    hasOnce = original.hasOnce;
-    apartFrom = original.apartFrom;
+    atomicWrite = original.atomicWrite;
+    nestedOps = original.nestedOps.copy();
+    hasInsertOnce = original.hasInsertOnce;
+    firstConcurrentId = original.firstConcurrentId;
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    return new ListContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    return new ListContainer(this, newCausality);
   }
 
   @Override
@@ -104,31 +104,33 @@ final class ListContainer extends SequenceContainer {
   }
 
   /** Treats all further insertions by the block of the op as one atomic array. */
-  void beginWhole(long make) {
-    whole = make;
+  void beginAtomicWrite(long make) {
+    atomicWrite = make;
   }
 
   private void insert(long first, Op run) {
-    boolean counts = causality.counts(first);
-    boolean isWhole = whole >= 0 && Causality.event(whole) == Causality.event(first);
-    boolean isOnce = run.kind() == OpKind.INSERT_ONCE;
-    hasOnce |= isOnce;
-    int beside = log.firstBeside(first, log.size());
-    if (beside < log.size()) {
-      apartFrom = Math.min(apartFrom, walker.idOf(beside, 0));
+    boolean takesEffect = causality.counts(first);
+    boolean isAtomic = atomicWrite >= 0 && Causality.event(atomicWrite) == Causality.event(first);
+    boolean isInsertOnce = run.kind() == OpKind.INSERT_ONCE;
+    hasInsertOnce |= isInsertOnce;
+    int firstConcurrent = log.firstBeside(first, log.size());
+    if (firstConcurrent < log.size()) {
+      firstConcurrentId = Math.min(firstConcurrentId, walker.idOf(firstConcurrent, 0));
     }
     long fingerprint = causality.fingerprint(first);
     for (int i = 0; i < run.length(); i++) {
       Element element = null;
-      if (counts) {
-        element = new Element(this, elements.size(), first + i, isWhole ? whole : -1, isOnce);
+      if (takesEffect) {
+        element =
+            new Element(
+                this, elements.size(), first + i, isAtomic ? atomicWrite : -1, isInsertOnce);
         element.fingerprint = fingerprint + i;
         element.write(first + i, Op.value(OpKind.SET, ContainerRef.ROOT, run.values().get(i)));
         count++;
       }
       elements.add(element);
     }
-    enter(SequenceLog.Kind.INSERT, first, run.position(), run.length(), "");
+    appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), "");
   }
 
   private void move(long op, Op run) {
@@ -141,17 +143,17 @@ final class ListContainer extends SequenceContainer {
     if (id >= 0 && isIndex) {
       Element element = elements.get(id);
       if (element != null && causality.counts(op)) {
-        element.place = later(element.place, op);
+        element.placedBy = maxOp(element.placedBy, op);
       }
       elements.add(element);
       int to = (int) ((Value.Int) run.values().get(0)).int64();
-      enter(SequenceLog.Kind.MOVE_FROM, op, run.position(), 1, "");
-      enter(SequenceLog.Kind.MOVE_TO, op, to, 1, "");
+      appendRun(SequenceLog.Kind.MOVE_FROM, op, run.position(), 1, "");
+      appendRun(SequenceLog.Kind.MOVE_TO, op, to, 1, "");
     }
   }
 
   @Override
-  void enter(SequenceLog.Kind kind, long first, int position, int length, String text) {
+  void appendRun(SequenceLog.Kind kind, long first, int position, int length, String text) {
     int entry = log.add(kind, first, position, length);
     walker.applyUntil(entry + 1, SequenceWalker.Effect.NONE);
     if (kind.deletes() && log.counts(entry)) {
@@ -184,7 +186,7 @@ final class ListContainer extends SequenceContainer {
     for (Element element : elements) {
       if (element != null) {
         for (Container container : element.slot.ranked(causality)) {
-          greatest = later(greatest, container.greatest());
+          greatest = maxOp(greatest, container.greatest());
         }
       }
     }
@@ -199,64 +201,66 @@ final class ListContainer extends SequenceContainer {
   @Override
   Node build() {
     Ints ids = walker.visibleIds();
-    Set<Long> lostWholes = lostWholes(ids);
-    boolean mayHaveLost = !lostWholes.isEmpty();
-    Twins twins = twins(lostWholes);
+    Set<Long> losingArrays = losingArrays(ids);
+    boolean mayHaveLost = !losingArrays.isEmpty();
+    DuplicateFinder duplicates = collectDuplicates(losingArrays);
     List<Node.Slot> slots = new ArrayList<>(ids.size());
     long[] ops = new long[ids.size()];
     long[] fingerprints = new long[ids.size()];
-    boolean[] alone = new boolean[ids.size()];
+    boolean[] insertedIndividually = new boolean[ids.size()];
     SortedMap<Integer, Node.Hidden> hidden = new TreeMap<>();
     SortedMap<Long, List<Node.Slot>> lost =
         new TreeMap<>((left, right) -> causality.compare(right, left));
     for (int i = 0; i < ids.size(); i++) {
-      Element element = standingAt(ids.get(i));
+      Element element = elementPlacedAt(ids.get(i));
       if (element == null) {
-        hidden.put(i, Node.Hidden.GONE);
-      } else if (mayHaveLost && lostWholes.contains(element.whole)) {
+        hidden.put(i, Node.Hidden.MOVED_OR_DELETED);
+      } else if (mayHaveLost && losingArrays.contains(element.atomicWrite)) {
         hidden.put(i, Node.Hidden.LOST);
-        lost.computeIfAbsent(element.whole, whole -> new ArrayList<>()).add(element.node());
-      } else if (mayBeTwin(element)
-          && element.isOnce
-          && twins.hasTwin(element.value(), element.op)) {
+        lost.computeIfAbsent(element.atomicWrite, atomicWrite -> new ArrayList<>())
+            .add(element.node());
+      } else if (mayBeDuplicate(element)
+          && element.isInsertOnce
+          && duplicates.isDuplicate(element.value(), element.op)) {
         hidden.put(i, Node.Hidden.LOST);
       } else {
         ops[slots.size()] = element.op;
         fingerprints[slots.size()] = element.fingerprint;
-        alone[slots.size()] = element.whole < 0;
+        insertedIndividually[slots.size()] = element.atomicWrite < 0;
         slots.add(element.node());
       }
     }
-    return new Node.OfList(slots, ops, fingerprints, alone, hidden, List.copyOf(lost.values()));
+    return new Node.OfList(
+        slots, ops, fingerprints, insertedIndividually, hidden, List.copyOf(lost.values()));
   }
 
-  private @Nullable Element standingAt(int id) {
+  private @Nullable Element elementPlacedAt(int id) {
     Element element = elements.get(id);
-    boolean stands =
+    boolean isPlacedHere =
         element != null
             && !element.isDeleted
-            && (element.place == element.op || element.place == walker.opOf(id));
-    return stands ? element : null;
+            && (element.placedBy == element.op || element.placedBy == walker.opOf(id));
+    return isPlacedHere ? element : null;
   }
 
   /** Returns the ops that started the atomic arrays that lost a conflict. */
-  private Set<Long> lostWholes(Ints ids) {
-    if (whole < 0) {
+  private Set<Long> losingArrays(Ints ids) {
+    if (atomicWrite < 0) {
       return Set.of();
     }
-    Set<Long> wholes = new HashSet<>();
+    Set<Long> arrays = new HashSet<>();
     long last = -1;
     for (int i = 0; i < ids.size(); i++) {
-      Element element = standingAt(ids.get(i));
-      if (element != null && element.whole >= 0 && element.whole != last) {
-        last = element.whole;
-        wholes.add(last);
+      Element element = elementPlacedAt(ids.get(i));
+      if (element != null && element.atomicWrite >= 0 && element.atomicWrite != last) {
+        last = element.atomicWrite;
+        arrays.add(last);
       }
     }
-    if (wholes.size() > 1) {
-      long shown = wholes.stream().reduce(-1L, this::later);
-      wholes.removeIf(one -> one == shown || areJoined(one, shown));
-      return wholes;
+    if (arrays.size() > 1) {
+      long visible = arrays.stream().reduce(-1L, this::maxOp);
+      arrays.removeIf(one -> one == visible || areCombined(one, visible));
+      return arrays;
     }
     return Set.of();
   }
@@ -267,31 +271,34 @@ final class ListContainer extends SequenceContainer {
    * combined result is preserved. This reasoning fails if a delete of the document was overridden,
    * because one of the arrays may then have been absent for that editor.
    */
-  private boolean areJoined(long one, long other) {
-    boolean isApart = !causality.isPast(one, other) && !causality.isPast(other, one);
-    return isApart
+  private boolean areCombined(long one, long other) {
+    boolean areConcurrent = !causality.isPast(one, other) && !causality.isPast(other, one);
+    return areConcurrent
         && !causality.deletes().wereContested()
-        && (touches.anyAfter(one, other, causality) || visits.anyAfter(one, other, causality));
+        && (touches.anyDominatesBoth(one, other, causality)
+            || nestedOps.anyDominatesBoth(one, other, causality));
   }
 
   /**
    * Collects the elements that may be duplicates. There are none unless elements were inserted
    * concurrently.
    */
-  private Twins twins(Set<Long> lostWholes) {
-    Twins twins = new Twins(causality, this::mayHaveMissed);
-    for (int id = 0; hasOnce && id < elements.size(); id++) {
+  private DuplicateFinder collectDuplicates(Set<Long> losingArrays) {
+    DuplicateFinder duplicates = new DuplicateFinder(causality, this::mayHaveMissed);
+    for (int id = 0; hasInsertOnce && id < elements.size(); id++) {
       Element element = elements.get(id);
-      boolean isThere = element != null && !element.isDeleted && mayBeTwin(element);
-      if (isThere && element.op == walker.opOf(id) && !lostWholes.contains(element.whole)) {
-        twins.add(element.value(), element.op, element.isOnce);
+      boolean isCandidate = element != null && !element.isDeleted && mayBeDuplicate(element);
+      if (isCandidate
+          && element.op == walker.opOf(id)
+          && !losingArrays.contains(element.atomicWrite)) {
+        duplicates.add(element.value(), element.op, element.isInsertOnce);
       }
     }
-    return twins;
+    return duplicates;
   }
 
-  private boolean mayBeTwin(Element element) {
-    return element.id >= apartFrom
+  private boolean mayBeDuplicate(Element element) {
+    return element.id >= firstConcurrentId
         || causality.deletes().wereContested()
         || log.skipped().size() > 0;
   }
@@ -311,20 +318,20 @@ final class ListContainer extends SequenceContainer {
   }
 
   @Override
-  public Optional<Container> shown(String step) {
+  public Optional<Container> visibleChild(String step) {
     OptionalInt index = Node.OfList.index(step);
-    Node.OfList shown = (Node.OfList) node();
-    return index.isPresent() && index.getAsInt() < shown.slots().size()
-        ? element(shown.id(index.getAsInt())).flatMap(element -> element.slot.first(causality))
+    Node.OfList visible = (Node.OfList) node();
+    return index.isPresent() && index.getAsInt() < visible.slots().size()
+        ? element(visible.id(index.getAsInt())).flatMap(element -> element.slot.first(causality))
         : Optional.empty();
   }
 
   @Override
   Optional<Container> child(ContainerRef ref, long op) {
     if (causality.counts(op)) {
-      visits.add(op, true, causality);
+      nestedOps.add(op, true, causality);
     }
-    changed(); // even a failed lookup may change which arrays are combined
+    invalidate(); // even a failed lookup may change which arrays are combined
     return ref.element()
         .flatMap(element -> causality.referred(element, op))
         .flatMap(this::element)
@@ -362,22 +369,22 @@ final class ListContainer extends SequenceContainer {
      * The op that started the atomic array of the element, or -1 if the element was inserted
      * individually.
      */
-    private final long whole;
+    private final long atomicWrite;
 
-    private final boolean isOnce;
+    private final boolean isInsertOnce;
 
     /** The op that determines the current position of the element. */
-    private long place;
+    private long placedBy;
 
     private boolean isDeleted;
 
-    Element(ListContainer list, int id, long op, long whole, boolean isOnce) {
+    Element(ListContainer list, int id, long op, long atomicWrite, boolean isInsertOnce) {
       this.list = list;
       this.id = id;
       this.op = op;
-      this.whole = whole;
-      this.isOnce = isOnce;
-      this.place = op;
+      this.atomicWrite = atomicWrite;
+      this.isInsertOnce = isInsertOnce;
+      this.placedBy = op;
       slot = new Slot();
     }
 
@@ -386,9 +393,9 @@ final class ListContainer extends SequenceContainer {
       id = original.id;
       op = original.op;
       fingerprint = original.fingerprint;
-      whole = original.whole;
-      isOnce = original.isOnce;
-      place = original.place;
+      atomicWrite = original.atomicWrite;
+      isInsertOnce = original.isInsertOnce;
+      placedBy = original.placedBy;
       isDeleted = original.isDeleted;
       slot = original.slot.copy(list.causality, list);
     }
@@ -414,7 +421,7 @@ final class ListContainer extends SequenceContainer {
     }
 
     Value value() {
-      return node().shown().value();
+      return node().visible().value();
     }
   }
 }

@@ -26,7 +26,7 @@ final class MapContainer extends Container {
   private static final int CHANGES_MAX = 64;
 
   /** The shared empty set, which is never modified. */
-  private static final Antichain<Boolean> NO_WHOLES = new Antichain<>();
+  private static final Antichain<Boolean> NO_ATOMIC_WRITES = new Antichain<>();
 
   private final SortedMap<String, Slot> slots = new TreeMap<>(Value.KEY_ORDER);
 
@@ -36,14 +36,14 @@ final class MapContainer extends Container {
    */
   private SlotMap built = SlotMap.empty();
 
-  private final Set<String> changed = new HashSet<>(4);
-  private int changes;
+  private final Set<String> changedKeys = new HashSet<>(4);
+  private int changeCount;
 
   /** The live ops that started an atomic write of the map. The set is empty for most maps. */
-  private Antichain<Boolean> wholes = NO_WHOLES;
+  private Antichain<Boolean> atomicWrites = NO_ATOMIC_WRITES;
 
   /** The cached content of the atomic writes that lost a conflict. */
-  private Map<Long, Node.OfMap> written = Map.of();
+  private Map<Long, Node.OfMap> losingObjects = Map.of();
 
   MapContainer(Causality causality) {
     super(ContainerType.MAP, causality);
@@ -53,14 +53,15 @@ final class MapContainer extends Container {
     super(original, causality);
     original.slots.forEach((key, slot) -> slots.put(key, slot.copy(causality, this)));
     built = original.built;
-    changed.addAll(original.changed);
-    changes = original.changes;
-    wholes = original.wholes.isEmpty() ? NO_WHOLES : original.wholes.copy();
+    changedKeys.addAll(original.changedKeys);
+    changeCount = original.changeCount;
+    atomicWrites =
+        original.atomicWrites.isEmpty() ? NO_ATOMIC_WRITES : original.atomicWrites.copy();
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    return new MapContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    return new MapContainer(this, newCausality);
   }
 
   /**
@@ -68,13 +69,13 @@ final class MapContainer extends Container {
    * without a time are exempt. They come from releases that merged such objects field by field, and
    * users have continued to edit the merged results.
    */
-  void beginWhole(long make) {
+  void beginAtomicWrite(long make) {
     if (causality.counts(make) && causality.times().at(Causality.event(make)) > 0) {
-      if (wholes == NO_WHOLES) {
-        wholes = new Antichain<>();
+      if (atomicWrites == NO_ATOMIC_WRITES) {
+        atomicWrites = new Antichain<>();
       }
-      wholes.add(make, true, causality);
-      changes = CHANGES_MAX + 1;
+      atomicWrites.add(make, true, causality);
+      changeCount = CHANGES_MAX + 1;
     }
   }
 
@@ -83,7 +84,7 @@ final class MapContainer extends Container {
     if (run.kind() == OpKind.REMOVE && run.values().get(0) instanceof Value.Text key) {
       Slot slot = slots.get(key.value());
       if (slot != null) {
-        changes(key.value());
+        markChanged(key.value());
         slot.clear(first);
         if (slot.isEmpty()) {
           slots.remove(key.value());
@@ -97,25 +98,25 @@ final class MapContainer extends Container {
     if (run.kind() == OpKind.REMOVE && run.values().get(0) instanceof Value.Text key) {
       Slot slot = slots.get(key.value());
       if (slot != null) {
-        slot.passClear(first);
+        slot.recordIneffectiveClear(first);
       }
     }
   }
 
   @Override
   void clearOwn(long op) {
-    changes = CHANGES_MAX + 1;
-    if (!wholes.isEmpty()) {
-      wholes.removePast(op, causality);
+    changeCount = CHANGES_MAX + 1;
+    if (!atomicWrites.isEmpty()) {
+      atomicWrites.removePast(op, causality);
     }
     slots.values().forEach(slot -> slot.clear(op));
     slots.values().removeIf(Slot::isEmpty);
   }
 
   @Override
-  void passClear(long op) {
-    changes = CHANGES_MAX + 1;
-    slots.values().forEach(slot -> slot.passClear(op));
+  void recordIneffectiveClear(long op) {
+    changeCount = CHANGES_MAX + 1;
+    slots.values().forEach(slot -> slot.recordIneffectiveClear(op));
   }
 
   @Override
@@ -129,8 +130,8 @@ final class MapContainer extends Container {
   }
 
   @Override
-  boolean isGone() {
-    return super.isGone() && slots.isEmpty();
+  boolean isDiscardable() {
+    return super.isDiscardable() && slots.isEmpty();
   }
 
   @Override
@@ -138,7 +139,7 @@ final class MapContainer extends Container {
     long greatest = -1;
     for (Slot slot : slots.values()) {
       for (Container container : slot.ranked(causality)) {
-        greatest = later(greatest, container.greatest());
+        greatest = maxOp(greatest, container.greatest());
       }
     }
     return greatest;
@@ -146,28 +147,28 @@ final class MapContainer extends Container {
 
   @Override
   Node build() {
-    if (changes > CHANGES_MAX) {
+    if (changeCount > CHANGES_MAX) {
       List<String> keys = new ArrayList<>(slots.size());
-      List<Node.Slot> shown = new ArrayList<>(slots.size());
+      List<Node.Slot> visible = new ArrayList<>(slots.size());
       slots.forEach(
           (key, slot) -> {
             Optional<Node.Slot> node = slot.node(causality);
             if (node.isPresent()) {
               keys.add(key);
-              shown.add(node.get());
+              visible.add(node.get());
             }
           });
-      built = SlotMap.of(keys, shown);
+      built = SlotMap.of(keys, visible);
     } else {
-      for (String key : changed) {
-        Optional<Node.Slot> shown =
+      for (String key : changedKeys) {
+        Optional<Node.Slot> visible =
             Optional.ofNullable(slots.get(key)).flatMap(slot -> slot.node(causality));
-        built = shown.isPresent() ? built.with(key, shown.get()) : built.without(key);
+        built = visible.isPresent() ? built.with(key, visible.get()) : built.without(key);
       }
     }
-    changed.clear();
-    changes = 0;
-    return wholes.size() < 2 ? new Node.OfMap(built) : withoutLost();
+    changedKeys.clear();
+    changeCount = 0;
+    return atomicWrites.size() < 2 ? new Node.OfMap(built) : buildWithConflicts();
   }
 
   /**
@@ -175,54 +176,54 @@ final class MapContainer extends Container {
    * atomic objects, only the fields of the object with the greatest order key are visible. Fields
    * that were written individually by path are visible as well.
    */
-  private Node withoutLost() {
-    List<Integer> ranked = wholes.ranked(causality);
+  private Node buildWithConflicts() {
+    List<Integer> ranked = atomicWrites.ranked(causality);
     Set<Integer> lost = new HashSet<>();
     Map<Long, Node.OfMap> all = new LinkedHashMap<>();
     for (int index : ranked.subList(1, ranked.size())) {
-      long make = wholes.op(index);
+      long make = atomicWrites.op(index);
       lost.add(Causality.event(make));
-      all.put(make, written.containsKey(make) ? written.get(make) : written(make));
+      all.put(make, losingObjects.containsKey(make) ? losingObjects.get(make) : replayObject(make));
     }
-    written = all;
-    SortedMap<String, Node.Slot> shown = new TreeMap<>(built);
+    losingObjects = all;
+    SortedMap<String, Node.Slot> visible = new TreeMap<>(built);
     Set<String> hidden = new HashSet<>();
     slots.forEach(
         (key, slot) -> {
           long greatest = slot.first(causality).map(Container::greatest).orElse(-1L);
           if (greatest >= 0 && lost.contains(Causality.event(greatest))) {
-            shown.remove(key);
+            visible.remove(key);
             hidden.add(key);
           }
         });
     return new Node.OfMap(
-        SlotMap.of(List.copyOf(shown.keySet()), List.copyOf(shown.values())),
+        SlotMap.of(List.copyOf(visible.keySet()), List.copyOf(visible.values())),
         List.copyOf(all.values()),
         hidden);
   }
 
   /** Returns an object exactly as its block wrote it. */
-  private Node.OfMap written(long make) {
+  private Node.OfMap replayObject(long make) {
     int event = Causality.event(make);
     Payload payload = (Payload) causality.events().op(event);
     ContainerRef ref = causality.find(make).orElseThrow().run().container();
-    MapContainer alone = new MapContainer(causality);
-    new BlockOps(alone, ref).apply(event, payload.ops());
-    return (Node.OfMap) alone.node();
+    MapContainer isolated = new MapContainer(causality);
+    new BlockApplier(isolated, ref).apply(event, payload.ops());
+    return (Node.OfMap) isolated.node();
   }
 
   /** Marks a key as changed. Every write below a key passes through this method. */
-  private void changes(String key) {
+  private void markChanged(String key) {
     if (built.isEmpty()) {
-      changes = CHANGES_MAX + 1; // a new map is built in one pass
-    } else if (changes <= CHANGES_MAX && changed.add(key)) {
-      changes++;
+      changeCount = CHANGES_MAX + 1; // a new map is built in one pass
+    } else if (changeCount <= CHANGES_MAX && changedKeys.add(key)) {
+      changeCount++;
     }
   }
 
   @Override
-  public Optional<Container> shown(String step) {
-    return wholes.size() < 2 || ((Node.OfMap) node()).slots().containsKey(step)
+  public Optional<Container> visibleChild(String step) {
+    return atomicWrites.size() < 2 || ((Node.OfMap) node()).slots().containsKey(step)
         ? Optional.ofNullable(slots.get(step)).flatMap(slot -> slot.first(causality))
         : Optional.empty();
   }
@@ -230,7 +231,7 @@ final class MapContainer extends Container {
   @Override
   Optional<Container> child(ContainerRef ref, long op) {
     if (ref.key().isPresent() && ref.key().get() instanceof Value.Text key) {
-      changes(key.value());
+      markChanged(key.value());
       return ContainerType.of(ref.type())
           .map(type -> slots.computeIfAbsent(key.value(), k -> new Slot()).child(type, this));
     }

@@ -91,7 +91,7 @@ public sealed interface Node {
       candidates = List.copyOf(candidates);
     }
 
-    public Node shown() {
+    public Node visible() {
       return candidates.get(0);
     }
 
@@ -147,19 +147,19 @@ public sealed interface Node {
 
     @Override
     public Value value() {
-      Value known = value;
-      if (known == null) {
+      Value cached = value;
+      if (cached == null) {
         String[] keys = new String[slots.size()];
         Value[] values = new Value[keys.length];
         int at = 0;
         for (Map.Entry<String, Slot> entry : slots.entrySet()) {
           keys[at] = entry.getKey();
-          values[at++] = entry.getValue().shown().value();
+          values[at++] = entry.getValue().visible().value();
         }
-        known = Value.of(keys, values);
-        value = known;
+        cached = Value.of(keys, values);
+        value = cached;
       }
-      return known;
+      return cached;
     }
 
     @Override
@@ -180,11 +180,14 @@ public sealed interface Node {
     @Override
     public Value canonical() {
       return lost.isEmpty()
-          ? tagged(type(), places())
-          : tagged(type(), places(), Value.of(lost.stream().map(OfMap::places).toList()));
+          ? tagged(type(), canonicalSlots())
+          : tagged(
+              type(),
+              canonicalSlots(),
+              Value.of(lost.stream().map(OfMap::canonicalSlots).toList()));
     }
 
-    private Value places() {
+    private Value canonicalSlots() {
       return Value.of(Maps.transformValues(slots, Slot::canonical));
     }
   }
@@ -197,7 +200,7 @@ public sealed interface Node {
      */
     LOST,
     /** The element has moved to another position, or was deleted concurrently with a move. */
-    GONE
+    MOVED_OR_DELETED
   }
 
   /** The snapshot of a list. */
@@ -207,7 +210,7 @@ public sealed interface Node {
     private final List<Slot> slots;
     private final long[] ids;
     private final long[] fingerprints;
-    private final boolean[] alone;
+    private final boolean[] insertedIndividually;
     private final SortedMap<Integer, Hidden> hidden;
     private final List<List<Slot>> lost;
 
@@ -224,13 +227,13 @@ public sealed interface Node {
         List<Slot> slots,
         long[] ids,
         long[] fingerprints,
-        boolean[] alone,
+        boolean[] insertedIndividually,
         SortedMap<Integer, Hidden> hidden,
         List<List<Slot>> lost) {
       this.slots = List.copyOf(slots);
       this.ids = ids;
       this.fingerprints = fingerprints;
-      this.alone = alone;
+      this.insertedIndividually = insertedIndividually;
       this.hidden = hidden;
       this.lost = lost;
     }
@@ -267,8 +270,8 @@ public sealed interface Node {
      * Returns true if the element is known to have been inserted individually, and not as part of
      * an atomic array.
      */
-    public boolean standsAlone(int index) {
-      return alone[index];
+    public boolean isInsertedIndividually(int index) {
+      return insertedIndividually[index];
     }
 
     @Override
@@ -278,16 +281,16 @@ public sealed interface Node {
 
     @Override
     public Value value() {
-      Value known = value;
-      if (known == null) {
-        known = shown(slots);
-        value = known;
+      Value cached = value;
+      if (cached == null) {
+        cached = visible(slots);
+        value = cached;
       }
-      return known;
+      return cached;
     }
 
-    private static Value shown(List<Slot> slots) {
-      return Value.of(slots.stream().map(slot -> slot.shown().value()).toList());
+    private static Value visible(List<Slot> slots) {
+      return Value.of(slots.stream().map(slot -> slot.visible().value()).toList());
     }
 
     @Override
@@ -308,7 +311,7 @@ public sealed interface Node {
     /** Returns the distinct conflicting arrays. Authors who write equal arrays do not conflict. */
     @Override
     public List<Value> conflicts() {
-      return Stream.concat(Stream.of(value()), lost.stream().map(OfList::shown))
+      return Stream.concat(Stream.of(value()), lost.stream().map(OfList::visible))
           .distinct()
           .toList();
     }
@@ -330,10 +333,10 @@ public sealed interface Node {
    * The snapshot of a text.
    *
    * @param spans the marks of the text, or an empty list if the text has no marks
-   * @param behind for each character, the marks that would cover a character inserted directly
-   *     after it
+   * @param insertionSpans for each character, the marks that would cover a character inserted
+   *     directly after it
    */
-  record OfText(String text, List<Span> spans, List<Span> behind) implements Node {
+  record OfText(String text, List<Span> spans, List<Span> insertionSpans) implements Node {
     @Override
     public ContainerType type() {
       return ContainerType.TEXT;
@@ -427,12 +430,12 @@ public sealed interface Node {
 
     @Override
     public Value value() {
-      return values.isEmpty() ? Value.of(0) : Numbers.shown(values.get(0));
+      return values.isEmpty() ? Value.of(0) : Numbers.toValue(values.get(0));
     }
 
     @Override
     public List<Value> conflicts() {
-      return values.stream().map(Numbers::shown).toList();
+      return values.stream().map(Numbers::toValue).toList();
     }
 
     @Override

@@ -16,13 +16,13 @@ import java.util.List;
  * dominates them.
  */
 final class NumberContainer extends Container {
-  private final Writes<BigDecimal> writes;
-  private final AddLog adds;
+  private final LiveWrites<BigDecimal> writes;
+  private final IncrementLog adds;
 
   NumberContainer(Causality causality) {
     super(ContainerType.NUMBER, causality);
-    writes = new Writes<>();
-    adds = new AddLog(causality);
+    writes = new LiveWrites<>();
+    adds = new IncrementLog(causality);
   }
 
   private NumberContainer(NumberContainer original, Causality causality) {
@@ -32,8 +32,8 @@ final class NumberContainer extends Container {
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    return new NumberContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    return new NumberContainer(this, newCausality);
   }
 
   @Override
@@ -43,7 +43,7 @@ final class NumberContainer extends Container {
     } else if (run.kind() == OpKind.ADD) {
       Numbers.exact(run.values().get(0)).ifPresent(v -> adds.add(first, v));
     } else if (run.kind() == OpKind.AT_LEAST || run.kind() == OpKind.AT_MOST) {
-      writes.bound(first, run.kind());
+      writes.declareBound(first, run.kind());
     }
   }
 
@@ -59,14 +59,14 @@ final class NumberContainer extends Container {
   }
 
   @Override
-  boolean isMereSum() {
+  boolean hasOnlyIncrements() {
     return writes.isEmpty();
   }
 
   @Override
   long greatestOwn() {
     int write = writes.greatest(causality);
-    return later(write < 0 ? -1 : writes.op(write), adds.isEmpty() ? -1 : adds.greatest());
+    return maxOp(write < 0 ? -1 : writes.op(write), adds.isEmpty() ? -1 : adds.greatest());
   }
 
   @Override
@@ -75,12 +75,12 @@ final class NumberContainer extends Container {
       return new Node.OfNumber(List.of(adds.total()), 0);
     }
     if (writes.size() == 1) {
-      BigDecimal total = writes.content(0).add(adds.totalBeside(writes.op(0)));
+      BigDecimal total = writes.content(0).add(adds.totalNotDominatedBy(writes.op(0)));
       return new Node.OfNumber(List.of(total), causality.fingerprint(writes.op(0)));
     }
     List<BigDecimal> totals = new ArrayList<>(writes.size());
     for (int i = 0; i < writes.size(); i++) {
-      totals.add(writes.content(i).add(adds.totalBeside(writes.op(i))));
+      totals.add(writes.content(i).add(adds.totalNotDominatedBy(writes.op(i))));
     }
     List<Integer> ranked = writes.outcomes(Comparator.comparing(totals::get), causality);
     return new Node.OfNumber(

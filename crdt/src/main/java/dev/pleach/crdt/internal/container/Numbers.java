@@ -33,36 +33,36 @@ public final class Numbers {
    * Returns the value that readers see: an integer if the number has no fractional part and fits
    * into 64 bits, and the nearest float otherwise.
    */
-  public static Value shown(BigDecimal exact) {
-    Optional<BigInteger> whole = whole(exact);
-    if (whole.isPresent() && whole.get().bitLength() < 64) {
-      return new Value.Int(whole.get());
+  public static Value toValue(BigDecimal exact) {
+    Optional<BigInteger> integral = asInteger(exact);
+    if (integral.isPresent() && integral.get().bitLength() < 64) {
+      return new Value.Int(integral.get());
     }
     double nearest = exact.doubleValue();
     if (Double.isInfinite(nearest)) {
       nearest = Math.copySign(Double.MAX_VALUE, nearest);
     }
-    return normal(Value.of(nearest));
+    return normalize(Value.of(nearest));
   }
 
   /** Returns a form with a stable encoding: an integer, or the exact decimal as a string. */
   static Value canonical(BigDecimal exact) {
-    Optional<BigInteger> whole = whole(exact);
-    return whole.isPresent() && whole.get().bitLength() < 64
-        ? new Value.Int(whole.get())
+    Optional<BigInteger> integral = asInteger(exact);
+    return integral.isPresent() && integral.get().bitLength() < 64
+        ? new Value.Int(integral.get())
         : Value.of(exact.stripTrailingZeros().toString());
   }
 
-  private static Optional<BigInteger> whole(BigDecimal exact) {
-    boolean isWhole = exact.signum() == 0 || exact.stripTrailingZeros().scale() <= 0;
-    return isWhole ? Optional.of(exact.toBigInteger()) : Optional.empty();
+  private static Optional<BigInteger> asInteger(BigDecimal exact) {
+    boolean isIntegral = exact.signum() == 0 || exact.stripTrailingZeros().scale() <= 0;
+    return isIntegral ? Optional.of(exact.toBigInteger()) : Optional.empty();
   }
 
   /**
    * Converts a float without a fractional part, including -0.0, to an integer. Some runtimes cannot
    * distinguish the two and would change the bytes when they rewrite the value.
    */
-  public static Value normal(Value value) {
+  public static Value normalize(Value value) {
     if (value instanceof Value.Float64 real
         && real.value() == Math.rint(real.value())
         && Math.abs(real.value()) < INT64_BOUND) {
@@ -75,16 +75,16 @@ public final class Numbers {
    * Normalizes numbers recursively in lists and maps. The caller must have checked the nesting
    * depth.
    */
-  public static Value normalDeep(Value value) {
+  public static Value normalizeDeep(Value value) {
     if (value instanceof Value.ListValue list) {
-      return Value.of(list.values().stream().map(Numbers::normalDeep).toList());
+      return Value.of(list.values().stream().map(Numbers::normalizeDeep).toList());
     }
     if (value instanceof Value.MapValue map) {
       Map<String, Value> entries = new HashMap<>();
-      map.entries().forEach((key, entry) -> entries.put(key, normalDeep(entry)));
+      map.entries().forEach((key, entry) -> entries.put(key, normalizeDeep(entry)));
       return Value.of(entries);
     }
-    return normal(value);
+    return normalize(value);
   }
 
   static long saturated(BigInteger value) {

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 public final class RegisterContainer extends Container {
   /** The content of a write, which is either a value that was set or a string that was edited. */
-  interface Written {
+  interface WriteContent {
     Value value();
   }
 
@@ -28,10 +28,10 @@ public final class RegisterContainer extends Container {
    * A value that was set. Instances are compared by identity, because equal values that were set
    * concurrently are separate writes.
    */
-  private static final class Plain implements Written {
+  private static final class PlainValue implements WriteContent {
     private final Value value;
 
-    Plain(Value value) {
+    PlainValue(Value value) {
       this.value = value;
     }
 
@@ -41,7 +41,7 @@ public final class RegisterContainer extends Container {
     }
   }
 
-  private final Writes<Written> writes;
+  private final LiveWrites<WriteContent> writes;
 
   /**
    * The edited strings, by the op that wrote each string. They are retained because edits of old
@@ -51,7 +51,7 @@ public final class RegisterContainer extends Container {
 
   RegisterContainer(Causality causality) {
     super(ContainerType.REGISTER, causality);
-    writes = new Writes<>();
+    writes = new LiveWrites<>();
   }
 
   private RegisterContainer(RegisterContainer original, Causality causality) {
@@ -69,22 +69,22 @@ public final class RegisterContainer extends Container {
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    return new RegisterContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    return new RegisterContainer(this, newCausality);
   }
 
   @Override
   void applyOwn(long first, Op run) {
     if (run.kind() == OpKind.SET) {
-      write(first, new Plain(run.values().get(0)));
+      write(first, new PlainValue(run.values().get(0)));
     } else if (run.kind() == OpKind.SET_TIMED) {
-      timed(run.values().get(0)).ifPresent(value -> write(first, new Plain(value)));
+      timed(run.values().get(0)).ifPresent(value -> write(first, new PlainValue(value)));
     } else if (run.kind() == OpKind.AT_LEAST || run.kind() == OpKind.AT_MOST) {
-      writes.bound(first, run.kind());
+      writes.declareBound(first, run.kind());
     }
   }
 
-  void write(long op, Written written) {
+  void write(long op, WriteContent written) {
     writes.add(op, written, causality);
   }
 
@@ -111,8 +111,8 @@ public final class RegisterContainer extends Container {
   }
 
   @Override
-  boolean isGone() {
-    return super.isGone() && strings.isEmpty();
+  boolean isDiscardable() {
+    return super.isDiscardable() && strings.isEmpty();
   }
 
   @Override
@@ -122,7 +122,7 @@ public final class RegisterContainer extends Container {
 
   @Override
   Node build() {
-    if (writes.size() == 1 && writes.content(0) instanceof Plain only) { // the common case
+    if (writes.size() == 1 && writes.content(0) instanceof PlainValue only) { // the common case
       return new Node.OfRegister(List.of(only.value()), writes.op(0), Map.of());
     }
     List<Integer> ranked =
@@ -131,7 +131,7 @@ public final class RegisterContainer extends Container {
     if (ranked.isEmpty()) {
       return Node.empty(ContainerType.REGISTER);
     }
-    List<Written> all = ranked.stream().map(writes::content).distinct().toList();
+    List<WriteContent> all = ranked.stream().map(writes::content).distinct().toList();
     Map<Integer, Node.OfText> edited = new HashMap<>(0);
     for (int i = 0; i < all.size(); i++) {
       if (all.get(i) instanceof EditedString string) {
@@ -141,7 +141,7 @@ public final class RegisterContainer extends Container {
     long writtenBy =
         all.get(0) instanceof EditedString string ? string.writtenBy : writes.op(ranked.get(0));
     return new Node.OfRegister(
-        all.stream().map(Written::value).toList(), writtenBy, Map.copyOf(edited));
+        all.stream().map(WriteContent::value).toList(), writtenBy, Map.copyOf(edited));
   }
 
   @Override
@@ -153,24 +153,25 @@ public final class RegisterContainer extends Container {
 
   /** Returns the visible string as a text. */
   public Optional<EditedString> text() {
-    return node() instanceof Node.OfRegister shown && shown.value() instanceof Value.Text
-        ? string(shown.writtenBy())
+    return node() instanceof Node.OfRegister visible && visible.value() instanceof Value.Text
+        ? string(visible.writtenBy())
         : Optional.empty();
   }
 
   private Optional<EditedString> string(long writtenBy) {
-    EditedString known = strings.get(writtenBy);
-    return known != null
-        ? Optional.of(known)
-        : EditedString.writtenBy(writtenBy, causality).map(string -> begin(writtenBy, string));
+    EditedString existing = strings.get(writtenBy);
+    return existing != null
+        ? Optional.of(existing)
+        : EditedString.writtenBy(writtenBy, causality)
+            .map(string -> createEditedString(writtenBy, string));
   }
 
-  private EditedString begin(long writtenBy, String string) {
+  private EditedString createEditedString(long writtenBy, String string) {
     if (strings.isEmpty()) {
       strings = new HashMap<>();
     }
-    EditedString begun = new EditedString(this, writtenBy, string);
-    strings.put(writtenBy, begun);
-    return begun;
+    EditedString created = new EditedString(this, writtenBy, string);
+    strings.put(writtenBy, created);
+    return created;
   }
 }

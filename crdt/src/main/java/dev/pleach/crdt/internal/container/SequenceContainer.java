@@ -52,23 +52,23 @@ abstract class SequenceContainer extends Container {
    */
   final void delete(long first, int kind, int position, int length) {
     if (kind == OpKind.DELETE) {
-      enter(SequenceLog.Kind.DELETE, first, position, length, "");
+      appendRun(SequenceLog.Kind.DELETE, first, position, length, "");
     } else {
       int start = Math.max(0, position - length + 1);
-      enter(SequenceLog.Kind.DELETE, first, start, position - start + 1, "");
+      appendRun(SequenceLog.Kind.DELETE, first, start, position - start + 1, "");
     }
   }
 
   @Override
   final void clearOwn(long op) {
     touches.removePast(op, causality);
-    passClear(op);
+    recordIneffectiveClear(op);
   }
 
   @Override
-  final void passClear(long op) {
+  final void recordIneffectiveClear(long op) {
     if (log.size() > 0) {
-      enter(SequenceLog.Kind.CLEAR, op, 0, 0, "");
+      appendRun(SequenceLog.Kind.CLEAR, op, 0, 0, "");
     }
   }
 
@@ -77,14 +77,14 @@ abstract class SequenceContainer extends Container {
    * still arrive.
    */
   @Override
-  final boolean isGone() {
+  final boolean isDiscardable() {
     return !isVisible() && log.size() == 0;
   }
 
   @Override
   final long greatestOwn() {
     int greatest = touches.greatest(causality);
-    return later(greatest < 0 ? -1 : touches.op(greatest), greatestBelow());
+    return maxOp(greatest < 0 ? -1 : touches.op(greatest), greatestBelow());
   }
 
   /**
@@ -97,7 +97,7 @@ abstract class SequenceContainer extends Container {
    * Appends a run to the log and applies it. {@code text} is the inserted string if the run inserts
    * into a text.
    */
-  abstract void enter(SequenceLog.Kind kind, long first, int position, int length, String text);
+  abstract void appendRun(SequenceLog.Kind kind, long first, int position, int length, String text);
 
   /**
    * Returns the live op inside the elements that has the greatest order key, or -1 if there is

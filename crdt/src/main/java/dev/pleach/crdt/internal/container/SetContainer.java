@@ -34,8 +34,8 @@ final class SetContainer extends Container {
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    return new SetContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    return new SetContainer(this, newCausality);
   }
 
   @Override
@@ -70,7 +70,7 @@ final class SetContainer extends Container {
   long greatestOwn() {
     long greatest = -1;
     for (Member member : members.values()) {
-      greatest = later(greatest, member.adds().op(member.adds().greatest(causality)));
+      greatest = maxOp(greatest, member.adds().op(member.adds().greatest(causality)));
     }
     return greatest;
   }

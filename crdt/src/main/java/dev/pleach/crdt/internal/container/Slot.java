@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Slot {
   private final List<Container> containers = new ArrayList<>(1);
-  private Node.@Nullable Slot shown;
+  private Node.@Nullable Slot cachedSnapshot;
 
-  Slot copy(Causality ofCopy, Container parentOfCopy) {
+  Slot copy(Causality newCausality, Container newParent) {
     Slot copy = new Slot();
-    containers.forEach(container -> copy.containers.add(container.copy(ofCopy, parentOfCopy)));
-    copy.shown = shown;
+    containers.forEach(container -> copy.containers.add(container.copy(newCausality, newParent)));
+    copy.cachedSnapshot = cachedSnapshot;
     return copy;
   }
 
@@ -28,9 +28,9 @@ public final class Slot {
         return container;
       }
     }
-    Container made = Container.create(type, parent.causality, parent);
-    containers.add(made);
-    return made;
+    Container created = Container.create(type, parent.causality, parent);
+    containers.add(created);
+    return created;
   }
 
   /**
@@ -40,10 +40,10 @@ public final class Slot {
     for (Container container : containers) {
       container.clear(op);
     }
-    containers.removeIf(Container::isGone);
+    containers.removeIf(Container::isDiscardable);
   }
 
-  void passClear(long op) {
+  void recordIneffectiveClear(long op) {
     containers.forEach(container -> container.clear(op));
   }
 
@@ -54,20 +54,20 @@ public final class Slot {
   Optional<Node.Slot> node(Causality causality) {
     List<Container> ranked = ranked(causality);
     if (ranked.isEmpty()) {
-      shown = null;
-    } else if (shown == null || !isSame(shown.candidates(), ranked)) {
-      shown =
+      cachedSnapshot = null;
+    } else if (cachedSnapshot == null || !isSame(cachedSnapshot.candidates(), ranked)) {
+      cachedSnapshot =
           new Node.Slot(
               ranked.size() == 1
                   ? List.of(ranked.get(0).node())
                   : ranked.stream().map(Container::node).toList());
     }
-    return shown();
+    return cachedSnapshot();
   }
 
   /** Returns the most recently built snapshot of the slot. */
-  public Optional<Node.Slot> shown() {
-    return Optional.ofNullable(shown);
+  public Optional<Node.Slot> cachedSnapshot() {
+    return Optional.ofNullable(cachedSnapshot);
   }
 
   @SuppressWarnings("ReferenceEquality")
@@ -116,8 +116,8 @@ public final class Slot {
    * remaining content.
    */
   private static int compare(Container left, Container right, Causality causality) {
-    if (left.isMereSum() != right.isMereSum()) {
-      return left.isMereSum() ? 1 : -1;
+    if (left.hasOnlyIncrements() != right.hasOnlyIncrements()) {
+      return left.hasOnlyIncrements() ? 1 : -1;
     }
     long leftOp = left.greatest();
     long rightOp = right.greatest();

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<String, Node.Slot> {
   /** The maximum number of entries in a page. */
-  private static final int PIECE_MAX = 512;
+  private static final int PAGE_MAX = 512;
 
   private final String[][] keys;
   private final Node.Slot[][] slots;
@@ -40,25 +40,25 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
   }
 
   /** Creates a map from keys that are already sorted and their values. */
-  static SlotMap of(List<String> ascending, List<Node.Slot> shown) {
+  static SlotMap of(List<String> ascending, List<Node.Slot> snapshots) {
     int count = ascending.size();
-    int pieces = (count + PIECE_MAX / 2 - 1) / (PIECE_MAX / 2);
-    String[][] keys = new String[pieces][];
-    Node.Slot[][] slots = new Node.Slot[pieces][];
-    for (int piece = 0; piece < pieces; piece++) {
-      int length = Math.min(PIECE_MAX / 2, count - piece * (PIECE_MAX / 2));
-      keys[piece] = new String[length];
-      slots[piece] = new Node.Slot[length];
+    int pages = (count + PAGE_MAX / 2 - 1) / (PAGE_MAX / 2);
+    String[][] keys = new String[pages][];
+    Node.Slot[][] slots = new Node.Slot[pages][];
+    for (int page = 0; page < pages; page++) {
+      int length = Math.min(PAGE_MAX / 2, count - page * (PAGE_MAX / 2));
+      keys[page] = new String[length];
+      slots[page] = new Node.Slot[length];
       for (int i = 0; i < length; i++) {
-        keys[piece][i] = ascending.get(piece * (PIECE_MAX / 2) + i);
-        slots[piece][i] = shown.get(piece * (PIECE_MAX / 2) + i);
+        keys[page][i] = ascending.get(page * (PAGE_MAX / 2) + i);
+        slots[page][i] = snapshots.get(page * (PAGE_MAX / 2) + i);
       }
     }
     return new SlotMap(keys, slots, count);
   }
 
   /** Returns the page that contains the key, or would contain it. */
-  private int piece(String key) {
+  private int pageOf(String key) {
     int low = 0;
     int high = keys.length - 1;
     while (low < high) {
@@ -77,9 +77,9 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     if (size == 0 || !(key instanceof String name)) {
       return null;
     }
-    int piece = piece(name);
-    int at = Arrays.binarySearch(keys[piece], name, Value.KEY_ORDER);
-    return at < 0 ? null : slots[piece][at];
+    int page = pageOf(name);
+    int at = Arrays.binarySearch(keys[page], name, Value.KEY_ORDER);
+    return at < 0 ? null : slots[page][at];
   }
 
   @Override
@@ -92,20 +92,20 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     if (size == 0) {
       return new SlotMap(new String[][] {{key}}, new Node.Slot[][] {{slot}}, 1);
     }
-    int piece = piece(key);
-    int at = Arrays.binarySearch(keys[piece], key, Value.KEY_ORDER);
+    int page = pageOf(key);
+    int at = Arrays.binarySearch(keys[page], key, Value.KEY_ORDER);
     Node.Slot[][] changed = slots.clone();
     if (at >= 0) {
-      changed[piece] = slots[piece].clone();
-      changed[piece][at] = slot;
+      changed[page] = slots[page].clone();
+      changed[page][at] = slot;
       return new SlotMap(keys, changed, size);
     }
-    String[][] named = keys.clone();
-    named[piece] = inserted(keys[piece], -at - 1, key);
-    changed[piece] = inserted(slots[piece], -at - 1, slot);
-    return named[piece].length <= PIECE_MAX
-        ? new SlotMap(named, changed, size + 1)
-        : new SlotMap(halved(named, piece), halved(changed, piece), size + 1);
+    String[][] newKeys = keys.clone();
+    newKeys[page] = inserted(keys[page], -at - 1, key);
+    changed[page] = inserted(slots[page], -at - 1, slot);
+    return newKeys[page].length <= PAGE_MAX
+        ? new SlotMap(newKeys, changed, size + 1)
+        : new SlotMap(splitPage(newKeys, page), splitPage(changed, page), size + 1);
   }
 
   private static <T> T[] inserted(T[] before, int at, T added) {
@@ -115,11 +115,11 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     return after;
   }
 
-  private static <T> T[][] halved(T[][] pieces, int piece) {
-    T[] whole = pieces[piece];
+  private static <T> T[][] splitPage(T[][] pages, int page) {
+    T[] fullPage = pages[page];
     T[][] more =
-        inserted(pieces, piece + 1, Arrays.copyOfRange(whole, PIECE_MAX / 2, whole.length));
-    more[piece] = Arrays.copyOf(whole, PIECE_MAX / 2);
+        inserted(pages, page + 1, Arrays.copyOfRange(fullPage, PAGE_MAX / 2, fullPage.length));
+    more[page] = Arrays.copyOf(fullPage, PAGE_MAX / 2);
     return more;
   }
 
@@ -128,12 +128,12 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
     if (!containsKey(key)) {
       return this;
     }
-    int piece = piece(key);
-    int at = Arrays.binarySearch(keys[piece], key, Value.KEY_ORDER);
-    boolean isLast = keys[piece].length == 1;
+    int page = pageOf(key);
+    int at = Arrays.binarySearch(keys[page], key, Value.KEY_ORDER);
+    boolean isLast = keys[page].length == 1;
     return new SlotMap(
-        isLast ? removed(keys, piece) : replaced(keys, piece, removed(keys[piece], at)),
-        isLast ? removed(slots, piece) : replaced(slots, piece, removed(slots[piece], at)),
+        isLast ? removed(keys, page) : replaced(keys, page, removed(keys[page], at)),
+        isLast ? removed(slots, page) : replaced(slots, page, removed(slots[page], at)),
         size - 1);
   }
 
@@ -170,12 +170,12 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
   }
 
   private final class Entries implements Iterator<Map.Entry<String, Node.Slot>> {
-    private int piece;
+    private int page;
     private int at;
 
     @Override
     public boolean hasNext() {
-      return piece < keys.length;
+      return page < keys.length;
     }
 
     @Override
@@ -183,10 +183,10 @@ final class SlotMap extends AbstractMap<String, Node.Slot> implements SortedMap<
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      Map.Entry<String, Node.Slot> entry = Map.entry(keys[piece][at], slots[piece][at]);
+      Map.Entry<String, Node.Slot> entry = Map.entry(keys[page][at], slots[page][at]);
       at++;
-      if (at == keys[piece].length) {
-        piece++;
+      if (at == keys[page].length) {
+        page++;
         at = 0;
       }
       return entry;

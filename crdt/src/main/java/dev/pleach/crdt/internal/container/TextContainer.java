@@ -32,7 +32,7 @@ public final class TextContainer extends SequenceContainer {
    * The minimum number of log entries between two recorded critical versions. Fewer versions are
    * stored, but a walker may start up to this many entries too early.
    */
-  private static final int APART = 8;
+  private static final int CRITICAL_VERSION_SPACING = 8;
 
   private static final int ALL = Integer.MAX_VALUE;
 
@@ -40,7 +40,7 @@ public final class TextContainer extends SequenceContainer {
    * The buffer capacity, in chars, that is retained. A larger buffer, as needed for a pasted file,
    * is released.
    */
-  private static final int ROOM_KEPT = 1_024;
+  private static final int RETAINED_CAPACITY = 1_024;
 
   private final Rope rope;
 
@@ -49,9 +49,9 @@ public final class TextContainer extends SequenceContainer {
    * length of the text at each of these versions. No version after a skipped entry is recorded,
    * because from there on indexes include characters that are not visible.
    */
-  private final Ints starts;
+  private final Ints criticalEntries;
 
-  private final Ints lengths;
+  private final Ints criticalLengths;
   private @Nullable SequenceWalker walker;
 
   /** The character ids, which are created when a mark or cursor first needs them. */
@@ -66,18 +66,18 @@ public final class TextContainer extends SequenceContainer {
    * The first entry that is concurrent with the last entry, or {@link #ALL} if all earlier entries
    * are in its causal past.
    */
-  private int beside = ALL;
+  private int firstConcurrent = ALL;
 
   /**
    * The first entry that has not been applied yet. This entry and all later entries form one group.
    */
-  private int settled;
+  private int firstPending;
 
   /** The number of entries before the first entry that is concurrent with the pending entries. */
-  private int knownToOpen;
+  private int pendingPastPrefix;
 
   /** The characters that the pending entries insert. */
-  private final StringBuilder gathered = new StringBuilder(0);
+  private final StringBuilder pendingText = new StringBuilder(0);
 
   TextContainer(Causality causality) {
     this(causality, "", -1);
@@ -91,12 +91,12 @@ public final class TextContainer extends SequenceContainer {
   TextContainer(Causality causality, String string, int writtenBy) {
     super(ContainerType.TEXT, causality);
     rope = new Rope();
-    starts = new Ints();
-    lengths = new Ints();
+    criticalEntries = new Ints();
+    criticalLengths = new Ints();
     log.startWith(writtenBy);
     if (log.isStartSkipped()) {
-      starts.add(0);
-      lengths.add(string.codePointCount(0, string.length()));
+      criticalEntries.add(0);
+      criticalLengths.add(string.codePointCount(0, string.length()));
     } else if (!string.isEmpty()) {
       rope.insert(0, new StringBuilder(string), string.codePointCount(0, string.length()));
     }
@@ -105,12 +105,12 @@ public final class TextContainer extends SequenceContainer {
   private TextContainer(TextContainer original, Causality causality) {
     super(original, causality);
     rope = original.rope.copy();
-    starts = original.starts.copy();
-    lengths = original.lengths.copy();
-    settled = original.settled;
-    knownToOpen = original.knownToOpen;
+    criticalEntries = original.criticalEntries.copy();
+    criticalLengths = original.criticalLengths.copy();
+    firstPending = original.firstPending;
+    pendingPastPrefix = original.pendingPastPrefix;
     last = original.last;
-    beside = original.beside;
+    firstConcurrent = original.firstConcurrent;
     SequenceWalker current = original.walker;
     walker = current == null ? null : new SequenceWalker(current, log, causality);
     if (original.marks != null) {
@@ -120,13 +120,13 @@ public final class TextContainer extends SequenceContainer {
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    settle();
-    return new TextContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    flush();
+    return new TextContainer(this, newCausality);
   }
 
   /** Returns true for the op kinds that edit a text. */
-  static boolean knows(int kind) {
+  static boolean isTextEdit(int kind) {
     return kind == OpKind.INSERT_TEXT
         || kind == OpKind.DELETE
         || kind == OpKind.DELETE_BACKWARD
@@ -136,11 +136,11 @@ public final class TextContainer extends SequenceContainer {
   @Override
   boolean applyContent(long first, Op run) {
     if (run.kind() == OpKind.INSERT_TEXT) {
-      enter(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
+      appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
     } else if (run.kind() == OpKind.MARK && causality.counts(first)) {
       marks().add(first, run);
     }
-    return knows(run.kind());
+    return isTextEdit(run.kind());
   }
 
   private Marks marks() {
@@ -155,7 +155,9 @@ public final class TextContainer extends SequenceContainer {
   public TextIds ids() {
     TextIds known = ids;
     if (known == null) {
-      known = new TextIds(log, causality, lengths.size() == 0 ? rope.length() : lengths.get(0));
+      known =
+          new TextIds(
+              log, causality, criticalLengths.size() == 0 ? rope.length() : criticalLengths.get(0));
       ids = known;
     }
     return known;
@@ -165,82 +167,84 @@ public final class TextContainer extends SequenceContainer {
   public void apply(long first, ShortRun run) {
     long before = last;
     if (run.kind() == OpKind.INSERT_TEXT) {
-      enter(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
+      appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
     } else {
       delete(first, run.kind(), run.position(), run.length());
     }
-    if (log.size() - settled > 1) {
-      touches.goOn(before, first, causality);
+    if (log.size() - firstPending > 1) {
+      touches.addSuccessor(before, first, causality);
     } else if (causality.counts(first)) {
       touches.add(first, true, causality);
     }
-    changed();
+    invalidate();
   }
 
   @Override
-  void enter(SequenceLog.Kind kind, long first, int position, int length, String text) {
-    boolean isOpen = log.size() > settled;
-    if (!isOpen || !log.join(kind, first, position, length)) {
-      settle();
-      knownToOpen = known(first);
-      beside = knownToOpen == log.size() ? ALL : knownToOpen;
-      if (isOpen || !log.join(kind, first, position, length)) {
+  void appendRun(SequenceLog.Kind kind, long first, int position, int length, String text) {
+    boolean hasPending = log.size() > firstPending;
+    if (!hasPending || !log.join(kind, first, position, length)) {
+      flush();
+      pendingPastPrefix = pastPrefixLength(first);
+      firstConcurrent = pendingPastPrefix == log.size() ? ALL : pendingPastPrefix;
+      if (hasPending || !log.join(kind, first, position, length)) {
         log.add(kind, first, position, length);
       }
     }
     last = first;
     if (text.length() == 1) {
-      gathered.append(text.charAt(0));
+      pendingText.append(text.charAt(0));
     } else if (kind == SequenceLog.Kind.INSERT) {
-      gathered.append(text);
+      pendingText.append(text);
     } else if (kind == SequenceLog.Kind.CLEAR) {
-      settle(); // whether a clear takes effect may change later
+      flush(); // whether a clear takes effect may change later
     }
   }
 
   /** Applies all pending entries to the text. */
-  public void settle() {
-    int entry = settled;
+  public void flush() {
+    int entry = firstPending;
     int end = log.size();
     if (entry == end) {
       return;
     }
-    settled = end;
-    if (knownToOpen == entry && log.firstSkipped() > entry) {
+    firstPending = end;
+    if (pendingPastPrefix == entry && log.firstSkipped() > entry) {
       if (walker != null && walker.nextEntry() - walker.firstEntry() < entry - walker.nextEntry()) {
         walker = null;
       }
-      if (starts.size() == 0 || entry - starts.last() >= APART) {
-        starts.add(entry);
-        lengths.add(rope.length());
+      if (criticalEntries.size() == 0
+          || entry - criticalEntries.last() >= CRITICAL_VERSION_SPACING) {
+        criticalEntries.add(entry);
+        criticalLengths.add(rope.length());
       }
       applyDirectly(log.kind(entry), log.position(entry, end), log.length(entry, end));
     } else {
-      walkerFrom(Math.min(knownToOpen, log.firstSkipped()), entry)
-          .applyUntil(end, new Merge(rope, gathered));
+      walkerFrom(Math.min(pendingPastPrefix, log.firstSkipped()), entry)
+          .applyUntil(end, new RopeEffect(rope, pendingText));
     }
-    gathered.setLength(0);
-    if (gathered.capacity() > ROOM_KEPT) {
-      gathered.trimToSize();
+    pendingText.setLength(0);
+    if (pendingText.capacity() > RETAINED_CAPACITY) {
+      pendingText.trimToSize();
     }
   }
 
   /**
    * Returns the number of entries before the first entry that is not in the causal past of the op.
    */
-  private int known(long op) {
+  private int pastPrefixLength(long op) {
     if (causality.deletes().areContested() || causality.skips().areSaid()) {
       return 0;
     }
-    boolean goesOn =
-        last >= 0 && (beside == ALL ? causality.isPast(last, op) : causality.goesOn(op, last));
-    return goesOn ? Math.min(beside, log.size()) : log.firstBeside(op, log.size());
+    boolean followsLast =
+        last >= 0
+            && (firstConcurrent == ALL ? causality.isPast(last, op) : causality.goesOn(op, last));
+    return followsLast ? Math.min(firstConcurrent, log.size()) : log.firstBeside(op, log.size());
   }
 
   private void applyDirectly(SequenceLog.Kind kind, int position, int length) {
     int start = Math.min(position, rope.length());
     switch (kind) {
-      case INSERT -> rope.insert(start, gathered, length);
+      case INSERT -> rope.insert(start, pendingText, length);
       case DELETE -> rope.delete(start, Math.min(length, rope.length() - start));
       case CLEAR -> rope.clear();
       case MOVE_FROM, MOVE_TO -> throw new IllegalStateException("a text has no elements to move");
@@ -254,18 +258,18 @@ public final class TextContainer extends SequenceContainer {
    */
   private SequenceWalker walkerFrom(int known, int entry) {
     SequenceWalker current = walker;
-    if (starts.size() == 0) {
-      starts.add(0);
-      lengths.add(rope.length());
+    if (criticalEntries.size() == 0) {
+      criticalEntries.add(0);
+      criticalLengths.add(rope.length());
     }
-    while (starts.last() > known) {
-      starts.removeLast();
-      lengths.removeLast();
+    while (criticalEntries.last() > known) {
+      criticalEntries.removeLast();
+      criticalLengths.removeLast();
     }
     if (current == null || current.firstEntry() > known || current.nextEntry() < known) {
-      int start = starts.last();
+      int start = criticalEntries.last();
       if (current == null || current.firstEntry() > known || current.nextEntry() < start) {
-        current = new SequenceWalker(log, causality, start, lengths.last());
+        current = new SequenceWalker(log, causality, start, criticalLengths.last());
         walker = current;
       }
     }
@@ -275,7 +279,7 @@ public final class TextContainer extends SequenceContainer {
 
   @Override
   boolean hasContent() {
-    settle();
+    flush();
     return rope.length() > 0;
   }
 
@@ -286,14 +290,14 @@ public final class TextContainer extends SequenceContainer {
 
   @Override
   Node build() {
-    settle();
+    flush();
     return marks == null
         ? new Node.OfText(rope.toString(), List.of(), List.of())
         : new Node.OfText(rope.toString(), marks.spans(rope.length()), marks.behind(rope.length()));
   }
 
   /** Applies the effects of ops to the rope. */
-  private record Merge(Rope rope, StringBuilder text) implements SequenceWalker.Effect {
+  private record RopeEffect(Rope rope, StringBuilder text) implements SequenceWalker.Effect {
     @Override
     public void inserted(int index, int id, int length) {
       rope.insert(index, text, length);

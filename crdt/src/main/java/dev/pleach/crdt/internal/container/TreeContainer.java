@@ -17,21 +17,21 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Merges a tree whose nodes are maps of fields with ids. {@link Placements} determines the position
- * of each node. A node is live while some op on the node is not dominated by a removal of the node.
- * A node is visible while the node or one of its descendants is live. A removal therefore removes
- * only the nodes that no other author edited concurrently, and every remaining node keeps all its
- * fields.
+ * Merges a tree whose nodes are maps of fields with ids. {@link PlacementLog} determines the
+ * position of each node. A node is live while some op on the node is not dominated by a removal of
+ * the node. A node is visible while the node or one of its descendants is live. A removal therefore
+ * removes only the nodes that no other author edited concurrently, and every remaining node keeps
+ * all its fields.
  */
 final class TreeContainer extends Container {
   private final Map<String, TreeNode> nodes = new HashMap<>();
-  private final Placements placements;
+  private final PlacementLog placements;
   private final TreeNode top;
-  private int count;
+  private int liveCount;
 
   TreeContainer(Causality causality) {
     super(ContainerType.TREE, causality);
-    placements = new Placements(causality);
+    placements = new PlacementLog(causality);
     top = newNode("");
   }
 
@@ -40,10 +40,10 @@ final class TreeContainer extends Container {
     Map<TreeNode, TreeNode> copies = new IdentityHashMap<>();
     top = copyOf(original.top, copies);
     original.nodes.forEach((id, node) -> nodes.put(id, copyOf(node, copies)));
-    Map<Placements.Placement, Placements.Placement> placed = new IdentityHashMap<>();
-    placements = new Placements(original.placements, causality, copies, placed);
+    Map<PlacementLog.Placement, PlacementLog.Placement> placed = new IdentityHashMap<>();
+    placements = new PlacementLog(original.placements, causality, copies, placed);
     copies.forEach((node, copy) -> copy.link(node, copies, placed));
-    count = original.count;
+    liveCount = original.liveCount;
   }
 
   private TreeNode copyOf(TreeNode node, Map<TreeNode, TreeNode> copies) {
@@ -53,8 +53,8 @@ final class TreeContainer extends Container {
   }
 
   @Override
-  public Container copy(Causality ofCopy) {
-    return new TreeContainer(this, ofCopy);
+  public Container copy(Causality newCausality) {
+    return new TreeContainer(this, newCausality);
   }
 
   private TreeNode newNode(String id) {
@@ -63,26 +63,26 @@ final class TreeContainer extends Container {
   }
 
   private TreeNode node(String id) {
-    TreeNode known = nodes.get(id);
-    if (known == null) {
-      known = newNode(id);
-      nodes.put(id, known);
-      known.file(top);
-      known.parentChanged();
+    TreeNode existing = nodes.get(id);
+    if (existing == null) {
+      existing = newNode(id);
+      nodes.put(id, existing);
+      existing.attach(top);
+      existing.invalidateParent();
     }
-    return known;
+    return existing;
   }
 
   private void touch(TreeNode node, long op) {
-    count += node.touches.isEmpty() ? 1 : 0;
+    liveCount += node.touches.isEmpty() ? 1 : 0;
     node.touches.add(op, true, causality);
-    node.changed();
+    node.invalidate();
   }
 
   private void remove(TreeNode node, long op) {
     if (node.touches.removePast(op, causality)) {
-      count -= node.touches.isEmpty() ? 1 : 0;
-      node.changed();
+      liveCount -= node.touches.isEmpty() ? 1 : 0;
+      node.invalidate();
     }
   }
 
@@ -112,7 +112,7 @@ final class TreeContainer extends Container {
       TreeNode node = node(((Value.Text) parts.get(0)).value());
       TreeNode parent = parts.get(1) instanceof Value.Text id ? node(id.value()) : top;
       byte[] key = ((Value.ByteString) parts.get(2)).bytes();
-      placements.add(new Placements.Placement(op, node, parent, key));
+      placements.add(new PlacementLog.Placement(op, node, parent, key));
       touch(node, op);
     }
   }
@@ -128,12 +128,12 @@ final class TreeContainer extends Container {
 
   @Override
   boolean hasContent() {
-    return count > 0;
+    return liveCount > 0;
   }
 
   @Override
-  boolean isGone() {
-    return super.isGone() && nodes.isEmpty();
+  boolean isDiscardable() {
+    return super.isDiscardable() && nodes.isEmpty();
   }
 
   @Override
@@ -141,7 +141,7 @@ final class TreeContainer extends Container {
     long greatest = -1;
     for (TreeNode node : nodes.values()) {
       if (!node.touches.isEmpty()) {
-        greatest = later(greatest, node.touches.op(node.touches.greatest(causality)));
+        greatest = maxOp(greatest, node.touches.op(node.touches.greatest(causality)));
       }
     }
     return greatest;
@@ -156,30 +156,33 @@ final class TreeContainer extends Container {
       if (causality.counts(op)) {
         touch(node, op);
       }
-      changed(); // the node is live even if the op's lookup fails
+      invalidate(); // the node is live even if the op's lookup fails
       return Optional.of(node.fields);
     }
     return Optional.empty();
   }
 
   @Override
-  public Optional<Container> shown(String step) {
+  public Optional<Container> visibleChild(String step) {
     return ((Node.OfTree) node()).find(step).map(item -> node(item.id).fields);
   }
 
   @Override
   Node build() {
     List<TreeNode> moved =
-        placements.settle().stream().distinct().filter(node -> !node.isFiled()).toList();
-    moved.forEach(TreeNode::unfile);
-    moved.forEach(node -> node.file(top));
-    moved.forEach(TreeNode::parentChanged);
-    show();
+        placements.applyPending().stream()
+            .distinct()
+            .filter(node -> !node.isAttachmentCurrent())
+            .toList();
+    moved.forEach(TreeNode::detach);
+    moved.forEach(node -> node.attach(top));
+    moved.forEach(TreeNode::invalidateParent);
+    rebuildItems();
     return new Node.OfTree(Objects.requireNonNull(top.item).children);
   }
 
   /** Rebuilds the snapshots of the changed nodes, children before parents. */
-  private void show() {
+  private void rebuildItems() {
     Deque<TreeNode> stack = new ArrayDeque<>(List.of(top));
     while (!stack.isEmpty()) {
       TreeNode node = stack.peek();
@@ -201,9 +204,9 @@ final class TreeContainer extends Container {
   }
 
   private TreeItem item(TreeNode node, List<TreeItem> children) {
-    boolean isThere = !node.touches.isEmpty();
-    return isThere || !children.isEmpty() || node == top
-        ? new TreeItem(node.id, node.key(), !isThere, (Node.OfMap) node.fields.node(), children)
+    boolean isLive = !node.touches.isEmpty();
+    return isLive || !children.isEmpty() || node == top
+        ? new TreeItem(node.id, node.key(), !isLive, (Node.OfMap) node.fields.node(), children)
         : TreeItem.NONE;
   }
 }

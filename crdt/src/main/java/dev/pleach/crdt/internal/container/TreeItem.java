@@ -38,7 +38,7 @@ public final class TreeItem {
   public final byte[] key;
 
   /** True if the node was deleted and is visible only because it has live descendants. */
-  public final boolean isKept;
+  public final boolean isRetained;
 
   public final Node.OfMap fields;
   final List<TreeItem> children;
@@ -48,12 +48,12 @@ public final class TreeItem {
   private @Nullable Value value;
 
   /** The lazily computed JSON view without the children. */
-  private @Nullable Value alone;
+  private @Nullable Value valueWithoutChildren;
 
-  TreeItem(String id, byte[] key, boolean isKept, Node.OfMap fields, List<TreeItem> children) {
+  TreeItem(String id, byte[] key, boolean isRetained, Node.OfMap fields, List<TreeItem> children) {
     this.id = id;
     this.key = key;
-    this.isKept = isKept;
+    this.isRetained = isRetained;
     this.fields = fields;
     this.children = List.copyOf(children);
     this.height = 1 + children.stream().mapToInt(child -> child.height).max().orElse(0);
@@ -62,34 +62,34 @@ public final class TreeItem {
   /** Returns the JSON view of the node at the given level, where the top level is 1. */
   Value value(int level) {
     if (level + height - 1 <= LEVELS_MAX) {
-      Value known = value;
-      if (known == null) {
-        known = value(children.stream().map(child -> child.value(level + 1)).toList());
-        value = known;
+      Value cached = value;
+      if (cached == null) {
+        cached = value(children.stream().map(child -> child.value(level + 1)).toList());
+        value = cached;
       }
-      return known;
+      return cached;
     }
     if (level < LEVELS_MAX) {
       return value(children.stream().map(child -> child.value(level + 1)).toList());
     }
-    List<Value> below = new ArrayList<>();
-    forEach(children, (item, parent) -> below.add(item.alone()));
-    return value(below);
+    List<Value> childValues = new ArrayList<>();
+    forEach(children, (item, parent) -> childValues.add(item.valueWithoutChildren()));
+    return value(childValues);
   }
 
-  private Value alone() {
-    Value known = alone;
-    if (known == null) {
-      known = value(List.of());
-      alone = known;
+  private Value valueWithoutChildren() {
+    Value cached = valueWithoutChildren;
+    if (cached == null) {
+      cached = value(List.of());
+      valueWithoutChildren = cached;
     }
-    return known;
+    return cached;
   }
 
-  private Value value(List<Value> below) {
+  private Value value(List<Value> childValues) {
     Map<String, Value> entries = new HashMap<>(((Value.MapValue) fields.value()).entries());
     entries.put(ID, Value.of(id));
-    entries.put(CHILDREN, Value.of(below));
+    entries.put(CHILDREN, Value.of(childValues));
     return Value.of(entries);
   }
 

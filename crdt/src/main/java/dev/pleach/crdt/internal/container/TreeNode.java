@@ -33,10 +33,10 @@ final class TreeNode {
   final Antichain<Boolean> touches;
 
   /**
-   * The current placement according to {@link Placements}, or null for the root and for a node that
-   * was never placed.
+   * The current placement according to {@link PlacementLog}, or null for the root and for a node
+   * that was never placed.
    */
-  Placements.@Nullable Placement placement;
+  PlacementLog.@Nullable Placement placement;
 
   /**
    * The cached snapshot, or null if it must be rebuilt, in which case the snapshots of all
@@ -45,7 +45,7 @@ final class TreeNode {
   @Nullable TreeItem item;
 
   /** The placement under which the node is currently attached to its parent. */
-  private Placements.@Nullable Placement filed;
+  private PlacementLog.@Nullable Placement attachedPlacement;
 
   private @Nullable TreeNode parent;
   private byte[] key = NO_KEY;
@@ -68,9 +68,9 @@ final class TreeNode {
   void link(
       TreeNode original,
       Map<TreeNode, TreeNode> nodes,
-      Map<Placements.Placement, Placements.Placement> placements) {
+      Map<PlacementLog.Placement, PlacementLog.Placement> placements) {
     placement = placements.get(original.placement);
-    filed = placements.get(original.filed);
+    attachedPlacement = placements.get(original.attachedPlacement);
     parent = nodes.get(original.parent);
     for (TreeNode child : original.children) {
       children.add(Objects.requireNonNull(nodes.get(child)));
@@ -82,15 +82,15 @@ final class TreeNode {
   }
 
   /** Invalidates the snapshots of this node and its ancestors. */
-  void changed() {
+  void invalidate() {
     for (TreeNode at = this; at != null && at.item != null; at = at.parent) {
       at.item = null;
     }
   }
 
-  void unfile() {
+  void detach() {
     if (parent != null) {
-      parent.changed();
+      parent.invalidate();
       parent.children.remove(this);
     }
   }
@@ -98,22 +98,22 @@ final class TreeNode {
   /**
    * Attaches the node to the parent of its current placement, without invalidating the ancestors.
    */
-  void file(TreeNode top) {
-    filed = placement;
+  void attach(TreeNode top) {
+    attachedPlacement = placement;
     parent = placement == null ? top : placement.parent;
     key = placement == null ? NO_KEY : placement.key;
     parent.children.add(this);
   }
 
-  void parentChanged() {
+  void invalidateParent() {
     if (parent != null) {
-      parent.changed();
+      parent.invalidate();
     }
   }
 
   /** Returns true if the node is attached according to its current placement. */
-  boolean isFiled() {
-    return filed == placement;
+  boolean isAttachmentCurrent() {
+    return attachedPlacement == placement;
   }
 
   byte[] key() {

@@ -17,7 +17,7 @@ class SlotMapTest {
   }
 
   @Property(tries = 40)
-  void anyChanges_giveWhatASortedMapHas_andLeaveTheOneBefore(@ForAll Random random) {
+  void randomChanges_matchATreeMapAndLeaveTheOriginalUnchanged(@ForAll Random random) {
     int keys = 1 + random.nextInt(4_000);
     TreeMap<String, Node.Slot> expected = new TreeMap<>(Value.KEY_ORDER);
     for (int i = random.nextInt(3_000); i > 0; i--) {
@@ -25,7 +25,7 @@ class SlotMapTest {
     }
     SlotMap map = SlotMap.of(List.copyOf(expected.keySet()), List.copyOf(expected.values()));
     SlotMap before = map;
-    TreeMap<String, Node.Slot> atFirst = new TreeMap<>(expected);
+    TreeMap<String, Node.Slot> initialEntries = new TreeMap<>(expected);
     for (int i = 0; i < 2_000; i++) {
       String key = "k" + random.nextInt(keys);
       if (random.nextInt(3) == 0) {
@@ -39,6 +39,6 @@ class SlotMapTest {
     }
     assertThat(map).hasSameSizeAs(expected);
     assertThat(List.copyOf(map.entrySet())).isEqualTo(List.copyOf(expected.entrySet()));
-    assertThat(List.copyOf(before.entrySet())).isEqualTo(List.copyOf(atFirst.entrySet()));
+    assertThat(List.copyOf(before.entrySet())).isEqualTo(List.copyOf(initialEntries.entrySet()));
   }
 }

@@ -22,7 +22,7 @@ import java.util.function.LongPredicate;
  * makes the op a duplicate, the first one does. One lookup per chain is therefore enough, whatever
  * untrusted peers insert.
  */
-final class Twins {
+final class DuplicateFinder {
   private final Causality causality;
 
   /**
@@ -38,7 +38,7 @@ final class Twins {
   private final Map<byte[], Map<Long, List<Long>>> elements =
       new TreeMap<>(Arrays::compareUnsigned);
 
-  Twins(Causality causality, LongPredicate mayHaveMissed) {
+  DuplicateFinder(Causality causality, LongPredicate mayHaveMissed) {
     this.causality = causality;
     this.mayHaveMissed = mayHaveMissed;
   }
@@ -51,42 +51,44 @@ final class Twins {
    * Adds an element with the op that inserted it. The elements of one chain must be added in causal
    * order.
    */
-  void add(Value value, long op, boolean isOnce) {
+  void add(Value value, long op, boolean isInsertOnce) {
     long chain = causality.events().chain(Causality.event(op));
     elements
         .computeIfAbsent(bytes(value), equal -> new HashMap<>())
-        .computeIfAbsent(2 * chain + (isOnce ? 1 : 0), line -> new ArrayList<>())
+        .computeIfAbsent(2 * chain + (isInsertOnce ? 1 : 0), chainOps -> new ArrayList<>())
         .add(op);
   }
 
   /** Returns true if a previously added insert-once element is a duplicate. */
-  boolean hasTwin(Value value, long op) {
+  boolean isDuplicate(Value value, long op) {
     Map<Long, List<Long>> equal = elements.getOrDefault(bytes(value), Map.of());
     boolean hasMissed = mayHaveMissed.test(op);
     return equal.entrySet().stream()
         .anyMatch(
-            line -> {
-              boolean isOnce = line.getKey() % 2 == 1;
-              long other = firstBeside(op, line.getValue());
-              return (other >= 0 && (!isOnce || causality.compare(other, op) < 0))
-                  || (hasMissed && causality.compare(line.getValue().get(0), op) < 0);
+            chainOps -> {
+              boolean isInsertOnce = chainOps.getKey() % 2 == 1;
+              long other = firstConcurrent(op, chainOps.getValue());
+              return (other >= 0 && (!isInsertOnce || causality.compare(other, op) < 0))
+                  || (hasMissed && causality.compare(chainOps.getValue().get(0), op) < 0);
             });
   }
 
   /** Returns the first op of a chain that is concurrent with the given op, or -1. */
-  private long firstBeside(long op, List<Long> line) {
+  private long firstConcurrent(long op, List<Long> chainOps) {
     int low = 0;
-    int high = line.size();
+    int high = chainOps.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (causality.isPast(line.get(middle), op)) {
+      if (causality.isPast(chainOps.get(middle), op)) {
         low = middle + 1;
       } else {
         high = middle;
       }
     }
-    boolean isBeside =
-        low < line.size() && line.get(low) != op && !causality.isPast(op, line.get(low));
-    return isBeside ? line.get(low) : -1;
+    boolean isConcurrent =
+        low < chainOps.size()
+            && chainOps.get(low) != op
+            && !causality.isPast(op, chainOps.get(low));
+    return isConcurrent ? chainOps.get(low) : -1;
   }
 }

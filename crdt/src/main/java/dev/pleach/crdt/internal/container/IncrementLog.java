@@ -11,48 +11,50 @@ import java.util.Map;
  * increments are stored per chain with prefix sums. The sum of all increments that an op does not
  * dominate then costs one binary search per chain.
  */
-final class AddLog {
+final class IncrementLog {
   private final Causality causality;
-  private final Map<Integer, Line> lines = new HashMap<>();
+  private final Map<Integer, ChainIncrements> byChain = new HashMap<>();
 
-  AddLog(Causality causality) {
+  IncrementLog(Causality causality) {
     this.causality = causality;
   }
 
-  AddLog copy(Causality ofCopy) {
-    AddLog copy = new AddLog(ofCopy);
-    lines.forEach((chain, line) -> copy.lines.put(chain, line.copy()));
+  IncrementLog copy(Causality newCausality) {
+    IncrementLog copy = new IncrementLog(newCausality);
+    byChain.forEach((chain, increments) -> copy.byChain.put(chain, increments.copy()));
     return copy;
   }
 
   boolean isEmpty() {
-    return lines.isEmpty();
+    return byChain.isEmpty();
   }
 
   void add(long op, BigDecimal delta) {
     int chain = causality.events().chain(Causality.event(op));
-    lines.computeIfAbsent(chain, c -> new Line()).add(op, delta);
+    byChain.computeIfAbsent(chain, c -> new ChainIncrements()).add(op, delta);
   }
 
   /** Removes the increments that the op dominates. */
   void removePast(long op) {
-    lines.values().forEach(line -> line.first = line.pastOf(op, causality));
-    lines.values().removeIf(Line::isEmpty);
+    byChain
+        .values()
+        .forEach(increments -> increments.first = increments.firstNotDominatedBy(op, causality));
+    byChain.values().removeIf(ChainIncrements::isEmpty);
   }
 
   BigDecimal total() {
     BigDecimal total = BigDecimal.ZERO;
-    for (Line line : lines.values()) {
-      total = total.add(line.sumFrom(line.first));
+    for (ChainIncrements increments : byChain.values()) {
+      total = total.add(increments.sumFrom(increments.first));
     }
     return total;
   }
 
   /** Returns the sum of the increments that are not in the causal past of the op. */
-  BigDecimal totalBeside(long op) {
+  BigDecimal totalNotDominatedBy(long op) {
     BigDecimal total = BigDecimal.ZERO;
-    for (Line line : lines.values()) {
-      total = total.add(line.sumFrom(line.pastOf(op, causality)));
+    for (ChainIncrements increments : byChain.values()) {
+      total = total.add(increments.sumFrom(increments.firstNotDominatedBy(op, causality)));
     }
     return total;
   }
@@ -60,8 +62,8 @@ final class AddLog {
   /** Returns the increment op with the greatest order key. The log must not be empty. */
   long greatest() {
     long greatest = -1;
-    for (Line line : lines.values()) {
-      long last = line.ops[line.end - 1];
+    for (ChainIncrements increments : byChain.values()) {
+      long last = increments.ops[increments.end - 1];
       if (greatest < 0 || causality.compare(last, greatest) > 0) {
         greatest = last;
       }
@@ -73,14 +75,14 @@ final class AddLog {
    * The increments of one chain, in causal order. The entries before {@code first} have been
    * removed.
    */
-  private static final class Line {
+  private static final class ChainIncrements {
     private long[] ops = new long[2];
     private BigDecimal[] sums = new BigDecimal[2];
     private int first;
     private int end;
 
-    Line copy() {
-      Line copy = new Line();
+    ChainIncrements copy() {
+      ChainIncrements copy = new ChainIncrements();
       copy.ops = ops.clone();
       copy.sums = sums.clone();
       copy.first = first;
@@ -109,7 +111,7 @@ final class AddLog {
     }
 
     /** Returns the index of the first increment that the op does not dominate. */
-    int pastOf(long op, Causality causality) {
+    int firstNotDominatedBy(long op, Causality causality) {
       int low = first;
       int high = end;
       while (low < high) {

@@ -13,7 +13,7 @@ import java.util.function.UnaryOperator;
  * The writes of one value that no other write has replaced. A write may be a lower or upper
  * <em>bound</em>, which requires the value to be at least, or at most, the written value.
  */
-final class Writes<T> extends Antichain<T> {
+final class LiveWrites<T> extends Antichain<T> {
   private static final Map<Long, Integer> NONE = Map.of();
 
   /** The kind of each bound, by its op. Few values have bounds. */
@@ -23,22 +23,22 @@ final class Writes<T> extends Antichain<T> {
    * The kind of bound that was declared for the next write, which applies only if that write is in
    * the same event.
    */
-  private int announced;
+  private int declaredKind;
 
-  private int announcedBy = -1;
+  private int declaredBy = -1;
 
   @Override
-  Writes<T> copy() {
+  LiveWrites<T> copy() {
     return copy(content -> content);
   }
 
   @Override
-  Writes<T> copy(UnaryOperator<T> copyOf) {
-    Writes<T> copy = new Writes<>();
-    fill(copy, copyOf);
+  LiveWrites<T> copy(UnaryOperator<T> copyOf) {
+    LiveWrites<T> copy = new LiveWrites<>();
+    copyInto(copy, copyOf);
     copy.bounds = bounds; // the map is never modified
-    copy.announced = announced;
-    copy.announcedBy = announcedBy;
+    copy.declaredKind = declaredKind;
+    copy.declaredBy = declaredBy;
     return copy;
   }
 
@@ -47,9 +47,9 @@ final class Writes<T> extends Antichain<T> {
    *
    * @param kind {@link OpKind#AT_LEAST} or {@link OpKind#AT_MOST}
    */
-  void bound(long op, int kind) {
-    announced = kind;
-    announcedBy = Causality.event(op);
+  void declareBound(long op, int kind) {
+    declaredKind = kind;
+    declaredBy = Causality.event(op);
   }
 
   /**
@@ -59,8 +59,8 @@ final class Writes<T> extends Antichain<T> {
    */
   @Override
   public void add(long op, T content, Causality causality) {
-    int kind = announcedBy == Causality.event(op) ? announced : OpKind.SET;
-    announcedBy = -1;
+    int kind = declaredBy == Causality.event(op) ? declaredKind : OpKind.SET;
+    declaredBy = -1;
     if (kind == OpKind.SET && bounds.isEmpty()) {
       super.add(op, content, causality);
       return;

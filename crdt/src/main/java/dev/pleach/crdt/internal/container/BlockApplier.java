@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Applies the ops of a block to a container and its descendants. */
-public final class BlockOps {
+public final class BlockApplier {
   private final Container top;
   private final ContainerRef ref;
 
@@ -18,14 +18,14 @@ public final class BlockOps {
    * Creates an applier for the container {@code top}. Ops on containers outside its subtree are
    * ignored.
    */
-  public BlockOps(Container top, ContainerRef ref) {
+  public BlockApplier(Container top, ContainerRef ref) {
     this.top = top;
     this.ref = ref;
   }
 
   public void apply(int event, List<Op> ops) {
     Map<ContainerRef, Container> found = new IdentityHashMap<>();
-    Emptied emptied = new Emptied();
+    ClearedContainers cleared = new ClearedContainers();
     int number = 0;
     for (Op op : ops) {
       long first = Causality.op(event, number);
@@ -35,12 +35,12 @@ public final class BlockOps {
       }
       if (container != null) {
         container.apply(first, op);
-        if (op.kind() == OpKind.MAKE && emptied.contains(op.container())) {
-          beginWhole(container, first);
+        if (op.kind() == OpKind.MAKE && cleared.contains(op.container())) {
+          beginAtomicWrite(container, first);
         }
         found.put(op.container(), container);
       }
-      emptied.add(op);
+      cleared.add(op);
       if (op.values().isEmpty() || op.kind() == OpKind.REMOVE) {
         // The op may delete containers, which invalidates the cached lookups.
         found.clear();
@@ -49,11 +49,11 @@ public final class BlockOps {
     }
   }
 
-  private void beginWhole(Container container, long make) {
+  private void beginAtomicWrite(Container container, long make) {
     if (container instanceof ListContainer list) {
-      list.beginWhole(make);
+      list.beginAtomicWrite(make);
     } else if (container instanceof MapContainer map && container != top) {
-      map.beginWhole(make);
+      map.beginAtomicWrite(make);
     }
   }
 

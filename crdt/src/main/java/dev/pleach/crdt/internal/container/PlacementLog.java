@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * and then applied again. This is the algorithm of Kleppmann, Mulligan, Gomes and Beresford: A
  * highly-available move operation for replicated trees (TPDS 2022).
  */
-final class Placements {
+final class PlacementLog {
   /** The depth limit for a node that receives a child, which also bounds the search for cycles. */
   static final int DEPTH_MAX = 256;
 
@@ -26,8 +26,8 @@ final class Placements {
     final TreeNode node;
     final TreeNode parent;
     final byte[] key;
-    private @Nullable Placement before;
-    private boolean counts;
+    private @Nullable Placement previous;
+    private boolean isEffective;
 
     Placement(long op, TreeNode node, TreeNode parent, byte[] key) {
       this.op = op;
@@ -37,16 +37,16 @@ final class Placements {
     }
 
     private void apply() {
-      counts = !isBelow(parent, node);
-      if (counts) {
-        before = node.placement;
+      isEffective = !isBelow(parent, node);
+      if (isEffective) {
+        previous = node.placement;
         node.placement = this;
       }
     }
 
     private void undo() {
-      if (counts) {
-        node.placement = before;
+      if (isEffective) {
+        node.placement = previous;
       }
     }
 
@@ -71,9 +71,9 @@ final class Placements {
 
   private final Causality causality;
   private final List<Placement> log = new ArrayList<>();
-  private final List<Placement> late = new ArrayList<>();
+  private final List<Placement> pending = new ArrayList<>();
 
-  Placements(Causality causality) {
+  PlacementLog(Causality causality) {
     this.causality = causality;
   }
 
@@ -82,8 +82,8 @@ final class Placements {
    *
    * @param copies receives the copy of each placement
    */
-  Placements(
-      Placements original,
+  PlacementLog(
+      PlacementLog original,
       Causality causality,
       Map<TreeNode, TreeNode> nodes,
       Map<Placement, Placement> copies) {
@@ -91,8 +91,8 @@ final class Placements {
     for (Placement one : original.log) {
       log.add(copyOf(one, nodes, copies));
     }
-    for (Placement one : original.late) {
-      late.add(copyOf(one, nodes, copies));
+    for (Placement one : original.pending) {
+      pending.add(copyOf(one, nodes, copies));
     }
   }
 
@@ -104,34 +104,34 @@ final class Placements {
             Objects.requireNonNull(nodes.get(one.node)),
             Objects.requireNonNull(nodes.get(one.parent)),
             one.key);
-    copy.before = copies.get(one.before); // already copied, because it is earlier in the log
-    copy.counts = one.counts;
+    copy.previous = copies.get(one.previous); // already copied, because it is earlier in the log
+    copy.isEffective = one.isEffective;
     copies.put(one, copy);
     return copy;
   }
 
   void add(Placement placement) {
-    late.add(placement);
+    pending.add(placement);
   }
 
   /**
    * Merges the pending placements into the log, and returns all nodes whose position may have
    * changed.
    */
-  List<TreeNode> settle() {
-    if (late.isEmpty()) {
+  List<TreeNode> applyPending() {
+    if (pending.isEmpty()) {
       return List.of();
     }
-    late.sort((left, right) -> causality.compare(left.op, right.op));
-    int from = firstAfter(late.get(0));
+    pending.sort((left, right) -> causality.compare(left.op, right.op));
+    int from = firstAfter(pending.get(0));
     List<Placement> undone = new ArrayList<>(log.subList(from, log.size()));
     for (int i = undone.size() - 1; i >= 0; i--) {
       undone.get(i).undo();
     }
     log.subList(from, log.size()).clear();
-    List<TreeNode> nodes = new ArrayList<>(undone.size() + late.size());
+    List<TreeNode> nodes = new ArrayList<>(undone.size() + pending.size());
     int next = 0;
-    for (Placement one : late) {
+    for (Placement one : pending) {
       while (next < undone.size() && causality.compare(undone.get(next).op, one.op) < 0) {
         apply(undone.get(next++), nodes);
       }
@@ -140,7 +140,7 @@ final class Placements {
     while (next < undone.size()) {
       apply(undone.get(next++), nodes);
     }
-    late.clear();
+    pending.clear();
     return nodes;
   }
 

@@ -13,34 +13,34 @@ import java.util.Set;
  * a location that it has cleared, the list is written <em>atomically</em>: the elements that the
  * block then inserts form one value instead of independent elements.
  */
-public final class Emptied {
+public final class ClearedContainers {
   /** Containers that were cleared, and keys that were removed from a map. */
-  private final Set<Object> emptied = new HashSet<>(0);
+  private final Set<Object> cleared = new HashSet<>(0);
 
   private record Key(ContainerRef map, Value key) {}
 
   public void add(Op op) {
     if (op.kind() == OpKind.CLEAR) {
-      emptied.add(op.container());
+      cleared.add(op.container());
     } else if (op.kind() == OpKind.REMOVE) {
-      emptied.add(new Key(op.container(), op.values().get(0)));
+      cleared.add(new Key(op.container(), op.values().get(0)));
     }
   }
 
   /** Returns true if the container or one of its ancestors was cleared. */
   public boolean contains(ContainerRef container) {
-    Optional<ContainerRef> at = emptied.isEmpty() ? Optional.empty() : Optional.of(container);
-    while (at.isPresent() && !isEmptied(at.get())) {
+    Optional<ContainerRef> at = cleared.isEmpty() ? Optional.empty() : Optional.of(container);
+    while (at.isPresent() && !isCleared(at.get())) {
       at = at.get().parent();
     }
     return at.isPresent();
   }
 
-  private boolean isEmptied(ContainerRef at) {
+  private boolean isCleared(ContainerRef at) {
     boolean isKeyRemoved =
         at.parent().isPresent()
             && at.key().isPresent()
-            && emptied.contains(new Key(at.parent().get(), at.key().get()));
-    return isKeyRemoved || emptied.contains(at);
+            && cleared.contains(new Key(at.parent().get(), at.key().get()));
+    return isKeyRemoved || cleared.contains(at);
   }
 }
