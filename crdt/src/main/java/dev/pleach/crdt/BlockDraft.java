@@ -279,7 +279,7 @@ final class BlockDraft {
   int emit(Path path, Op op) {
     if (ops.isEmpty()) {
       Causality causality = state.causality();
-      causality.skips().toSay(causality.events()).ifPresent(ops::add);
+      causality.skips().declarationForNextBlock(causality.events()).ifPresent(ops::add);
     }
     addTimestampIfNeeded(op);
     cleared.add(op);

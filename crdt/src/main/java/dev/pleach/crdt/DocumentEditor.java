@@ -1,6 +1,6 @@
 package dev.pleach.crdt;
 
-import dev.pleach.crdt.internal.graph.Deletes;
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import java.util.List;
@@ -167,7 +167,7 @@ public final class DocumentEditor {
    * @throws IllegalStateException if a method of this editor has thrown an exception
    */
   public Payload finish(byte[] nonce) {
-    return Deletes.isDelete(block.ops())
+    return DocumentDeletes.isDelete(block.ops())
         ? finish()
         : finishWithNote(nonce); // a delete is idempotent
   }
@@ -182,7 +182,10 @@ public final class DocumentEditor {
     if (block.root.type != ContainerType.MAP) {
       return finish();
     }
-    int at = Deletes.isDelete(all) ? all.size() - 1 : all.size(); // the last op identifies a delete
+    int at =
+        DocumentDeletes.isDelete(all)
+            ? all.size() - 1
+            : all.size(); // the last op identifies a delete
     all.add(at, Op.value(OpKind.REMOVE, ContainerRef.ROOT, Value.of(note)));
     try {
       return Payload.of(all);

@@ -5,7 +5,7 @@ import dev.pleach.crdt.internal.container.Container;
 import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.BranchOrder;
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.graph.Deletes;
+import dev.pleach.crdt.internal.graph.DocumentDeletes;
 import dev.pleach.crdt.internal.payload.FieldRun;
 import dev.pleach.crdt.internal.payload.ShortRun;
 import dev.pleach.dag.Value;
@@ -92,7 +92,7 @@ public final class DocumentState {
       throw new IllegalStateException("the state contains " + applied + " events, not " + from);
     }
     if (causality.events() != all) {
-      causality.use(
+      causality.setEvents(
           all, all instanceof EventGraph<Payload> graph ? graph::otherChainsVector : null);
     }
     causality.skips().advance(all, from, Payload::skips);
@@ -106,7 +106,7 @@ public final class DocumentState {
       first = 0;
     }
     int event = first;
-    while (event < all.size() && (event == first || causality.isNext(event, event - 1))) {
+    while (event < all.size() && (event == first || causality.hasOnlyParent(event, event - 1))) {
       apply(event, all.op(event));
       event++;
     }
@@ -120,7 +120,7 @@ public final class DocumentState {
   }
 
   private static boolean isDelete(Payload payload) {
-    return !payload.onlyInsertsOrDeletes() && Deletes.isDelete(payload.ops());
+    return !payload.onlyInsertsOrDeletes() && DocumentDeletes.isDelete(payload.ops());
   }
 
   private void apply(int event, Payload payload) {

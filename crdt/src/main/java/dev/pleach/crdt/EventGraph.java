@@ -1,8 +1,8 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.graph.CidIndex;
-import dev.pleach.crdt.internal.graph.Ints;
-import dev.pleach.crdt.internal.graph.Pages;
+import dev.pleach.crdt.internal.graph.IntList;
+import dev.pleach.crdt.internal.graph.PagedList;
 import dev.pleach.crdt.internal.graph.VersionVector;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
@@ -76,7 +76,7 @@ public final class EventGraph<O> implements Events<O> {
   /** Maps each block that is not an event to its nearest ancestor events. */
   private final Map<Digest, int[]> nonEventBlocks = new HashMap<>();
 
-  private Pages<O> ops = new Pages<>();
+  private PagedList<O> ops = new PagedList<>();
   private int[] events = new int[4 * WIDTH];
   private Segment[] segments = new Segment[4];
   private int segmentCount;
@@ -88,7 +88,7 @@ public final class EventGraph<O> implements Events<O> {
   private final List<AuthorId> chainAuthors = new ArrayList<>();
 
   private long[] chainPrefixes = new long[2];
-  private Ints chainEnds = new Ints();
+  private IntList chainEnds = new IntList();
   private int size;
 
   /** The skipped events, or null if no event is skipped. */

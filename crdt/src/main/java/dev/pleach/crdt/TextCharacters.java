@@ -52,7 +52,7 @@ final class TextCharacters {
    * applied.
    */
   int[] ids(LongPredicate ops) {
-    return text.ids().leftBy(op -> causality.counts(op) && ops.test(op));
+    return text.ids().leftBy(op -> causality.takesEffect(op) && ops.test(op));
   }
 
   /** Returns the op that wrote the character with the given id. */

@@ -1,7 +1,7 @@
 package dev.pleach.crdt;
 
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.graph.Skips;
+import dev.pleach.crdt.internal.graph.SkipTracker;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -106,7 +106,7 @@ final class NaiveSequence {
   }
 
   private boolean isSeen(long op, long version) {
-    Skips.Said skipped = causality.skips().at(Causality.event(version));
+    SkipTracker.SkipSet skipped = causality.skips().at(Causality.event(version));
     return causality.isPast(op, version)
         && (skipped == null || !skipped.contains(causality.events(), Causality.event(op)));
   }
@@ -140,7 +140,8 @@ final class NaiveSequence {
   String text() {
     StringBuilder text = new StringBuilder();
     for (Element element : all()) {
-      if (causality.counts(element.op) && element.deletes.stream().noneMatch(causality::counts)) {
+      if (causality.takesEffect(element.op)
+          && element.deletes.stream().noneMatch(causality::takesEffect)) {
         text.append(element.content);
       }
     }

@@ -90,13 +90,13 @@ public abstract class Container {
     switch (run.kind()) {
       case OpKind.CLEAR -> clear(first);
       case OpKind.MAKE -> {
-        if (causality.counts(first)) {
+        if (causality.takesEffect(first)) {
           makes.add(first, true, causality);
           invalidate();
         }
       }
       default -> {
-        if (causality.counts(first)) {
+        if (causality.takesEffect(first)) {
           applyOwn(first, run);
         } else {
           skip(first, run);
@@ -113,7 +113,7 @@ public abstract class Container {
     // times.
     int event = Causality.event(op);
     if (clearedBy != event) {
-      if (causality.clears(op)) {
+      if (causality.clearTakesEffect(op)) {
         makes.removePast(op, causality);
         clearOwn(op);
         invalidate();

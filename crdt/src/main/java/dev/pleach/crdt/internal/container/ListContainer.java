@@ -5,7 +5,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.graph.Ints;
+import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.sequence.SequenceLog;
 import dev.pleach.crdt.internal.sequence.SequenceWalker;
 import dev.pleach.dag.Value;
@@ -109,7 +109,7 @@ final class ListContainer extends SequenceContainer {
   }
 
   private void insert(long first, Op run) {
-    boolean takesEffect = causality.counts(first);
+    boolean takesEffect = causality.takesEffect(first);
     boolean isAtomic = atomicWrite >= 0 && Causality.event(atomicWrite) == Causality.event(first);
     boolean isInsertOnce = run.kind() == OpKind.INSERT_ONCE;
     hasInsertOnce |= isInsertOnce;
@@ -142,7 +142,7 @@ final class ListContainer extends SequenceContainer {
             && to.int64() <= Integer.MAX_VALUE;
     if (id >= 0 && isIndex) {
       Element element = elements.get(id);
-      if (element != null && causality.counts(op)) {
+      if (element != null && causality.takesEffect(op)) {
         element.placedBy = maxOp(element.placedBy, op);
       }
       elements.add(element);
@@ -200,7 +200,7 @@ final class ListContainer extends SequenceContainer {
    */
   @Override
   Node build() {
-    Ints ids = walker.visibleIds();
+    IntList ids = walker.visibleIds();
     Set<Long> losingArrays = losingArrays(ids);
     boolean mayHaveLost = !losingArrays.isEmpty();
     DuplicateFinder duplicates = collectDuplicates(losingArrays);
@@ -244,7 +244,7 @@ final class ListContainer extends SequenceContainer {
   }
 
   /** Returns the ops that started the atomic arrays that lost a conflict. */
-  private Set<Long> losingArrays(Ints ids) {
+  private Set<Long> losingArrays(IntList ids) {
     if (atomicWrite < 0) {
       return Set.of();
     }
@@ -274,7 +274,7 @@ final class ListContainer extends SequenceContainer {
   private boolean areCombined(long one, long other) {
     boolean areConcurrent = !causality.isPast(one, other) && !causality.isPast(other, one);
     return areConcurrent
-        && !causality.deletes().wereContested()
+        && !causality.deletes().anyOverriddenIgnoringSkipped()
         && (touches.anyDominatesBoth(one, other, causality)
             || nestedOps.anyDominatesBoth(one, other, causality));
   }
@@ -299,7 +299,7 @@ final class ListContainer extends SequenceContainer {
 
   private boolean mayBeDuplicate(Element element) {
     return element.id >= firstConcurrentId
-        || causality.deletes().wereContested()
+        || causality.deletes().anyOverriddenIgnoringSkipped()
         || log.skipped().size() > 0;
   }
 
@@ -308,7 +308,7 @@ final class ListContainer extends SequenceContainer {
    * that the author of the op saw.
    */
   private boolean mayHaveMissed(long op) {
-    return causality.deletes().wereContested()
+    return causality.deletes().anyOverriddenIgnoringSkipped()
         || log.skipped()
             .anyMatch(
                 entry ->
@@ -328,12 +328,12 @@ final class ListContainer extends SequenceContainer {
 
   @Override
   Optional<Container> child(ContainerRef ref, long op) {
-    if (causality.counts(op)) {
+    if (causality.takesEffect(op)) {
       nestedOps.add(op, true, causality);
     }
     invalidate(); // even a failed lookup may change which arrays are combined
     return ref.element()
-        .flatMap(element -> causality.referred(element, op))
+        .flatMap(element -> causality.resolve(element, op))
         .flatMap(this::element)
         .flatMap(
             element -> ContainerType.of(ref.type()).map(type -> element.slot.child(type, this)));

@@ -70,7 +70,7 @@ final class MapContainer extends Container {
    * users have continued to edit the merged results.
    */
   void beginAtomicWrite(long make) {
-    if (causality.counts(make) && causality.times().at(Causality.event(make)) > 0) {
+    if (causality.takesEffect(make) && causality.times().at(Causality.event(make)) > 0) {
       if (atomicWrites == NO_ATOMIC_WRITES) {
         atomicWrites = new Antichain<>();
       }

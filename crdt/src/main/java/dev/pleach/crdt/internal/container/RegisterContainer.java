@@ -147,7 +147,7 @@ public final class RegisterContainer extends Container {
   @Override
   Optional<Container> child(ContainerRef ref, long op) {
     return ref.type() == ContainerType.TEXT.number()
-        ? ref.element().flatMap(written -> causality.referred(written, op)).flatMap(this::string)
+        ? ref.element().flatMap(written -> causality.resolve(written, op)).flatMap(this::string)
         : Optional.empty();
   }
 

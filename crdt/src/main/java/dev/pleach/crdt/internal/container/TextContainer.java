@@ -4,7 +4,7 @@ import dev.pleach.crdt.ContainerType;
 import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.graph.Ints;
+import dev.pleach.crdt.internal.graph.IntList;
 import dev.pleach.crdt.internal.payload.ShortRun;
 import dev.pleach.crdt.internal.sequence.Marks;
 import dev.pleach.crdt.internal.sequence.Rope;
@@ -49,9 +49,9 @@ public final class TextContainer extends SequenceContainer {
    * length of the text at each of these versions. No version after a skipped entry is recorded,
    * because from there on indexes include characters that are not visible.
    */
-  private final Ints criticalEntries;
+  private final IntList criticalEntries;
 
-  private final Ints criticalLengths;
+  private final IntList criticalLengths;
   private @Nullable SequenceWalker walker;
 
   /** The character ids, which are created when a mark or cursor first needs them. */
@@ -91,8 +91,8 @@ public final class TextContainer extends SequenceContainer {
   TextContainer(Causality causality, String string, int writtenBy) {
     super(ContainerType.TEXT, causality);
     rope = new Rope();
-    criticalEntries = new Ints();
-    criticalLengths = new Ints();
+    criticalEntries = new IntList();
+    criticalLengths = new IntList();
     log.startWith(writtenBy);
     if (log.isStartSkipped()) {
       criticalEntries.add(0);
@@ -137,7 +137,7 @@ public final class TextContainer extends SequenceContainer {
   boolean applyContent(long first, Op run) {
     if (run.kind() == OpKind.INSERT_TEXT) {
       appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());
-    } else if (run.kind() == OpKind.MARK && causality.counts(first)) {
+    } else if (run.kind() == OpKind.MARK && causality.takesEffect(first)) {
       marks().add(first, run);
     }
     return isTextEdit(run.kind());
@@ -173,7 +173,7 @@ public final class TextContainer extends SequenceContainer {
     }
     if (log.size() - firstPending > 1) {
       touches.addSuccessor(before, first, causality);
-    } else if (causality.counts(first)) {
+    } else if (causality.takesEffect(first)) {
       touches.add(first, true, causality);
     }
     invalidate();
@@ -232,12 +232,14 @@ public final class TextContainer extends SequenceContainer {
    * Returns the number of entries before the first entry that is not in the causal past of the op.
    */
   private int pastPrefixLength(long op) {
-    if (causality.deletes().areContested() || causality.skips().areSaid()) {
+    if (causality.deletes().anyOverridden() || causality.skips().hasDeclarations()) {
       return 0;
     }
     boolean followsLast =
         last >= 0
-            && (firstConcurrent == ALL ? causality.isPast(last, op) : causality.goesOn(op, last));
+            && (firstConcurrent == ALL
+                ? causality.isPast(last, op)
+                : causality.directlyFollows(op, last));
     return followsLast ? Math.min(firstConcurrent, log.size()) : log.firstBeside(op, log.size());
   }
 

@@ -153,7 +153,7 @@ final class TreeContainer extends Container {
         && ref.key().isPresent()
         && ref.key().get() instanceof Value.Text id) {
       TreeNode node = node(id.value());
-      if (causality.counts(op)) {
+      if (causality.takesEffect(op)) {
         touch(node, op);
       }
       invalidate(); // the node is live even if the op's lookup fails

@@ -22,30 +22,30 @@ public final class BranchOrder {
 
   /**
    * For each edge, the previous edge of the same parent. Most events have one parent, and the edge
-   * to such an event has the number of the event. The edges of {@link #meetings} are numbered after
-   * them.
+   * to such an event has the number of the event. The edges of {@link #mergeEvents} are numbered
+   * after them.
    */
-  private int[] edgeBefore;
+  private int[] previousEdge;
 
   /**
    * The events with several parents, each listed once per parent. The next field contains the first
    * edge of each such event.
    */
-  private final Ints meetings = new Ints();
+  private final IntList mergeEvents = new IntList();
 
-  private final Ints firstEdges = new Ints();
+  private final IntList firstEdges = new IntList();
 
   /**
    * At the first edge of an event with several parents, the number of parents that have not been
    * output yet.
    */
-  private final Ints missing = new Ints();
+  private final IntList missingParents = new IntList();
 
   private BranchOrder(int from, int count) {
     this.from = from;
     this.count = count;
     lastEdge = new int[count + 1];
-    edgeBefore = new int[count + 1 + count / 2];
+    previousEdge = new int[count + 1 + count / 2];
   }
 
   /**
@@ -60,7 +60,7 @@ public final class BranchOrder {
     for (int event = from; event < events.size(); event++) {
       order.link(events, event);
     }
-    return order.follow();
+    return order.traverse();
   }
 
   /** Converts an event number to a local number. All events that are already merged map to 0. */
@@ -71,33 +71,33 @@ public final class BranchOrder {
   private void link(Events<?> events, int event) {
     int parents = events.parentCount(event);
     if (parents < 2) {
-      hang(local(event), parents == 0 ? 0 : local(events.parent(event, 0)));
+      addEdge(local(event), parents == 0 ? 0 : local(events.parent(event, 0)));
       return;
     }
-    int first = meetings.size();
-    if (count + 1 + first + parents > edgeBefore.length) {
-      edgeBefore = Arrays.copyOf(edgeBefore, 2 * edgeBefore.length + parents);
+    int first = mergeEvents.size();
+    if (count + 1 + first + parents > previousEdge.length) {
+      previousEdge = Arrays.copyOf(previousEdge, 2 * previousEdge.length + parents);
     }
     for (int i = 0; i < parents; i++) {
-      hang(count + 1 + meetings.size(), local(events.parent(event, i)));
-      meetings.add(local(event));
+      addEdge(count + 1 + mergeEvents.size(), local(events.parent(event, i)));
+      mergeEvents.add(local(event));
       firstEdges.add(first);
-      missing.add(parents);
+      missingParents.add(parents);
     }
   }
 
-  private void hang(int edge, int parent) {
-    edgeBefore[edge] = lastEdge[parent];
+  private void addEdge(int edge, int parent) {
+    previousEdge[edge] = lastEdge[parent];
     lastEdge[parent] = edge;
   }
 
-  private int[] follow() {
+  private int[] traverse() {
     int[] order = new int[count];
-    Ints ready = new Ints();
+    IntList ready = new IntList();
     int event = 0;
     for (int i = 0; i < count; i++) {
       int edge = lastEdge[event];
-      if (edge > 0 && edge <= count && edgeBefore[edge] == 0) {
+      if (edge > 0 && edge <= count && previousEdge[edge] == 0) {
         event = edge;
       } else {
         release(edge, ready);
@@ -109,15 +109,15 @@ public final class BranchOrder {
   }
 
   /** Adds the children whose parents have all been output to {@code ready}. */
-  private void release(int last, Ints ready) {
-    for (int edge = last; edge > 0; edge = edgeBefore[edge]) {
+  private void release(int last, IntList ready) {
+    for (int edge = last; edge > 0; edge = previousEdge[edge]) {
       if (edge <= count) {
         ready.add(edge);
       } else {
         int first = firstEdges.get(edge - count - 1);
-        missing.set(first, missing.get(first) - 1);
-        if (missing.get(first) == 0) {
-          ready.add(meetings.get(first));
+        missingParents.set(first, missingParents.get(first) - 1);
+        if (missingParents.get(first) == 0) {
+          ready.add(mergeEvents.get(first));
         }
       }
     }

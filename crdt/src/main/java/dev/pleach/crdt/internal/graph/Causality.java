@@ -27,9 +27,9 @@ public final class Causality {
     assert Block.OPS_MAX <= NUMBER_MASK;
   }
 
-  private final Deletes deletes;
-  private final Skips skips;
-  private final Times times;
+  private final DocumentDeletes deletes;
+  private final SkipTracker skips;
+  private final EventTimes times;
   private Events<?> events;
 
   /**
@@ -45,10 +45,11 @@ public final class Causality {
   private final Map<Integer, int[]> firstNumbers = new HashMap<>();
 
   public Causality(Events<?> events) {
-    this(events, new Deletes(), new Skips(), new Times());
+    this(events, new DocumentDeletes(), new SkipTracker(), new EventTimes());
   }
 
-  private Causality(Events<?> events, Deletes deletes, Skips skips, Times times) {
+  private Causality(
+      Events<?> events, DocumentDeletes deletes, SkipTracker skips, EventTimes times) {
     this.events = events;
     this.deletes = deletes;
     this.skips = skips;
@@ -67,9 +68,9 @@ public final class Causality {
     return events;
   }
 
-  public void use(Events<?> all, @Nullable IntFunction<VersionVector> ofAll) {
+  public void setEvents(Events<?> all, @Nullable IntFunction<VersionVector> versionVectors) {
     events = all;
-    vectors = ofAll;
+    vectors = versionVectors;
   }
 
   /**
@@ -77,14 +78,14 @@ public final class Causality {
    *
    * @return false if the versions may differ for any chain
    */
-  public boolean differences(int event, int other, Ints chains) {
-    IntFunction<VersionVector> known = vectors;
-    if (known != null) {
+  public boolean differences(int event, int other, IntList chains) {
+    IntFunction<VersionVector> vectorOf = vectors;
+    if (vectorOf != null) {
       chains.add(events.chain(event));
       chains.add(events.chain(other));
-      known.apply(event).differences(known.apply(other), chains);
+      vectorOf.apply(event).differences(vectorOf.apply(other), chains);
     }
-    return known != null;
+    return vectorOf != null;
   }
 
   /**
@@ -100,17 +101,17 @@ public final class Causality {
   }
 
   /** Returns the tracker that determines which deletes of the document take effect. */
-  public Deletes deletes() {
+  public DocumentDeletes deletes() {
     return deletes;
   }
 
   /** Returns the tracker of the events that each author had skipped. */
-  public Skips skips() {
+  public SkipTracker skips() {
     return skips;
   }
 
   /** Returns the times of the events. */
-  public Times times() {
+  public EventTimes times() {
     return times;
   }
 
@@ -140,7 +141,7 @@ public final class Causality {
    * Returns true if {@code before} is the only parent of the event, so that the past of the event
    * consists of {@code before} and its past.
    */
-  public boolean isNext(int event, int before) {
+  public boolean hasOnlyParent(int event, int before) {
     return events.parentCount(event) == 1 && events.parent(event, 0) == before;
   }
 
@@ -149,10 +150,10 @@ public final class Causality {
    * {@code before} itself was not excluded. {@code before} must be the only parent of {@code
    * event}.
    */
-  public boolean leavesTheSame(int event, int before) {
-    Skips.Said skipped = skips.at(event);
-    return !deletes.areContestedAt(event)
-        && !deletes.areContestedAt(before)
+  public boolean excludesSameEvents(int event, int before) {
+    SkipTracker.SkipSet skipped = skips.at(event);
+    return !deletes.anyOverriddenAt(event)
+        && !deletes.anyOverriddenAt(before)
         && skipped == skips.at(before)
         && (skipped == null || !skipped.contains(events, before));
   }
@@ -161,8 +162,8 @@ public final class Causality {
    * Returns true if the op is in the same event as {@code before}, or in an event whose only parent
    * is that event.
    */
-  public boolean goesOn(long op, long before) {
-    return event(op) == event(before) || isNext(event(op), event(before));
+  public boolean directlyFollows(long op, long before) {
+    return event(op) == event(before) || hasOnlyParent(event(op), event(before));
   }
 
   /**
@@ -179,7 +180,7 @@ public final class Causality {
       return byTime;
     }
     return time == 0 || event == otherEvent
-        ? compareNumbers(op, other)
+        ? compareIgnoringTime(op, other)
         : events.compare(event, 0, otherEvent, 0);
   }
 
@@ -188,7 +189,7 @@ public final class Causality {
    * concurrent insertions at one position of a list or text. The meaning of an index depends on it,
    * so it must be the same as in releases without timestamps.
    */
-  public int compareNumbers(long op, long other) {
+  public int compareIgnoringTime(long op, long other) {
     return events.compare(event(op), number(op), event(other), number(other));
   }
 
@@ -201,7 +202,7 @@ public final class Causality {
   }
 
   /** Returns false if the op belongs to a skipped event. */
-  public boolean counts(long op) {
+  public boolean takesEffect(long op) {
     return events.counts(event(op));
   }
 
@@ -209,23 +210,23 @@ public final class Causality {
    * Returns false if a clear by the op has no effect, because the op is skipped or belongs to an
    * overridden delete.
    */
-  public boolean clears(long op) {
-    return counts(op) && !deletes.isOverruled(events, event(op));
+  public boolean clearTakesEffect(long op) {
+    return takesEffect(op) && !deletes.isOverridden(events, event(op));
   }
 
   /**
    * Returns true if the op belongs to a delete of the document that was overridden in the version
    * that the author of {@code later} saw.
    */
-  public boolean isOverruledAt(long op, long later) {
-    return deletes.isOverruledAt(events, event(op), event(later));
+  public boolean isOverriddenAt(long op, long later) {
+    return deletes.isOverriddenAt(events, event(op), event(later));
   }
 
   /**
    * Resolves a reference in a payload. Returns an empty optional unless the referenced op is in the
    * causal past of {@code op}.
    */
-  public Optional<Long> referred(OpRef ref, long op) {
+  public Optional<Long> resolve(OpRef ref, long op) {
     int event = event(op);
     if (ref.block().isPresent()) {
       OptionalInt found = events.find(Cid.ofBlock(ref.block().get()));
@@ -234,18 +235,18 @@ public final class Causality {
       }
       event = found.getAsInt();
     }
-    long named = op(event, ref.number());
-    return isPast(named, op) ? Optional.of(named) : Optional.empty();
+    long referenced = op(event, ref.number());
+    return isPast(referenced, op) ? Optional.of(referenced) : Optional.empty();
   }
 
   /** A run of ops, and the index of one op in the run. */
-  public record RunPlace(Op run, int index) {}
+  public record RunPosition(Op run, int index) {}
 
   /**
    * Finds an op in the payload of its block. Returns an empty optional if the payload does not
    * contain the op.
    */
-  public Optional<RunPlace> find(long op) {
+  public Optional<RunPosition> find(long op) {
     int number = number(op);
     if (!(events.op(event(op)) instanceof Payload payload)
         || payload.isVoid()
@@ -255,7 +256,7 @@ public final class Causality {
     int[] first = firstNumbers.computeIfAbsent(event(op), event -> firstNumbers(payload.ops()));
     int found = Arrays.binarySearch(first, number);
     int run = found >= 0 ? found : -found - 2;
-    return Optional.of(new RunPlace(payload.ops().get(run), number - first[run]));
+    return Optional.of(new RunPosition(payload.ops().get(run), number - first[run]));
   }
 
   private static int[] firstNumbers(List<Op> runs) {

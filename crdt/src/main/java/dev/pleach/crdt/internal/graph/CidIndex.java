@@ -8,9 +8,9 @@ import dev.pleach.dag.Cid;
  */
 public final class CidIndex {
   /** The number of CIDs that a linear scan checks in the time that it takes to index one CID. */
-  private static final int STEPS = 32;
+  private static final int SCAN_STEPS_PER_ENTRY = 32;
 
-  private Pages<Cid> names = new Pages<>();
+  private PagedList<Cid> cids = new PagedList<>();
 
   /**
    * The open-addressing hash table. The lower half of a slot is the number plus 1. The upper half
@@ -21,20 +21,20 @@ public final class CidIndex {
   private int indexed;
 
   /** The total number of CIDs that {@link #findLink} has scanned. */
-  private long passedBy;
+  private long scanned;
 
   public CidIndex copy() {
     CidIndex copy = new CidIndex();
-    copy.names = names.copy();
+    copy.cids = cids.copy();
     return copy;
   }
 
-  public void add(Cid name) {
-    names.add(name);
+  public void add(Cid cid) {
+    cids.add(cid);
   }
 
   public Cid get(int number) {
-    return names.get(number);
+    return cids.get(number);
   }
 
   /**
@@ -43,24 +43,24 @@ public final class CidIndex {
    * cost of the scans is below the cost of an index.
    */
   @SuppressWarnings("ReferenceEquality")
-  public int findLink(Cid name) {
-    long allowed = (long) STEPS * names.size() - passedBy;
-    int least = (int) Math.max(indexed, names.size() - allowed);
-    int number = names.size() - 1;
-    while (number >= least && names.get(number) != name) {
+  public int findLink(Cid cid) {
+    long allowed = (long) SCAN_STEPS_PER_ENTRY * cids.size() - scanned;
+    int lowest = (int) Math.max(indexed, cids.size() - allowed);
+    int number = cids.size() - 1;
+    while (number >= lowest && cids.get(number) != cid) {
       number--;
     }
-    passedBy += names.size() - 1 - number;
-    return number >= least ? number : find(name);
+    scanned += cids.size() - 1 - number;
+    return number >= lowest ? number : find(cid);
   }
 
   /** Returns the number of the CID, or -1. */
-  public int find(Cid name) {
+  public int find(Cid cid) {
     index();
-    int hash = name.hashCode();
+    int hash = cid.hashCode();
     for (int slot = hash & (slots.length - 1); slots[slot] != 0; slot = next(slot)) {
       int number = (int) slots[slot] - 1;
-      if ((int) (slots[slot] >>> 32) == hash && names.get(number).equals(name)) {
+      if ((int) (slots[slot] >>> 32) == hash && cids.get(number).equals(cid)) {
         return number;
       }
     }
@@ -68,12 +68,12 @@ public final class CidIndex {
   }
 
   private void index() {
-    if (2 * names.size() > slots.length) {
-      slots = new long[4 * Integer.highestOneBit(names.size())];
+    if (2 * cids.size() > slots.length) {
+      slots = new long[4 * Integer.highestOneBit(cids.size())];
       indexed = 0;
     }
-    for (; indexed < names.size(); indexed++) {
-      int hash = names.get(indexed).hashCode();
+    for (; indexed < cids.size(); indexed++) {
+      int hash = cids.get(indexed).hashCode();
       int slot = hash & (slots.length - 1);
       while (slots[slot] != 0) {
         slot = next(slot);

@@ -71,13 +71,13 @@ public final class VersionVector {
   }
 
   /** Adds to {@code chains} the chains for which the two vectors have different counts. */
-  public void differences(VersionVector other, Ints chains) {
+  public void differences(VersionVector other, IntList chains) {
     int needed = Math.max(height, other.height);
     differences(raised(needed), other.raised(needed), needed, 0, chains);
   }
 
   private static void differences(
-      @Nullable Object left, @Nullable Object right, int level, int above, Ints chains) {
+      @Nullable Object left, @Nullable Object right, int level, int above, IntList chains) {
     for (int i = 0; left != right && i < FAN_OUT; i++) {
       if (level > 0) {
         differences(below(left, i), below(right, i), level - 1, above << BITS | i, chains);

@@ -1,6 +1,6 @@
 package dev.pleach.crdt.internal.sequence;
 
-import dev.pleach.crdt.internal.graph.Ints;
+import dev.pleach.crdt.internal.graph.IntList;
 
 /**
  * Records the elements that each log entry has inserted and deleted since the start of a walker.
@@ -13,19 +13,19 @@ final class Applied {
    * For each entry, plus one slot for the next entry, the first id that the entry assigns. The next
    * field contains the offset of each entry in {@code targets}.
    */
-  private final Ints firstIds;
+  private final IntList firstIds;
 
-  private final Ints firstTargets;
+  private final IntList firstTargets;
 
   /** The deleted elements, as pairs of a first id and a count. */
-  private final Ints targets;
+  private final IntList targets;
 
   Applied(SequenceLog log, int firstEntry, int firstId) {
     this.log = log;
     this.firstEntry = firstEntry;
-    firstIds = new Ints();
-    firstTargets = new Ints();
-    targets = new Ints();
+    firstIds = new IntList();
+    firstTargets = new IntList();
+    targets = new IntList();
     end(firstId);
   }
 
@@ -65,7 +65,7 @@ final class Applied {
    * @param all pairs of a first id and a count, from left to right; if there are several entries,
    *     the pairs contain exactly as many elements as the entries specify
    */
-  void deleted(int to, Ints all) {
+  void deleted(int to, IntList all) {
     int from = nextEntry();
     boolean isBackward = log.position(to - 1) < log.position(from);
     int entry = from;

@@ -1,6 +1,6 @@
 package dev.pleach.crdt.internal.sequence;
 
-import dev.pleach.crdt.internal.graph.Ints;
+import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
 
 /**
@@ -27,7 +27,7 @@ final class PreparedVersion {
    * The entries in the causal past of this version that are excluded, because the author of {@link
    * #event} excluded them.
    */
-  Ints left;
+  IntList left;
 
   /** The event to whose parents the version was moved, or -1 initially. */
   int event = -1;
@@ -42,7 +42,7 @@ final class PreparedVersion {
     states = new int[capacity];
     presentSum = new int[capacity];
     knownSum = new int[capacity];
-    left = new Ints();
+    left = new IntList();
     known = new int[4];
   }
 

@@ -1,7 +1,7 @@
 package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.Events;
-import dev.pleach.crdt.internal.graph.Ints;
+import dev.pleach.crdt.internal.graph.IntList;
 import java.util.Arrays;
 
 /**
@@ -315,8 +315,8 @@ final class RecordTree {
   }
 
   /** Returns the ids of all elements in order, or only the ids of the visible elements. */
-  Ints ids(boolean visibleAlone) {
-    Ints all = new Ints();
+  IntList ids(boolean visibleAlone) {
+    IntList all = new IntList();
     for (int record : inOrder()) {
       for (int k = 0; (visible[record] || !visibleAlone) && k < lengths[record]; k++) {
         all.add(ids[record] + k);

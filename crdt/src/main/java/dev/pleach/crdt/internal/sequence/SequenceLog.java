@@ -2,8 +2,8 @@ package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.Events;
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.graph.Ints;
-import dev.pleach.crdt.internal.graph.Skips;
+import dev.pleach.crdt.internal.graph.IntList;
+import dev.pleach.crdt.internal.graph.SkipTracker;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -52,11 +52,11 @@ public final class SequenceLog {
   private static final Kind[] KINDS = Kind.values();
 
   /** The shared empty list, which is never modified. */
-  private static final Ints NONE = new Ints();
+  private static final IntList NONE = new IntList();
 
   private final Causality causality;
   private final Map<Integer, Integer> lineOfChain = new HashMap<>();
-  private Ints[] lines = new Ints[2];
+  private IntList[] lines = new IntList[2];
   private int lineCount;
   private int lastChain = -1;
   private int lastLine;
@@ -69,16 +69,16 @@ public final class SequenceLog {
    * The first entry of each group. The next two fields contain the kind and the chain index of each
    * group.
    */
-  private Ints streakStarts = new Ints();
+  private IntList streakStarts = new IntList();
 
-  private Ints streakKinds = new Ints();
-  private Ints streakLines = new Ints();
+  private IntList streakKinds = new IntList();
+  private IntList streakLines = new IntList();
 
   /** The number of elements in the last group, or the maximum if the group cannot be extended. */
   private int streakLength = STREAK_MAX;
 
-  private Ints clears = new Ints();
-  private Ints skipped = NONE;
+  private IntList clears = new IntList();
+  private IntList skipped = NONE;
 
   /**
    * The event that wrote the initial content of the sequence, or -1 if the sequence started empty.
@@ -94,7 +94,7 @@ public final class SequenceLog {
   public SequenceLog copy(Causality ofCopy) {
     SequenceLog copy = new SequenceLog(ofCopy);
     copy.lineOfChain.putAll(lineOfChain);
-    copy.lines = new Ints[lines.length];
+    copy.lines = new IntList[lines.length];
     for (int line = 0; line < lineCount; line++) {
       copy.lines[line] = lines[line].copy();
     }
@@ -125,13 +125,13 @@ public final class SequenceLog {
     streakStarts.add(size);
     streakKinds.add(kind.ordinal());
     streakLines.add(line(causality.events().chain(Causality.event(op))));
-    boolean counts = causality.counts(op);
+    boolean counts = causality.takesEffect(op);
     streakLength = counts && (kind == Kind.INSERT || kind == Kind.DELETE) ? 0 : STREAK_MAX;
     if (kind == Kind.CLEAR) {
       clears.add(size);
     }
     if (!counts) {
-      skipped = skipped == NONE ? new Ints() : skipped;
+      skipped = skipped == NONE ? new IntList() : skipped;
       skipped.add(size);
     }
     return put(op, position, length);
@@ -151,10 +151,10 @@ public final class SequenceLog {
     int before = Causality.event(ops[size - 1]);
     boolean goesOn =
         event == before
-            || (causality.isNext(event, before)
+            || (causality.hasOnlyParent(event, before)
                 && causality.events().chain(event) == lastChain
-                && causality.counts(op)
-                && causality.leavesTheSame(event, before));
+                && causality.takesEffect(op)
+                && causality.excludesSameEvents(event, before));
     if (goesOn) {
       put(op, position, length);
     }
@@ -269,7 +269,7 @@ public final class SequenceLog {
     if (lineCount == lines.length) {
       lines = Arrays.copyOf(lines, 2 * lineCount);
     }
-    lines[lineCount] = new Ints();
+    lines[lineCount] = new IntList();
     lineOfChain.put(chain, lineCount);
     return lineCount++;
   }
@@ -311,7 +311,7 @@ public final class SequenceLog {
   }
 
   /** Returns the entries of one chain, in causal order. */
-  Ints entries(int line) {
+  IntList entries(int line) {
     return lines[line];
   }
 
@@ -321,8 +321,8 @@ public final class SequenceLog {
    */
   public boolean counts(int entry) {
     return kind(entry) == Kind.CLEAR
-        ? causality.clears(ops[entry])
-        : skipped.size() == 0 || causality.counts(ops[entry]);
+        ? causality.clearTakesEffect(ops[entry])
+        : skipped.size() == 0 || causality.takesEffect(ops[entry]);
   }
 
   /** Sets the event that wrote the initial content, or -1 if there is no initial content. */
@@ -347,7 +347,7 @@ public final class SequenceLog {
   }
 
   /** Returns the skipped entries. */
-  public Ints skipped() {
+  public IntList skipped() {
     return skipped;
   }
 
@@ -360,28 +360,28 @@ public final class SequenceLog {
    * entries that the author had skipped, and the clears of document deletes that were overridden in
    * the author's version.
    */
-  Ints leftBy(long op) {
+  IntList leftBy(long op) {
     int event = Causality.event(op);
     Events<?> events = causality.events();
-    Skips.Said skips = causality.skips().at(event);
-    if (skips == null && !causality.deletes().areContestedAt(event)) {
+    SkipTracker.SkipSet skips = causality.skips().at(event);
+    if (skips == null && !causality.deletes().anyOverriddenAt(event)) {
       return NONE;
     }
-    Ints left = new Ints();
+    IntList left = new IntList();
     if (skips != null) {
       if (startedBy >= 0 && skips.contains(events, startedBy)) {
         left.add(START);
       }
-      skips.until(events, event).stream()
+      skips.computeUntil(events, event).stream()
           .filter(one -> events.isAncestor(one, event))
           .forEach(one -> forEachOf(one, left::add));
     }
-    if (causality.deletes().areContestedAt(event)) {
-      Ints overruled =
+    if (causality.deletes().anyOverriddenAt(event)) {
+      IntList overruled =
           clears.filter(
               clear ->
                   isPast(clear, op)
-                      && causality.isOverruledAt(ops[clear], op)
+                      && causality.isOverriddenAt(ops[clear], op)
                       && !left.anyMatch(one -> one == clear));
       overruled.forEach(left::add);
     }
@@ -392,7 +392,7 @@ public final class SequenceLog {
    * Returns the skipped deletions in the causal past of the op, except for the entries in {@code
    * without}.
    */
-  Ints skippedDeletes(long op, Ints without) {
+  IntList skippedDeletes(long op, IntList without) {
     return skipped.filter(
         one -> !kind(one).inserts() && isPast(one, op) && !without.anyMatch(left -> left == one));
   }
@@ -400,8 +400,8 @@ public final class SequenceLog {
   /** Calls the action for each entry of an event. */
   private void forEachOf(int event, IntConsumer action) {
     int entry = atOrBefore(Causality.op(event + 1, 0) - 1);
-    Ints entries = entry < 0 ? new Ints() : lines[lineOf(entry)];
-    int at = entries.below(entry);
+    IntList entries = entry < 0 ? new IntList() : lines[lineOf(entry)];
+    int at = entries.countBelow(entry);
     while (entry >= 0 && at >= 0 && Causality.event(ops[entries.get(at)]) == event) {
       action.accept(entries.get(at--));
     }
@@ -415,7 +415,7 @@ public final class SequenceLog {
     if (line == null) {
       return -1;
     }
-    Ints entries = lines[line];
+    IntList entries = lines[line];
     int low = 0;
     int high = entries.size();
     while (low < high) {
@@ -437,7 +437,7 @@ public final class SequenceLog {
     int first = until;
     // The chains are sorted by their first entries.
     for (int line = 0; line < lineCount && lines[line].get(0) < first; line++) {
-      Ints entries = lines[line];
+      IntList entries = lines[line];
       int known = known(entries, op);
       if (known < entries.size()) {
         first = Math.min(first, entries.get(known));
@@ -450,7 +450,7 @@ public final class SequenceLog {
    * Returns the number of entries of a chain that are in the causal past of the op. These entries
    * are a prefix of the chain.
    */
-  private int known(Ints entries, long op) {
+  private int known(IntList entries, long op) {
     int high = entries.size();
     if (high > 0 && isPast(entries.get(high - 1), op)) {
       return high;

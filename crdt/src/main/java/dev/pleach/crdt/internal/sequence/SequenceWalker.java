@@ -1,8 +1,8 @@
 package dev.pleach.crdt.internal.sequence;
 
 import dev.pleach.crdt.internal.graph.Causality;
-import dev.pleach.crdt.internal.graph.Ints;
-import dev.pleach.crdt.internal.graph.Skips;
+import dev.pleach.crdt.internal.graph.IntList;
+import dev.pleach.crdt.internal.graph.SkipTracker;
 import java.util.Arrays;
 
 /**
@@ -31,9 +31,9 @@ import java.util.Arrays;
  * stored as one record.
  *
  * <p><b>Skipped entries</b> are never in E. They are in P like all other entries, unless the author
- * of the op had already skipped them (see {@link Skips}). An index therefore refers to the state
- * that its author saw. Elements that skipped entries inserted still anchor the positions of their
- * neighbours.
+ * of the op had already skipped them (see {@link SkipTracker}). An index therefore refers to the
+ * state that its author saw. Elements that skipped entries inserted still anchor the positions of
+ * their neighbours.
  *
  * <p>Element ids are assigned in order of arrival, starting with the elements of the initial text.
  */
@@ -113,7 +113,7 @@ public final class SequenceWalker {
   private long placing;
 
   /** A temporary list whose content is valid only during one call. */
-  private final Ints scratch = new Ints();
+  private final IntList scratch = new IntList();
 
   /**
    * The record that the last op inserted into, or 0 after any other operation. The next two fields
@@ -154,7 +154,7 @@ public final class SequenceWalker {
       }
     }
     for (int line = 0; line < log.lineCount(); line++) {
-      tree.prepared().setKnown(line, log.entries(line).below(firstEntry));
+      tree.prepared().setKnown(line, log.entries(line).countBelow(firstEntry));
     }
   }
 
@@ -256,7 +256,7 @@ public final class SequenceWalker {
   }
 
   /** Returns the ids of the visible elements in order. */
-  public Ints visibleIds() {
+  public IntList visibleIds() {
     return tree.ids(true);
   }
 
@@ -278,7 +278,8 @@ public final class SequenceWalker {
     }
     PreparedVersion prepared = tree.prepared();
     int before = prepared.event;
-    boolean isThere = causality.isNext(event, before) && causality.leavesTheSame(event, before);
+    boolean isThere =
+        causality.hasOnlyParent(event, before) && causality.excludesSameEvents(event, before);
     prepared.event = event;
     if (isThere) {
       return;
@@ -295,7 +296,7 @@ public final class SequenceWalker {
         moveLine(line, op);
       }
     }
-    Ints left = log.leftBy(op);
+    IntList left = log.leftBy(op);
     if (left.size() > 0) {
       prepared.left = left.filter(this::isHere);
       prepared.left.forEach(one -> leave(one, 1));
@@ -312,7 +313,7 @@ public final class SequenceWalker {
       return;
     }
     PreparedVersion prepared = tree.prepared();
-    Ints entries = log.entries(line);
+    IntList entries = log.entries(line);
     int at = prepared.known(line);
     while (at > 0 && !log.isPast(entries.get(at - 1), op)) {
       int to = entries.get(at - 1) + 1;
@@ -416,12 +417,13 @@ public final class SequenceWalker {
    * only because entries are or were skipped.
    */
   private void clear(int entry, Effect effect) {
-    Ints targets = new Ints();
+    IntList targets = new IntList();
     boolean counts = log.counts(entry);
     delete(0, tree.presentCount(), counts, effect, targets);
     if (counts && (log.skipped().size() > 0 || tree.prepared().left.size() > 0)) {
-      Ints deletes = log.skippedDeletes(log.op(entry), tree.prepared().left).filter(this::isHere);
-      Ints inserts =
+      IntList deletes =
+          log.skippedDeletes(log.op(entry), tree.prepared().left).filter(this::isHere);
+      IntList inserts =
           tree.prepared().left.filter(one -> one == SequenceLog.START || log.kind(one).inserts());
       deletes.forEach(one -> leave(one, 1));
       inserts.forEach(one -> leave(one, -1));
@@ -434,7 +436,7 @@ public final class SequenceWalker {
     applied.deleted(entry + 1, targets);
   }
 
-  private void delete(int from, int length, boolean counts, Effect effect, Ints targets) {
+  private void delete(int from, int length, boolean counts, Effect effect, IntList targets) {
     typed = 0;
     int present = tree.presentCount();
     int start = Math.min(from, present);
@@ -588,7 +590,7 @@ public final class SequenceWalker {
     if (firstOps[record] == 0) {
       firstOps[record] = opOf(tree.id(record)) + 1;
     }
-    return causality.compareNumbers(firstOps[record] - 1, placing) < 0;
+    return causality.compareIgnoringTime(firstOps[record] - 1, placing) < 0;
   }
 
   /** Returns the last record of the subtree in sequence order. */

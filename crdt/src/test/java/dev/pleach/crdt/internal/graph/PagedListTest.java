@@ -5,14 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests that a copy of a {@link Pages} list is independent of the original. */
-class PagesTest {
+/** Tests that a copy of a {@link PagedList} list is independent of the original. */
+class PagedListTest {
   @Test
-  void copy_atAndBesideTheEndsOfPages_growsByItself() {
+  void copy_atAndNearPageBoundaries_growsIndependently() {
     for (int size : new int[] {0, 3, 4, 1_023, 1_024, 1_025, 2_048}) {
-      Pages<Integer> pages = new Pages<>();
+      PagedList<Integer> pages = new PagedList<>();
       IntStream.range(0, size).forEach(pages::add);
-      Pages<Integer> copy = pages.copy();
+      PagedList<Integer> copy = pages.copy();
       for (int i = size; i < 3_100; i++) {
         pages.add(i);
         copy.add(-i);

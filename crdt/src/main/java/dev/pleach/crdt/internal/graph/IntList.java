@@ -5,12 +5,12 @@ import java.util.function.IntConsumer;
 import java.util.function.IntPredicate;
 
 /** A growable list of {@code int} values. */
-public final class Ints {
+public final class IntList {
   private int[] values = new int[4];
   private int size;
 
-  public Ints copy() {
-    Ints copy = new Ints();
+  public IntList copy() {
+    IntList copy = new IntList();
     copy.values = values.clone();
     copy.size = size;
     return copy;
@@ -49,17 +49,17 @@ public final class Ints {
   }
 
   /** Returns the values that match the predicate. The caller must not modify the result. */
-  public Ints filter(IntPredicate test) {
+  public IntList filter(IntPredicate test) {
     if (size == 0) {
       return this;
     }
-    Ints some = new Ints();
+    IntList matching = new IntList();
     for (int i = 0; i < size; i++) {
       if (test.test(values[i])) {
-        some.add(values[i]);
+        matching.add(values[i]);
       }
     }
-    return some;
+    return matching;
   }
 
   public void forEach(IntConsumer action) {
@@ -80,7 +80,7 @@ public final class Ints {
    * Returns the number of values that are less than the bound. The values must be in ascending
    * order.
    */
-  public int below(int bound) {
+  public int countBelow(int bound) {
     int at = Arrays.binarySearch(values, 0, size, bound);
     return at >= 0 ? at : -at - 1;
   }

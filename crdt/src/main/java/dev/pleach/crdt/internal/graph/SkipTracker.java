@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * is a block from which the consecutive blocks of its author are skipped, until the next toggle
  * makes them take effect again.
  */
-public final class Skips {
+public final class SkipTracker {
   /** The events that are currently skipped. */
   private final BitSet skipped = new BitSet(0);
 
@@ -35,10 +35,10 @@ public final class Skips {
    * For each event, the events that its author had skipped. Null until the first declaration
    * arrives.
    */
-  private @Nullable List<@Nullable Said> said;
+  private @Nullable List<@Nullable SkipSet> skipSetByEvent;
 
   /** All distinct declarations, by their toggles. */
-  private final Map<List<Integer>, Said> known = new HashMap<>();
+  private final Map<List<Integer>, SkipSet> known = new HashMap<>();
 
   private int size;
 
@@ -54,45 +54,45 @@ public final class Skips {
    * A set of skipped events, which is defined by a list of toggles. The events in the set are
    * computed lazily, as far as they are queried.
    */
-  public static final class Said {
-    private final List<Integer> switches;
+  public static final class SkipSet {
+    private final List<Integer> toggles;
     private final BitSet events = new BitSet();
     private int end;
 
-    Said(List<Integer> switches) {
-      this.switches = switches;
+    SkipSet(List<Integer> toggles) {
+      this.toggles = toggles;
     }
 
     public boolean contains(Events<?> all, int event) {
-      return until(all, event + 1).get(event);
+      return computeUntil(all, event + 1).get(event);
     }
 
     /**
      * Returns the set, computed at least for all events before the given number. The result may
      * also contain later events.
      */
-    public BitSet until(Events<?> all, int number) {
+    public BitSet computeUntil(Events<?> all, int number) {
       for (; end < number; end++) {
         int back = back(all, end);
-        events.set(end, (back >= 0 && events.get(back)) != isSwitch(end));
+        events.set(end, (back >= 0 && events.get(back)) != isToggle(end));
       }
       return events;
     }
 
-    private boolean isSwitch(int event) {
-      return Collections.binarySearch(switches, event) >= 0;
+    private boolean isToggle(int event) {
+      return Collections.binarySearch(toggles, event) >= 0;
     }
   }
 
-  Skips copy() {
-    Skips copy = new Skips();
+  SkipTracker copy() {
+    SkipTracker copy = new SkipTracker();
     copy.skipped.or(skipped);
-    known.forEach((switches, one) -> copy.known.put(switches, new Said(switches)));
-    List<@Nullable Said> all = said;
+    known.forEach((toggles, one) -> copy.known.put(toggles, new SkipSet(toggles)));
+    List<@Nullable SkipSet> all = skipSetByEvent;
     if (all != null) {
-      List<@Nullable Said> copies = new ArrayList<>(all.size());
-      all.forEach(one -> copies.add(one == null ? null : copy.known.get(one.switches)));
-      copy.said = copies;
+      List<@Nullable SkipSet> copies = new ArrayList<>(all.size());
+      all.forEach(one -> copies.add(one == null ? null : copy.known.get(one.toggles)));
+      copy.skipSetByEvent = copies;
     }
     copy.size = size;
     copy.heads.or(heads);
@@ -110,21 +110,21 @@ public final class Skips {
   /**
    * Processes the events from number {@code from} on.
    *
-   * @param statement extracts the skip declaration of a block, if the block has one
+   * @param declaration extracts the skip declaration of a block, if the block has one
    */
-  public <O> void advance(Events<O> events, int from, Function<O, Optional<Value>> statement) {
+  public <O> void advance(Events<O> events, int from, Function<O, Optional<Value>> declaration) {
     for (int event = from; event < events.size(); event++) {
       if (!events.counts(event)) {
         skipped.set(event);
       }
-      Optional<Value> stated = statement.apply(events.op(event));
-      if (stated.isPresent() && said == null) {
-        said = new ArrayList<>(Collections.nCopies(event, null));
+      Optional<Value> declared = declaration.apply(events.op(event));
+      if (declared.isPresent() && skipSetByEvent == null) {
+        skipSetByEvent = new ArrayList<>(Collections.nCopies(event, null));
       }
-      if (said != null) {
-        said.add(
-            stated.isPresent()
-                ? read(events, event, stated.get())
+      if (skipSetByEvent != null) {
+        skipSetByEvent.add(
+            declared.isPresent()
+                ? read(events, event, declared.get())
                 : inherited(parents(events, event)));
       }
     }
@@ -139,49 +139,49 @@ public final class Skips {
     return parents;
   }
 
-  private @Nullable Said read(Events<?> events, int event, Value statement) {
-    TreeSet<Integer> switches = new TreeSet<>();
-    if (statement instanceof Value.ListValue list) {
+  private @Nullable SkipSet read(Events<?> events, int event, Value declaration) {
+    TreeSet<Integer> toggles = new TreeSet<>();
+    if (declaration instanceof Value.ListValue list) {
       for (Value item : list.values()) {
         OptionalInt found =
             item instanceof Value.Link link ? events.find(link.cid()) : OptionalInt.empty();
         if (found.isPresent() && events.isAncestor(found.getAsInt(), event)) {
-          switches.add(found.getAsInt());
+          toggles.add(found.getAsInt());
         }
       }
     }
-    return said(switches);
+    return intern(toggles);
   }
 
   /** Returns the skip set that a block with the given parents inherits if it has no declaration. */
-  private @Nullable Said inherited(List<Integer> parents) {
-    TreeSet<Integer> switches = new TreeSet<>();
+  private @Nullable SkipSet inherited(List<Integer> parents) {
+    TreeSet<Integer> toggles = new TreeSet<>();
     for (int parent : parents) {
-      Said there = at(parent);
-      if (there != null) {
-        switches.addAll(there.switches);
+      SkipSet parentSkips = at(parent);
+      if (parentSkips != null) {
+        toggles.addAll(parentSkips.toggles);
       }
     }
-    return said(switches);
+    return intern(toggles);
   }
 
-  private @Nullable Said said(TreeSet<Integer> switches) {
-    return switches.isEmpty() ? null : known.computeIfAbsent(List.copyOf(switches), Said::new);
+  private @Nullable SkipSet intern(TreeSet<Integer> toggles) {
+    return toggles.isEmpty() ? null : known.computeIfAbsent(List.copyOf(toggles), SkipSet::new);
   }
 
   /**
    * Returns true if any block has a skip declaration, in which case indexes may refer to content
    * that is not visible.
    */
-  public boolean areSaid() {
-    return said != null;
+  public boolean hasDeclarations() {
+    return skipSetByEvent != null;
   }
 
   /**
    * Returns the events that the author of the given event had skipped, or null if there were none.
    */
-  public @Nullable Said at(int event) {
-    List<@Nullable Said> all = said;
+  public @Nullable SkipSet at(int event) {
+    List<@Nullable SkipSet> all = skipSetByEvent;
     return all == null ? null : all.get(event);
   }
 
@@ -189,26 +189,27 @@ public final class Skips {
    * Returns the skip op that the next block must contain, or an empty optional if the inherited
    * declaration is correct.
    */
-  public Optional<Op> toSay(Events<?> events) {
-    if (said == null && skipped.isEmpty()) {
+  public Optional<Op> declarationForNextBlock(Events<?> events) {
+    if (skipSetByEvent == null && skipped.isEmpty()) {
       return Optional.empty();
     }
     for (; headsEnd < size; headsEnd++) {
       heads.set(headsEnd);
       parents(events, headsEnd).forEach(heads::clear);
     }
-    Said inherited = inherited(heads.stream().boxed().toList());
-    BitSet known = inherited == null ? new BitSet() : inherited.until(events, size).get(0, size);
+    SkipSet inherited = inherited(heads.stream().boxed().toList());
+    BitSet known =
+        inherited == null ? new BitSet() : inherited.computeUntil(events, size).get(0, size);
     if (known.equals(skipped)) {
       return Optional.empty();
     }
-    List<Value> switches = new ArrayList<>();
+    List<Value> toggles = new ArrayList<>();
     for (int event = 0; event < size; event++) {
       int back = back(events, event);
       if ((back >= 0 && skipped.get(back)) != skipped.get(event)) {
-        switches.add(Value.of(events.id(event)));
+        toggles.add(Value.of(events.id(event)));
       }
     }
-    return Optional.of(Op.value(OpKind.SKIP, ContainerRef.ROOT, Value.of(switches)));
+    return Optional.of(Op.value(OpKind.SKIP, ContainerRef.ROOT, Value.of(toggles)));
   }
 }

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * as it grows, and would soon move to the old generation, where the garbage collector must track
  * every reference that is stored in it.
  */
-public final class Pages<T> {
+public final class PagedList<T> {
   private static final int BITS = 10;
   private static final int LENGTH = 1 << BITS;
 
@@ -16,8 +16,8 @@ public final class Pages<T> {
   private int size;
 
   /** Returns an independent copy, which shares the full pages with this list. */
-  public Pages<T> copy() {
-    Pages<T> copy = new Pages<>();
+  public PagedList<T> copy() {
+    PagedList<T> copy = new PagedList<>();
     copy.pages = pages.clone();
     copy.last = last.clone();
     copy.pages[Math.max(0, size - 1) >>> BITS] = copy.last;

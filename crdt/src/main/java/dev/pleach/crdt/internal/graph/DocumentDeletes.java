@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * overridden deletes are therefore a suffix of the deletes of each chain, and only the first one is
  * stored. A document that has never been deleted costs two bits per event.
  */
-public final class Deletes {
+public final class DocumentDeletes {
   private static final Map<Integer, Integer> NONE = Map.of();
 
   /** The heads among the events that are not skipped. */
@@ -47,33 +47,34 @@ public final class Deletes {
   private final BitSet empty = new BitSet();
 
   /** The deletes of each chain, in causal order. */
-  private final Map<Integer, Ints> lines = new HashMap<>();
+  private final Map<Integer, IntList> deletesByChain = new HashMap<>();
 
   /**
    * For each event, the first overridden delete of each chain at the version of the event's
    * parents.
    */
-  private final Map<Integer, Map<Integer, Integer>> overruledAt = new HashMap<>();
+  private final Map<Integer, Map<Integer, Integer>> overriddenAt = new HashMap<>();
 
   /**
    * The first overridden delete of each chain at the version of all events that are not skipped.
    */
-  private Map<Integer, Integer> overruled = NONE;
+  private Map<Integer, Integer> overridden = NONE;
 
   /**
    * True if a delete was overridden in the version seen by the author of an event that is not
    * skipped.
    */
-  private boolean hasCounted;
+  private boolean wasOverriddenInEffectiveEvent;
 
-  Deletes copy() {
-    Deletes copy = new Deletes();
+  DocumentDeletes copy() {
+    DocumentDeletes copy = new DocumentDeletes();
     copy.heads.or(heads);
     copy.empty.or(empty);
-    lines.forEach((chain, line) -> copy.lines.put(chain, line.copy()));
-    copy.overruledAt.putAll(overruledAt); // the inner maps are never modified
-    copy.overruled = overruled;
-    copy.hasCounted = hasCounted;
+    deletesByChain.forEach(
+        (chain, chainDeletes) -> copy.deletesByChain.put(chain, chainDeletes.copy()));
+    copy.overriddenAt.putAll(overriddenAt); // the inner maps are never modified
+    copy.overridden = overridden;
+    copy.wasOverriddenInEffectiveEvent = wasOverriddenInEffectiveEvent;
     return copy;
   }
 
@@ -84,41 +85,42 @@ public final class Deletes {
    *     effect, takes effect again, or is the first to be overridden
    */
   public boolean advance(
-      Events<Payload> events, Skips skips, int from, Predicate<Payload> isDelete) {
-    boolean areContestedBefore = areContested();
-    boolean wereContestedBefore = wereContested();
+      Events<Payload> events, SkipTracker skips, int from, Predicate<Payload> isDelete) {
+    boolean anyOverriddenBefore = anyOverridden();
+    boolean anyOverriddenIgnoringSkippedBefore = anyOverriddenIgnoringSkipped();
     for (int event = from; event < events.size(); event++) {
       add(events, skips.at(event), event, isDelete.test(events.op(event)));
     }
-    if (lines.isEmpty()) {
+    if (deletesByChain.isEmpty()) {
       return false;
     }
-    Map<Integer, Integer> before = overruled;
-    overruled = overruled(events, heads.stream().boxed().toList());
+    Map<Integer, Integer> before = overridden;
+    overridden = findOverridden(events, heads.stream().boxed().toList());
     return from > 0
-        && (areContestedBefore != areContested()
-            || wereContestedBefore != wereContested()
-            || firstDifference(before, overruled) < from);
+        && (anyOverriddenBefore != anyOverridden()
+            || anyOverriddenIgnoringSkippedBefore != anyOverriddenIgnoringSkipped()
+            || firstDifference(before, overridden) < from);
   }
 
-  private void add(Events<?> events, Skips.@Nullable Said skipped, int event, boolean isDelete) {
+  private void add(
+      Events<?> events, SkipTracker.@Nullable SkipSet skipped, int event, boolean isDelete) {
     if (events.counts(event)) {
       addHead(events, event);
     }
-    if (lines.isEmpty() && !isDelete) {
+    if (deletesByChain.isEmpty() && !isDelete) {
       return;
     }
     List<Integer> seen = newestParents(events, skipped, event);
-    Map<Integer, Integer> there = overruled(events, seen);
-    if (!there.isEmpty()) {
-      overruledAt.put(event, there);
-      hasCounted |= events.counts(event);
+    Map<Integer, Integer> atVersion = findOverridden(events, seen);
+    if (!atVersion.isEmpty()) {
+      overriddenAt.put(event, atVersion);
+      wasOverriddenInEffectiveEvent |= events.counts(event);
     }
     if (isDelete) {
-      lines.computeIfAbsent(events.chain(event), chain -> new Ints()).add(event);
+      deletesByChain.computeIfAbsent(events.chain(event), chain -> new IntList()).add(event);
     }
-    boolean joinsNothing = !seen.isEmpty() && seen.stream().allMatch(empty::get);
-    if (isDelete || (events.opCount(event) == 0 && joinsNothing)) {
+    boolean mergesOnlyEmpty = !seen.isEmpty() && seen.stream().allMatch(empty::get);
+    if (isDelete || (events.opCount(event) == 0 && mergesOnlyEmpty)) {
       empty.set(event);
     }
   }
@@ -153,18 +155,18 @@ public final class Deletes {
    * author had skipped.
    */
   private static List<Integer> newestParents(
-      Events<?> events, Skips.@Nullable Said skipped, int event) {
+      Events<?> events, SkipTracker.@Nullable SkipSet skipped, int event) {
     Set<Integer> parents = new LinkedHashSet<>();
-    Deque<Integer> above = new ArrayDeque<>(List.of(event));
-    Set<Integer> passed = new HashSet<>();
-    while (!above.isEmpty()) {
-      int at = above.remove();
+    Deque<Integer> queue = new ArrayDeque<>(List.of(event));
+    Set<Integer> visited = new HashSet<>();
+    while (!queue.isEmpty()) {
+      int at = queue.remove();
       for (int i = 0; i < events.parentCount(at); i++) {
         int parent = events.parent(at, i);
         if (skipped == null || !skipped.contains(events, parent)) {
           parents.add(parent);
-        } else if (passed.add(parent)) {
-          above.add(parent);
+        } else if (visited.add(parent)) {
+          queue.add(parent);
         }
       }
     }
@@ -173,38 +175,41 @@ public final class Deletes {
         .toList();
   }
 
-  private Map<Integer, Integer> overruled(Events<?> events, List<Integer> version) {
+  private Map<Integer, Integer> findOverridden(Events<?> events, List<Integer> version) {
     List<Integer> writes = version.stream().filter(head -> !empty.get(head)).toList();
     if (writes.isEmpty()) {
       return NONE;
     }
-    Map<Integer, Integer> first = overruledAt.getOrDefault(writes.get(0), NONE);
+    Map<Integer, Integer> first = overriddenAt.getOrDefault(writes.get(0), NONE);
     if (version.size() == 1) {
       return first;
     }
     Map<Integer, Integer> all = new HashMap<>(first);
     for (int write : writes) {
-      overruledAt.getOrDefault(write, NONE).forEach((chain, at) -> all.merge(chain, at, Math::min));
+      overriddenAt
+          .getOrDefault(write, NONE)
+          .forEach((chain, at) -> all.merge(chain, at, Math::min));
     }
     for (int write : writes) {
-      List<Integer> counted = countedAt(events, write);
-      lines.forEach(
-          (chain, line) -> {
-            int there =
+      List<Integer> effective = effectiveDeletesAt(events, write);
+      deletesByChain.forEach(
+          (chain, chainDeletes) -> {
+            int atVersion =
                 version.stream().mapToInt(head -> events.known(head, chain)).max().orElse(0);
-            int low = firstFrom(events, line, events.known(write, chain));
-            int end = firstFrom(events, line, there);
+            int low = firstFrom(events, chainDeletes, events.known(write, chain));
+            int end = firstFrom(events, chainDeletes, atVersion);
             int high = end;
             while (low < high) {
               int middle = (low + high) >>> 1;
-              if (counted.stream().anyMatch(one -> hasSeenAsMuch(events, one, line.get(middle)))) {
+              if (effective.stream()
+                  .anyMatch(one -> hasSeenAsMuch(events, one, chainDeletes.get(middle)))) {
                 low = middle + 1;
               } else {
                 high = middle;
               }
             }
             if (low < end) {
-              all.merge(chain, line.get(low), Math::min);
+              all.merge(chain, chainDeletes.get(low), Math::min);
             }
           });
     }
@@ -212,19 +217,19 @@ public final class Deletes {
   }
 
   /** Returns the newest delete of each chain that takes effect for a write. */
-  private List<Integer> countedAt(Events<?> events, int write) {
-    List<Integer> counted = new ArrayList<>();
-    lines.forEach(
-        (chain, line) -> {
-          int last = firstFrom(events, line, events.known(write, chain)) - 1;
-          while (last >= 0 && isOverruledAt(events, line.get(last), write)) {
+  private List<Integer> effectiveDeletesAt(Events<?> events, int write) {
+    List<Integer> effective = new ArrayList<>();
+    deletesByChain.forEach(
+        (chain, chainDeletes) -> {
+          int last = firstFrom(events, chainDeletes, events.known(write, chain)) - 1;
+          while (last >= 0 && isOverriddenAt(events, chainDeletes.get(last), write)) {
             last--;
           }
           if (last >= 0) {
-            counted.add(line.get(last));
+            effective.add(chainDeletes.get(last));
           }
         });
-    return counted;
+    return effective;
   }
 
   /** Returns true if {@code delete} removed everything that {@code other} removed. */
@@ -241,12 +246,12 @@ public final class Deletes {
    * Returns the index, among the deletes of a chain, of the first delete at or after the given
    * chain position.
    */
-  private static int firstFrom(Events<?> events, Ints line, int position) {
+  private static int firstFrom(Events<?> events, IntList chainDeletes, int position) {
     int low = 0;
-    int high = line.size();
+    int high = chainDeletes.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (events.chainPosition(line.get(middle)) < position) {
+      if (events.chainPosition(chainDeletes.get(middle)) < position) {
         low = middle + 1;
       } else {
         high = middle;
@@ -272,34 +277,34 @@ public final class Deletes {
    * Returns true if a delete was ever overridden, in which case indexes may refer to a state that
    * differs from the merged state.
    */
-  public boolean areContested() {
-    return !overruled.isEmpty() || !overruledAt.isEmpty();
+  public boolean anyOverridden() {
+    return !overridden.isEmpty() || !overriddenAt.isEmpty();
   }
 
   /**
    * Returns true if a delete was ever overridden, considering only the events that are not skipped.
-   * Unlike {@link #areContested}, this result may be used to decide what is visible.
+   * Unlike {@link #anyOverridden}, this result may be used to decide what is visible.
    */
-  public boolean wereContested() {
-    return !overruled.isEmpty() || hasCounted;
+  public boolean anyOverriddenIgnoringSkipped() {
+    return !overridden.isEmpty() || wasOverriddenInEffectiveEvent;
   }
 
   /** Returns true if any delete was overridden in the version that the author of the event saw. */
-  public boolean areContestedAt(int event) {
-    return !overruledAt.isEmpty() && overruledAt.containsKey(event);
+  public boolean anyOverriddenAt(int event) {
+    return !overriddenAt.isEmpty() && overriddenAt.containsKey(event);
   }
 
   /**
    * Returns true if the event is a delete in the causal past of {@code at} that was overridden at
    * that version.
    */
-  boolean isOverruledAt(Events<?> events, int event, int at) {
-    return isFrom(overruledAt.getOrDefault(at, NONE), events.chain(event), event);
+  boolean isOverriddenAt(Events<?> events, int event, int at) {
+    return isFrom(overriddenAt.getOrDefault(at, NONE), events.chain(event), event);
   }
 
   /** Returns true if the event is a delete that is currently overridden. */
-  boolean isOverruled(Events<?> events, int event) {
-    return isFrom(overruled, events.chain(event), event);
+  boolean isOverridden(Events<?> events, int event) {
+    return isFrom(overridden, events.chain(event), event);
   }
 
   private boolean isFrom(Map<Integer, Integer> firsts, int chain, int event) {

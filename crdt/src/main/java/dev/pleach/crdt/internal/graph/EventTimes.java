@@ -13,7 +13,7 @@ import java.util.OptionalLong;
  * event and its causal past, or 0 if there is none. An event is therefore never earlier than its
  * ancestors, even if clocks are wrong, and events with and without a timestamp share one order.
  */
-public final class Times {
+public final class EventTimes {
   private static final int[] NONE = {};
 
   /**
@@ -24,8 +24,8 @@ public final class Times {
 
   private long newest;
 
-  Times copy() {
-    Times copy = new Times();
+  EventTimes copy() {
+    EventTimes copy = new EventTimes();
     copy.times = times.clone();
     copy.newest = newest;
     return copy;
@@ -34,15 +34,15 @@ public final class Times {
   /** Processes the events from number {@code from} on. */
   public void advance(Events<Payload> events, int from) {
     for (int event = from; event < events.size(); event++) {
-      OptionalLong stated = events.op(event).time();
-      if (stated.isPresent() || newest > 0) {
-        add(events, event, stated.orElse(0));
+      OptionalLong timestamp = events.op(event).time();
+      if (timestamp.isPresent() || newest > 0) {
+        add(events, event, timestamp.orElse(0));
       }
     }
   }
 
-  private void add(Events<?> events, int event, long stated) {
-    long time = stated;
+  private void add(Events<?> events, int event, long timestamp) {
+    long time = timestamp;
     for (int i = 0; i < events.parentCount(event); i++) {
       time = Math.max(time, at(events.parent(event, i)));
     }
