@@ -6,8 +6,8 @@ import dev.pleach.crdt.internal.container.TextContainer;
 import dev.pleach.crdt.internal.graph.BranchOrder;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.DocumentDeletes;
-import dev.pleach.crdt.internal.payload.FieldRun;
-import dev.pleach.crdt.internal.payload.ShortRun;
+import dev.pleach.crdt.internal.payload.FieldRunReader;
+import dev.pleach.crdt.internal.payload.ShortFormRun;
 import dev.pleach.dag.Value;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +25,8 @@ public final class DocumentState {
   private final ContainerType rootType;
   private Container root;
   private int applied;
-  private final ShortRun run = new ShortRun();
-  private final FieldRun fieldRun = new FieldRun();
+  private final ShortFormRun run = new ShortFormRun();
+  private final FieldRunReader fieldRun = new FieldRunReader();
 
   DocumentState(ContainerType rootType) {
     causality = new Causality(new EventGraph<Payload>());

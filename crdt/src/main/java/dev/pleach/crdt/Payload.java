@@ -1,9 +1,9 @@
 package dev.pleach.crdt;
 
-import dev.pleach.crdt.internal.payload.FieldRun;
+import dev.pleach.crdt.internal.payload.FieldRunReader;
 import dev.pleach.crdt.internal.payload.PayloadDecoder;
 import dev.pleach.crdt.internal.payload.PayloadEncoder;
-import dev.pleach.crdt.internal.payload.ShortRun;
+import dev.pleach.crdt.internal.payload.ShortFormRun;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.Decoded;
@@ -78,7 +78,7 @@ public final class Payload {
       throw new IllegalArgumentException(
           "a payload of " + bytes.length + " bytes, at most " + Block.PAYLOAD_BYTES_MAX);
     }
-    return new Payload(ShortRun.isShort(bytes) ? null : copied, (int) count, bytes);
+    return new Payload(ShortFormRun.isShort(bytes) ? null : copied, (int) count, bytes);
   }
 
   /**
@@ -118,7 +118,7 @@ public final class Payload {
       throw new MalformedException(
           "the number of ops differs from the number that the block declares");
     }
-    if (!ShortRun.isShort(copied) && !Arrays.equals(copied, PayloadEncoder.encode(ops))) {
+    if (!ShortFormRun.isShort(copied) && !Arrays.equals(copied, PayloadEncoder.encode(ops))) {
       throw new MalformedException("not canonical");
     }
     return ops;
@@ -155,8 +155,8 @@ public final class Payload {
    * is invalid.
    */
   @SuppressWarnings("ReferenceEquality")
-  boolean readInto(ShortRun run) {
-    if (ops == INVALID || !ShortRun.isShort(bytes)) {
+  boolean readInto(ShortFormRun run) {
+    if (ops == INVALID || !ShortFormRun.isShort(bytes)) {
       return false;
     }
     try {
@@ -171,8 +171,8 @@ public final class Payload {
    * Returns the same ops as {@link #ops}, but faster if the previous payload that the reader
    * decoded edits the same text.
    */
-  List<Op> ops(FieldRun reader) {
-    if (ops != null || !FieldRun.is(bytes)) {
+  List<Op> ops(FieldRunReader reader) {
+    if (ops != null || !FieldRunReader.isSingleRun(bytes)) {
       return ops();
     }
     Optional<Op> run = reader.read(bytes, opCount);
@@ -181,7 +181,7 @@ public final class Payload {
     }
     List<Op> read = ops();
     if (!read.isEmpty()) {
-      reader.learn(bytes, read.get(0).container());
+      reader.cache(bytes, read.get(0).container());
     }
     return read;
   }
@@ -190,7 +190,7 @@ public final class Payload {
    * Returns true if the first bytes prove, without decoding, that the ops only insert or delete.
    */
   boolean onlyInsertsOrDeletes() {
-    return bytes.length == 0 || ShortRun.isShort(bytes) || FieldRun.is(bytes);
+    return bytes.length == 0 || ShortFormRun.isShort(bytes) || FieldRunReader.isSingleRun(bytes);
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.pleach.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.crdt.internal.payload.FieldRun;
+import dev.pleach.crdt.internal.payload.FieldRunReader;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import java.util.ArrayList;
@@ -123,7 +123,7 @@ class KeystrokeGroupingTest {
   @Property(tries = 3_000)
   void fieldRunReader_mutatedPayloadOfCachedField_matchesFullDecoding(@ForAll long seed) {
     Random random = new Random(seed);
-    FieldRun reader = new FieldRun();
+    FieldRunReader reader = new FieldRunReader();
     payload(Payload.of(List.of(Op.insertText(FIELD, 7, "a"))).bytes(), 1).ops(reader);
     int position = random.nextInt(1 << random.nextInt(31));
     Op op =

@@ -5,7 +5,7 @@ import dev.pleach.crdt.Op;
 import dev.pleach.crdt.OpKind;
 import dev.pleach.crdt.internal.graph.Causality;
 import dev.pleach.crdt.internal.graph.IntList;
-import dev.pleach.crdt.internal.payload.ShortRun;
+import dev.pleach.crdt.internal.payload.ShortFormRun;
 import dev.pleach.crdt.internal.sequence.Marks;
 import dev.pleach.crdt.internal.sequence.Rope;
 import dev.pleach.crdt.internal.sequence.SequenceLog;
@@ -164,7 +164,7 @@ public final class TextContainer extends SequenceContainer {
   }
 
   /** Applies a run that was decoded from a short form, as {@link #apply(long, Op)} does. */
-  public void apply(long first, ShortRun run) {
+  public void apply(long first, ShortFormRun run) {
     long before = last;
     if (run.kind() == OpKind.INSERT_TEXT) {
       appendRun(SequenceLog.Kind.INSERT, first, run.position(), run.length(), run.text());

@@ -45,8 +45,8 @@ public final class PayloadDecoder {
     if (bytes.length == 0) {
       return List.of();
     }
-    if (ShortRun.isShort(bytes)) {
-      ShortRun run = new ShortRun();
+    if (ShortFormRun.isShort(bytes)) {
+      ShortFormRun run = new ShortFormRun();
       run.read(bytes, opCount);
       return List.of(run.toOp());
     }
@@ -216,8 +216,11 @@ public final class PayloadDecoder {
       int parent = column.count(read.size());
       Value key = key(CborItems.take(column));
       int type = column.count(Integer.MAX_VALUE);
-      ContainerRef above = parent == 0 ? ContainerRef.ROOT : read.get(parent - 1);
-      read.add(element(key).map(e -> above.child(e, type)).orElseGet(() -> above.child(key, type)));
+      ContainerRef parentRef = parent == 0 ? ContainerRef.ROOT : read.get(parent - 1);
+      read.add(
+          element(key)
+              .map(e -> parentRef.child(e, type))
+              .orElseGet(() -> parentRef.child(key, type)));
     }
     return read;
   }
@@ -251,9 +254,9 @@ public final class PayloadDecoder {
     return Optional.of(reference(block.int64(), number.int64()));
   }
 
-  private static int bounded(String what, long value, int max) {
+  private static int bounded(String fieldName, long value, int max) {
     if (value < 0 || value > max) {
-      throw new MalformedException(what + " is " + value + ", must be 0.." + max);
+      throw new MalformedException(fieldName + " is " + value + ", must be 0.." + max);
     }
     return (int) value;
   }

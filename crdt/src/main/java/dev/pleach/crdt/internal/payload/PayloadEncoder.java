@@ -41,33 +41,33 @@ public final class PayloadEncoder {
   private final Column references = new Column();
   private final Column text = new Column();
   private final List<Value> values = new ArrayList<>();
-  private final Numbers kinds;
-  private final Numbers conts;
-  private final Numbers positions;
-  private final Numbers lengths;
+  private final NumberBuffer kinds;
+  private final NumberBuffer conts;
+  private final NumberBuffer positions;
+  private final NumberBuffer lengths;
 
   private PayloadEncoder(List<Op> ops) {
     this.ops = ops;
-    kinds = new Numbers(ops.size());
-    conts = new Numbers(ops.size());
-    positions = new Numbers(ops.size());
-    lengths = new Numbers(ops.size());
+    kinds = new NumberBuffer(ops.size());
+    conts = new NumberBuffer(ops.size());
+    positions = new NumberBuffer(ops.size());
+    lengths = new NumberBuffer(ops.size());
   }
 
   public static byte[] encode(List<Op> ops) {
     if (ops.isEmpty()) {
       return new byte[0];
     }
-    Optional<byte[]> brief = ops.size() == 1 ? shortForm(ops.get(0)) : Optional.empty();
-    return brief.orElseGet(() -> new PayloadEncoder(ops).columns());
+    Optional<byte[]> shortBytes = ops.size() == 1 ? shortForm(ops.get(0)) : Optional.empty();
+    return shortBytes.orElseGet(() -> new PayloadEncoder(ops).columns());
   }
 
   private static Optional<byte[]> shortForm(Op op) {
     int form =
         switch (op.kind()) {
-          case OpKind.INSERT_TEXT -> ShortRun.INSERT;
-          case OpKind.DELETE -> ShortRun.DELETE;
-          case OpKind.DELETE_BACKWARD -> ShortRun.DELETE_BACKWARD;
+          case OpKind.INSERT_TEXT -> ShortFormRun.INSERT;
+          case OpKind.DELETE -> ShortFormRun.DELETE;
+          case OpKind.DELETE_BACKWARD -> ShortFormRun.DELETE_BACKWARD;
           default -> 0;
         };
     if (form == 0 || op.container().parent().isPresent()) {
@@ -104,7 +104,7 @@ public final class PayloadEncoder {
       used--;
     }
     Column sink = new Column();
-    sink.put(ShortRun.COLUMNS);
+    sink.put(ShortFormRun.COLUMNS);
     sink.putNumber(ops.size());
     for (byte[] column : columns.subList(0, used)) {
       sink.putNumber(column.length);
@@ -142,15 +142,15 @@ public final class PayloadEncoder {
     if (ref.parent().isEmpty()) {
       return 0;
     }
-    Integer known = seen.get(ref);
-    if (known == null) {
+    Integer index = seen.get(ref);
+    if (index == null) {
       int parent = container(ref.parent().orElseThrow());
       Value key = ref.key().orElseGet(() -> elementKey(ref));
       TableKey row = new TableKey(parent, DagCbor.encode(key), ref.type());
-      known = containers.computeIfAbsent(row, this::write);
-      seen.put(ref, known);
+      index = containers.computeIfAbsent(row, this::write);
+      seen.put(ref, index);
     }
-    return known;
+    return index;
   }
 
   private int write(TableKey row) {
@@ -186,11 +186,11 @@ public final class PayloadEncoder {
   }
 
   /** Buffers the numbers of one run-length column. */
-  private static final class Numbers {
+  private static final class NumberBuffer {
     private final long[] values;
     private int count;
 
-    Numbers(int capacity) {
+    NumberBuffer(int capacity) {
       values = new long[capacity];
     }
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * with the same container tables. The reader therefore decodes and validates the tables only once.
  * Not thread-safe.
  */
-public final class FieldRun {
+public final class FieldRunReader {
   /** The header of a group of one value in a run-length column. */
   private static final int ONE = 2;
 
@@ -37,9 +37,9 @@ public final class FieldRun {
    * Returns true if the bytes start like a single insertion or deletion. The bytes are then either
    * such a run or invalid.
    */
-  public static boolean is(byte[] bytes) {
+  public static boolean isSingleRun(byte[] bytes) {
     if (bytes.length <= KIND_AT
-        || bytes[0] != ShortRun.COLUMNS
+        || bytes[0] != ShortFormRun.COLUMNS
         || bytes[1] != 1
         || bytes[2] != 2
         || bytes[3] != ONE) {
@@ -50,54 +50,54 @@ public final class FieldRun {
   }
 
   /**
-   * Caches a payload that satisfies {@link #is} and that was decoded as a run in the given
+   * Caches a payload that satisfies {@link #isSingleRun} and that was decoded as a run in the given
    * container.
    */
-  public void learn(byte[] bytes, ContainerRef named) {
+  public void cache(byte[] bytes, ContainerRef decodedContainer) {
     Column rest = new Column(bytes, KIND_AT + 1, bytes.length);
-    containerNumber = only(rest);
+    containerNumber = readSingleNumber(rest);
     for (int column = 0; column < 5; column++) {
       rest.slice(rest.count(rest.left()));
     }
     sample = bytes;
     tablesAt = bytes.length - rest.left();
-    container = named;
+    container = decodedContainer;
   }
 
   /**
-   * Decodes a payload that satisfies {@link #is}, if the payload is canonical and refers to the
-   * cached container. Otherwise returns an empty optional, and the caller must decode the payload
-   * fully.
+   * Decodes a payload that satisfies {@link #isSingleRun}, if the payload is canonical and refers
+   * to the cached container. Otherwise returns an empty optional, and the caller must decode the
+   * payload fully.
    */
   public Optional<Op> read(byte[] bytes, int opCount) {
-    ContainerRef known = container;
+    ContainerRef cached = container;
     int end = bytes.length - (sample.length - tablesAt);
-    if (known == null
+    if (cached == null
         || end <= KIND_AT
         || !Arrays.equals(bytes, end, bytes.length, sample, tablesAt, sample.length)) {
       return Optional.empty();
     }
     try {
-      return read(bytes[KIND_AT] & 0xff, known, new Column(bytes, KIND_AT + 1, end), opCount);
+      return read(bytes[KIND_AT] & 0xff, cached, new Column(bytes, KIND_AT + 1, end), opCount);
     } catch (MalformedException | IllegalArgumentException e) {
       return Optional.empty();
     }
   }
 
-  private Optional<Op> read(int kind, ContainerRef known, Column rest, int opCount) {
-    boolean fits = only(rest) == containerNumber;
-    long position = Column.unzigzag(only(rest));
-    fits &= position == (int) position && only(rest) == opCount;
+  private Optional<Op> read(int kind, ContainerRef cached, Column rest, int opCount) {
+    boolean fits = readSingleNumber(rest) == containerNumber;
+    long position = Column.unzigzag(readSingleNumber(rest));
+    fits &= position == (int) position && readSingleNumber(rest) == opCount;
     fits &= rest.next() + rest.next() == 0; // the lengths of the ref and val columns
     if (!fits || rest.count(rest.left()) != rest.left()) {
       return Optional.empty();
     }
     return Optional.of(
-        new Op(kind, known, (int) position, opCount, List.of(), List.of(), rest.text()));
+        new Op(kind, cached, (int) position, opCount, List.of(), List.of(), rest.text()));
   }
 
   /** Consumes a run-length column that contains exactly one number. */
-  private static long only(Column rest) {
+  private static long readSingleNumber(Column rest) {
     int length = rest.count(rest.left());
     int end = rest.left() - length;
     boolean isOne = rest.next() == ONE;

@@ -12,7 +12,7 @@ import dev.pleach.dag.history.internal.bytes.Column;
  * directly from this object, without an allocation per run. Each read overwrites the previous run.
  * Not thread-safe.
  */
-public final class ShortRun {
+public final class ShortFormRun {
   /** The first byte of a payload that is not in a short form. */
   static final int COLUMNS = 0x00;
 
