@@ -76,7 +76,7 @@ public final class DocumentSnapshot {
   public Optional<List<Value>> spans(Path path) {
     return node(path)
         .filter(node -> node.value() instanceof Value.Text)
-        .map(node -> Span.shown(((Value.Text) node.value()).value(), node.spans()));
+        .map(node -> Span.toValues(((Value.Text) node.value()).value(), node.spans()));
   }
 
   /**

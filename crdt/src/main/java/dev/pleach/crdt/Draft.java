@@ -350,7 +350,7 @@ abstract sealed class Draft
 
     void mark(int index, int count, String name, Value value) {
       spans = Span.marked(spans, length, index, index + count, name, value);
-      int last = Span.grows(name) ? 0 : 1;
+      int last = Span.expands(name) ? 0 : 1;
       insertionSpans =
           Span.marked(insertionSpans, length, index, index + count - last, name, value);
     }

@@ -52,7 +52,7 @@ final class TextCharacters {
    * applied.
    */
   int[] ids(LongPredicate ops) {
-    return text.ids().leftBy(op -> causality.takesEffect(op) && ops.test(op));
+    return text.ids().remainingAfter(op -> causality.takesEffect(op) && ops.test(op));
   }
 
   /** Returns the op that wrote the character with the given id. */
@@ -102,6 +102,6 @@ final class TextCharacters {
     boolean isInInitialString =
         op == writtenBy && cursor.index() >= 0 && cursor.index() < ids.startLength();
     OptionalInt id = isInInitialString ? OptionalInt.of(cursor.index()) : ids.idOf(op);
-    return id.isPresent() ? OptionalInt.of(ids.indexBehind(id.getAsInt())) : OptionalInt.empty();
+    return id.isPresent() ? OptionalInt.of(ids.indexAfter(id.getAsInt())) : OptionalInt.empty();
   }
 }

@@ -112,7 +112,8 @@ final class TextEdit {
     marks
         .entrySet()
         .removeIf(
-            mark -> !Span.grows(mark.getKey()) && !mark.getValue().equals(next.get(mark.getKey())));
+            mark ->
+                !Span.expands(mark.getKey()) && !mark.getValue().equals(next.get(mark.getKey())));
     return marks;
   }
 

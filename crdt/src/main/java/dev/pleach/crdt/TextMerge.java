@@ -118,7 +118,7 @@ final class TextMerge {
           .get(preceding)
           .forEach(
               (name, value) -> {
-                if (Span.grows(name) || value.equals(next.get(name))) {
+                if (Span.expands(name) || value.equals(next.get(name))) {
                   coveringMarks.put(name, value);
                 }
               });

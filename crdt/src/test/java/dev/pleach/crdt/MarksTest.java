@@ -194,13 +194,13 @@ class MarksTest {
     setInitialString("fox");
     alice.edit(
         editor -> {
-          for (int i = 0; i < 3 * Marks.SHOWN_MAX; i++) {
+          for (int i = 0; i < 3 * Marks.VISIBLE_MAX; i++) {
             editor.markText(NOTE, 0, 3, "m" + i, YES);
           }
         });
     List<Value> spans = alice.snapshot().spans(NOTE).orElseThrow();
     assertThat(spans).hasSize(1);
-    assertThat(marks(spans.get(0))).hasSize(Marks.SHOWN_MAX).containsKey("m0");
+    assertThat(marks(spans.get(0))).hasSize(Marks.VISIBLE_MAX).containsKey("m0");
   }
 
   /**

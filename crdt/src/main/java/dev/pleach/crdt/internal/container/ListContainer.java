@@ -113,7 +113,7 @@ final class ListContainer extends SequenceContainer {
     boolean isAtomic = atomicWrite >= 0 && Causality.event(atomicWrite) == Causality.event(first);
     boolean isInsertOnce = run.kind() == OpKind.INSERT_ONCE;
     hasInsertOnce |= isInsertOnce;
-    int firstConcurrent = log.firstBeside(first, log.size());
+    int firstConcurrent = log.firstNotInPast(first, log.size());
     if (firstConcurrent < log.size()) {
       firstConcurrentId = Math.min(firstConcurrentId, walker.idOf(firstConcurrent, 0));
     }
@@ -156,7 +156,7 @@ final class ListContainer extends SequenceContainer {
   void appendRun(SequenceLog.Kind kind, long first, int position, int length, String text) {
     int entry = log.add(kind, first, position, length);
     walker.applyUntil(entry + 1, SequenceWalker.Effect.NONE);
-    if (kind.deletes() && log.counts(entry)) {
+    if (kind.deletes() && log.takesEffect(entry)) {
       int[] targets = walker.targetsOf(entry);
       for (int i = 0; i < targets.length; i += 2) {
         delete(targets[i], targets[i + 1]);

@@ -182,11 +182,11 @@ public final class TextContainer extends SequenceContainer {
   @Override
   void appendRun(SequenceLog.Kind kind, long first, int position, int length, String text) {
     boolean hasPending = log.size() > firstPending;
-    if (!hasPending || !log.join(kind, first, position, length)) {
+    if (!hasPending || !log.tryExtendGroup(kind, first, position, length)) {
       flush();
       pendingPastPrefix = pastPrefixLength(first);
       firstConcurrent = pendingPastPrefix == log.size() ? ALL : pendingPastPrefix;
-      if (hasPending || !log.join(kind, first, position, length)) {
+      if (hasPending || !log.tryExtendGroup(kind, first, position, length)) {
         log.add(kind, first, position, length);
       }
     }
@@ -240,7 +240,7 @@ public final class TextContainer extends SequenceContainer {
             && (firstConcurrent == ALL
                 ? causality.isPast(last, op)
                 : causality.directlyFollows(op, last));
-    return followsLast ? Math.min(firstConcurrent, log.size()) : log.firstBeside(op, log.size());
+    return followsLast ? Math.min(firstConcurrent, log.size()) : log.firstNotInPast(op, log.size());
   }
 
   private void applyDirectly(SequenceLog.Kind kind, int position, int length) {
@@ -295,7 +295,8 @@ public final class TextContainer extends SequenceContainer {
     flush();
     return marks == null
         ? new Node.OfText(rope.toString(), List.of(), List.of())
-        : new Node.OfText(rope.toString(), marks.spans(rope.length()), marks.behind(rope.length()));
+        : new Node.OfText(
+            rope.toString(), marks.spans(rope.length()), marks.insertionSpans(rope.length()));
   }
 
   /** Applies the effects of ops to the rope. */

@@ -23,7 +23,7 @@ public final class Marks {
    * The maximum number of mark names that are visible on one character. If there are more, the
    * first names in key order are visible.
    */
-  public static final int SHOWN_MAX = 32;
+  public static final int VISIBLE_MAX = 32;
 
   /** The anchor for the end of the text, which is used by marks that expand. */
   private static final int END = -1;
@@ -43,8 +43,8 @@ public final class Marks {
     this.ids = ids;
   }
 
-  public Marks copy(Causality ofCopy, TextIds idsOfCopy) {
-    Marks copy = new Marks(ofCopy, idsOfCopy);
+  public Marks copy(Causality newCausality, TextIds newIds) {
+    Marks copy = new Marks(newCausality, newIds);
     copy.marks.addAll(marks);
     return copy;
   }
@@ -64,7 +64,7 @@ public final class Marks {
       List<Value> pair = ((Value.ListValue) run.values().get(0)).values();
       String name = ((Value.Text) pair.get(0)).value();
       int next = end < length ? ids.idAt(op, end) : END;
-      int to = Span.grows(name) ? next : ids.idAt(op, end - 1);
+      int to = Span.expands(name) ? next : ids.idAt(op, end - 1);
       marks.add(new Mark(op, name, pair.get(1), ids.idAt(op, run.position()), to));
     }
   }
@@ -77,18 +77,19 @@ public final class Marks {
   /**
    * Returns, for each character, the marks that would cover a character inserted directly after it.
    */
-  public List<Span> behind(int length) {
+  public List<Span> insertionSpans(int length) {
     return spans(length, true);
   }
 
-  private List<Span> spans(int length, boolean isBehind) {
+  private List<Span> spans(int length, boolean isForInsertion) {
     Map<String, TreeMap<Integer, Value>> byName = new HashMap<>();
     marks.sort((left, right) -> causality.compare(left.op, right.op));
     for (Mark mark : marks) {
       int from = ids.indexOf(mark.from);
-      int to = mark.to == END ? length : end(mark, isBehind);
+      int to = mark.to == END ? length : end(mark, isForInsertion);
       if (from < to) {
-        paint(byName.computeIfAbsent(mark.name, name -> new TreeMap<>()), from, to, mark.value);
+        assignRange(
+            byName.computeIfAbsent(mark.name, name -> new TreeMap<>()), from, to, mark.value);
       }
     }
     return spans(byName, length);
@@ -98,12 +99,14 @@ public final class Marks {
    * Returns the end index of a mark. If the last character of the mark was deleted, text that is
    * inserted before the deleted character is covered by the mark.
    */
-  private int end(Mark mark, boolean isBehind) {
-    return Span.grows(mark.name) || isBehind ? ids.indexOf(mark.to) : ids.indexBehind(mark.to);
+  private int end(Mark mark, boolean isForInsertion) {
+    return Span.expands(mark.name) || isForInsertion
+        ? ids.indexOf(mark.to)
+        : ids.indexAfter(mark.to);
   }
 
   /** Assigns a value to a range. Each map entry applies from its key up to the next key. */
-  private static void paint(TreeMap<Integer, Value> values, int from, int to, Value value) {
+  private static void assignRange(TreeMap<Integer, Value> values, int from, int to, Value value) {
     Map.Entry<Integer, Value> last = values.floorEntry(to);
     Value after = last == null ? Value.NULL : last.getValue();
     // Remove the keys one by one, because in a browser clear() on a submap removes more than the
@@ -128,20 +131,20 @@ public final class Marks {
     SortedMap<String, Value> active = new TreeMap<>(Value.KEY_ORDER);
     int start = 0;
     for (Map.Entry<Integer, Map<String, Value>> change : changes.entrySet()) {
-      spans.add(new Span(change.getKey() - start, first(active)));
+      spans.add(new Span(change.getKey() - start, firstVisible(active)));
       start = change.getKey();
       active.putAll(change.getValue());
       change.getValue().forEach((name, value) -> active.remove(name, Value.NULL));
     }
-    return Span.joined(spans);
+    return Span.coalesce(spans);
   }
 
   /**
    * Returns a compact copy of the first visible marks. Nested marks produce many large maps, so
    * spare capacity would be expensive.
    */
-  private static SortedMap<String, Value> first(SortedMap<String, Value> active) {
-    Optional<String> next = active.keySet().stream().skip(SHOWN_MAX).findFirst();
+  private static SortedMap<String, Value> firstVisible(SortedMap<String, Value> active) {
+    Optional<String> next = active.keySet().stream().skip(VISIBLE_MAX).findFirst();
     return ImmutableSortedMap.copyOfSorted(next.map(active::headMap).orElse(active));
   }
 }

@@ -33,17 +33,17 @@ final class PreparedVersion {
   int event = -1;
 
   /** The number of entry groups that were reverted to reach the current position. */
-  int takenBack;
+  int revertedGroups;
 
   /** The number of entries of each chain that the version contains, by chain index. */
-  private int[] known;
+  private int[] entryCounts;
 
   PreparedVersion(int capacity) {
     states = new int[capacity];
     presentSum = new int[capacity];
     knownSum = new int[capacity];
     left = new IntList();
-    known = new int[4];
+    entryCounts = new int[4];
   }
 
   PreparedVersion(PreparedVersion original) {
@@ -52,8 +52,8 @@ final class PreparedVersion {
     knownSum = original.knownSum.clone();
     left = original.left.copy();
     event = original.event;
-    takenBack = original.takenBack;
-    known = original.known.clone();
+    revertedGroups = original.revertedGroups;
+    entryCounts = original.entryCounts.clone();
   }
 
   void grow(int capacity) {
@@ -62,15 +62,15 @@ final class PreparedVersion {
     knownSum = Arrays.copyOf(knownSum, capacity);
   }
 
-  int known(int line) {
-    return line < known.length ? known[line] : 0;
+  int entryCount(int chainIndex) {
+    return chainIndex < entryCounts.length ? entryCounts[chainIndex] : 0;
   }
 
-  void setKnown(int line, int count) {
-    if (line >= known.length) {
-      known = Arrays.copyOf(known, 2 * line);
+  void setEntryCount(int chainIndex, int count) {
+    if (chainIndex >= entryCounts.length) {
+      entryCounts = Arrays.copyOf(entryCounts, 2 * chainIndex);
     }
-    known[line] = count;
+    entryCounts[chainIndex] = count;
   }
 
   void sum(int record, int left, int right, int length) {

@@ -15,7 +15,7 @@ final class RecordIndex {
   private int[] sizes = new int[1];
 
   /** The lowest id that belongs to each page. */
-  private int[] leasts = new int[1];
+  private int[] lowestIds = new int[1];
 
   private int count = 1;
 
@@ -26,7 +26,7 @@ final class RecordIndex {
       copy.pages[page] = pages[page].clone();
     }
     copy.sizes = sizes.clone();
-    copy.leasts = leasts.clone();
+    copy.lowestIds = lowestIds.clone();
     copy.count = count;
     return copy;
   }
@@ -35,14 +35,14 @@ final class RecordIndex {
    * Returns the record with the greatest first id that is less than or equal to the given id. Such
    * a record must exist.
    */
-  int holding(int id) {
+  int findRecord(int id) {
     int page = page(id);
-    return (int) pages[page][upTo(page, id) - 1];
+    return (int) pages[page][countAtMost(page, id) - 1];
   }
 
   void add(int id, int record) {
     int page = page(id);
-    int at = upTo(page, id);
+    int at = countAtMost(page, id);
     int size = sizes[page]++;
     if (size == pages[page].length) {
       pages[page] = Arrays.copyOf(pages[page], 4 * size);
@@ -52,49 +52,49 @@ final class RecordIndex {
     }
     pages[page][at] = (long) id << Integer.SIZE | record;
     if (size + 1 == PAGE_MAX) {
-      divide(page);
+      splitPage(page);
     }
   }
 
-  private void divide(int page) {
+  private void splitPage(int page) {
     if (count == pages.length) {
       pages = Arrays.copyOf(pages, 2 * count);
       sizes = Arrays.copyOf(sizes, 2 * count);
-      leasts = Arrays.copyOf(leasts, 2 * count);
+      lowestIds = Arrays.copyOf(lowestIds, 2 * count);
     }
     int next = page + 1;
     System.arraycopy(pages, next, pages, next + 1, count - next);
     System.arraycopy(sizes, next, sizes, next + 1, count - next);
-    System.arraycopy(leasts, next, leasts, next + 1, count - next);
+    System.arraycopy(lowestIds, next, lowestIds, next + 1, count - next);
     count++;
     pages[next] = new long[PAGE_MAX];
     System.arraycopy(pages[page], PAGE_MAX / 2, pages[next], 0, PAGE_MAX / 2);
     sizes[page] = PAGE_MAX / 2;
     sizes[next] = PAGE_MAX / 2;
-    leasts[next] = (int) (pages[next][0] >>> Integer.SIZE);
+    lowestIds[next] = (int) (pages[next][0] >>> Integer.SIZE);
   }
 
   private int page(int id) {
-    if (id >= leasts[count - 1]) {
+    if (id >= lowestIds[count - 1]) {
       return count - 1;
     }
-    int at = Arrays.binarySearch(leasts, 0, count, id);
+    int at = Arrays.binarySearch(lowestIds, 0, count, id);
     return at >= 0 ? at : -at - 2;
   }
 
   /** Returns the number of first ids in a page that are less than or equal to the given id. */
-  private int upTo(int page, int id) {
+  private int countAtMost(int page, int id) {
     long[] keys = pages[page];
     long bound = (long) id + 1 << Integer.SIZE;
-    int left = sizes[page];
-    if (left == 0 || keys[left - 1] < bound) {
-      return left;
+    int remaining = sizes[page];
+    if (remaining == 0 || keys[remaining - 1] < bound) {
+      return remaining;
     }
     int at = 0;
-    while (left > 1) {
-      int half = left >>> 1;
+    while (remaining > 1) {
+      int half = remaining >>> 1;
       at += half & (int) (keys[at + half - 1] - bound >> 63); // branchless, to avoid mispredictions
-      left -= half;
+      remaining -= half;
     }
     return at;
   }

@@ -86,7 +86,7 @@ final class RecordTree {
    *
    * @return true if the previous op came from another chain
    */
-  boolean choose(int event, Events<?> events) {
+  boolean selectVersion(int event, Events<?> events) {
     int chain = events.chain(event);
     if (prepared.event < 0 || events.chain(prepared.event) == chain) {
       return false;
@@ -97,8 +97,8 @@ final class RecordTree {
         return true;
       }
     }
-    if (prepared.takenBack > 1_000 + count) {
-      prepared.takenBack = 0;
+    if (prepared.revertedGroups > 1_000 + count) {
+      prepared.revertedGroups = 0;
       fork();
     }
     return true;
@@ -130,7 +130,7 @@ final class RecordTree {
   }
 
   /** Splits a record and returns its second half, which has the same state in every version. */
-  int cut(int record, int at) {
+  int split(int record, int at) {
     int second = make(ids[record] + at, lengths[record] - at, visible[record]);
     for (PreparedVersion version : versions) {
       version.states[second] = version.states[record];
@@ -160,13 +160,13 @@ final class RecordTree {
       right[record] = right[after];
       right[after] = 0;
       parent[after] = record;
-      sum(after);
+      updateSums(after);
     }
     if (right[record] != 0) {
       parent[right[record]] = record;
     }
     root = record;
-    sum(record);
+    updateSums(record);
   }
 
   private void grow() {
@@ -213,11 +213,11 @@ final class RecordTree {
   void setLength(int record, int length) {
     splay(record);
     lengths[record] = length;
-    sum(record);
+    updateSums(record);
   }
 
   /** Adds a delta to the state of the record in P. */
-  void shift(int record, int by) {
+  void addToState(int record, int by) {
     splay(record);
     prepared.states[record] += by;
     prepared.sum(record, left[record], right[record], lengths[record]);
@@ -241,7 +241,7 @@ final class RecordTree {
   }
 
   /** Returns the number of all elements before the record, which is used to compare positions. */
-  int placeOf(int record) {
+  int positionOf(int record) {
     splay(record);
     return allSum[left[record]];
   }
@@ -315,10 +315,10 @@ final class RecordTree {
   }
 
   /** Returns the ids of all elements in order, or only the ids of the visible elements. */
-  IntList ids(boolean visibleAlone) {
+  IntList ids(boolean visibleOnly) {
     IntList all = new IntList();
     for (int record : inOrder()) {
-      for (int k = 0; (visible[record] || !visibleAlone) && k < lengths[record]; k++) {
+      for (int k = 0; (visible[record] || !visibleOnly) && k < lengths[record]; k++) {
         all.add(ids[record] + k);
       }
     }
@@ -344,7 +344,7 @@ final class RecordTree {
     return order;
   }
 
-  private void sum(int record) {
+  private void updateSums(int record) {
     int l = left[record];
     int r = right[record];
     int length = lengths[record];
@@ -361,15 +361,15 @@ final class RecordTree {
       return;
     }
     while (parent[record] != 0) {
-      int above = parent[record];
-      int top = parent[above];
-      if (top != 0) {
-        boolean inLine = (left[above] == record) == (left[top] == above);
-        rotate(inLine ? above : record);
+      int parentRecord = parent[record];
+      int grandparent = parent[parentRecord];
+      if (grandparent != 0) {
+        boolean isZigZig = (left[parentRecord] == record) == (left[grandparent] == parentRecord);
+        rotate(isZigZig ? parentRecord : record);
       }
       rotate(record);
     }
-    sum(record);
+    updateSums(record);
     root = record;
   }
 
@@ -378,30 +378,30 @@ final class RecordTree {
    * rotation.
    */
   private void rotate(int record) {
-    int above = parent[record];
-    int top = parent[above];
+    int parentRecord = parent[record];
+    int grandparent = parent[parentRecord];
     int inner;
-    if (left[above] == record) {
+    if (left[parentRecord] == record) {
       inner = right[record];
-      left[above] = inner;
-      right[record] = above;
+      left[parentRecord] = inner;
+      right[record] = parentRecord;
     } else {
       inner = left[record];
-      right[above] = inner;
-      left[record] = above;
+      right[parentRecord] = inner;
+      left[record] = parentRecord;
     }
     if (inner != 0) {
-      parent[inner] = above;
+      parent[inner] = parentRecord;
     }
-    parent[above] = record;
-    parent[record] = top;
-    if (top != 0) {
-      if (left[top] == above) {
-        left[top] = record;
+    parent[parentRecord] = record;
+    parent[record] = grandparent;
+    if (grandparent != 0) {
+      if (left[grandparent] == parentRecord) {
+        left[grandparent] = record;
       } else {
-        right[top] = record;
+        right[grandparent] = record;
       }
     }
-    sum(above);
+    updateSums(parentRecord);
   }
 }

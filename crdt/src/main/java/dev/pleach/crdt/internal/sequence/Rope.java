@@ -27,7 +27,7 @@ public final class Rope {
   private int typedCount;
 
   public Rope copy() {
-    settle();
+    flush();
     Rope copy = new Rope();
     copy.chunks.clear();
     chunks.forEach(part -> copy.chunks.add(new Chunk(new StringBuilder(part.text), part.count)));
@@ -46,7 +46,7 @@ public final class Rope {
   /** Inserts a string of {@code count} code points. */
   public void insert(int index, StringBuilder text, int count) {
     if (index != typedAt + typedCount || typedCount > CHUNK_MAX) {
-      settle();
+      flush();
       typedAt = index;
     }
     if (text.length() == 1) {
@@ -58,25 +58,25 @@ public final class Rope {
     length += count;
   }
 
-  private void settle() {
+  private void flush() {
     if (typedCount > 0) {
       seek(typedAt);
       Chunk at = chunks.get(chunk);
       at.insert(typedAt - chunkStart, typed, typedCount);
       if (at.count > CHUNK_MAX) {
-        divide(at);
+        splitChunk(at);
       }
-      forgetTyped();
+      clearBuffer();
     }
   }
 
-  private void forgetTyped() {
+  private void clearBuffer() {
     typed.setLength(0);
     typedCount = 0;
     typedAt = -1;
   }
 
-  private void divide(Chunk full) {
+  private void splitChunk(Chunk full) {
     List<Chunk> parts = new ArrayList<>();
     int size = CHUNK_MAX / 2;
     for (int from = 0; from < full.count; from += size) {
@@ -95,10 +95,10 @@ public final class Rope {
       typedCount -= count;
       return;
     }
-    settle();
-    int left = count;
+    flush();
+    int remaining = count;
     seek(index);
-    while (left > 0) {
+    while (remaining > 0) {
       Chunk at = chunks.get(chunk);
       int from = index - chunkStart;
       if (from == at.count) {
@@ -106,9 +106,9 @@ public final class Rope {
         chunk++;
         continue;
       }
-      int here = Math.min(left, at.count - from);
+      int here = Math.min(remaining, at.count - from);
       at.delete(from, here);
-      left -= here;
+      remaining -= here;
       if (at.count == 0 && chunks.size() > 1) {
         removeEmpty();
       }
@@ -124,7 +124,7 @@ public final class Rope {
   }
 
   public void clear() {
-    forgetTyped();
+    clearBuffer();
     chunks.clear();
     chunks.add(new Chunk(new StringBuilder(), 0));
     length = 0;
@@ -146,7 +146,7 @@ public final class Rope {
 
   @Override
   public String toString() {
-    settle();
+    flush();
     StringBuilder all = new StringBuilder(length);
     chunks.forEach(part -> all.append(part.text));
     return all.toString();

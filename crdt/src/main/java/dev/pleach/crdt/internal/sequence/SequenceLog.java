@@ -47,7 +47,7 @@ public final class SequenceLog {
   static final int START = -1;
 
   /** The maximum number of elements in a group. */
-  private static final int STREAK_MAX = 1 << 20;
+  private static final int GROUP_MAX = 1 << 20;
 
   private static final Kind[] KINDS = Kind.values();
 
@@ -55,27 +55,27 @@ public final class SequenceLog {
   private static final IntList NONE = new IntList();
 
   private final Causality causality;
-  private final Map<Integer, Integer> lineOfChain = new HashMap<>();
-  private IntList[] lines = new IntList[2];
-  private int lineCount;
+  private final Map<Integer, Integer> indexByChain = new HashMap<>();
+  private IntList[] entriesByChain = new IntList[2];
+  private int chainCount;
   private int lastChain = -1;
-  private int lastLine;
+  private int lastChainIndex;
   private long[] ops = new long[8];
   private int[] positions = new int[8];
   private int[] lengths = new int[8];
-  private int[] streakOf = new int[8];
+  private int[] groupOf = new int[8];
 
   /**
    * The first entry of each group. The next two fields contain the kind and the chain index of each
    * group.
    */
-  private IntList streakStarts = new IntList();
+  private IntList groupStarts = new IntList();
 
-  private IntList streakKinds = new IntList();
-  private IntList streakLines = new IntList();
+  private IntList groupKinds = new IntList();
+  private IntList groupChainIndexes = new IntList();
 
   /** The number of elements in the last group, or the maximum if the group cannot be extended. */
-  private int streakLength = STREAK_MAX;
+  private int groupLength = GROUP_MAX;
 
   private IntList clears = new IntList();
   private IntList skipped = NONE;
@@ -91,24 +91,24 @@ public final class SequenceLog {
     this.causality = causality;
   }
 
-  public SequenceLog copy(Causality ofCopy) {
-    SequenceLog copy = new SequenceLog(ofCopy);
-    copy.lineOfChain.putAll(lineOfChain);
-    copy.lines = new IntList[lines.length];
-    for (int line = 0; line < lineCount; line++) {
-      copy.lines[line] = lines[line].copy();
+  public SequenceLog copy(Causality newCausality) {
+    SequenceLog copy = new SequenceLog(newCausality);
+    copy.indexByChain.putAll(indexByChain);
+    copy.entriesByChain = new IntList[entriesByChain.length];
+    for (int chainIndex = 0; chainIndex < chainCount; chainIndex++) {
+      copy.entriesByChain[chainIndex] = entriesByChain[chainIndex].copy();
     }
-    copy.lineCount = lineCount;
+    copy.chainCount = chainCount;
     copy.lastChain = lastChain;
-    copy.lastLine = lastLine;
+    copy.lastChainIndex = lastChainIndex;
     copy.ops = ops.clone();
     copy.positions = positions.clone();
     copy.lengths = lengths.clone();
-    copy.streakOf = streakOf.clone();
-    copy.streakStarts = streakStarts.copy();
-    copy.streakKinds = streakKinds.copy();
-    copy.streakLines = streakLines.copy();
-    copy.streakLength = streakLength;
+    copy.groupOf = groupOf.clone();
+    copy.groupStarts = groupStarts.copy();
+    copy.groupKinds = groupKinds.copy();
+    copy.groupChainIndexes = groupChainIndexes.copy();
+    copy.groupLength = groupLength;
     copy.clears = clears.copy();
     copy.skipped = skipped == NONE ? NONE : skipped.copy();
     copy.startedBy = startedBy;
@@ -122,15 +122,15 @@ public final class SequenceLog {
 
   /** Appends an entry that starts a new group, and returns the number of the entry. */
   public int add(Kind kind, long op, int position, int length) {
-    streakStarts.add(size);
-    streakKinds.add(kind.ordinal());
-    streakLines.add(line(causality.events().chain(Causality.event(op))));
-    boolean counts = causality.takesEffect(op);
-    streakLength = counts && (kind == Kind.INSERT || kind == Kind.DELETE) ? 0 : STREAK_MAX;
+    groupStarts.add(size);
+    groupKinds.add(kind.ordinal());
+    groupChainIndexes.add(getOrAddChainIndex(causality.events().chain(Causality.event(op))));
+    boolean takesEffect = causality.takesEffect(op);
+    groupLength = takesEffect && (kind == Kind.INSERT || kind == Kind.DELETE) ? 0 : GROUP_MAX;
     if (kind == Kind.CLEAR) {
       clears.add(size);
     }
-    if (!counts) {
+    if (!takesEffect) {
       skipped = skipped == NONE ? new IntList() : skipped;
       skipped.add(size);
     }
@@ -140,25 +140,25 @@ public final class SequenceLog {
   /**
    * Appends an entry to the last group if the entry continues the group. Otherwise returns false.
    */
-  public boolean join(Kind kind, long op, int position, int length) {
-    if (length > STREAK_MAX - streakLength
-        || streakLength == STREAK_MAX
-        || kind.ordinal() != streakKinds.last()
+  public boolean tryExtendGroup(Kind kind, long op, int position, int length) {
+    if (length > GROUP_MAX - groupLength
+        || groupLength == GROUP_MAX
+        || kind.ordinal() != groupKinds.last()
         || !isNextTo(kind, position, length)) {
       return false;
     }
     int event = Causality.event(op);
     int before = Causality.event(ops[size - 1]);
-    boolean goesOn =
+    boolean continuesGroup =
         event == before
             || (causality.hasOnlyParent(event, before)
                 && causality.events().chain(event) == lastChain
                 && causality.takesEffect(op)
                 && causality.excludesSameEvents(event, before));
-    if (goesOn) {
+    if (continuesGroup) {
       put(op, position, length);
     }
-    return goesOn;
+    return continuesGroup;
   }
 
   /**
@@ -170,7 +170,7 @@ public final class SequenceLog {
     if (kind == Kind.INSERT) {
       return position - last == lengths[size - 1];
     }
-    int first = streakStarts.last();
+    int first = groupStarts.last();
     return position == last
         ? position == positions[first]
         : last - position == length && (first == size - 1 || last != positions[first]);
@@ -183,21 +183,21 @@ public final class SequenceLog {
     ops[size] = op;
     positions[size] = position;
     lengths[size] = length;
-    streakOf[size] = streakStarts.size() - 1;
-    streakLength += length;
-    lines[lastLine].add(size);
+    groupOf[size] = groupStarts.size() - 1;
+    groupLength += length;
+    entriesByChain[lastChainIndex].add(size);
     return size++;
   }
 
   /** Returns the first entry of the group that contains the given entry. */
-  int streakStart(int entry) {
-    return streakStarts.get(streakOf[entry]);
+  int groupStart(int entry) {
+    return groupStarts.get(groupOf[entry]);
   }
 
   /** Returns the exclusive end of the group that contains the given entry. */
-  int streakEnd(int entry) {
-    int next = streakOf[entry] + 1;
-    return next < streakStarts.size() ? streakStarts.get(next) : size;
+  int groupEnd(int entry) {
+    int next = groupOf[entry] + 1;
+    return next < groupStarts.size() ? groupStarts.get(next) : size;
   }
 
   /** Returns the start position of a range of entries in one group, treated as a single run. */
@@ -218,7 +218,7 @@ public final class SequenceLog {
    * Returns the exclusive end of the longest prefix of a range of deletions that stays within a
    * sequence of the given length. The prefix always includes the first entry.
    */
-  int insideUntil(int from, int to, int length) {
+  int endOfInRangePrefix(int from, int to, int length) {
     int left = length;
     int entry = from;
     while (entry < to && lengths[entry] <= left - positions[entry]) {
@@ -231,7 +231,7 @@ public final class SequenceLog {
    * Returns the first entry in a range of one group that is not in the causal past of the op, or
    * the end of the range.
    */
-  int pastUntil(int from, int to, long op) {
+  int endOfPastPrefix(int from, int to, long op) {
     if (isPast(to - 1, op)) {
       return to;
     }
@@ -252,26 +252,26 @@ public final class SequenceLog {
   }
 
   /** Returns the index that this log has assigned to a chain, or -1 if the chain has no entries. */
-  int lineOfChain(int chain) {
-    return lineOfChain.getOrDefault(chain, -1);
+  int indexOfChain(int chain) {
+    return indexByChain.getOrDefault(chain, -1);
   }
 
-  private int line(int chain) {
+  private int getOrAddChainIndex(int chain) {
     if (chain != lastChain) {
-      Integer known = lineOfChain.get(chain);
-      lastLine = known == null ? addLine(chain) : known;
+      Integer known = indexByChain.get(chain);
+      lastChainIndex = known == null ? addChain(chain) : known;
       lastChain = chain;
     }
-    return lastLine;
+    return lastChainIndex;
   }
 
-  private int addLine(int chain) {
-    if (lineCount == lines.length) {
-      lines = Arrays.copyOf(lines, 2 * lineCount);
+  private int addChain(int chain) {
+    if (chainCount == entriesByChain.length) {
+      entriesByChain = Arrays.copyOf(entriesByChain, 2 * chainCount);
     }
-    lines[lineCount] = new IntList();
-    lineOfChain.put(chain, lineCount);
-    return lineCount++;
+    entriesByChain[chainCount] = new IntList();
+    indexByChain.put(chain, chainCount);
+    return chainCount++;
   }
 
   private void grow() {
@@ -279,11 +279,11 @@ public final class SequenceLog {
     ops = Arrays.copyOf(ops, capacity);
     positions = Arrays.copyOf(positions, capacity);
     lengths = Arrays.copyOf(lengths, capacity);
-    streakOf = Arrays.copyOf(streakOf, capacity);
+    groupOf = Arrays.copyOf(groupOf, capacity);
   }
 
   public Kind kind(int entry) {
-    return KINDS[streakKinds.get(streakOf[entry])];
+    return KINDS[groupKinds.get(groupOf[entry])];
   }
 
   public long op(int entry) {
@@ -302,24 +302,24 @@ public final class SequenceLog {
    * Returns the chain index of an entry. The log numbers the chains in the order of their first
    * entries.
    */
-  int lineOf(int entry) {
-    return streakLines.get(streakOf[entry]);
+  int chainIndexOf(int entry) {
+    return groupChainIndexes.get(groupOf[entry]);
   }
 
-  int lineCount() {
-    return lineCount;
+  int chainCount() {
+    return chainCount;
   }
 
   /** Returns the entries of one chain, in causal order. */
-  IntList entries(int line) {
-    return lines[line];
+  IntList entries(int chainIndex) {
+    return entriesByChain[chainIndex];
   }
 
   /**
    * Returns false if the entry has no visible effect, because it is skipped or is the clear of an
    * overridden delete.
    */
-  public boolean counts(int entry) {
+  public boolean takesEffect(int entry) {
     return kind(entry) == Kind.CLEAR
         ? causality.clearTakesEffect(ops[entry])
         : skipped.size() == 0 || causality.takesEffect(ops[entry]);
@@ -360,7 +360,7 @@ public final class SequenceLog {
    * entries that the author had skipped, and the clears of document deletes that were overridden in
    * the author's version.
    */
-  IntList leftBy(long op) {
+  IntList excludedBy(long op) {
     int event = Causality.event(op);
     Events<?> events = causality.events();
     SkipTracker.SkipSet skips = causality.skips().at(event);
@@ -377,13 +377,13 @@ public final class SequenceLog {
           .forEach(one -> forEachOf(one, left::add));
     }
     if (causality.deletes().anyOverriddenAt(event)) {
-      IntList overruled =
+      IntList overridden =
           clears.filter(
               clear ->
                   isPast(clear, op)
                       && causality.isOverriddenAt(ops[clear], op)
                       && !left.anyMatch(one -> one == clear));
-      overruled.forEach(left::add);
+      overridden.forEach(left::add);
     }
     return left;
   }
@@ -400,7 +400,7 @@ public final class SequenceLog {
   /** Calls the action for each entry of an event. */
   private void forEachOf(int event, IntConsumer action) {
     int entry = atOrBefore(Causality.op(event + 1, 0) - 1);
-    IntList entries = entry < 0 ? new IntList() : lines[lineOf(entry)];
+    IntList entries = entry < 0 ? new IntList() : entriesByChain[chainIndexOf(entry)];
     int at = entries.countBelow(entry);
     while (entry >= 0 && at >= 0 && Causality.event(ops[entries.get(at)]) == event) {
       action.accept(entries.get(at--));
@@ -411,11 +411,11 @@ public final class SequenceLog {
    * Returns the last entry in the chain of the op that is not after the op, or -1 if there is none.
    */
   public int atOrBefore(long op) {
-    Integer line = lineOfChain.get(causality.events().chain(Causality.event(op)));
-    if (line == null) {
+    Integer chainIndex = indexByChain.get(causality.events().chain(Causality.event(op)));
+    if (chainIndex == null) {
       return -1;
     }
-    IntList entries = lines[line];
+    IntList entries = entriesByChain[chainIndex];
     int low = 0;
     int high = entries.size();
     while (low < high) {
@@ -433,12 +433,14 @@ public final class SequenceLog {
    * Returns the first entry that is not in the causal past of the op, or {@code until} if all
    * entries before {@code until} are in the past.
    */
-  public int firstBeside(long op, int until) {
+  public int firstNotInPast(long op, int until) {
     int first = until;
     // The chains are sorted by their first entries.
-    for (int line = 0; line < lineCount && lines[line].get(0) < first; line++) {
-      IntList entries = lines[line];
-      int known = known(entries, op);
+    for (int chainIndex = 0;
+        chainIndex < chainCount && entriesByChain[chainIndex].get(0) < first;
+        chainIndex++) {
+      IntList entries = entriesByChain[chainIndex];
+      int known = countInPast(entries, op);
       if (known < entries.size()) {
         first = Math.min(first, entries.get(known));
       }
@@ -450,7 +452,7 @@ public final class SequenceLog {
    * Returns the number of entries of a chain that are in the causal past of the op. These entries
    * are a prefix of the chain.
    */
-  private int known(IntList entries, long op) {
+  private int countInPast(IntList entries, long op) {
     int high = entries.size();
     if (high > 0 && isPast(entries.get(high - 1), op)) {
       return high;

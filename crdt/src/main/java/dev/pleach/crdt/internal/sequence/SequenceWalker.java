@@ -45,7 +45,7 @@ public final class SequenceWalker {
    * The number of chains up to which checking every chain is faster than computing which chains
    * differ.
    */
-  private static final int FEW = 8;
+  private static final int FULL_SCAN_CHAINS_MAX = 8;
 
   /** Receives the changes that an op makes to the merged sequence. */
   public interface Effect {
@@ -105,12 +105,12 @@ public final class SequenceWalker {
    */
   private long[] firstOps = new long[16];
 
-  private final Applied applied;
+  private final AppliedEntries applied;
   private final int firstEntry;
   private final int startLength;
 
   /** The first op of the run that is being inserted. */
-  private long placing;
+  private long insertingOp;
 
   /** A temporary list whose content is valid only during one call. */
   private final IntList scratch = new IntList();
@@ -126,10 +126,10 @@ public final class SequenceWalker {
   private int typedVisible;
 
   /** The pending range of element ids whose state must be adjusted, and the delta to add. */
-  private int gatheredFrom;
+  private int pendingFrom;
 
-  private int gatheredTo;
-  private int gatheredBy;
+  private int pendingTo;
+  private int pendingDelta;
 
   /**
    * Creates a walker that starts at a critical version.
@@ -146,15 +146,15 @@ public final class SequenceWalker {
     this.startLength = startLength;
     tree = new RecordTree();
     records = new RecordIndex();
-    applied = new Applied(log, firstEntry, startLength);
+    applied = new AppliedEntries(log, firstEntry, startLength);
     if (startLength > 0) {
       int start = newRecord(0, 0, startLength, END);
       if (log.isStartSkipped()) {
         tree.hide(start);
       }
     }
-    for (int line = 0; line < log.lineCount(); line++) {
-      tree.prepared().setKnown(line, log.entries(line).countBelow(firstEntry));
+    for (int chainIndex = 0; chainIndex < log.chainCount(); chainIndex++) {
+      tree.prepared().setEntryCount(chainIndex, log.entries(chainIndex).countBelow(firstEntry));
     }
   }
 
@@ -173,14 +173,14 @@ public final class SequenceWalker {
     later = original.later.clone();
     nextSibling = original.nextSibling.clone();
     firstOps = original.firstOps.clone();
-    applied = new Applied(original.applied, log);
-    placing = original.placing;
+    applied = new AppliedEntries(original.applied, log);
+    insertingOp = original.insertingOp;
     typed = original.typed;
     typedPresent = original.typedPresent;
     typedVisible = original.typedVisible;
-    gatheredFrom = original.gatheredFrom;
-    gatheredTo = original.gatheredTo;
-    gatheredBy = original.gatheredBy;
+    pendingFrom = original.pendingFrom;
+    pendingTo = original.pendingTo;
+    pendingDelta = original.pendingDelta;
   }
 
   public int firstEntry() {
@@ -197,16 +197,16 @@ public final class SequenceWalker {
    */
   public void applyUntil(int end, Effect effect) {
     for (int from = nextEntry(); from < end; from = nextEntry()) {
-      int to = Math.min(end, log.streakEnd(from));
+      int to = Math.min(end, log.groupEnd(from));
       moveTo(log.op(from));
       switch (log.kind(from)) {
         case INSERT, MOVE_TO -> insert(from, to, effect);
         case DELETE, MOVE_FROM -> delete(from, to, effect);
         case CLEAR -> clear(from, effect);
       }
-      int line = log.lineOf(from);
+      int chainIndex = log.chainIndexOf(from);
       PreparedVersion prepared = tree.prepared();
-      prepared.setKnown(line, prepared.known(line) + nextEntry() - from);
+      prepared.setEntryCount(chainIndex, prepared.entryCount(chainIndex) + nextEntry() - from);
       prepared.event = Causality.event(log.op(nextEntry() - 1));
     }
   }
@@ -234,9 +234,9 @@ public final class SequenceWalker {
    * Returns the number of visible elements before the element with the given id, optionally
    * including that element.
    */
-  int visibleBefore(int id, boolean andItself) {
-    int record = records.holding(id);
-    int inside = tree.isVisible(record) ? id - tree.id(record) + (andItself ? 1 : 0) : 0;
+  int visibleBefore(int id, boolean inclusive) {
+    int record = records.findRecord(id);
+    int inside = tree.isVisible(record) ? id - tree.id(record) + (inclusive ? 1 : 0) : 0;
     return tree.visibleBefore(record) + inside;
   }
 
@@ -273,62 +273,64 @@ public final class SequenceWalker {
     if (event == tree.prepared().event) {
       return;
     }
-    if (tree.choose(event, causality.events())) {
+    if (tree.selectVersion(event, causality.events())) {
       typed = 0;
     }
     PreparedVersion prepared = tree.prepared();
     int before = prepared.event;
-    boolean isThere =
+    boolean isAtParents =
         causality.hasOnlyParent(event, before) && causality.excludesSameEvents(event, before);
     prepared.event = event;
-    if (isThere) {
+    if (isAtParents) {
       return;
     }
     typed = 0;
     while (prepared.left.size() > 0) {
-      leave(prepared.left.removeLast(), -1);
+      exclude(prepared.left.removeLast(), -1);
     }
     scratch.clear();
-    if (log.lineCount() > FEW && before >= 0 && causality.differences(event, before, scratch)) {
-      scratch.forEach(chain -> moveLine(log.lineOfChain(chain), op));
+    if (log.chainCount() > FULL_SCAN_CHAINS_MAX
+        && before >= 0
+        && causality.differences(event, before, scratch)) {
+      scratch.forEach(chain -> moveChain(log.indexOfChain(chain), op));
     } else {
-      for (int line = 0; line < log.lineCount(); line++) {
-        moveLine(line, op);
+      for (int chainIndex = 0; chainIndex < log.chainCount(); chainIndex++) {
+        moveChain(chainIndex, op);
       }
     }
-    IntList left = log.leftBy(op);
+    IntList left = log.excludedBy(op);
     if (left.size() > 0) {
-      prepared.left = left.filter(this::isHere);
-      prepared.left.forEach(one -> leave(one, 1));
+      prepared.left = left.filter(this::isTracked);
+      prepared.left.forEach(one -> exclude(one, 1));
     }
-    shiftGathered();
+    flushStateChanges();
   }
 
   /**
    * Moves P so that it contains exactly the entries of a chain that are in the causal past of the
    * op. Does nothing if the chain index is negative.
    */
-  private void moveLine(int line, long op) {
-    if (line < 0) {
+  private void moveChain(int chainIndex, long op) {
+    if (chainIndex < 0) {
       return;
     }
     PreparedVersion prepared = tree.prepared();
-    IntList entries = log.entries(line);
-    int at = prepared.known(line);
+    IntList entries = log.entries(chainIndex);
+    int at = prepared.entryCount(chainIndex);
     while (at > 0 && !log.isPast(entries.get(at - 1), op)) {
       int to = entries.get(at - 1) + 1;
-      int from = log.pastUntil(log.streakStart(to - 1), to, op);
-      shift(from, to, -1);
+      int from = log.endOfPastPrefix(log.groupStart(to - 1), to, op);
+      adjustEntries(from, to, -1);
       at -= to - from;
-      prepared.takenBack++;
+      prepared.revertedGroups++;
     }
     while (at < entries.size() && isApplied(entries.get(at)) && log.isPast(entries.get(at), op)) {
       int from = entries.get(at);
-      int to = log.pastUntil(from, Math.min(nextEntry(), log.streakEnd(from)), op);
-      shift(from, to, 1);
+      int to = log.endOfPastPrefix(from, Math.min(nextEntry(), log.groupEnd(from)), op);
+      adjustEntries(from, to, 1);
       at += to - from;
     }
-    prepared.setKnown(line, at);
+    prepared.setEntryCount(chainIndex, at);
   }
 
   /**
@@ -338,15 +340,15 @@ public final class SequenceWalker {
    *
    * @param by 1 to exclude the entry, -1 to include it again
    */
-  private void leave(int entry, int by) {
+  private void exclude(int entry, int by) {
     if (entry == SequenceLog.START) {
-      gather(0, startLength, by);
+      queueStateChange(0, startLength, by);
     } else {
-      shift(entry, entry + 1, log.kind(entry).inserts() ? by : -by);
+      adjustEntries(entry, entry + 1, log.kind(entry).inserts() ? by : -by);
     }
   }
 
-  private boolean isHere(int entry) {
+  private boolean isTracked(int entry) {
     return entry == SequenceLog.START || (entry >= firstEntry && isApplied(entry));
   }
 
@@ -355,12 +357,12 @@ public final class SequenceWalker {
   }
 
   /** Adds entries of one group to P, or removes them from P. */
-  private void shift(int from, int to, int by) {
+  private void adjustEntries(int from, int to, int by) {
     if (log.kind(from).inserts()) {
-      gather(applied.firstId(from), applied.firstId(to) - applied.firstId(from), by);
+      queueStateChange(applied.firstId(from), applied.firstId(to) - applied.firstId(from), by);
     }
     for (int at = applied.firstTarget(from); at < applied.firstTarget(to); at += 2) {
-      gather(applied.target(at), applied.target(at + 1), by);
+      queueStateChange(applied.target(at), applied.target(at + 1), by);
     }
   }
 
@@ -368,33 +370,33 @@ public final class SequenceWalker {
    * Queues a state change and coalesces adjacent ranges, so that characters that were typed or
    * deleted one at a time are updated together.
    */
-  private void gather(int id, int length, int by) {
-    if (by == gatheredBy && id + length == gatheredFrom) {
-      gatheredFrom = id;
-    } else if (by == gatheredBy && id == gatheredTo) {
-      gatheredTo = id + length;
+  private void queueStateChange(int id, int length, int by) {
+    if (by == pendingDelta && id + length == pendingFrom) {
+      pendingFrom = id;
+    } else if (by == pendingDelta && id == pendingTo) {
+      pendingTo = id + length;
     } else {
-      shiftGathered();
-      gatheredFrom = id;
-      gatheredTo = id + length;
-      gatheredBy = by;
+      flushStateChanges();
+      pendingFrom = id;
+      pendingTo = id + length;
+      pendingDelta = by;
     }
   }
 
-  private void shiftGathered() {
-    while (gatheredFrom < gatheredTo) {
-      int record = startingAt(gatheredFrom);
-      if (tree.length(record) > gatheredTo - gatheredFrom) {
-        split(record, gatheredTo - gatheredFrom);
+  private void flushStateChanges() {
+    while (pendingFrom < pendingTo) {
+      int record = startingAt(pendingFrom);
+      if (tree.length(record) > pendingTo - pendingFrom) {
+        split(record, pendingTo - pendingFrom);
       }
-      tree.shift(record, gatheredBy);
-      gatheredFrom += tree.length(record);
+      tree.addToState(record, pendingDelta);
+      pendingFrom += tree.length(record);
     }
-    gatheredBy = 0;
+    pendingDelta = 0;
   }
 
   private int startingAt(int id) {
-    int record = records.holding(id);
+    int record = records.findRecord(id);
     int inside = id - tree.id(record);
     return inside == 0 ? record : split(record, inside);
   }
@@ -406,10 +408,10 @@ public final class SequenceWalker {
    * at least one entry.
    */
   private void delete(int from, int end, Effect effect) {
-    int to = log.insideUntil(from, end, tree.presentCount());
+    int to = log.endOfInRangePrefix(from, end, tree.presentCount());
     scratch.clear();
-    delete(log.position(from, to), log.length(from, to), log.counts(from), effect, scratch);
-    applied.deleted(to, scratch);
+    delete(log.position(from, to), log.length(from, to), log.takesEffect(from), effect, scratch);
+    applied.recordDeletions(to, scratch);
   }
 
   /**
@@ -418,25 +420,25 @@ public final class SequenceWalker {
    */
   private void clear(int entry, Effect effect) {
     IntList targets = new IntList();
-    boolean counts = log.counts(entry);
-    delete(0, tree.presentCount(), counts, effect, targets);
-    if (counts && (log.skipped().size() > 0 || tree.prepared().left.size() > 0)) {
+    boolean takesEffect = log.takesEffect(entry);
+    delete(0, tree.presentCount(), takesEffect, effect, targets);
+    if (takesEffect && (log.skipped().size() > 0 || tree.prepared().left.size() > 0)) {
       IntList deletes =
-          log.skippedDeletes(log.op(entry), tree.prepared().left).filter(this::isHere);
+          log.skippedDeletes(log.op(entry), tree.prepared().left).filter(this::isTracked);
       IntList inserts =
           tree.prepared().left.filter(one -> one == SequenceLog.START || log.kind(one).inserts());
-      deletes.forEach(one -> leave(one, 1));
-      inserts.forEach(one -> leave(one, -1));
-      shiftGathered();
+      deletes.forEach(one -> exclude(one, 1));
+      inserts.forEach(one -> exclude(one, -1));
+      flushStateChanges();
       delete(0, tree.presentCount(), true, effect, targets);
-      deletes.forEach(one -> leave(one, -1));
-      inserts.forEach(one -> leave(one, 1));
-      shiftGathered();
+      deletes.forEach(one -> exclude(one, -1));
+      inserts.forEach(one -> exclude(one, 1));
+      flushStateChanges();
     }
-    applied.deleted(entry + 1, targets);
+    applied.recordDeletions(entry + 1, targets);
   }
 
-  private void delete(int from, int length, boolean counts, Effect effect, IntList targets) {
+  private void delete(int from, int length, boolean takesEffect, Effect effect, IntList targets) {
     typed = 0;
     int present = tree.presentCount();
     int start = Math.min(from, present);
@@ -453,13 +455,13 @@ public final class SequenceWalker {
       targets.add(tree.id(record));
       targets.add(tree.length(record));
       left -= tree.length(record);
-      delete(record, counts, effect);
+      delete(record, takesEffect, effect);
     }
   }
 
-  private void delete(int record, boolean counts, Effect effect) {
-    tree.shift(record, 1);
-    if (counts && tree.isVisible(record)) {
+  private void delete(int record, boolean takesEffect, Effect effect) {
+    tree.addToState(record, 1);
+    if (takesEffect && tree.isVisible(record)) {
       int index = tree.visibleBefore(record);
       tree.hide(record);
       effect.deleted(index, tree.id(record), tree.length(record));
@@ -470,11 +472,11 @@ public final class SequenceWalker {
 
   private void insert(int entry, int to, Effect effect) {
     int id = applied.nextId();
-    applied.inserted(to);
+    applied.recordInsertions(to);
     int length = applied.nextId() - id;
-    placing = log.op(entry);
+    insertingOp = log.op(entry);
     int position = Math.min(log.position(entry), tree.presentCount());
-    if (!log.counts(entry)) {
+    if (!log.takesEffect(entry)) {
       typed = 0;
       tree.hide(place(position, id, length, false));
       return;
@@ -491,14 +493,14 @@ public final class SequenceWalker {
   }
 
   /** Inserts a run at its position, and returns the record that ends with the run. */
-  private int place(int position, int id, int length, boolean counts) {
+  private int place(int position, int id, int length, boolean takesEffect) {
     int left = leftOrigin(position);
     int right = tree.nextKnown(left);
     int rightOrigin = right == 0 ? END : tree.id(right);
-    if (knowsRightChild(left)) {
+    if (hasRightChildInPrepared(left)) {
       return placeChild(right, true, id, length, rightOrigin);
     }
-    if (counts && continues(left, id, rightOrigin)) {
+    if (takesEffect && continues(left, id, rightOrigin)) {
       tree.setLength(left, tree.length(left) + length);
       return left;
     }
@@ -518,7 +520,7 @@ public final class SequenceWalker {
     return record;
   }
 
-  private boolean knowsRightChild(int record) {
+  private boolean hasRightChildInPrepared(int record) {
     for (int child = rightChildren[record]; child != 0; child = nextSibling[child]) {
       if (tree.isKnown(child)) {
         return true;
@@ -546,7 +548,7 @@ public final class SequenceWalker {
     int next = 0;
     int above = 0;
     for (int at = oldest; at != 0; at = at == previous ? later[at] : earlier[at]) {
-      if (isLeft ? hasLesserKey(at) : standsBefore(at, rightOrigin)) {
+      if (isLeft ? hasLesserKey(at) : sortsBefore(at, rightOrigin)) {
         previous = at;
       } else {
         next = at;
@@ -571,18 +573,18 @@ public final class SequenceWalker {
   }
 
   /** Returns true if an existing right sibling sorts before the run that is being inserted. */
-  private boolean standsBefore(int sibling, int rightOrigin) {
+  private boolean sortsBefore(int sibling, int rightOrigin) {
     int other = rightOrigins[sibling];
     if (other != rightOrigin) {
-      return placeOf(other) > placeOf(rightOrigin);
+      return positionOf(other) > positionOf(rightOrigin);
     }
     return hasLesserKey(sibling);
   }
 
-  private int placeOf(int origin) {
+  private int positionOf(int origin) {
     // A right origin is always the first element of its record, because records are split but never
     // joined.
-    return origin == END ? Integer.MAX_VALUE : tree.placeOf(startingAt(origin));
+    return origin == END ? Integer.MAX_VALUE : tree.positionOf(startingAt(origin));
   }
 
   /** Returns true if the record has a smaller order key than the run that is being inserted. */
@@ -590,7 +592,7 @@ public final class SequenceWalker {
     if (firstOps[record] == 0) {
       firstOps[record] = opOf(tree.id(record)) + 1;
     }
-    return causality.compareIgnoringTime(firstOps[record] - 1, placing) < 0;
+    return causality.compareIgnoringTime(firstOps[record] - 1, insertingOp) < 0;
   }
 
   /** Returns the last record of the subtree in sequence order. */
@@ -621,17 +623,17 @@ public final class SequenceWalker {
    * Splits a record and returns its second half, which becomes the right child of the first half.
    */
   private int split(int record, int at) {
-    int second = enter(tree.cut(record, at), rightOrigins[record]);
+    int second = registerRecord(tree.split(record, at), rightOrigins[record]);
     rightChildren[second] = rightChildren[record];
     rightChildren[record] = second;
     return second;
   }
 
   private int newRecord(int after, int id, int length, int rightOrigin) {
-    return enter(tree.add(after, id, length), rightOrigin);
+    return registerRecord(tree.add(after, id, length), rightOrigin);
   }
 
-  private int enter(int record, int rightOrigin) {
+  private int registerRecord(int record, int rightOrigin) {
     if (tree.capacity() > rightOrigins.length) {
       rightOrigins = Arrays.copyOf(rightOrigins, tree.capacity());
       rightChildren = Arrays.copyOf(rightChildren, tree.capacity());

@@ -22,12 +22,12 @@ public record Span(int length, SortedMap<String, Value> marks) {
    * Returns true if a mark with this name expands, which means that characters typed at its end
    * inherit the mark.
    */
-  public static boolean grows(String name) {
-    return !name.equals("link") && !LINES.contains(name) && name.indexOf(':') < 0;
+  public static boolean expands(String name) {
+    return !name.equals("link") && !LINE_MARKS.contains(name) && name.indexOf(':') < 0;
   }
 
   /** The marks that are attached to a line break and apply to its line. */
-  private static final List<String> LINES =
+  private static final List<String> LINE_MARKS =
       List.of("align", "blockquote", "code-block", "direction", "header", "indent", "list");
 
   /** Returns a span of the same length with the given mark. The null value removes the mark. */
@@ -53,7 +53,7 @@ public record Span(int length, SortedMap<String, Value> marks) {
   }
 
   /** Returns the spans of a range of a text. */
-  static List<Span> part(List<Span> spans, int length, int from, int to) {
+  static List<Span> slice(List<Span> spans, int length, int from, int to) {
     List<Span> part = new ArrayList<>();
     int start = 0;
     for (Span span : spans.isEmpty() ? List.of(new Span(length, NONE)) : spans) {
@@ -71,24 +71,24 @@ public record Span(int length, SortedMap<String, Value> marks) {
     if (spans.isEmpty() && by.stream().allMatch(span -> span.marks.isEmpty())) {
       return spans;
     }
-    List<Span> all = new ArrayList<>(part(spans, length, 0, from));
+    List<Span> all = new ArrayList<>(slice(spans, length, 0, from));
     all.addAll(by);
-    all.addAll(part(spans, length, to, length));
-    return joined(all);
+    all.addAll(slice(spans, length, to, length));
+    return coalesce(all);
   }
 
   /** Returns the spans after a mark is applied to a range of the text. */
   public static List<Span> marked(
       List<Span> spans, int length, int from, int to, String name, Value value) {
     List<Span> part =
-        part(spans, length, from, to).stream().map(span -> span.with(name, value)).toList();
+        slice(spans, length, from, to).stream().map(span -> span.with(name, value)).toList();
     return replaced(spans, length, from, to, part);
   }
 
   /**
    * Merges adjacent spans that have equal marks. Returns an empty list for a text without marks.
    */
-  static List<Span> joined(List<Span> spans) {
+  static List<Span> coalesce(List<Span> spans) {
     List<Span> joined = new ArrayList<>();
     for (Span span : spans) {
       int last = joined.size() - 1;
@@ -103,20 +103,20 @@ public record Span(int length, SortedMap<String, Value> marks) {
   }
 
   /** Returns each span of a text as a map of its substring and its marks. */
-  public static List<Value> shown(String text, List<Span> spans) {
-    List<Value> shown = new ArrayList<>();
+  public static List<Value> toValues(String text, List<Span> spans) {
+    List<Value> result = new ArrayList<>();
     int from = 0;
-    for (Span span : part(spans, text.codePointCount(0, text.length()), 0, Integer.MAX_VALUE)) {
+    for (Span span : slice(spans, text.codePointCount(0, text.length()), 0, Integer.MAX_VALUE)) {
       int to = text.offsetByCodePoints(from, span.length);
       Value part = Value.of(text.substring(from, to));
-      shown.add(
+      result.add(
           Value.of(
               span.marks.isEmpty()
                   ? Map.of("insert", part)
                   : Map.of("insert", part, "attributes", Value.of(span.marks))));
       from = to;
     }
-    return shown;
+    return result;
   }
 
   /** Returns the canonical form of spans, which is a list of [length, marks] pairs. */

@@ -54,25 +54,25 @@ public final class TextIds {
    * Returns, in text order, the ids of the characters that remain if only the matching runs are
    * applied.
    */
-  public int[] leftBy(LongPredicate ops) {
+  public int[] remainingAfter(LongPredicate ops) {
     int[] all = walker().allIds();
-    boolean[] isThere = new boolean[Arrays.stream(all).max().orElse(-1) + 1];
-    Arrays.fill(isThere, 0, startLength, true);
+    boolean[] isPresent = new boolean[Arrays.stream(all).max().orElse(-1) + 1];
+    Arrays.fill(isPresent, 0, startLength, true);
     for (int entry = 0; entry < log.size(); entry++) {
       if (!ops.test(log.op(entry))) {
         continue;
       }
       if (log.kind(entry).inserts()) {
         int first = walker.idOf(entry, 0);
-        Arrays.fill(isThere, first, first + log.length(entry), true);
+        Arrays.fill(isPresent, first, first + log.length(entry), true);
       } else {
         int[] targets = walker.targetsOf(entry);
         for (int i = 0; i < targets.length; i += 2) {
-          Arrays.fill(isThere, targets[i], targets[i] + targets[i + 1], false);
+          Arrays.fill(isPresent, targets[i], targets[i] + targets[i + 1], false);
         }
       }
     }
-    return Arrays.stream(all).filter(id -> isThere[id]).toArray();
+    return Arrays.stream(all).filter(id -> isPresent[id]).toArray();
   }
 
   /**
@@ -116,7 +116,7 @@ public final class TextIds {
    * Returns the current index after a character. For a deleted character, returns the index of the
    * next visible character.
    */
-  public int indexBehind(int id) {
+  public int indexAfter(int id) {
     return walker().visibleBefore(id, true);
   }
 }

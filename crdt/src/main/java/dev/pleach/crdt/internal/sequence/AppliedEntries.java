@@ -5,7 +5,7 @@ import dev.pleach.crdt.internal.graph.IntList;
 /**
  * Records the elements that each log entry has inserted and deleted since the start of a walker.
  */
-final class Applied {
+final class AppliedEntries {
   private final SequenceLog log;
   private final int firstEntry;
 
@@ -20,16 +20,16 @@ final class Applied {
   /** The deleted elements, as pairs of a first id and a count. */
   private final IntList targets;
 
-  Applied(SequenceLog log, int firstEntry, int firstId) {
+  AppliedEntries(SequenceLog log, int firstEntry, int firstId) {
     this.log = log;
     this.firstEntry = firstEntry;
     firstIds = new IntList();
     firstTargets = new IntList();
     targets = new IntList();
-    end(firstId);
+    finishEntry(firstId);
   }
 
-  Applied(Applied original, SequenceLog log) {
+  AppliedEntries(AppliedEntries original, SequenceLog log) {
     this.log = log;
     firstEntry = original.firstEntry;
     firstIds = original.firstIds.copy();
@@ -45,17 +45,17 @@ final class Applied {
     return firstIds.last();
   }
 
-  private void end(int nextId) {
+  private void finishEntry(int nextId) {
     firstIds.add(nextId);
     firstTargets.add(targets.size());
   }
 
   /** Assigns ids to the next entries, which are insertions. */
-  void inserted(int to) {
+  void recordInsertions(int to) {
     int id = nextId();
     for (int entry = nextEntry(); entry < to; entry++) {
       id += log.length(entry);
-      end(id);
+      finishEntry(id);
     }
   }
 
@@ -65,7 +65,7 @@ final class Applied {
    * @param all pairs of a first id and a count, from left to right; if there are several entries,
    *     the pairs contain exactly as many elements as the entries specify
    */
-  void deleted(int to, IntList all) {
+  void recordDeletions(int to, IntList all) {
     int from = nextEntry();
     boolean isBackward = log.position(to - 1) < log.position(from);
     int entry = from;
@@ -73,21 +73,21 @@ final class Applied {
     for (int i = 0; i < all.size(); i += 2) {
       int pair = isBackward ? all.size() - 2 - i : i;
       int id = all.get(pair);
-      int left = all.get(pair + 1);
-      while (left > 0) {
+      int remaining = all.get(pair + 1);
+      while (remaining > 0) {
         if (wanted == 0) {
-          end(nextId());
+          finishEntry(nextId());
           wanted = log.length(++entry);
         }
-        int taken = Math.min(wanted, left);
-        left -= taken;
+        int taken = Math.min(wanted, remaining);
+        remaining -= taken;
         wanted -= taken;
-        targets.add(isBackward ? id + left : id);
+        targets.add(isBackward ? id + remaining : id);
         targets.add(taken);
         id += isBackward ? 0 : taken;
       }
     }
-    end(nextId());
+    finishEntry(nextId());
   }
 
   /**
