@@ -13,12 +13,12 @@ final class Bytes {
 
   private Bytes() {}
 
-  static long int64(byte[] bytes, int at) {
-    return (long) LONG.get(bytes, at);
+  static long int64(byte[] bytes, int offset) {
+    return (long) LONG.get(bytes, offset);
   }
 
-  static int int32(byte[] bytes, int at) {
-    return (int) INT.get(bytes, at);
+  static int int32(byte[] bytes, int offset) {
+    return (int) INT.get(bytes, offset);
   }
 
   /**
@@ -41,10 +41,10 @@ final class Bytes {
       length += part.length;
     }
     byte[] joined = new byte[length];
-    int at = 0;
+    int offset = 0;
     for (byte[] part : parts) {
-      System.arraycopy(part, 0, joined, at, part.length);
-      at += part.length;
+      System.arraycopy(part, 0, joined, offset, part.length);
+      offset += part.length;
     }
     return joined;
   }

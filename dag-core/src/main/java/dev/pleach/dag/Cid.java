@@ -63,7 +63,7 @@ public final class Cid implements Comparable<Cid> {
    * @throws IllegalArgumentException if the bytes are not exactly one CID
    */
   public static Cid of(byte[] bytes) {
-    CidBytes.check(bytes);
+    CidValidator.check(bytes);
     return new Cid(Bytes.copy(bytes));
   }
 

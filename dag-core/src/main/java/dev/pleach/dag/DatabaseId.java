@@ -20,14 +20,14 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
   /** The length of the prefix plus the length of 33 bytes encoded with 5 bits per character. */
   private static final int ADDRESS_CHARS = 7 + 53;
 
-  private static final byte OPEN = 1;
-  private static final byte CLOSED = 2;
+  private static final byte VERSION_PUBLIC = 1;
+  private static final byte VERSION_PRIVATE = 2;
 
-  private final boolean isClosed;
+  private final boolean isPrivate;
 
-  private DatabaseId(byte[] bytes, boolean isClosed) {
+  private DatabaseId(byte[] bytes, boolean isPrivate) {
     super(bytes);
-    this.isClosed = isClosed;
+    this.isPrivate = isPrivate;
   }
 
   /**
@@ -53,7 +53,7 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
    * false if anyone who knows the id has full access.
    */
   public boolean isClosed() {
-    return isClosed;
+    return isPrivate;
   }
 
   /**
@@ -62,7 +62,9 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
    * The version byte is 01 for a public database and 02 for a private database.
    */
   public String address() {
-    return PREFIX + Multibase.base32(Bytes.concat(new byte[] {isClosed ? CLOSED : OPEN}, raw()));
+    return PREFIX
+        + Multibase.base32(
+            Bytes.concat(new byte[] {isPrivate ? VERSION_PRIVATE : VERSION_PUBLIC}, raw()));
   }
 
   /**
@@ -86,10 +88,10 @@ public final class DatabaseId extends Id32<DatabaseId> implements Comparable<Dat
       throw new IllegalArgumentException(
           "a database address has only the letters a-z and the digits 2-7 after '" + PREFIX + "'");
     }
-    if (bytes[0] != OPEN && bytes[0] != CLOSED) {
+    if (bytes[0] != VERSION_PUBLIC && bytes[0] != VERSION_PRIVATE) {
       throw new IllegalArgumentException("a database address of unknown version " + bytes[0]);
     }
-    return new DatabaseId(Arrays.copyOfRange(bytes, 1, bytes.length), bytes[0] == CLOSED);
+    return new DatabaseId(Arrays.copyOfRange(bytes, 1, bytes.length), bytes[0] == VERSION_PRIVATE);
   }
 
   /**

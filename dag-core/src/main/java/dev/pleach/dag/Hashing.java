@@ -44,11 +44,11 @@ final class Hashing {
     return copy(SHA_256);
   }
 
-  private static MessageDigest copy(MessageDigest fresh) {
+  private static MessageDigest copy(MessageDigest prototype) {
     try {
-      return (MessageDigest) fresh.clone();
+      return (MessageDigest) prototype.clone();
     } catch (CloneNotSupportedException e) {
-      return create(fresh.getAlgorithm());
+      return create(prototype.getAlgorithm());
     }
   }
 

@@ -34,11 +34,11 @@ public final class Hex {
     return bytes;
   }
 
-  private static int digit(String digits, int at) {
-    char letter = digits.charAt(at);
-    int digit = letter <= 'f' ? Character.digit(letter, 16) : -1; // only ASCII digits
+  private static int digit(String digits, int index) {
+    char character = digits.charAt(index);
+    int digit = character <= 'f' ? Character.digit(character, 16) : -1; // only ASCII digits
     if (digit < 0) {
-      throw new IllegalArgumentException("no hexadecimal digit at position " + at);
+      throw new IllegalArgumentException("no hexadecimal digit at position " + index);
     }
     return digit;
   }

@@ -22,11 +22,11 @@ final class KeyedHash {
    */
   KeyedHash(byte[] key) {
     this.key = key;
-    inner = begun(key, 0x36);
-    outer = begun(key, 0x5c);
+    inner = digestWithPaddedKey(key, 0x36);
+    outer = digestWithPaddedKey(key, 0x5c);
   }
 
-  private static MessageDigest begun(byte[] key, int pad) {
+  private static MessageDigest digestWithPaddedKey(byte[] key, int pad) {
     byte[] block = Arrays.copyOf(key, BLOCK_BYTES);
     for (int i = 0; i < block.length; i++) {
       block[i] ^= (byte) pad;
@@ -37,14 +37,14 @@ final class KeyedHash {
   }
 
   /** Returns the 32-byte HMAC of the concatenation of the two parts. */
-  byte[] of(byte[] first, byte[] second) {
+  byte[] compute(byte[] first, byte[] second) {
     try {
-      MessageDigest own = (MessageDigest) inner.clone();
-      own.update(first);
-      own.update(second);
-      MessageDigest last = (MessageDigest) outer.clone();
-      last.update(own.digest());
-      return last.digest();
+      MessageDigest innerCopy = (MessageDigest) inner.clone();
+      innerCopy.update(first);
+      innerCopy.update(second);
+      MessageDigest outerCopy = (MessageDigest) outer.clone();
+      outerCopy.update(innerCopy.digest());
+      return outerCopy.digest();
     } catch (CloneNotSupportedException e) {
       return Hashing.hmacSha256(key, first, second);
     }

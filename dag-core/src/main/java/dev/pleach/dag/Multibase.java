@@ -52,7 +52,7 @@ public final class Multibase {
 
   /** Encodes bytes as base58btc, without the multibase prefix. */
   public static String base58(byte[] bytes) {
-    int zeros = leading(bytes);
+    int zeros = countLeadingZeros(bytes);
     byte[] number = bytes.clone();
     StringBuilder reversed = new StringBuilder();
     for (int from = zeros; from < number.length; ) {
@@ -84,24 +84,24 @@ public final class Multibase {
     for (int i = 0; i < digits.length; i++) {
       int digit = alphabet.indexOf(text.charAt(i));
       if (digit < 0) {
-        throw foreign(name, text);
+        throw invalidEncoding(name, text);
       }
       digits[i] = (byte) digit;
     }
-    int zeros = leading(digits);
+    int zeros = countLeadingZeros(digits);
     byte[] bytes = new byte[digits.length];
-    int at = bytes.length;
+    int offset = bytes.length;
     for (int from = zeros; from < digits.length; ) {
-      bytes[--at] = (byte) divide(digits, from, alphabet.length(), 256);
+      bytes[--offset] = (byte) divide(digits, from, alphabet.length(), 256);
       if (digits[from] == 0) {
         from++;
       }
     }
-    while (at < bytes.length && bytes[at] == 0) {
-      at++;
+    while (offset < bytes.length && bytes[offset] == 0) {
+      offset++;
     }
-    byte[] result = new byte[zeros + bytes.length - at];
-    System.arraycopy(bytes, at, result, zeros, bytes.length - at);
+    byte[] result = new byte[zeros + bytes.length - offset];
+    System.arraycopy(bytes, offset, result, zeros, bytes.length - offset);
     return result;
   }
 
@@ -144,15 +144,15 @@ public final class Multibase {
     try {
       bytes = base.decode(text);
     } catch (IllegalArgumentException e) {
-      throw foreign(name, text);
+      throw invalidEncoding(name, text);
     }
     if (!base.encode(bytes).equals(text)) {
-      throw foreign(name, text);
+      throw invalidEncoding(name, text);
     }
     return bytes;
   }
 
-  private static IllegalArgumentException foreign(String base, String text) {
+  private static IllegalArgumentException invalidEncoding(String base, String text) {
     return new IllegalArgumentException("not " + base + ": '" + excerpt(text) + "'");
   }
 
@@ -168,7 +168,7 @@ public final class Multibase {
     }
   }
 
-  private static int leading(byte[] bytes) {
+  private static int countLeadingZeros(byte[] bytes) {
     int zeros = 0;
     while (zeros < bytes.length && bytes[zeros] == 0) {
       zeros++;

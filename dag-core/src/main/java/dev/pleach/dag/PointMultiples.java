@@ -56,12 +56,12 @@ final class PointMultiples {
         points[row * DIGIT_MAX + i] = sum.coordinates();
       }
       for (int bit = DIGIT_BITS - 1; bit < STRIDE * DIGIT_BITS; bit++) {
-        sum.twice();
+        sum.doubleInPlace();
       }
       int[][] next = sum.coordinates();
       put(first, 0, next, inverse(next[2]));
     }
-    fill(points);
+    fillTable(points);
   }
 
   /**
@@ -72,14 +72,14 @@ final class PointMultiples {
   static PointMultiples of(byte[] encoded) {
     int[] y = X25519Field.create();
     decode255(encoded, y);
-    int[] above = X25519Field.create();
-    sqr(y, above);
-    int[] below = X25519Field.create();
-    mul(above, D, below);
-    subOne(above);
-    addOne(below);
+    int[] numerator = X25519Field.create();
+    sqr(y, numerator);
+    int[] denominator = X25519Field.create();
+    mul(numerator, D, denominator);
+    subOne(numerator);
+    addOne(denominator);
     int[] x = X25519Field.create();
-    if (!sqrtRatioVar(above, below, x)) {
+    if (!sqrtRatioVar(numerator, denominator, x)) {
       throw new IllegalArgumentException("not a point on the curve");
     }
     normalize(x);
@@ -94,9 +94,9 @@ final class PointMultiples {
    * Returns this point times one scalar, minus another point times another scalar. Each scalar is
    * below 2^253 and is given as 32 little-endian bytes.
    */
-  PointSum timesLess(byte[] factor, PointMultiples other, byte[] otherFactor) {
-    int[] digits = digits(factor);
-    int[] otherDigits = digits(otherFactor);
+  PointSum multiplyAndSubtract(byte[] scalar, PointMultiples other, byte[] otherScalar) {
+    int[] digits = digits(scalar);
+    int[] otherDigits = digits(otherScalar);
     PointSum sum = new PointSum();
     for (int column = STRIDE - 1; column >= 0; column--) {
       for (int i = column; i < DIGITS; i += STRIDE) {
@@ -104,7 +104,7 @@ final class PointMultiples {
         other.add(sum, i / STRIDE, -otherDigits[i]);
       }
       for (int bit = 0; column > 0 && bit < DIGIT_BITS; bit++) {
-        sum.twice();
+        sum.doubleInPlace();
       }
     }
     return sum;
@@ -117,13 +117,13 @@ final class PointMultiples {
     }
   }
 
-  private static int[] digits(byte[] factor) {
+  private static int[] digits(byte[] scalar) {
     int[] digits = new int[DIGITS];
     int carry = 0;
     for (int i = 0; i < DIGITS; i++) {
-      int at = i * DIGIT_BITS / Byte.SIZE;
-      int low = factor[at] & 0xff;
-      int high = at + 1 < factor.length ? factor[at + 1] & 0xff : 0;
+      int offset = i * DIGIT_BITS / Byte.SIZE;
+      int low = scalar[offset] & 0xff;
+      int high = offset + 1 < scalar.length ? scalar[offset + 1] & 0xff : 0;
       int bits = (high << Byte.SIZE | low) >> (i * DIGIT_BITS % Byte.SIZE);
       int digit = (bits & (2 * DIGIT_MAX - 1)) + carry;
       carry = digit > DIGIT_MAX ? 1 : 0;
@@ -136,7 +136,7 @@ final class PointMultiples {
    * Fills the table with the affine form of the points. All Z coordinates are inverted with a
    * single inversion of their product.
    */
-  private void fill(int[][][] points) {
+  private void fillTable(int[][][] points) {
     int[][] products = new int[points.length][];
     int[] product = X25519Field.create();
     one(product);
@@ -158,15 +158,15 @@ final class PointMultiples {
     return inverse;
   }
 
-  private static void put(int[] table, int at, int[][] coordinates, int[] inverseOfZ) {
+  private static void put(int[] table, int offset, int[][] coordinates, int[] inverseOfZ) {
     int[] x = X25519Field.create();
     int[] y = X25519Field.create();
     mul(coordinates[0], inverseOfZ, x);
     mul(coordinates[1], inverseOfZ, y);
-    put(table, at, x, y);
+    put(table, offset, x, y);
   }
 
-  private static void put(int[] table, int at, int[] x, int[] y) {
+  private static void put(int[] table, int offset, int[] x, int[] y) {
     int[] sum = X25519Field.create();
     int[] difference = X25519Field.create();
     apm(y, x, sum, difference);
@@ -175,9 +175,9 @@ final class PointMultiples {
     int[] product = X25519Field.create();
     mul(x, y, product);
     mul(product, D, product);
-    copy(difference, 0, table, at);
-    copy(sum, 0, table, at + X25519Field.SIZE);
-    copy(product, 0, table, at + 2 * X25519Field.SIZE);
+    copy(difference, 0, table, offset);
+    copy(sum, 0, table, offset + X25519Field.SIZE);
+    copy(product, 0, table, offset + 2 * X25519Field.SIZE);
   }
 
   private static int[] number(String littleEndian) {

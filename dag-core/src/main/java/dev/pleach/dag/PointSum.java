@@ -47,11 +47,11 @@ final class PointSum {
   }
 
   /** Adds or subtracts the point at the given offset of a table. */
-  void add(int[] table, int at, boolean isNegative) {
+  void add(int[] table, int offset, boolean isNegative) {
     int size = X25519Field.SIZE;
-    copy(table, isNegative ? at + size : at, f, 0);
-    copy(table, isNegative ? at : at + size, g, 0);
-    copy(table, at + 2 * size, h, 0);
+    copy(table, isNegative ? offset + size : offset, f, 0);
+    copy(table, isNegative ? offset : offset + size, g, 0);
+    copy(table, offset + 2 * size, h, 0);
     apm(y, x, b, a);
     mul(a, f, a);
     mul(b, g, b);
@@ -61,7 +61,7 @@ final class PointSum {
     multiplyOut();
   }
 
-  void twice() {
+  void doubleInPlace() {
     sqr(x, a);
     sqr(y, b);
     sqr(z, c);

@@ -26,12 +26,12 @@ public final class PublicKey extends Id32<PublicKey> implements Comparable<Publi
    * Returns {@code false} on any failure and never throws.
    */
   public boolean verifies(byte[] message, Signature signature) {
-    if (KnownSignatures.contains(this, message, signature)) {
+    if (ValidSignatureCache.contains(this, message, signature)) {
       return true;
     }
     boolean isValid = StrictEd25519.verify(this, message, signature.raw());
     if (isValid) {
-      KnownSignatures.add(this, message, signature);
+      ValidSignatureCache.add(this, message, signature);
     }
     return isValid;
   }

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId> {
   private static final byte[] DOCUMENT = "doc1".getBytes(StandardCharsets.US_ASCII);
 
-  private record Named(int rootType, Digest idHash, DocumentId id) {}
+  private record CachedDocumentId(int rootType, Digest idHash, DocumentId id) {}
 
   /**
    * The most recently computed document id, cached because each step of a commit requests the same
    * id again. Threads may overwrite each other's entry, which only costs one more hash.
    */
-  private @Nullable Named last;
+  private @Nullable CachedDocumentId lastDocumentId;
 
   private ScopeId(byte[] bytes) {
     super(bytes);
@@ -45,12 +45,12 @@ public final class ScopeId extends Id32<ScopeId> implements Comparable<ScopeId> 
 
   /** Returns the id of a {@link DocumentName} in this scope. */
   DocumentId documentId(int rootType, Digest idHash) {
-    Named known = last;
-    if (known == null || known.rootType() != rootType || !known.idHash().equals(idHash)) {
+    CachedDocumentId cached = lastDocumentId;
+    if (cached == null || cached.rootType() != rootType || !cached.idHash().equals(idHash)) {
       byte[] id = Hashing.sha256(DOCUMENT, raw(), new byte[] {(byte) rootType}, idHash.raw());
-      known = new Named(rootType, idHash, DocumentId.of(id));
-      last = known;
+      cached = new CachedDocumentId(rootType, idHash, DocumentId.of(id));
+      lastDocumentId = cached;
     }
-    return known.id();
+    return cached.id();
   }
 }

@@ -19,7 +19,7 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
    * Created lazily by the first call of {@link #idHash}. Two threads that race create equivalent
    * instances.
    */
-  private @Nullable KeyedHash ids;
+  private @Nullable KeyedHash idHasher;
 
   private ScopeSecret(byte[] bytes) {
     super(bytes);
@@ -46,12 +46,12 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
 
   /** Returns the keyed hash of a document's {@code _id}, given as canonical DAG-CBOR. */
   public Digest idHash(byte[] canonicalId) {
-    KeyedHash known = ids;
-    if (known == null) {
-      known = new KeyedHash(raw());
-      ids = known;
+    KeyedHash hasher = idHasher;
+    if (hasher == null) {
+      hasher = new KeyedHash(raw());
+      idHasher = hasher;
     }
-    return Digest.of(known.of(ID, canonicalId));
+    return Digest.of(hasher.compute(ID, canonicalId));
   }
 
   /**
@@ -108,9 +108,9 @@ public final class ScopeSecret extends Id32<ScopeSecret> implements Comparable<S
     return Hashing.hmacSha256(raw(), ascii("storage"));
   }
 
-  private byte[] epochKey(String use, long epoch) {
+  private byte[] epochKey(String purpose, long epoch) {
     byte[] number = ByteBuffer.allocate(8).putLong(epoch).array();
-    return Arrays.copyOf(Hashing.hmacSha256(raw(), ascii(use), number), 16);
+    return Arrays.copyOf(Hashing.hmacSha256(raw(), ascii(purpose), number), 16);
   }
 
   private static byte[] ascii(String text) {

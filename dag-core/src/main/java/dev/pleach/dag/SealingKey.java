@@ -41,9 +41,9 @@ public final class SealingKey {
    * @param nonce 12 bytes that must never be reused with the same key
    * @param context optional associated data; decryption must pass the same data
    */
-  public byte[] seal(byte[] nonce, byte[] text, byte[]... context) {
+  public byte[] seal(byte[] nonce, byte[] plaintext, byte[]... context) {
     try {
-      return cipher(Cipher.ENCRYPT_MODE, nonce, context).doFinal(text);
+      return cipher(Cipher.ENCRYPT_MODE, nonce, context).doFinal(plaintext);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("encryption failed", e);
     }
@@ -53,9 +53,9 @@ public final class SealingKey {
    * Decrypts a ciphertext. Returns empty if authentication fails, because the ciphertext was
    * modified or was encrypted with another key, nonce or context.
    */
-  public Optional<byte[]> open(byte[] nonce, byte[] sealed, byte[]... context) {
+  public Optional<byte[]> open(byte[] nonce, byte[] ciphertext, byte[]... context) {
     try {
-      return Optional.of(cipher(Cipher.DECRYPT_MODE, nonce, context).doFinal(sealed));
+      return Optional.of(cipher(Cipher.DECRYPT_MODE, nonce, context).doFinal(ciphertext));
     } catch (AEADBadTagException e) {
       return Optional.empty();
     } catch (GeneralSecurityException e) {

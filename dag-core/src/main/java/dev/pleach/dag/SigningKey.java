@@ -45,7 +45,7 @@ public final class SigningKey {
     byte[] bytes = new byte[Ed25519.SIGNATURE_SIZE];
     Ed25519.sign(seed, 0, publicKey.raw(), 0, message, 0, message.length, bytes, 0);
     Signature signature = Signature.of(bytes);
-    KnownSignatures.add(publicKey, message, signature);
+    ValidSignatureCache.add(publicKey, message, signature);
     return signature;
   }
 

@@ -25,7 +25,7 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
    * Maps with up to this many keys are searched linearly, because comparing keys by their order is
    * slower than testing for equality.
    */
-  private static final int LOOKED_THROUGH_MAX = 16;
+  private static final int LINEAR_SEARCH_MAX = 16;
 
   private final String[] keys;
   private final Value[] values;
@@ -55,13 +55,13 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
     if (keys.length != values.length) {
       throw new IllegalArgumentException(keys.length + " keys and " + values.length + " values");
     }
-    String[] ownKeys = new String[keys.length];
-    Value[] ownValues = new Value[keys.length];
+    String[] keysCopy = new String[keys.length];
+    Value[] valuesCopy = new Value[keys.length];
     for (int i = 0; i < keys.length; i++) {
-      ownKeys[i] = keys[i];
-      ownValues[i] = Objects.requireNonNull(values[i], keys[i]);
+      keysCopy[i] = keys[i];
+      valuesCopy[i] = Objects.requireNonNull(values[i], keys[i]);
     }
-    return of(ownKeys, ownValues);
+    return of(keysCopy, valuesCopy);
   }
 
   /**
@@ -85,14 +85,15 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
    * rejects keys that cannot be encoded in UTF-8.
    */
   private static boolean isAscending(String[] keys) {
-    int lengthBefore = -1;
+    int previousLength = -1;
     for (int i = 0; i < keys.length; i++) {
-      int length = Texts.utf8Length("key", keys[i]);
-      if (length < lengthBefore
-          || (length == lengthBefore && Texts.compareCodePoints(keys[i - 1], keys[i]) >= 0)) {
+      int length = Utf8Strings.utf8Length("key", keys[i]);
+      if (length < previousLength
+          || (length == previousLength
+              && Utf8Strings.compareCodePoints(keys[i - 1], keys[i]) >= 0)) {
         return false;
       }
-      lengthBefore = length;
+      previousLength = length;
     }
     return true;
   }
@@ -102,9 +103,9 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
     if (!(key instanceof String name)) {
       return null;
     }
-    if (keys.length > LOOKED_THROUGH_MAX) {
-      int at = Arrays.binarySearch(keys, name, Value.KEY_ORDER);
-      return at < 0 ? null : values[at];
+    if (keys.length > LINEAR_SEARCH_MAX) {
+      int index = Arrays.binarySearch(keys, name, Value.KEY_ORDER);
+      return index < 0 ? null : values[index];
     }
     for (int i = 0; i < keys.length; i++) {
       if (keys[i].equals(name)) {
@@ -136,7 +137,7 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
     return new AbstractSet<>() {
       @Override
       public Iterator<Map.Entry<String, Value>> iterator() {
-        return new Entries();
+        return new EntryIterator();
       }
 
       @Override
@@ -146,12 +147,12 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
     };
   }
 
-  private final class Entries implements Iterator<Map.Entry<String, Value>> {
-    private int at;
+  private final class EntryIterator implements Iterator<Map.Entry<String, Value>> {
+    private int index;
 
     @Override
     public boolean hasNext() {
-      return at < keys.length;
+      return index < keys.length;
     }
 
     @Override
@@ -159,8 +160,8 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      at++;
-      return new SimpleImmutableEntry<>(keys[at - 1], values[at - 1]);
+      index++;
+      return new SimpleImmutableEntry<>(keys[index - 1], values[index - 1]);
     }
   }
 
@@ -170,21 +171,21 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
   }
 
   @Override
-  public SortedMap<String, Value> subMap(String from, String below) {
-    return tree().subMap(from, below);
+  public SortedMap<String, Value> subMap(String from, String to) {
+    return toTreeMap().subMap(from, to);
   }
 
   @Override
-  public SortedMap<String, Value> headMap(String below) {
-    return tree().headMap(below);
+  public SortedMap<String, Value> headMap(String to) {
+    return toTreeMap().headMap(to);
   }
 
   @Override
   public SortedMap<String, Value> tailMap(String from) {
-    return tree().tailMap(from);
+    return toTreeMap().tailMap(from);
   }
 
-  private SortedMap<String, Value> tree() {
+  private SortedMap<String, Value> toTreeMap() {
     return Collections.unmodifiableSortedMap(new TreeMap<>(this));
   }
 
@@ -198,10 +199,10 @@ final class SortedEntries extends AbstractMap<String, Value> implements SortedMa
     return key(keys.length - 1);
   }
 
-  private String key(int at) {
+  private String key(int index) {
     if (keys.length == 0) {
       throw new NoSuchElementException();
     }
-    return keys[at];
+    return keys[index];
   }
 }

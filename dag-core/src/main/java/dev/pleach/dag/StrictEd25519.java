@@ -21,8 +21,8 @@ import org.bouncycastle.math.ec.rfc8032.Ed25519;
  *       is the check that BouncyCastle makes.
  * </ol>
  *
- * Any exception during verification means that the signature is invalid. {@link FrequentKeys}
- * provides a fast path for valid signatures.
+ * Any exception during verification means that the signature is invalid. {@link
+ * FrequentKeyVerifier} provides a fast path for valid signatures.
  */
 final class StrictEd25519 {
   private static final int POINT_BYTES = 32;
@@ -45,7 +45,7 @@ final class StrictEd25519 {
       }
       Optional<Ed25519.PublicPoint> point = validPoint(key);
       return point.isPresent()
-          && (FrequentKeys.confirm(key, message, signature)
+          && (FrequentKeyVerifier.tryVerify(key, message, signature)
               || pointIsValid(signature)
                   && Ed25519.verify(signature, 0, point.get(), message, 0, message.length));
     } catch (RuntimeException e) {
@@ -54,9 +54,9 @@ final class StrictEd25519 {
   }
 
   private static Optional<Ed25519.PublicPoint> validPoint(PublicKey key) {
-    Optional<Ed25519.PublicPoint> known = KEYS.getIfPresent(key);
-    if (known != null) {
-      return known;
+    Optional<Ed25519.PublicPoint> cached = KEYS.getIfPresent(key);
+    if (cached != null) {
+      return cached;
     }
     Optional<Ed25519.PublicPoint> point =
         Optional.ofNullable(Ed25519.validatePublicKeyFullExport(key.raw(), 0));

@@ -36,7 +36,7 @@ public sealed interface Value {
   Kind kind();
 
   /** The order of map keys in DAG-CBOR: by length of the UTF-8 bytes, then by those bytes. */
-  Comparator<String> KEY_ORDER = Texts::compareKeys;
+  Comparator<String> KEY_ORDER = Utf8Strings::compareKeys;
 
   /** The null value. */
   Value NULL = new Null();
@@ -176,7 +176,7 @@ public sealed interface Value {
   record Text(String value) implements Value {
     /** Rejects strings that cannot be encoded in UTF-8. */
     public Text {
-      Texts.utf8Length("text", value);
+      Utf8Strings.utf8Length("text", value);
     }
 
     @Override

@@ -20,7 +20,7 @@ class CidTest {
 
   /** Uses the example from the CID specification in its three string forms. */
   @Example
-  void versionsOfOneHash_areDifferentNames() {
+  void parse_sameHashInDifferentVersions_givesDifferentCids() {
     Cid v0 = Cid.parse("QmbWqxBEKC3P8tqsKc98xmWNzrzDtRLMiMPL8wBuTGsMnR");
     Cid v1 = Cid.parse("bafybeigdyrzt5sfp7udm7hu76uh7y26nf3efuylqabf3oclgtqy55fbzdi");
     assertThat(v0.bytes()).isEqualTo(bytes("1220" + DIGEST));
@@ -36,7 +36,7 @@ class CidTest {
   }
 
   @Example
-  void b6_blocksHaveOneFormOnly() {
+  void b6_isBlock_acceptsOnlyDagCborWithFullSha256() {
     assertThat(isBlock("01711220" + DIGEST)).isTrue();
     assertThat(isBlock("1220" + DIGEST)).as("version 0").isFalse();
     assertThat(isBlock("01551220" + DIGEST)).as("raw").isFalse();
@@ -51,46 +51,46 @@ class CidTest {
   }
 
   @Example
-  void b6_identityHashOfAMebibyte_isRefusedUnread() {
+  void b6_of_oneMebibyteOfInput_isRejectedBeforeParsing() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Cid.of(new byte[1 << 20]))
         .withMessageContaining("at most 160");
   }
 
   @Example
-  void binaryForm_atTheLimitAndOnePast() {
+  void of_lengthAtLimit_isAcceptedAndOneMoreIsRejected() {
     assertThat(Cid.of(bytes("0155009b01" + "00".repeat(155))).bytes()).hasSize(160);
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Cid.of(bytes("0155009c01" + "00".repeat(156))));
   }
 
   @Example
-  void binaryForm_mustBeExactlyOneCid() {
-    assertRefused("", "ends inside");
-    assertRefused("01", "ends inside");
-    assertRefused("0171", "ends inside");
-    assertRefused("017112", "ends inside");
-    assertRefused("01711220", "contains 0");
-    assertRefused("01711220" + DIGEST + "00", "contains 33");
-    assertRefused("1220" + DIGEST + "00", "unknown CID version 18");
-    assertRefused("1220" + DIGEST.substring(2), "unknown CID version 18");
-    assertRefused("00711220" + DIGEST, "unknown CID version 0");
-    assertRefused("02711220" + DIGEST, "unknown CID version 2");
-    assertRefused("8100711220" + DIGEST, "not minimal");
-    assertRefused("01f1001220" + DIGEST, "not minimal");
-    assertRefused("01" + "ff".repeat(9) + "01", "more than 9 bytes");
-    assertRefused("017112" + "ff".repeat(8) + "7f", "digest of");
+  void of_bytesThatAreNotExactlyOneCid_areRejected() {
+    assertRejected("", "ends inside");
+    assertRejected("01", "ends inside");
+    assertRejected("0171", "ends inside");
+    assertRejected("017112", "ends inside");
+    assertRejected("01711220", "contains 0");
+    assertRejected("01711220" + DIGEST + "00", "contains 33");
+    assertRejected("1220" + DIGEST + "00", "unknown CID version 18");
+    assertRejected("1220" + DIGEST.substring(2), "unknown CID version 18");
+    assertRejected("00711220" + DIGEST, "unknown CID version 0");
+    assertRejected("02711220" + DIGEST, "unknown CID version 2");
+    assertRejected("8100711220" + DIGEST, "not minimal");
+    assertRejected("01f1001220" + DIGEST, "not minimal");
+    assertRejected("01" + "ff".repeat(9) + "01", "more than 9 bytes");
+    assertRejected("017112" + "ff".repeat(8) + "7f", "digest of");
   }
 
   @Example
-  void text_ofVersion0WithAPrefixIsRefused() {
+  void parse_version0WithMultibasePrefix_isRejected() {
     assertThatIllegalArgumentException().isThrownBy(() -> Cid.parse("f1220" + DIGEST));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Cid.parse("zQmbWqxBEKC3P8tqsKc98xmWNzrzDtRLMiMPL8wBuTGsMnR"));
   }
 
   @Example
-  void text_thatIsNoneIsRefused() {
+  void parse_invalidString_isRejected() {
     for (String text :
         List.of("", "b", "z", "Qm", "x", "bafy", "Qm" + "1".repeat(44), "f0", "b=", "QMB")) {
       assertThatIllegalArgumentException().as(text).isThrownBy(() -> Cid.parse(text));
@@ -98,28 +98,28 @@ class CidTest {
   }
 
   @Example
-  void publicMultihashes_makeCidsAndOnlyWholeSha256IsOurs() {
-    int whole = 0;
+  void of_multihashVectors_onlyFullSha256HasADigest() {
+    int fullSha256Count = 0;
     List<String> rows = Vectors.lines("multiformats/multihash/test_cases.csv");
     for (String row : rows.subList(1, rows.size())) {
       String[] fields = row.split(",");
       Cid cid = Cid.of(bytes("0155" + fields[3]));
-      boolean isOurs = fields[0].equals("sha2-256") && fields[1].equals("256");
-      assertThat(cid.isRawSha256()).as(row).isEqualTo(isOurs);
+      boolean isFullSha256 = fields[0].equals("sha2-256") && fields[1].equals("256");
+      assertThat(cid.isRawSha256()).as(row).isEqualTo(isFullSha256);
       assertThat(Cid.parse(cid.toString())).isEqualTo(cid);
-      if (isOurs) {
-        whole++;
+      if (isFullSha256) {
+        fullSha256Count++;
         assertThat(cid.digest().hex()).isEqualTo(fields[3].substring(4));
       } else {
         assertThatIllegalStateException().isThrownBy(cid::digest);
       }
     }
-    assertThat(whole).isEqualTo(20);
+    assertThat(fullSha256Count).isEqualTo(20);
     assertThat(rows).hasSize(261);
   }
 
   @Property
-  void everyBlockNameComesBack(@ForAll @Size(max = 64) byte[] bytes) {
+  void blockCid_roundTripsThroughBytesAndStrings(@ForAll @Size(max = 64) byte[] bytes) {
     Cid cid = Cid.ofDagCbor(bytes);
     assertThat(cid.isBlock()).isTrue();
     assertThat(cid.isRawSha256()).isFalse();
@@ -132,7 +132,7 @@ class CidTest {
   }
 
   @Property
-  void anyBytes_areACidOrRefused(@ForAll @Size(max = 170) byte[] bytes) {
+  void of_arbitraryBytes_roundTripsOrIsRejected(@ForAll @Size(max = 170) byte[] bytes) {
     try {
       Cid cid = Cid.of(bytes);
       assertThat(cid.bytes()).isEqualTo(bytes);
@@ -143,7 +143,7 @@ class CidTest {
   }
 
   @Example
-  void order_isThatOfUnsignedBytes() {
+  void compareTo_ordersByUnsignedBytes() {
     List<Cid> cids = new ArrayList<>();
     for (int i = 0; i < 256; i++) {
       cids.add(
@@ -158,7 +158,7 @@ class CidTest {
   }
 
   @Example
-  void bytes_areCopiedInAndOut() {
+  void bytes_areDefensivelyCopied() {
     byte[] bytes = bytes("01711220" + DIGEST);
     Cid cid = Cid.of(bytes);
     bytes[5] ^= 1;
@@ -170,7 +170,7 @@ class CidTest {
     return Cid.of(bytes(hex)).isBlock();
   }
 
-  private static void assertRefused(String hex, String reason) {
+  private static void assertRejected(String hex, String reason) {
     assertThatIllegalArgumentException()
         .as(hex)
         .isThrownBy(() -> Cid.of(bytes(hex)))

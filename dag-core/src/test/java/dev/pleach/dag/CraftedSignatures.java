@@ -37,7 +37,7 @@ final class CraftedSignatures {
     addSmallOrder();
     addScalars();
     addLengths();
-    addPointsThatAreNone();
+    addInvalidPoints();
     return cases;
   }
 
@@ -68,9 +68,9 @@ final class CraftedSignatures {
 
   private void addSmallOrder() {
     for (int i = 0; i < 8; i++) {
-      int spelling = 0;
-      for (byte[] point : spellings(smallOrder.get(i))) {
-        String name = i + "-" + spelling++;
+      int encodingIndex = 0;
+      for (byte[] point : encodings(smallOrder.get(i))) {
+        String name = i + "-" + encodingIndex++;
         BigInteger nonce = scalar("small" + name);
         byte[] r = BASE.times(nonce).encode();
         add("small-key-" + name, point, r, nonce, BigInteger.ZERO);
@@ -128,7 +128,7 @@ final class CraftedSignatures {
     }
   }
 
-  private void addPointsThatAreNone() {
+  private void addInvalidPoints() {
     Case honest = cases.get(0);
     for (int small = 2; small < 19; small++) {
       BigInteger y = BigInteger.valueOf(small);
@@ -168,22 +168,22 @@ final class CraftedSignatures {
    * Returns the encodings of a point: the canonical one, then the one with y + p, then those that
    * set the sign bit although x = 0.
    */
-  private static List<byte[]> spellings(CurvePoint point) {
-    List<byte[]> spellings = new ArrayList<>();
+  private static List<byte[]> encodings(CurvePoint point) {
+    List<byte[]> encodings = new ArrayList<>();
     BigInteger y = point.affineY();
     boolean isOdd = point.xIsOdd();
-    boolean hasTwoSpellings = y.compareTo(BigInteger.valueOf(19)) < 0;
-    spellings.add(CurvePoint.encode(y, isOdd));
-    if (hasTwoSpellings) {
-      spellings.add(CurvePoint.encode(y.add(P), isOdd));
+    boolean hasTwoEncodings = y.compareTo(BigInteger.valueOf(19)) < 0;
+    encodings.add(CurvePoint.encode(y, isOdd));
+    if (hasTwoEncodings) {
+      encodings.add(CurvePoint.encode(y.add(P), isOdd));
     }
     if (point.x().signum() == 0) {
-      spellings.add(CurvePoint.encode(y, true));
-      if (hasTwoSpellings) {
-        spellings.add(CurvePoint.encode(y.add(P), true));
+      encodings.add(CurvePoint.encode(y, true));
+      if (hasTwoEncodings) {
+        encodings.add(CurvePoint.encode(y.add(P), true));
       }
     }
-    return spellings;
+    return encodings;
   }
 
   /** Returns the multiples of a point of order 8. Index 0 is the identity. */

@@ -44,10 +44,10 @@ public final class Goldens {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    List<String> promised = lines(name);
-    for (int i = 0; i < Math.min(promised.size(), actual.size()); i++) {
-      assertThat(actual.get(i)).as("%s, line %d", name, i + 1).isEqualTo(promised.get(i));
+    List<String> expected = lines(name);
+    for (int i = 0; i < Math.min(expected.size(), actual.size()); i++) {
+      assertThat(actual.get(i)).as("%s, line %d", name, i + 1).isEqualTo(expected.get(i));
     }
-    assertThat(actual.size()).as("lines of %s", name).isEqualTo(promised.size());
+    assertThat(actual.size()).as("lines of %s", name).isEqualTo(expected.size());
   }
 }

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the formatting and parsing of {@link Hex}. */
 class HexTest {
   @Property(tries = 200)
-  void anyBytes_areWrittenAndReadAsByTheJdk(@ForAll byte[] bytes) {
+  void formatAndParse_anyBytes_matchTheJdk(@ForAll byte[] bytes) {
     assertThat(Hex.format(bytes)).isEqualTo(HexFormat.of().formatHex(bytes));
     assertThat(Hex.parse(Hex.format(bytes))).isEqualTo(bytes);
     assertThat(Hex.parse(HexFormat.of().withUpperCase().formatHex(bytes))).isEqualTo(bytes);
@@ -20,7 +20,7 @@ class HexTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "0g", "-1", " 1", "\uff11\uff11", "\u0661\u0661"})
-  void whatIsNoPairOfDigits_isRefused(String text) {
+  void parse_notAPairOfAsciiHexDigits_isRejected(String text) {
     assertThatIllegalArgumentException().isThrownBy(() -> Hex.parse(text));
   }
 }

@@ -15,7 +15,7 @@ class IdsTest {
   private static final String HEX = "00ff" + "7f80".repeat(15);
 
   @Test
-  void ids_have32BytesCopiedInAndOut() {
+  void ids_have32BytesAndAreDefensivelyCopied() {
     for (Function<byte[], Id32<?>> type : types()) {
       byte[] bytes = new byte[32];
       Arrays.fill(bytes, (byte) 0x80);
@@ -54,7 +54,7 @@ class IdsTest {
   }
 
   @Test
-  void hex_comesBackAndIsExact() {
+  void hex_roundTripsAndIsParsedStrictly() {
     assertThat(Digest.parse(HEX).hex()).isEqualTo(HEX);
     assertThat(AuthorId.parse(HEX).hex()).isEqualTo(HEX);
     assertThat(DocumentId.parse(HEX).hex()).isEqualTo(HEX);
@@ -75,7 +75,7 @@ class IdsTest {
   }
 
   @Test
-  void author_isItsKey() {
+  void authorId_hasTheBytesOfItsPublicKey() {
     PublicKey key = SigningKey.ofSeed(new byte[32]).publicKey();
     assertThat(AuthorId.of(key).key()).isEqualTo(key);
     assertThat(AuthorId.of(key).hex()).isEqualTo(key.hex());
@@ -90,7 +90,7 @@ class IdsTest {
   }
 
   @Test
-  void address_comesBack() {
+  void address_roundTrips() {
     byte[] bytes = new byte[32];
     for (int i = 0; i < 256; i++) {
       Arrays.fill(bytes, (byte) i);
@@ -101,21 +101,21 @@ class IdsTest {
   }
 
   @Test
-  void address_thatIsNoneIsRefusedWithoutBeingRepeated() {
-    String right = DatabaseId.of(new byte[32]).address();
-    String secretPart = right.substring(20, 40);
+  void parse_invalidAddress_isRejectedWithoutQuotingIt() {
+    String valid = DatabaseId.of(new byte[32]).address();
+    String secretPart = valid.substring(20, 40);
     for (String wrong :
         List.of(
             "",
             "pleach1",
-            "pleach2" + right.substring(7),
-            right.substring(0, 59),
-            right + "a",
-            right.toUpperCase(Locale.ROOT),
-            right.substring(0, 59) + "1",
-            right.substring(0, 59) + "b",
-            "pleach1ba" + right.substring(9),
-            right + "a".repeat(100_000))) {
+            "pleach2" + valid.substring(7),
+            valid.substring(0, 59),
+            valid + "a",
+            valid.toUpperCase(Locale.ROOT),
+            valid.substring(0, 59) + "1",
+            valid.substring(0, 59) + "b",
+            "pleach1ba" + valid.substring(9),
+            valid + "a".repeat(100_000))) {
       assertThatIllegalArgumentException()
           .as(wrong.length() < 100 ? wrong : "long")
           .isThrownBy(() -> DatabaseId.parse(wrong))
@@ -125,7 +125,7 @@ class IdsTest {
   }
 
   @Test
-  void collectionName_withAnUnpairedSurrogateIsRefused() {
+  void scopeSecret_nameWithUnpairedSurrogate_isRejected() {
     DatabaseId database = DatabaseId.of(new byte[32]);
     assertThatIllegalArgumentException().isThrownBy(() -> database.scopeSecret("a\ud800"));
     assertThat(database.scopeSecret("a?")).isNotEqualTo(database.scopeSecret("a"));
@@ -168,7 +168,7 @@ class IdsTest {
    * linearly.
    */
   @Test
-  void everyId_isComparableInTheEyesOfAHashMap() {
+  void everyIdClass_declaresComparableDirectly() {
     for (Class<?> type : Id32.class.getPermittedSubclasses()) {
       assertThat(type.getGenericInterfaces())
           .extracting(Type::getTypeName)

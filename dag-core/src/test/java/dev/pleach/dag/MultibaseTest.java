@@ -14,21 +14,21 @@ import net.jqwik.api.constraints.Size;
 
 /** Tests the encoding and decoding of {@link Multibase}, including the public test vectors. */
 class MultibaseTest {
-  private static final Set<String> OURS =
+  private static final Set<String> SUPPORTED_BASES =
       Set.of(
           "base16", "base16upper", "base32", "base32upper", "base36", "base36upper", "base58btc");
   private static final List<String> FILES =
       List.of("basic", "leading_zero", "two_leading_zeros", "case_insensitivity");
 
   @Example
-  void publicVectors_ofOurBasesAreReadAndWritten() {
+  void publicVectors_supportedBases_areDecodedAndEncoded() {
     int read = 0;
     for (String file : FILES) {
       List<String> lines = Vectors.lines("multiformats/multibase/" + file + ".csv");
       byte[] plain = unescaped(quoted(lines.get(0)));
       for (String line : lines.subList(1, lines.size())) {
         String base = line.substring(0, line.indexOf(','));
-        if (OURS.contains(base)) {
+        if (SUPPORTED_BASES.contains(base)) {
           assertThat(Multibase.parse(quoted(line))).as(line).isEqualTo(plain);
           read++;
           if (!file.equals("case_insensitivity")) {
@@ -50,24 +50,24 @@ class MultibaseTest {
   }
 
   @Example
-  void publicVectors_ofOtherBasesAreRefusedByName() {
-    int refused = 0;
+  void publicVectors_unsupportedBases_areRejectedAsUnknown() {
+    int rejected = 0;
     for (String file : FILES) {
       List<String> lines = Vectors.lines("multiformats/multibase/" + file + ".csv");
       for (String line : lines.subList(1, lines.size())) {
-        if (!OURS.contains(line.substring(0, line.indexOf(',')))) {
+        if (!SUPPORTED_BASES.contains(line.substring(0, line.indexOf(',')))) {
           assertThatIllegalArgumentException()
               .isThrownBy(() -> Multibase.parse(quoted(line)))
               .withMessageContaining("unknown multibase");
-          refused++;
+          rejected++;
         }
       }
     }
-    assertThat(refused).isEqualTo(54);
+    assertThat(rejected).isEqualTo(54);
   }
 
   @Property
-  void base58_comesBackAndIsTheNumberInBase58(@ForAll @Size(max = 80) byte[] bytes) {
+  void base58_roundTripsAndMatchesBigIntegerValue(@ForAll @Size(max = 80) byte[] bytes) {
     String text = Multibase.base58(bytes);
     assertThat(Multibase.parseBase58(text)).isEqualTo(bytes);
     String digits = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
@@ -80,7 +80,7 @@ class MultibaseTest {
   }
 
   @Property
-  void base32AndBase16_comeBack(@ForAll @Size(max = 80) byte[] bytes) {
+  void base32AndBase16_roundTrip(@ForAll @Size(max = 80) byte[] bytes) {
     assertThat(Multibase.parseBase32(Multibase.base32(bytes))).isEqualTo(bytes);
     assertThat(Multibase.parseBase16(Multibase.base16(bytes))).isEqualTo(bytes);
     assertThat(Multibase.parse("B" + Multibase.base32(bytes).toUpperCase(java.util.Locale.ROOT)))
@@ -88,7 +88,7 @@ class MultibaseTest {
   }
 
   @Property
-  void anyText_isReadOrRefusedWithAMessage(@ForAll String text) {
+  void parse_anyString_succeedsOrThrowsWithShortMessage(@ForAll String text) {
     try {
       assertThat(Multibase.parse(text)).isNotNull();
     } catch (IllegalArgumentException e) {
@@ -115,16 +115,16 @@ class MultibaseTest {
   }
 
   @Example
-  void base58_refusesLettersThatLookAlike() {
-    for (String letter : List.of("0", "O", "I", "l", " ", "é", "\u0131")) {
-      assertThatIllegalArgumentException().isThrownBy(() -> Multibase.parseBase58("1" + letter));
+  void parseBase58_lookAlikeCharacters_areRejected() {
+    for (String character : List.of("0", "O", "I", "l", " ", "é", "\u0131")) {
+      assertThatIllegalArgumentException().isThrownBy(() -> Multibase.parseBase58("1" + character));
     }
     assertThat(Multibase.parseBase58("")).isEmpty();
     assertThat(Multibase.parseBase58("11")).isEqualTo(new byte[2]);
   }
 
   @Example
-  void text_atTheLimitIsReadAndOnePastIsRefused() {
+  void parse_lengthAtLimit_isAcceptedAndOneMoreIsRejected() {
     int max = Multibase.TEXT_CHARS_MAX;
     assertThat(Multibase.parse("z" + "1".repeat(max - 1))).hasSize(max - 1);
     assertThatIllegalArgumentException()

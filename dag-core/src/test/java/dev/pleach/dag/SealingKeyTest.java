@@ -17,31 +17,31 @@ class SealingKeyTest {
 
   private static final byte[] NONCE = HEX.parseHex("070000004041424344454647");
   private static final byte[] CONTEXT = HEX.parseHex("50515253c0c1c2c3c4c5c6c7");
-  private static final byte[] TEXT =
+  private static final byte[] PLAINTEXT =
       ("Ladies and Gentlemen of the class of '99: If I could offer you only one tip for the future,"
               + " sunscreen would be it.")
           .getBytes(StandardCharsets.US_ASCII);
 
   @Test
-  void sealedText_isThatOfTheSpecification() {
-    byte[] sealed = KEY.seal(NONCE, TEXT, CONTEXT);
+  void seal_matchesRfcTestVector() {
+    byte[] ciphertext = KEY.seal(NONCE, PLAINTEXT, CONTEXT);
 
-    assertThat(HEX.formatHex(sealed))
-        .hasSize(2 * (TEXT.length + SealingKey.TAG_BYTES))
+    assertThat(HEX.formatHex(ciphertext))
+        .hasSize(2 * (PLAINTEXT.length + SealingKey.TAG_BYTES))
         .startsWith("d31a8d34648e60db7b86afbc53ef7ec2")
         .endsWith("1ae10b594f09e26a7e902ecbd0600691");
-    assertThat(KEY.open(NONCE, sealed, CONTEXT)).hasValue(TEXT);
+    assertThat(KEY.open(NONCE, ciphertext, CONTEXT)).hasValue(PLAINTEXT);
   }
 
   @Test
-  void whatWasSealedOtherwise_isNotOpened() {
-    byte[] sealed = KEY.seal(NONCE, TEXT, CONTEXT);
+  void open_wrongKeyNonceContextOrCiphertext_returnsEmpty() {
+    byte[] ciphertext = KEY.seal(NONCE, PLAINTEXT, CONTEXT);
 
-    assertThat(SealingKey.of(new byte[32]).open(NONCE, sealed, CONTEXT)).isEmpty();
-    assertThat(KEY.open(new byte[SealingKey.NONCE_BYTES], sealed, CONTEXT)).isEmpty();
-    assertThat(KEY.open(NONCE, sealed)).isEmpty();
-    sealed[0]++;
-    assertThat(KEY.open(NONCE, sealed, CONTEXT)).isEmpty();
+    assertThat(SealingKey.of(new byte[32]).open(NONCE, ciphertext, CONTEXT)).isEmpty();
+    assertThat(KEY.open(new byte[SealingKey.NONCE_BYTES], ciphertext, CONTEXT)).isEmpty();
+    assertThat(KEY.open(NONCE, ciphertext)).isEmpty();
+    ciphertext[0]++;
+    assertThat(KEY.open(NONCE, ciphertext, CONTEXT)).isEmpty();
     assertThat(KEY.open(NONCE, new byte[SealingKey.TAG_BYTES - 1], CONTEXT)).isEmpty();
   }
 }

@@ -22,7 +22,7 @@ import net.jqwik.api.constraints.Size;
  */
 class StrictEd25519Test {
   @Example
-  void wycheproof_all151() {
+  void verify_all151WycheproofVectors_giveExpectedResults() {
     int valid = 0;
     int invalid = 0;
     for (JsonNode group : Vectors.json("crypto/wycheproof/ed25519_test.json").get("testGroups")) {
@@ -72,31 +72,31 @@ class StrictEd25519Test {
   }
 
   @Example
-  void crafted_verdictsAreThoseOfTheRuleAndOfTheGoldens() {
+  void verify_craftedCases_matchReferenceRuleAndGoldenFile() {
     List<String> actual = new ArrayList<>();
     for (Case crafted : CraftedSignatures.all()) {
-      boolean verdict = verify(crafted.key(), crafted.message(), crafted.signature());
-      assertThat(verdict).as(crafted.name()).isEqualTo(rule(crafted));
-      actual.add(line(crafted, verdict));
+      boolean isValid = verify(crafted.key(), crafted.message(), crafted.signature());
+      assertThat(isValid).as(crafted.name()).isEqualTo(verifyByReference(crafted));
+      actual.add(line(crafted, isValid));
     }
     Goldens.assertSame("ed25519-crafted.txt", actual);
   }
 
   @Example
-  void crafted_torsionInRIsTheOnlyOddityThatIsTaken() {
-    List<String> taken =
+  void verify_craftedCases_acceptsOnlyHonestAndTorsionInR() {
+    List<String> accepted =
         CraftedSignatures.all().stream()
             .filter(c -> verify(c.key(), c.message(), c.signature()))
             .map(Case::name)
             .toList();
-    assertThat(taken)
+    assertThat(accepted)
         .hasSize(11)
         .allMatch(n -> n.startsWith("honest-") || n.startsWith("torsion-in-r-"));
   }
 
   /** Verifies with each key often enough that its multiples are eventually precomputed. */
   @Example
-  void verdict_isTheSameHoweverOftenTheKeyWasSeen() {
+  void verify_repeatedWithSameKey_givesSameResult() {
     for (Case crafted : CraftedSignatures.all()) {
       boolean first = verify(crafted.key(), crafted.message(), crafted.signature());
       for (int i = 0; i < 10; i++) {
@@ -107,7 +107,7 @@ class StrictEd25519Test {
   }
 
   @Example
-  void everyFlippedBitOfSignatureKeyAndMessageIsNoticed() {
+  void verify_flippedBitInSignatureKeyOrMessage_fails() {
     SigningKey key = SigningKey.ofSeed(new byte[32]);
     byte[] message = "blk1 and more".getBytes(StandardCharsets.US_ASCII);
     byte[] signature = key.sign(message).bytes();
@@ -125,18 +125,19 @@ class StrictEd25519Test {
   }
 
   @Property(tries = 50)
-  void whatIsSignedVerifiesAndByTheRuleToo(
+  void sign_anyMessage_passesVerificationAndReferenceRule(
       @ForAll @Size(32) byte[] seed, @ForAll @Size(max = 200) byte[] message) {
     SigningKey key = SigningKey.ofSeed(seed);
     Signature signature = key.sign(message);
     assertThat(StrictEd25519.verify(key.publicKey(), message, signature.bytes())).isTrue();
     assertThat(key.publicKey().verifies(message, signature)).isTrue();
     assertThat(key.sign(message)).isEqualTo(signature).hasSameHashCodeAs(signature);
-    assertThat(rule(new Case("", key.publicKey().bytes(), message, signature.bytes()))).isTrue();
+    assertThat(verifyByReference(new Case("", key.publicKey().bytes(), message, signature.bytes())))
+        .isTrue();
   }
 
   @Property(tries = 300)
-  void randomBytesAreNoSignature(
+  void verify_randomBytes_fails(
       @ForAll @Size(32) byte[] key, @ForAll @Size(max = 70) byte[] signature) {
     assertThat(verify(key, new byte[4], signature)).isFalse();
   }
@@ -170,7 +171,7 @@ class StrictEd25519Test {
   }
 
   /** Implements the verification rule of docs/SPEC.md with the reference arithmetic. */
-  private static boolean rule(Case crafted) {
+  private static boolean verifyByReference(Case crafted) {
     if (crafted.signature().length != 64) {
       return false;
     }
@@ -202,11 +203,11 @@ class StrictEd25519Test {
     return CurvePoint.decode(number.clearBit(255), number.testBit(255));
   }
 
-  private static String line(Case crafted, boolean verdict) {
+  private static String line(Case crafted, boolean isValid) {
     HexFormat hex = HexFormat.of();
     return String.join(
         " ",
-        verdict ? "valid" : "invalid",
+        isValid ? "valid" : "invalid",
         crafted.name(),
         hex.formatHex(crafted.key()),
         hex.formatHex(crafted.message()),

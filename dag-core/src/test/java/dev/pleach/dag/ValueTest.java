@@ -20,7 +20,7 @@ import net.jqwik.api.Provide;
 /** Tests the construction, validation, key order and immutability of {@link Value}. */
 class ValueTest {
   @Property(tries = 5_000)
-  void keyOrder_isByLengthOfUtf8ThenByItsBytes(
+  void keyOrder_comparesUtf8LengthThenBytes(
       @ForAll("keys") String left, @ForAll("keys") String right) {
     byte[] l = left.getBytes(StandardCharsets.UTF_8);
     byte[] r = right.getBytes(StandardCharsets.UTF_8);
@@ -50,7 +50,7 @@ class ValueTest {
   }
 
   @Example
-  void mapsIterateInKeyOrder() {
+  void map_iteratesInKeyOrder() {
     Value.MapValue map =
         (Value.MapValue)
             Value.of(
@@ -84,7 +84,7 @@ class ValueTest {
   }
 
   @Example
-  void unpairedSurrogates_areNeitherTextNorKey() {
+  void of_unpairedSurrogateInStringOrKey_isRejected() {
     for (String wrong : List.of("\ud800", "\udc00", "a\ud800b", "\udc00\ud800")) {
       assertThatIllegalArgumentException().isThrownBy(() -> Value.of(wrong));
       assertThatIllegalArgumentException()
@@ -96,7 +96,7 @@ class ValueTest {
   }
 
   @Example
-  void nullIsNoValue() {
+  void of_nullInMapOrList_throwsNullPointerException() {
     Map<String, Value> withNull = new HashMap<>();
     withNull.put("a", null);
     assertThatExceptionOfType(NullPointerException.class).isThrownBy(() -> Value.of(withNull));
@@ -105,7 +105,7 @@ class ValueTest {
   }
 
   @Example
-  void containersAndBytes_areCopiedInAndOut() {
+  void mapsAndBytes_areDefensivelyCopied() {
     byte[] bytes = {1, 2};
     Value.ByteString value = (Value.ByteString) Value.of(bytes);
     bytes[0] = 9;
@@ -121,7 +121,7 @@ class ValueTest {
   }
 
   @Example
-  void kinds() {
+  void kind_matchesTheTypeOfEachValue() {
     Map<Value, Value.Kind> kinds =
         Map.of(
             Value.NULL,

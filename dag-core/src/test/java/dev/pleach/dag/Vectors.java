@@ -28,9 +28,9 @@ public final class Vectors {
   }
 
   private static Path folder() {
-    String named = System.getProperty("pleach.vectors", System.getenv("PLEACH_VECTORS"));
-    if (named != null && !named.isEmpty()) {
-      return Path.of(named);
+    String configured = System.getProperty("pleach.vectors", System.getenv("PLEACH_VECTORS"));
+    if (configured != null && !configured.isEmpty()) {
+      return Path.of(configured);
     }
     String root = System.getProperty("pleach.root");
     return Path.of(root == null ? ".." : root, "..", "shared", "vectors").normalize();
@@ -54,9 +54,9 @@ public final class Vectors {
   }
 
   /** Returns all files under a folder whose names end with the given suffix. */
-  public static List<Path> files(String folder, String end) {
+  public static List<Path> files(String folder, String suffix) {
     try (Stream<Path> files = Files.walk(path(folder))) {
-      return files.filter(file -> file.toString().endsWith(end)).sorted().toList();
+      return files.filter(file -> file.toString().endsWith(suffix)).sorted().toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -13,17 +13,19 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.Size;
 
-/** Tests signature verification with the precomputed point multiples of {@link FrequentKeys}. */
-class FrequentKeysTest {
+/**
+ * Tests signature verification with the precomputed point multiples of {@link FrequentKeyVerifier}.
+ */
+class FrequentKeyVerifierTest {
   @Property(tries = 100)
-  void multiples_giveTheSumThatPlainArithmeticGives(
+  void multiplyAndSubtract_matchesReferenceArithmetic(
       @ForAll @Size(32) byte[] secret, @ForAll @Size(32) byte[] one, @ForAll @Size(32) byte[] two) {
     BigInteger factor = number(one);
     BigInteger other = number(two);
     CurvePoint point = CurvePoint.BASE.times(number(secret).add(BigInteger.ONE));
     byte[] sum =
         multiples(CurvePoint.BASE)
-            .timesLess(
+            .multiplyAndSubtract(
                 CurvePoint.littleEndian(factor), multiples(point), CurvePoint.littleEndian(other))
             .encode();
     BigInteger negated = CurvePoint.L.subtract(other.mod(CurvePoint.L));
@@ -31,21 +33,22 @@ class FrequentKeysTest {
   }
 
   @Example
-  void multiples_ofWhatIsNoPointAreRefused() {
+  void pointMultiples_pointNotOnCurve_isRejected() {
     BigInteger y = BigInteger.TWO;
     while (CurvePoint.isOnCurve(y)) {
       y = y.add(BigInteger.ONE);
     }
-    byte[] none = CurvePoint.littleEndian(y);
-    assertThatIllegalArgumentException().isThrownBy(() -> PointMultiples.of(none));
+    byte[] invalidPoint = CurvePoint.littleEndian(y);
+    assertThatIllegalArgumentException().isThrownBy(() -> PointMultiples.of(invalidPoint));
   }
 
   @Example
-  void confirm_saysYesToHonestSignaturesAloneOnceTheKeyIsFrequent() {
+  void tryVerify_frequentKey_acceptsOnlyHonestSignatures() {
     List<Case> crafted = CraftedSignatures.all();
     Case honest = crafted.get(0);
     for (int i = 0; i < 100; i++) {
-      FrequentKeys.confirm(PublicKey.of(honest.key()), honest.message(), honest.signature());
+      FrequentKeyVerifier.tryVerify(
+          PublicKey.of(honest.key()), honest.message(), honest.signature());
     }
     List<String> confirmed =
         crafted.stream()
@@ -54,7 +57,8 @@ class FrequentKeysTest {
             .filter(one -> !one.name().startsWith("s-")) // the caller validates S first
             .filter(
                 one ->
-                    FrequentKeys.confirm(PublicKey.of(one.key()), one.message(), one.signature()))
+                    FrequentKeyVerifier.tryVerify(
+                        PublicKey.of(one.key()), one.message(), one.signature()))
             .map(Case::name)
             .toList();
     assertThat(confirmed).containsExactly("honest-0", "honest-1", "honest-2", "honest-3");
@@ -62,7 +66,7 @@ class FrequentKeysTest {
 
   /** Uses more keys than the cache can store. */
   @Example
-  void verdict_isRightWhereKeysPushEachOtherOut() {
+  void verify_keysEvictEachOther_resultsStayCorrect() {
     List<SigningKey> keys =
         IntStream.range(0, 140)
             .mapToObj(i -> SigningKey.ofSeed(CurvePoint.littleEndian(BigInteger.valueOf(i))))

@@ -13,31 +13,31 @@ import java.nio.ByteBuffer;
  * does not change any verification result. Without the property nothing is cached: a process with
  * one replica rarely sees a signature twice, and benchmarks measure the real cost.
  */
-final class KnownSignatures {
+final class ValidSignatureCache {
   static final String PROPERTY = "pleach.signatures.remembered";
 
-  private static final int REMEMBERED_MAX = Integer.getInteger(PROPERTY, 0);
+  private static final int CAPACITY = Integer.getInteger(PROPERTY, 0);
 
   /**
    * The cache key is the concatenation of public key, signature and message, so a lookup only
    * succeeds if all three are identical.
    */
-  private static final Cache<ByteBuffer, Boolean> KNOWN =
-      CacheBuilder.newBuilder().maximumSize(Math.max(0, REMEMBERED_MAX)).build();
+  private static final Cache<ByteBuffer, Boolean> CACHE =
+      CacheBuilder.newBuilder().maximumSize(Math.max(0, CAPACITY)).build();
 
-  private KnownSignatures() {}
+  private ValidSignatureCache() {}
 
   static boolean contains(PublicKey key, byte[] message, Signature signature) {
-    return REMEMBERED_MAX > 0 && KNOWN.getIfPresent(entry(key, message, signature)) != null;
+    return CAPACITY > 0 && CACHE.getIfPresent(cacheKey(key, message, signature)) != null;
   }
 
   static void add(PublicKey key, byte[] message, Signature signature) {
-    if (REMEMBERED_MAX > 0) {
-      KNOWN.put(entry(key, message, signature), true);
+    if (CAPACITY > 0) {
+      CACHE.put(cacheKey(key, message, signature), true);
     }
   }
 
-  private static ByteBuffer entry(PublicKey key, byte[] message, Signature signature) {
+  private static ByteBuffer cacheKey(PublicKey key, byte[] message, Signature signature) {
     return ByteBuffer.allocate(PublicKey.BYTES + Signature.BYTES + message.length)
         .put(key.raw())
         .put(signature.raw())

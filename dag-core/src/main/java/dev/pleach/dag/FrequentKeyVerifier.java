@@ -17,20 +17,20 @@ import java.util.Optional;
  * decides nothing about any other signature, so the verification result is the same with and
  * without the multiples.
  */
-final class FrequentKeys {
+final class FrequentKeyVerifier {
   /** The number of verifications that cost as much as computing the multiples of one key. */
-  private static final int CHECKS_FIRST = 5;
+  private static final int PRECOMPUTE_THRESHOLD = 5;
 
   /**
    * The threshold when the cache is full and keys evict each other. With this threshold, computing
    * multiples adds at most 10% to the cost.
    */
-  private static final int CHECKS_WHEN_FULL = 50;
+  private static final int PRECOMPUTE_THRESHOLD_WHEN_FULL = 50;
 
   /** The maximum number of cached keys. The multiples of one key take 42 KB. */
   private static final int KEYS_MAX = 128;
 
-  private static final int COUNTED_MAX = 10_000;
+  private static final int COUNTED_KEYS_MAX = 10_000;
 
   /** The encoding of the neutral point. */
   private static final byte[] NEUTRAL = new PointSum().encode();
@@ -49,16 +49,16 @@ final class FrequentKeys {
    * The number of verifications by key. Concurrent updates can lose an increment, which is harmless
    * because the count is only a hint.
    */
-  private static final Cache<PublicKey, Integer> CHECKS =
-      CacheBuilder.newBuilder().maximumSize(COUNTED_MAX).build();
+  private static final Cache<PublicKey, Integer> VERIFICATION_COUNTS =
+      CacheBuilder.newBuilder().maximumSize(COUNTED_KEYS_MAX).build();
 
   /** Lazily computes the multiples of the base point B when the first key needs them. */
-  private static final class Base {
+  private static final class BasePoint {
     static final PointMultiples MULTIPLES =
         PointMultiples.of(Hex.parse("58" + "66".repeat(PublicKey.BYTES - 1)));
   }
 
-  private FrequentKeys() {}
+  private FrequentKeyVerifier() {}
 
   /**
    * Returns true if the precomputed multiples prove that the signature is valid. A result of false
@@ -67,39 +67,43 @@ final class FrequentKeys {
    * @param key a key in the prime-order subgroup
    * @param signature 64 bytes, with S below the group order
    */
-  static boolean confirm(PublicKey key, byte[] message, byte[] signature) {
-    return multiples(key).map(found -> isExact(found, key, message, signature)).orElse(false);
+  static boolean tryVerify(PublicKey key, byte[] message, byte[] signature) {
+    return multiples(key)
+        .map(found -> matchesComputedR(found, key, message, signature))
+        .orElse(false);
   }
 
-  private static boolean isExact(
+  private static boolean matchesComputedR(
       PointMultiples multiples, PublicKey key, byte[] message, byte[] signature) {
     byte[] r = Arrays.copyOf(signature, PublicKey.BYTES);
     byte[] s = Arrays.copyOfRange(signature, PublicKey.BYTES, Signature.BYTES);
     byte[] k = modOrder(Hashing.sha512(r, key.raw(), message));
-    byte[] expected = Base.MULTIPLES.timesLess(s, multiples, k).encode();
+    byte[] expected = BasePoint.MULTIPLES.multiplyAndSubtract(s, multiples, k).encode();
     return Arrays.equals(r, expected) && !Arrays.equals(r, NEUTRAL);
   }
 
   private static Optional<PointMultiples> multiples(PublicKey key) {
-    PointMultiples known = MULTIPLES.getIfPresent(key);
-    if (known == null && isFrequent(key)) {
-      known = PointMultiples.of(key.raw());
-      MULTIPLES.put(key, known);
+    PointMultiples cached = MULTIPLES.getIfPresent(key);
+    if (cached == null && isFrequent(key)) {
+      cached = PointMultiples.of(key.raw());
+      MULTIPLES.put(key, cached);
     }
-    return Optional.ofNullable(known);
+    return Optional.ofNullable(cached);
   }
 
   private static boolean isFrequent(PublicKey key) {
-    Integer before = CHECKS.getIfPresent(key);
+    Integer before = VERIFICATION_COUNTS.getIfPresent(key);
     int checks = before == null ? 1 : before + 1;
-    boolean isFrequent = checks > (MULTIPLES.size() < KEYS_MAX ? CHECKS_FIRST : CHECKS_WHEN_FULL);
-    CHECKS.put(key, isFrequent ? 0 : checks); // recount if the key is evicted
+    boolean isFrequent =
+        checks
+            > (MULTIPLES.size() < KEYS_MAX ? PRECOMPUTE_THRESHOLD : PRECOMPUTE_THRESHOLD_WHEN_FULL);
+    VERIFICATION_COUNTS.put(key, isFrequent ? 0 : checks); // recount if the key is evicted
     return isFrequent;
   }
 
   private static byte[] modOrder(byte[] littleEndian) {
-    byte[] rest = new BigInteger(1, reversed(littleEndian)).mod(ORDER).toByteArray();
-    return Arrays.copyOf(reversed(rest), PublicKey.BYTES);
+    byte[] remainder = new BigInteger(1, reversed(littleEndian)).mod(ORDER).toByteArray();
+    return Arrays.copyOf(reversed(remainder), PublicKey.BYTES);
   }
 
   private static byte[] reversed(byte[] bytes) {

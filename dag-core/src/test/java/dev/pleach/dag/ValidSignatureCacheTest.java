@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 
-/** Tests that {@link KnownSignatures} never makes an invalid signature pass verification. */
-class KnownSignaturesTest {
+/** Tests that {@link ValidSignatureCache} never makes an invalid signature pass verification. */
+class ValidSignatureCacheTest {
   private static final byte[] MESSAGE = "blk1 and more".getBytes(StandardCharsets.US_ASCII);
 
   private static byte[] flipped(byte[] bytes, int bit) {
@@ -17,14 +17,14 @@ class KnownSignaturesTest {
   }
 
   @Test
-  void onlyTheVerySameThree_areKnown() {
+  void verifies_changedKeySignatureOrMessage_missesTheCache() {
     assumeTrue(
-        Integer.getInteger(KnownSignatures.PROPERTY, 0) > 0,
+        Integer.getInteger(ValidSignatureCache.PROPERTY, 0) > 0,
         "skipped: the signature cache is disabled");
     SigningKey signer = SigningKey.ofSeed(new byte[32]);
     PublicKey key = signer.publicKey();
     Signature signature = signer.sign(MESSAGE);
-    assertThat(KnownSignatures.contains(key, MESSAGE, signature)).isTrue();
+    assertThat(ValidSignatureCache.contains(key, MESSAGE, signature)).isTrue();
     for (int bit = 0; bit < 8 * PublicKey.BYTES; bit++) {
       PublicKey other = PublicKey.of(flipped(key.bytes(), bit));
       assertThat(other.verifies(MESSAGE, signature)).as("bit %d", bit).isFalse();

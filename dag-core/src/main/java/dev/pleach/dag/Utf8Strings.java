@@ -3,32 +3,32 @@ package dev.pleach.dag;
 import com.google.common.base.Utf8;
 
 /** Computes the UTF-8 length and UTF-8 byte order of strings without encoding them. */
-final class Texts {
-  private Texts() {}
+final class Utf8Strings {
+  private Utf8Strings() {}
 
   /**
    * Returns the length of the string in UTF-8 bytes. Guava's method does the same, but calls
    * through an interface, which takes most of the time until the JVM's top-tier compiler has
    * compiled the method.
    *
-   * @param what the name of the string in the exception message
+   * @param label the name of the string in the exception message
    * @throws IllegalArgumentException if the string has an unpaired surrogate
    */
-  static int utf8Length(String what, String text) {
+  static int utf8Length(String label, String text) {
     int units = text.length();
     for (int i = 0; i < units; i++) {
       if (text.charAt(i) >= 0x80) {
-        return lengthBeyondAscii(what, text);
+        return nonAsciiLength(label, text);
       }
     }
     return units;
   }
 
-  private static int lengthBeyondAscii(String what, String text) {
+  private static int nonAsciiLength(String label, String text) {
     try {
       return Utf8.encodedLength(text);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException(what + " has an unpaired surrogate", e);
+      throw new IllegalArgumentException(label + " has an unpaired surrogate", e);
     }
   }
 
@@ -55,9 +55,9 @@ final class Texts {
    * not the greatest code units.
    */
   private static int compareUnits(char left, char right) {
-    boolean leftIsHigh = Character.isSurrogate(left);
-    return leftIsHigh != Character.isSurrogate(right)
-        ? (leftIsHigh ? 1 : -1)
+    boolean leftIsSurrogate = Character.isSurrogate(left);
+    return leftIsSurrogate != Character.isSurrogate(right)
+        ? (leftIsSurrogate ? 1 : -1)
         : Character.compare(left, right);
   }
 }

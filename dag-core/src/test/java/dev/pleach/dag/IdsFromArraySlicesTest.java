@@ -13,23 +13,23 @@ import org.junit.jupiter.api.Test;
  * Tests that ids created from array slices are correct when the C2 compiler has compiled the code.
  * The test starts a separate JVM, because the other tests run only with C1.
  */
-class SlicedIdsTest {
+class IdsFromArraySlicesTest {
   private static final int SLICES = 1000;
   private static final int ROUNDS = 600; // C2 starts after tens of rounds
 
   @Test
-  void slices_areReadRight_whenC2HasCompiledThem() throws IOException, InterruptedException {
-    Process other =
+  void digestOfSlice_compiledByC2_hasCorrectBytes() throws IOException, InterruptedException {
+    Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-cp",
                 System.getProperty("java.class.path"),
-                SlicedIdsTest.class.getName())
+                IdsFromArraySlicesTest.class.getName())
             .redirectErrorStream(true)
             .start();
-    assertThat(new String(other.getInputStream().readAllBytes(), UTF_8).strip())
+    assertThat(new String(process.getInputStream().readAllBytes(), UTF_8).strip())
         .isEqualTo("wrong: 0");
-    assertThat(other.waitFor()).isZero();
+    assertThat(process.waitFor()).isZero();
   }
 
   /** Counts the slices whose first bytes differ from the value that was read in the first round. */

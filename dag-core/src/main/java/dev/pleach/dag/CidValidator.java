@@ -4,13 +4,13 @@ package dev.pleach.dag;
  * Validates the binary layout of a CID: version, codec and multihash. All numbers must be minimally
  * encoded uvarints.
  */
-final class CidBytes {
+final class CidValidator {
   private static final int VARINT_BYTES_MAX = 9;
 
   private final byte[] bytes;
-  private int at;
+  private int position;
 
-  private CidBytes(byte[] bytes) {
+  private CidValidator(byte[] bytes) {
     this.bytes = bytes;
   }
 
@@ -19,7 +19,7 @@ final class CidBytes {
       throw new IllegalArgumentException(
           "a CID of " + bytes.length + " bytes; at most " + Cid.BYTES_MAX + " are allowed");
     }
-    new CidBytes(bytes).check();
+    new CidValidator(bytes).check();
   }
 
   private void check() {
@@ -33,19 +33,22 @@ final class CidBytes {
     uvarint();
     uvarint();
     long length = uvarint();
-    if (length != bytes.length - at) {
+    if (length != bytes.length - position) {
       throw new IllegalArgumentException(
-          "the CID declares a digest of " + length + " bytes but contains " + (bytes.length - at));
+          "the CID declares a digest of "
+              + length
+              + " bytes but contains "
+              + (bytes.length - position));
     }
   }
 
   private long uvarint() {
     long value = 0;
     for (int i = 0; i < VARINT_BYTES_MAX; i++) {
-      if (at == bytes.length) {
+      if (position == bytes.length) {
         throw new IllegalArgumentException("the CID ends inside a number");
       }
-      int next = bytes[at++];
+      int next = bytes[position++];
       value |= (next & 0x7fL) << (7 * i);
       if (next >= 0) {
         if (next == 0 && i > 0) {
