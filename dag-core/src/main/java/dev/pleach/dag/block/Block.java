@@ -104,7 +104,7 @@ public final class Block {
    * decrypted view. The bytes are encoded on demand, which takes little longer than copying them
    * and halves the memory use.
    */
-  private final BlockFields written;
+  private final BlockFields encodedFields;
 
   private final boolean isOpened;
 
@@ -112,15 +112,15 @@ public final class Block {
     this.fields = fields;
     cid = Cid.ofDagCbor(bytes);
     length = bytes.length;
-    written = fields;
+    encodedFields = fields;
     isOpened = false;
   }
 
-  private Block(BlockFields clear, Block sealed) {
-    fields = clear;
-    cid = sealed.cid;
-    length = sealed.length;
-    written = sealed.written;
+  private Block(BlockFields plaintextFields, Block encrypted) {
+    fields = plaintextFields;
+    cid = encrypted.cid;
+    length = encrypted.length;
+    encodedFields = encrypted.encodedFields;
     isOpened = true;
   }
 
@@ -166,12 +166,12 @@ public final class Block {
       throw new IllegalArgumentException("back " + back.get().cid() + " belongs to another author");
     }
     Block previous = back.orElse(null);
-    long height = previous == null ? 1 : previous.within(document).height() + 1;
+    long height = previous == null ? 1 : previous.requireDocument(document).height() + 1;
     long lamport = previous == null ? 1 : previous.nextLamport();
     List<Cid> links = List.of();
     for (Block parent : parents) {
       if (!parent.equals(previous)) {
-        height = Math.max(height, parent.within(document).height() + 1);
+        height = Math.max(height, parent.requireDocument(document).height() + 1);
         lamport = Math.max(lamport, parent.nextLamport());
         links = links.isEmpty() ? new ArrayList<>(parents.size()) : links;
         links.add(parent.cid);
@@ -192,7 +192,7 @@ public final class Block {
             payloadType));
   }
 
-  private Block within(DocumentId document) {
+  private Block requireDocument(DocumentId document) {
     if (!document().equals(document)) {
       throw new IllegalArgumentException("parent " + cid + " belongs to another document");
     }
@@ -218,19 +218,20 @@ public final class Block {
    * bytes.
    */
   public static Decoded<Block> decode(byte[] bytes) {
-    byte[] own = bytes.clone();
-    return DagCbor.<BlockFields>decodeOpen(own, BYTES_MAX, NESTING_MAX, BlockCodec::read)
-        .map(fields -> new Block(fields, own));
+    byte[] copy = bytes.clone();
+    return DagCbor.<BlockFields>decodeOpen(copy, BYTES_MAX, NESTING_MAX, BlockCodec::read)
+        .map(fields -> new Block(fields, copy));
   }
 
   /**
    * Returns a decrypted view of this block, which has the same CID and bytes but the plaintext
    * payload. The view is only for reading; code that stores or sends blocks rejects it.
    *
-   * @param clear the fields with the payload and the payload type as they were before encryption
+   * @param plaintextFields the fields with the payload and the payload type as they were before
+   *     encryption
    */
-  public Block opened(BlockFields clear) {
-    return new Block(clear, this);
+  public Block opened(BlockFields plaintextFields) {
+    return new Block(plaintextFields, this);
   }
 
   /**
@@ -248,7 +249,7 @@ public final class Block {
 
   /** Returns the canonical bytes in a new array. */
   public byte[] bytes() {
-    return BlockCodec.write(written);
+    return BlockCodec.write(encodedFields);
   }
 
   /** Returns the length of the canonical bytes. */

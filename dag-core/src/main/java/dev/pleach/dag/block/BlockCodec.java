@@ -67,17 +67,17 @@ final class BlockCodec {
     return FIXED_BYTES
         + (fields.back().isPresent() ? LINK_BYTES : 1)
         + links * LINK_BYTES
-        + behindHead(fields.height())
-        + behindHead(fields.lamport())
-        + behindHead(fields.opCount())
-        + behindHead(fields.payloadLength())
+        + argumentLength(fields.height())
+        + argumentLength(fields.lamport())
+        + argumentLength(fields.opCount())
+        + argumentLength(fields.payloadLength())
         + fields.payloadLength()
-        + behindHead(fields.seq())
-        + behindHead(fields.payloadType());
+        + argumentLength(fields.seq())
+        + argumentLength(fields.payloadType());
   }
 
   /** Returns the number of bytes that a number needs after the first byte of its CBOR item. */
-  private static int behindHead(long number) {
+  private static int argumentLength(long number) {
     return number < 24
         ? 0
         : number < 1L << 8 ? 1 : number < 1L << 16 ? 2 : number < 1L << 32 ? 4 : 8;
@@ -91,23 +91,23 @@ final class BlockCodec {
     private final byte[] bytes;
     private int length;
 
-    Output(int whole) {
-      bytes = new byte[whole];
+    Output(int totalLength) {
+      bytes = new byte[totalLength];
     }
 
     void put(int value) {
       bytes[length++] = (byte) value;
     }
 
-    Output key(char letter) {
+    Output key(char character) {
       put(TEXT | 1);
-      put(letter);
+      put(character);
       return this;
     }
 
     /** Writes a major type and its argument in the shortest form. */
     void head(int major, long number) {
-      int size = behindHead(number);
+      int size = argumentLength(number);
       put(major | (size == 0 ? (int) number : 24 + Integer.numberOfTrailingZeros(size)));
       for (int shift = 8 * size - 8; shift >= 0; shift -= 8) {
         put((int) (number >>> shift));

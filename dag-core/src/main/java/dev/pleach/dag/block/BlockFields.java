@@ -44,14 +44,14 @@ public final class BlockFields {
     this.back = back;
     this.authority = List.copyOf(authority);
     this.document = document;
-    this.height = bounded("height", height, 1, Block.COUNT_MAX);
-    this.lamport = bounded("lamport", lamport, 1, Block.COUNT_MAX);
-    this.opCount = (int) bounded("op count", opCount, 0, Block.OPS_MAX);
+    this.height = checkRange("height", height, 1, Block.COUNT_MAX);
+    this.lamport = checkRange("lamport", lamport, 1, Block.COUNT_MAX);
+    this.opCount = (int) checkRange("op count", opCount, 0, Block.OPS_MAX);
     this.payload = payload.clone();
     this.parents = List.copyOf(parents);
-    this.seq = bounded("seq", seq, 1, Block.SEQ_MAX);
-    this.payloadType = bounded("payload type", payloadType, 0, Long.MAX_VALUE);
-    bounded("payload length", payload.length, 0, Block.PAYLOAD_BYTES_MAX);
+    this.seq = checkRange("seq", seq, 1, Block.SEQ_MAX);
+    this.payloadType = checkRange("payload type", payloadType, 0, Long.MAX_VALUE);
+    checkRange("payload length", payload.length, 0, Block.PAYLOAD_BYTES_MAX);
     checkLinks("parents", this.parents);
     checkLinks("authority", this.authority);
     back.ifPresent(cid -> checkBlockLink("back", cid));
@@ -63,30 +63,30 @@ public final class BlockFields {
     }
   }
 
-  private static long bounded(String what, long value, long least, long greatest) {
-    if (value < least || value > greatest) {
+  private static long checkRange(String fieldName, long value, long min, long max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          what + " is " + value + ", must be " + least + ".." + greatest);
+          fieldName + " is " + value + ", must be " + min + ".." + max);
     }
     return value;
   }
 
-  private static void checkLinks(String what, List<Cid> links) {
+  private static void checkLinks(String fieldName, List<Cid> links) {
     if (links.size() > Block.LINKS_MAX) {
-      bounded("number of " + what, links.size(), 0, Block.LINKS_MAX);
+      checkRange("number of " + fieldName, links.size(), 0, Block.LINKS_MAX);
     }
     for (int i = 0; i < links.size(); i++) {
-      checkBlockLink(what, links.get(i));
+      checkBlockLink(fieldName, links.get(i));
       if (i > 0 && links.get(i - 1).compareTo(links.get(i)) >= 0) {
-        throw new IllegalArgumentException(what + " must be sorted and without duplicates");
+        throw new IllegalArgumentException(fieldName + " must be sorted and without duplicates");
       }
     }
   }
 
-  private static void checkBlockLink(String what, Cid cid) {
+  private static void checkBlockLink(String fieldName, Cid cid) {
     if (!cid.isBlock()) {
       throw new IllegalArgumentException(
-          what + " must refer to a block (dag-cbor, sha2-256): " + cid);
+          fieldName + " must refer to a block (dag-cbor, sha2-256): " + cid);
     }
   }
 

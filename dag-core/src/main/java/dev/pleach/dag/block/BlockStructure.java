@@ -22,33 +22,33 @@ public final class BlockStructure {
     long height = 1;
     long lamport = 1;
     for (Cid cid : block.links()) {
-      Block below = parent.apply(cid);
-      if (!below.document().equals(block.document())) {
-        return broken(block, "depends on " + cid + " of another document");
+      Block linked = parent.apply(cid);
+      if (!linked.document().equals(block.document())) {
+        return reject(block, "depends on " + cid + " of another document");
       }
-      height = Math.max(height, below.height() + 1);
-      lamport = Math.max(lamport, below.nextLamport());
+      height = Math.max(height, linked.height() + 1);
+      lamport = Math.max(lamport, linked.nextLamport());
     }
     if (block.height() != height) {
-      return broken(block, "height is " + block.height() + ", must be " + height);
+      return reject(block, "height is " + block.height() + ", must be " + height);
     }
     if (block.lamport() != lamport) {
-      return broken(block, "lamport is " + block.lamport() + ", must be " + lamport);
+      return reject(block, "lamport is " + block.lamport() + ", must be " + lamport);
     }
     return block.back().flatMap(back -> checkBack(block, parent.apply(back)));
   }
 
   private static Optional<Rejection> checkBack(Block block, Block back) {
     if (!back.author().equals(block.author())) {
-      return broken(block, "back belongs to another author");
+      return reject(block, "back belongs to another author");
     }
     if (block.seq() != back.seq() + 1) {
-      return broken(block, "seq is " + block.seq() + " after " + back.seq());
+      return reject(block, "seq is " + block.seq() + " after " + back.seq());
     }
     return Optional.empty();
   }
 
-  private static Optional<Rejection> broken(Block block, String reason) {
+  private static Optional<Rejection> reject(Block block, String reason) {
     return Optional.of(
         new Rejection.BrokenStructure(block.cid(), "block " + block.cid() + ": " + reason));
   }

@@ -19,7 +19,7 @@ public final class Frontier {
   public static final Frontier EMPTY = new Frontier(List.of());
 
   /** The offset of the digest in the CID of a block. */
-  private static final int DIGEST_AT = 4;
+  private static final int DIGEST_OFFSET = 4;
 
   private static final int DIGEST_BYTES = 32;
 
@@ -88,21 +88,21 @@ public final class Frontier {
   }
 
   private static Cid[] without(Cid[] sorted, Cid cid) {
-    int at = Arrays.binarySearch(sorted, cid);
-    if (at < 0) {
+    int index = Arrays.binarySearch(sorted, cid);
+    if (index < 0) {
       return sorted;
     }
     Cid[] next = Arrays.copyOf(sorted, sorted.length - 1);
-    System.arraycopy(sorted, at + 1, next, at, next.length - at);
+    System.arraycopy(sorted, index + 1, next, index, next.length - index);
     return next;
   }
 
   private static Cid[] including(Cid[] sorted, Cid cid) {
-    int at = Arrays.binarySearch(sorted, cid);
-    if (at >= 0) {
+    int index = Arrays.binarySearch(sorted, cid);
+    if (index >= 0) {
       return sorted;
     }
-    int insertion = -at - 1;
+    int insertion = -index - 1;
     Cid[] next = new Cid[sorted.length + 1];
     System.arraycopy(sorted, 0, next, 0, insertion);
     next[insertion] = cid;
@@ -125,7 +125,7 @@ public final class Frontier {
     byte[] joined = new byte[heads.length * DIGEST_BYTES];
     for (int i = 0; i < heads.length; i++) {
       byte[] cid = heads[i].bytes();
-      System.arraycopy(cid, DIGEST_AT, joined, i * DIGEST_BYTES, DIGEST_BYTES);
+      System.arraycopy(cid, DIGEST_OFFSET, joined, i * DIGEST_BYTES, DIGEST_BYTES);
     }
     return joined;
   }

@@ -55,10 +55,10 @@ public record SignedBlock(Block block, Optional<Signature> signature) {
 
   /** Returns the 40 bytes that an author signs. */
   public static byte[] signedBytes(Cid cid) {
-    byte[] name = cid.bytes();
-    byte[] message = new byte[DOMAIN.length + name.length];
+    byte[] cidBytes = cid.bytes();
+    byte[] message = new byte[DOMAIN.length + cidBytes.length];
     System.arraycopy(DOMAIN, 0, message, 0, DOMAIN.length);
-    System.arraycopy(name, 0, message, DOMAIN.length, name.length);
+    System.arraycopy(cidBytes, 0, message, DOMAIN.length, cidBytes.length);
     return message;
   }
 

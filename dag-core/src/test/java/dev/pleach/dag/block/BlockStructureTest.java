@@ -17,7 +17,7 @@ class BlockStructureTest {
   private final Map<Cid, Block> known = new HashMap<>();
 
   @Property(tries = 100)
-  void whatIsAppendedIsRight(@ForAll Random random) {
+  void check_blocksCreatedByAppend_areValid(@ForAll Random random) {
     for (Block block : TestBlocks.randomGraph(random, 20, 3)) {
       assertThat(check(block)).isEmpty();
       known.put(block.cid(), block);
@@ -25,35 +25,35 @@ class BlockStructureTest {
   }
 
   @Example
-  void first_withRightNumbers() {
+  void check_firstBlockWithHeightAndLamportOne_isValid() {
     assertThat(check(new FieldsBuilder().build())).isEmpty();
   }
 
   @Example
-  void first_withOtherNumbers() {
-    assertBroken(new FieldsBuilder().height(2).build(), "height is 2, must be 1");
-    assertBroken(new FieldsBuilder().lamport(2).build(), "lamport is 2, must be 1");
+  void check_firstBlockWithOtherHeightOrLamport_isRejected() {
+    assertInvalid(new FieldsBuilder().height(2).build(), "height is 2, must be 1");
+    assertInvalid(new FieldsBuilder().lamport(2).build(), "lamport is 2, must be 1");
   }
 
   @Example
-  void next_mustExceedTheGreatestOfBackAndParents() {
+  void check_heightAndLamport_mustFollowBackAndParents() {
     Block back = add(new FieldsBuilder().second().seq(4).height(9).lamport(20).opCount(3).build());
     Block parent = add(TestBlocks.first(2));
-    Block right = next(back, parent).height(10).lamport(23).build();
-    assertThat(check(right)).isEmpty();
-    assertBroken(next(back, parent).height(9).lamport(23).build(), "height");
-    assertBroken(next(back, parent).height(11).lamport(23).build(), "height");
-    assertBroken(next(back, parent).height(10).lamport(22).build(), "lamport");
-    assertBroken(next(back, parent).height(10).lamport(24).build(), "lamport");
+    Block valid = next(back, parent).height(10).lamport(23).build();
+    assertThat(check(valid)).isEmpty();
+    assertInvalid(next(back, parent).height(9).lamport(23).build(), "height");
+    assertInvalid(next(back, parent).height(11).lamport(23).build(), "height");
+    assertInvalid(next(back, parent).height(10).lamport(22).build(), "lamport");
+    assertInvalid(next(back, parent).height(10).lamport(24).build(), "lamport");
   }
 
   @Example
-  void next_byParentsAloneToo() {
+  void check_blockWithoutBack_mustFollowItsParents() {
     Block parent = add(new FieldsBuilder().height(5).lamport(7).opCount(0).build());
-    FieldsBuilder right = new FieldsBuilder().parents(List.of(parent.cid()));
-    assertThat(check(right.height(6).lamport(7).build())).isEmpty();
-    assertBroken(right.height(5).lamport(7).build(), "height");
-    assertBroken(right.height(6).lamport(8).build(), "lamport");
+    FieldsBuilder valid = new FieldsBuilder().parents(List.of(parent.cid()));
+    assertThat(check(valid.height(6).lamport(7).build())).isEmpty();
+    assertInvalid(valid.height(5).lamport(7).build(), "height");
+    assertInvalid(valid.height(6).lamport(8).build(), "lamport");
   }
 
   @Example
@@ -61,19 +61,19 @@ class BlockStructureTest {
     Block back = add(new FieldsBuilder().second().seq(4).height(9).lamport(20).build());
     Block parent = add(TestBlocks.first(2));
     for (long seq : new long[] {2, 4, 6}) {
-      assertBroken(next(back, parent).seq(seq).height(10).lamport(21).build(), "seq");
+      assertInvalid(next(back, parent).seq(seq).height(10).lamport(21).build(), "seq");
     }
   }
 
   @Example
-  void back_mustBeTheAuthorsOwn() {
+  void check_backOfAnotherAuthor_isRejected() {
     Block other = add(TestBlocks.first(2));
     Block block = new FieldsBuilder().back(other.cid()).seq(2).height(2).lamport(2).build();
-    assertBroken(block, "another author");
+    assertInvalid(block, "another author");
   }
 
   @Example
-  void linksIntoAnotherDocument() {
+  void check_linkToAnotherDocument_isRejected() {
     Block other =
         add(
             Block.append(
@@ -83,16 +83,16 @@ class BlockStructureTest {
                 List.of(),
                 1,
                 new byte[0]));
-    assertBroken(
+    assertInvalid(
         new FieldsBuilder().parents(List.of(other.cid())).height(2).lamport(2).build(),
         "another document");
-    assertBroken(
+    assertInvalid(
         new FieldsBuilder().back(other.cid()).seq(2).height(2).lamport(2).build(),
         "another document");
   }
 
   @Example
-  void numbersAtTheirEnd_doNotOverflow() {
+  void check_maximumHeightAndLamport_doNotOverflow() {
     Block back =
         add(
             new FieldsBuilder()
@@ -102,14 +102,14 @@ class BlockStructureTest {
                 .build());
     Block block =
         new FieldsBuilder().back(back.cid()).seq(2).height(Block.COUNT_MAX).lamport(1).build();
-    assertBroken(block, "must be 9007199254740992");
+    assertInvalid(block, "must be 9007199254740992");
   }
 
   @Example
-  void verdict_isLasting() {
-    Rejection verdict = check(new FieldsBuilder().height(2).build()).orElseThrow();
-    assertThat(verdict.isLasting()).isTrue();
-    assertThat(verdict.reason()).contains(new FieldsBuilder().height(2).build().cid().toString());
+  void rejection_isPermanentAndNamesTheBlock() {
+    Rejection rejection = check(new FieldsBuilder().height(2).build()).orElseThrow();
+    assertThat(rejection.isLasting()).isTrue();
+    assertThat(rejection.reason()).contains(new FieldsBuilder().height(2).build().cid().toString());
   }
 
   private static FieldsBuilder next(Block back, Block parent) {
@@ -125,7 +125,7 @@ class BlockStructureTest {
     return BlockStructure.check(block, known::get);
   }
 
-  private void assertBroken(Block block, String reason) {
+  private void assertInvalid(Block block, String reason) {
     assertThat(check(block))
         .get()
         .isInstanceOf(Rejection.BrokenStructure.class)

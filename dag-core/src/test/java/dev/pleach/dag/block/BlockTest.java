@@ -41,7 +41,7 @@ class BlockTest {
   }
 
   @Example
-  void append_followsFromBackAndParents() {
+  void append_derivesFieldsFromBackAndParents() {
     Block mine = TestBlocks.first(1);
     Block theirs =
         Block.append(
@@ -64,7 +64,7 @@ class BlockTest {
   }
 
   @Example
-  void append_onAnotherDocumentOrAnothersChainIsOurOwnFault() {
+  void append_linkToOtherDocumentOrAuthor_throws() {
     Block mine = TestBlocks.first(1);
     assertThatIllegalArgumentException()
         .isThrownBy(
@@ -91,7 +91,7 @@ class BlockTest {
   }
 
   @Example
-  void append_pastTheEndOfANumberIsOurOwnFault() {
+  void append_beyondMaximumSeqHeightOrLamport_throws() {
     Block last = new FieldsBuilder().second().seq(Block.SEQ_MAX).build();
     assertThatIllegalArgumentException().isThrownBy(() -> after(last)).withMessageContaining("seq");
     Block highest = new FieldsBuilder().height(Block.COUNT_MAX).build();
@@ -110,7 +110,7 @@ class BlockTest {
   }
 
   @Example
-  void bytesAndPayload_areCopiedInAndOut() {
+  void bytesAndPayload_areDefensivelyCopied() {
     byte[] payload = {1, 2, 3};
     Block block = new FieldsBuilder().payload(payload).build();
     Cid cid = block.cid();
@@ -120,15 +120,15 @@ class BlockTest {
     block.fields().payload()[2] = 9;
     assertThat(block.payload()).containsExactly(1, 2, 3);
     assertThat(Cid.ofDagCbor(block.bytes())).isEqualTo(cid);
-    byte[] foreign = block.bytes();
-    Block read = Block.decode(foreign).orThrow();
-    Arrays.fill(foreign, (byte) 0);
+    byte[] input = block.bytes();
+    Block read = Block.decode(input).orThrow();
+    Arrays.fill(input, (byte) 0);
     assertThat(Cid.ofDagCbor(read.bytes())).isEqualTo(cid);
     assertThat(read.payload()).containsExactly(1, 2, 3);
   }
 
   @Example
-  void equality_isThatOfTheCid() {
+  void equals_comparesCids() {
     Block block = TestBlocks.first(1);
     Block same = Block.decode(block.bytes()).orThrow();
     assertThat(same).isEqualTo(block).hasSameHashCodeAs(block);
@@ -136,7 +136,7 @@ class BlockTest {
   }
 
   @Property(tries = 100)
-  void everyBlockOfAGraphComesBack(@ForAll Random random) {
+  void decode_blocksOfRandomGraph_roundTrip(@ForAll Random random) {
     for (Block block : TestBlocks.randomGraph(random, 10, 3)) {
       Block read = Block.decode(block.bytes()).orThrow();
       assertThat(read).isEqualTo(block);
@@ -164,30 +164,30 @@ class BlockTest {
   }
 
   @Property(tries = 1_000)
-  void mutatedBytes_areRefusedOrAnotherBlock(@ForAll Random random) {
+  void decode_mutatedBytes_areRejectedOrGiveAnotherBlock(@ForAll Random random) {
     Block block = sample();
     byte[] bytes = block.bytes();
     for (int i = 0; i <= random.nextInt(2); i++) {
       bytes[random.nextInt(bytes.length)] ^= (byte) (1 + random.nextInt(255));
     }
-    Decoded<Block> verdict = Block.decode(bytes);
-    verdict
+    Decoded<Block> result = Block.decode(bytes);
+    result
         .value()
         .ifPresent(
             other -> {
               assertThat(other.bytes()).isEqualTo(bytes);
               assertThat(other.equals(block)).isEqualTo(Arrays.equals(bytes, block.bytes()));
             });
-    verdict.refusal().ifPresent(reason -> assertThat(reason).isNotBlank().hasLineCount(1));
+    result.refusal().ifPresent(reason -> assertThat(reason).isNotBlank().hasLineCount(1));
   }
 
   @Property(tries = 500)
-  void randomBytes_areNeverABlockAndNeverThrow(@ForAll @Size(max = 300) byte[] bytes) {
+  void decode_randomBytes_areRejectedWithoutThrowing(@ForAll @Size(max = 300) byte[] bytes) {
     assertThat(Block.decode(bytes).value()).isEmpty();
   }
 
   @Example
-  void truncation_atEveryByteIsRefused() {
+  void decode_truncatedOrExtendedBytes_areRejected() {
     byte[] bytes = sample().bytes();
     for (int length = 0; length < bytes.length; length++) {
       assertThat(Block.decode(Arrays.copyOf(bytes, length)).value()).isEmpty();

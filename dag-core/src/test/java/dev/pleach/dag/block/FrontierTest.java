@@ -18,7 +18,7 @@ import net.jqwik.api.Property;
 /** Tests how {@link Frontier} tracks, validates and hashes the heads of a document. */
 class FrontierTest {
   @Property(tries = 200)
-  void frontier_isTheHeadsInEveryTopologicalOrder(@ForAll Random random) {
+  void with_blocksInAnyTopologicalOrder_givesTheHeads(@ForAll Random random) {
     List<Block> blocks = TestBlocks.randomGraph(random, 25, 4);
     Frontier expected = TestBlocks.headsByDefinition(blocks);
     Frontier byOne = Frontier.EMPTY;
@@ -29,7 +29,7 @@ class FrontierTest {
   }
 
   @Property(tries = 200)
-  void withAll_isWithOfEachInAnySplitAndOrder(@ForAll Random random) {
+  void withAll_anyBatchSplitAndOrder_givesTheHeads(@ForAll Random random) {
     List<Block> blocks = TestBlocks.randomGraph(random, 25, 4);
     int split = random.nextInt(blocks.size() + 1);
     List<Block> rest = new ArrayList<>(blocks.subList(split, blocks.size()));
@@ -39,7 +39,7 @@ class FrontierTest {
   }
 
   @Property(tries = 50)
-  void digests_areThoseOfTheSortedHeads(@ForAll Random random) {
+  void digests_concatenateTheSortedHeadDigests(@ForAll Random random) {
     Frontier frontier = TestBlocks.headsByDefinition(TestBlocks.randomGraph(random, 12, 6));
     ByteArrayOutputStream joined = new ByteArrayOutputStream();
     frontier.heads().forEach(head -> joined.writeBytes(head.digest().bytes()));
@@ -50,7 +50,7 @@ class FrontierTest {
   }
 
   @Example
-  void with_aHeadAgainChangesNothing() {
+  void with_existingHead_changesNothing() {
     Block first = TestBlocks.first(1);
     Frontier frontier = Frontier.EMPTY.with(first).with(TestBlocks.first(2));
     assertThat(frontier.heads()).hasSize(2);
@@ -59,7 +59,7 @@ class FrontierTest {
   }
 
   @Example
-  void empty() {
+  void emptyFrontier_hasNoHeads() {
     assertThat(Frontier.EMPTY.isEmpty()).isTrue();
     assertThat(Frontier.EMPTY.heads()).isEmpty();
     assertThat(Frontier.EMPTY.digests()).isEmpty();
@@ -68,7 +68,7 @@ class FrontierTest {
   }
 
   @Example
-  void contains_headsOnly() {
+  void contains_isTrueOnlyForHeads() {
     List<Cid> cids = TestBlocks.cids(5);
     Frontier frontier = Frontier.of(cids.subList(1, 4));
     assertThat(cids.stream().map(frontier::contains))
@@ -79,7 +79,7 @@ class FrontierTest {
   }
 
   @Example
-  void constructor_wantsSortedBlocksWithoutDoubles() {
+  void constructor_requiresSortedDistinctBlockCids() {
     List<Cid> sorted = TestBlocks.cids(3);
     List<Cid> reversed = new ArrayList<>(sorted);
     Collections.reverse(reversed);
@@ -110,15 +110,15 @@ class FrontierTest {
    * links were all picked.
    */
   static List<Block> anotherTopologicalOrder(List<Block> blocks, Random random) {
-    List<Block> left = new ArrayList<>(blocks);
+    List<Block> remaining = new ArrayList<>(blocks);
     List<Block> order = new ArrayList<>();
-    List<Cid> taken = new ArrayList<>();
-    while (!left.isEmpty()) {
-      Collections.shuffle(left, random);
+    List<Cid> picked = new ArrayList<>();
+    while (!remaining.isEmpty()) {
+      Collections.shuffle(remaining, random);
       Block next =
-          left.stream().filter(b -> taken.containsAll(b.links())).findFirst().orElseThrow();
-      left.remove(next);
-      taken.add(next.cid());
+          remaining.stream().filter(b -> picked.containsAll(b.links())).findFirst().orElseThrow();
+      remaining.remove(next);
+      picked.add(next.cid());
       order.add(next);
     }
     return order;

@@ -30,10 +30,10 @@ final class TestBlocks {
   private TestBlocks() {}
 
   static SigningKey key(int number) {
-    return KEYS.computeIfAbsent(number, TestBlocks::make);
+    return KEYS.computeIfAbsent(number, TestBlocks::createKey);
   }
 
-  private static SigningKey make(int number) {
+  private static SigningKey createKey(int number) {
     byte[] seed = new byte[32];
     seed[0] = (byte) number;
     seed[1] = (byte) (number >> 8);

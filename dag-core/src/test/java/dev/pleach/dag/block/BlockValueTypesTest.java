@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@link SignedBlock}, {@link Tip}, {@link Rejection} and {@link StateRoot}. */
-class SmallValuesTest {
+class BlockValueTypesTest {
   @Test
   void signedBlock_isVerifiedOnlyByItsAuthorsSignatureOverItsCid() {
     Block block = TestBlocks.first(1);
@@ -34,13 +34,13 @@ class SmallValuesTest {
   }
 
   @Test
-  void sign_withAnothersKeyIsOurOwnFault() {
+  void sign_keyOfAnotherAuthor_throws() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> SignedBlock.sign(TestBlocks.first(1), TestBlocks.key(2)));
   }
 
   @Test
-  void tips_areOrderedByAuthorThenNumberThenCid() {
+  void tips_areOrderedByAuthorThenSeqThenCid() {
     List<Tip> sorted = new ArrayList<>();
     List<Integer> authors = new ArrayList<>(List.of(1, 2, 3));
     authors.sort((l, r) -> TestBlocks.author(l).compareTo(TestBlocks.author(r)));
@@ -56,7 +56,7 @@ class SmallValuesTest {
   }
 
   @Test
-  void rejections_sayWhyAndWhetherTheyLast() {
+  void rejections_reportReasonAndWhetherTheyArePermanent() {
     Cid cid = TestBlocks.cid(1);
     Cid ancestor = TestBlocks.cid(2);
     assertRejection(new Rejection.Malformed("m"), false, "m");
@@ -70,7 +70,7 @@ class SmallValuesTest {
   }
 
   @Test
-  void rejections_areFaultsOfTheSenderUnlessAnHonestPeerMaySendThat() {
+  void isSendersFault_isFalseOnlyIfAnHonestPeerMaySendTheBlock() {
     Cid cid = TestBlocks.cid(1);
     assertThat(new Rejection.Malformed("m").isSendersFault()).isTrue();
     assertThat(new Rejection.WrongDocument(cid).isSendersFault()).isTrue();
@@ -86,7 +86,7 @@ class SmallValuesTest {
   }
 
   @Test
-  void stateRoots_leaveOutDocumentsWithoutBlocks() {
+  void stateRoot_ignoresDocumentsWithoutBlocks() {
     ScopeId scope = ScopeId.of(new byte[32]);
     SortedMap<DocumentId, Frontier> documents = new TreeMap<>();
     Digest empty = StateRoot.ofScope(scope, documents);

@@ -28,16 +28,16 @@ import org.junit.jupiter.api.Test;
  * Tests ids, blocks and state roots against golden files. These bytes must never change, because
  * changing any line changes the protocol.
  */
-class GoldenTest {
+class BlockGoldenTest {
   private static final HexFormat HEX = HexFormat.of();
-  private static final DatabaseId DATABASE = DatabaseId.of(counting(1));
+  private static final DatabaseId DATABASE = DatabaseId.of(ascendingBytes(1));
   private static final byte[] OPEN_POLICY = DagCbor.encode(Value.of("open"));
   private static final byte[] DOCUMENT_KEY = DagCbor.encode(Value.of("todo-1"));
-  private static final SigningKey ALICE = SigningKey.ofSeed(counting(101));
-  private static final SigningKey BOB = SigningKey.ofSeed(counting(151));
+  private static final SigningKey ALICE = SigningKey.ofSeed(ascendingBytes(101));
+  private static final SigningKey BOB = SigningKey.ofSeed(ascendingBytes(151));
 
   @Test
-  void names() {
+  void idsAndSecrets_matchGoldenFile() {
     List<String> lines = new ArrayList<>();
     lines.add("database = " + DATABASE.hex());
     lines.add("address = " + DATABASE.address());
@@ -69,11 +69,11 @@ class GoldenTest {
   }
 
   @Test
-  void blocks() {
+  void blocks_matchGoldenFile() {
     List<String> lines = new ArrayList<>();
     lines.add("alice = " + ALICE.publicKey().hex());
     lines.add("bob = " + BOB.publicKey().hex());
-    List<Block> blocks = storyOfTwo();
+    List<Block> blocks = twoAuthorHistory();
     for (Block block : blocks) {
       SigningKey key = block.author().equals(AuthorId.of(ALICE.publicKey())) ? ALICE : BOB;
       SignedBlock signed = SignedBlock.sign(block, key);
@@ -81,14 +81,14 @@ class GoldenTest {
       lines.add("cid = " + block.cid());
       lines.add("signature = " + HEX.formatHex(signed.signature().orElseThrow().bytes()));
     }
-    lines.add("full.encodedLength.length = " + greatest().length());
-    lines.add("full.cid = " + greatest().cid());
+    lines.add("full.encodedLength.length = " + largestBlock().length());
+    lines.add("full.cid = " + largestBlock().cid());
     Goldens.assertSame("blocks.txt", lines);
   }
 
   @Test
-  void blocks_readFromTheirGoldenBytesAndVerified() {
-    List<Block> story = storyOfTwo();
+  void goldenBlocks_areDecodedAndVerified() {
+    List<Block> history = twoAuthorHistory();
     int number = 0;
     byte[] bytes = new byte[0];
     for (String line : Goldens.lines("blocks.txt")) {
@@ -99,18 +99,18 @@ class GoldenTest {
         Block block = Block.decode(bytes).orThrow();
         Signature signature = Signature.of(HEX.parseHex(value));
         assertThat(new SignedBlock(block, Optional.of(signature)).isVerified()).isTrue();
-        assertThat(block).isEqualTo(story.get(number++));
+        assertThat(block).isEqualTo(history.get(number++));
       }
     }
-    assertThat(number).isEqualTo(story.size());
+    assertThat(number).isEqualTo(history.size());
   }
 
   @Test
-  void stateRoots() {
+  void stateRoots_matchGoldenFile() {
     ScopeId todos = DATABASE.scopeSecret("todos").scopeId(OPEN_POLICY);
     ScopeId notes = DATABASE.scopeSecret("notes").scopeId(OPEN_POLICY);
-    DocumentId one = DocumentId.of(counting(3));
-    DocumentId two = DocumentId.of(counting(2));
+    DocumentId one = DocumentId.of(ascendingBytes(3));
+    DocumentId two = DocumentId.of(ascendingBytes(2));
     Frontier single = Frontier.of(List.of(TestBlocks.cid(1)));
     Frontier several = Frontier.of(TestBlocks.cids(5));
     SortedMap<DocumentId, Frontier> documents = new TreeMap<>();
@@ -134,7 +134,7 @@ class GoldenTest {
    * Returns sample blocks in which every field has more than one value: Alice writes, Bob writes
    * concurrently, Alice writes again, and Bob merges.
    */
-  private static List<Block> storyOfTwo() {
+  private static List<Block> twoAuthorHistory() {
     ScopeSecret secret = DATABASE.scopeSecret("todos");
     DocumentId document =
         new DocumentName(secret.scopeId(OPEN_POLICY), 1, secret.idHash(DOCUMENT_KEY)).documentId();
@@ -142,13 +142,15 @@ class GoldenTest {
     AuthorId bob = AuthorId.of(BOB.publicKey());
     byte[] payload = HEX.parseHex("83010203");
     Block first = Block.append(alice, document, Optional.empty(), List.of(), 300, payload);
-    Block beside = Block.append(bob, document, Optional.empty(), List.of(), 1, new byte[0]);
-    Block next = Block.append(alice, document, Optional.of(first), List.of(beside), 64, payload);
-    Block merge = Block.append(bob, document, Optional.of(beside), List.of(next), 0, new byte[0]);
-    return List.of(first, beside, next, merge, foreignPayloadType(document));
+    Block concurrent = Block.append(bob, document, Optional.empty(), List.of(), 1, new byte[0]);
+    Block next =
+        Block.append(alice, document, Optional.of(first), List.of(concurrent), 64, payload);
+    Block merge =
+        Block.append(bob, document, Optional.of(concurrent), List.of(next), 0, new byte[0]);
+    return List.of(first, concurrent, next, merge, blockWithUnknownPayloadType(document));
   }
 
-  private static Block foreignPayloadType(DocumentId document) {
+  private static Block blockWithUnknownPayloadType(DocumentId document) {
     Cid back = TestBlocks.cid(9);
     return Block.of(
         new BlockFields(
@@ -165,14 +167,14 @@ class GoldenTest {
             Long.MAX_VALUE));
   }
 
-  private static Block greatest() {
+  private static Block largestBlock() {
     return new FieldsBuilder()
         .payload(TestBlocks.filled(Block.PAYLOAD_BYTES_MAX))
         .parents(TestBlocks.cids(16))
         .build();
   }
 
-  private static byte[] counting(int from) {
+  private static byte[] ascendingBytes(int from) {
     byte[] bytes = new byte[32];
     for (int i = 0; i < 32; i++) {
       bytes[i] = (byte) (from + i);
