@@ -48,7 +48,7 @@ public final class CarReader {
   public static Decoded<CarReader> open(InputStream in) throws IOException {
     CarReader reader = new CarReader(in);
     try {
-      reader.roots = reader.header();
+      reader.roots = reader.readRoots();
       return new Decoded.Ok<>(reader);
     } catch (MalformedException e) {
       return new Decoded.Bad<>("not a CAR archive: " + e.getMessage());
@@ -69,21 +69,22 @@ public final class CarReader {
    */
   public Decoded<Optional<CarBlock>> next() throws IOException {
     try {
-      long length = length("section", SECTION_BYTES_MAX);
-      return new Decoded.Ok<>(length < 0 ? Optional.empty() : Optional.of(section((int) length)));
+      long length = readLength("section", SECTION_BYTES_MAX);
+      return new Decoded.Ok<>(
+          length < 0 ? Optional.empty() : Optional.of(readSection((int) length)));
     } catch (MalformedException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     }
   }
 
-  private List<Cid> header() throws IOException {
-    long length = length("header", HEADER_BYTES_MAX);
+  private List<Cid> readRoots() throws IOException {
+    long length = readLength("header", HEADER_BYTES_MAX);
     if (length <= 0) {
       throw new MalformedException("it has no header");
     }
     Decoded<List<Cid>> roots =
         DagCbor.decodeOpen(
-            take((int) length), HEADER_BYTES_MAX, HEADER_NESTING_MAX, CarReader::readHeader);
+            readBytes((int) length), HEADER_BYTES_MAX, HEADER_NESTING_MAX, CarReader::readHeader);
     if (roots.refusal().isPresent()) {
       throw new MalformedException("its header is invalid: " + roots.refusal().get());
     }
@@ -105,13 +106,13 @@ public final class CarReader {
     return List.copyOf(roots);
   }
 
-  private CarBlock section(int length) throws IOException {
-    byte[] section = take(length);
-    int at = cidLength(section);
-    Cid cid = cidOf(Arrays.copyOf(section, at));
-    byte[] bytes = Arrays.copyOfRange(section, at, section.length);
-    boolean isNamedBySha256 = cid.isBlock() || cid.isRawSha256();
-    if (isNamedBySha256 && !cid.digest().equals(Digest.sha256(bytes))) {
+  private CarBlock readSection(int length) throws IOException {
+    byte[] section = readBytes(length);
+    int offset = cidLength(section);
+    Cid cid = cidOf(Arrays.copyOf(section, offset));
+    byte[] bytes = Arrays.copyOfRange(section, offset, section.length);
+    boolean hasSha256Cid = cid.isBlock() || cid.isRawSha256();
+    if (hasSha256Cid && !cid.digest().equals(Digest.sha256(bytes))) {
       throw new MalformedException("the bytes stored under " + cid + " do not match that CID");
     }
     return new CarBlock(cid, bytes);
@@ -130,29 +131,29 @@ public final class CarReader {
     if (section.length > 1 && section[0] == 0x12 && section[1] == 0x20) {
       return Math.min(34, section.length); // version 0
     }
-    int at = 0;
+    int offset = 0;
     long digestBytes = 0;
     for (int number = 0; number < 4; number++) {
       digestBytes = 0;
       for (int shift = 0; ; shift += 7) {
-        if (at == section.length || shift == 7 * UVARINT_BYTES_MAX) {
+        if (offset == section.length || shift == 7 * UVARINT_BYTES_MAX) {
           throw new MalformedException("a section without a CID");
         }
-        int next = section[at++];
+        int next = section[offset++];
         digestBytes |= (next & 0x7fL) << shift;
         if (next >= 0) {
           break;
         }
       }
     }
-    if (digestBytes > section.length - at) {
+    if (digestBytes > section.length - offset) {
       throw new MalformedException("a section that ends inside its CID");
     }
-    return at + (int) digestBytes;
+    return offset + (int) digestBytes;
   }
 
   /** Reads a length prefix. Returns -1 at the end of the stream. */
-  private long length(String what, int max) throws IOException {
+  private long readLength(String label, int max) throws IOException {
     long value = 0;
     for (int i = 0; i < UVARINT_BYTES_MAX; i++) {
       int next = in.read();
@@ -160,33 +161,33 @@ public final class CarReader {
         return -1;
       }
       if (next < 0) {
-        throw endsEarly();
+        throw unexpectedEnd();
       }
       value |= (next & 0x7fL) << (7 * i);
       if (next < 0x80) {
-        return checked(what, value, max, i > 0 && next == 0);
+        return checkLength(label, value, max, i > 0 && next == 0);
       }
     }
     throw new MalformedException("a length of more than " + UVARINT_BYTES_MAX + " bytes");
   }
 
-  private static long checked(String what, long value, int max, boolean isPadded) {
+  private static long checkLength(String label, long value, int max, boolean isPadded) {
     if (isPadded || value > max || value == 0) {
       throw new MalformedException(
-          "a " + what + " of " + value + " bytes, 1.." + max + " are allowed");
+          "a " + label + " of " + value + " bytes, 1.." + max + " are allowed");
     }
     return value;
   }
 
-  private byte[] take(int length) throws IOException {
+  private byte[] readBytes(int length) throws IOException {
     byte[] bytes = in.readNBytes(length);
     if (bytes.length < length) {
-      throw endsEarly();
+      throw unexpectedEnd();
     }
     return bytes;
   }
 
-  private static MalformedException endsEarly() {
+  private static MalformedException unexpectedEnd() {
     return new MalformedException("it ends early");
   }
 }

@@ -35,7 +35,7 @@ public final class CarWriter {
               writer.endList().key("version").int64(CarReader.VERSION).endMap();
             });
     CarWriter car = new CarWriter(out);
-    car.uvarint(header.length);
+    car.writeUvarint(header.length);
     out.write(header);
     return car;
   }
@@ -46,13 +46,13 @@ public final class CarWriter {
    * @throws IOException if the stream fails
    */
   public void add(Cid cid, byte[] bytes) throws IOException {
-    byte[] name = cid.bytes();
-    uvarint(name.length + bytes.length);
-    out.write(name);
+    byte[] cidBytes = cid.bytes();
+    writeUvarint(cidBytes.length + bytes.length);
+    out.write(cidBytes);
     out.write(bytes);
   }
 
-  private void uvarint(int value) throws IOException {
+  private void writeUvarint(int value) throws IOException {
     int rest = value;
     while (rest > 0x7f) {
       out.write(rest & 0x7f | 0x80);

@@ -49,28 +49,30 @@ class CarTest {
   }
 
   @Test
-  void version2_isRefused() throws IOException {
+  void open_version2_isRejected() throws IOException {
     byte[] bytes = Vectors.bytes(Vectors.path("car/ipld-spec/carv2-basic/carv2-basic.car"));
     assertThat(CarReader.open(new ByteArrayInputStream(bytes)).refusal()).isPresent();
   }
 
   @Test
-  void b6_bytesThatDoNotHashToTheirName_areRefused() throws IOException {
+  void b6_next_bytesThatDoNotMatchTheirCid_areRejected() throws IOException {
     byte[] data = {1, 2, 3};
     for (Cid cid : List.of(Cid.ofDagCbor(data), Cid.ofRaw(data))) {
-      assertThat(only(cid, data).value()).isPresent();
-      assertThat(only(cid, new byte[] {1, 2, 4}).refusal().orElseThrow()).contains("do not match");
+      assertThat(readSingleSection(cid, data).value()).isPresent();
+      assertThat(readSingleSection(cid, new byte[] {1, 2, 4}).refusal().orElseThrow())
+          .contains("do not match");
     }
   }
 
-  private static Decoded<Optional<CarBlock>> only(Cid cid, byte[] data) throws IOException {
+  private static Decoded<Optional<CarBlock>> readSingleSection(Cid cid, byte[] data)
+      throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     CarWriter.begin(out, List.of(cid)).add(cid, data);
     return CarReader.open(new ByteArrayInputStream(out.toByteArray())).orThrow().next();
   }
 
   @Test
-  void hostileHeadersAndSections() throws IOException {
+  void malformedHeadersAndSections_areRejected() throws IOException {
     for (String header :
         List.of(
             "",
@@ -85,9 +87,9 @@ class CarTest {
             "11a265726f6f7473806776657273696f6e01",
             "0aa16776657273696f6e02",
             "ff7f")) {
-      boolean isRight = header.equals("11a265726f6f7473806776657273696f6e01");
+      boolean isValid = header.equals("11a265726f6f7473806776657273696f6e01");
       Decoded<CarReader> read = CarReader.open(in(header));
-      assertThat(read.value().isPresent()).as(header).isEqualTo(isRight);
+      assertThat(read.value().isPresent()).as(header).isEqualTo(isValid);
     }
     String head = "11a265726f6f7473806776657273696f6e01";
     for (String section :
@@ -116,7 +118,7 @@ class CarTest {
   }
 
   @Property(tries = 2_000)
-  void damagedArchives_areRefusedOrReadInBoundedMemory(@ForAll long seed) throws IOException {
+  void corruptArchives_areRejectedOrReadInBoundedMemory(@ForAll long seed) throws IOException {
     Random random = new Random(seed);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     byte[] data = new byte[random.nextInt(300)];
