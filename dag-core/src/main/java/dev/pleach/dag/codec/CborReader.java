@@ -60,12 +60,12 @@ public final class CborReader {
 
   /** Reads the start of a list. */
   public void startList() {
-    take(JsonToken.START_ARRAY, "a list");
+    consume(JsonToken.START_ARRAY, "a list");
   }
 
   /** Reads the end of the current list, which must have no more items. */
   public void endList() {
-    take(JsonToken.END_ARRAY, "the end of a list");
+    consume(JsonToken.END_ARRAY, "the end of a list");
   }
 
   /**
@@ -81,12 +81,12 @@ public final class CborReader {
 
   /** Reads the start of a map. */
   public void startMap() {
-    take(JsonToken.START_OBJECT, "a map");
+    consume(JsonToken.START_OBJECT, "a map");
   }
 
   /** Reads the end of the current map, which must have no more entries. */
   public void endMap() {
-    take(JsonToken.END_OBJECT, "the end of a map");
+    consume(JsonToken.END_OBJECT, "the end of a map");
   }
 
   /** Returns true if the next entry of the current map has this key. */
@@ -97,7 +97,8 @@ public final class CborReader {
   /** Reads the key of the next entry, which must equal the expected key. */
   public void key(String expected) {
     if (!atKey(expected)) {
-      throw new MalformedException("key '" + expected + "' expected, " + found() + " found");
+      throw new MalformedException(
+          "key '" + expected + "' expected, " + describeToken() + " found");
     }
     advance();
   }
@@ -121,38 +122,38 @@ public final class CborReader {
    * Reads an integer within the given inclusive bounds. The label names the integer in the error
    * message.
    */
-  public long int64(String what, long least, long greatest) {
+  public long int64(String label, long min, long max) {
     long value = int64();
-    if (value < least || value > greatest) {
-      throw new MalformedException(what + " is " + value + ", must be " + least + ".." + greatest);
+    if (value < min || value > max) {
+      throw new MalformedException(label + " is " + value + ", must be " + min + ".." + max);
     }
     return value;
   }
 
   /** Reads a byte string of at most {@code max} bytes. */
-  public byte[] bytes(String what, int max) {
+  public byte[] bytes(String label, int max) {
     if (token == JsonToken.VALUE_EMBEDDED_OBJECT && isLink()) {
-      throw new MalformedException(what + " as bytes expected, a link found");
+      throw new MalformedException(label + " as bytes expected, a link found");
     }
-    return rawBytes(what, max);
+    return rawBytes(label, max);
   }
 
   /** Reads a byte string of exactly {@code length} bytes. */
-  public byte[] bytesOf(String what, int length) {
-    byte[] bytes = bytes(what, length);
+  public byte[] bytesOf(String label, int length) {
+    byte[] bytes = bytes(label, length);
     if (bytes.length != length) {
-      throw new MalformedException(what + " has " + bytes.length + " bytes, must have " + length);
+      throw new MalformedException(label + " has " + bytes.length + " bytes, must have " + length);
     }
     return bytes;
   }
 
   /** Reads a string of at most {@code max} UTF-16 code units. */
-  public String text(String what, int max) {
-    expect(JsonToken.VALUE_STRING, what + " as text");
+  public String text(String label, int max) {
+    expect(JsonToken.VALUE_STRING, label + " as text");
     try {
       String text = parser.getText();
       if (text.length() > max) {
-        throw new MalformedException(what + " has " + text.length() + " units, at most " + max);
+        throw new MalformedException(label + " has " + text.length() + " units, at most " + max);
       }
       advance();
       return text;
@@ -165,7 +166,7 @@ public final class CborReader {
   public boolean bool() {
     boolean value = token == JsonToken.VALUE_TRUE;
     if (!value && token != JsonToken.VALUE_FALSE) {
-      throw new MalformedException("a truth value expected, " + found() + " found");
+      throw new MalformedException("a truth value expected, " + describeToken() + " found");
     }
     advance();
     return value;
@@ -173,13 +174,13 @@ public final class CborReader {
 
   /** Reads a null. */
   public void nil() {
-    take(JsonToken.VALUE_NULL, "null");
+    consume(JsonToken.VALUE_NULL, "null");
   }
 
   /** Reads a link. */
   public Cid link() {
     if (token != JsonToken.VALUE_EMBEDDED_OBJECT || !isLink()) {
-      throw new MalformedException("a link expected, " + found() + " found");
+      throw new MalformedException("a link expected, " + describeToken() + " found");
     }
     byte[] prefixed = rawBytes("link", Cid.BYTES_MAX + 1);
     if (prefixed.length == 0 || prefixed[0] != 0) {
@@ -210,26 +211,26 @@ public final class CborReader {
       return scalar();
     }
     int depthMax = Math.min(nestingMax, DagCbor.NESTING_MAX);
-    Deque<OpenValue> open = new ArrayDeque<>();
+    Deque<ContainerBuilder> builders = new ArrayDeque<>();
     while (true) {
       if (token == JsonToken.START_ARRAY || token == JsonToken.START_OBJECT) {
-        if (open.size() >= depthMax) {
+        if (builders.size() >= depthMax) {
           throw new MalformedException("nested too deep");
         }
-        open.push(token == JsonToken.START_ARRAY ? new OpenList() : new OpenMap());
+        builders.push(token == JsonToken.START_ARRAY ? new ListBuilder() : new MapBuilder());
         advance();
       } else if (token == JsonToken.FIELD_NAME) {
-        open.element().key(name());
+        builders.element().key(name());
         advance();
       } else if (atEnd()) {
-        Value whole = open.pop().close();
+        Value completed = builders.pop().build();
         advance();
-        if (open.isEmpty()) {
-          return whole;
+        if (builders.isEmpty()) {
+          return completed;
         }
-        open.element().add(whole);
+        builders.element().add(completed);
       } else {
-        open.element().add(scalar());
+        builders.element().add(scalar());
       }
     }
   }
@@ -249,20 +250,20 @@ public final class CborReader {
       case VALUE_STRING -> Value.of(text("text", Integer.MAX_VALUE));
       case VALUE_EMBEDDED_OBJECT ->
           isLink() ? Value.of(link()) : Value.of(rawBytes("bytes", Integer.MAX_VALUE));
-      default -> throw new MalformedException("a value expected, " + found() + " found");
+      default -> throw new MalformedException("a value expected, " + describeToken() + " found");
     };
   }
 
   /** Collects the items of a list or map that has not been read completely. */
-  private interface OpenValue {
+  private interface ContainerBuilder {
     void key(String next);
 
     void add(Value value);
 
-    Value close();
+    Value build();
   }
 
-  private static final class OpenList implements OpenValue {
+  private static final class ListBuilder implements ContainerBuilder {
     private final List<Value> values = new ArrayList<>();
 
     @Override
@@ -276,12 +277,12 @@ public final class CborReader {
     }
 
     @Override
-    public Value close() {
+    public Value build() {
       return Value.of(values);
     }
   }
 
-  private static final class OpenMap implements OpenValue {
+  private static final class MapBuilder implements ContainerBuilder {
     private final Map<String, Value> entries = new TreeMap<>(Value.KEY_ORDER);
     private String key = "";
 
@@ -298,7 +299,7 @@ public final class CborReader {
     }
 
     @Override
-    public Value close() {
+    public Value build() {
       return Value.of(entries);
     }
   }
@@ -319,16 +320,16 @@ public final class CborReader {
     }
   }
 
-  private byte[] rawBytes(String what, int max) {
-    expect(JsonToken.VALUE_EMBEDDED_OBJECT, what + " as bytes");
+  private byte[] rawBytes(String label, int max) {
+    expect(JsonToken.VALUE_EMBEDDED_OBJECT, label + " as bytes");
     try {
       byte[] bytes = parser.getBinaryValue();
       if (bytes == null) {
         throw new MalformedException(
-            what + " as bytes expected, undefined or a simple value found");
+            label + " as bytes expected, undefined or a simple value found");
       }
       if (bytes.length > max) {
-        throw new MalformedException(what + " has " + bytes.length + " bytes, at most " + max);
+        throw new MalformedException(label + " has " + bytes.length + " bytes, at most " + max);
       }
       advance();
       return bytes;
@@ -384,18 +385,18 @@ public final class CborReader {
     }
   }
 
-  private void take(JsonToken expected, String what) {
-    expect(expected, what);
+  private void consume(JsonToken expected, String label) {
+    expect(expected, label);
     advance();
   }
 
-  private void expect(JsonToken expected, String what) {
+  private void expect(JsonToken expected, String label) {
     if (token != expected) {
-      throw new MalformedException(what + " expected, " + found() + " found");
+      throw new MalformedException(label + " expected, " + describeToken() + " found");
     }
   }
 
-  private String found() {
+  private String describeToken() {
     return token == null
         ? "the end"
         : switch (token) {
@@ -442,7 +443,8 @@ public final class CborReader {
               + "; only tag 42 before a link is allowed");
     }
     if (token != JsonToken.VALUE_EMBEDDED_OBJECT) {
-      throw new MalformedException("tag 42 before " + found() + "; it belongs before bytes");
+      throw new MalformedException(
+          "tag 42 before " + describeToken() + "; it belongs before bytes");
     }
   }
 

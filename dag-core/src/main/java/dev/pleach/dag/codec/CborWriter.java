@@ -30,10 +30,10 @@ public final class CborWriter {
   /**
    * The single-character keys that blocks and most messages use. Each key caches its encoded bytes.
    */
-  private static final SerializedString[] ONE_LETTER_KEYS = new SerializedString[128];
+  private static final SerializedString[] SINGLE_CHAR_KEYS = new SerializedString[128];
 
   static {
-    Arrays.setAll(ONE_LETTER_KEYS, i -> new SerializedString(String.valueOf((char) i)));
+    Arrays.setAll(SINGLE_CHAR_KEYS, i -> new SerializedString(String.valueOf((char) i)));
   }
 
   private final Output out;
@@ -56,7 +56,7 @@ public final class CborWriter {
 
   /** Returns true if the body writes exactly these bytes. */
   static boolean writes(byte[] expected, Consumer<CborWriter> body) {
-    return run(expected.length, body).holds(expected);
+    return run(expected.length, body).contentEquals(expected);
   }
 
   private static Output run(int sizeHint, Consumer<CborWriter> body) {
@@ -97,8 +97,8 @@ public final class CborWriter {
   /** Writes the key of the next entry. */
   public CborWriter key(String key) {
     SerializedString encoded =
-        key.length() == 1 && key.charAt(0) < ONE_LETTER_KEYS.length
-            ? ONE_LETTER_KEYS[key.charAt(0)]
+        key.length() == 1 && key.charAt(0) < SINGLE_CHAR_KEYS.length
+            ? SINGLE_CHAR_KEYS[key.charAt(0)]
             : new SerializedString(key);
     return call(() -> generator.writeFieldName(encoded));
   }
@@ -227,7 +227,7 @@ public final class CborWriter {
         });
     boolean negative = value.signum() < 0;
     long bits = (negative ? value.not() : value).longValue();
-    out.overlay(negative ? 0x3b : 0x1b, bits);
+    out.overwriteLastInteger(negative ? 0x3b : 0x1b, bits);
   }
 
   private CborWriter call(IoAction action) {
@@ -248,11 +248,11 @@ public final class CborWriter {
       super(size);
     }
 
-    boolean holds(byte[] expected) {
+    boolean contentEquals(byte[] expected) {
       return Arrays.equals(buf, 0, count, expected, 0, expected.length);
     }
 
-    void overlay(int head, long bits) {
+    void overwriteLastInteger(int head, long bits) {
       buf[count - 9] = (byte) head;
       for (int i = 0; i < Long.BYTES; i++) {
         buf[count - 1 - i] = (byte) (bits >>> (8 * i));

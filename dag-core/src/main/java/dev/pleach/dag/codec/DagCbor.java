@@ -61,7 +61,7 @@ public final class DagCbor {
       Function<CborReader, ? extends T> read,
       BiConsumer<CborWriter, ? super T> write) {
     Decoded<T> lenient = decodeLenient(bytes, bytesMax, read);
-    return lenient instanceof Decoded.Ok<T> ok && !writesBack(bytes, ok.get(), write)
+    return lenient instanceof Decoded.Ok<T> ok && !roundTrips(bytes, ok.get(), write)
         ? new Decoded.Bad<>("not canonical: the same data is written in other bytes")
         : lenient;
   }
@@ -83,7 +83,7 @@ public final class DagCbor {
       return tooLong(bytes, bytesMax);
     }
     try {
-      CanonicalScan.check(bytes, nestingMax);
+      CanonicalCborValidator.check(bytes, nestingMax);
     } catch (MalformedException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     }
@@ -152,7 +152,7 @@ public final class DagCbor {
     return new Decoded.Bad<>(bytes.length + " bytes, at most " + bytesMax + " are allowed");
   }
 
-  private static <T> boolean writesBack(
+  private static <T> boolean roundTrips(
       byte[] bytes, T value, BiConsumer<CborWriter, ? super T> write) {
     try {
       return CborWriter.writes(bytes, writer -> write.accept(writer, value));

@@ -11,10 +11,10 @@ import java.util.Arrays;
  */
 public final class ProtoReader {
   private final byte[] bytes;
-  private int at;
+  private int position;
   private int tag;
   private long number;
-  private int from;
+  private int valueStart;
 
   /**
    * Creates a reader for an array. The array is not copied and must not be modified while it is
@@ -30,21 +30,21 @@ public final class ProtoReader {
    * @throws MalformedException if the bytes are not a protobuf message
    */
   public boolean next() {
-    if (at == bytes.length) {
+    if (position == bytes.length) {
       return false;
     }
-    long read = varint();
-    if (read >>> 3 == 0 || read >>> 32 != 0) {
-      throw new MalformedException("a field with the tag " + read);
+    long rawTag = varint();
+    if (rawTag >>> 3 == 0 || rawTag >>> 32 != 0) {
+      throw new MalformedException("a field with the tag " + rawTag);
     }
-    tag = (int) read;
-    from = at;
+    tag = (int) rawTag;
+    valueStart = position;
     switch (tag & 7) {
       case 0 -> number = varint();
       case 1 -> skip(Long.BYTES);
       case 2 -> {
         long length = varint();
-        from = at;
+        valueStart = position;
         skip(length);
       }
       case 5 -> skip(Integer.BYTES);
@@ -60,7 +60,7 @@ public final class ProtoReader {
 
   /** Returns a copy of the value of the current length-delimited field. */
   public byte[] bytes() {
-    return Arrays.copyOfRange(bytes, from, at);
+    return Arrays.copyOfRange(bytes, valueStart, position);
   }
 
   /** Returns the value of the current varint field. */
@@ -69,21 +69,21 @@ public final class ProtoReader {
   }
 
   private void skip(long length) {
-    if (length < 0 || length > bytes.length - at) {
+    if (length < 0 || length > bytes.length - position) {
       throw new MalformedException(
-          "a field of " + length + " bytes, but only " + rest() + " are left");
+          "a field of " + length + " bytes, but only " + remaining() + " are left");
     }
-    at += (int) length;
+    position += (int) length;
   }
 
-  private int rest() {
-    return bytes.length - at;
+  private int remaining() {
+    return bytes.length - position;
   }
 
   private long varint() {
     long value = 0;
-    for (int shift = 0; shift < 64 && at < bytes.length; shift += 7) {
-      byte next = bytes[at++];
+    for (int shift = 0; shift < 64 && position < bytes.length; shift += 7) {
+      byte next = bytes[position++];
       value |= (next & 0x7fL) << shift;
       if (next >= 0) {
         return value;

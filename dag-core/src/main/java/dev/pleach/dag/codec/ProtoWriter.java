@@ -48,12 +48,12 @@ public final class ProtoWriter {
   }
 
   private void varint(long value) {
-    long left = value;
-    while ((left & ~0x7fL) != 0) {
-      out.write((int) (left & 0x7f | 0x80));
-      left >>>= 7;
+    long remaining = value;
+    while ((remaining & ~0x7fL) != 0) {
+      out.write((int) (remaining & 0x7f | 0x80));
+      remaining >>>= 7;
     }
-    out.write((int) left);
+    out.write((int) remaining);
   }
 
   /** Returns the bytes written so far. */

@@ -27,17 +27,17 @@ import java.util.List;
  */
 final class ValueReader {
   private final byte[] bytes;
-  private int at;
+  private int position;
 
   /**
    * The number of items that the unfinished lists and maps still expect. Each item takes at least
    * one byte, which bounds the declared counts.
    */
-  private long owed;
+  private long pendingItems;
 
   private ValueReader(byte[] bytes, int from) {
     this.bytes = bytes;
-    this.at = from;
+    this.position = from;
   }
 
   /**
@@ -50,24 +50,24 @@ final class ValueReader {
   static Value read(byte[] bytes, int from, int nestingMax) {
     ValueReader reader = new ValueReader(bytes, from);
     Value value = reader.value(nestingMax);
-    if (reader.at != bytes.length) {
+    if (reader.position != bytes.length) {
       throw new MalformedException("bytes follow after the end");
     }
     return value;
   }
 
   private Value value(int nestingMax) {
-    int head = next();
+    int head = readByte();
     long number = argument(head);
     return switch (head >> 5) {
       case UNSIGNED -> new Value.Int(unsigned(number));
       case NEGATIVE -> new Value.Int(unsigned(number).not());
-      case BYTES -> Value.of(Arrays.copyOfRange(bytes, skip(number), at));
+      case BYTES -> Value.of(Arrays.copyOfRange(bytes, skip(number), position));
       case TEXT -> Value.of(text(number));
-      case LIST -> list(open(number, 1, nestingMax), nestingMax - 1);
-      case MAP -> map(open(number, 2, nestingMax), nestingMax - 1);
+      case LIST -> list(enterContainer(number, 1, nestingMax), nestingMax - 1);
+      case MAP -> map(enterContainer(number, 2, nestingMax), nestingMax - 1);
       case TAG -> link(number);
-      default -> other(head, number);
+      default -> simpleOrFloat(head, number);
     };
   }
 
@@ -76,21 +76,23 @@ final class ValueReader {
     return number >= 0 ? signed : signed.add(BigInteger.ONE.shiftLeft(Long.SIZE));
   }
 
-  private int open(long count, int itemsEach, int nestingMax) {
+  private int enterContainer(long count, int itemsEach, int nestingMax) {
     if (nestingMax <= 0) {
       throw new MalformedException("nested too deep");
     }
-    if (count < 0 || count > bytes.length || owed + itemsEach * count > bytes.length - at) {
+    if (count < 0
+        || count > bytes.length
+        || pendingItems + itemsEach * count > bytes.length - position) {
       throw new MalformedException("the bytes end early: more items claimed than bytes are left");
     }
-    owed += itemsEach * count;
+    pendingItems += itemsEach * count;
     return (int) count;
   }
 
   private Value list(int size, int nestingMax) {
     Value[] items = new Value[size];
     for (int i = 0; i < size; i++) {
-      owed--;
+      pendingItems--;
       items[i] = value(nestingMax);
     }
     return Value.of(List.of(items));
@@ -100,7 +102,7 @@ final class ValueReader {
     String[] keys = new String[size];
     Value[] values = new Value[size];
     for (int i = 0; i < size; i++) {
-      owed -= 2;
+      pendingItems -= 2;
       keys[i] = text(length(TEXT, "a key that is not a string"));
       values[i] = value(nestingMax);
     }
@@ -109,13 +111,13 @@ final class ValueReader {
 
   private Value link(long tag) {
     int from = skip(length(BYTES, "a tag that is not followed by a byte string"));
-    if (tag != LINK_TAG || from == at || bytes[from] != 0) {
+    if (tag != LINK_TAG || from == position || bytes[from] != 0) {
       throw new MalformedException("only tag 42 before 00 and a CID is allowed");
     }
-    return Value.of(Cid.of(Arrays.copyOfRange(bytes, from + 1, at)));
+    return Value.of(Cid.of(Arrays.copyOfRange(bytes, from + 1, position)));
   }
 
-  private static Value other(int head, long number) {
+  private static Value simpleOrFloat(int head, long number) {
     return switch (head) {
       case FALSE, TRUE -> Value.of(head == TRUE);
       case NULL -> Value.NULL;
@@ -126,13 +128,13 @@ final class ValueReader {
 
   private String text(long length) {
     int from = skip(length);
-    return new String(bytes, from, at - from, StandardCharsets.UTF_8);
+    return new String(bytes, from, position - from, StandardCharsets.UTF_8);
   }
 
-  private long length(int type, String otherwise) {
-    int head = next();
+  private long length(int type, String errorMessage) {
+    int head = readByte();
     if (head >> 5 != type) {
-      throw new MalformedException(otherwise);
+      throw new MalformedException(errorMessage);
     }
     return argument(head);
   }
@@ -147,21 +149,21 @@ final class ValueReader {
     }
     long number = 0;
     for (int i = 1 << (info - 24); i > 0; i--) {
-      number = number << Byte.SIZE | next();
+      number = number << Byte.SIZE | readByte();
     }
     return number;
   }
 
-  private int next() {
+  private int readByte() {
     return bytes[skip(1)] & 0xff;
   }
 
   /** Skips the given number of bytes and returns their start offset. */
   private int skip(long length) {
-    if (length < 0 || length > bytes.length - at) {
+    if (length < 0 || length > bytes.length - position) {
       throw new MalformedException("the bytes end early");
     }
-    at += (int) length;
-    return at - (int) length;
+    position += (int) length;
+    return position - (int) length;
   }
 }

@@ -32,8 +32,8 @@ final class ValueWriter {
   private byte[] out;
   private int length;
 
-  private ValueWriter(int room) {
-    out = new byte[room];
+  private ValueWriter(int capacity) {
+    out = new byte[capacity];
   }
 
   /**
@@ -42,8 +42,8 @@ final class ValueWriter {
    * @throws IllegalArgumentException if the value is nested deeper than {@link DagCbor#NESTING_MAX}
    */
   static byte[] write(Value value) {
-    boolean nests = value instanceof Value.MapValue || value instanceof Value.ListValue;
-    ValueWriter writer = new ValueWriter(nests ? 320 : 32);
+    boolean isContainer = value instanceof Value.MapValue || value instanceof Value.ListValue;
+    ValueWriter writer = new ValueWriter(isContainer ? 320 : 32);
     writer.value(value, DagCbor.NESTING_MAX);
     return Arrays.copyOf(writer.out, writer.length);
   }
@@ -56,25 +56,25 @@ final class ValueWriter {
       boolean isNegative = big.signum() < 0;
       head(isNegative ? NEGATIVE : UNSIGNED, isNegative ? ~big.longValue() : big.longValue());
     } else if (value instanceof Value.MapValue map) {
-      open(MAP, map.entries().size(), nestingMax);
+      startContainer(MAP, map.entries().size(), nestingMax);
       for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
         text(entry.getKey());
         value(entry.getValue(), nestingMax - 1);
       }
     } else if (value instanceof Value.ListValue list) {
       List<Value> items = list.values();
-      open(LIST, items.size(), nestingMax);
+      startContainer(LIST, items.size(), nestingMax);
       for (Value item : items) {
         value(item, nestingMax - 1);
       }
     } else {
-      other(value);
+      otherScalar(value);
     }
   }
 
-  private void other(Value value) {
-    if (value instanceof Value.Bool truth) {
-      put(truth.value() ? TRUE : FALSE, 0, 0);
+  private void otherScalar(Value value) {
+    if (value instanceof Value.Bool bool) {
+      put(bool.value() ? TRUE : FALSE, 0, 0);
     } else if (value instanceof Value.Float64 number) {
       put(FLOAT_64, Double.doubleToLongBits(number.value()), Long.BYTES);
     } else if (value instanceof Value.ByteString bytes) {
@@ -91,7 +91,7 @@ final class ValueWriter {
     }
   }
 
-  private void open(int type, int size, int nestingMax) {
+  private void startContainer(int type, int size, int nestingMax) {
     if (nestingMax <= 0) {
       throw new IllegalArgumentException("nested deeper than " + DagCbor.NESTING_MAX);
     }
@@ -120,7 +120,7 @@ final class ValueWriter {
   }
 
   private void put(int first, long number, int bytes) {
-    makeRoom(HEAD_BYTES_MAX);
+    ensureCapacity(HEAD_BYTES_MAX);
     out[length++] = (byte) first;
     for (int i = bytes - 1; i >= 0; i--) {
       out[length++] = (byte) (number >>> (Byte.SIZE * i));
@@ -128,14 +128,14 @@ final class ValueWriter {
   }
 
   private void put(byte[] bytes) {
-    makeRoom(bytes.length);
+    ensureCapacity(bytes.length);
     System.arraycopy(bytes, 0, out, length, bytes.length);
     length += bytes.length;
   }
 
-  private void makeRoom(int more) {
-    if (more > out.length - length) {
-      out = Arrays.copyOf(out, Math.max(2 * out.length, length + more));
+  private void ensureCapacity(int additionalBytes) {
+    if (additionalBytes > out.length - length) {
+      out = Arrays.copyOf(out, Math.max(2 * out.length, length + additionalBytes));
     }
   }
 }

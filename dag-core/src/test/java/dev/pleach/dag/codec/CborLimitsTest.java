@@ -15,7 +15,7 @@ class CborLimitsTest {
   private static final int ANY_LENGTH = 1 << 26;
 
   @Test
-  void b1_nestingTenMillionDeep_listsMapsAndTags() {
+  void b1_listsMapsAndTagsNestedMillionsDeep_areRejected() {
     byte[] lists = filled(10_000_000, 0x81);
     assertThat(DagCbor.decode(lists, ANY_LENGTH).refusal()).contains("nested too deep");
     byte[] indefinite = filled(10_000_000, 0x9f);
@@ -32,7 +32,7 @@ class CborLimitsTest {
   }
 
   @Test
-  void nesting_atTheLimitAndOnePast() {
+  void nestingAtLimit_isAcceptedAndOneMoreIsRejected() {
     byte[] atLimit = filled(DagCbor.NESTING_MAX + 1, 0x81);
     atLimit[DagCbor.NESTING_MAX] = 0;
     assertThat(DagCbor.decode(atLimit, ANY_LENGTH).refusal()).isEmpty();
@@ -42,9 +42,9 @@ class CborLimitsTest {
   }
 
   @Test
-  void nesting_ofASkippedFieldIsBoundedToo() {
+  void nesting_inSkippedField_isLimited() {
     byte[] past = filled(300, 0x81);
-    Decoded<String> verdict =
+    Decoded<String> result =
         DagCbor.decodeLenient(
             past,
             ANY_LENGTH,
@@ -53,11 +53,11 @@ class CborLimitsTest {
               reader.skipToEndOfList();
               return "skipped";
             });
-    assertThat(verdict.refusal()).contains("nested too deep");
+    assertThat(result.refusal()).contains("nested too deep");
   }
 
   @Test
-  void b2_claimedLengthsAllocateNothing() {
+  void b2_hugeDeclaredLengths_causeNoLargeAllocation() {
     for (String major : List.of("5", "7", "9", "b")) {
       for (String length :
           List.of(
@@ -78,7 +78,7 @@ class CborLimitsTest {
   }
 
   @Test
-  void b3_nestedListsThatEachClaimTheBytesLeft() {
+  void b3_nestedListsThatEachDeclareAllRemainingBytes_useLittleMemory() {
     int count = 100;
     byte[] bytes = new byte[40_000];
     for (int i = 0; i < count; i++) {
@@ -102,7 +102,7 @@ class CborLimitsTest {
   }
 
   @Test
-  void hugeBignum_isRefusedUnbuilt() {
+  void hugeBignum_isRejectedWithoutBeingBuilt() {
     byte[] bytes = filled(1_000_006, 0x7f);
     byte[] head = HexFormat.of().parseHex("c25a000f4240");
     System.arraycopy(head, 0, bytes, 0, head.length);
@@ -118,7 +118,7 @@ class CborLimitsTest {
   }
 
   @Test
-  void keysThatCollideInEveryHashTableOfStrings_stayCheap() {
+  void keysWithCollidingHashCodes_areDecodedCheaply() {
     // "Aa" and "BB" have the same String.hashCode, and so do all their concatenations of equal
     // length.
     List<String> keys = List.of("");

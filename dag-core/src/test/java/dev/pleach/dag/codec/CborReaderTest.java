@@ -18,7 +18,7 @@ class CborReaderTest {
   private static final int ANY_LENGTH = 1_000;
 
   @Test
-  void everyKindOfItemIsTaken() {
+  void reader_readsEveryKindOfItem() {
     Cid cid = Cid.ofDagCbor(new byte[1]);
     byte[] bytes =
         CborWriter.write(
@@ -85,78 +85,79 @@ class CborReaderTest {
   }
 
   @Test
-  void bounds_ofNumbersBytesAndText() {
-    assertTaken("03", reader -> reader.int64("n", 3, 3));
-    assertRefused("02", reader -> reader.int64("n", 3, 9), "n is 2, must be 3..9");
-    assertRefused("0a", reader -> reader.int64("n", 3, 9), "n is 10, must be 3..9");
-    assertTaken("420000", reader -> reader.bytes("b", 2));
-    assertRefused("420000", reader -> reader.bytes("b", 1), "b has 2 bytes, at most 1");
-    assertTaken("420000", reader -> reader.bytesOf("b", 2));
-    assertRefused("4100", reader -> reader.bytesOf("b", 2), "b has 1 bytes, must have 2");
-    assertRefused("43000000", reader -> reader.bytesOf("b", 2), "b has 3 bytes, at most 2");
-    assertTaken("626161", reader -> reader.text("t", 2));
-    assertRefused("626161", reader -> reader.text("t", 1), "t has 2 units, at most 1");
+  void boundsOfNumbersBytesAndStrings_areEnforced() {
+    assertAccepted("03", reader -> reader.int64("n", 3, 3));
+    assertRejected("02", reader -> reader.int64("n", 3, 9), "n is 2, must be 3..9");
+    assertRejected("0a", reader -> reader.int64("n", 3, 9), "n is 10, must be 3..9");
+    assertAccepted("420000", reader -> reader.bytes("b", 2));
+    assertRejected("420000", reader -> reader.bytes("b", 1), "b has 2 bytes, at most 1");
+    assertAccepted("420000", reader -> reader.bytesOf("b", 2));
+    assertRejected("4100", reader -> reader.bytesOf("b", 2), "b has 1 bytes, must have 2");
+    assertRejected("43000000", reader -> reader.bytesOf("b", 2), "b has 3 bytes, at most 2");
+    assertAccepted("626161", reader -> reader.text("t", 2));
+    assertRejected("626161", reader -> reader.text("t", 1), "t has 2 units, at most 1");
   }
 
   @Test
-  void integers_widerThan64Bits() {
-    assertTaken("1b7fffffffffffffff", CborReader::int64);
-    assertTaken("3b7fffffffffffffff", CborReader::int64);
-    assertRefused("1b8000000000000000", CborReader::int64, "does not fit 64 bits");
-    assertRefused("3b8000000000000000", CborReader::int64, "does not fit 64 bits");
-    assertRefused("c24101", CborReader::int64, "bignum");
+  void int64_integerWiderThan64Bits_isRejected() {
+    assertAccepted("1b7fffffffffffffff", CborReader::int64);
+    assertAccepted("3b7fffffffffffffff", CborReader::int64);
+    assertRejected("1b8000000000000000", CborReader::int64, "does not fit 64 bits");
+    assertRejected("3b8000000000000000", CborReader::int64, "does not fit 64 bits");
+    assertRejected("c24101", CborReader::int64, "bignum");
   }
 
   @Test
-  void anotherShape_isNamedInWords() {
-    assertRefused("01", reader -> reader.text("t", 9), "t as text expected, an integer found");
-    assertRefused("6161", CborReader::int64, "an integer expected, text found");
-    assertRefused("f5", reader -> reader.bytes("b", 9), "b as bytes expected, a truth value found");
-    assertRefused("f6", CborReader::bool, "a truth value expected, null found");
-    assertRefused("01", CborReader::link, "a link expected, an integer found");
-    assertRefused("4101", CborReader::link, "a link expected, bytes found");
-    assertRefused("fb3ff8000000000000", CborReader::int64, "an integer expected, a float found");
-    assertRefused("80", reader -> run(reader::startMap), "a map expected, a list found");
-    assertRefused("a0", reader -> run(reader::startList), "a list expected, a map found");
-    assertRefused("00", reader -> run(reader::nil), "null expected, an integer found");
-    assertRefused("00", reader -> run(reader::endList), "the end of a list expected");
-    assertRefused("00", reader -> run(reader::endMap), "the end of a map expected");
-    assertRefused("", reader -> run(reader::nil), "null expected, the end found");
-    assertRefused("a0", reader -> key(reader, "a"), "key 'a' expected, the end of a map found");
-    assertRefused("a1616200", reader -> key(reader, "a"), "key 'a' expected, another key found");
-    assertRefused("8100", reader -> run(() -> openAndClose(reader)), "end of a list expected");
+  void unexpectedItem_messageNamesExpectedAndFoundType() {
+    assertRejected("01", reader -> reader.text("t", 9), "t as text expected, an integer found");
+    assertRejected("6161", CborReader::int64, "an integer expected, text found");
+    assertRejected(
+        "f5", reader -> reader.bytes("b", 9), "b as bytes expected, a truth value found");
+    assertRejected("f6", CborReader::bool, "a truth value expected, null found");
+    assertRejected("01", CborReader::link, "a link expected, an integer found");
+    assertRejected("4101", CborReader::link, "a link expected, bytes found");
+    assertRejected("fb3ff8000000000000", CborReader::int64, "an integer expected, a float found");
+    assertRejected("80", reader -> run(reader::startMap), "a map expected, a list found");
+    assertRejected("a0", reader -> run(reader::startList), "a list expected, a map found");
+    assertRejected("00", reader -> run(reader::nil), "null expected, an integer found");
+    assertRejected("00", reader -> run(reader::endList), "the end of a list expected");
+    assertRejected("00", reader -> run(reader::endMap), "the end of a map expected");
+    assertRejected("", reader -> run(reader::nil), "null expected, the end found");
+    assertRejected("a0", reader -> key(reader, "a"), "key 'a' expected, the end of a map found");
+    assertRejected("a1616200", reader -> key(reader, "a"), "key 'a' expected, another key found");
+    assertRejected("8100", reader -> run(() -> openAndClose(reader)), "end of a list expected");
   }
 
   @Test
-  void truthValues_areToldApart() {
+  void bool_distinguishesTrueAndFalse() {
     assertThat(decode("f5", CborReader::bool)).isEqualTo(new Decoded.Ok<>(true));
     assertThat(decode("f4", CborReader::bool)).isEqualTo(new Decoded.Ok<>(false));
   }
 
   @Test
-  void linkWhereBytesAreExpected_isNotTakenForItsBytes() {
+  void bytes_linkInsteadOfByteString_isRejected() {
     String link = "d82a5825" + "0001711220" + "ab".repeat(32);
-    assertTaken(link, CborReader::link);
-    assertRefused(link, reader -> reader.bytes("b", 99), "b as bytes expected, a link found");
-    assertRefused(link, reader -> reader.bytesOf("b", 37), "b as bytes expected, a link found");
+    assertAccepted(link, CborReader::link);
+    assertRejected(link, reader -> reader.bytes("b", 99), "b as bytes expected, a link found");
+    assertRejected(link, reader -> reader.bytesOf("b", 37), "b as bytes expected, a link found");
   }
 
   @Test
-  void rest_ofAListIsSkippedButMustBeCanonicalInAnOpenShape() {
-    assertOpen("8101", "1");
-    assertOpen("83018202a16161f643010203", "1");
-    assertThat(open("820118ff").value()).contains("1");
-    assertThat(open("82011801").refusal().orElseThrow()).contains("not canonical");
-    assertThat(open("9f01ff").refusal().orElseThrow()).contains("not canonical");
-    assertThat(open("8201818181f6").refusal()).contains("nested too deep");
-    assertThat(open("820181818080").refusal()).isNotEmpty();
-    assertThat(open("82018180").value()).contains("1");
-    assertThat(open("80").refusal().orElseThrow()).contains("an integer expected");
-    assertThat(open("8101f6").refusal().orElseThrow()).contains("bytes follow");
+  void decodeOpen_skippedListItems_mustBeCanonical() {
+    assertFirstItem("8101", "1");
+    assertFirstItem("83018202a16161f643010203", "1");
+    assertThat(decodeFirstItem("820118ff").value()).contains("1");
+    assertThat(decodeFirstItem("82011801").refusal().orElseThrow()).contains("not canonical");
+    assertThat(decodeFirstItem("9f01ff").refusal().orElseThrow()).contains("not canonical");
+    assertThat(decodeFirstItem("8201818181f6").refusal()).contains("nested too deep");
+    assertThat(decodeFirstItem("820181818080").refusal()).isNotEmpty();
+    assertThat(decodeFirstItem("82018180").value()).contains("1");
+    assertThat(decodeFirstItem("80").refusal().orElseThrow()).contains("an integer expected");
+    assertThat(decodeFirstItem("8101f6").refusal().orElseThrow()).contains("bytes follow");
   }
 
   @Test
-  void unknownRuntimeException_becomesARefusal() {
+  void decodeLenient_unexpectedRuntimeException_becomesRejection() {
     Decoded<String> decoded =
         DagCbor.decodeLenient(
             new byte[1],
@@ -168,7 +169,7 @@ class CborReaderTest {
   }
 
   @Test
-  void writerThatThrows_isARefusal() {
+  void decode_writerThrows_becomesRejection() {
     Decoded<Long> decoded =
         DagCbor.decode(
             new byte[1],
@@ -181,7 +182,7 @@ class CborReaderTest {
   }
 
   @Test
-  void decoded_mapsValuesAndKeepsRefusals() {
+  void decoded_mapsValuesAndPreservesRejections() {
     Decoded<Integer> good = new Decoded.Ok<>(1);
     Decoded<Integer> bad = new Decoded.Bad<>("why");
     assertThat(good.map(n -> n + 1)).isEqualTo(new Decoded.Ok<>(2));
@@ -196,16 +197,16 @@ class CborReaderTest {
 
   @Test
   void value_depthIsCountedFromTheItemItself() {
-    assertTaken("00", reader -> reader.value(0));
-    assertRefused("80", reader -> reader.value(0), "nested too deep");
-    assertRefused("a0", reader -> reader.value(0), "nested too deep");
-    assertTaken("8100", reader -> reader.value(1));
-    assertTaken("a1616100", reader -> reader.value(1));
-    assertRefused("a1616180", reader -> reader.value(1), "nested too deep");
-    assertRefused("8180", reader -> reader.value(1), "nested too deep");
+    assertAccepted("00", reader -> reader.value(0));
+    assertRejected("80", reader -> reader.value(0), "nested too deep");
+    assertRejected("a0", reader -> reader.value(0), "nested too deep");
+    assertAccepted("8100", reader -> reader.value(1));
+    assertAccepted("a1616100", reader -> reader.value(1));
+    assertRejected("a1616180", reader -> reader.value(1), "nested too deep");
+    assertRejected("8180", reader -> reader.value(1), "nested too deep");
   }
 
-  private static Decoded<String> open(String hex) {
+  private static Decoded<String> decodeFirstItem(String hex) {
     return DagCbor.decodeOpen(
         HexFormat.of().parseHex(hex),
         ANY_LENGTH,
@@ -218,8 +219,8 @@ class CborReaderTest {
         });
   }
 
-  private static void assertOpen(String hex, String first) {
-    assertThat(open(hex)).isEqualTo(new Decoded.Ok<>(first));
+  private static void assertFirstItem(String hex, String first) {
+    assertThat(decodeFirstItem(hex)).isEqualTo(new Decoded.Ok<>(first));
   }
 
   private static Value key(CborReader reader, String key) {
@@ -238,11 +239,11 @@ class CborReaderTest {
     return Value.NULL;
   }
 
-  private static void assertTaken(String hex, Function<CborReader, ?> read) {
+  private static void assertAccepted(String hex, Function<CborReader, ?> read) {
     assertThat(decode(hex, read).refusal()).as(hex).isEmpty();
   }
 
-  private static void assertRefused(String hex, Function<CborReader, ?> read, String reason) {
+  private static void assertRejected(String hex, Function<CborReader, ?> read, String reason) {
     assertThat(decode(hex, read).refusal().orElseThrow()).as(hex).contains(reason);
   }
 

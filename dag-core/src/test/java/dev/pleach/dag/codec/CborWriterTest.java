@@ -19,40 +19,41 @@ import org.junit.jupiter.api.Test;
  */
 class CborWriterTest {
   @Test
-  void text_ofAnyLengthHasADefiniteHead() {
+  void string_ofAnyLength_hasDefiniteLengthHeader() {
     for (int length :
         new int[] {0, 23, 24, 255, 256, 3_996, 3_997, 9_000, 65_535, 65_536, 200_000}) {
-      for (String letter : List.of("a", "ä", "€", "𝄞")) {
-        Value text = Value.of(letter.repeat(length));
+      for (String character : List.of("a", "ä", "€", "𝄞")) {
+        Value text = Value.of(character.repeat(length));
         byte[] bytes = DagCbor.encode(text);
-        assertThat(bytes.length).isEqualTo(head(letter, length) + utf8(letter) * length);
+        assertThat(bytes.length)
+            .isEqualTo(headerLength(character, length) + utf8(character) * length);
         assertThat(DagCbor.decode(bytes, bytes.length).value()).contains(text);
       }
     }
   }
 
   @Test
-  void key_ofAnyLengthHasADefiniteHead() {
+  void key_ofAnyLength_hasDefiniteLengthHeader() {
     for (int length : new int[] {0, 23, 24, 255, 256, 3_996, 3_997, 3_998, 9_000, 2_000_000}) {
       Value map = Value.of(Map.of("k".repeat(length), Value.NULL));
       byte[] bytes = DagCbor.encode(map);
-      assertThat(bytes.length).isEqualTo(1 + head("k", length) + length + 1);
+      assertThat(bytes.length).isEqualTo(1 + headerLength("k", length) + length + 1);
       assertThat(DagCbor.decode(bytes, bytes.length).value()).contains(map);
     }
   }
 
   @Test
-  void key_ofOneLetter() {
-    for (String letter : List.of("\u0000", "a", "\u007f", "\u0080", "ä", "€")) {
-      Value map = Value.of(Map.of(letter, Value.NULL));
+  void key_ofOneCharacter_roundTrips() {
+    for (String character : List.of("\u0000", "a", "\u007f", "\u0080", "ä", "€")) {
+      Value map = Value.of(Map.of(character, Value.NULL));
       byte[] bytes = DagCbor.encode(map);
-      assertThat(bytes.length).isEqualTo(1 + head(letter, 1) + utf8(letter) + 1);
+      assertThat(bytes.length).isEqualTo(1 + headerLength(character, 1) + utf8(character) + 1);
       assertThat(DagCbor.decode(bytes, bytes.length).value()).contains(map);
     }
   }
 
   @Test
-  void text_withAnUnpairedSurrogateIsRefused() {
+  void string_withUnpairedSurrogate_isRejected() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> CborWriter.write(8, writer -> writer.text("a\ud800")));
     assertThatIllegalArgumentException()
@@ -60,7 +61,7 @@ class CborWriterTest {
   }
 
   @Test
-  void integers_areShortest() {
+  void integers_useTheShortestEncoding() {
     assertThat(hex(0)).isEqualTo("00");
     assertThat(hex(23)).isEqualTo("17");
     assertThat(hex(24)).isEqualTo("1818");
@@ -82,7 +83,7 @@ class CborWriterTest {
   }
 
   @Test
-  void wideIntegers_betweenOthersAndAcrossTheLibrarysBuffer() {
+  void wideIntegers_acrossLibraryBufferBoundaries_roundTrip() {
     BigInteger greatest = BigInteger.TWO.pow(64).subtract(BigInteger.ONE);
     BigInteger least = BigInteger.TWO.pow(64).negate();
     List<Value> values = new ArrayList<>();
@@ -96,7 +97,7 @@ class CborWriterTest {
   }
 
   @Test
-  void body_thatWritesNoItemOrTwoIsOurOwnFault() {
+  void write_noItemOrTwoItems_throws() {
     assertThatThrownBy(() -> CborWriter.write(8, writer -> {}))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> CborWriter.write(8, writer -> writer.int64(1).int64(2)))
@@ -104,7 +105,7 @@ class CborWriterTest {
   }
 
   @Test
-  void body_thatLeavesSomethingOpenIsOurOwnFault() {
+  void write_unfinishedListOrMap_throws() {
     assertThatThrownBy(() -> CborWriter.write(8, writer -> writer.startList(0)))
         .isInstanceOf(IllegalStateException.class);
     assertThatThrownBy(() -> CborWriter.write(8, writer -> writer.startMap(1).key("a")))
@@ -112,7 +113,7 @@ class CborWriterTest {
   }
 
   @Test
-  void list_withFewerOrMoreItemsThanSaidIsOurOwnFault() {
+  void list_withFewerOrMoreItemsThanDeclared_throws() {
     assertThatThrownBy(() -> CborWriter.write(8, writer -> writer.startList(2).nil().endList()))
         .isInstanceOf(RuntimeException.class);
     assertThatThrownBy(
@@ -121,7 +122,7 @@ class CborWriterTest {
   }
 
   @Test
-  void value_nestedDeeperThanCanBeReadIsRefused() {
+  void encode_valueNestedBeyondTheReadLimit_throws() {
     Value atLimit = nested(DagCbor.NESTING_MAX);
     byte[] bytes = DagCbor.encode(atLimit);
     assertThat(DagCbor.decode(bytes, bytes.length).value()).contains(atLimit);
@@ -153,12 +154,12 @@ class CborWriterTest {
     return HexFormat.of().formatHex(direct);
   }
 
-  private static int head(String letter, int length) {
-    int bytes = utf8(letter) * length;
+  private static int headerLength(String character, int length) {
+    int bytes = utf8(character) * length;
     return bytes < 24 ? 1 : bytes < 256 ? 2 : bytes < 65_536 ? 3 : 5;
   }
 
-  private static int utf8(String letter) {
-    return letter.getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
+  private static int utf8(String character) {
+    return character.getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
   }
 }

@@ -24,22 +24,22 @@ class DagCborPropertiesTest {
   private static final int ANY_LENGTH = 1 << 20;
 
   @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-  void everyValueComesBack(@ForAll("values") Value value) {
+  void everyValue_roundTrips(@ForAll("values") Value value) {
     byte[] bytes = DagCbor.encode(value);
-    Value back = DagCbor.decode(bytes, bytes.length).orThrow();
-    assertThat(back).isEqualTo(value).hasSameHashCodeAs(value);
-    assertThat(back.toString()).isEqualTo(value.toString());
+    Value decoded = DagCbor.decode(bytes, bytes.length).orThrow();
+    assertThat(decoded).isEqualTo(value).hasSameHashCodeAs(value);
+    assertThat(decoded.toString()).isEqualTo(value.toString());
   }
 
   @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-  void valuesAreEqualExactlyWhenTheirBytesAre(
+  void values_areEqualIfAndOnlyIfTheirBytesAreEqual(
       @ForAll("values") Value left, @ForAll("values") Value right) {
     boolean sameBytes = Arrays.equals(DagCbor.encode(left), DagCbor.encode(right));
     assertThat(left.equals(right)).isEqualTo(sameBytes);
   }
 
   @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-  void openReadingAcceptsWhatStrictReadingAccepts(@ForAll("values") Value value) {
+  void decodeOpen_acceptsWhatDecodeAccepts(@ForAll("values") Value value) {
     byte[] bytes = DagCbor.encode(value);
     assertThat(
             DagCbor.decodeOpen(
@@ -48,7 +48,7 @@ class DagCborPropertiesTest {
   }
 
   @Property(tries = 500, edgeCases = EdgeCasesMode.NONE)
-  void wholeValuesAreWrittenAndReadAsByTheLibrary(
+  void valueWriterAndReader_matchTheLibrary(
       @ForAll("values") Value value, @ForAll @IntRange(max = 4) int nestingMax) {
     byte[] bytes = CborWriter.write(64, writer -> writer.value(value));
 
@@ -59,7 +59,7 @@ class DagCborPropertiesTest {
   }
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-  void entriesOfAMapAreThoseOfATree(
+  void mapEntries_behaveLikeATreeMap(
       @ForAll("keys") List<String> keys, @ForAll("keys") List<String> others) {
     TreeMap<String, Value> tree = new TreeMap<>(Value.KEY_ORDER);
     Value[] values = new Value[keys.size()];
@@ -89,31 +89,31 @@ class DagCborPropertiesTest {
   }
 
   @Property(tries = 5_000)
-  void randomBytesNeverThrow(@ForAll @Size(max = 64) byte[] bytes) {
-    judge(bytes);
+  void decode_randomBytes_neverThrows(@ForAll @Size(max = 64) byte[] bytes) {
+    assertRoundTripsOrIsRejected(bytes);
   }
 
   @Property(tries = 5_000)
-  void bytesNearCborNeverThrow(@ForAll("nearCbor") byte[] bytes) {
-    judge(bytes);
+  void decode_cborLikeBytes_neverThrows(@ForAll("nearCbor") byte[] bytes) {
+    assertRoundTripsOrIsRejected(bytes);
   }
 
   @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
-  void mutatedValuesNeverThrow(@ForAll("values") Value value, @ForAll Random random) {
+  void decode_mutatedValues_neverThrows(@ForAll("values") Value value, @ForAll Random random) {
     byte[] bytes = DagCbor.encode(value);
     for (int i = 0; i <= random.nextInt(3); i++) {
       bytes = mutated(bytes, random);
     }
-    judge(bytes);
+    assertRoundTripsOrIsRejected(bytes);
   }
 
   /**
    * Asserts the central property of the codec: accepted input re-encodes to exactly the same bytes.
    */
-  private static void judge(byte[] bytes) {
-    Decoded<Value> verdict = DagCbor.decode(bytes, ANY_LENGTH);
-    verdict.value().ifPresent(value -> assertThat(DagCbor.encode(value)).isEqualTo(bytes));
-    verdict.refusal().ifPresent(reason -> assertThat(reason).isNotBlank().hasLineCount(1));
+  private static void assertRoundTripsOrIsRejected(byte[] bytes) {
+    Decoded<Value> result = DagCbor.decode(bytes, ANY_LENGTH);
+    result.value().ifPresent(value -> assertThat(DagCbor.encode(value)).isEqualTo(bytes));
+    result.refusal().ifPresent(reason -> assertThat(reason).isNotBlank().hasLineCount(1));
     DagCbor.decodeLenient(bytes, ANY_LENGTH, reader -> reader.value(128));
     // Payloads are decoded this way and then re-encoded. The result must match that of the
     // library's reader.
@@ -121,7 +121,7 @@ class DagCborPropertiesTest {
             DagCbor.decodeValueLenient(bytes, 0, DagCbor.NESTING_MAX)
                 .value()
                 .filter(value -> Arrays.equals(DagCbor.encode(value), bytes)))
-        .isEqualTo(verdict.value());
+        .isEqualTo(result.value());
   }
 
   private static byte[] mutated(byte[] bytes, Random random) {
@@ -172,7 +172,7 @@ class DagCborPropertiesTest {
     return Arbitraries.frequencyOf(
         Tuple.of(3, scalars()),
         Tuple.of(2, inner.list().ofMaxSize(4).map(Value::of)),
-        Tuple.of(2, Arbitraries.maps(texts(12), inner).ofMaxSize(4).map(Value::of)));
+        Tuple.of(2, Arbitraries.maps(strings(12), inner).ofMaxSize(4).map(Value::of)));
   }
 
   private static Arbitrary<Value> scalars() {
@@ -193,12 +193,12 @@ class DagCborPropertiesTest {
                 .filter(Double::isFinite)
                 .map(Value::of)),
         Tuple.of(2, Arbitraries.doubles().map(Value::of)),
-        Tuple.of(3, texts(40).map(Value::of)),
+        Tuple.of(3, strings(40).map(Value::of)),
         Tuple.of(3, Arbitraries.bytes().array(byte[].class).ofMaxSize(40).map(Value::of)),
         Tuple.of(2, cids().map(Value::of)));
   }
 
-  private static Arbitrary<String> texts(int max) {
+  private static Arbitrary<String> strings(int max) {
     return Arbitraries.strings()
         .withChars('a', 'b', 'z')
         .withCharRange('\u0000', '\uffff')

@@ -14,7 +14,7 @@ import java.util.Arrays;
  * items on all levels may never outnumber the remaining bytes, so a false count fails immediately
  * and no memory is allocated based on a declared count.
  */
-final class CanonicalScan {
+final class CanonicalCborValidator {
   private static final int BYTES = 2;
   private static final int TEXT = 3;
   private static final int LIST = 4;
@@ -33,7 +33,7 @@ final class CanonicalScan {
    * The number of remaining items per level. Keys and values are counted separately. Level 0 is the
    * top level.
    */
-  private final long[] left;
+  private final long[] remaining;
 
   private final boolean[] isMap;
 
@@ -45,19 +45,19 @@ final class CanonicalScan {
 
   private final int[] keyTo;
   private int level;
-  private int at;
+  private int position;
 
   /** The number of remaining items on all levels together. */
-  private long owed = 1;
+  private long totalRemaining = 1;
 
-  private CanonicalScan(byte[] bytes, int nestingMax) {
+  private CanonicalCborValidator(byte[] bytes, int nestingMax) {
     this.bytes = bytes;
     this.nestingMax = nestingMax;
-    this.left = new long[nestingMax + 1];
+    this.remaining = new long[nestingMax + 1];
     this.isMap = new boolean[nestingMax + 1];
     this.keyFrom = new int[nestingMax + 1];
     this.keyTo = new int[nestingMax + 1];
-    left[0] = 1;
+    remaining[0] = 1;
   }
 
   /**
@@ -68,39 +68,39 @@ final class CanonicalScan {
    *     the reason
    */
   static void check(byte[] bytes, int nestingMax) {
-    new CanonicalScan(bytes, nestingMax).run();
+    new CanonicalCborValidator(bytes, nestingMax).run();
   }
 
   private void run() {
-    while (owed > 0) {
-      while (left[level] == 0) {
+    while (totalRemaining > 0) {
+      while (remaining[level] == 0) {
         level--;
       }
-      boolean isKey = isMap[level] && (left[level] & 1) == 0;
-      left[level]--;
-      owed--;
+      boolean isKey = isMap[level] && (remaining[level] & 1) == 0;
+      remaining[level]--;
+      totalRemaining--;
       if (isKey) {
         key();
       } else {
         item();
       }
     }
-    if (at != bytes.length) {
+    if (position != bytes.length) {
       throw new MalformedException("bytes follow after the end");
     }
   }
 
   private void item() {
-    int head = next();
+    int head = readByte();
     switch (head >> 5) {
       case BYTES -> {
         int unused = skip(argument(head));
       }
       case TEXT -> text(argument(head));
-      case LIST -> open(argument(head), false);
-      case MAP -> open(argument(head), true);
+      case LIST -> enterContainer(argument(head), false);
+      case MAP -> enterContainer(argument(head), true);
       case TAG -> link(head);
-      case OTHER -> other(head);
+      case OTHER -> simpleOrFloat(head);
       default -> {
         long unused = argument(head); // an integer consists only of its header
       }
@@ -108,20 +108,20 @@ final class CanonicalScan {
   }
 
   private void key() {
-    int from = at;
-    int head = next();
+    int from = position;
+    int head = readByte();
     if (head >> 5 != TEXT) {
       throw new MalformedException("not canonical: a key that is not a string");
     }
     long length = argument(head);
-    int textFrom = at;
+    int textFrom = position;
     text(length);
     boolean isFirst = keyTo[level] == 0;
-    if (!isFirst && compareKeys(keyFrom[level], keyTo[level], textFrom, at) >= 0) {
+    if (!isFirst && compareKeys(keyFrom[level], keyTo[level], textFrom, position) >= 0) {
       throw new MalformedException("not canonical: unsorted or duplicate keys at " + from);
     }
     keyFrom[level] = textFrom;
-    keyTo[level] = at;
+    keyTo[level] = position;
   }
 
   private int compareKeys(int from, int to, int otherFrom, int otherTo) {
@@ -131,24 +131,24 @@ final class CanonicalScan {
         : Arrays.compareUnsigned(bytes, from, to, bytes, otherFrom, otherTo);
   }
 
-  private void open(long count, boolean ofMap) {
-    long items = ofMap ? 2 * Math.min(count, bytes.length) : Math.min(count, bytes.length);
-    owed += items;
+  private void enterContainer(long count, boolean isMapContainer) {
+    long items = isMapContainer ? 2 * Math.min(count, bytes.length) : Math.min(count, bytes.length);
+    totalRemaining += items;
     if (level == nestingMax) {
       throw new MalformedException("nested too deep");
     }
-    if (count < 0 || count > bytes.length || owed > bytes.length - at) {
+    if (count < 0 || count > bytes.length || totalRemaining > bytes.length - position) {
       throw new MalformedException("the bytes end early: more items claimed than bytes are left");
     }
     level++;
-    left[level] = items;
-    isMap[level] = ofMap;
+    remaining[level] = items;
+    isMap[level] = isMapContainer;
     keyTo[level] = 0;
   }
 
   private void text(long length) {
     int from = skip(length);
-    if (!Utf8.isWellFormed(bytes, from, at - from)) {
+    if (!Utf8.isWellFormed(bytes, from, position - from)) {
       throw new MalformedException("text that is not well-formed UTF-8");
     }
   }
@@ -159,12 +159,12 @@ final class CanonicalScan {
       throw new MalformedException(
           "tag " + Long.toUnsignedString(tag) + "; only tag 42 before a link is allowed");
     }
-    int bytesHead = next();
+    int bytesHead = readByte();
     if (bytesHead >> 5 != BYTES) {
       throw new MalformedException("tag 42 must be followed by a byte string");
     }
     int from = skip(argument(bytesHead));
-    if (at - from < 1 || bytes[from] != 0) {
+    if (position - from < 1 || bytes[from] != 0) {
       throw new MalformedException("a link must begin with the byte 00");
     }
     if (!isBlockLink(from)) {
@@ -173,7 +173,7 @@ final class CanonicalScan {
   }
 
   private boolean isBlockLink(int from) {
-    return at - from == BLOCK_LINK_BYTES
+    return position - from == BLOCK_LINK_BYTES
         && bytes[from + 1] == 1
         && bytes[from + 2] == 0x71
         && bytes[from + 3] == 0x12
@@ -182,13 +182,14 @@ final class CanonicalScan {
 
   private void checkCid(int from) {
     try {
-      Cid unused = Cid.of(Arrays.copyOfRange(bytes, from, Math.min(at, from + Cid.BYTES_MAX + 1)));
+      Cid unused =
+          Cid.of(Arrays.copyOfRange(bytes, from, Math.min(position, from + Cid.BYTES_MAX + 1)));
     } catch (IllegalArgumentException e) {
       throw new MalformedException("not a CID: " + e.getMessage());
     }
   }
 
-  private void other(int head) {
+  private void simpleOrFloat(int head) {
     switch (head & 0x1f) {
       case 20, 21, 22 -> {
         // false, true, null
@@ -237,34 +238,34 @@ final class CanonicalScan {
   }
 
   private long bigEndian(int length) {
-    if (length > bytes.length - at) {
-      throw endsEarly();
+    if (length > bytes.length - position) {
+      throw unexpectedEnd();
     }
     long value = 0;
     for (int i = 0; i < length; i++) {
-      value = value << 8 | bytes[at++] & 0xff;
+      value = value << 8 | bytes[position++] & 0xff;
     }
     return value;
   }
 
-  private int next() {
-    if (at == bytes.length) {
-      throw endsEarly();
+  private int readByte() {
+    if (position == bytes.length) {
+      throw unexpectedEnd();
     }
-    return bytes[at++] & 0xff;
+    return bytes[position++] & 0xff;
   }
 
   /** Skips the given number of bytes and returns their start offset. */
   private int skip(long length) {
-    if (length < 0 || length > bytes.length - at) {
-      throw endsEarly();
+    if (length < 0 || length > bytes.length - position) {
+      throw unexpectedEnd();
     }
-    int from = at;
-    at += (int) length;
+    int from = position;
+    position += (int) length;
     return from;
   }
 
-  private static MalformedException endsEarly() {
+  private static MalformedException unexpectedEnd() {
     return new MalformedException("the bytes end early");
   }
 }

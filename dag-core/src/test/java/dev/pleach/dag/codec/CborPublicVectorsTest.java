@@ -13,11 +13,11 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tests the DAG-CBOR codec against the IPLD fixtures and the examples of RFC 8949. */
-class PublicVectorsTest {
+class CborPublicVectorsTest {
   private static final int ANY_LENGTH = 1 << 24;
 
   /** The first bytes of 16-bit and 32-bit floats, of undefined, and of unassigned simple values. */
-  private static final Set<Integer> FOREIGN_SIMPLES = Set.of(0xf9, 0xfa, 0xf7, 0xf0, 0xf8);
+  private static final Set<Integer> FORBIDDEN_SIMPLE_HEADERS = Set.of(0xf9, 0xfa, 0xf7, 0xf0, 0xf8);
 
   @Test
   void ipldFixtures_allAreAcceptedUnderTheirCid() {
@@ -36,7 +36,7 @@ class PublicVectorsTest {
   }
 
   @Test
-  void ipldFixtures_namesOfOtherCodecsAreReadAndPrintedAlike() {
+  void ipldFixtures_cidsOfOtherCodecs_roundTrip() {
     List<Path> files = Vectors.files("cbor/ipld-codec-fixtures", ".dag-json");
     assertThat(files).hasSize(128);
     for (Path file : files) {
@@ -47,22 +47,22 @@ class PublicVectorsTest {
   }
 
   @Test
-  void rfc8949_39RowsAreDagCborAnd43AreRefusedWithAReason() {
+  void rfc8949_39RowsAreAcceptedAnd43AreRejectedWithAReason() {
     int accepted = 0;
-    int refused = 0;
+    int rejected = 0;
     for (JsonNode row : Vectors.json("cbor/rfc8949-appendix_a.json")) {
       String hex = row.get("hex").asText();
-      Decoded<Cid> verdict = DagCbor.checkHex(hex);
-      assertThat(verdict.value().isPresent()).as(hex).isEqualTo(isDagCbor(row));
-      if (verdict instanceof Decoded.Bad<Cid> bad) {
-        refused++;
+      Decoded<Cid> result = DagCbor.checkHex(hex);
+      assertThat(result.value().isPresent()).as(hex).isEqualTo(isDagCbor(row));
+      if (result instanceof Decoded.Bad<Cid> bad) {
+        rejected++;
         assertThat(bad.reason()).as(hex).isNotBlank().doesNotContain("Exception");
       } else {
         accepted++;
       }
     }
     assertThat(accepted).isEqualTo(39);
-    assertThat(refused).isEqualTo(43);
+    assertThat(rejected).isEqualTo(43);
   }
 
   /** Determines from the test vector alone whether DAG-CBOR allows it. */
@@ -72,6 +72,9 @@ class PublicVectorsTest {
     boolean isTagged = head >> 5 == 6;
     boolean isKeyedByIntegers = hex.equals("a201020304");
     boolean isIndefinite = !row.get("roundtrip").asBoolean();
-    return !isTagged && !isKeyedByIntegers && !isIndefinite && !FOREIGN_SIMPLES.contains(head);
+    return !isTagged
+        && !isKeyedByIntegers
+        && !isIndefinite
+        && !FORBIDDEN_SIMPLE_HEADERS.contains(head);
   }
 }

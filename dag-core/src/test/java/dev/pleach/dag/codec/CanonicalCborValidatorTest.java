@@ -16,18 +16,18 @@ import net.jqwik.api.Provide;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that the one-pass {@link CanonicalScan} gives the same result as decoding, re-encoding and
- * comparing.
+ * Tests that the one-pass {@link CanonicalCborValidator} gives the same result as decoding,
+ * re-encoding and comparing.
  */
-class CanonicalScanTest {
+class CanonicalCborValidatorTest {
   private static final int ANY_LENGTH = 1 << 26;
 
   @Test
-  void b1_nestingTenMillionDeep_isRefusedByALoop() {
+  void b1_nestingTenMillionDeep_isRejectedWithoutStackOverflow() {
     for (int head : new int[] {0x81, 0x9f, 0xc0, 0xd8}) {
       byte[] deep = new byte[10_000_000];
       Arrays.fill(deep, (byte) head);
-      assertThat(open(deep, 8).value()).isEmpty();
+      assertThat(decodeWithScan(deep, 8).value()).isEmpty();
     }
     byte[] maps = new byte[9_000_000];
     for (int i = 0; i < maps.length; i += 3) {
@@ -35,19 +35,19 @@ class CanonicalScanTest {
       maps[i + 1] = 0x61;
       maps[i + 2] = 0x61;
     }
-    assertThat(open(maps, 8).refusal()).contains("nested too deep");
+    assertThat(decodeWithScan(maps, 8).refusal()).contains("nested too deep");
   }
 
   @Test
-  void b1_nesting_atTheLimitAndOnePast() {
+  void b1_nestingAtLimit_isAcceptedAndOneMoreIsRejected() {
     for (int max : new int[] {1, 4, 8, DagCbor.NESTING_MAX}) {
-      assertThat(open(lists(max), max).refusal()).isEmpty();
-      assertThat(open(lists(max + 1), max).refusal()).contains("nested too deep");
-      assertThat(open(maps(max), max).refusal()).isEmpty();
-      assertThat(open(maps(max + 1), max).refusal()).contains("nested too deep");
+      assertThat(decodeWithScan(lists(max), max).refusal()).isEmpty();
+      assertThat(decodeWithScan(lists(max + 1), max).refusal()).contains("nested too deep");
+      assertThat(decodeWithScan(maps(max), max).refusal()).isEmpty();
+      assertThat(decodeWithScan(maps(max + 1), max).refusal()).contains("nested too deep");
     }
-    assertThat(open(new byte[] {0}, 0).refusal()).isEmpty();
-    assertThat(open(new byte[] {(byte) 0x80}, 0).refusal()).contains("nested too deep");
+    assertThat(decodeWithScan(new byte[] {0}, 0).refusal()).isEmpty();
+    assertThat(decodeWithScan(new byte[] {(byte) 0x80}, 0).refusal()).contains("nested too deep");
   }
 
   private static byte[] lists(int depth) {
@@ -64,26 +64,26 @@ class CanonicalScanTest {
   }
 
   @Test
-  void b2_claimedLengths_areRefusedWhateverTheyAre() {
+  void b2_declaredLengthsBeyondTheInput_areRejected() {
     for (String major : List.of("5", "7", "9", "b")) {
       for (String length :
           List.of("a7fffffff", "affffffff", "b7fffffffffffffff", "b" + "f".repeat(16))) {
         byte[] bytes = HexFormat.of().parseHex(major + length + "00");
-        assertThat(open(bytes, 128).refusal().orElseThrow()).contains("end early");
+        assertThat(decodeWithScan(bytes, 128).refusal().orElseThrow()).contains("end early");
       }
     }
   }
 
   @Test
-  void b3_levelsThatEachClaimTheBytesLeft_areRefusedAtTheSecond() {
+  void b3_nestedListsThatEachDeclareAllRemainingBytes_areRejected() {
     byte[] bytes = HexFormat.of().parseHex("8484" + "8080808080");
-    assertThat(open(bytes, 128).refusal().orElseThrow()).contains("end early");
-    byte[] right = HexFormat.of().parseHex("8482" + "8080" + "808080");
-    assertThat(open(right, 128).refusal()).isEmpty();
+    assertThat(decodeWithScan(bytes, 128).refusal().orElseThrow()).contains("end early");
+    byte[] valid = HexFormat.of().parseHex("8482" + "8080" + "808080");
+    assertThat(decodeWithScan(valid, 128).refusal()).isEmpty();
   }
 
   @Test
-  void b4_everyFormThatIsNotCanonical() {
+  void b4_nonCanonicalEncodings_areRejected() {
     for (String hex :
         List.of(
             "1817",
@@ -128,35 +128,35 @@ class CanonicalScanTest {
             "ff",
             "81ff",
             "")) {
-      assertThat(open(HexFormat.of().parseHex(hex), 128).value()).as(hex).isEmpty();
+      assertThat(decodeWithScan(HexFormat.of().parseHex(hex), 128).value()).as(hex).isEmpty();
     }
   }
 
   @Property(tries = 3_000)
-  void randomBytesNearCbor_sameVerdict(@ForAll("nearCbor") byte[] bytes) {
-    assertSameVerdict(bytes);
+  void randomCborLikeBytes_giveSameResultAsReencoding(@ForAll("nearCbor") byte[] bytes) {
+    assertSameResult(bytes);
   }
 
   @Property(tries = 3_000)
-  void mutatedValues_sameVerdict(@ForAll Random random) {
+  void mutatedValues_giveSameResultAsReencoding(@ForAll Random random) {
     byte[] bytes = DagCbor.encode(value(random, 4));
-    assertThat(open(bytes, 128).refusal()).isEmpty();
+    assertThat(decodeWithScan(bytes, 128).refusal()).isEmpty();
     for (int i = 0; i <= random.nextInt(2); i++) {
       bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
     }
-    assertSameVerdict(bytes);
-    assertSameVerdict(Arrays.copyOf(bytes, random.nextInt(bytes.length)));
+    assertSameResult(bytes);
+    assertSameResult(Arrays.copyOf(bytes, random.nextInt(bytes.length)));
   }
 
-  private static void assertSameVerdict(byte[] bytes) {
+  private static void assertSameResult(byte[] bytes) {
     Decoded<Value> compared = DagCbor.decode(bytes, ANY_LENGTH);
-    Decoded<Value> scanned = open(bytes, DagCbor.NESTING_MAX);
+    Decoded<Value> scanned = decodeWithScan(bytes, DagCbor.NESTING_MAX);
     assertThat(scanned.value())
         .as(() -> HexFormat.of().formatHex(bytes) + " " + compared + " " + scanned)
         .isEqualTo(compared.value());
   }
 
-  private static Decoded<Value> open(byte[] bytes, int nestingMax) {
+  private static Decoded<Value> decodeWithScan(byte[] bytes, int nestingMax) {
     return DagCbor.decodeOpen(bytes, ANY_LENGTH, nestingMax, reader -> reader.value(nestingMax));
   }
 
