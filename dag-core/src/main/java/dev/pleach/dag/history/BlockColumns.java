@@ -38,8 +38,8 @@ import java.util.zip.Deflater;
  * </table>
  */
 public final class BlockColumns {
-  private static final int CHECK_BYTES = 8;
-  private static final int SIGNED_BYTES = 4 + Signature.BYTES;
+  private static final int CHECKSUM_BYTES = 8;
+  private static final int SIGNATURE_ENTRY_BYTES = 4 + Signature.BYTES;
 
   /** The maximum inflated length of the columns. */
   private static final int RAW_BYTES_MAX = 1 << 30;
@@ -71,8 +71,8 @@ public final class BlockColumns {
     }
     byte[] deflated = deflate(columns, blocks.size());
     int signed = (int) blocks.stream().filter(block -> block.signature().isPresent()).count();
-    int length = CHECK_BYTES + 4 + signed * SIGNED_BYTES + deflated.length;
-    ByteBuffer out = ByteBuffer.allocate(length).put(check(blocks)).putInt(signed);
+    int length = CHECKSUM_BYTES + 4 + signed * SIGNATURE_ENTRY_BYTES + deflated.length;
+    ByteBuffer out = ByteBuffer.allocate(length).put(checksum(blocks)).putInt(signed);
     for (int i = 0; i < blocks.size(); i++) {
       Optional<Signature> signature = blocks.get(i).signature();
       if (signature.isPresent()) {
@@ -84,24 +84,24 @@ public final class BlockColumns {
 
   /** Returns the deflated columns, preceded by their inflated length. */
   private static byte[] deflate(byte[] columns, int blocks) {
-    Optional<byte[]> shorter = Repeats.takeOut(columns);
-    byte[] raw = shorter.orElse(columns);
+    Optional<byte[]> deduplicated = Repeats.takeOut(columns);
+    byte[] raw = deduplicated.orElse(columns);
     // For large amounts of pasted text, the best level saves 1% more but takes three times as long.
-    boolean isPasted = raw.length > (256 << 10) + 64L * blocks;
-    int level = isPasted ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_COMPRESSION;
+    boolean isLargeText = raw.length > (256 << 10) + 64L * blocks;
+    int level = isLargeText ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_COMPRESSION;
     byte[] deflated = RawDeflate.deflate(raw, level, columns.length);
-    ByteBuffer out = ByteBuffer.allocate((shorter.isPresent() ? 8 : 4) + deflated.length);
-    shorter.ifPresent(any -> out.putInt(WITHOUT_REPEATS));
+    ByteBuffer out = ByteBuffer.allocate((deduplicated.isPresent() ? 8 : 4) + deflated.length);
+    deduplicated.ifPresent(any -> out.putInt(WITHOUT_REPEATS));
     return out.putInt(raw.length).put(deflated).array();
   }
 
   /** Consumes the rest of the buffer and returns the inflated columns. */
   private static byte[] inflate(ByteBuffer in) {
-    boolean lacksRepeats = in.remaining() >= 4 && in.getInt(in.position()) == WITHOUT_REPEATS;
-    take(in, lacksRepeats ? 4 : 0);
-    int rawLength = number(in, RAW_BYTES_MAX);
-    byte[] deflated = take(in, in.remaining());
-    return lacksRepeats
+    boolean hasRepeatsRemoved = in.remaining() >= 4 && in.getInt(in.position()) == WITHOUT_REPEATS;
+    readBytes(in, hasRepeatsRemoved ? 4 : 0);
+    int rawLength = readInt(in, RAW_BYTES_MAX);
+    byte[] deflated = readBytes(in, in.remaining());
+    return hasRepeatsRemoved
         ? RawDeflate.inflateWithRepeats(deflated, rawLength, RAW_BYTES_MAX)
         : RawDeflate.inflate(deflated, rawLength, RAW_BYTES_MAX);
   }
@@ -116,19 +116,19 @@ public final class BlockColumns {
    */
   public static List<SignedBlock> read(DocumentId document, byte[] columns) {
     ByteBuffer in = ByteBuffer.wrap(columns);
-    byte[] check = take(in, CHECK_BYTES);
-    int signed = number(in, (in.remaining() - 4) / SIGNED_BYTES);
-    ByteBuffer signatures = ByteBuffer.wrap(take(in, signed * SIGNED_BYTES));
+    byte[] storedChecksum = readBytes(in, CHECKSUM_BYTES);
+    int signed = readInt(in, (in.remaining() - 4) / SIGNATURE_ENTRY_BYTES);
+    ByteBuffer signatures = ByteBuffer.wrap(readBytes(in, signed * SIGNATURE_ENTRY_BYTES));
     byte[] raw = inflate(in);
     List<SignedBlock> blocks =
-        sign(ColumnsReader.read(document, raw, Integer.MAX_VALUE), signatures);
-    if (!Arrays.equals(check, check(blocks))) {
+        attachSignatures(ColumnsReader.read(document, raw, Integer.MAX_VALUE), signatures);
+    if (!Arrays.equals(storedChecksum, checksum(blocks))) {
       throw new MalformedException("the blocks are not those that were written");
     }
     return blocks;
   }
 
-  private static byte[] take(ByteBuffer in, int length) {
+  private static byte[] readBytes(ByteBuffer in, int length) {
     if (length > in.remaining()) {
       throw new MalformedException("the columns end early");
     }
@@ -137,7 +137,7 @@ public final class BlockColumns {
     return bytes;
   }
 
-  private static int number(ByteBuffer in, int max) {
+  private static int readInt(ByteBuffer in, int max) {
     if (in.remaining() < 4) {
       throw new MalformedException("the columns end early");
     }
@@ -148,13 +148,13 @@ public final class BlockColumns {
     return number;
   }
 
-  private static List<SignedBlock> sign(List<Block> blocks, ByteBuffer signatures) {
+  private static List<SignedBlock> attachSignatures(List<Block> blocks, ByteBuffer signatures) {
     List<SignedBlock> signed = new ArrayList<>(blocks.size());
     int next = signatures.hasRemaining() ? signatures.getInt() : -1;
     for (int i = 0; i < blocks.size(); i++) {
       Optional<Signature> signature = Optional.empty();
       if (i == next) {
-        signature = Optional.of(Signature.of(take(signatures, Signature.BYTES)));
+        signature = Optional.of(Signature.of(readBytes(signatures, Signature.BYTES)));
         next = signatures.hasRemaining() ? signatures.getInt() : -1;
       }
       signed.add(new SignedBlock(blocks.get(i), signature));
@@ -165,14 +165,14 @@ public final class BlockColumns {
     return signed;
   }
 
-  private static byte[] check(List<SignedBlock> blocks) {
+  private static byte[] checksum(List<SignedBlock> blocks) {
     try {
       MessageDigest hash = MessageDigest.getInstance("SHA-256");
       for (SignedBlock signed : blocks) {
         hash.update(signed.block().cid().bytes());
         signed.signature().ifPresent(signature -> hash.update(signature.bytes()));
       }
-      return Arrays.copyOf(hash.digest(), CHECK_BYTES);
+      return Arrays.copyOf(hash.digest(), CHECKSUM_BYTES);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("every Java platform must provide SHA-256", e);
     }

@@ -27,23 +27,24 @@ class BlockColumnsTest {
   // ---- golden files ----
 
   @Test
-  void columns_areGolden() {
+  void columns_matchGoldenFile() {
     // Only the uncompressed columns are compared, because the deflated bytes depend on the JDK's
     // zlib.
-    byte[] columns = ColumnsWriter.write(blocks(RandomRuns.GOLDEN));
+    byte[] columns = ColumnsWriter.write(blocks(RandomBlockSequences.GOLDEN));
     assertThat(hex(columns)).isEqualTo(golden("columns"));
   }
 
   @Test
-  void bytesOfAnyRelease_areReadAsTheirBlocks() {
+  void read_goldenBytes_returnsTheirBlocks() {
     byte[] bytes = HexFormat.of().parseHex(golden("deflated"));
-    assertThat(BlockColumns.read(RandomRuns.DOCUMENT, bytes)).isEqualTo(RandomRuns.GOLDEN);
+    assertThat(BlockColumns.read(RandomBlockSequences.DOCUMENT, bytes))
+        .isEqualTo(RandomBlockSequences.GOLDEN);
   }
 
   @Test
-  void bytesWithoutRepeats_areReadAsTheirBlocks() {
+  void read_goldenBytesWithRepeatsRemoved_returnsTheirBlocks() {
     byte[] bytes = HexFormat.of().parseHex(golden("repeats"));
-    assertThat(BlockColumns.read(RandomRuns.DOCUMENT, bytes)).isEqualTo(chain(7_000));
+    assertThat(BlockColumns.read(RandomBlockSequences.DOCUMENT, bytes)).isEqualTo(chain(7_000));
   }
 
   private static String golden(String name) {
@@ -61,22 +62,24 @@ class BlockColumnsTest {
   // ---- round trips ----
 
   @Property(tries = 500)
-  void anyRun_comesBack(@ForAll long seed) {
-    List<SignedBlock> run = RandomRuns.draw(new Random(seed));
-    assertThat(BlockColumns.read(RandomRuns.DOCUMENT, BlockColumns.write(run))).isEqualTo(run);
+  void randomBlockSequence_roundTrips(@ForAll long seed) {
+    List<SignedBlock> run = RandomBlockSequences.generate(new Random(seed));
+    assertThat(BlockColumns.read(RandomBlockSequences.DOCUMENT, BlockColumns.write(run)))
+        .isEqualTo(run);
   }
 
   @Test
-  void noBlocks_comeBack() {
-    assertThat(BlockColumns.read(RandomRuns.DOCUMENT, BlockColumns.write(List.of()))).isEmpty();
+  void emptyList_roundTrips() {
+    assertThat(BlockColumns.read(RandomBlockSequences.DOCUMENT, BlockColumns.write(List.of())))
+        .isEmpty();
   }
 
   @Test
-  void whatDeflatesBeyondTheRatio_comesBack() {
+  void blocksThatCompressBeyondTheMaximumRatio_roundTrip() {
     List<SignedBlock> run = chain(20_000);
     byte[] bytes = BlockColumns.write(run);
     assertThat(bytes.length).isLessThan(2 * run.size());
-    assertThat(BlockColumns.read(RandomRuns.DOCUMENT, bytes)).isEqualTo(run);
+    assertThat(BlockColumns.read(RandomBlockSequences.DOCUMENT, bytes)).isEqualTo(run);
   }
 
   private static List<SignedBlock> chain(int length) {
@@ -86,19 +89,24 @@ class BlockColumnsTest {
       tip =
           Optional.of(
               Block.append(
-                  RandomRuns.author(1), RandomRuns.DOCUMENT, tip, List.of(), 1, new byte[] {2, 0}));
+                  RandomBlockSequences.author(1),
+                  RandomBlockSequences.DOCUMENT,
+                  tip,
+                  List.of(),
+                  1,
+                  new byte[] {2, 0}));
       chain.add(new SignedBlock(tip.get(), Optional.empty()));
     }
     return chain;
   }
 
   @Test
-  void blocksOfSeveralDocuments_areRefused() {
-    SignedBlock one = RandomRuns.GOLDEN.get(0);
+  void write_blocksOfSeveralDocuments_throws() {
+    SignedBlock one = RandomBlockSequences.GOLDEN.get(0);
     Block other =
         Block.append(
-            RandomRuns.author(1),
-            RandomRuns.document(2),
+            RandomBlockSequences.author(1),
+            RandomBlockSequences.document(2),
             Optional.empty(),
             List.of(),
             0,
@@ -112,16 +120,16 @@ class BlockColumnsTest {
   // ---- corruption ----
 
   @Test
-  void theSameBytesForAnotherDocument_areRefused() {
-    byte[] bytes = BlockColumns.write(RandomRuns.GOLDEN);
-    assertThatThrownBy(() -> BlockColumns.read(RandomRuns.document(2), bytes))
+  void read_forAnotherDocument_throws() {
+    byte[] bytes = BlockColumns.write(RandomBlockSequences.GOLDEN);
+    assertThatThrownBy(() -> BlockColumns.read(RandomBlockSequences.document(2), bytes))
         .isInstanceOf(MalformedException.class);
   }
 
   @Property(tries = 3_000)
-  void damage_isAnExceptionOrHarmless(@ForAll long seed) {
+  void read_corruptBytes_throwsOrReturnsTheOriginalBlocks(@ForAll long seed) {
     Random random = new Random(seed);
-    List<SignedBlock> run = RandomRuns.draw(random);
+    List<SignedBlock> run = RandomBlockSequences.generate(random);
     byte[] bytes = BlockColumns.write(run);
     if (random.nextBoolean()) {
       bytes = Arrays.copyOf(bytes, random.nextInt(bytes.length + 8));
@@ -130,7 +138,7 @@ class BlockColumnsTest {
       bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(8));
     }
     try {
-      assertThat(BlockColumns.read(RandomRuns.DOCUMENT, bytes)).isEqualTo(run);
+      assertThat(BlockColumns.read(RandomBlockSequences.DOCUMENT, bytes)).isEqualTo(run);
     } catch (MalformedException e) {
       assertThat(e).message().isNotBlank().hasLineCount(1);
     }

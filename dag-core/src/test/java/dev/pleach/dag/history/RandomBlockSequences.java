@@ -19,7 +19,7 @@ import java.util.Random;
  * Generates sequences of blocks of one document. The sequences cover all valid forms, and some
  * forms that only a malicious peer would write.
  */
-final class RandomRuns {
+final class RandomBlockSequences {
   static final DocumentId DOCUMENT = document(1);
 
   /**
@@ -51,7 +51,7 @@ final class RandomRuns {
 
   static final List<SignedBlock> GOLDEN = golden();
 
-  private RandomRuns() {}
+  private RandomBlockSequences() {}
 
   static DocumentId document(int number) {
     return DocumentId.of(Digest.sha256(new byte[] {(byte) number}).bytes());
@@ -70,29 +70,29 @@ final class RandomRuns {
     for (int i = 0; i < PAYLOADS.size(); i++) {
       Optional<Block> back = i < 2 ? Optional.empty() : Optional.of(blocks.get(i - 2));
       List<Block> parents = i % 3 == 2 ? List.of(blocks.get(i - 1)) : List.of();
-      String[] known = PAYLOADS.get(i).split(" ", 2);
+      String[] sample = PAYLOADS.get(i).split(" ", 2);
       blocks.add(
           Block.append(
               author(i % 2),
               DOCUMENT,
               back,
               parents,
-              Integer.parseInt(known[0]),
-              HexFormat.of().parseHex(known[1])));
+              Integer.parseInt(sample[0]),
+              HexFormat.of().parseHex(sample[1])));
     }
-    Cid outside = Cid.ofDagCbor(new byte[] {1});
+    Cid external = Cid.ofDagCbor(new byte[] {1});
     blocks.add(
         Block.of(
             new BlockFields(
                 author(0),
                 Optional.of(blocks.get(0).cid()),
-                List.of(outside),
+                List.of(external),
                 DOCUMENT,
                 1_000,
                 2_000,
                 3,
                 new byte[] {9, 8, 7},
-                List.of(outside),
+                List.of(external),
                 2,
                 128)));
     Signature signature = Signature.of(Arrays.copyOf(new byte[] {1, 2, 3}, Signature.BYTES));
@@ -104,13 +104,13 @@ final class RandomRuns {
     return signed;
   }
 
-  static List<SignedBlock> draw(Random random) {
-    List<SignedBlock> all = draw(random, random.nextInt(40));
+  static List<SignedBlock> generate(Random random) {
+    List<SignedBlock> all = generate(random, random.nextInt(40));
     // Drop a prefix, so that some blocks depend on blocks outside the list.
     return all.subList(all.isEmpty() ? 0 : random.nextInt(all.size()), all.size());
   }
 
-  private static List<SignedBlock> draw(Random random, int count) {
+  private static List<SignedBlock> generate(Random random, int count) {
     List<Block> blocks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       AuthorId author = author(random.nextInt(3));
@@ -135,29 +135,29 @@ final class RandomRuns {
 
   private static Block block(
       Random random, AuthorId author, Optional<Block> back, List<Block> parents) {
-    String[] known = PAYLOADS.get(random.nextInt(PAYLOADS.size())).split(" ", 2);
-    byte[] payload = HexFormat.of().parseHex(known[1]);
-    int ops = random.nextInt(8) == 0 ? random.nextInt(65_536) : Integer.parseInt(known[0]);
+    String[] sample = PAYLOADS.get(random.nextInt(PAYLOADS.size())).split(" ", 2);
+    byte[] payload = HexFormat.of().parseHex(sample[1]);
+    int ops = random.nextInt(8) == 0 ? random.nextInt(65_536) : Integer.parseInt(sample[0]);
     if (random.nextInt(4) == 0) {
-      payload = damaged(random, payload);
+      payload = corrupt(random, payload);
     }
-    Block right = Block.append(author, DOCUMENT, back, parents, ops, payload);
-    return random.nextInt(6) == 0 ? adorned(random, right) : right;
+    Block valid = Block.append(author, DOCUMENT, back, parents, ops, payload);
+    return random.nextInt(6) == 0 ? withUnusualFields(random, valid) : valid;
   }
 
-  private static byte[] damaged(Random random, byte[] payload) {
-    byte[] damaged = Arrays.copyOf(payload, random.nextInt(payload.length + 3));
-    for (int i = random.nextInt(3); i > 0 && damaged.length > 0; i--) {
-      damaged[random.nextInt(damaged.length)] = (byte) random.nextInt(256);
+  private static byte[] corrupt(Random random, byte[] payload) {
+    byte[] corrupted = Arrays.copyOf(payload, random.nextInt(payload.length + 3));
+    for (int i = random.nextInt(3); i > 0 && corrupted.length > 0; i--) {
+      corrupted[random.nextInt(corrupted.length)] = (byte) random.nextInt(256);
     }
-    return damaged;
+    return corrupted;
   }
 
   /**
    * Returns a copy of the block with random authority heads, a random payload type, and a height,
    * Lamport number and sequence number that may be inconsistent with its links.
    */
-  private static Block adorned(Random random, Block block) {
+  private static Block withUnusualFields(Random random, Block block) {
     boolean isFirst = block.back().isEmpty();
     List<Cid> authority = new ArrayList<>();
     for (int i = random.nextInt(3); i > 0; i--) {
