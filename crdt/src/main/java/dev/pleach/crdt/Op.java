@@ -2,7 +2,7 @@ package dev.pleach.crdt;
 
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.history.internal.bytes.KindShape;
+import dev.pleach.dag.history.internal.bytes.OpKindFlags;
 import java.util.List;
 
 /**
@@ -35,15 +35,16 @@ public record Op(
     values = List.copyOf(values);
     require(kind >= 0 && kind <= 255, "the kind must fit into one byte");
     require(position >= 0, "a position must not be negative");
-    require(position == 0 || KindShape.has(kind, KindShape.POSITION), "the kind has no position");
-    require(length >= 1, "a length must be at least 1");
-    require(length == 1 || KindShape.has(kind, KindShape.LENGTH), "the kind has no length");
-    require(KindShape.opCount(kind, length) <= Block.OPS_MAX, "a block has at most 65,535 ops");
     require(
-        references.size() == KindShape.references(kind),
+        position == 0 || OpKindFlags.has(kind, OpKindFlags.POSITION), "the kind has no position");
+    require(length >= 1, "a length must be at least 1");
+    require(length == 1 || OpKindFlags.has(kind, OpKindFlags.LENGTH), "the kind has no length");
+    require(OpKindFlags.opCount(kind, length) <= Block.OPS_MAX, "a block has at most 65,535 ops");
+    require(
+        references.size() == OpKindFlags.references(kind),
         "the number of references does not match the kind");
     require(
-        values.size() == KindShape.values(kind, length),
+        values.size() == OpKindFlags.values(kind, length),
         "the number of values does not match the kind");
     require(
         textLength(kind, length) == text.codePointCount(0, text.length()),
@@ -53,7 +54,7 @@ public record Op(
   }
 
   private static int textLength(int kind, int length) {
-    return KindShape.has(kind, KindShape.TEXT) ? length : 0;
+    return OpKindFlags.has(kind, OpKindFlags.TEXT) ? length : 0;
   }
 
   private static boolean isUnicode(String text) {
@@ -160,6 +161,6 @@ public record Op(
    * otherwise.
    */
   public int opCount() {
-    return KindShape.opCount(kind, length);
+    return OpKindFlags.opCount(kind, length);
   }
 }

@@ -2,7 +2,7 @@ package dev.pleach.crdt;
 
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.history.internal.bytes.KindShape;
+import dev.pleach.dag.history.internal.bytes.OpKindFlags;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,7 +34,7 @@ final class OpBuffer {
     int at = 0;
     while (at < ops.size()) {
       Op first = ops.get(at++);
-      if (!KindShape.isRun(first.kind())) {
+      if (!OpKindFlags.isRun(first.kind())) {
         runs.add(first);
         continue;
       }

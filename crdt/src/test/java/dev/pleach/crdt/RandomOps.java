@@ -3,7 +3,7 @@ package dev.pleach.crdt;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
-import dev.pleach.dag.history.internal.bytes.KindShape;
+import dev.pleach.dag.history.internal.bytes.OpKindFlags;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -82,21 +82,21 @@ final class RandomOps {
   }
 
   Op of(int kind) {
-    int length = KindShape.has(kind, KindShape.LENGTH) ? 1 + random.nextInt(5) : 1;
+    int length = OpKindFlags.has(kind, OpKindFlags.LENGTH) ? 1 + random.nextInt(5) : 1;
     int position =
-        KindShape.has(kind, KindShape.POSITION)
+        OpKindFlags.has(kind, OpKindFlags.POSITION)
             ? random.nextInt(random.nextInt(9) == 0 ? Integer.MAX_VALUE : 20)
             : 0;
     List<OpRef> references = new ArrayList<>();
-    for (int i = 0; i < KindShape.references(kind); i++) {
+    for (int i = 0; i < OpKindFlags.references(kind); i++) {
       references.add(reference());
     }
     List<Value> values = new ArrayList<>();
-    for (int i = 0; i < KindShape.values(kind, length); i++) {
+    for (int i = 0; i < OpKindFlags.values(kind, length); i++) {
       values.add(value(3));
     }
     StringBuilder text = new StringBuilder();
-    for (int i = 0; KindShape.has(kind, KindShape.TEXT) && i < length; i++) {
+    for (int i = 0; OpKindFlags.has(kind, OpKindFlags.TEXT) && i < length; i++) {
       text.append(pick(List.of("a", "b", "é", "\u0000", "😀")));
     }
     return new Op(kind, pick(containers), position, length, references, values, text.toString());

@@ -71,12 +71,12 @@ final class CborItems {
    * must have a definite length.
    */
   static byte[] take(Column column) {
-    Column ahead = column.ahead();
+    Column ahead = column.duplicate();
     long items = 1;
     while (items > 0) {
       items += takeHead(ahead) - 1;
     }
-    return column.take(column.left() - ahead.left());
+    return column.take(column.remaining() - ahead.remaining());
   }
 
   /** Consumes one head and its inline content, and returns the number of nested items. */
@@ -96,7 +96,7 @@ final class CborItems {
   }
 
   private static long bounded(long count, Column column) {
-    if (count > column.left()) {
+    if (count > column.remaining()) {
       throw new MalformedException("a list is longer than the bytes left");
     }
     return count;

@@ -57,10 +57,10 @@ public final class FieldRunReader {
     Column rest = new Column(bytes, KIND_AT + 1, bytes.length);
     containerNumber = readSingleNumber(rest);
     for (int column = 0; column < 5; column++) {
-      rest.slice(rest.count(rest.left()));
+      rest.slice(rest.count(rest.remaining()));
     }
     sample = bytes;
-    tablesAt = bytes.length - rest.left();
+    tablesAt = bytes.length - rest.remaining();
     container = decodedContainer;
   }
 
@@ -89,7 +89,7 @@ public final class FieldRunReader {
     long position = Column.unzigzag(readSingleNumber(rest));
     fits &= position == (int) position && readSingleNumber(rest) == opCount;
     fits &= rest.next() + rest.next() == 0; // the lengths of the ref and val columns
-    if (!fits || rest.count(rest.left()) != rest.left()) {
+    if (!fits || rest.count(rest.remaining()) != rest.remaining()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -98,11 +98,11 @@ public final class FieldRunReader {
 
   /** Consumes a run-length column that contains exactly one number. */
   private static long readSingleNumber(Column rest) {
-    int length = rest.count(rest.left());
-    int end = rest.left() - length;
+    int length = rest.count(rest.remaining());
+    int end = rest.remaining() - length;
     boolean isOne = rest.next() == ONE;
     long number = rest.number(Long.MAX_VALUE);
-    if (!isOne || rest.left() != end) {
+    if (!isOne || rest.remaining() != end) {
       throw new MalformedException("the column does not contain exactly one number");
     }
     return number;

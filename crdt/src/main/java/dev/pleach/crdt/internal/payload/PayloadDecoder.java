@@ -9,8 +9,8 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import dev.pleach.dag.history.internal.bytes.KindShape;
-import dev.pleach.dag.history.internal.bytes.RunLengths;
+import dev.pleach.dag.history.internal.bytes.OpKindFlags;
+import dev.pleach.dag.history.internal.bytes.RunLengthCodec;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +57,7 @@ public final class PayloadDecoder {
     int runs = source.count(opCount);
     Column[] columns = new Column[COLUMN_COUNT];
     for (int i = 0; i < COLUMN_COUNT; i++) {
-      int length = source.isRead() ? 0 : source.count(source.left());
+      int length = source.isFullyRead() ? 0 : source.count(source.remaining());
       columns[i] = source.slice(length);
     }
     requireRead(source);
@@ -69,17 +69,17 @@ public final class PayloadDecoder {
   private List<Op> readOps(int runs, Column[] columns) {
     long[] kinds = numbers(true, columns[0], runs);
     long[] conts = numbers(false, columns[1], runs);
-    long[] positions = numbers(false, columns[2], count(kinds, KindShape.POSITION));
-    long[] lengths = numbers(false, columns[3], count(kinds, KindShape.LENGTH));
+    long[] positions = numbers(false, columns[2], count(kinds, OpKindFlags.POSITION));
+    long[] lengths = numbers(false, columns[3], count(kinds, OpKindFlags.LENGTH));
     List<Value> values = CborItems.decode(columns[5].toBytes(), values(kinds, lengths));
     String text = columns[6].text();
     List<Op> ops = new ArrayList<>(runs);
     for (int i = 0; i < runs; i++) {
       int kind = (int) kinds[i];
       int cont = bounded("container", conts[i], containers.size());
-      int length = KindShape.has(kind, KindShape.LENGTH) ? length(lengths[nextLength++]) : 1;
+      int length = OpKindFlags.has(kind, OpKindFlags.LENGTH) ? length(lengths[nextLength++]) : 1;
       int position =
-          KindShape.has(kind, KindShape.POSITION)
+          OpKindFlags.has(kind, OpKindFlags.POSITION)
               ? position(kind, cont, positions[nextPosition++], length)
               : 0;
       ops.add(
@@ -91,7 +91,7 @@ public final class PayloadDecoder {
               references(kind, columns[4]),
               values(kind, length, values),
               text(kind, length, text)));
-      takeOps(KindShape.opCount(kind, length));
+      takeOps(OpKindFlags.opCount(kind, length));
     }
     requireRead(columns[4]);
     if (opsLeft != 0 || nextText != text.length()) {
@@ -102,13 +102,13 @@ public final class PayloadDecoder {
 
   private static long[] numbers(boolean areBytes, Column column, int count) {
     long[] numbers = new long[count];
-    RunLengths.read(column, areBytes, numbers, count);
+    RunLengthCodec.read(column, areBytes, numbers, count);
     requireRead(column);
     return numbers;
   }
 
   private static void requireRead(Column column) {
-    if (!column.isRead()) {
+    if (!column.isFullyRead()) {
       throw new MalformedException("a column has trailing bytes");
     }
   }
@@ -123,7 +123,7 @@ public final class PayloadDecoder {
   private static int count(long[] kinds, int flag) {
     int count = 0;
     for (long kind : kinds) {
-      count += KindShape.has((int) kind, flag) ? 1 : 0;
+      count += OpKindFlags.has((int) kind, flag) ? 1 : 0;
     }
     return count;
   }
@@ -132,8 +132,8 @@ public final class PayloadDecoder {
     long count = 0;
     int next = 0;
     for (long kind : kinds) {
-      long length = KindShape.has((int) kind, KindShape.LENGTH) ? lengths[next++] : 1;
-      count += KindShape.values((int) kind, length(length));
+      long length = OpKindFlags.has((int) kind, OpKindFlags.LENGTH) ? lengths[next++] : 1;
+      count += OpKindFlags.values((int) kind, length(length));
     }
     return bounded("number of values", count, Block.PAYLOAD_BYTES_MAX);
   }
@@ -149,12 +149,12 @@ public final class PayloadDecoder {
     long predicted = predictions.getOrDefault(container, 0L);
     long position = predicted + Column.unzigzag(coded);
     int checked = bounded("position", position, Integer.MAX_VALUE);
-    predictions.put(container, KindShape.nextPosition(kind, checked, length));
+    predictions.put(container, OpKindFlags.nextPosition(kind, checked, length));
     return checked;
   }
 
   private List<OpRef> references(int kind, Column column) {
-    int count = KindShape.references(kind);
+    int count = OpKindFlags.references(kind);
     if (count == 0) {
       return List.of();
     }
@@ -174,12 +174,12 @@ public final class PayloadDecoder {
 
   private List<Value> values(int kind, int length, List<Value> values) {
     int from = nextValue;
-    nextValue += KindShape.values(kind, length);
+    nextValue += OpKindFlags.values(kind, length);
     return values.subList(from, nextValue);
   }
 
   private String text(int kind, int length, String text) {
-    if (!KindShape.has(kind, KindShape.TEXT)) {
+    if (!OpKindFlags.has(kind, OpKindFlags.TEXT)) {
       return "";
     }
     int from = nextText;
@@ -204,7 +204,7 @@ public final class PayloadDecoder {
 
   private static List<Digest> readBlocks(Column column) {
     List<Digest> blocks = new ArrayList<>();
-    while (!column.isRead()) {
+    while (!column.isFullyRead()) {
       blocks.add(Digest.of(column.take(DIGEST_BYTES)));
     }
     return blocks;
@@ -212,7 +212,7 @@ public final class PayloadDecoder {
 
   private List<ContainerRef> readContainers(Column column) {
     List<ContainerRef> read = new ArrayList<>();
-    while (!column.isRead()) {
+    while (!column.isFullyRead()) {
       int parent = column.count(read.size());
       Value key = key(CborItems.take(column));
       int type = column.count(Integer.MAX_VALUE);

@@ -8,8 +8,8 @@ import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.history.internal.bytes.Column;
-import dev.pleach.dag.history.internal.bytes.KindShape;
-import dev.pleach.dag.history.internal.bytes.RunLengths;
+import dev.pleach.dag.history.internal.bytes.OpKindFlags;
+import dev.pleach.dag.history.internal.bytes.RunLengthCodec;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -118,12 +118,12 @@ public final class PayloadEncoder {
     int container = container(op.container());
     kinds.add(kind);
     conts.add(container);
-    if (KindShape.has(kind, KindShape.POSITION)) {
+    if (OpKindFlags.has(kind, OpKindFlags.POSITION)) {
       long predicted = predictions.getOrDefault(container, 0L);
       positions.add(Column.zigzag(op.position() - predicted));
-      predictions.put(container, KindShape.nextPosition(kind, op.position(), op.length()));
+      predictions.put(container, OpKindFlags.nextPosition(kind, op.position(), op.length()));
     }
-    if (KindShape.has(kind, KindShape.LENGTH)) {
+    if (OpKindFlags.has(kind, OpKindFlags.LENGTH)) {
       lengths.add(op.length());
     }
     for (OpRef reference : op.references()) {
@@ -200,7 +200,7 @@ public final class PayloadEncoder {
 
     byte[] toBytes(boolean areBytes) {
       Column column = new Column();
-      RunLengths.write(column, areBytes, values, count);
+      RunLengthCodec.write(column, areBytes, values, count);
       return column.toBytes();
     }
   }

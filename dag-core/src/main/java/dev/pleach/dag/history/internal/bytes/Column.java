@@ -14,16 +14,16 @@ public final class Column {
   private static final int UVARINT_BYTES_MAX = 9;
 
   /** Cached single-character ASCII strings, because most text is typed one character at a time. */
-  private static final String[] LETTERS = new String[128];
+  private static final String[] ASCII_STRINGS = new String[128];
 
   static {
-    for (char letter = 0; letter < LETTERS.length; letter++) {
-      LETTERS[letter] = String.valueOf(letter);
+    for (char character = 0; character < ASCII_STRINGS.length; character++) {
+      ASCII_STRINGS[character] = String.valueOf(character);
     }
   }
 
   private byte[] bytes;
-  private int at;
+  private int position;
   private int end;
   private int mark;
 
@@ -37,7 +37,7 @@ public final class Column {
    */
   public Column(byte[] bytes, int from, int to) {
     this.bytes = bytes;
-    this.at = from;
+    this.position = from;
     this.end = to;
   }
 
@@ -46,36 +46,36 @@ public final class Column {
   /** Replaces the content of this column with the content of another column, without copying. */
   public void take(Column other) {
     bytes = other.bytes;
-    at = other.at;
+    position = other.position;
     end = other.end;
   }
 
   public void clear() {
-    at = 0;
+    position = 0;
     end = 0;
   }
 
   public void put(int value) {
-    room(1);
+    ensureCapacity(1);
     bytes[end++] = (byte) value;
   }
 
   public void put(byte[] more) {
-    room(more.length);
+    ensureCapacity(more.length);
     System.arraycopy(more, 0, bytes, end, more.length);
     end += more.length;
   }
 
   /** Appends the unread bytes of another column. */
   public void put(Column more) {
-    room(more.left());
-    System.arraycopy(more.bytes, more.at, bytes, end, more.left());
-    end += more.left();
+    ensureCapacity(more.remaining());
+    System.arraycopy(more.bytes, more.position, bytes, end, more.remaining());
+    end += more.remaining();
   }
 
   /** Appends a uvarint. The value must not be negative. */
   public void putNumber(long value) {
-    room(UVARINT_BYTES_MAX);
+    ensureCapacity(UVARINT_BYTES_MAX);
     long rest = value;
     while (rest > 0x7f) {
       bytes[end++] = (byte) (rest | 0x80);
@@ -89,7 +89,7 @@ public final class Column {
     putNumber(zigzag(value));
   }
 
-  private void room(int more) {
+  private void ensureCapacity(int more) {
     if (more > bytes.length - end) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, Math.addExact(end, more)));
     }
@@ -111,36 +111,36 @@ public final class Column {
   }
 
   /** Returns a view of all bytes that were written, including the bytes that were already read. */
-  public Column whole() {
+  public Column allWritten() {
     return new Column(bytes, 0, end);
   }
 
-  /** Marks the current write position for {@link #undo}. */
+  /** Marks the current write position for {@link #resetToMark}. */
   public void mark() {
     mark = end;
   }
 
   /** Discards the bytes written since the mark. All readers must have reached the mark. */
-  public void undo() {
-    at = Math.min(at, mark);
+  public void resetToMark() {
+    position = Math.min(position, mark);
     end = mark;
   }
 
   // ---- reading ----
 
-  public int left() {
-    return end - at;
+  public int remaining() {
+    return end - position;
   }
 
-  public boolean isRead() {
-    return at == end;
+  public boolean isFullyRead() {
+    return position == end;
   }
 
   public int next() {
-    if (at == end) {
+    if (position == end) {
       throw new MalformedException("the bytes end early");
     }
-    return bytes[at++] & 0xff;
+    return bytes[position++] & 0xff;
   }
 
   public long number(long max) {
@@ -150,26 +150,26 @@ public final class Column {
   /**
    * Reads a uvarint.
    *
-   * @param what the name of the number in the error message
+   * @param label the name of the number in the error message
    * @throws MalformedException if the number is truncated, is not minimally encoded, or exceeds
    *     {@code max}
    */
-  public long number(String what, long max) {
+  public long number(String label, long max) {
     long value = 0;
     for (int shift = 0; shift < 7 * UVARINT_BYTES_MAX; shift += 7) {
       int next = next();
       value |= (next & 0x7fL) << shift;
       if (next < 0x80) {
         if (next == 0 && shift > 0) {
-          throw new MalformedException(what + " is not minimally encoded");
+          throw new MalformedException(label + " is not minimally encoded");
         }
         if (value > max) {
-          throw new MalformedException(what + " is " + value + ", at most " + max);
+          throw new MalformedException(label + " is " + value + ", at most " + max);
         }
         return value;
       }
     }
-    throw new MalformedException(what + " has more than " + UVARINT_BYTES_MAX + " bytes");
+    throw new MalformedException(label + " has more than " + UVARINT_BYTES_MAX + " bytes");
   }
 
   /** Reads a uvarint of at most {@code max} as an int. */
@@ -183,16 +183,16 @@ public final class Column {
 
   /** Reads the given number of bytes and returns them as a separate column. */
   public Column slice(long length) {
-    if (length > left()) {
+    if (length > remaining()) {
       throw new MalformedException("the bytes end early");
     }
-    at += (int) length;
-    return new Column(bytes, at - (int) length, at);
+    position += (int) length;
+    return new Column(bytes, position - (int) length, position);
   }
 
   /** Returns an independent reader that starts at the current read position. */
-  public Column ahead() {
-    return new Column(bytes, at, end);
+  public Column duplicate() {
+    return new Column(bytes, position, end);
   }
 
   /**
@@ -201,21 +201,21 @@ public final class Column {
    * @throws MalformedException if the bytes are not strictly valid UTF-8
    */
   public String text() {
-    int ascii = at;
+    int ascii = position;
     while (ascii < end && bytes[ascii] >= 0) {
       ascii++;
     }
-    if (ascii == end && left() == 1) {
-      return LETTERS[bytes[at++]];
+    if (ascii == end && remaining() == 1) {
+      return ASCII_STRINGS[bytes[position++]];
     }
     if (ascii == end) {
-      String text = new String(bytes, at, left(), StandardCharsets.ISO_8859_1);
-      at = end;
+      String text = new String(bytes, position, remaining(), StandardCharsets.ISO_8859_1);
+      position = end;
       return text;
     }
     try {
-      ByteBuffer rest = ByteBuffer.wrap(bytes, at, left());
-      at = end;
+      ByteBuffer rest = ByteBuffer.wrap(bytes, position, remaining());
+      position = end;
       return StandardCharsets.UTF_8.newDecoder().decode(rest).toString();
     } catch (CharacterCodingException e) {
       throw new MalformedException("text is not UTF-8");
@@ -227,25 +227,25 @@ public final class Column {
    * length.
    */
   public Column characters(long count) {
-    int from = at;
+    int from = position;
     for (long i = 0; i < count; i++) {
       int first = next();
-      at += first < 0xc0 ? 0 : first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
-      if (at > end) {
+      position += first < 0xc0 ? 0 : first < 0xe0 ? 1 : first < 0xf0 ? 2 : 3;
+      if (position > end) {
         throw new MalformedException("a text ends early");
       }
     }
-    return new Column(bytes, from, at);
+    return new Column(bytes, from, position);
   }
 
   /** Returns a copy of the unread bytes. */
   public byte[] toBytes() {
-    return Arrays.copyOfRange(bytes, at, end);
+    return Arrays.copyOfRange(bytes, position, end);
   }
 
   /** Reads {@code length} bytes into an array and returns {@code length}. */
-  public int takeInto(byte[] target, int offset, int length) {
-    System.arraycopy(bytes, slice(length).at, target, offset, length);
+  public int readInto(byte[] target, int offset, int length) {
+    System.arraycopy(bytes, slice(length).position, target, offset, length);
     return length;
   }
 

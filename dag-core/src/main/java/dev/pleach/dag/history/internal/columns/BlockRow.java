@@ -65,7 +65,7 @@ public final class BlockRow {
     fields.write(block, true);
     boolean isNew = fields.author(block).isEmpty();
     if (!links.blocks().isEmpty() && length() + (isNew ? Links.DIGEST_BYTES : 0) > bytesMax) {
-      records.undo();
+      records.resetToMark();
       return false;
     }
     if (isNew) {
@@ -81,7 +81,9 @@ public final class BlockRow {
 
   /** Returns the length of the encoding, in bytes. */
   public long length() {
-    return Column.numberLength(fields.authorCount()) + (long) authors.left() + records.left();
+    return Column.numberLength(fields.authorCount())
+        + (long) authors.remaining()
+        + records.remaining();
   }
 
   public byte[] toBytes() {

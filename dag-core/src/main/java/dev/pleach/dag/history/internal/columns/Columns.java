@@ -97,12 +97,12 @@ final class Columns {
 
   /** Discards the bytes written since the mark. */
   void undo() {
-    all.forEach(Column::undo);
+    all.forEach(Column::resetToMark);
   }
 
   boolean isRead() {
     for (Column column : all) {
-      if (!column.isRead()) {
+      if (!column.isFullyRead()) {
         return false;
       }
     }
@@ -116,8 +116,8 @@ final class Columns {
   byte[] toBytes() {
     Column out = new Column();
     for (Column column : all) {
-      Column whole = column.whole();
-      out.putNumber(whole.left());
+      Column whole = column.allWritten();
+      out.putNumber(whole.remaining());
       out.put(whole);
     }
     return out.toBytes();
@@ -126,8 +126,8 @@ final class Columns {
   static Columns of(byte[] bytes) {
     Column in = new Column(bytes, 0, bytes.length);
     Columns columns = new Columns();
-    columns.all.forEach(column -> column.take(in.slice(in.count(in.left()))));
-    if (!in.isRead()) {
+    columns.all.forEach(column -> column.take(in.slice(in.count(in.remaining()))));
+    if (!in.isFullyRead()) {
       throw new MalformedException("trailing bytes after the last column");
     }
     return columns;

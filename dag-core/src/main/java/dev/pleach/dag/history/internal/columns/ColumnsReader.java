@@ -85,8 +85,8 @@ public final class ColumnsReader {
    */
   public static List<Block> read(DocumentId document, byte[] bytes, int blocksMax) {
     Columns columns = Columns.of(bytes);
-    if (columns.flags.left() > blocksMax) {
-      throw new MalformedException(columns.flags.left() + " blocks, at most " + blocksMax);
+    if (columns.flags.remaining() > blocksMax) {
+      throw new MalformedException(columns.flags.remaining() + " blocks, at most " + blocksMax);
     }
     Links links = new Links(columns, false);
     ColumnsReader reader =
@@ -109,7 +109,7 @@ public final class ColumnsReader {
   }
 
   List<Block> readAll(int blocksMax) {
-    while (!columns.flags.isRead()) {
+    while (!columns.flags.isFullyRead()) {
       if (links.blocks().size() == blocksMax) {
         throw new MalformedException("more than " + blocksMax + " records");
       }

@@ -2,8 +2,8 @@ package dev.pleach.dag.history.internal.columns;
 
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import dev.pleach.dag.history.internal.bytes.KindShape;
-import dev.pleach.dag.history.internal.bytes.RunLengths;
+import dev.pleach.dag.history.internal.bytes.OpKindFlags;
+import dev.pleach.dag.history.internal.bytes.RunLengthCodec;
 
 /**
  * The op runs of one payload. Each run has a kind and a container and, depending on the kind, a
@@ -82,14 +82,14 @@ final class OpRuns {
   /** Reads the first four columns of a payload. */
   void readPayload(int runs, Column[] parts) {
     begin(runs);
-    RunLengths.read(parts[0], true, kinds, runs);
-    RunLengths.read(parts[1], false, containers, runs);
+    RunLengthCodec.read(parts[0], true, kinds, runs);
+    RunLengthCodec.read(parts[1], false, containers, runs);
     for (int i = 0; i < runs; i++) {
-      positionCount += has(i, KindShape.POSITION) ? 1 : 0;
-      lengthCount += has(i, KindShape.LENGTH) ? 1 : 0;
+      positionCount += has(i, OpKindFlags.POSITION) ? 1 : 0;
+      lengthCount += has(i, OpKindFlags.LENGTH) ? 1 : 0;
     }
-    RunLengths.read(parts[2], false, positions, positionCount);
-    RunLengths.read(parts[3], false, lengths, lengthCount);
+    RunLengthCodec.read(parts[2], false, positions, positionCount);
+    RunLengthCodec.read(parts[3], false, lengths, lengthCount);
   }
 
   void write(Columns out, long from) {
@@ -117,24 +117,24 @@ final class OpRuns {
    * @return the predicted position of the next run
    */
   long read(Columns in, int ops, long from) {
-    begin(in.runs.count(in.kinds.left()));
+    begin(in.runs.count(in.kinds.remaining()));
     long opsLeft = ops;
     long next = from;
     long container = 0;
     for (int i = 0; i < count; i++) {
       kinds[i] = in.kinds.next();
       containers[i] = in.containers.number(Long.MAX_VALUE);
-      long length = has(i, KindShape.LENGTH) ? length(in, i, opsLeft) : 1;
+      long length = has(i, OpKindFlags.LENGTH) ? length(in, i, opsLeft) : 1;
       opsLeft -= isRunOfOps(i) ? length : 1;
-      characters += has(i, KindShape.TEXT) ? length : 0;
-      if (has(i, KindShape.POSITION)) {
+      characters += has(i, OpKindFlags.TEXT) ? length : 0;
+      if (has(i, OpKindFlags.POSITION)) {
         boolean isFirst = positionCount == 0;
         long step = in.positions.signed() + (isFirst ? from : 0);
         addStep(step);
         if (isFirst || containers[i] == container) {
           container = containers[i];
           long position = isFirst ? step : next + step;
-          next = KindShape.nextPosition((int) kinds[i], position, length);
+          next = OpKindFlags.nextPosition((int) kinds[i], position, length);
         }
       }
     }
@@ -164,19 +164,19 @@ final class OpRuns {
 
   /** Writes the first four columns of a payload, each into a separate buffer. */
   void writePayload(Column[] parts) {
-    RunLengths.write(parts[0], true, kinds, count);
-    RunLengths.write(parts[1], false, containers, count);
-    RunLengths.write(parts[2], false, positions, positionCount);
-    RunLengths.write(parts[3], false, lengths, lengthCount);
+    RunLengthCodec.write(parts[0], true, kinds, count);
+    RunLengthCodec.write(parts[1], false, containers, count);
+    RunLengthCodec.write(parts[2], false, positions, positionCount);
+    RunLengthCodec.write(parts[3], false, lengths, lengthCount);
   }
 
   // ---- kinds ----
 
   private boolean has(int run, int flag) {
-    return KindShape.has((int) kinds[run], flag);
+    return OpKindFlags.has((int) kinds[run], flag);
   }
 
   private boolean isRunOfOps(int run) {
-    return KindShape.isRun((int) kinds[run]);
+    return OpKindFlags.isRun((int) kinds[run]);
   }
 }

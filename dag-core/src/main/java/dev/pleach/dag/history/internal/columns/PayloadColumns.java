@@ -52,13 +52,13 @@ final class PayloadColumns {
   }
 
   private void writeColumns(Column in, long from) {
-    int count = in.count(in.left());
+    int count = in.count(in.remaining());
     if (count == 0) {
       throw new MalformedException("columns without runs");
     }
     Column[] parts = new Column[COUNT];
     for (int i = 0; i < COUNT; i++) {
-      parts[i] = in.slice(in.isRead() ? 0 : in.count(in.left()));
+      parts[i] = in.slice(in.isFullyRead() ? 0 : in.count(in.remaining()));
     }
     runs.readPayload(count, parts);
     runs.write(columns, from);
@@ -66,14 +66,14 @@ final class PayloadColumns {
     writeSized(parts[VALUES], columns.values);
     writeSized(parts[CONTAINERS], columns.tables);
     columns.text.put(parts[TEXT]);
-    columns.sizes.putNumber(parts[BLOCKS].left() / Links.DIGEST_BYTES);
-    while (!parts[BLOCKS].isRead()) {
+    columns.sizes.putNumber(parts[BLOCKS].remaining() / Links.DIGEST_BYTES);
+    while (!parts[BLOCKS].isFullyRead()) {
       links.write(Links.digest(parts[BLOCKS]));
     }
   }
 
   private void writeSized(Column part, Column column) {
-    columns.sizes.putNumber(part.left());
+    columns.sizes.putNumber(part.remaining());
     column.put(part);
   }
 
@@ -118,11 +118,11 @@ final class PayloadColumns {
     parts[TEXT] = columns.text.characters(runs.characters());
     parts[BLOCKS] = readBlocks(columns.sizes.count(Integer.MAX_VALUE));
     int used = COUNT;
-    while (parts[used - 1].isRead()) {
+    while (parts[used - 1].isFullyRead()) {
       used--;
     }
     for (int i = 0; i < used; i++) {
-      payload.putNumber(parts[i].left());
+      payload.putNumber(parts[i].remaining());
       payload.put(parts[i]);
     }
   }

@@ -115,7 +115,7 @@ public final class Repeats {
     Column out = new Column();
     out.putNumber(raw.length);
     for (Column column : List.of(gaps, lengths, distances)) {
-      out.putNumber(column.left());
+      out.putNumber(column.remaining());
       out.put(column);
     }
     out.put(rest);
@@ -132,13 +132,13 @@ public final class Repeats {
   public static byte[] putBack(byte[] bytes, long lengthMax) {
     Column in = new Column(bytes, 0, bytes.length);
     byte[] raw = new byte[(int) in.number("the length with repeats", lengthMax)];
-    Column gaps = in.slice(in.count(in.left()));
-    Column lengths = in.slice(in.count(in.left()));
-    Column distances = in.slice(in.count(in.left()));
+    Column gaps = in.slice(in.count(in.remaining()));
+    Column lengths = in.slice(in.count(in.remaining()));
+    Column distances = in.slice(in.count(in.remaining()));
     int at = 0;
     long distance = 0;
-    while (!gaps.isRead()) {
-      at += in.takeInto(raw, at, gaps.count(raw.length - at));
+    while (!gaps.isFullyRead()) {
+      at += in.readInto(raw, at, gaps.count(raw.length - at));
       int end = at + lengths.count(raw.length - at);
       distance += distances.signed();
       if (distance < 1 || distance > at) {
@@ -151,8 +151,8 @@ public final class Repeats {
         at += more;
       }
     }
-    in.takeInto(raw, at, raw.length - at);
-    if (!in.isRead() || !lengths.isRead() || !distances.isRead()) {
+    in.readInto(raw, at, raw.length - at);
+    if (!in.isFullyRead() || !lengths.isFullyRead() || !distances.isFullyRead()) {
       throw new MalformedException("repeats that exceed their declared length");
     }
     return raw;

@@ -130,9 +130,9 @@ public final class PackContent {
 
   private static List<byte[]> readBlocks(Column in) {
     List<byte[]> blocks = new ArrayList<>();
-    while (!in.isRead()) {
+    while (!in.isFullyRead()) {
       int length = (int) in.number("record length", Block.BYTES_MAX);
-      if (length == 0 || length > in.left() || blocks.size() == RECORDS_MAX) {
+      if (length == 0 || length > in.remaining() || blocks.size() == RECORDS_MAX) {
         throw new MalformedException("record " + blocks.size() + " of " + length + " bytes");
       }
       blocks.add(in.take(length));
@@ -144,9 +144,9 @@ public final class PackContent {
     Column in = new Column(signatures, 0, signatures.length);
     Map<Integer, Signature> signed = new HashMap<>();
     long last = -1;
-    while (!in.isRead()) {
+    while (!in.isFullyRead()) {
       long index = in.number("record index", RECORDS_MAX);
-      if (index <= last || index >= records || in.left() < Signature.BYTES) {
+      if (index <= last || index >= records || in.remaining() < Signature.BYTES) {
         throw new MalformedException("signature of record " + index);
       }
       signed.put((int) index, Signature.of(in.take(Signature.BYTES)));

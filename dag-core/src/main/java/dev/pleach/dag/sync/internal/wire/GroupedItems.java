@@ -46,11 +46,11 @@ public final class GroupedItems {
     Column in = new Column(packed, 0, packed.length);
     // An item of 14 bytes expands to 16 bytes, and a group takes at least one byte.
     Column out = new Column(new byte[packed.length / 7 * 8 + 16], 0, 0);
-    for (int group = firstGroup; !in.isRead(); group++) {
+    for (int group = firstGroup; !in.isFullyRead(); group++) {
       if (group >= GROUPS) {
         throw new MalformedException("a group above " + (GROUPS - 1));
       }
-      int count = in.count(in.left() / REST_BYTES);
+      int count = in.count(in.remaining() / REST_BYTES);
       for (int i = 0; i < count; i++) {
         out.put(group >>> 8);
         out.put(group);

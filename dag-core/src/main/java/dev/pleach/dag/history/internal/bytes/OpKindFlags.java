@@ -4,7 +4,7 @@ package dev.pleach.dag.history.internal.bytes;
  * Determines from the kind of an op which payload columns the op uses. The upper six bits of the
  * kind encode this information, so kinds that later releases add can also be read and written.
  */
-public final class KindShape {
+public final class OpKindFlags {
   public static final int POSITION = 0x80;
   public static final int LENGTH = 0x40;
   public static final int REFERENCE = 0x20;
@@ -12,7 +12,7 @@ public final class KindShape {
   public static final int TEXT = 0x08;
   public static final int WIDE = 0x04;
 
-  private KindShape() {}
+  private OpKindFlags() {}
 
   public static boolean has(int kind, int flag) {
     return (kind & flag) != 0;

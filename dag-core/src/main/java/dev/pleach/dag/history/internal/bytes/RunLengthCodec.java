@@ -8,51 +8,51 @@ import dev.pleach.dag.codec.MalformedException;
  * value follows and is repeated x &gt;&gt; 1 times. If x is even, x &gt;&gt; 1 values follow. Three
  * or more consecutive equal values are encoded as a repeat. Values are single bytes or uvarints.
  */
-public final class RunLengths {
+public final class RunLengthCodec {
   private static final int REPEAT_MIN = 3;
 
-  private RunLengths() {}
+  private RunLengthCodec() {}
 
   /** Reads exactly {@code count} values. The array must be large enough. */
   public static void read(Column in, boolean isBytes, long[] values, int count) {
-    int at = 0;
-    while (at < count) {
+    int index = 0;
+    while (index < count) {
       int group = in.count(Integer.MAX_VALUE);
       int length = group >>> 1;
-      if (length == 0 || length > count - at) {
+      if (length == 0 || length > count - index) {
         throw new MalformedException(
             "a group of "
                 + length
                 + " values, but the number of remaining values is "
-                + (count - at));
+                + (count - index));
       }
       boolean isRepeat = (group & 1) == 1;
       for (int i = 0; i < length; i++) {
         if (isRepeat && i > 0) {
-          values[at] = values[at - 1];
+          values[index] = values[index - 1];
         } else {
-          values[at] = isBytes ? in.next() : in.number(Long.MAX_VALUE);
+          values[index] = isBytes ? in.next() : in.number(Long.MAX_VALUE);
         }
-        at++;
+        index++;
       }
     }
   }
 
   public static void write(Column out, boolean isBytes, long[] values, int count) {
     int literals = 0;
-    int at = 0;
-    while (at < count) {
-      int end = at + 1;
-      while (end < count && values[end] == values[at]) {
+    int index = 0;
+    while (index < count) {
+      int end = index + 1;
+      while (end < count && values[end] == values[index]) {
         end++;
       }
-      if (end - at >= REPEAT_MIN) {
-        writeLiterals(out, isBytes, values, literals, at);
-        out.putNumber((long) (end - at) << 1 | 1);
-        writeOne(out, isBytes, values[at]);
+      if (end - index >= REPEAT_MIN) {
+        writeLiterals(out, isBytes, values, literals, index);
+        out.putNumber((long) (end - index) << 1 | 1);
+        writeOne(out, isBytes, values[index]);
         literals = end;
       }
-      at = end;
+      index = end;
     }
     writeLiterals(out, isBytes, values, literals, count);
   }
