@@ -8,7 +8,7 @@ import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
 import dev.pleach.dag.history.internal.columns.ColumnsWriter;
 import dev.pleach.dag.history.internal.columns.RawDeflate;
-import dev.pleach.dag.history.internal.columns.Repeats;
+import dev.pleach.dag.history.internal.columns.RepeatCodec;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -84,7 +84,7 @@ public final class BlockColumns {
 
   /** Returns the deflated columns, preceded by their inflated length. */
   private static byte[] deflate(byte[] columns, int blocks) {
-    Optional<byte[]> deduplicated = Repeats.takeOut(columns);
+    Optional<byte[]> deduplicated = RepeatCodec.removeRepeats(columns);
     byte[] raw = deduplicated.orElse(columns);
     // For large amounts of pasted text, the best level saves 1% more but takes three times as long.
     boolean isLargeText = raw.length > (256 << 10) + 64L * blocks;

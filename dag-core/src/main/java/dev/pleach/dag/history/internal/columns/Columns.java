@@ -44,18 +44,18 @@ final class Columns {
   private final List<Column> all;
 
   /** True if all columns share one buffer, so that the fields of each block are stored together. */
-  final boolean isRow;
+  final boolean isRowLayout;
 
   Columns() {
     this(Column::new, false);
   }
 
-  static Columns inOneRow(Column row) {
+  static Columns rowLayout(Column row) {
     return new Columns(() -> row, true);
   }
 
-  private Columns(Supplier<Column> column, boolean isRow) {
-    this.isRow = isRow;
+  private Columns(Supplier<Column> column, boolean isRowLayout) {
+    this.isRowLayout = isRowLayout;
     flags = column.get();
     numbers = column.get();
     runs = column.get();
@@ -71,7 +71,7 @@ final class Columns {
     payloads = column.get();
     ids = column.get();
     all =
-        isRow
+        isRowLayout
             ? List.of(flags)
             : List.of(
                 flags,
@@ -90,17 +90,17 @@ final class Columns {
                 ids);
   }
 
-  /** Marks the write position of all columns for {@link #undo}. */
+  /** Marks the write position of all columns for {@link #resetToMark}. */
   void mark() {
     all.forEach(Column::mark);
   }
 
   /** Discards the bytes written since the mark. */
-  void undo() {
+  void resetToMark() {
     all.forEach(Column::resetToMark);
   }
 
-  boolean isRead() {
+  boolean isFullyRead() {
     for (Column column : all) {
       if (!column.isFullyRead()) {
         return false;
@@ -116,9 +116,9 @@ final class Columns {
   byte[] toBytes() {
     Column out = new Column();
     for (Column column : all) {
-      Column whole = column.allWritten();
-      out.putNumber(whole.remaining());
-      out.put(whole);
+      Column written = column.allWritten();
+      out.putNumber(written.remaining());
+      out.put(written);
     }
     return out.toBytes();
   }

@@ -25,52 +25,52 @@ public final class ColumnsReader {
   static final int OPS = 0x10;
   static final int TYPE = 0x20;
   static final int HEIGHT = 0x40;
-  static final int WHOLE = 0x80;
+  static final int VERBATIM = 0x80;
 
   /** The flags that the row layout stores. The other flags are implied in that layout. */
   static final int FLAGS_IN_ROW = 0x3f;
 
   /** The decoding state of one author's chain. */
-  static final class Author {
+  static final class AuthorState {
     final AuthorId id;
     final int row;
-    @Nullable Block newest;
+    @Nullable Block latestBlock;
 
     /** The predicted position of the author's next op. */
     long position;
 
-    Author(AuthorId id, int row) {
+    AuthorState(AuthorId id, int row) {
       this.id = id;
       this.row = row;
     }
 
     List<Cid> authority() {
-      return newest == null ? List.of() : newest.fields().authority();
+      return latestBlock == null ? List.of() : latestBlock.fields().authority();
     }
 
     boolean isNext(Block block) {
-      return newest != null
-          && block.seq() == newest.seq() + 1
-          && block.back().equals(Optional.of(newest.cid()));
+      return latestBlock != null
+          && block.seq() == latestBlock.seq() + 1
+          && block.back().equals(Optional.of(latestBlock.cid()));
     }
   }
 
   private final DocumentId document;
   private final Columns columns;
-  private final Links links;
+  private final LinkCodec links;
   private final @Nullable PayloadColumns payloads;
-  private final List<Author> authors = new ArrayList<>();
+  private final List<AuthorState> authors = new ArrayList<>();
 
-  private @Nullable Author last;
+  private @Nullable AuthorState lastAuthor;
 
   // The state of the block that is being read.
-  private @Nullable Author author;
+  private @Nullable AuthorState author;
   private long position;
   private long height;
   private long lamport;
 
   ColumnsReader(
-      DocumentId document, Columns columns, Links links, @Nullable PayloadColumns payloads) {
+      DocumentId document, Columns columns, LinkCodec links, @Nullable PayloadColumns payloads) {
     this.document = document;
     this.columns = columns;
     this.links = links;
@@ -88,24 +88,24 @@ public final class ColumnsReader {
     if (columns.flags.remaining() > blocksMax) {
       throw new MalformedException(columns.flags.remaining() + " blocks, at most " + blocksMax);
     }
-    Links links = new Links(columns, false);
+    LinkCodec links = new LinkCodec(columns, false);
     ColumnsReader reader =
         new ColumnsReader(document, columns, links, new PayloadColumns(columns, links));
     return reader.readAll(blocksMax);
   }
 
   /** Returns a reader for the row layout, in which payloads are stored verbatim. */
-  static ColumnsReader ofRow(DocumentId document, Columns row) {
-    return new ColumnsReader(document, row, new Links(row, false), null);
+  static ColumnsReader forRowLayout(DocumentId document, Columns row) {
+    return new ColumnsReader(document, row, new LinkCodec(row, false), null);
   }
 
   /**
    * Registers an author before any block is read. The first registered author is the author of the
    * first block.
    */
-  void begin(AuthorId author) {
-    authors.add(new Author(author, authors.size()));
-    last = authors.get(0);
+  void registerAuthor(AuthorId author) {
+    authors.add(new AuthorState(author, authors.size()));
+    lastAuthor = authors.get(0);
   }
 
   List<Block> readAll(int blocksMax) {
@@ -115,7 +115,7 @@ public final class ColumnsReader {
       }
       accept(read());
     }
-    if (!columns.isRead()) {
+    if (!columns.isFullyRead()) {
       throw new MalformedException("unread bytes in the columns after the last block");
     }
     return links.blocks();
@@ -127,87 +127,98 @@ public final class ColumnsReader {
    */
   Block read() {
     int flags = columns.flags.next();
-    if (columns.isRow && flags > FLAGS_IN_ROW) {
+    if (columns.isRowLayout && flags > FLAGS_IN_ROW) {
       throw new MalformedException("flags " + flags);
     }
-    Author by = author(flags);
-    author = by;
+    AuthorState blockAuthor = readAuthor(flags);
+    author = blockAuthor;
     height = 1;
     lamport = 1;
     long seq;
     Optional<Cid> back;
     if ((flags & BACK) != 0) {
       seq = columns.numbers.number(Block.SEQ_MAX);
-      back = seq == 1 ? Optional.empty() : Optional.of(parent());
-    } else if (by.newest != null) {
-      seq = by.newest.seq() + 1;
-      back = Optional.of(standOn(by.newest));
+      back = seq == 1 ? Optional.empty() : Optional.of(readParent());
+    } else if (blockAuthor.latestBlock != null) {
+      seq = blockAuthor.latestBlock.seq() + 1;
+      back = Optional.of(dependOn(blockAuthor.latestBlock));
     } else {
       throw new MalformedException(
           "a block continues the chain of an author who has no previous block");
     }
-    List<Cid> parents = (flags & PARENTS) != 0 ? links(this::parent) : List.of();
-    return build(flags, by, seq, back, parents);
+    List<Cid> parents = (flags & PARENTS) != 0 ? readLinks(this::readParent) : List.of();
+    return build(flags, blockAuthor, seq, back, parents);
   }
 
   /**
    * Accepts the block that was just read, so that later blocks can refer to it, and returns the
    * state of its author.
    */
-  Author accept(Block block) {
-    Author by = Objects.requireNonNull(author);
-    if (by.row == authors.size()) {
-      authors.add(by);
+  AuthorState accept(Block block) {
+    AuthorState blockAuthor = Objects.requireNonNull(author);
+    if (blockAuthor.row == authors.size()) {
+      authors.add(blockAuthor);
     }
-    by.newest = block;
-    by.position = position;
-    last = by;
+    blockAuthor.latestBlock = block;
+    blockAuthor.position = position;
+    lastAuthor = blockAuthor;
     links.add(block);
-    return by;
+    return blockAuthor;
   }
 
-  private Author author(int flags) {
+  private AuthorState readAuthor(int flags) {
     if ((flags & AUTHOR) == 0) {
-      if (last == null) {
+      if (lastAuthor == null) {
         throw new MalformedException("a block without an author");
       }
-      return last;
+      return lastAuthor;
     }
-    int row = columns.numbers.count(columns.isRow ? authors.size() - 1 : authors.size());
+    int row = columns.numbers.count(columns.isRowLayout ? authors.size() - 1 : authors.size());
     return row < authors.size()
         ? authors.get(row)
-        : new Author(AuthorId.of(columns.ids.take(Links.DIGEST_BYTES)), row);
+        : new AuthorState(AuthorId.of(columns.ids.take(LinkCodec.DIGEST_BYTES)), row);
   }
 
-  private Block build(int flags, Author by, long seq, Optional<Cid> back, List<Cid> parents) {
+  private Block build(
+      int flags, AuthorState blockAuthor, long seq, Optional<Cid> back, List<Cid> parents) {
     List<Cid> authority =
         (flags & AUTHORITY) == 0
-            ? by.authority()
-            : links(columns.isRow ? links::readDigest : links::read);
+            ? blockAuthor.authority()
+            : readLinks(columns.isRowLayout ? links::readDigest : links::read);
     int ops = (flags & OPS) != 0 ? columns.numbers.count(Block.OPS_MAX) : 1;
     long type = (flags & TYPE) != 0 ? columns.numbers.number(Long.MAX_VALUE) : Block.TYPE_OPS;
-    if (columns.isRow ? links.hasLeft() : (flags & HEIGHT) != 0) {
+    if (columns.isRowLayout ? links.hasNewExternalLink() : (flags & HEIGHT) != 0) {
       height = columns.numbers.number(Block.COUNT_MAX);
       lamport = columns.numbers.number(Block.COUNT_MAX);
     }
     byte[] payload;
-    if (payloads == null || (flags & WHOLE) != 0) {
+    if (payloads == null || (flags & VERBATIM) != 0) {
       payload = columns.payloads.take(columns.sizes.count(Block.PAYLOAD_BYTES_MAX));
-      position = by.position;
+      position = blockAuthor.position;
     } else {
-      position = payloads.read(ops, by.position);
+      position = payloads.read(ops, blockAuthor.position);
       payload = payloads.payload();
     }
     try {
       return Block.of(
           new BlockFields(
-              by.id, back, authority, document, height, lamport, ops, payload, parents, seq, type));
+              blockAuthor.id,
+              back,
+              authority,
+              document,
+              height,
+              lamport,
+              ops,
+              payload,
+              parents,
+              seq,
+              type));
     } catch (IllegalArgumentException e) {
       throw new MalformedException("invalid block: " + e.getMessage());
     }
   }
 
-  private List<Cid> links(Supplier<Cid> link) {
+  private List<Cid> readLinks(Supplier<Cid> link) {
     int count = columns.numbers.count(Block.LINKS_MAX);
     List<Cid> read = new ArrayList<>(count);
     for (int i = 0; i < count; i++) {
@@ -216,14 +227,16 @@ public final class ColumnsReader {
     return read;
   }
 
-  private Cid parent() {
+  private Cid readParent() {
     int distance = links.readDistance();
-    return links.isInside(distance) ? standOn(links.inside(distance)) : links.outside(distance);
+    return links.isInternal(distance)
+        ? dependOn(links.internalBlock(distance))
+        : links.externalCid(distance);
   }
 
-  private Cid standOn(Block below) {
-    height = Math.max(height, below.height() + 1);
-    lamport = Math.max(lamport, below.nextLamport());
-    return below.cid();
+  private Cid dependOn(Block dependency) {
+    height = Math.max(height, dependency.height() + 1);
+    lamport = Math.max(lamport, dependency.nextLamport());
+    return dependency.cid();
   }
 }

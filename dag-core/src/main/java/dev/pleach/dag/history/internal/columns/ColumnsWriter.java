@@ -12,7 +12,7 @@ import java.util.List;
 public final class ColumnsWriter {
   private final DocumentId document;
   private final Columns columns;
-  private final Links links;
+  private final LinkCodec links;
   private final PayloadColumns payloads;
   private final ColumnsReader reader;
   private final FieldWriter fields;
@@ -20,7 +20,7 @@ public final class ColumnsWriter {
   private ColumnsWriter(DocumentId document, Columns columns) {
     this.document = document;
     this.columns = columns;
-    links = new Links(columns, true);
+    links = new LinkCodec(columns, true);
     payloads = new PayloadColumns(columns, links);
     reader = new ColumnsReader(document, columns, links, payloads);
     fields = new FieldWriter(columns, links);
@@ -46,25 +46,26 @@ public final class ColumnsWriter {
       throw new IllegalArgumentException(block + " does not belong to " + document);
     }
     columns.mark();
-    if (block.payloadType() != Block.TYPE_OPS || !isReadAgain(block, false)) {
-      columns.undo();
+    if (block.payloadType() != Block.TYPE_OPS || !writeAndVerify(block, false)) {
+      columns.resetToMark();
       links.undo();
-      if (!isReadAgain(block, true)) {
+      if (!writeAndVerify(block, true)) {
         throw new IllegalStateException(block + " cannot be restored from its columns");
       }
     }
   }
 
-  private boolean isReadAgain(Block block, boolean isWhole) {
+  private boolean writeAndVerify(Block block, boolean isVerbatim) {
     try {
-      fields.write(block, isWhole);
-      if (!isWhole) {
-        payloads.write(block.payload(), fields.author(block).map(by -> by.position).orElse(0L));
+      fields.write(block, isVerbatim);
+      if (!isVerbatim) {
+        payloads.write(
+            block.payload(), fields.author(block).map(author -> author.position).orElse(0L));
       }
-      Block read = reader.read();
-      boolean isSame = read.equals(block) && columns.isRead();
+      Block decoded = reader.read();
+      boolean isSame = decoded.equals(block) && columns.isFullyRead();
       if (isSame) {
-        fields.accept(reader.accept(read));
+        fields.accept(reader.accept(decoded));
       }
       return isSame;
     } catch (MalformedException e) {

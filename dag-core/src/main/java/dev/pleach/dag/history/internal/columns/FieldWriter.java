@@ -3,7 +3,7 @@ package dev.pleach.dag.history.internal.columns;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
-import dev.pleach.dag.history.internal.columns.ColumnsReader.Author;
+import dev.pleach.dag.history.internal.columns.ColumnsReader.AuthorState;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class FieldWriter {
   private final Columns columns;
-  private final Links links;
-  private final Map<AuthorId, Author> authors = new HashMap<>();
-  private @Nullable Author last;
+  private final LinkCodec links;
+  private final Map<AuthorId, AuthorState> authors = new HashMap<>();
+  private @Nullable AuthorState lastAuthor;
 
-  FieldWriter(Columns columns, Links links) {
+  FieldWriter(Columns columns, LinkCodec links) {
     this.columns = columns;
     this.links = links;
   }
@@ -28,7 +28,7 @@ final class FieldWriter {
    * Returns the state of the block's author, or empty if no earlier block of this author was
    * written.
    */
-  Optional<Author> author(Block block) {
+  Optional<AuthorState> author(Block block) {
     return Optional.ofNullable(authors.get(block.author()));
   }
 
@@ -40,34 +40,36 @@ final class FieldWriter {
    * Records the author of the block that was just written, so that later blocks can continue this
    * author's chain.
    */
-  void accept(Author author) {
+  void accept(AuthorState author) {
     authors.putIfAbsent(author.id, author);
-    last = author;
+    lastAuthor = author;
   }
 
   /** Writes all fields of a block. The payload is written only if it is stored verbatim. */
-  void write(Block block, boolean isWhole) {
-    Optional<Author> author = author(block);
-    boolean isFirstInRow = columns.isRow && authors.isEmpty();
-    boolean isSameAuthor = isFirstInRow || (author.isPresent() && author.get() == last);
-    boolean goesOn = author.isPresent() && author.get().isNext(block);
+  void write(Block block, boolean isVerbatim) {
+    Optional<AuthorState> author = author(block);
+    boolean isFirstInRow = columns.isRowLayout && authors.isEmpty();
+    boolean isSameAuthor = isFirstInRow || (author.isPresent() && author.get() == lastAuthor);
+    boolean continuesChain = author.isPresent() && author.get().isNext(block);
     List<Cid> authority = block.fields().authority();
-    boolean isSameAuthority = authority.equals(author.map(Author::authority).orElse(List.of()));
-    boolean isHeightSaid = columns.isRow ? hasLinkOutside(block) : !follows(block);
+    boolean isSameAuthority =
+        authority.equals(author.map(AuthorState::authority).orElse(List.of()));
+    boolean isHeightExplicit =
+        columns.isRowLayout ? hasExternalLink(block) : !hasDerivableHeight(block);
     int flags =
         (isSameAuthor ? 0 : ColumnsReader.AUTHOR)
-            | (goesOn ? 0 : ColumnsReader.BACK)
+            | (continuesChain ? 0 : ColumnsReader.BACK)
             | (block.parents().isEmpty() ? 0 : ColumnsReader.PARENTS)
             | (isSameAuthority ? 0 : ColumnsReader.AUTHORITY)
             | (block.opCount() == 1 ? 0 : ColumnsReader.OPS)
             | (block.payloadType() == Block.TYPE_OPS ? 0 : ColumnsReader.TYPE)
-            | (isHeightSaid ? ColumnsReader.HEIGHT : 0)
-            | (isWhole ? ColumnsReader.WHOLE : 0);
-    columns.flags.put(columns.isRow ? flags & ColumnsReader.FLAGS_IN_ROW : flags);
+            | (isHeightExplicit ? ColumnsReader.HEIGHT : 0)
+            | (isVerbatim ? ColumnsReader.VERBATIM : 0);
+    columns.flags.put(columns.isRowLayout ? flags & ColumnsReader.FLAGS_IN_ROW : flags);
     if (!isSameAuthor) {
       writeAuthor(block.author(), author);
     }
-    if (!goesOn) {
+    if (!continuesChain) {
       columns.numbers.putNumber(block.seq());
       block.back().ifPresent(links::write);
     }
@@ -77,37 +79,37 @@ final class FieldWriter {
     }
     if (!isSameAuthority) {
       columns.numbers.putNumber(authority.size());
-      authority.forEach(columns.isRow ? links::writeDigest : links::write);
+      authority.forEach(columns.isRowLayout ? links::writeDigest : links::write);
     }
-    writeRest(block, isHeightSaid, isWhole);
+    writeRest(block, isHeightExplicit, isVerbatim);
   }
 
-  private void writeAuthor(AuthorId id, Optional<Author> known) {
+  private void writeAuthor(AuthorId id, Optional<AuthorState> known) {
     columns.numbers.putNumber(known.map(author -> author.row).orElse(authors.size()));
-    if (known.isEmpty() && !columns.isRow) {
+    if (known.isEmpty() && !columns.isRowLayout) {
       columns.ids.put(id.bytes());
     }
   }
 
-  private void writeRest(Block block, boolean isHeightSaid, boolean isWhole) {
+  private void writeRest(Block block, boolean isHeightExplicit, boolean isVerbatim) {
     if (block.opCount() != 1) {
       columns.numbers.putNumber(block.opCount());
     }
     if (block.payloadType() != Block.TYPE_OPS) {
       columns.numbers.putNumber(block.payloadType());
     }
-    if (isHeightSaid) {
+    if (isHeightExplicit) {
       columns.numbers.putNumber(block.height());
       columns.numbers.putNumber(block.lamport());
     }
-    if (isWhole) {
+    if (isVerbatim) {
       byte[] payload = block.payload();
       columns.sizes.putNumber(payload.length);
       columns.payloads.put(payload);
     }
   }
 
-  boolean hasLinkOutside(Block block) {
+  boolean hasExternalLink(Block block) {
     for (Cid link : block.links()) {
       if (links.find(link).isEmpty()) {
         return true;
@@ -120,13 +122,13 @@ final class FieldWriter {
    * Returns true if the height and the Lamport number equal the values derived from the linked
    * blocks that were already written.
    */
-  boolean follows(Block block) {
+  boolean hasDerivableHeight(Block block) {
     long height = 1;
     long lamport = 1;
     for (Cid link : block.links()) {
-      Optional<Block> below = links.find(link);
-      height = Math.max(height, below.map(Block::height).orElse(0L) + 1);
-      lamport = Math.max(lamport, below.map(Block::nextLamport).orElse(1L));
+      Optional<Block> linked = links.find(link);
+      height = Math.max(height, linked.map(Block::height).orElse(0L) + 1);
+      lamport = Math.max(lamport, linked.map(Block::nextLamport).orElse(1L));
     }
     return block.height() == height && block.lamport() == lamport;
   }

@@ -31,17 +31,17 @@ final class OpRuns {
   /** The total number of text characters in the runs. */
   private long characters;
 
-  private void begin(int runs) {
+  private void reset(int runs) {
     count = runs;
     positionCount = 0;
     lengthCount = 0;
     characters = 0;
     if (kinds.length < runs) {
-      int room = Math.max(runs, 2 * kinds.length);
-      kinds = new long[room];
-      containers = new long[room];
-      positions = new long[room];
-      lengths = new long[room];
+      int capacity = Math.max(runs, 2 * kinds.length);
+      kinds = new long[capacity];
+      containers = new long[capacity];
+      positions = new long[capacity];
+      lengths = new long[capacity];
     }
   }
 
@@ -69,19 +69,19 @@ final class OpRuns {
 
   // ---- from a payload into columns ----
 
-  static void writeShort(Columns out, int form, long position, long from) {
+  static void writeShort(Columns out, int form, long position, long predictedPosition) {
     if (form < 1 || form > SHORT_KINDS.length) {
       throw new MalformedException("a payload of form " + form);
     }
     out.runs.putNumber(1);
     out.kinds.put(SHORT_KINDS[form - 1]);
     out.containers.putNumber(0);
-    out.positions.putSigned(position - from);
+    out.positions.putSigned(position - predictedPosition);
   }
 
   /** Reads the first four columns of a payload. */
   void readPayload(int runs, Column[] parts) {
-    begin(runs);
+    reset(runs);
     RunLengthCodec.read(parts[0], true, kinds, runs);
     RunLengthCodec.read(parts[1], false, containers, runs);
     for (int i = 0; i < runs; i++) {
@@ -92,17 +92,17 @@ final class OpRuns {
     RunLengthCodec.read(parts[3], false, lengths, lengthCount);
   }
 
-  void write(Columns out, long from) {
+  void write(Columns out, long predictedPosition) {
     out.runs.putNumber(count);
     for (int i = 0; i < count; i++) {
       out.kinds.put((int) kinds[i]);
       out.containers.putNumber(containers[i]);
     }
     for (int i = 0; i < positionCount; i++) {
-      out.positions.putSigned(Column.unzigzag(positions[i]) - (i == 0 ? from : 0));
+      out.positions.putSigned(Column.unzigzag(positions[i]) - (i == 0 ? predictedPosition : 0));
     }
-    int said = isRunOfOps(count - 1) ? lengthCount - 1 : lengthCount;
-    for (int i = 0; i < said; i++) {
+    int storedLengths = isRunOfOps(count - 1) ? lengthCount - 1 : lengthCount;
+    for (int i = 0; i < storedLengths; i++) {
       out.lengths.putNumber(lengths[i]);
     }
   }
@@ -113,13 +113,13 @@ final class OpRuns {
    * Reads the runs of one payload from the columns.
    *
    * @param ops the total number of ops in the runs
-   * @param from the predicted position of the first run
+   * @param predictedPosition the predicted position of the first run
    * @return the predicted position of the next run
    */
-  long read(Columns in, int ops, long from) {
-    begin(in.runs.count(in.kinds.remaining()));
+  long read(Columns in, int ops, long predictedPosition) {
+    reset(in.runs.count(in.kinds.remaining()));
     long opsLeft = ops;
-    long next = from;
+    long next = predictedPosition;
     long container = 0;
     for (int i = 0; i < count; i++) {
       kinds[i] = in.kinds.next();
@@ -129,7 +129,7 @@ final class OpRuns {
       characters += has(i, OpKindFlags.TEXT) ? length : 0;
       if (has(i, OpKindFlags.POSITION)) {
         boolean isFirst = positionCount == 0;
-        long step = in.positions.signed() + (isFirst ? from : 0);
+        long step = in.positions.signed() + (isFirst ? predictedPosition : 0);
         addStep(step);
         if (isFirst || containers[i] == container) {
           container = containers[i];
@@ -146,8 +146,8 @@ final class OpRuns {
    * element: that run contains all remaining ops.
    */
   private long length(Columns in, int run, long opsLeft) {
-    boolean isSaid = run < count - 1 || !isRunOfOps(run);
-    long length = isSaid ? in.lengths.number(Integer.MAX_VALUE) : opsLeft;
+    boolean isStored = run < count - 1 || !isRunOfOps(run);
+    long length = isStored ? in.lengths.number(Integer.MAX_VALUE) : opsLeft;
     if (length < 1) {
       throw new MalformedException("a run of " + length + " ops");
     }

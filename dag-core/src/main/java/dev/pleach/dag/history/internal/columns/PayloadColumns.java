@@ -20,12 +20,12 @@ final class PayloadColumns {
   private static final int BLOCKS = 8;
 
   private final Columns columns;
-  private final Links links;
+  private final LinkCodec links;
   private final OpRuns runs = new OpRuns();
   private final Column payload = new Column();
-  private final Column[] ofRuns = {new Column(), new Column(), new Column(), new Column()};
+  private final Column[] runColumns = {new Column(), new Column(), new Column(), new Column()};
 
-  PayloadColumns(Columns columns, Links links) {
+  PayloadColumns(Columns columns, LinkCodec links) {
     this.columns = columns;
     this.links = links;
   }
@@ -33,25 +33,25 @@ final class PayloadColumns {
   /**
    * Writes a payload.
    *
-   * @param from the predicted position of the first op
+   * @param predictedPosition the predicted position of the first op
    * @throws MalformedException if the payload does not follow the layout; part of the payload may
    *     already have been written
    */
-  void write(byte[] bytes, long from) {
+  void write(byte[] bytes, long predictedPosition) {
     if (bytes.length == 0) {
       columns.runs.putNumber(0);
       return;
     }
     Column in = new Column(bytes, 1, bytes.length);
     if (bytes[0] == 0) {
-      writeColumns(in, from);
+      writeColumns(in, predictedPosition);
     } else {
-      OpRuns.writeShort(columns, bytes[0], in.count(Integer.MAX_VALUE), from);
+      OpRuns.writeShort(columns, bytes[0], in.count(Integer.MAX_VALUE), predictedPosition);
       columns.text.put(in);
     }
   }
 
-  private void writeColumns(Column in, long from) {
+  private void writeColumns(Column in, long predictedPosition) {
     int count = in.count(in.remaining());
     if (count == 0) {
       throw new MalformedException("columns without runs");
@@ -61,14 +61,14 @@ final class PayloadColumns {
       parts[i] = in.slice(in.isFullyRead() ? 0 : in.count(in.remaining()));
     }
     runs.readPayload(count, parts);
-    runs.write(columns, from);
+    runs.write(columns, predictedPosition);
     writeSized(parts[REFERENCES], columns.references);
     writeSized(parts[VALUES], columns.values);
     writeSized(parts[CONTAINERS], columns.tables);
     columns.text.put(parts[TEXT]);
-    columns.sizes.putNumber(parts[BLOCKS].remaining() / Links.DIGEST_BYTES);
+    columns.sizes.putNumber(parts[BLOCKS].remaining() / LinkCodec.DIGEST_BYTES);
     while (!parts[BLOCKS].isFullyRead()) {
-      links.write(Links.digest(parts[BLOCKS]));
+      links.write(LinkCodec.digest(parts[BLOCKS]));
     }
   }
 
@@ -81,11 +81,11 @@ final class PayloadColumns {
    * Reads the next payload, which {@link #payload} then returns.
    *
    * @param ops the number of ops in the block
-   * @param from the predicted position of the first op
+   * @param predictedPosition the predicted position of the first op
    * @return the predicted position of the first op of the next payload
    */
-  long read(int ops, long from) {
-    long next = runs.read(columns, ops, from);
+  long read(int ops, long predictedPosition) {
+    long next = runs.read(columns, ops, predictedPosition);
     payload.clear();
     if (runs.count() == 0) {
       return next;
@@ -107,11 +107,11 @@ final class PayloadColumns {
 
   private void readColumns() {
     payload.putNumber(runs.count());
-    Column[] parts = Arrays.copyOf(ofRuns, COUNT);
-    for (Column part : ofRuns) {
+    Column[] parts = Arrays.copyOf(runColumns, COUNT);
+    for (Column part : runColumns) {
       part.clear();
     }
-    runs.writePayload(ofRuns);
+    runs.writePayload(runColumns);
     parts[REFERENCES] = columns.references.slice(columns.sizes.count(Integer.MAX_VALUE));
     parts[VALUES] = columns.values.slice(columns.sizes.count(Integer.MAX_VALUE));
     parts[CONTAINERS] = columns.tables.slice(columns.sizes.count(Integer.MAX_VALUE));

@@ -30,14 +30,14 @@ public final class RawDeflate {
   }
 
   /**
-   * Deflates bytes whose {@link Repeats} were removed. The result stays within the maximum ratio
-   * even for {@code length}, the size after the repeats are restored.
+   * Deflates bytes whose {@link RepeatCodec} were removed. The result stays within the maximum
+   * ratio even for {@code length}, the size after the repeats are restored.
    */
   public static byte[] deflate(byte[] raw, int level, int length) {
-    byte[] deflated = shortest(raw, level);
+    byte[] deflated = deflateUnpadded(raw, level);
     // The deflater in browsers has no other strategy, so output that is too short is padded.
-    int lacking = (Math.max(raw.length, length) + RATIO_MAX - 1) / RATIO_MAX - deflated.length;
-    int blocks = Math.max(0, (lacking + EMPTY_BLOCK.length - 1) / EMPTY_BLOCK.length);
+    int paddingBytes = (Math.max(raw.length, length) + RATIO_MAX - 1) / RATIO_MAX - deflated.length;
+    int blocks = Math.max(0, (paddingBytes + EMPTY_BLOCK.length - 1) / EMPTY_BLOCK.length);
     ByteBuffer out = ByteBuffer.allocate(blocks * EMPTY_BLOCK.length + deflated.length);
     for (int i = 0; i < blocks; i++) {
       out.put(EMPTY_BLOCK);
@@ -45,7 +45,7 @@ public final class RawDeflate {
     return out.put(deflated).array();
   }
 
-  private static byte[] shortest(byte[] raw, int level) {
+  private static byte[] deflateUnpadded(byte[] raw, int level) {
     Deflater deflater = new Deflater(level, true);
     try {
       deflater.setInput(raw);
@@ -93,11 +93,11 @@ public final class RawDeflate {
   }
 
   /**
-   * Inflates untrusted bytes and restores their {@link Repeats}. The ratio and the limit also apply
-   * to the restored bytes.
+   * Inflates untrusted bytes and restores their {@link RepeatCodec}. The ratio and the limit also
+   * apply to the restored bytes.
    */
   public static byte[] inflateWithRepeats(byte[] deflated, long rawLength, int lengthMax) {
-    return Repeats.putBack(
+    return RepeatCodec.restoreRepeats(
         inflate(deflated, rawLength, lengthMax),
         Math.min((long) RATIO_MAX * deflated.length, lengthMax));
   }

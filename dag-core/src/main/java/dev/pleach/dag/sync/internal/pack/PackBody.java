@@ -4,9 +4,9 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
-import dev.pleach.dag.history.internal.columns.BlockRow;
+import dev.pleach.dag.history.internal.columns.BlockRowCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsReader;
-import dev.pleach.dag.history.internal.columns.Repeats;
+import dev.pleach.dag.history.internal.columns.RepeatCodec;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackRecord;
 import java.util.List;
@@ -38,7 +38,7 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
 
   /** Deflates this columnar body, after replacing any repeated bytes with back-references. */
   PackBody deflatedWithoutRepeats() {
-    return Repeats.takeOut(body)
+    return RepeatCodec.removeRepeats(body)
         .flatMap(
             shorter ->
                 Deflation.deflate(shorter, body.length)
@@ -90,6 +90,6 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
     }
     return enc >= Message.ENC_COLUMNS
         ? ColumnsReader.read(document, raw, PackContent.RECORDS_MAX)
-        : BlockRow.read(document, raw, PackContent.RECORDS_MAX);
+        : BlockRowCodec.read(document, raw, PackContent.RECORDS_MAX);
   }
 }

@@ -2,7 +2,7 @@ package dev.pleach.dag.sync.internal.pack;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.dag.history.internal.columns.Repeats;
+import dev.pleach.dag.history.internal.columns.RepeatCodec;
 import dev.pleach.dag.sync.BlockHeader;
 import dev.pleach.dag.sync.DocumentView;
 import java.util.ArrayList;
@@ -130,7 +130,7 @@ public final class PackBuilder {
     if (!target.deflates()) {
       return body;
     }
-    boolean mayRepeat = target.readsRepeats() && body.body().length > Repeats.WINDOW_BYTES;
+    boolean mayRepeat = target.readsRepeats() && body.body().length > RepeatCodec.WINDOW_BYTES;
     if (target.readsColumns() && (mayRepeat || records.size() >= COLUMNS_BLOCKS_MIN)) {
       PackBody raw = records.toColumns(body.signatures());
       PackBody columns = mayRepeat ? raw.deflatedWithoutRepeats() : raw.deflated();

@@ -6,7 +6,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import dev.pleach.dag.history.internal.columns.BlockRow;
+import dev.pleach.dag.history.internal.columns.BlockRowCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsWriter;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackRecord;
@@ -27,7 +27,7 @@ public final class PackContent {
   static final int RECORDS_MAX = 4_096;
 
   private final List<SignedBlock> blocks = new ArrayList<>();
-  private final BlockRow compact = new BlockRow();
+  private final BlockRowCodec compact = new BlockRowCodec();
   private boolean isPlain;
   private long plainBytes;
 
@@ -40,13 +40,13 @@ public final class PackContent {
     Block block = signed.block();
     boolean isFirst = blocks.isEmpty();
     if (isFirst) {
-      isPlain = !compact.canSay(block);
+      isPlain = !compact.canEncode(block);
     }
     boolean fits =
         blocks.size() < RECORDS_MAX
             && (isPlain
                 ? isFirst || plainBytes + plainLength(block) <= bytesMax
-                : compact.canSay(block) && compact.addIfRoom(block, bytesMax));
+                : compact.canEncode(block) && compact.addIfFits(block, bytesMax));
     if (fits) {
       blocks.add(signed);
       plainBytes += plainLength(block);

@@ -13,7 +13,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.BlockFields;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.history.internal.columns.BlockRow;
+import dev.pleach.dag.history.internal.columns.BlockRowCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsWriter;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackRecord;
@@ -378,8 +378,8 @@ class PackBodyTest {
   }
 
   private static byte[] compact(List<Block> blocks) {
-    BlockRow writer = new BlockRow();
-    blocks.forEach(block -> assertThat(writer.addIfRoom(block, Long.MAX_VALUE)).isTrue());
+    BlockRowCodec writer = new BlockRowCodec();
+    blocks.forEach(block -> assertThat(writer.addIfFits(block, Long.MAX_VALUE)).isTrue());
     byte[] body = writer.toBytes();
     assertThat(writer.length()).isEqualTo(body.length);
     return body;

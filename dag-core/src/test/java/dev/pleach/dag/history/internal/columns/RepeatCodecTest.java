@@ -13,19 +13,19 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.junit.jupiter.api.Test;
 
-/** Tests the removal and restoration of long repeats by {@link Repeats}. */
-class RepeatsTest {
+/** Tests the removal and restoration of long repeats by {@link RepeatCodec}. */
+class RepeatCodecTest {
   /** The example from docs/spec/columns.md. */
   private static final byte[] EXAMPLE = HexFormat.of().parseHex("0d02020102050402040c61622d21");
 
   @Test
-  void theExampleOfTheSpecification() {
-    assertThat(new String(Repeats.putBack(EXAMPLE, 13), StandardCharsets.US_ASCII))
+  void restoreRepeats_specificationExample_givesExpectedBytes() {
+    assertThat(new String(RepeatCodec.restoreRepeats(EXAMPLE, 13), StandardCharsets.US_ASCII))
         .isEqualTo("abababa-abab!");
   }
 
   /** Returns random bytes mixed with copies of earlier ranges, which may overlap themselves. */
-  private static byte[] drawn(Random random) {
+  private static byte[] randomBytesWithRepeats(Random random) {
     byte[] raw = new byte[33_000 + random.nextInt(100_000)];
     random.nextBytes(raw);
     for (int i = random.nextInt(20); i >= 0; i--) {
@@ -39,44 +39,44 @@ class RepeatsTest {
   }
 
   @Property(tries = 200)
-  void whatIsTakenOut_comesBack(@ForAll long seed) {
-    byte[] raw = drawn(new Random(seed));
-    byte[] shorter = Repeats.takeOut(raw).orElse(raw);
+  void removeAndRestoreRepeats_roundTrips(@ForAll long seed) {
+    byte[] raw = randomBytesWithRepeats(new Random(seed));
+    byte[] shorter = RepeatCodec.removeRepeats(raw).orElse(raw);
     if (shorter != raw) {
       assertThat(shorter.length).isLessThan(raw.length);
-      assertThat(Arrays.equals(Repeats.putBack(shorter, raw.length), raw)).isTrue();
+      assertThat(Arrays.equals(RepeatCodec.restoreRepeats(shorter, raw.length), raw)).isTrue();
     }
   }
 
   @Test
-  void aFileThatComesAgain_takesAFewBytes() {
+  void removeRepeats_repeatedFile_addsOnlyAFewBytes() {
     byte[] raw = new byte[300_000];
     new Random(1).nextBytes(raw);
-    assertThat(Repeats.takeOut(raw)).isEmpty();
+    assertThat(RepeatCodec.removeRepeats(raw)).isEmpty();
     System.arraycopy(raw, 7, raw, 200_000, 100_000);
-    assertThat(Repeats.takeOut(raw).orElseThrow().length).isLessThan(200_020);
+    assertThat(RepeatCodec.removeRepeats(raw).orElseThrow().length).isLessThan(200_020);
   }
 
   @Test
-  void whatBecomesLongerThanTheRatioOrTheLimit_isRefused() {
+  void inflateWithRepeats_outputAboveRatioOrLimit_throws() {
     byte[] raw = new byte[1 << 20];
-    byte[] shorter = Repeats.takeOut(raw).orElseThrow();
+    byte[] shorter = RepeatCodec.removeRepeats(raw).orElseThrow();
     byte[] bomb = RawDeflate.deflate(shorter, Deflater.DEFAULT_COMPRESSION);
     assertThatThrownBy(() -> RawDeflate.inflateWithRepeats(bomb, shorter.length, raw.length))
         .isInstanceOf(MalformedException.class);
-    byte[] filled = RawDeflate.deflate(shorter, Deflater.DEFAULT_COMPRESSION, raw.length);
-    assertThat(RawDeflate.inflateWithRepeats(filled, shorter.length, raw.length)).isEqualTo(raw);
-    assertThatThrownBy(() -> RawDeflate.inflateWithRepeats(filled, shorter.length, raw.length - 1))
+    byte[] padded = RawDeflate.deflate(shorter, Deflater.DEFAULT_COMPRESSION, raw.length);
+    assertThat(RawDeflate.inflateWithRepeats(padded, shorter.length, raw.length)).isEqualTo(raw);
+    assertThatThrownBy(() -> RawDeflate.inflateWithRepeats(padded, shorter.length, raw.length - 1))
         .isInstanceOf(MalformedException.class);
   }
 
   @Property(tries = 5_000)
-  void damage_isRefusedOrKeepsToTheLimit(@ForAll long seed) {
+  void restoreRepeats_corruptBytes_throwsOrStaysWithinTheLimit(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] bytes = Arrays.copyOf(EXAMPLE, EXAMPLE.length - 2 + random.nextInt(4));
     bytes[random.nextInt(bytes.length)] = (byte) random.nextInt(random.nextBoolean() ? 16 : 256);
     try {
-      assertThat(Repeats.putBack(bytes, 100)).hasSizeLessThanOrEqualTo(100);
+      assertThat(RepeatCodec.restoreRepeats(bytes, 100)).hasSizeLessThanOrEqualTo(100);
     } catch (MalformedException e) {
       assertThat(e).message().isNotBlank().hasLineCount(1);
     }

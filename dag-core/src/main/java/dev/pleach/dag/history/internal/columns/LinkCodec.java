@@ -16,26 +16,26 @@ import java.util.Optional;
  * numbered as if they preceded the first block, in the order of their first reference. The distance
  * 0 introduces a new external block by its digest.
  */
-final class Links {
+final class LinkCodec {
   static final int DIGEST_BYTES = 32;
 
   private final Columns columns;
   private final List<Block> blocks = new ArrayList<>();
-  private final List<Cid> outside = new ArrayList<>();
+  private final List<Cid> external = new ArrayList<>();
 
   /**
    * The index of each block, counting up from 0 for blocks in the sequence and down from -1 for
    * external blocks. Only the writer uses this map.
    */
-  private final Map<Cid, Integer> places;
+  private final Map<Cid, Integer> indexes;
 
   private final boolean isWriting;
-  private int outsideBefore;
+  private int externalCountBefore;
 
-  Links(Columns columns, boolean isWriting) {
+  LinkCodec(Columns columns, boolean isWriting) {
     this.columns = columns;
     this.isWriting = isWriting;
-    this.places = isWriting ? new HashMap<>() : Map.of();
+    this.indexes = isWriting ? new HashMap<>() : Map.of();
   }
 
   List<Block> blocks() {
@@ -48,12 +48,12 @@ final class Links {
    */
   void add(Block block) {
     if (isWriting) {
-      for (int i = outsideBefore; i < outside.size(); i++) {
-        places.putIfAbsent(outside.get(i), -1 - i);
+      for (int i = externalCountBefore; i < external.size(); i++) {
+        indexes.putIfAbsent(external.get(i), -1 - i);
       }
-      places.put(block.cid(), blocks.size());
+      indexes.put(block.cid(), blocks.size());
     }
-    outsideBefore = outside.size();
+    externalCountBefore = external.size();
     blocks.add(block);
   }
 
@@ -61,19 +61,19 @@ final class Links {
    * Discards the external references of the current block, so that the block can be written again.
    */
   void undo() {
-    outside.subList(outsideBefore, outside.size()).clear();
+    external.subList(externalCountBefore, external.size()).clear();
   }
 
   /** Returns the block with this CID, or empty if it is not in the sequence. */
   Optional<Block> find(Cid cid) {
-    Integer place = places.get(cid);
-    return place == null || place < 0 ? Optional.empty() : Optional.of(blocks.get(place));
+    Integer index = indexes.get(cid);
+    return index == null || index < 0 ? Optional.empty() : Optional.of(blocks.get(index));
   }
 
   void write(Cid cid) {
-    Integer place = places.get(cid);
-    if (place != null) {
-      columns.numbers.putNumber((long) blocks.size() - place);
+    Integer index = indexes.get(cid);
+    if (index != null) {
+      columns.numbers.putNumber((long) blocks.size() - index);
     } else {
       columns.numbers.putNumber(0);
       writeDigest(cid);
@@ -90,32 +90,32 @@ final class Links {
 
   Cid read() {
     int distance = readDistance();
-    return isInside(distance) ? inside(distance).cid() : outside(distance);
+    return isInternal(distance) ? internalBlock(distance).cid() : externalCid(distance);
   }
 
   int readDistance() {
-    return columns.numbers.count(blocks.size() + (columns.isRow ? 0 : outside.size()));
+    return columns.numbers.count(blocks.size() + (columns.isRowLayout ? 0 : external.size()));
   }
 
   /** Returns true if the block that is being read introduced an external block. */
-  boolean hasLeft() {
-    return outside.size() > outsideBefore;
+  boolean hasNewExternalLink() {
+    return external.size() > externalCountBefore;
   }
 
-  boolean isInside(int distance) {
+  boolean isInternal(int distance) {
     return distance > 0 && distance <= blocks.size();
   }
 
-  Block inside(int distance) {
+  Block internalBlock(int distance) {
     return blocks.get(blocks.size() - distance);
   }
 
-  Cid outside(int distance) {
+  Cid externalCid(int distance) {
     if (distance == 0) {
-      outside.add(readDigest());
-      return outside.get(outside.size() - 1);
+      external.add(readDigest());
+      return external.get(external.size() - 1);
     }
-    return outside.get(distance - blocks.size() - 1);
+    return external.get(distance - blocks.size() - 1);
   }
 
   static Cid digest(Column column) {

@@ -10,7 +10,7 @@ import java.util.Optional;
  * window of 32 KiB, which is smaller than many files that are pasted twice. docs/spec/columns.md
  * describes the layout.
  */
-public final class Repeats {
+public final class RepeatCodec {
   /** The size of the deflate window. */
   public static final int WINDOW_BYTES = 32 << 10;
 
@@ -39,50 +39,52 @@ public final class Repeats {
    * A hash table indexed by the upper bits of a key's hash. Each slot contains the latest position
    * with that hash, plus one.
    */
-  private final int[] places;
+  private final int[] positions;
 
   private final int shift;
   private final Column gaps = new Column();
   private final Column lengths = new Column();
   private final Column distances = new Column();
-  private final Column rest = new Column();
-  private int said;
-  private int distanceBefore;
+  private final Column literals = new Column();
+  private int encodedEnd;
+  private int previousDistance;
 
-  private Repeats(byte[] raw) {
+  private RepeatCodec(byte[] raw) {
     this.raw = raw;
     shift = Integer.numberOfLeadingZeros(raw.length / STRIDE) - 1;
-    places = new int[1 << (Integer.SIZE - shift)];
+    positions = new int[1 << (Integer.SIZE - shift)];
   }
 
   /**
    * Returns the bytes with their repeats removed, or empty if deflate alone compresses them as
    * well. Time and memory are proportional to the input length.
    */
-  public static Optional<byte[]> takeOut(byte[] raw) {
+  public static Optional<byte[]> removeRepeats(byte[] raw) {
     if (raw.length <= WINDOW_BYTES) {
       return Optional.empty();
     }
-    Repeats repeats = new Repeats(raw);
-    repeats.find();
-    return repeats.said == 0 ? Optional.empty() : Optional.of(repeats.toBytes());
+    RepeatCodec repeats = new RepeatCodec(raw);
+    repeats.findRepeats();
+    return repeats.encodedEnd == 0 ? Optional.empty() : Optional.of(repeats.toBytes());
   }
 
-  private void find() {
-    int leaving = 1;
+  private void findRepeats() {
+    int outgoingFactor = 1;
     for (int i = 0; i < KEY_BYTES; i++) {
-      leaving *= FACTOR;
+      outgoingFactor *= FACTOR;
     }
     int hash = 0;
     int next = 0;
     for (int end = 0; end < raw.length; end++) {
-      hash = (hash + raw[end] - (end < KEY_BYTES ? 0 : leaving * raw[end - KEY_BYTES])) * FACTOR;
-      int at = end + 1 - KEY_BYTES;
-      if (at >= next && places[hash >>> shift] > 0) {
-        next = tryAt(at, at + 1 - places[hash >>> shift]);
+      hash =
+          (hash + raw[end] - (end < KEY_BYTES ? 0 : outgoingFactor * raw[end - KEY_BYTES]))
+              * FACTOR;
+      int position = end + 1 - KEY_BYTES;
+      if (position >= next && positions[hash >>> shift] > 0) {
+        next = tryRemoveRepeatAt(position, position + 1 - positions[hash >>> shift]);
       }
-      if (at >= 0 && at % STRIDE == 0) {
-        places[hash >>> shift] = at + 1;
+      if (position >= 0 && position % STRIDE == 0) {
+        positions[hash >>> shift] = position + 1;
       }
     }
   }
@@ -91,22 +93,22 @@ public final class Repeats {
    * Removes the repeat at a position if the repeat is long enough, and returns the end of the
    * match.
    */
-  private int tryAt(int at, int distance) {
-    int to = at;
+  private int tryRemoveRepeatAt(int position, int distance) {
+    int to = position;
     while (to < raw.length && raw[to] == raw[to - distance]) {
       to++;
     }
-    int from = at;
-    while (from > Math.max(said, distance) && raw[from - 1] == raw[from - 1 - distance]) {
+    int from = position;
+    while (from > Math.max(encodedEnd, distance) && raw[from - 1] == raw[from - 1 - distance]) {
       from--;
     }
-    if (to > at && to - from >= (distance < WINDOW_BYTES ? NEAR_BYTES_MIN : FAR_BYTES_MIN)) {
-      rest.put(new Column(raw, said, from));
-      gaps.putNumber(from - said);
+    if (to > position && to - from >= (distance < WINDOW_BYTES ? NEAR_BYTES_MIN : FAR_BYTES_MIN)) {
+      literals.put(new Column(raw, encodedEnd, from));
+      gaps.putNumber(from - encodedEnd);
       lengths.putNumber(to - from);
-      distances.putSigned((long) distance - distanceBefore);
-      distanceBefore = distance;
-      said = to;
+      distances.putSigned((long) distance - previousDistance);
+      previousDistance = distance;
+      encodedEnd = to;
     }
     return to;
   }
@@ -118,8 +120,8 @@ public final class Repeats {
       out.putNumber(column.remaining());
       out.put(column);
     }
-    out.put(rest);
-    out.put(new Column(raw, said, raw.length));
+    out.put(literals);
+    out.put(new Column(raw, encodedEnd, raw.length));
     return out.toBytes();
   }
 
@@ -127,31 +129,31 @@ public final class Repeats {
    * Restores the repeats in untrusted bytes.
    *
    * @param lengthMax a longer result is rejected before any memory is allocated
-   * @throws MalformedException if the bytes are not a possible output of {@link #takeOut}
+   * @throws MalformedException if the bytes are not a possible output of {@link #removeRepeats}
    */
-  public static byte[] putBack(byte[] bytes, long lengthMax) {
+  public static byte[] restoreRepeats(byte[] bytes, long lengthMax) {
     Column in = new Column(bytes, 0, bytes.length);
     byte[] raw = new byte[(int) in.number("the length with repeats", lengthMax)];
     Column gaps = in.slice(in.count(in.remaining()));
     Column lengths = in.slice(in.count(in.remaining()));
     Column distances = in.slice(in.count(in.remaining()));
-    int at = 0;
+    int position = 0;
     long distance = 0;
     while (!gaps.isFullyRead()) {
-      at += in.readInto(raw, at, gaps.count(raw.length - at));
-      int end = at + lengths.count(raw.length - at);
+      position += in.readInto(raw, position, gaps.count(raw.length - position));
+      int end = position + lengths.count(raw.length - position);
       distance += distances.signed();
-      if (distance < 1 || distance > at) {
+      if (distance < 1 || distance > position) {
         throw new MalformedException(
-            "a repeat from " + distance + " bytes back, at position " + at);
+            "a repeat from " + distance + " bytes back, at position " + position);
       }
-      for (int from = at - (int) distance; at < end; ) {
-        int more = Math.min(end - at, at - from); // a repeat may overlap itself
-        System.arraycopy(raw, from, raw, at, more);
-        at += more;
+      for (int from = position - (int) distance; position < end; ) {
+        int more = Math.min(end - position, position - from); // a repeat may overlap itself
+        System.arraycopy(raw, from, raw, position, more);
+        position += more;
       }
     }
-    in.readInto(raw, at, raw.length - at);
+    in.readInto(raw, position, raw.length - position);
     if (!in.isFullyRead() || !lengths.isFullyRead() || !distances.isFullyRead()) {
       throw new MalformedException("repeats that exceed their declared length");
     }

@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.history.internal.bytes.Column;
-import dev.pleach.dag.history.internal.columns.ColumnsReader.Author;
+import dev.pleach.dag.history.internal.columns.ColumnsReader.AuthorState;
 import java.util.List;
 
 /**
@@ -35,15 +35,15 @@ import java.util.List;
  * digest. A pack can therefore be decoded without any other data, regardless of the order in which
  * packs arrive. A distance counts all records, including records that repeat a block.
  */
-public final class BlockRow {
+public final class BlockRowCodec {
   private final Column authors = new Column();
   private final Column records = new Column();
-  private final Links links;
+  private final LinkCodec links;
   private final FieldWriter fields;
 
-  public BlockRow() {
-    Columns columns = Columns.inOneRow(records);
-    links = new Links(columns, true);
+  public BlockRowCodec() {
+    Columns columns = Columns.rowLayout(records);
+    links = new LinkCodec(columns, true);
     fields = new FieldWriter(columns, links);
   }
 
@@ -52,28 +52,29 @@ public final class BlockRow {
    * requires that its height and Lamport number match the values computed from its links, which is
    * always the case for a validated block.
    */
-  public boolean canSay(Block block) {
-    return fields.hasLinkOutside(block) || fields.follows(block);
+  public boolean canEncode(Block block) {
+    return fields.hasExternalLink(block) || fields.hasDerivableHeight(block);
   }
 
   /**
    * Adds a block if the encoding stays within {@code bytesMax} bytes, and returns whether the block
    * was added. The first block is always added.
    */
-  public boolean addIfRoom(Block block, long bytesMax) {
+  public boolean addIfFits(Block block, long bytesMax) {
     records.mark();
     fields.write(block, true);
-    boolean isNew = fields.author(block).isEmpty();
-    if (!links.blocks().isEmpty() && length() + (isNew ? Links.DIGEST_BYTES : 0) > bytesMax) {
+    boolean isNewAuthor = fields.author(block).isEmpty();
+    if (!links.blocks().isEmpty()
+        && length() + (isNewAuthor ? LinkCodec.DIGEST_BYTES : 0) > bytesMax) {
       records.resetToMark();
       return false;
     }
-    if (isNew) {
+    if (isNewAuthor) {
       authors.put(block.author().bytes());
     }
-    Author author =
-        fields.author(block).orElseGet(() -> new Author(block.author(), fields.authorCount()));
-    author.newest = block;
+    AuthorState author =
+        fields.author(block).orElseGet(() -> new AuthorState(block.author(), fields.authorCount()));
+    author.latestBlock = block;
     fields.accept(author);
     links.add(block);
     return true;
@@ -104,13 +105,13 @@ public final class BlockRow {
    */
   public static List<Block> read(DocumentId document, byte[] bytes, int blocksMax) {
     Column row = new Column(bytes, 0, bytes.length);
-    ColumnsReader reader = ColumnsReader.ofRow(document, Columns.inOneRow(row));
+    ColumnsReader reader = ColumnsReader.forRowLayout(document, Columns.rowLayout(row));
     int count = row.count(blocksMax);
     if (count == 0) {
       throw new MalformedException("blocks without authors");
     }
     for (int i = 0; i < count; i++) {
-      reader.begin(AuthorId.of(row.take(Links.DIGEST_BYTES)));
+      reader.registerAuthor(AuthorId.of(row.take(LinkCodec.DIGEST_BYTES)));
     }
     return reader.readAll(blocksMax);
   }
