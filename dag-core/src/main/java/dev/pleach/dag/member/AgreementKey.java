@@ -51,7 +51,7 @@ final class AgreementKey {
    * Returns the recipient id of a public key, which is its first 8 bytes. A recipient uses this id
    * to find the keys that are wrapped for it.
    */
-  static long nameOf(byte[] point) {
+  static long recipientId(byte[] point) {
     return ByteBuffer.wrap(point).getLong();
   }
 

@@ -22,7 +22,7 @@ public record CollectionSecret(String name, ScopeSecret documents) {
   /**
    * The maximum encrypted length: the key id, the synthetic IV, the secret and the longest name.
    */
-  static final int SEALED_BYTES_MAX = SealedName.BYTES_MAX + SECRET_BYTES;
+  static final int ENCRYPTED_BYTES_MAX = SealedName.BYTES_MAX + SECRET_BYTES;
 
   /** Returns the secret of the collection's scope. */
   public ScopeSecret scope() {
@@ -39,26 +39,32 @@ public record CollectionSecret(String name, ScopeSecret documents) {
   }
 
   /** Encrypts the name and the secret with a key of this collection. */
-  byte[] seal(ContentKey key, ScopeId scope) {
-    byte[] text = SealedName.utf8(name);
-    byte[] both =
-        ByteBuffer.allocate(SECRET_BYTES + text.length).put(documents.bytes()).put(text).array();
-    byte[] sealed = key.names().seal(scope.bytes(), both);
-    return ByteBuffer.allocate(ContentKey.ID_BYTES + sealed.length)
+  byte[] encrypt(ContentKey key, ScopeId scope) {
+    byte[] nameBytes = SealedName.utf8(name);
+    byte[] plaintext =
+        ByteBuffer.allocate(SECRET_BYTES + nameBytes.length)
+            .put(documents.bytes())
+            .put(nameBytes)
+            .array();
+    byte[] ciphertext = key.nameCipher().encrypt(scope.bytes(), plaintext);
+    return ByteBuffer.allocate(ContentKey.ID_BYTES + ciphertext.length)
         .putInt(key.id())
-        .put(sealed)
+        .put(ciphertext)
         .array();
   }
 
-  static Optional<CollectionSecret> open(ContentKey key, Entry.Label label) {
-    return key.names()
-        .open(label.scope().bytes(), label.sealed(), ContentKey.ID_BYTES)
-        .filter(both -> both.length > SECRET_BYTES)
+  static Optional<CollectionSecret> decrypt(ContentKey key, Entry.Label label) {
+    return key.nameCipher()
+        .decrypt(label.scope().bytes(), label.encrypted(), ContentKey.ID_BYTES)
+        .filter(plaintext -> plaintext.length > SECRET_BYTES)
         .map(
-            both ->
+            plaintext ->
                 new CollectionSecret(
                     new String(
-                        both, SECRET_BYTES, both.length - SECRET_BYTES, StandardCharsets.UTF_8),
-                    ScopeSecret.of(Arrays.copyOf(both, SECRET_BYTES))));
+                        plaintext,
+                        SECRET_BYTES,
+                        plaintext.length - SECRET_BYTES,
+                        StandardCharsets.UTF_8),
+                    ScopeSecret.of(Arrays.copyOf(plaintext, SECRET_BYTES))));
   }
 }

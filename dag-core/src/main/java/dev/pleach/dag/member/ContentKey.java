@@ -24,16 +24,16 @@ public final class ContentKey {
    * The maximum number of bytes that encryption adds to a payload: the key id, the synthetic IV and
    * the payload type.
    */
-  public static final int SEALED_BYTES_MORE = 4 + SyntheticIv.BYTES_MORE + 9;
+  public static final int SEALED_BYTES_MORE = 4 + SivCipher.IV_BYTES + 9;
 
   static final int BYTES = 32;
   static final int ID_BYTES = 4;
 
-  private static final int PLACE_BYTES = 32 + 32 + 8;
+  private static final int ASSOCIATED_DATA_BYTES = 32 + 32 + 8;
 
   private final byte[] secret;
   private final int id;
-  private final SyntheticIv contents;
+  private final SivCipher contentCipher;
 
   ContentKey(byte[] secret) {
     this(secret, ByteBuffer.wrap(Hmac.derive(secret, "pleach key id 1")).getInt());
@@ -46,7 +46,7 @@ public final class ContentKey {
   ContentKey(byte[] secret, int id) {
     this.secret = secret.clone();
     this.id = id;
-    this.contents = new SyntheticIv(Hmac.derive(secret, "pleach contents 1"));
+    this.contentCipher = new SivCipher(Hmac.derive(secret, "pleach contents 1"));
   }
 
   /** Returns the four-byte id by which blocks refer to this key. */
@@ -62,19 +62,19 @@ public final class ContentKey {
    * Derives the key of one collection. The derived key reveals nothing about this key or about the
    * keys of other collections.
    */
-  ContentKey of(ScopeId scope) {
-    byte[] use = "pleach collection 1".getBytes(StandardCharsets.US_ASCII);
-    return new ContentKey(new Hmac(secret).of(use, scope.bytes()), id);
+  ContentKey deriveForCollection(ScopeId scope) {
+    byte[] purpose = "pleach collection 1".getBytes(StandardCharsets.US_ASCII);
+    return new ContentKey(new Hmac(secret).compute(purpose, scope.bytes()), id);
   }
 
   /** Returns the cipher for the names of members, or for the name of a collection. */
-  SyntheticIv names() {
-    return new SyntheticIv(Hmac.derive(secret, "pleach names 1"));
+  SivCipher nameCipher() {
+    return new SivCipher(Hmac.derive(secret, "pleach names 1"));
   }
 
   /** Returns the cipher that encrypts former keys under this key. */
-  SyntheticIv formerKeys() {
-    return new SyntheticIv(Hmac.derive(secret, "pleach former keys 1"));
+  SivCipher formerKeyCipher() {
+    return new SivCipher(Hmac.derive(secret, "pleach former keys 1"));
   }
 
   /** Returns the 32-byte secret for messages between the holders of this key. */
@@ -86,7 +86,7 @@ public final class ContentKey {
    * Returns the secret from which the ids of collections and documents are derived. Only the first
    * content key of a database is used for this purpose.
    */
-  DatabaseId ids() {
+  DatabaseId idSecret() {
     return DatabaseId.of(Hmac.derive(secret, "pleach ids 1"));
   }
 
@@ -99,46 +99,48 @@ public final class ContentKey {
    * @throws IllegalArgumentException if the payload is too long to grow by {@link
    *     #SEALED_BYTES_MORE}
    */
-  public Block seal(Block clear, List<Cid> authority) {
-    BlockFields fields = clear.fields();
-    byte[] text = Deflated.of(typed(fields.payloadType(), fields.payload()));
-    byte[] sealed = contents.seal(place(fields), text);
-    byte[] named = ByteBuffer.allocate(ID_BYTES + sealed.length).putInt(id).put(sealed).array();
-    return Block.of(with(fields, authority, named, Block.TYPE_SEALED));
+  public Block seal(Block plainBlock, List<Cid> authority) {
+    BlockFields fields = plainBlock.fields();
+    byte[] plaintext =
+        PlaintextCompressor.compress(prependType(fields.payloadType(), fields.payload()));
+    byte[] encrypted = contentCipher.encrypt(associatedData(fields), plaintext);
+    byte[] keyId =
+        ByteBuffer.allocate(ID_BYTES + encrypted.length).putInt(id).put(encrypted).array();
+    return Block.of(copyWith(fields, authority, keyId, Block.TYPE_SEALED));
   }
 
   /**
    * Decrypts a block and returns its fields with the original payload and payload type. Returns
    * empty if this key did not encrypt the payload for this document, author and sequence number.
    */
-  public Optional<BlockFields> open(Block sealed) {
-    OptionalInt named = idOf(sealed);
-    if (named.isEmpty() || named.getAsInt() != id) {
+  public Optional<BlockFields> open(Block encrypted) {
+    OptionalInt keyId = idOf(encrypted);
+    if (keyId.isEmpty() || keyId.getAsInt() != id) {
       return Optional.empty();
     }
-    BlockFields fields = sealed.fields();
-    return contents
-        .open(place(fields), fields.payload(), ID_BYTES)
-        .flatMap(Deflated::text)
-        .flatMap(text -> untyped(fields, text));
+    BlockFields fields = encrypted.fields();
+    return contentCipher
+        .decrypt(associatedData(fields), fields.payload(), ID_BYTES)
+        .flatMap(PlaintextCompressor::decompress)
+        .flatMap(plaintext -> splitType(fields, plaintext));
   }
 
   /**
    * Returns the id of the key that a block is encrypted with, or empty if the block is not
    * encrypted.
    */
-  public static OptionalInt idOf(Block sealed) {
-    if (sealed.payloadType() != Block.TYPE_SEALED) {
+  public static OptionalInt idOf(Block encrypted) {
+    if (encrypted.payloadType() != Block.TYPE_SEALED) {
       return OptionalInt.empty();
     }
-    byte[] payload = sealed.payload();
+    byte[] payload = encrypted.payload();
     return payload.length < ID_BYTES
         ? OptionalInt.empty()
         : OptionalInt.of(ByteBuffer.wrap(payload).getInt());
   }
 
-  private static byte[] place(BlockFields fields) {
-    return ByteBuffer.allocate(PLACE_BYTES)
+  private static byte[] associatedData(BlockFields fields) {
+    return ByteBuffer.allocate(ASSOCIATED_DATA_BYTES)
         .put(fields.document().bytes())
         .put(fields.author().bytes())
         .putLong(fields.seq())
@@ -146,7 +148,7 @@ public final class ContentKey {
   }
 
   /** Prepends the payload type to the payload as an unsigned LEB128. */
-  private static byte[] typed(long type, byte[] payload) {
+  private static byte[] prependType(long type, byte[] payload) {
     int length = Math.max(1, (70 - Long.numberOfLeadingZeros(type)) / 7);
     ByteBuffer out = ByteBuffer.allocate(length + payload.length);
     for (int i = 1; i < length; i++) {
@@ -155,19 +157,19 @@ public final class ContentKey {
     return out.put((byte) (type >>> (7 * (length - 1)))).put(payload).array();
   }
 
-  private static Optional<BlockFields> untyped(BlockFields fields, byte[] text) {
+  private static Optional<BlockFields> splitType(BlockFields fields, byte[] plaintext) {
     long type = 0;
-    for (int i = 0; i < Math.min(9, text.length); i++) {
-      type |= (text[i] & 0x7fL) << (7 * i);
-      if (text[i] >= 0) {
-        byte[] payload = Arrays.copyOfRange(text, i + 1, text.length);
-        return Optional.of(with(fields, fields.authority(), payload, type));
+    for (int i = 0; i < Math.min(9, plaintext.length); i++) {
+      type |= (plaintext[i] & 0x7fL) << (7 * i);
+      if (plaintext[i] >= 0) {
+        byte[] payload = Arrays.copyOfRange(plaintext, i + 1, plaintext.length);
+        return Optional.of(copyWith(fields, fields.authority(), payload, type));
       }
     }
     return Optional.empty();
   }
 
-  private static BlockFields with(
+  private static BlockFields copyWith(
       BlockFields fields, List<Cid> authority, byte[] payload, long payloadType) {
     return new BlockFields(
         fields.author(),

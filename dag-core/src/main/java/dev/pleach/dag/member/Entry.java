@@ -15,18 +15,22 @@ sealed interface Entry {
   /**
    * The genesis entry, which creates the database with its first member and its first content key.
    */
-  record Begin(boolean hasKeyPerCollection, Card card, SealedName name, HandedKey handed)
+  record Begin(
+      boolean hasKeyPerCollection,
+      DeviceCertificate certificate,
+      SealedName name,
+      WrappedKey wrappedKey)
       implements Entry {}
 
   /** Invites a new member. */
   record Invite(
       Role role,
-      SortedSet<ScopeId> only,
+      SortedSet<ScopeId> scopes,
       OptionalLong expiresMillis,
       PublicKey key,
       byte[] point,
       SealedName name,
-      HandedKey handed)
+      WrappedKey wrappedKey)
       implements Entry {}
 
   /**
@@ -34,34 +38,43 @@ sealed interface Entry {
    * because an archive can be restored repeatedly.
    */
   record InviteDevice(
-      boolean isLasting, OptionalLong expiresMillis, PublicKey key, byte[] point, HandedKey handed)
+      boolean isReusable,
+      OptionalLong expiresMillis,
+      PublicKey key,
+      byte[] point,
+      WrappedKey wrappedKey)
       implements Entry {}
 
   /**
    * Adds a device that joins with an invite. The key of the invite has signed the key of the
    * device.
    */
-  record Join(Cid invite, Signature proof, Card card, SealedName name, HandedKey handed)
+  record Join(
+      Cid invite,
+      Signature proof,
+      DeviceCertificate certificate,
+      SealedName name,
+      WrappedKey wrappedKey)
       implements Entry {}
 
   /** Binds a new author key to a device that has joined. */
-  record Author(Card card) implements Entry {}
+  record Author(DeviceCertificate certificate) implements Entry {}
 
   /** Assigns a role to a member, or removes the member if the role is empty. */
-  record Decide(Cid member, Optional<Role> role, SortedSet<ScopeId> only, SeenBlocks seen)
+  record Decide(Cid member, Optional<Role> role, SortedSet<ScopeId> scopes, RevocationCutoff cutoff)
       implements Entry {}
 
   /** Removes a device. */
-  record Out(PublicKey device, SeenBlocks seen) implements Entry {}
+  record Out(PublicKey device, RevocationCutoff cutoff) implements Entry {}
 
   /** Revokes an invite, and removes the devices that used the invite concurrently. */
-  record TakeBack(Cid invite, SeenBlocks seen) implements Entry {}
+  record TakeBack(Cid invite, RevocationCutoff cutoff) implements Entry {}
 
   /**
    * Introduces a new content key, or wraps a known key for more recipients. The entry includes
    * former keys, encrypted under that key.
    */
-  record Key(HandedKey handed, List<FormerKey> former) implements Entry {}
+  record Key(WrappedKey wrappedKey, List<FormerKey> formerKeys) implements Entry {}
 
   /** Publishes the scope secret of a collection for relays. */
   record Scope(ScopeSecret secret) implements Entry {}
@@ -70,17 +83,17 @@ sealed interface Entry {
    * Publishes the {@link CollectionSecret} of a collection, encrypted for the holders of the
    * collection's keys.
    */
-  record Label(ScopeId scope, byte[] sealed) implements Entry {}
+  record Label(ScopeId scope, byte[] encrypted) implements Entry {}
 
   /**
    * Shares the keys of one collection with limited readers. The keys are encrypted under a
    * single-use key.
    */
-  record Share(ScopeId scope, HandedKey handed, List<FormerKey> keys) implements Entry {}
+  record Share(ScopeId scope, WrappedKey wrappedKey, List<FormerKey> keys) implements Entry {}
 
   /**
    * A content key that is encrypted under a later key. The layout is the id (4 bytes), the
    * synthetic IV (16) and the key (32).
    */
-  record FormerKey(int id, byte[] sealed) {}
+  record FormerKey(int id, byte[] encrypted) {}
 }

@@ -26,23 +26,23 @@ import java.util.TreeSet;
  * rejected.
  */
 final class EntryCodec {
-  private static final int BEGIN = 0;
+  private static final int GENESIS = 0;
   private static final int INVITE = 1;
   private static final int INVITE_DEVICE = 2;
   private static final int JOIN = 3;
   private static final int AUTHOR = 4;
-  private static final int DECIDE = 5;
-  private static final int OUT = 6;
+  private static final int ASSIGN_ROLE = 5;
+  private static final int REMOVE_DEVICE = 6;
   private static final int KEY = 7;
   private static final int SCOPE = 8;
-  private static final int TAKE_BACK = 9;
-  private static final int INVITE_DEVICES = 10;
-  private static final int BEGIN_BY_COLLECTION = 11;
+  private static final int REVOKE_INVITE = 9;
+  private static final int INVITE_DEVICE_REUSABLE = 10;
+  private static final int GENESIS_KEY_PER_COLLECTION = 11;
   private static final int LABEL = 12;
   private static final int SHARE = 13;
 
-  private static final int FORMER_BYTES =
-      ContentKey.ID_BYTES + SyntheticIv.BYTES_MORE + ContentKey.BYTES;
+  private static final int FORMER_KEY_BYTES =
+      ContentKey.ID_BYTES + SivCipher.IV_BYTES + ContentKey.BYTES;
 
   private EntryCodec() {}
 
@@ -63,29 +63,36 @@ final class EntryCodec {
     int kind = (int) in.int64("kind of entry", 0, SHARE);
     Entry entry =
         switch (kind) {
-          case BEGIN, BEGIN_BY_COLLECTION -> {
-            Card card = card(in);
-            yield new Entry.Begin(kind != BEGIN, card, name(in, card.device()), handed(in));
+          case GENESIS, GENESIS_KEY_PER_COLLECTION -> {
+            DeviceCertificate certificate = readCertificate(in);
+            yield new Entry.Begin(
+                kind != GENESIS, certificate, name(in, certificate.device()), readWrappedKey(in));
           }
           case INVITE -> invite(in);
-          case INVITE_DEVICE, INVITE_DEVICES ->
+          case INVITE_DEVICE, INVITE_DEVICE_REUSABLE ->
               new Entry.InviteDevice(
-                  kind == INVITE_DEVICES, expiry(in), publicKey(in), point(in), handed(in));
+                  kind == INVITE_DEVICE_REUSABLE,
+                  expiry(in),
+                  publicKey(in),
+                  point(in),
+                  readWrappedKey(in));
           case JOIN -> {
-            Cid invite = block(in);
+            Cid invite = readBlockCid(in);
             Signature proof = Signature.of(in.bytesOf("proof", Signature.BYTES));
-            Card card = card(in);
-            yield new Entry.Join(invite, proof, card, name(in, card.device()), handed(in));
+            DeviceCertificate certificate = readCertificate(in);
+            yield new Entry.Join(
+                invite, proof, certificate, name(in, certificate.device()), readWrappedKey(in));
           }
-          case AUTHOR -> new Entry.Author(card(in));
-          case DECIDE -> new Entry.Decide(block(in), roleOrNone(in), scopes(in), seen(in));
-          case OUT -> new Entry.Out(publicKey(in), seen(in));
-          case KEY -> new Entry.Key(handed(in), former(in));
+          case AUTHOR -> new Entry.Author(readCertificate(in));
+          case ASSIGN_ROLE ->
+              new Entry.Decide(readBlockCid(in), roleOrNone(in), scopes(in), cutoff(in));
+          case REMOVE_DEVICE -> new Entry.Out(publicKey(in), cutoff(in));
+          case KEY -> new Entry.Key(readWrappedKey(in), formerKeys(in));
           case SCOPE -> new Entry.Scope(ScopeSecret.of(in.bytesOf("secret", 32)));
           case LABEL ->
-              new Entry.Label(scope(in), in.bytes("label", CollectionSecret.SEALED_BYTES_MAX));
-          case SHARE -> new Entry.Share(scope(in), handed(in), former(in));
-          default -> new Entry.TakeBack(block(in), seen(in));
+              new Entry.Label(scope(in), in.bytes("label", CollectionSecret.ENCRYPTED_BYTES_MAX));
+          case SHARE -> new Entry.Share(scope(in), readWrappedKey(in), formerKeys(in));
+          default -> new Entry.TakeBack(readBlockCid(in), cutoff(in));
         };
     in.endList();
     return entry;
@@ -93,51 +100,56 @@ final class EntryCodec {
 
   private static Entry invite(CborReader in) {
     Role role = role(in);
-    SortedSet<ScopeId> only = scopes(in);
+    SortedSet<ScopeId> scopes = scopes(in);
     OptionalLong expiry = expiry(in);
     PublicKey key = publicKey(in);
-    return new Entry.Invite(role, only, expiry, key, point(in), name(in, key), handed(in));
+    return new Entry.Invite(
+        role, scopes, expiry, key, point(in), name(in, key), readWrappedKey(in));
   }
 
   private static void write(CborWriter out, Entry entry) {
     if (entry instanceof Entry.Begin begin) {
-      start(out, begin.hasKeyPerCollection() ? BEGIN_BY_COLLECTION : BEGIN, 3);
-      out.bytes(begin.card().bytes()).bytes(begin.name().bytes()).bytes(begin.handed().bytes());
+      start(out, begin.hasKeyPerCollection() ? GENESIS_KEY_PER_COLLECTION : GENESIS, 3);
+      out.bytes(begin.certificate().bytes())
+          .bytes(begin.name().bytes())
+          .bytes(begin.wrappedKey().bytes());
     } else if (entry instanceof Entry.Invite invite) {
       start(out, INVITE, 7).int64(invite.role().ordinal());
-      scopes(out, invite.only());
+      scopes(out, invite.scopes());
       expiry(out, invite.expiresMillis()).bytes(invite.key().bytes()).bytes(invite.point());
-      out.bytes(invite.name().bytes()).bytes(invite.handed().bytes());
+      out.bytes(invite.name().bytes()).bytes(invite.wrappedKey().bytes());
     } else if (entry instanceof Entry.InviteDevice invite) {
-      start(out, invite.isLasting() ? INVITE_DEVICES : INVITE_DEVICE, 4);
+      start(out, invite.isReusable() ? INVITE_DEVICE_REUSABLE : INVITE_DEVICE, 4);
       expiry(out, invite.expiresMillis()).bytes(invite.key().bytes()).bytes(invite.point());
-      out.bytes(invite.handed().bytes());
+      out.bytes(invite.wrappedKey().bytes());
     } else if (entry instanceof Entry.Join join) {
       start(out, JOIN, 5).bytes(join.invite().digest().bytes()).bytes(join.proof().bytes());
-      out.bytes(join.card().bytes()).bytes(join.name().bytes()).bytes(join.handed().bytes());
+      out.bytes(join.certificate().bytes())
+          .bytes(join.name().bytes())
+          .bytes(join.wrappedKey().bytes());
     } else if (entry instanceof Entry.Author author) {
-      start(out, AUTHOR, 1).bytes(author.card().bytes());
+      start(out, AUTHOR, 1).bytes(author.certificate().bytes());
     } else if (entry instanceof Entry.Decide decide) {
-      start(out, DECIDE, 4).bytes(decide.member().digest().bytes());
+      start(out, ASSIGN_ROLE, 4).bytes(decide.member().digest().bytes());
       decide.role().ifPresentOrElse(role -> out.int64(role.ordinal()), out::nil);
-      scopes(out, decide.only());
-      seen(out, decide.seen());
+      scopes(out, decide.scopes());
+      cutoff(out, decide.cutoff());
     } else if (entry instanceof Entry.Out removal) {
-      start(out, OUT, 2).bytes(removal.device().bytes());
-      seen(out, removal.seen());
+      start(out, REMOVE_DEVICE, 2).bytes(removal.device().bytes());
+      cutoff(out, removal.cutoff());
     } else if (entry instanceof Entry.Key key) {
-      start(out, KEY, 2).bytes(key.handed().bytes());
-      former(out, key.former());
+      start(out, KEY, 2).bytes(key.wrappedKey().bytes());
+      formerKeys(out, key.formerKeys());
     } else if (entry instanceof Entry.Scope scope) {
       start(out, SCOPE, 1).bytes(scope.secret().bytes());
-    } else if (entry instanceof Entry.TakeBack back) {
-      start(out, TAKE_BACK, 2).bytes(back.invite().digest().bytes());
-      seen(out, back.seen());
+    } else if (entry instanceof Entry.TakeBack revokeInvite) {
+      start(out, REVOKE_INVITE, 2).bytes(revokeInvite.invite().digest().bytes());
+      cutoff(out, revokeInvite.cutoff());
     } else if (entry instanceof Entry.Label label) {
-      start(out, LABEL, 2).bytes(label.scope().bytes()).bytes(label.sealed());
+      start(out, LABEL, 2).bytes(label.scope().bytes()).bytes(label.encrypted());
     } else if (entry instanceof Entry.Share share) {
-      start(out, SHARE, 3).bytes(share.scope().bytes()).bytes(share.handed().bytes());
-      former(out, share.keys());
+      start(out, SHARE, 3).bytes(share.scope().bytes()).bytes(share.wrappedKey().bytes());
+      formerKeys(out, share.keys());
     }
     out.endList();
   }
@@ -146,16 +158,16 @@ final class EntryCodec {
     return out.startList(1 + fields).int64(kind);
   }
 
-  private static Card card(CborReader in) {
-    return Card.of(in.bytesOf("device certificate", Card.BYTES));
+  private static DeviceCertificate readCertificate(CborReader in) {
+    return DeviceCertificate.of(in.bytesOf("device certificate", DeviceCertificate.BYTES));
   }
 
   private static SealedName name(CborReader in, PublicKey subject) {
     return new SealedName(subject, in.bytes("encrypted name", SealedName.BYTES_MAX));
   }
 
-  private static HandedKey handed(CborReader in) {
-    return HandedKey.of(in.bytes("wrapped key", Block.PAYLOAD_BYTES_MAX));
+  private static WrappedKey readWrappedKey(CborReader in) {
+    return WrappedKey.of(in.bytes("wrapped key", Block.PAYLOAD_BYTES_MAX));
   }
 
   private static PublicKey publicKey(CborReader in) {
@@ -166,7 +178,7 @@ final class EntryCodec {
     return in.bytesOf("X25519 key", AgreementKey.BYTES);
   }
 
-  private static Cid block(CborReader in) {
+  private static Cid readBlockCid(CborReader in) {
     return Cid.ofBlock(Digest.of(in.bytesOf("digest", 32)));
   }
 
@@ -214,41 +226,41 @@ final class EntryCodec {
     out.endList();
   }
 
-  private static SeenBlocks seen(CborReader in) {
+  private static RevocationCutoff cutoff(CborReader in) {
     List<byte[]> rows = new ArrayList<>();
     in.startList();
     while (!in.atEnd()) {
       rows.add(in.bytes("seen blocks", Block.PAYLOAD_BYTES_MAX));
     }
     in.endList();
-    return SeenBlocks.of(rows);
+    return RevocationCutoff.of(rows);
   }
 
-  private static void seen(CborWriter out, SeenBlocks seen) {
-    out.startList(seen.rows().size());
-    seen.rows().forEach(out::bytes);
+  private static void cutoff(CborWriter out, RevocationCutoff cutoff) {
+    out.startList(cutoff.rows().size());
+    cutoff.rows().forEach(out::bytes);
     out.endList();
   }
 
-  private static List<Entry.FormerKey> former(CborReader in) {
+  private static List<Entry.FormerKey> formerKeys(CborReader in) {
     byte[] bytes = in.bytes("former keys", Block.PAYLOAD_BYTES_MAX);
-    if (bytes.length % FORMER_BYTES != 0) {
+    if (bytes.length % FORMER_KEY_BYTES != 0) {
       throw new MalformedException("former keys of " + bytes.length + " bytes");
     }
     ByteBuffer rest = ByteBuffer.wrap(bytes);
-    List<Entry.FormerKey> former = new ArrayList<>();
+    List<Entry.FormerKey> formerKeys = new ArrayList<>();
     while (rest.hasRemaining()) {
       int id = rest.getInt();
-      byte[] sealed = new byte[FORMER_BYTES - ContentKey.ID_BYTES];
-      rest.get(sealed);
-      former.add(new Entry.FormerKey(id, sealed));
+      byte[] encrypted = new byte[FORMER_KEY_BYTES - ContentKey.ID_BYTES];
+      rest.get(encrypted);
+      formerKeys.add(new Entry.FormerKey(id, encrypted));
     }
-    return List.copyOf(former);
+    return List.copyOf(formerKeys);
   }
 
-  private static void former(CborWriter out, List<Entry.FormerKey> keys) {
-    ByteBuffer bytes = ByteBuffer.allocate(keys.size() * FORMER_BYTES);
-    keys.forEach(key -> bytes.putInt(key.id()).put(key.sealed()));
+  private static void formerKeys(CborWriter out, List<Entry.FormerKey> keys) {
+    ByteBuffer bytes = ByteBuffer.allocate(keys.size() * FORMER_KEY_BYTES);
+    keys.forEach(key -> bytes.putInt(key.id()).put(key.encrypted()));
     out.bytes(bytes.array());
   }
 }

@@ -17,14 +17,14 @@ final class Hmac {
    * A prototype that is only cloned and never updated. Cloning is cheaper than initialising a new
    * instance with the key.
    */
-  private final Mac fresh;
+  private final Mac prototype;
 
   Hmac(byte[] key) {
     this.key = new SecretKeySpec(key, ALGORITHM);
-    this.fresh = create();
+    this.prototype = create();
   }
 
-  byte[] of(byte[]... parts) {
+  byte[] compute(byte[]... parts) {
     Mac mac = copy();
     for (byte[] part : parts) {
       mac.update(part);
@@ -36,13 +36,13 @@ final class Hmac {
    * Derives a secret for one purpose. The result reveals nothing about the key or about the secrets
    * for other purposes.
    */
-  static byte[] derive(byte[] secret, String use) {
-    return new Hmac(secret).of(use.getBytes(StandardCharsets.US_ASCII));
+  static byte[] derive(byte[] secret, String purpose) {
+    return new Hmac(secret).compute(purpose.getBytes(StandardCharsets.US_ASCII));
   }
 
   private Mac copy() {
     try {
-      return (Mac) fresh.clone();
+      return (Mac) prototype.clone();
     } catch (CloneNotSupportedException e) {
       return create();
     }
@@ -54,11 +54,11 @@ final class Hmac {
       mac.init(key);
       return mac;
     } catch (NoSuchAlgorithmException | InvalidKeyException e) {
-      throw impossible(e);
+      throw missingAlgorithm(e);
     }
   }
 
-  static IllegalStateException impossible(GeneralSecurityException e) {
+  static IllegalStateException missingAlgorithm(GeneralSecurityException e) {
     return new IllegalStateException("the JDK must provide HmacSHA256 and AES/CTR", e);
   }
 }

@@ -12,54 +12,58 @@ import org.jspecify.annotations.Nullable;
  * that key, and which former keys can be decrypted with which key. Immutable.
  */
 final class KeyHistory {
-  static final KeyHistory EMPTY = new KeyHistory(SharedMap.empty(), OptionalInt.empty(), null);
+  static final KeyHistory EMPTY =
+      new KeyHistory(PersistentHashMap.empty(), OptionalInt.empty(), null);
 
-  private final SharedMap<Integer, Known> keys;
+  private final PersistentHashMap<Integer, KeyInfo> keys;
 
   private final OptionalInt current;
-  private final @Nullable Handing handings;
+  private final @Nullable Distribution distributions;
 
   /** A key id, with the ids of the former keys that are encrypted under that key. */
-  private record Known(int id, Set<Integer> former) {}
+  private record KeyInfo(int id, Set<Integer> former) {}
 
   /** A linked list of the groups of recipients that received the current key, latest first. */
-  private record Handing(long[] names, @Nullable Handing before) {}
+  private record Distribution(long[] recipientIds, @Nullable Distribution previous) {}
 
   private KeyHistory(
-      SharedMap<Integer, Known> keys, OptionalInt current, @Nullable Handing handings) {
+      PersistentHashMap<Integer, KeyInfo> keys,
+      OptionalInt current,
+      @Nullable Distribution distributions) {
     this.keys = keys;
     this.current = current;
-    this.handings = handings;
+    this.distributions = distributions;
   }
 
   /**
    * Returns the history after one more entry that contains a wrapped key. A key that was unknown
    * before becomes the key that writers use.
    *
-   * @param giver the recipient id of the device that wrote the entry, which also has the key
+   * @param senderId the recipient id of the device that wrote the entry, which also has the key
    */
-  KeyHistory with(HandedKey handed, long giver, Set<Integer> sealedUnderIt) {
-    if (handed.isNone()) {
+  KeyHistory with(WrappedKey wrappedKey, long senderId, Set<Integer> formerKeyIds) {
+    if (wrappedKey.isNone()) {
       return this;
     }
-    int id = handed.id();
-    Known known = keys.get(id);
-    SharedMap<Integer, Known> more = keys;
-    if (known == null || !known.former.containsAll(sealedUnderIt)) {
-      Set<Integer> all = new HashSet<>(sealedUnderIt);
+    int id = wrappedKey.id();
+    KeyInfo known = keys.get(id);
+    PersistentHashMap<Integer, KeyInfo> more = keys;
+    if (known == null || !known.former.containsAll(formerKeyIds)) {
+      Set<Integer> all = new HashSet<>(formerKeyIds);
       all.addAll(known == null ? Set.of() : known.former);
-      more = keys.put(id, new Known(id, Set.copyOf(all)));
+      more = keys.put(id, new KeyInfo(id, Set.copyOf(all)));
     }
     if (known != null && !current.equals(OptionalInt.of(id))) {
-      return new KeyHistory(more, current, handings);
+      return new KeyHistory(more, current, distributions);
     }
-    Handing before = known == null ? null : handings;
-    Handing byGiver = new Handing(new long[] {giver}, before);
-    return new KeyHistory(more, OptionalInt.of(id), new Handing(handed.recipients(), byGiver));
+    Distribution previous = known == null ? null : distributions;
+    Distribution ofSender = new Distribution(new long[] {senderId}, previous);
+    return new KeyHistory(
+        more, OptionalInt.of(id), new Distribution(wrappedKey.recipients(), ofSender));
   }
 
-  boolean knows(int id) {
-    return keys.has(id);
+  boolean contains(int id) {
+    return keys.containsKey(id);
   }
 
   OptionalInt current() {
@@ -68,13 +72,15 @@ final class KeyHistory {
 
   /** Returns the recipient ids of all devices and invites that received the current key. */
   Set<Long> holders() {
-    Set<Long> names = new HashSet<>();
-    for (Handing handing = handings; handing != null; handing = handing.before) {
-      for (long name : handing.names) {
-        names.add(name);
+    Set<Long> recipientIds = new HashSet<>();
+    for (Distribution distribution = distributions;
+        distribution != null;
+        distribution = distribution.previous) {
+      for (long recipientId : distribution.recipientIds) {
+        recipientIds.add(recipientId);
       }
     }
-    return names;
+    return recipientIds;
   }
 
   Set<Integer> all() {
@@ -87,17 +93,17 @@ final class KeyHistory {
    * Returns the ids of the keys that cannot be decrypted, directly or indirectly, with the current
    * key.
    */
-  Set<Integer> apart() {
-    Set<Integer> apart = all();
-    Deque<Integer> open = new ArrayDeque<>();
-    current.ifPresent(open::push);
-    while (!open.isEmpty()) {
-      int next = open.pop();
-      Known known = keys.get(next);
-      if (apart.remove(next) && known != null) {
-        open.addAll(known.former);
+  Set<Integer> unreachableKeys() {
+    Set<Integer> unreachable = all();
+    Deque<Integer> pending = new ArrayDeque<>();
+    current.ifPresent(pending::push);
+    while (!pending.isEmpty()) {
+      int next = pending.pop();
+      KeyInfo known = keys.get(next);
+      if (unreachable.remove(next) && known != null) {
+        pending.addAll(known.former);
       }
     }
-    return apart;
+    return unreachable;
   }
 }

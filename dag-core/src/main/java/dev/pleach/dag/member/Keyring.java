@@ -21,7 +21,7 @@ public final class Keyring {
   /** The maximum number of cached collection keys, which are derived from content keys. */
   private static final int DERIVED_MAX = 1_024;
 
-  private final List<AgreementKey> own = new ArrayList<>();
+  private final List<AgreementKey> agreementKeys = new ArrayList<>();
   private final Map<Integer, ContentKey> keys = new HashMap<>();
 
   /**
@@ -30,25 +30,25 @@ public final class Keyring {
    */
   private final Map<Integer, List<Entry.FormerKey>> locked = new HashMap<>();
 
-  private final SharedKeys shared = new SharedKeys();
+  private final SharedCollectionKeys shared = new SharedCollectionKeys();
 
-  private final Map<Derived, ContentKey> derived =
+  private final Map<DerivedKeyId, ContentKey> derived =
       new LinkedHashMap<>(64, 0.75f, true) {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<Derived, ContentKey> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<DerivedKeyId, ContentKey> eldest) {
           return size() > DERIVED_MAX;
         }
       };
 
   private boolean hasKeyPerCollection;
-  private Optional<Integer> first = Optional.empty();
-  private int read;
+  private Optional<Integer> firstKeyId = Optional.empty();
+  private int processedEntries;
 
-  private record Derived(int id, ScopeId scope) {}
+  private record DerivedKeyId(int id, ScopeId scope) {}
 
   /** Creates an empty keyring for the device with this peer key. */
   public Keyring(SigningKey peerKey) {
-    own.add(AgreementKey.ofSeed(peerKey.seed()));
+    agreementKeys.add(AgreementKey.ofSeed(peerKey.seed()));
   }
 
   /**
@@ -58,8 +58,8 @@ public final class Keyring {
    * @param seed the 32 bytes contained in the invite link
    */
   public void addInvite(byte[] seed) {
-    own.add(AgreementKey.ofSeed(seed));
-    read = 0;
+    agreementKeys.add(AgreementKey.ofSeed(seed));
+    processedEntries = 0;
   }
 
   /**
@@ -68,9 +68,9 @@ public final class Keyring {
    */
   public boolean read(MemberLog log) {
     int before = keys.size();
-    for (PlacedEntry place : log.from(read)) {
-      read(log.database(), place.entry());
-      read++;
+    for (EntryNode node : log.entriesFrom(processedEntries)) {
+      read(log.database(), node.entry());
+      processedEntries++;
     }
     return keys.size() > before;
   }
@@ -78,62 +78,67 @@ public final class Keyring {
   private void read(DatabaseId database, Entry entry) {
     if (entry instanceof Entry.Begin begin) {
       hasKeyPerCollection = begin.hasKeyPerCollection();
-      first = Optional.of(begin.handed().id());
-      take(Card.NO_DATABASE, begin.handed());
+      firstKeyId = Optional.of(begin.wrappedKey().id());
+      unwrapAndAdd(DeviceCertificate.NO_DATABASE, begin.wrappedKey());
     } else if (entry instanceof Entry.Invite invite) {
-      take(database, invite.handed());
+      unwrapAndAdd(database, invite.wrappedKey());
     } else if (entry instanceof Entry.InviteDevice invite) {
-      take(database, invite.handed());
+      unwrapAndAdd(database, invite.wrappedKey());
     } else if (entry instanceof Entry.Join join) {
-      take(database, join.handed());
+      unwrapAndAdd(database, join.wrappedKey());
     } else if (entry instanceof Entry.Key key) {
-      int id = key.handed().id();
-      locked.computeIfAbsent(id, above -> new ArrayList<>()).addAll(key.former());
-      take(database, key.handed());
+      int id = key.wrappedKey().id();
+      locked.computeIfAbsent(id, keyId -> new ArrayList<>()).addAll(key.formerKeys());
+      unwrapAndAdd(database, key.wrappedKey());
       key(id).ifPresent(this::unlock);
     } else if (entry instanceof Entry.Label label) {
-      shared.take(label);
+      shared.addEntry(label);
     } else if (entry instanceof Entry.Share share) {
-      for (AgreementKey recipient : own) {
-        share.handed().open(database, recipient).ifPresent(key -> shared.take(share, key));
+      for (AgreementKey recipient : agreementKeys) {
+        share
+            .wrappedKey()
+            .unwrap(database, recipient)
+            .ifPresent(key -> shared.addEntry(share, key));
       }
     }
   }
 
-  private void take(DatabaseId database, HandedKey handed) {
-    if (handed.isNone() || keys.containsKey(handed.id())) {
+  private void unwrapAndAdd(DatabaseId database, WrappedKey wrappedKey) {
+    if (wrappedKey.isNone() || keys.containsKey(wrappedKey.id())) {
       return;
     }
-    for (AgreementKey recipient : own) {
-      handed.open(database, recipient).ifPresent(this::unlock);
+    for (AgreementKey recipient : agreementKeys) {
+      wrappedKey.unwrap(database, recipient).ifPresent(this::unlock);
     }
   }
 
   /** Adds a key and, transitively, all former keys that are encrypted under it. */
-  private void unlock(ContentKey top) {
-    List<ContentKey> open = new ArrayList<>(List.of(top));
-    while (!open.isEmpty()) {
-      ContentKey key = open.remove(open.size() - 1);
+  private void unlock(ContentKey newKey) {
+    List<ContentKey> pending = new ArrayList<>(List.of(newKey));
+    while (!pending.isEmpty()) {
+      ContentKey key = pending.remove(pending.size() - 1);
       keys.putIfAbsent(key.id(), key);
-      List<Entry.FormerKey> below = locked.remove(key.id());
-      for (Entry.FormerKey former : below == null ? List.<Entry.FormerKey>of() : below) {
-        open(key, former).ifPresent(open::add);
+      List<Entry.FormerKey> formerKeys = locked.remove(key.id());
+      for (Entry.FormerKey former : formerKeys == null ? List.<Entry.FormerKey>of() : formerKeys) {
+        open(key, former).ifPresent(pending::add);
       }
     }
   }
 
   private static Optional<ContentKey> open(ContentKey key, Entry.FormerKey former) {
-    return secretOf(key, former).map(ContentKey::new).filter(opened -> opened.id() == former.id());
+    return decryptFormerKey(key, former)
+        .map(ContentKey::new)
+        .filter(decrypted -> decrypted.id() == former.id());
   }
 
-  static Optional<byte[]> secretOf(ContentKey key, Entry.FormerKey former) {
-    return key.formerKeys().open(idBytes(former.id()), former.sealed(), 0);
+  static Optional<byte[]> decryptFormerKey(ContentKey key, Entry.FormerKey former) {
+    return key.formerKeyCipher().decrypt(idBytes(former.id()), former.encrypted(), 0);
   }
 
   /** Encrypts a former key under a later key. */
-  static Entry.FormerKey under(ContentKey key, ContentKey former) {
+  static Entry.FormerKey encryptFormerKey(ContentKey key, ContentKey former) {
     return new Entry.FormerKey(
-        former.id(), key.formerKeys().seal(idBytes(former.id()), former.secret()));
+        former.id(), key.formerKeyCipher().encrypt(idBytes(former.id()), former.secret()));
   }
 
   private static byte[] idBytes(int id) {
@@ -152,18 +157,18 @@ public final class Keyring {
 
   /** Returns the key that writers use in this state for a collection, if this device has it. */
   public Optional<ContentKey> current(MemberState state, ScopeId scope) {
-    return current(state).map(key -> of(key, scope));
+    return current(state).map(key -> keyForCollection(key, scope));
   }
 
-  private ContentKey of(ContentKey key, ScopeId scope) {
+  private ContentKey keyForCollection(ContentKey key, ScopeId scope) {
     if (!hasKeyPerCollection) {
       return key;
     }
-    Derived name = new Derived(key.id(), scope);
-    ContentKey found = derived.get(name);
+    DerivedKeyId cacheKey = new DerivedKeyId(key.id(), scope);
+    ContentKey found = derived.get(cacheKey);
     if (found == null) {
-      found = key.of(scope);
-      derived.put(name, found);
+      found = key.deriveForCollection(scope);
+      derived.put(cacheKey, found);
     }
     return found;
   }
@@ -173,19 +178,21 @@ public final class Keyring {
    * or none.
    */
   List<ContentKey> keys(ScopeId scope, int id) {
-    return key(id).map(key -> List.of(of(key, scope))).orElseGet(() -> shared.of(scope, id));
+    return key(id)
+        .map(key -> List.of(keyForCollection(key, scope)))
+        .orElseGet(() -> shared.candidates(scope, id));
   }
 
   /**
    * Decrypts a block of a collection and returns its plaintext fields. Returns empty if this device
    * cannot decrypt the block.
    */
-  public Optional<BlockFields> open(ScopeId scope, Block sealed) {
-    OptionalInt id = ContentKey.idOf(sealed);
+  public Optional<BlockFields> open(ScopeId scope, Block encrypted) {
+    OptionalInt id = ContentKey.idOf(encrypted);
     for (ContentKey key : id.isEmpty() ? List.<ContentKey>of() : keys(scope, id.getAsInt())) {
-      Optional<BlockFields> clear = key.open(sealed);
-      if (clear.isPresent()) {
-        return clear;
+      Optional<BlockFields> plaintext = key.open(encrypted);
+      if (plaintext.isPresent()) {
+        return plaintext;
       }
     }
     return Optional.empty();
@@ -193,7 +200,7 @@ public final class Keyring {
 
   /** Returns true if this device has the key with this id for a collection. */
   public boolean has(ScopeId scope, int id) {
-    return keys.containsKey(id) || !shared.of(scope, id).isEmpty();
+    return keys.containsKey(id) || !shared.candidates(scope, id).isEmpty();
   }
 
   /**
@@ -218,6 +225,6 @@ public final class Keyring {
    * derived from the first content key, so the result is empty until this device has that key.
    */
   public Optional<DatabaseId> names() {
-    return first.flatMap(this::key).map(ContentKey::ids);
+    return firstKeyId.flatMap(this::key).map(ContentKey::idSecret);
   }
 }

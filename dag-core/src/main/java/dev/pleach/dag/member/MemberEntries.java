@@ -32,7 +32,7 @@ public final class MemberEntries {
    * The maximum size of the cutoff in one entry, which leaves space for the rest of a role
    * assignment in the block.
    */
-  private static final int SEEN_BYTES_MAX = 200_000;
+  private static final int CUTOFF_BYTES_MAX = 200_000;
 
   /** The number of keys, and the number of recipients, that together fit into one share entry. */
   private static final int SHARED_MAX = 1_500;
@@ -87,72 +87,74 @@ public final class MemberEntries {
       boolean hasKeyPerCollection,
       Consumer<byte[]> random) {
     ContentKey key = newContentKey(random);
-    Card card = Card.sign(Card.NO_DATABASE, peerKey, author);
+    DeviceCertificate certificate =
+        DeviceCertificate.sign(DeviceCertificate.NO_DATABASE, peerKey, author);
     byte[] entry =
         EntryCodec.encode(
             new Entry.Begin(
                 hasKeyPerCollection,
-                card,
-                SealedName.seal(key, card.device(), name),
-                HandedKey.seal(Card.NO_DATABASE, key, List.of(card.point()), random)));
-    return new Founding(MemberLog.founded(entry), entry);
+                certificate,
+                SealedName.encrypt(key, certificate.device(), name),
+                WrappedKey.wrap(
+                    DeviceCertificate.NO_DATABASE, key, List.of(certificate.point()), random)));
+    return new Founding(MemberLog.databaseIdOf(entry), entry);
   }
 
   /**
    * Creates an entry that invites a new member. Call {@link #newKey} afterwards.
    *
-   * @param only the collections that a writer may write or a reader may read; empty means all
-   *     collections. A reader needs a {@link #label} for each collection.
+   * @param allowedScopes the collections that a writer may write or a reader may read; empty means
+   *     all collections. A reader needs a {@link #label} for each collection.
    * @param expiresMillis the expiry time of the invite, in milliseconds since 1970; empty if the
    *     invite never expires
    * @param inviteSeed 32 random bytes, which are stored only in the invite link
    */
   public byte[] invite(
-      MemberState now,
+      MemberState state,
       Role role,
-      Set<ScopeId> only,
+      Set<ScopeId> allowedScopes,
       OptionalLong expiresMillis,
       String name,
       byte[] inviteSeed) {
-    boolean readsAll = role.mayWrite() || role.mayRead() && only.isEmpty();
+    boolean readsAll = role.mayWrite() || role.mayRead() && allowedScopes.isEmpty();
     PublicKey key = SigningKey.ofSeed(inviteSeed).publicKey();
     byte[] point = AgreementKey.ofSeed(inviteSeed).point();
-    return checked(
-        now,
+    return validateAndEncode(
+        state,
         new Entry.Invite(
             role,
-            new TreeSet<>(only),
+            new TreeSet<>(allowedScopes),
             expiresMillis,
             key,
             point,
-            sealedName(now, key, name),
-            readsAll ? handed(now, point) : HandedKey.NONE));
+            encryptName(state, key, name),
+            readsAll ? wrapCurrentKey(state, point) : WrappedKey.NONE));
   }
 
   /** Creates an entry that invites another device of this device's member. */
-  public byte[] inviteOwnDevice(MemberState now, OptionalLong expiresMillis, byte[] inviteSeed) {
-    return inviteDevice(now, false, expiresMillis, inviteSeed);
+  public byte[] inviteOwnDevice(MemberState state, OptionalLong expiresMillis, byte[] inviteSeed) {
+    return inviteDevice(state, false, expiresMillis, inviteSeed);
   }
 
   /**
    * Creates a reusable invite that adds every device with the seed to this device's member, until
    * the invite is revoked. The seed is stored in archives, which may be restored more than once.
    */
-  public byte[] inviteByArchive(MemberState now, byte[] inviteSeed) {
-    return inviteDevice(now, true, OptionalLong.empty(), inviteSeed);
+  public byte[] inviteByArchive(MemberState state, byte[] inviteSeed) {
+    return inviteDevice(state, true, OptionalLong.empty(), inviteSeed);
   }
 
   private byte[] inviteDevice(
-      MemberState now, boolean isLasting, OptionalLong expiresMillis, byte[] inviteSeed) {
+      MemberState state, boolean isReusable, OptionalLong expiresMillis, byte[] inviteSeed) {
     byte[] point = AgreementKey.ofSeed(inviteSeed).point();
-    return checked(
-        now,
+    return validateAndEncode(
+        state,
         new Entry.InviteDevice(
-            isLasting,
+            isReusable,
             expiresMillis,
             SigningKey.ofSeed(inviteSeed).publicKey(),
             point,
-            handed(now, point)));
+            wrapCurrentKey(state, point)));
   }
 
   /**
@@ -165,23 +167,25 @@ public final class MemberEntries {
   public byte[] join(MemberLog log, byte[] inviteSeed, String name) {
     keys.addInvite(inviteSeed);
     keys.read(log);
-    MemberState now = log.now();
+    MemberState state = log.now();
     SigningKey key = SigningKey.ofSeed(inviteSeed);
-    Card card = Card.sign(database, peerKey, author);
-    byte[] proven = Card.signedBytes("pleach join 1", database, card.device().bytes());
-    SealedName sealedName = sealedName(now, card.device(), name);
-    HandedKey handed = handed(now, card.point());
-    EntryRules door = new EntryRules(database, now, author);
-    Optional<String> refusal = Optional.empty();
-    for (Cid invite : now.invitesWith(key.publicKey())) {
-      Entry join = new Entry.Join(invite, key.sign(proven), card, sealedName, handed);
-      refusal = door.refusal(join);
-      if (refusal.isEmpty()) {
+    DeviceCertificate certificate = DeviceCertificate.sign(database, peerKey, author);
+    byte[] signedMessage =
+        DeviceCertificate.signedBytes("pleach join 1", database, certificate.device().bytes());
+    SealedName encryptedName = encryptName(state, certificate.device(), name);
+    WrappedKey wrappedKey = wrapCurrentKey(state, certificate.point());
+    EntryValidator validator = new EntryValidator(database, state, author);
+    Optional<String> rejection = Optional.empty();
+    for (Cid invite : state.invitesWith(key.publicKey())) {
+      Entry join =
+          new Entry.Join(invite, key.sign(signedMessage), certificate, encryptedName, wrappedKey);
+      rejection = validator.validate(join);
+      if (rejection.isEmpty()) {
         return EntryCodec.encode(join);
       }
     }
     throw new IllegalStateException(
-        refusal.orElse("the log has no such invite here yet; wait for it, or ask for a new one"));
+        rejection.orElse("the log has no such invite here yet; wait for it, or ask for a new one"));
   }
 
   /**
@@ -189,7 +193,7 @@ public final class MemberEntries {
    * entry is harmless and merges up to 16 heads into one.
    */
   public byte[] author() {
-    return EntryCodec.encode(new Entry.Author(Card.sign(database, peerKey, author)));
+    return EntryCodec.encode(new Entry.Author(DeviceCertificate.sign(database, peerKey, author)));
   }
 
   /**
@@ -197,20 +201,23 @@ public final class MemberEntries {
    * afterwards.
    *
    * @param role the new role, or empty to remove the member
-   * @param only the same as for {@link #invite}
+   * @param allowedScopes the same as for {@link #invite}
    * @param tips for each local collection, the newest blocks of the member's authors, or an empty
    *     list if there are none. Later blocks of these authors in that collection have no effect
    *     while the member may not write. A collection that is not in the map is not restricted.
    * @return the entries, which must be written in order and in one batch
    */
   public List<byte[]> decide(
-      MemberState now,
+      MemberState state,
       Cid member,
       Optional<Role> role,
-      Set<ScopeId> only,
+      Set<ScopeId> allowedScopes,
       Map<ScopeId, List<Cid>> tips) {
-    return parts(
-        now, member, tips, seen -> new Entry.Decide(member, role, new TreeSet<>(only), seen));
+    return splitIntoEntries(
+        state,
+        member,
+        tips,
+        cutoff -> new Entry.Decide(member, role, new TreeSet<>(allowedScopes), cutoff));
   }
 
   /**
@@ -218,12 +225,12 @@ public final class MemberEntries {
    * may remove the devices of other members. Otherwise behaves like {@link #decide}.
    */
   public List<byte[]> removeDevice(
-      MemberState now, PublicKey device, Map<ScopeId, List<Cid>> tips) {
-    DeviceRow row = now.devices().get(device);
+      MemberState state, PublicKey device, Map<ScopeId, List<Cid>> tips) {
+    DeviceRecord row = state.devices().get(device);
     if (row == null) {
       throw new IllegalStateException("no member has a device " + device.hex());
     }
-    return parts(now, row.member(), tips, seen -> new Entry.Out(device, seen));
+    return splitIntoEntries(state, row.member(), tips, cutoff -> new Entry.Out(device, cutoff));
   }
 
   /**
@@ -234,32 +241,36 @@ public final class MemberEntries {
    * @param scopes all local collections; in these collections, no block of such a device takes
    *     effect
    */
-  public byte[] takeBack(MemberState now, Cid invite, Set<ScopeId> scopes) {
+  public byte[] takeBack(MemberState state, Cid invite, Set<ScopeId> scopes) {
     Map<ScopeId, List<Cid>> none = new HashMap<>();
     scopes.forEach(scope -> none.put(scope, List.of()));
-    return checked(now, new Entry.TakeBack(invite, SeenBlocks.of(none, Integer.MAX_VALUE).get(0)));
+    return validateAndEncode(
+        state, new Entry.TakeBack(invite, RevocationCutoff.of(none, Integer.MAX_VALUE).get(0)));
   }
 
   /**
    * Splits a cutoff that does not fit into one block. The excess is written first, in role
    * assignments that do not change the role.
    */
-  private List<byte[]> parts(
-      MemberState now, Cid member, Map<ScopeId, List<Cid>> tips, Function<SeenBlocks, Entry> last) {
-    List<SeenBlocks> parts = SeenBlocks.of(tips, SEEN_BYTES_MAX);
+  private List<byte[]> splitIntoEntries(
+      MemberState state,
+      Cid member,
+      Map<ScopeId, List<Cid>> tips,
+      Function<RevocationCutoff, Entry> lastEntry) {
+    List<RevocationCutoff> parts = RevocationCutoff.of(tips, CUTOFF_BYTES_MAX);
     List<byte[]> entries = new ArrayList<>();
-    for (SeenBlocks seen : parts.subList(0, parts.size() - 1)) {
-      MemberRow row = now.rows().get(member);
+    for (RevocationCutoff cutoff : parts.subList(0, parts.size() - 1)) {
+      MemberRecord row = state.memberRecords().get(member);
       entries.add(
-          checked(
-              now,
+          validateAndEncode(
+              state,
               new Entry.Decide(
                   member,
                   row == null ? Optional.empty() : row.role(),
-                  new TreeSet<>(row == null ? Set.of() : row.only()),
-                  seen)));
+                  new TreeSet<>(row == null ? Set.of() : row.scopes()),
+                  cutoff)));
     }
-    entries.add(checked(now, last.apply(parts.get(parts.size() - 1))));
+    entries.add(validateAndEncode(state, lastEntry.apply(parts.get(parts.size() - 1))));
     return List.copyOf(entries);
   }
 
@@ -269,72 +280,84 @@ public final class MemberEntries {
    * shares collection keys with limited readers. Returns empty if this device cannot fix any
    * problem. One entry may not be enough, so add the entry to the log and call this method again.
    *
-   * @param millis the current time, in milliseconds since 1970; expired invites receive no key
+   * @param nowMillis the current time, in milliseconds since 1970; expired invites receive no key
    */
-  public Optional<byte[]> newKey(MemberState now, long millis) {
-    if (!now.needsKey() || now.role(author).isEmpty()) {
+  public Optional<byte[]> newKey(MemberState state, long nowMillis) {
+    if (!state.needsKey() || state.role(author).isEmpty()) {
       return Optional.empty();
     }
-    boolean mayWrite = now.role(author).orElseThrow().mayWrite();
+    boolean mayWrite = state.role(author).orElseThrow().mayWrite();
     Optional<byte[]> key =
-        mayWrite && now.needs().isAboutContentKey() ? contentKey(now, millis) : Optional.empty();
-    return key.or(() -> share(now, mayWrite, millis));
+        mayWrite && state.keyProblems().affectsContentKey()
+            ? contentKeyEntry(state, nowMillis)
+            : Optional.empty();
+    return key.or(() -> share(state, mayWrite, nowMillis));
   }
 
-  private Optional<byte[]> contentKey(MemberState now, long millis) {
-    KeyNeeds needs = now.needs();
-    Optional<ContentKey> current = keys.current(now);
-    if (current.isEmpty() || needs.isKnownTooWidely()) {
+  private Optional<byte[]> contentKeyEntry(MemberState state, long nowMillis) {
+    KeyDistributionProblems problems = state.keyProblems();
+    Optional<ContentKey> current = keys.current(state);
+    if (current.isEmpty() || problems.needsRotation()) {
       ContentKey key = newContentKey(random);
-      Set<Integer> former = new HashSet<>(needs.apart());
-      now.key().ifPresent(former::add);
-      return Optional.of(keyEntry(now, key, open(now.readers(), millis), former));
+      Set<Integer> formerKeyIds = new HashSet<>(problems.unreachableKeys());
+      state.key().ifPresent(formerKeyIds::add);
+      return Optional.of(
+          keyEntry(state, key, unexpiredRecipients(state.readers(), nowMillis), formerKeyIds));
     }
-    List<DeviceRow> lacking = new ArrayList<>(needs.lacking());
-    lacking.addAll(needs.lackingInvites());
-    boolean canJoin = needs.apart().stream().anyMatch(id -> keys.key(id).isPresent());
-    return needs.lacking().isEmpty() && !canJoin
+    List<DeviceRecord> recipients = new ArrayList<>(problems.devicesWithoutKey());
+    recipients.addAll(problems.invitesWithoutKey());
+    boolean canLinkKeys =
+        problems.unreachableKeys().stream().anyMatch(id -> keys.key(id).isPresent());
+    return problems.devicesWithoutKey().isEmpty() && !canLinkKeys
         ? Optional.empty()
-        : Optional.of(keyEntry(now, current.get(), open(lacking, millis), needs.apart()));
+        : Optional.of(
+            keyEntry(
+                state,
+                current.get(),
+                unexpiredRecipients(recipients, nowMillis),
+                problems.unreachableKeys()));
   }
 
-  private static List<DeviceRow> open(List<DeviceRow> readers, long millis) {
+  private static List<DeviceRecord> unexpiredRecipients(
+      List<DeviceRecord> readers, long nowMillis) {
     return readers.stream()
-        .filter(reader -> holds(reader, millis))
-        .limit(HandedKey.RECIPIENTS_MAX)
+        .filter(reader -> isUnexpired(reader, nowMillis))
+        .limit(WrappedKey.RECIPIENTS_MAX)
         .toList();
   }
 
-  private static boolean holds(DeviceRow reader, long millis) {
-    return reader.expiresMillis().orElse(Long.MAX_VALUE) >= millis;
+  private static boolean isUnexpired(DeviceRecord reader, long nowMillis) {
+    return reader.expiresMillis().orElse(Long.MAX_VALUE) >= nowMillis;
   }
 
   /**
    * Creates a share entry for the first limited reader that is missing keys that this device has,
    * and for all readers that are missing the same keys.
    */
-  private Optional<byte[]> share(MemberState now, boolean isForAll, long millis) {
-    Optional<Cid> own = now.memberId(author);
-    List<CollectionKeys.Lack> lacks =
-        now.needs().unshared().stream()
-            .filter(lack -> holds(lack.reader(), millis))
-            .filter(lack -> isForAll || own.equals(Optional.of(lack.reader().member())))
+  private Optional<byte[]> share(MemberState state, boolean isForAll, long nowMillis) {
+    Optional<Cid> own = state.memberId(author);
+    List<CollectionKeyState.MissingKeys> allMissing =
+        state.keyProblems().missingCollectionKeys().stream()
+            .filter(missing -> isUnexpired(missing.reader(), nowMillis))
+            .filter(missing -> isForAll || own.equals(Optional.of(missing.reader().member())))
             .toList();
-    for (CollectionKeys.Lack lack : lacks) {
-      List<ContentKey> here =
-          lack.keys().stream()
-              .flatMap(id -> keys.keys(lack.scope(), id).stream())
+    for (CollectionKeyState.MissingKeys missing : allMissing) {
+      List<ContentKey> available =
+          missing.keys().stream()
+              .flatMap(id -> keys.keys(missing.scope(), id).stream())
               .limit(SHARED_MAX)
               .toList();
-      if (!here.isEmpty()) {
+      if (!available.isEmpty()) {
         List<byte[]> points =
-            lacks.stream()
+            allMissing.stream()
                 .filter(
-                    other -> other.scope().equals(lack.scope()) && other.keys().equals(lack.keys()))
+                    other ->
+                        other.scope().equals(missing.scope())
+                            && other.keys().equals(missing.keys()))
                 .limit(SHARED_MAX)
                 .map(other -> other.reader().point())
                 .toList();
-        return Optional.of(checked(now, share(lack.scope(), here, points)));
+        return Optional.of(validateAndEncode(state, share(missing.scope(), available, points)));
       }
     }
     return Optional.empty();
@@ -345,11 +368,11 @@ public final class MemberEntries {
    * collection, anyone who ever had that key could decrypt them.
    */
   private Entry share(ScopeId scope, List<ContentKey> shared, List<byte[]> points) {
-    ContentKey once = newContentKey(random);
+    ContentKey singleUseKey = newContentKey(random);
     return new Entry.Share(
         scope,
-        HandedKey.seal(database, once, points, random),
-        shared.stream().map(key -> Keyring.under(once, key)).toList());
+        WrappedKey.wrap(database, singleUseKey, points, random),
+        shared.stream().map(key -> Keyring.encryptFormerKey(singleUseKey, key)).toList());
   }
 
   /**
@@ -358,27 +381,28 @@ public final class MemberEntries {
    *
    * @param scope the id of the scope whose secret is {@link CollectionSecret#scope}
    */
-  public byte[] label(MemberState now, ScopeId scope, CollectionSecret collection) {
+  public byte[] label(MemberState state, ScopeId scope, CollectionSecret collection) {
     ContentKey key =
-        keys.current(now, scope)
+        keys.current(state, scope)
             .orElseThrow(
                 () ->
                     new IllegalStateException(
                         "this device does not have the database's key; only an admin with the key"
                             + " can decide who reads"));
-    return checked(now, new Entry.Label(scope, collection.seal(key, scope)));
+    return validateAndEncode(state, new Entry.Label(scope, collection.encrypt(key, scope)));
   }
 
   private byte[] keyEntry(
-      MemberState now, ContentKey key, List<DeviceRow> readers, Set<Integer> former) {
-    List<byte[]> points = readers.stream().map(DeviceRow::point).toList();
-    List<Entry.FormerKey> below =
-        former.stream()
+      MemberState state, ContentKey key, List<DeviceRecord> readers, Set<Integer> formerKeyIds) {
+    List<byte[]> points = readers.stream().map(DeviceRecord::point).toList();
+    List<Entry.FormerKey> formerKeys =
+        formerKeyIds.stream()
             .sorted()
             .flatMap(id -> keys.key(id).stream())
-            .map(old -> Keyring.under(key, old))
+            .map(old -> Keyring.encryptFormerKey(key, old))
             .toList();
-    return checked(now, new Entry.Key(HandedKey.seal(database, key, points, random), below));
+    return validateAndEncode(
+        state, new Entry.Key(WrappedKey.wrap(database, key, points, random), formerKeys));
   }
 
   /**
@@ -394,19 +418,19 @@ public final class MemberEntries {
    * name.
    */
   public Optional<String> nameOf(Member member) {
-    return member.name().open(keys);
+    return member.name().decrypt(keys);
   }
 
   /**
    * Returns the name that a device gave itself, or empty if this device cannot decrypt the name.
    */
   public Optional<String> nameOf(Device device) {
-    return device.name().open(keys);
+    return device.name().decrypt(keys);
   }
 
-  private byte[] checked(MemberState now, Entry entry) {
-    new EntryRules(database, now, author)
-        .refusal(entry)
+  private byte[] validateAndEncode(MemberState state, Entry entry) {
+    new EntryValidator(database, state, author)
+        .validate(entry)
         .ifPresent(
             reason -> {
               throw new IllegalStateException(reason);
@@ -414,16 +438,16 @@ public final class MemberEntries {
     return EntryCodec.encode(entry);
   }
 
-  private SealedName sealedName(MemberState now, PublicKey subject, String name) {
-    return keys.current(now)
-        .map(key -> SealedName.seal(key, subject, name))
+  private SealedName encryptName(MemberState state, PublicKey subject, String name) {
+    return keys.current(state)
+        .map(key -> SealedName.encrypt(key, subject, name))
         .orElseGet(() -> new SealedName(subject, new byte[0]));
   }
 
-  private HandedKey handed(MemberState now, byte[] point) {
-    return keys.current(now)
-        .map(key -> HandedKey.seal(database, key, List.of(point), random))
-        .orElse(HandedKey.NONE);
+  private WrappedKey wrapCurrentKey(MemberState state, byte[] point) {
+    return keys.current(state)
+        .map(key -> WrappedKey.wrap(database, key, List.of(point), random))
+        .orElse(WrappedKey.NONE);
   }
 
   private static ContentKey newContentKey(Consumer<byte[]> random) {

@@ -30,12 +30,12 @@ public final class MemberLog {
   private static final int MERGED_MAX = 256;
 
   private final DatabaseId database;
-  private final Map<Cid, PlacedEntry> places = new HashMap<>();
-  private final Map<Cid, MemberState> after = new HashMap<>();
-  private final List<PlacedEntry> inOrderOfAdding = new ArrayList<>();
-  private final Map<Cid, PlacedEntry> heads = new TreeMap<>();
+  private final Map<Cid, EntryNode> nodes = new HashMap<>();
+  private final Map<Cid, MemberState> stateAfter = new HashMap<>();
+  private final List<EntryNode> insertionOrder = new ArrayList<>();
+  private final Map<Cid, EntryNode> heads = new TreeMap<>();
 
-  private final Map<List<Cid>, MemberState> merged =
+  private final Map<List<Cid>, MemberState> mergedStates =
       new LinkedHashMap<>(64, 0.75f, true) {
         @Override
         protected boolean removeEldestEntry(Map.Entry<List<Cid>, MemberState> eldest) {
@@ -57,17 +57,17 @@ public final class MemberLog {
    * Returns the id of the database that a genesis entry creates. The id is a hash of the complete
    * entry.
    */
-  static DatabaseId founded(byte[] entry) {
+  static DatabaseId databaseIdOf(byte[] entry) {
     byte[] label = "pleach members 1".getBytes(StandardCharsets.US_ASCII);
-    byte[] both = new byte[label.length + entry.length];
-    System.arraycopy(label, 0, both, 0, label.length);
-    System.arraycopy(entry, 0, both, label.length, entry.length);
-    return DatabaseId.of(Digest.sha256(both).bytes());
+    byte[] hashInput = new byte[label.length + entry.length];
+    System.arraycopy(label, 0, hashInput, 0, label.length);
+    System.arraycopy(entry, 0, hashInput, label.length, entry.length);
+    return DatabaseId.of(Digest.sha256(hashInput).bytes());
   }
 
   /** Returns true if the block was added. */
   public boolean contains(Cid block) {
-    return places.containsKey(block);
+    return nodes.containsKey(block);
   }
 
   /**
@@ -78,7 +78,7 @@ public final class MemberLog {
    * @throws IllegalArgumentException if a linked block is not in the log
    */
   public Optional<String> refusal(Block block) {
-    Optional<String> refusal = EntryRules.refusal(block);
+    Optional<String> refusal = EntryValidator.validate(block);
     if (refusal.isPresent()) {
       return refusal;
     }
@@ -93,12 +93,12 @@ public final class MemberLog {
     }
     return entry instanceof Entry.Begin begin
         ? refusal(begin, block)
-        : new EntryRules(database, at(block.links()), block.author()).refusal(entry);
+        : new EntryValidator(database, at(block.links()), block.author()).validate(entry);
   }
 
   private Optional<String> refusal(Entry.Begin begin, Block block) {
-    return founded(block.payload()).equals(database)
-            && begin.card().isOf(Card.NO_DATABASE, block.author())
+    return databaseIdOf(block.payload()).equals(database)
+            && begin.certificate().isValidFor(DeviceCertificate.NO_DATABASE, block.author())
         ? Optional.empty()
         : Optional.of("the first entry belongs to another database");
   }
@@ -108,17 +108,17 @@ public final class MemberLog {
    * another device has already used according to this log. Such a block is accepted from members,
    * who validated it when they connected to the device, but not from the device itself.
    *
-   * @param millis the current time, in milliseconds since 1970
+   * @param nowMillis the current time, in milliseconds since 1970
    */
-  public boolean isLateJoin(Block block, long millis) {
-    if (EntryRules.refusal(block).isPresent()
+  public boolean isLateJoin(Block block, long nowMillis) {
+    if (EntryValidator.validate(block).isPresent()
         || !(EntryCodec.decode(block.payload()).value().orElse(null) instanceof Entry.Join join)) {
       return false;
     }
-    DeviceRow invite = now().invites().get(join.invite());
+    DeviceRecord invite = now().invites().get(join.invite());
     return invite != null
-        && (invite.expiresMillis().orElse(Long.MAX_VALUE) < millis
-            || (invite.isSpent() && !invite.used().contains(join.card().device())));
+        && (invite.expiresMillis().orElse(Long.MAX_VALUE) < nowMillis
+            || (invite.isSpent() && !invite.usedBy().contains(join.certificate().device())));
   }
 
   /**
@@ -128,33 +128,33 @@ public final class MemberLog {
    * @throws IllegalArgumentException if a linked block is not in the log
    */
   public void add(Block block) {
-    if (places.containsKey(block.cid())) {
+    if (nodes.containsKey(block.cid())) {
       return;
     }
     Entry entry = EntryCodec.decode(block.payload()).orThrow();
     MemberState before = at(block.links());
-    List<PlacedEntry> links = block.links().stream().map(this::place).toList();
-    boolean isAboutRights =
+    List<EntryNode> links = block.links().stream().map(this::requireNode).toList();
+    boolean changesPermissions =
         entry instanceof Entry.Invite
             || entry instanceof Entry.InviteDevice
             || entry instanceof Entry.Decide
             || entry instanceof Entry.Out
             || entry instanceof Entry.TakeBack;
-    PlacedEntry place =
-        new PlacedEntry(
+    EntryNode node =
+        new EntryNode(
             block.cid(),
             block.height(),
             block.author(),
             links,
             entry,
-            isAboutRights
-                ? new EntryRules(database, before, block.author()).right(entry)
+            changesPermissions
+                ? new EntryValidator(database, before, block.author()).authorization(entry)
                 : Optional.empty());
-    places.put(place.cid(), place);
-    after.put(place.cid(), EntryEffect.after(before, place, PriorEntries.ALL));
-    inOrderOfAdding.add(place);
+    nodes.put(node.cid(), node);
+    stateAfter.put(node.cid(), EntryApplier.apply(before, node, CausalContext.SEQUENTIAL));
+    insertionOrder.add(node);
     block.links().forEach(heads::remove);
-    heads.put(place.cid(), place);
+    heads.put(node.cid(), node);
   }
 
   /**
@@ -162,7 +162,7 @@ public final class MemberLog {
    * Block#LINKS_MAX}. For a block of a given author, use {@link #heads(AuthorId)}.
    */
   public List<Cid> heads() {
-    return highest(List.of());
+    return highestHeads(List.of());
   }
 
   /**
@@ -170,7 +170,7 @@ public final class MemberLog {
    * heads, the result includes a head at which the author is a member.
    */
   public List<Cid> heads(AuthorId author) {
-    return highest(
+    return highestHeads(
         heads.size() <= Block.LINKS_MAX
             ? List.of()
             : heads.keySet().stream()
@@ -179,20 +179,20 @@ public final class MemberLog {
                 .toList());
   }
 
-  private List<Cid> highest(List<Cid> first) {
-    List<Cid> chosen = new ArrayList<>(first);
+  private List<Cid> highestHeads(List<Cid> required) {
+    List<Cid> chosen = new ArrayList<>(required);
     heads.values().stream()
         .sorted(Comparator.reverseOrder())
-        .map(PlacedEntry::cid)
-        .filter(head -> !first.contains(head))
-        .limit(Block.LINKS_MAX - first.size())
+        .map(EntryNode::cid)
+        .filter(head -> !required.contains(head))
+        .limit(Block.LINKS_MAX - required.size())
         .forEach(chosen::add);
     return chosen.stream().sorted().toList();
   }
 
   /** Returns true if all given blocks are in the log. */
-  public boolean knows(List<Cid> some) {
-    return places.keySet().containsAll(some);
+  public boolean knows(List<Cid> cids) {
+    return nodes.keySet().containsAll(cids);
   }
 
   /**
@@ -201,19 +201,19 @@ public final class MemberLog {
    *
    * @throws IllegalArgumentException if a block is not in the log
    */
-  public MemberState at(List<Cid> some) {
-    if (some.isEmpty()) {
+  public MemberState at(List<Cid> cids) {
+    if (cids.isEmpty()) {
       return MemberState.EMPTY;
     }
-    MemberState known = some.size() == 1 ? after.get(some.get(0)) : merged.get(some);
+    MemberState known = cids.size() == 1 ? stateAfter.get(cids.get(0)) : mergedStates.get(cids);
     if (known != null) {
       return known;
     }
     MemberState found =
-        ConcurrentEntries.merge(
-            some.stream().map(this::place).toList(),
-            place -> after.getOrDefault(place.cid(), MemberState.EMPTY));
-    merged.put(List.copyOf(some), found);
+        ConcurrentEntryResolver.merge(
+            cids.stream().map(this::requireNode).toList(),
+            node -> stateAfter.getOrDefault(node.cid(), MemberState.EMPTY));
+    mergedStates.put(List.copyOf(cids), found);
     return found;
   }
 
@@ -223,15 +223,15 @@ public final class MemberLog {
   }
 
   /** Returns the entries from this index on, in the order in which they were added. */
-  List<PlacedEntry> from(int number) {
-    return inOrderOfAdding.subList(number, inOrderOfAdding.size());
+  List<EntryNode> entriesFrom(int index) {
+    return insertionOrder.subList(index, insertionOrder.size());
   }
 
-  private PlacedEntry place(Cid cid) {
-    PlacedEntry place = places.get(cid);
-    if (place == null) {
+  private EntryNode requireNode(Cid cid) {
+    EntryNode node = nodes.get(cid);
+    if (node == null) {
       throw new IllegalArgumentException("not an entry of this member log: " + cid);
     }
-    return place;
+    return node;
   }
 }

@@ -29,36 +29,36 @@ import org.jspecify.annotations.Nullable;
 public final class MemberState {
   static final MemberState EMPTY =
       new MemberState(
-          SharedMap.empty(),
-          SharedMap.empty(),
-          SharedMap.empty(),
-          SharedMap.empty(),
+          PersistentHashMap.empty(),
+          PersistentHashMap.empty(),
+          PersistentHashMap.empty(),
+          PersistentHashMap.empty(),
           KeyHistory.EMPTY,
-          CollectionKeys.UNUSED,
+          CollectionKeyState.SINGLE_KEY,
           null);
 
-  private final SharedMap<AuthorId, PublicKey> authors;
-  private final SharedMap<PublicKey, DeviceRow> devices;
-  private final SharedMap<Cid, DeviceRow> invites;
-  private final SharedMap<Cid, MemberRow> members;
+  private final PersistentHashMap<AuthorId, PublicKey> authors;
+  private final PersistentHashMap<PublicKey, DeviceRecord> devices;
+  private final PersistentHashMap<Cid, DeviceRecord> invites;
+  private final PersistentHashMap<Cid, MemberRecord> members;
   private final KeyHistory keys;
-  private final CollectionKeys collectionKeys;
-  private final @Nullable Told scopes;
+  private final CollectionKeyState collectionKeys;
+  private final @Nullable PublishedScopes scopes;
 
   /** Computed lazily. Threads that race compute the same value. */
-  private @Nullable KeyNeeds needs;
+  private @Nullable KeyDistributionProblems keyProblems;
 
   /** A linked list of the scope secrets that were published for relays, latest first. */
-  record Told(ScopeSecret secret, @Nullable Told before) {}
+  record PublishedScopes(ScopeSecret secret, @Nullable PublishedScopes previous) {}
 
   MemberState(
-      SharedMap<AuthorId, PublicKey> authors,
-      SharedMap<PublicKey, DeviceRow> devices,
-      SharedMap<Cid, DeviceRow> invites,
-      SharedMap<Cid, MemberRow> members,
+      PersistentHashMap<AuthorId, PublicKey> authors,
+      PersistentHashMap<PublicKey, DeviceRecord> devices,
+      PersistentHashMap<Cid, DeviceRecord> invites,
+      PersistentHashMap<Cid, MemberRecord> members,
       KeyHistory keys,
-      CollectionKeys collectionKeys,
-      @Nullable Told scopes) {
+      CollectionKeyState collectionKeys,
+      @Nullable PublishedScopes scopes) {
     this.authors = authors;
     this.devices = devices;
     this.invites = invites;
@@ -79,8 +79,8 @@ public final class MemberState {
    * is no such member, or if the device or the member was removed.
    */
   public Optional<Role> role(PublicKey device) {
-    DeviceRow row = devices.get(device);
-    return row == null || !row.isIn() ? Optional.empty() : row(row.member()).role();
+    DeviceRecord row = devices.get(device);
+    return row == null || !row.isActive() ? Optional.empty() : requireMember(row.member()).role();
   }
 
   /**
@@ -88,7 +88,7 @@ public final class MemberState {
    * this setting.
    */
   public boolean hasKeyPerCollection() {
-    return collectionKeys.isUsed();
+    return collectionKeys.hasKeyPerCollection();
   }
 
   /**
@@ -96,21 +96,21 @@ public final class MemberState {
    * device belongs to a limited reader, which is a reader of only some collections.
    */
   public Set<ScopeId> readsOnly(PublicKey device) {
-    DeviceRow row = devices.get(device);
+    DeviceRecord row = devices.get(device);
     return row != null && isLimited(row)
-        ? Collections.unmodifiableSet(row(row.member()).only())
+        ? Collections.unmodifiableSet(requireMember(row.member()).scopes())
         : Set.of();
   }
 
-  private boolean isLimited(DeviceRow row) {
-    return row.isIn() && row(row.member()).isLimitedReader();
+  private boolean isLimited(DeviceRecord row) {
+    return row.isActive() && requireMember(row.member()).isLimitedReader();
   }
 
   /** Returns true if the author may write documents of this collection. */
   public boolean mayWrite(AuthorId author, ScopeId scope) {
     PublicKey device = authors.get(author);
-    DeviceRow row = device == null ? null : devices.get(device);
-    return row != null && row.isIn() && row(row.member()).mayWrite(scope);
+    DeviceRecord row = device == null ? null : devices.get(device);
+    return row != null && row.isActive() && requireMember(row.member()).mayWrite(scope);
   }
 
   /**
@@ -121,21 +121,21 @@ public final class MemberState {
    */
   public Seen counting(AuthorId author, ScopeId scope) {
     PublicKey device = authors.get(author);
-    DeviceRow row = device == null ? null : devices.get(device);
-    if (row == null || !row.wasIn()) {
+    DeviceRecord row = device == null ? null : devices.get(device);
+    if (row == null || !row.wasActive()) {
       return Seen.NONE;
     }
-    MemberRow member = row(row.member());
+    MemberRecord member = requireMember(row.member());
     if (!member.hadRole()) {
       return Seen.NONE;
     }
-    if (row.isIn() && member.mayWrite(scope)) {
+    if (row.isActive() && member.mayWrite(scope)) {
       return Seen.ALL;
     }
-    List<byte[]> names = new ArrayList<>();
-    member.seen().forEach(seen -> seen.in(scope).ifPresent(names::add));
-    row.seen().forEach(seen -> seen.in(scope).ifPresent(names::add));
-    return names.isEmpty() ? Seen.ALL : Seen.of(names);
+    List<byte[]> ids = new ArrayList<>();
+    member.cutoffs().forEach(cutoff -> cutoff.prefixesIn(scope).ifPresent(ids::add));
+    row.cutoffs().forEach(cutoff -> cutoff.prefixesIn(scope).ifPresent(ids::add));
+    return ids.isEmpty() ? Seen.ALL : Seen.of(ids);
   }
 
   /**
@@ -150,7 +150,7 @@ public final class MemberState {
    */
   public Optional<Cid> memberId(AuthorId author) {
     PublicKey key = authors.get(author);
-    DeviceRow device = key == null ? null : devices.get(key);
+    DeviceRecord device = key == null ? null : devices.get(key);
     return device == null ? Optional.empty() : Optional.of(device.member());
   }
 
@@ -159,12 +159,12 @@ public final class MemberState {
    * were added.
    */
   public List<Member> members() {
-    Map<Cid, List<DeviceRow>> byMember = new HashMap<>();
+    Map<Cid, List<DeviceRecord>> byMember = new HashMap<>();
     forEachDeviceAndInvite(
         row -> byMember.computeIfAbsent(row.member(), member -> new ArrayList<>()).add(row));
-    List<MemberRow> rows = new ArrayList<>();
+    List<MemberRecord> rows = new ArrayList<>();
     members.forEach(rows::add);
-    rows.sort(Comparator.comparing(MemberRow::origin));
+    rows.sort(Comparator.comparing(MemberRecord::origin));
     return rows.stream()
         .map(row -> member(row, byMember.getOrDefault(row.origin().cid(), List.of())))
         .toList();
@@ -172,11 +172,11 @@ public final class MemberState {
 
   /** Returns a member by its id. */
   public Optional<Member> member(Cid id) {
-    MemberRow row = members.get(id);
+    MemberRecord row = members.get(id);
     if (row == null) {
       return Optional.empty();
     }
-    List<DeviceRow> own = new ArrayList<>();
+    List<DeviceRecord> own = new ArrayList<>();
     forEachDeviceAndInvite(
         device -> {
           if (device.member().equals(id)) {
@@ -188,26 +188,26 @@ public final class MemberState {
 
   /** Returns the member who owns the device with this peer key, even if the device was removed. */
   public Optional<Member> member(PublicKey device) {
-    DeviceRow row = devices.get(device);
+    DeviceRecord row = devices.get(device);
     return row == null ? Optional.empty() : member(row.member());
   }
 
-  private void forEachDeviceAndInvite(Consumer<DeviceRow> action) {
+  private void forEachDeviceAndInvite(Consumer<DeviceRecord> action) {
     devices.forEach(action);
     invites.forEach(action);
   }
 
-  private static Member member(MemberRow row, List<DeviceRow> own) {
-    List<DeviceRow> sorted = new ArrayList<>(own);
-    sorted.sort(Comparator.comparing(device -> device.stands().place()));
+  private static Member member(MemberRecord row, List<DeviceRecord> own) {
+    List<DeviceRecord> sorted = new ArrayList<>(own);
+    sorted.sort(Comparator.comparing(device -> device.effectiveChange().node()));
     List<Device> devices = new ArrayList<>();
     List<Cid> invites = new ArrayList<>();
     OptionalLong expires = OptionalLong.empty();
-    for (DeviceRow device : sorted) {
+    for (DeviceRecord device : sorted) {
       if (!device.isInvite()) {
-        devices.add(new Device(device.key(), device.authors(), device.name(), !device.isIn()));
-      } else if (!device.isSpent() && device.isIn()) {
-        PlacedEntry invite = device.stands().place();
+        devices.add(new Device(device.key(), device.authors(), device.name(), !device.isActive()));
+      } else if (!device.isSpent() && device.isActive()) {
+        EntryNode invite = device.effectiveChange().node();
         invites.add(invite.cid());
         expires = invite.equals(row.origin()) ? device.expiresMillis() : expires;
       }
@@ -216,7 +216,7 @@ public final class MemberState {
         row.origin().cid(),
         row.name(),
         row.role(),
-        row.only(),
+        row.scopes(),
         devices,
         expires,
         row.invitedBy(),
@@ -232,7 +232,8 @@ public final class MemberState {
     invites.forEach(
         row ->
             found[0] |=
-                row.used().contains(device) && (row.isSpent() || row.expiresMillis().isPresent()));
+                row.usedBy().contains(device)
+                    && (row.isSpent() || row.expiresMillis().isPresent()));
     return found[0];
   }
 
@@ -242,8 +243,8 @@ public final class MemberState {
    */
   public List<ScopeSecret> scopes() {
     List<ScopeSecret> latestFirst = new ArrayList<>();
-    for (Told told = scopes; told != null; told = told.before) {
-      latestFirst.add(told.secret);
+    for (PublishedScopes published = scopes; published != null; published = published.previous) {
+      latestFirst.add(published.secret);
     }
     Collections.reverse(latestFirst);
     return List.copyOf(new LinkedHashSet<>(latestFirst));
@@ -257,11 +258,13 @@ public final class MemberState {
   @SuppressWarnings("ReferenceEquality") // states share their common list nodes
   public Optional<List<ScopeSecret>> scopesAfter(MemberState earlier) {
     List<ScopeSecret> more = new ArrayList<>();
-    for (Told told = scopes; told != earlier.scopes; told = told.before) {
-      if (told == null) {
+    for (PublishedScopes published = scopes;
+        published != earlier.scopes;
+        published = published.previous) {
+      if (published == null) {
         return Optional.empty();
       }
-      more.add(told.secret);
+      more.add(published.secret);
     }
     return Optional.of(more);
   }
@@ -278,74 +281,76 @@ public final class MemberState {
    * {@link MemberEntries#newKey} before it writes.
    */
   public boolean needsKey() {
-    return needs().isAny();
+    return keyProblems().hasAny();
   }
 
-  KeyNeeds needs() {
-    KeyNeeds found = needs;
+  KeyDistributionProblems keyProblems() {
+    KeyDistributionProblems found = keyProblems;
     if (found == null) {
-      found = findNeeds();
-      needs = found;
+      found = findKeyProblems();
+      keyProblems = found;
     }
     return found;
   }
 
-  private KeyNeeds findNeeds() {
+  private KeyDistributionProblems findKeyProblems() {
     Set<Long> holders = keys.holders();
-    Set<Long> others = new HashSet<>(holders);
-    List<DeviceRow> lacking = new ArrayList<>();
-    List<DeviceRow> lackingInvites = new ArrayList<>();
-    List<DeviceRow> limited = new ArrayList<>();
+    Set<Long> unauthorizedHolders = new HashSet<>(holders);
+    List<DeviceRecord> devicesWithoutKey = new ArrayList<>();
+    List<DeviceRecord> invitesWithoutKey = new ArrayList<>();
+    List<DeviceRecord> limited = new ArrayList<>();
     forEachDeviceAndInvite(
         row -> {
-          long name = AgreementKey.nameOf(row.point());
+          long recipientId = AgreementKey.recipientId(row.point());
           if (isLimited(row) && !row.isSpent()) {
             limited.add(row);
           }
           if (!mayRead(row)) {
             return;
           }
-          others.remove(name);
-          if (!holders.contains(name) && !row.isSpent()) {
-            (row.isInvite() ? lackingInvites : lacking).add(row);
+          unauthorizedHolders.remove(recipientId);
+          if (!holders.contains(recipientId) && !row.isSpent()) {
+            (row.isInvite() ? invitesWithoutKey : devicesWithoutKey).add(row);
           }
         });
-    limited.sort(Comparator.comparing(row -> row.stands().place()));
-    return new KeyNeeds(
-        !others.isEmpty() || collectionKeys.isKeyOutdated(),
-        lacking,
-        lackingInvites,
-        keys.apart(),
-        limited.isEmpty() ? List.of() : collectionKeys.lacks(limited, members, keys.all()));
+    limited.sort(Comparator.comparing(row -> row.effectiveChange().node()));
+    return new KeyDistributionProblems(
+        !unauthorizedHolders.isEmpty() || collectionKeys.isKeyOutdated(),
+        devicesWithoutKey,
+        invitesWithoutKey,
+        keys.unreachableKeys(),
+        limited.isEmpty()
+            ? List.of()
+            : collectionKeys.findMissingKeys(limited, members, keys.all()));
   }
 
   /**
    * Returns true if the device or invite may read all collections. A spent invite may read if one
    * of the devices that used it may read.
    */
-  private boolean mayRead(DeviceRow row) {
+  private boolean mayRead(DeviceRecord row) {
     if (row.isSpent()) {
-      return row.used().stream()
+      return row.usedBy().stream()
           .map(devices::get)
           .anyMatch(device -> device != null && mayRead(device));
     }
-    return row.isIn()
+    return row.isActive()
         && !isLimited(row)
-        && row(row.member()).role().map(Role::mayRead).orElse(false);
+        && requireMember(row.member()).role().map(Role::mayRead).orElse(false);
   }
 
   /**
    * Returns all recipients of a new content key: the devices of readers, and their unused invites.
    */
-  List<DeviceRow> readers() {
-    List<DeviceRow> readers = new ArrayList<>();
+  List<DeviceRecord> readers() {
+    List<DeviceRecord> readers = new ArrayList<>();
     forEachDeviceAndInvite(
         row -> {
           if (!row.isSpent() && mayRead(row)) {
             readers.add(row);
           }
         });
-    readers.sort(Comparator.comparing(row -> row.stands().place()));
+    readers.sort(Comparator.comparing(row -> row.effectiveChange().node()));
     return readers;
   }
 
@@ -364,26 +369,26 @@ public final class MemberState {
 
   /** Returns the recipient ids of a member's devices and invites. */
   Set<Long> recipientsOf(Cid member) {
-    Set<Long> names = new HashSet<>();
+    Set<Long> ids = new HashSet<>();
     forEachDeviceAndInvite(
         row -> {
           if (row.member().equals(member)) {
-            names.add(AgreementKey.nameOf(row.point()));
+            ids.add(AgreementKey.recipientId(row.point()));
           }
         });
-    return names;
+    return ids;
   }
 
   /** Returns the invites with this key, in log order. */
   List<Cid> invitesWith(PublicKey key) {
-    List<PlacedEntry> found = new ArrayList<>();
+    List<EntryNode> found = new ArrayList<>();
     invites.forEach(
         row -> {
           if (row.key().equals(key)) {
-            found.add(row.stands().invite().orElseThrow());
+            found.add(row.effectiveChange().invite().orElseThrow());
           }
         });
-    return found.stream().sorted().map(PlacedEntry::cid).toList();
+    return found.stream().sorted().map(EntryNode::cid).toList();
   }
 
   /** Returns the devices of the owners. There is always at least one. */
@@ -402,32 +407,32 @@ public final class MemberState {
    * Returns true if a role assignment, device removal or invite revocation affects a member who is
    * an owner in this state.
    */
-  boolean concernsOwner(Entry entry) {
+  boolean affectsOwner(Entry entry) {
     Optional<Role> role = Optional.empty();
     if (entry instanceof Entry.Decide decide) {
-      role = row(decide.member()).role();
-    } else if (entry instanceof Entry.Out out) {
-      role = role(out.device());
-    } else if (entry instanceof Entry.TakeBack back) {
-      DeviceRow invite = invites.get(back.invite());
-      role = invite == null ? role : row(invite.member()).role();
+      role = requireMember(decide.member()).role();
+    } else if (entry instanceof Entry.Out removal) {
+      role = role(removal.device());
+    } else if (entry instanceof Entry.TakeBack revocation) {
+      DeviceRecord invite = invites.get(revocation.invite());
+      role = invite == null ? role : requireMember(invite.member()).role();
     }
     return role.equals(Optional.of(Role.OWNER));
   }
 
-  SharedMap<AuthorId, PublicKey> authors() {
+  PersistentHashMap<AuthorId, PublicKey> authors() {
     return authors;
   }
 
-  SharedMap<PublicKey, DeviceRow> devices() {
+  PersistentHashMap<PublicKey, DeviceRecord> devices() {
     return devices;
   }
 
-  SharedMap<Cid, DeviceRow> invites() {
+  PersistentHashMap<Cid, DeviceRecord> invites() {
     return invites;
   }
 
-  SharedMap<Cid, MemberRow> rows() {
+  PersistentHashMap<Cid, MemberRecord> memberRecords() {
     return members;
   }
 
@@ -435,16 +440,16 @@ public final class MemberState {
     return keys;
   }
 
-  CollectionKeys collectionKeys() {
+  CollectionKeyState collectionKeys() {
     return collectionKeys;
   }
 
-  @Nullable Told told() {
+  @Nullable PublishedScopes publishedScopes() {
     return scopes;
   }
 
-  private MemberRow row(Cid member) {
-    MemberRow row = members.get(member);
+  private MemberRecord requireMember(Cid member) {
+    MemberRecord row = members.get(member);
     if (row == null) {
       throw new IllegalStateException("no member " + member);
     }

@@ -19,7 +19,7 @@ public final class SealedName {
   /** The maximum length of a name, in UTF-8 bytes. */
   public static final int NAME_BYTES_MAX = 1_024;
 
-  static final int BYTES_MAX = ContentKey.ID_BYTES + SyntheticIv.BYTES_MORE + NAME_BYTES_MAX;
+  static final int BYTES_MAX = ContentKey.ID_BYTES + SivCipher.IV_BYTES + NAME_BYTES_MAX;
 
   private final PublicKey subject;
   private final byte[] bytes;
@@ -29,32 +29,32 @@ public final class SealedName {
     this.bytes = bytes.clone();
   }
 
-  static SealedName seal(ContentKey key, PublicKey subject, String name) {
-    byte[] sealed = key.names().seal(subject.bytes(), utf8(name));
+  static SealedName encrypt(ContentKey key, PublicKey subject, String name) {
+    byte[] ciphertext = key.nameCipher().encrypt(subject.bytes(), utf8(name));
     return new SealedName(
         subject,
-        ByteBuffer.allocate(ContentKey.ID_BYTES + sealed.length)
+        ByteBuffer.allocate(ContentKey.ID_BYTES + ciphertext.length)
             .putInt(key.id())
-            .put(sealed)
+            .put(ciphertext)
             .array());
   }
 
   static byte[] utf8(String name) {
-    byte[] text = name.getBytes(StandardCharsets.UTF_8);
-    if (text.length > NAME_BYTES_MAX) {
+    byte[] nameBytes = name.getBytes(StandardCharsets.UTF_8);
+    if (nameBytes.length > NAME_BYTES_MAX) {
       throw new IllegalArgumentException(
-          "a name of " + text.length + " bytes; at most " + NAME_BYTES_MAX + " are allowed");
+          "a name of " + nameBytes.length + " bytes; at most " + NAME_BYTES_MAX + " are allowed");
     }
-    return text;
+    return nameBytes;
   }
 
-  Optional<String> open(Keyring keys) {
+  Optional<String> decrypt(Keyring keys) {
     if (bytes.length < ContentKey.ID_BYTES) {
       return Optional.empty();
     }
     return keys.key(ByteBuffer.wrap(bytes).getInt())
-        .flatMap(key -> key.names().open(subject.bytes(), bytes, ContentKey.ID_BYTES))
-        .map(text -> new String(text, StandardCharsets.UTF_8));
+        .flatMap(key -> key.nameCipher().decrypt(subject.bytes(), bytes, ContentKey.ID_BYTES))
+        .map(nameBytes -> new String(nameBytes, StandardCharsets.UTF_8));
   }
 
   byte[] bytes() {

@@ -20,20 +20,20 @@ public final class Seen {
   public static final Seen NONE = new Seen(false, List.of());
 
   /** The number of digest bytes that identify a block. */
-  static final int NAME_BYTES = 16;
+  static final int PREFIX_BYTES = 16;
 
   private final boolean isAll;
 
   /** Each array is a sorted concatenation of digest prefixes. */
-  private final List<byte[]> names;
+  private final List<byte[]> prefixes;
 
-  private Seen(boolean isAll, List<byte[]> names) {
+  private Seen(boolean isAll, List<byte[]> prefixes) {
     this.isAll = isAll;
-    this.names = names;
+    this.prefixes = prefixes;
   }
 
-  static Seen of(List<byte[]> names) {
-    return new Seen(false, List.copyOf(names));
+  static Seen of(List<byte[]> prefixes) {
+    return new Seen(false, List.copyOf(prefixes));
   }
 
   /** Returns true if all blocks of the author take effect. */
@@ -46,24 +46,25 @@ public final class Seen {
    * blocks in its author's chain then take effect.
    */
   public boolean names(Cid block) {
-    if (isAll || names.isEmpty()) {
+    if (isAll || prefixes.isEmpty()) {
       return isAll;
     }
-    byte[] name = nameOf(block);
-    return names.stream().anyMatch(row -> isIn(row, name));
+    byte[] prefix = digestPrefix(block);
+    return prefixes.stream().anyMatch(row -> containsPrefix(row, prefix));
   }
 
-  static byte[] nameOf(Cid block) {
-    return Arrays.copyOf(block.digest().bytes(), NAME_BYTES);
+  static byte[] digestPrefix(Cid block) {
+    return Arrays.copyOf(block.digest().bytes(), PREFIX_BYTES);
   }
 
-  private static boolean isIn(byte[] row, byte[] name) {
+  private static boolean containsPrefix(byte[] row, byte[] prefix) {
     int from = 0;
-    int to = row.length / NAME_BYTES;
+    int to = row.length / PREFIX_BYTES;
     while (from < to) {
       int middle = (from + to) >>> 1;
-      int at = middle * NAME_BYTES;
-      int order = Arrays.compareUnsigned(row, at, at + NAME_BYTES, name, 0, NAME_BYTES);
+      int offset = middle * PREFIX_BYTES;
+      int order =
+          Arrays.compareUnsigned(row, offset, offset + PREFIX_BYTES, prefix, 0, PREFIX_BYTES);
       if (order == 0) {
         return true;
       }
@@ -75,14 +76,14 @@ public final class Seen {
 
   @Override
   public String toString() {
-    int bytes = names.stream().mapToInt(row -> row.length).sum();
-    return isAll ? "Seen(all)" : "Seen(" + bytes / NAME_BYTES + " blocks)";
+    int bytes = prefixes.stream().mapToInt(row -> row.length).sum();
+    return isAll ? "Seen(all)" : "Seen(" + bytes / PREFIX_BYTES + " blocks)";
   }
 
   /**
    * Returns the first 8 bytes of a scope id as a number, which is the lookup key of a collection.
    */
-  static long scopeOf(byte[] bytes) {
+  static long scopeKey(byte[] bytes) {
     return ByteBuffer.wrap(bytes).getLong();
   }
 }

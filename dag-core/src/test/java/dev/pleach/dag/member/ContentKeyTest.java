@@ -50,49 +50,49 @@ class ContentKeyTest {
 
   /** Uses a document of repeated words, up to the maximum payload size. */
   @Property(tries = 50)
-  void longPayload_takesLessRoomAndOpensToWhatItWas(
+  void seal_longPayload_isCompressedAndRoundTrips(
       @ForAll @IntRange(min = 1_000, max = Block.PAYLOAD_BYTES_MAX) int length) {
     byte[] payload =
         "water the hedge ".repeat(length / 16 + 1).substring(0, length).getBytes(UTF_8);
-    Block sealed = KEY.seal(first(ANN, NOTE, 0, payload), AUTHORITY);
-    assertThat(sealed.payload().length).isLessThan(payload.length / 2);
-    assertThat(KEY.open(sealed).orElseThrow().payload()).isEqualTo(payload);
+    Block encrypted = KEY.seal(first(ANN, NOTE, 0, payload), AUTHORITY);
+    assertThat(encrypted.payload().length).isLessThan(payload.length / 2);
+    assertThat(KEY.open(encrypted).orElseThrow().payload()).isEqualTo(payload);
   }
 
   @Property(tries = 200)
-  void sealedBlock_opensToWhatItWas(
+  void sealAndOpen_anyPayload_roundTrips(
       @ForAll @Size(max = 300) byte[] payload, @ForAll @LongRange(min = 0) long type) {
-    Block clear = first(ANN, NOTE, type, payload);
-    Block sealed = KEY.seal(clear, AUTHORITY);
-    assertThat(sealed.payloadType()).isEqualTo(Block.TYPE_SEALED);
-    assertThat(sealed.fields().authority()).isEqualTo(AUTHORITY);
-    assertThat(sealed.payload().length - payload.length)
+    Block plain = first(ANN, NOTE, type, payload);
+    Block encrypted = KEY.seal(plain, AUTHORITY);
+    assertThat(encrypted.payloadType()).isEqualTo(Block.TYPE_SEALED);
+    assertThat(encrypted.fields().authority()).isEqualTo(AUTHORITY);
+    assertThat(encrypted.payload().length - payload.length)
         .isLessThanOrEqualTo(ContentKey.SEALED_BYTES_MORE);
-    assertThat(ContentKey.idOf(sealed)).hasValue(KEY.id());
-    assertThat(KEY.seal(clear, AUTHORITY)).isEqualTo(sealed);
-    BlockFields opened = KEY.open(sealed).orElseThrow();
-    assertThat(opened.payload()).isEqualTo(payload);
-    assertThat(opened.payloadType()).isEqualTo(type);
-    assertThat(opened.lamport() + opened.opCount()).isEqualTo(clear.nextLamport());
+    assertThat(ContentKey.idOf(encrypted)).hasValue(KEY.id());
+    assertThat(KEY.seal(plain, AUTHORITY)).isEqualTo(encrypted);
+    BlockFields decrypted = KEY.open(encrypted).orElseThrow();
+    assertThat(decrypted.payload()).isEqualTo(payload);
+    assertThat(decrypted.payloadType()).isEqualTo(type);
+    assertThat(decrypted.lamport() + decrypted.opCount()).isEqualTo(plain.nextLamport());
   }
 
   @Property(tries = 200)
-  void changedPayload_isNotOpened(
-      @ForAll @Size(min = 1, max = 40) byte[] payload, @ForAll @IntRange(max = 60) int place) {
-    Block sealed = KEY.seal(first(ANN, NOTE, Block.TYPE_OPS, payload), AUTHORITY);
-    byte[] changed = sealed.payload();
-    changed[place % changed.length] ^= 1;
-    assertThat(KEY.open(withPayload(sealed, changed))).isEmpty();
-    byte[] shorter = Arrays.copyOf(sealed.payload(), place % changed.length);
-    assertThat(KEY.open(withPayload(sealed, shorter))).isEmpty();
+  void open_modifiedPayload_returnsEmpty(
+      @ForAll @Size(min = 1, max = 40) byte[] payload, @ForAll @IntRange(max = 60) int target) {
+    Block encrypted = KEY.seal(first(ANN, NOTE, Block.TYPE_OPS, payload), AUTHORITY);
+    byte[] changed = encrypted.payload();
+    changed[target % changed.length] ^= 1;
+    assertThat(KEY.open(withPayload(encrypted, changed))).isEmpty();
+    byte[] shorter = Arrays.copyOf(encrypted.payload(), target % changed.length);
+    assertThat(KEY.open(withPayload(encrypted, shorter))).isEmpty();
   }
 
   @Example
-  void payloadOfAnotherBlock_isNotOpened() {
+  void open_payloadOfAnotherBlock_returnsEmpty() {
     byte[] payload = {1, 2, 3};
-    Block sealed = KEY.seal(first(ANN, NOTE, Block.TYPE_OPS, payload), AUTHORITY);
+    Block encrypted = KEY.seal(first(ANN, NOTE, Block.TYPE_OPS, payload), AUTHORITY);
     DocumentId other = DocumentId.of(TestDevice.digest("other"));
-    for (Block place :
+    for (Block target :
         List.of(
             KEY.seal(first(BEN, NOTE, Block.TYPE_OPS, payload), AUTHORITY),
             KEY.seal(first(ANN, other, Block.TYPE_OPS, payload), AUTHORITY),
@@ -105,26 +105,26 @@ class ContentKeyTest {
                     3,
                     payload),
                 AUTHORITY))) {
-      assertThat(KEY.open(place)).isPresent();
-      assertThat(KEY.open(withPayload(place, sealed.payload()))).isEmpty();
+      assertThat(KEY.open(target)).isPresent();
+      assertThat(KEY.open(withPayload(target, encrypted.payload()))).isEmpty();
     }
   }
 
   @Example
-  void otherKeysAndClearBlocks_areNotOpened() {
-    Block clear = first(ANN, NOTE, Block.TYPE_OPS, new byte[] {1});
+  void open_otherKeyOrUnencryptedBlock_returnsEmpty() {
+    Block plain = first(ANN, NOTE, Block.TYPE_OPS, new byte[] {1});
     ContentKey other = new ContentKey(TestDevice.digest("another key"));
-    assertThat(other.open(KEY.seal(clear, AUTHORITY))).isEmpty();
-    assertThat(KEY.open(clear)).isEmpty();
-    assertThat(ContentKey.idOf(clear)).isEmpty();
+    assertThat(other.open(KEY.seal(plain, AUTHORITY))).isEmpty();
+    assertThat(KEY.open(plain)).isEmpty();
+    assertThat(ContentKey.idOf(plain)).isEmpty();
   }
 
   @Example
-  void longestPayloadThatCannotBeDeflated_isSealed() {
+  void seal_longestIncompressiblePayload_fitsInABlock() {
     byte[] longest = new byte[Block.PAYLOAD_BYTES_MAX - ContentKey.SEALED_BYTES_MORE];
     new Random(1).nextBytes(longest);
-    Block clear = first(ANN, NOTE, Long.MAX_VALUE, longest);
-    assertThat(KEY.open(KEY.seal(clear, AUTHORITY))).isPresent();
-    assertThat(KEY.seal(clear, AUTHORITY).payload()).hasSize(Block.PAYLOAD_BYTES_MAX);
+    Block plain = first(ANN, NOTE, Long.MAX_VALUE, longest);
+    assertThat(KEY.open(KEY.seal(plain, AUTHORITY))).isPresent();
+    assertThat(KEY.seal(plain, AUTHORITY).payload()).hasSize(Block.PAYLOAD_BYTES_MAX);
   }
 }

@@ -38,7 +38,7 @@ class EntryCodecTest {
     ann.write(ann.entries.scope(ScopeSecret.of(TestDevice.digest("notes"))));
     ann.write(
         ann.entries.invite(
-            ann.now(),
+            ann.state(),
             Role.RELAY,
             Set.of(),
             OptionalLong.of(TestDevice.NOW),
@@ -47,7 +47,7 @@ class EntryCodecTest {
     ann.write(
         ann.entries
             .decide(
-                ann.now(),
+                ann.state(),
                 ben.member().id(),
                 Optional.empty(),
                 Set.of(),
@@ -55,16 +55,16 @@ class EntryCodecTest {
             .get(0));
     ann.write(
         ann.entries
-            .removeDevice(ann.now(), TestDevice.key("peer phone").publicKey(), Map.of())
+            .removeDevice(ann.state(), TestDevice.key("peer phone").publicKey(), Map.of())
             .get(0));
-    Cid relay = ann.now().members().get(2).id();
-    ann.write(ann.entries.takeBack(ann.now(), relay, Set.of(NOTES)));
-    ann.write(ann.entries.newKey(ann.now(), TestDevice.NOW).orElseThrow());
+    Cid relay = ann.state().members().get(2).id();
+    ann.write(ann.entries.takeBack(ann.state(), relay, Set.of(NOTES)));
+    ann.write(ann.entries.newKey(ann.state(), TestDevice.NOW).orElseThrow());
     return ann.blocks();
   }
 
   @Example
-  void entries_areThePromisedBytes() {
+  void entries_matchGoldenFile() {
     List<String> lines = new ArrayList<>();
     for (Block block : LOG) {
       Entry entry = EntryCodec.decode(block.payload()).orThrow();
@@ -72,15 +72,15 @@ class EntryCodecTest {
           entry.getClass().getSimpleName() + " = " + HexFormat.of().formatHex(block.payload()));
     }
     ContentKey key = new ContentKey(TestDevice.digest("a key"));
-    Block sealed = key.seal(LOG.get(0), List.of(LOG.get(0).cid()));
+    Block encrypted = key.seal(LOG.get(0), List.of(LOG.get(0).cid()));
     lines.add("key = " + HexFormat.of().formatHex(key.secret()));
-    lines.add("names = " + key.ids().hex());
-    lines.add("sealed = " + HexFormat.of().formatHex(sealed.bytes()));
+    lines.add("names = " + key.idSecret().hex());
+    lines.add("sealed = " + HexFormat.of().formatHex(encrypted.bytes()));
     Goldens.assertSame("members.txt", lines);
   }
 
   @Example
-  void entries_areWrittenAsTheyWereRead() {
+  void entries_roundTrip() {
     for (Block block : LOG) {
       assertThat(EntryCodec.encode(EntryCodec.decode(block.payload()).orThrow()))
           .isEqualTo(block.payload());
@@ -88,34 +88,40 @@ class EntryCodecTest {
   }
 
   @Property(tries = 2_000)
-  void changedEntry_isRefusedOrAnotherOne(
+  void decode_modifiedEntry_isRejectedOrGivesAnotherEntry(
       @ForAll @IntRange(max = 1_000) int number,
-      @ForAll @IntRange(max = 5_000) int place,
-      @ForAll byte to) {
+      @ForAll @IntRange(max = 5_000) int position,
+      @ForAll byte newByte) {
     byte[] payload = LOG.get(number % LOG.size()).payload();
     byte[] changed = payload.clone();
-    changed[place % payload.length] = to;
+    changed[position % payload.length] = newByte;
     EntryCodec.decode(changed)
         .value()
         .ifPresent(entry -> assertThat(EntryCodec.encode(entry)).isEqualTo(changed));
-    assertThat(EntryCodec.decode(Arrays.copyOf(payload, place % payload.length)).value()).isEmpty();
+    assertThat(EntryCodec.decode(Arrays.copyOf(payload, position % payload.length)).value())
+        .isEmpty();
   }
 
   @Example
-  void blockThatIsNoEntry_isRefusedWithTheReason() {
+  void blockThatIsNotAValidEntry_isRejectedWithAReason() {
     TestDevice ann = TestDevice.founder("ann");
     Block entry = ann.block(ann.log.heads(), ann.entries.author());
-    Block top = ann.blocks().get(0);
+    Block genesis = ann.blocks().get(0);
     assertThat(ann.log.refusal(entry)).isEmpty();
     assertThat(
             ann.log.refusal(
                 Block.append(
-                    ann.author, top.document(), Optional.empty(), List.of(top), 1, new byte[1])))
+                    ann.author,
+                    genesis.document(),
+                    Optional.empty(),
+                    List.of(genesis),
+                    1,
+                    new byte[1])))
         .hasValueSatisfying(reason -> assertThat(reason).contains("payload type 0"));
     assertThat(ann.log.refusal(ann.block(ann.log.heads(), new byte[] {1})))
         .hasValueSatisfying(reason -> assertThat(reason).contains("a list expected"));
     assertThat(ann.log.refusal(ann.block(List.of(), ann.entries.author()))).isPresent();
-    assertThat(ann.log.refusal(ann.block(ann.log.heads(), top.payload()))).isPresent();
+    assertThat(ann.log.refusal(ann.block(ann.log.heads(), genesis.payload()))).isPresent();
     TestDevice other = TestDevice.founder("other");
     assertThat(ann.log.refusal(other.blocks().get(0)))
         .hasValueSatisfying(reason -> assertThat(reason).contains("another database"));

@@ -39,49 +39,49 @@ class LimitedReadersTest {
     return TestDevice.founder("ann", true);
   }
 
-  private static void mend(TestDevice device) {
-    Optional<byte[]> due = device.entries.newKey(device.now(), TestDevice.NOW);
-    while (due.isPresent()) {
-      device.write(due.get());
-      due = device.entries.newKey(device.now(), TestDevice.NOW);
+  private static void distributeKeys(TestDevice device) {
+    Optional<byte[]> entry = device.entries.newKey(device.state(), TestDevice.NOW);
+    while (entry.isPresent()) {
+      device.write(entry.get());
+      entry = device.entries.newKey(device.state(), TestDevice.NOW);
     }
   }
 
-  private record Written(ScopeId scope, Block block) {
-    boolean isReadBy(TestDevice device) {
+  private record EncryptedBlock(ScopeId scope, Block block) {
+    boolean isReadableBy(TestDevice device) {
       return device.keys.open(scope, block).isPresent();
     }
   }
 
-  private static Written write(TestDevice writer, ScopeId scope) {
-    mend(writer);
-    ContentKey key = writer.keys.current(writer.now(), scope).orElseThrow();
-    return new Written(scope, key.seal(writer.blocks().get(0), writer.log.heads()));
+  private static EncryptedBlock write(TestDevice writer, ScopeId scope) {
+    distributeKeys(writer);
+    ContentKey key = writer.keys.current(writer.state(), scope).orElseThrow();
+    return new EncryptedBlock(scope, key.seal(writer.blocks().get(0), writer.log.heads()));
   }
 
   @Example
-  void entriesAndKeys_areThePromisedBytes() {
+  void entriesAndKeys_matchGoldenFile() {
     TestDevice ann = founder();
-    ann.write(ann.entries.label(ann.now(), JOBS, JOBS_SECRET));
+    ann.write(ann.entries.label(ann.state(), JOBS, JOBS_SECRET));
     ann.write(
         ann.entries.invite(
-            ann.now(),
+            ann.state(),
             Role.READ,
             Set.of(JOBS),
             OptionalLong.empty(),
             "eve",
             TestDevice.digest("eve")));
-    mend(ann);
+    distributeKeys(ann);
     List<String> lines = new ArrayList<>();
     for (Block block : ann.blocks()) {
       Entry entry = EntryCodec.decode(block.payload()).orThrow();
       lines.add(entry.getClass().getSimpleName() + " = " + hex(block.payload()));
     }
     lines.add("invite seed = " + hex(TestDevice.digest("eve")));
-    lines.add("key = " + hex(ann.keys.current(ann.now()).orElseThrow().secret()));
+    lines.add("key = " + hex(ann.keys.current(ann.state()).orElseThrow().secret()));
     lines.add("jobs documents = " + JOBS_SECRET.documents().hex());
     lines.add("jobs scope secret = " + JOBS_SECRET.scope().hex());
-    lines.add("jobs key = " + hex(ann.keys.current(ann.now(), JOBS).orElseThrow().secret()));
+    lines.add("jobs key = " + hex(ann.keys.current(ann.state(), JOBS).orElseThrow().secret()));
     lines.add("catalogue scope secret = " + CollectionSecret.catalogue(ann.log.database()).hex());
     lines.add("sealed = " + hex(write(ann, JOBS).block().bytes()));
     Goldens.assertSame("members-by-collection.txt", lines);
@@ -92,102 +92,105 @@ class LimitedReadersTest {
   }
 
   @Example
-  void reader_getsItsCollectionFromTheBeginning_andNothingElse() {
+  void limitedReader_decryptsFullHistoryOfItsCollectionOnly() {
     TestDevice ann = founder();
-    final Written early = write(ann, JOBS);
-    ann.takeOut(ann.invite("ben", Role.WRITE));
-    final Written pay = write(ann, PAY);
-    ann.write(ann.entries.label(ann.now(), JOBS, JOBS_SECRET));
-    ann.write(ann.entries.label(ann.now(), PAY, secret("pay")));
+    final EncryptedBlock early = write(ann, JOBS);
+    ann.removeMember(ann.invite("ben", Role.WRITE));
+    final EncryptedBlock pay = write(ann, PAY);
+    ann.write(ann.entries.label(ann.state(), JOBS, JOBS_SECRET));
+    ann.write(ann.entries.label(ann.state(), PAY, secret("pay")));
     TestDevice eve = ann.invite("eve", Role.READ, JOBS);
-    Written late = write(ann, JOBS);
-    eve.take(ann);
+    EncryptedBlock late = write(ann, JOBS);
+    eve.receiveFrom(ann);
 
-    assertThat(List.of(early, late)).allMatch(one -> one.isReadBy(eve));
-    assertThat(pay.isReadBy(eve)).isFalse();
-    assertThat(new Written(JOBS, pay.block()).isReadBy(eve)).isFalse();
+    assertThat(List.of(early, late)).allMatch(one -> one.isReadableBy(eve));
+    assertThat(pay.isReadableBy(eve)).isFalse();
+    assertThat(new EncryptedBlock(JOBS, pay.block()).isReadableBy(eve)).isFalse();
     assertThat(eve.keys.shared(LimitedReadersTest::id)).containsExactly(JOBS_SECRET);
     assertThat(eve.keys.names()).isEmpty();
-    assertThat(eve.keys.current(eve.now())).isEmpty();
-    assertThat(eve.now().members()).allMatch(member -> eve.entries.nameOf(member).isEmpty());
+    assertThat(eve.keys.current(eve.state())).isEmpty();
+    assertThat(eve.state().members()).allMatch(member -> eve.entries.nameOf(member).isEmpty());
   }
 
   @Example
-  void keyMadeApartFromARemoval_isNotWrittenUnder_sinceItMayStillBeShared() {
+  void keyCreatedConcurrentlyWithARemoval_isNotUsedForWriting() {
     TestDevice ann = founder();
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice cat = ann.invite("cat", Role.WRITE);
-    ben.take(ann);
+    ben.receiveFrom(ann);
     final TestDevice eve = ann.invite("eve", Role.READ, JOBS);
-    cat.take(ann);
-    ann.takeOut(eve);
-    mend(ann);
+    cat.receiveFrom(ann);
+    ann.removeMember(eve);
+    distributeKeys(ann);
     for (int i = 0; i < 5; i++) { // Ben's key sorts last; he does not know Eve
       ben.write(ben.entries.author());
     }
     ben.decide(cat, Optional.of(Role.WRITE));
-    mend(ben);
-    cat.take(ben);
-    mend(cat); // Cat knows Eve, but not her removal
-    ann.take(ben);
-    Written closed = write(ann, JOBS);
-    eve.agreeWith(ann, cat);
+    distributeKeys(ben);
+    cat.receiveFrom(ben);
+    distributeKeys(cat); // Cat knows Eve, but not her removal
+    ann.receiveFrom(ben);
+    EncryptedBlock afterRemoval = write(ann, JOBS);
+    eve.syncWith(ann, cat);
 
-    assertThat(eve.keys.has(JOBS, ben.now().key().orElseThrow())).isTrue();
-    assertThat(closed.isReadBy(eve)).isFalse();
+    assertThat(eve.keys.has(JOBS, ben.state().key().orElseThrow())).isTrue();
+    assertThat(afterRemoval.isReadableBy(eve)).isFalse();
   }
 
   @Example
-  void reader_sharesWithItsOwnDevices_andDecidesNothingElse() {
+  void limitedReader_sharesOnlyWithOwnDevicesAndCannotChangeItsScopes() {
     TestDevice ann = founder();
-    final Written job = write(ann, JOBS);
+    final EncryptedBlock job = write(ann, JOBS);
     TestDevice eve = ann.invite("eve", Role.READ, JOBS);
-    mend(ann);
+    distributeKeys(ann);
     final TestDevice fay = ann.invite("fay", Role.READ, JOBS);
-    eve.take(ann);
+    eve.receiveFrom(ann);
     TestDevice phone = eve.inviteOwnDevice("phone");
-    mend(eve);
-    phone.agreeWith(eve, fay);
-    assertThat(job.isReadBy(phone)).isTrue();
-    assertThat(job.isReadBy(fay)).isFalse();
+    distributeKeys(eve);
+    phone.syncWith(eve, fay);
+    assertThat(job.isReadableBy(phone)).isTrue();
+    assertThat(job.isReadableBy(fay)).isFalse();
 
-    byte[] toFay = ann.entries.newKey(ann.now(), TestDevice.NOW).orElseThrow();
+    byte[] toFay = ann.entries.newKey(ann.state(), TestDevice.NOW).orElseThrow();
     assertThat(eve.log.refusal(eve.block(eve.log.heads(), toFay)))
         .hasValueSatisfying(reason -> assertThat(reason).contains("only with its own devices"));
-    byte[] label = ann.entries.label(ann.now(), JOBS, JOBS_SECRET);
+    byte[] label = ann.entries.label(ann.state(), JOBS, JOBS_SECRET);
     assertThat(eve.log.refusal(eve.block(eve.log.heads(), label))).isPresent();
     assertThatIllegalStateException().isThrownBy(() -> eve.decide(eve, READ));
     assertThatIllegalStateException().isThrownBy(() -> eve.decide(eve, READ, PAY));
     assertThatIllegalStateException().isThrownBy(() -> eve.decide(eve, READ, JOBS));
-    eve.takeOut(eve);
+    eve.removeMember(eve);
     assertThat(eve.role(eve)).isEmpty();
   }
 
   @Example
-  void falseKeyAndFalseLabel_hideNoTrueOnes() {
+  void falseKeyAndFalseLabel_doNotHideTheValidOnes() {
     TestDevice ann = founder();
-    final Written job = write(ann, JOBS);
+    final EncryptedBlock job = write(ann, JOBS);
     TestDevice eve = ann.invite("eve", Role.READ, JOBS);
-    final byte[] share = ann.entries.newKey(ann.now(), TestDevice.NOW).orElseThrow();
-    ContentKey once = new ContentKey(TestDevice.digest("once"));
-    ContentKey wrong = new ContentKey(TestDevice.digest("wrong"), ann.now().key().orElseThrow());
+    final byte[] share = ann.entries.newKey(ann.state(), TestDevice.NOW).orElseThrow();
+    ContentKey singleUseKey = new ContentKey(TestDevice.digest("once"));
+    ContentKey wrong = new ContentKey(TestDevice.digest("wrong"), ann.state().key().orElseThrow());
     List<byte[]> toEve = List.of(AgreementKey.ofSeed(eve.peerKey.seed()).point());
-    HandedKey handed = HandedKey.seal(ann.log.database(), once, toEve, ann.random::nextBytes);
+    WrappedKey wrapped =
+        WrappedKey.wrap(ann.log.database(), singleUseKey, toEve, ann.random::nextBytes);
     ann.write(
-        EntryCodec.encode(new Entry.Share(JOBS, handed, List.of(Keyring.under(once, wrong)))));
+        EntryCodec.encode(
+            new Entry.Share(
+                JOBS, wrapped, List.of(Keyring.encryptFormerKey(singleUseKey, wrong)))));
     ann.write(
-        ann.entries.label(ann.now(), JOBS, new CollectionSecret("pay", JOBS_SECRET.documents())));
+        ann.entries.label(ann.state(), JOBS, new CollectionSecret("pay", JOBS_SECRET.documents())));
     ann.write(EntryCodec.encode(new Entry.Label(JOBS, new byte[1])));
     ann.write(share);
-    ann.write(ann.entries.label(ann.now(), JOBS, JOBS_SECRET));
-    eve.take(ann);
+    ann.write(ann.entries.label(ann.state(), JOBS, JOBS_SECRET));
+    eve.receiveFrom(ann);
 
-    assertThat(job.isReadBy(eve)).isTrue();
+    assertThat(job.isReadableBy(eve)).isTrue();
     assertThat(eve.keys.shared(LimitedReadersTest::id)).containsExactly(JOBS_SECRET);
   }
 
   @Example
-  void databaseWithOneKey_refusesAllOfIt_andNamesTheRemedy() {
+  void singleKeyDatabase_rejectsLimitedReadersAndNamesTheRemedy() {
     TestDevice ann = TestDevice.founder("ann");
     TestDevice ben = ann.invite("ben", Role.WRITE);
     assertThatIllegalStateException()
@@ -195,25 +198,25 @@ class LimitedReadersTest {
         .withMessageContaining("--key-per-collection");
     assertThatIllegalStateException().isThrownBy(() -> ann.decide(ben, READ, JOBS));
     assertThatIllegalStateException()
-        .isThrownBy(() -> ann.entries.label(ann.now(), JOBS, JOBS_SECRET));
+        .isThrownBy(() -> ann.entries.label(ann.state(), JOBS, JOBS_SECRET));
   }
 
   @Example
-  void newKey_costsOneShareForEachCollection_withThatKeyAlone() {
+  void keyRotation_addsOneSharePerCollectionWithOnlyTheNewKey() {
     TestDevice ann = founder();
     TestDevice ben = ann.invite("ben", Role.WRITE);
     for (String name : List.of("eve", "fay", "gil")) {
       ann.invite(name, Role.READ, JOBS, PAY);
       ann.decide(ben, READ);
-      mend(ann);
+      distributeKeys(ann);
     }
-    ann.takeOut(ben);
+    ann.removeMember(ben);
     int before = ann.blocks().size();
-    mend(ann);
+    distributeKeys(ann);
     assertThat(ann.blocks().subList(before + 1, ann.blocks().size()))
         .map(block -> (Entry.Share) EntryCodec.decode(block.payload()).orThrow())
         .hasSize(2)
-        .allMatch(share -> share.keys().size() == 1 && share.handed().recipients().length == 3);
+        .allMatch(share -> share.keys().size() == 1 && share.wrappedKey().recipients().length == 3);
   }
 
   /**
@@ -222,47 +225,49 @@ class LimitedReadersTest {
    * received grants the permission.
    */
   @Property(tries = 40)
-  void whateverIsDecidedApart_eachReadsWhatItMay(@ForAll long seed) {
+  void concurrentRoleChanges_eachReaderDecryptsOnlyWhatItMayRead(@ForAll long seed) {
     Random random = new Random(seed);
     TestDevice ann = founder();
     List<TestDevice> writers =
         List.of(ann, ann.invite("ben", Role.ADMIN), ann.invite("cat", Role.ADMIN));
     List<TestDevice> readers = new ArrayList<>(List.of(ann.invite("dan", Role.READ)));
-    writers.forEach(writer -> writer.take(ann));
-    List<Written> all = new ArrayList<>();
+    writers.forEach(writer -> writer.receiveFrom(ann));
+    List<EncryptedBlock> all = new ArrayList<>();
     for (int step = 0; step < 25; step++) {
-      TestDevice who = writers.get(random.nextInt(3));
+      TestDevice actor = writers.get(random.nextInt(3));
       TestDevice reader = readers.get(random.nextInt(readers.size()));
       ScopeId scope = random.nextBoolean() ? JOBS : PAY;
-      int move = random.nextInt(10);
-      if (move < 3) {
-        who.take(writers.get(random.nextInt(3)));
-      } else if (move == 3) {
-        readers.add(who.invite("reader " + readers.size(), Role.READ, scope));
-      } else if (move < 7 && who.now().member(reader.peerKey.publicKey()).isPresent()) {
-        who.decide(
+      int action = random.nextInt(10);
+      if (action < 3) {
+        actor.receiveFrom(writers.get(random.nextInt(3)));
+      } else if (action == 3) {
+        readers.add(actor.invite("reader " + readers.size(), Role.READ, scope));
+      } else if (action < 7 && actor.state().member(reader.peerKey.publicKey()).isPresent()) {
+        actor.decide(
             reader,
-            move == 4 ? Optional.empty() : READ,
-            move == 4 ? new ScopeId[0] : new ScopeId[] {scope});
+            action == 4 ? Optional.empty() : READ,
+            action == 4 ? new ScopeId[0] : new ScopeId[] {scope});
       }
-      all.add(write(who, scope));
+      all.add(write(actor, scope));
     }
-    writers.forEach(ann::take);
-    mend(ann);
-    assertThat(ann.now().needsKey()).isFalse();
+    writers.forEach(ann::receiveFrom);
+    distributeKeys(ann);
+    assertThat(ann.state().needsKey()).isFalse();
     for (TestDevice reader : readers) {
-      reader.take(ann);
+      reader.receiveFrom(ann);
       all.forEach(written -> check(ann, reader, written));
     }
   }
 
-  private static void check(TestDevice ann, TestDevice reader, Written written) {
-    if (mayRead(ann.now(), reader, written.scope())) {
-      assertThat(written.isReadBy(reader)).isTrue();
-    } else if (written.isReadBy(reader)) {
-      List<Cid> then = written.block().fields().authority();
+  private static void check(TestDevice ann, TestDevice reader, EncryptedBlock written) {
+    if (mayRead(ann.state(), reader, written.scope())) {
+      assertThat(written.isReadableBy(reader)).isTrue();
+    } else if (written.isReadableBy(reader)) {
+      List<Cid> authority = written.block().fields().authority();
       assertThat(ann.blocks())
-          .map(entry -> Stream.concat(then.stream(), Stream.of(entry.cid())).distinct().sorted())
+          .map(
+              entry ->
+                  Stream.concat(authority.stream(), Stream.of(entry.cid())).distinct().sorted())
           .anyMatch(heads -> mayRead(ann.log.at(heads.toList()), reader, written.scope()));
     }
   }

@@ -43,95 +43,97 @@ class MemberHistoryTest {
     History(long seed, int steps) {
       random = new Random(seed);
       for (int i = 0; i < steps; i++) {
-        TestDevice device = any();
+        TestDevice device = randomDevice();
         try {
           step(device, i);
-        } catch (IllegalStateException mayNot) {
-          assertThat(mayNot).hasMessageNotContaining("locally written bytes");
+        } catch (IllegalStateException notAllowed) {
+          assertThat(notAllowed).hasMessageNotContaining("locally written bytes");
         }
       }
     }
 
-    TestDevice any() {
+    TestDevice randomDevice() {
       return devices.get(random.nextInt(devices.size()));
     }
 
     private void step(TestDevice device, int number) {
       switch (random.nextInt(8)) {
-        case 0, 1 -> devices.add(device.invite("guest " + number, anyRole()));
+        case 0, 1 -> devices.add(device.invite("guest " + number, randomRole()));
         case 2 -> devices.add(device.inviteOwnDevice("device " + number));
         case 3 -> decide(device);
-        case 4 -> takeOutDevice(device);
-        case 5 -> device.entries.newKey(device.now(), TestDevice.NOW).ifPresent(device::write);
-        default -> device.agreeWith(any(), any());
+        case 4 -> removeDevice(device);
+        case 5 -> device.entries.newKey(device.state(), TestDevice.NOW).ifPresent(device::write);
+        default -> device.syncWith(randomDevice(), randomDevice());
       }
     }
 
-    private Role anyRole() {
+    private Role randomRole() {
       return ROLES[random.nextInt(ROLES.length)];
     }
 
     private void decide(TestDevice device) {
-      List<Member> members = device.now().members();
+      List<Member> members = device.state().members();
       Member member = members.get(random.nextInt(members.size()));
       if (!member.id().equals(founder.member().id())) {
-        Optional<Role> role = random.nextBoolean() ? Optional.empty() : Optional.of(anyRole());
+        Optional<Role> role = random.nextBoolean() ? Optional.empty() : Optional.of(randomRole());
         device
             .entries
-            .decide(device.now(), member.id(), role, Set.of(), Map.of())
+            .decide(device.state(), member.id(), role, Set.of(), Map.of())
             .forEach(device::write);
       }
     }
 
-    private void takeOutDevice(TestDevice device) {
-      TestDevice other = any();
+    private void removeDevice(TestDevice device) {
+      TestDevice other = randomDevice();
       if (other != founder) {
         device
             .entries
-            .removeDevice(device.now(), other.peerKey.publicKey(), Map.of())
+            .removeDevice(device.state(), other.peerKey.publicKey(), Map.of())
             .forEach(device::write);
       }
     }
 
-    void allMeet() {
-      founder.agreeWith(devices.toArray(TestDevice[]::new));
+    void syncAll() {
+      founder.syncWith(devices.toArray(TestDevice[]::new));
     }
   }
 
-  private static List<Object> all(MemberState state) {
+  private static List<Object> snapshot(MemberState state) {
     return List.of(
         state.members(), state.key(), state.needsKey(), state.scopes(), state.ownerDevices());
   }
 
   @Property
-  void sameEntries_sayTheSameInWhateverOrderTheyCame(
+  void sameEntries_inAnyOrder_giveTheSameState(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int steps) {
     History history = new History(seed, steps);
     List<List<Cid>> earlier = history.devices.stream().map(device -> device.log.heads()).toList();
-    List<List<Object>> said =
-        history.devices.stream().map(device -> all(device.log.at(device.log.heads()))).toList();
-    history.allMeet();
+    List<List<Object>> earlierStates =
+        history.devices.stream()
+            .map(device -> snapshot(device.log.at(device.log.heads())))
+            .toList();
+    history.syncAll();
     MemberLog shuffled = shuffled(history.founder, history.random);
     for (TestDevice device : history.devices) {
-      assertThat(all(device.now())).isEqualTo(all(shuffled.now()));
+      assertThat(snapshot(device.state())).isEqualTo(snapshot(shuffled.now()));
     }
     for (int i = 0; i < earlier.size(); i++) {
-      assertThat(all(shuffled.at(earlier.get(i)))).isEqualTo(said.get(i));
+      assertThat(snapshot(shuffled.at(earlier.get(i)))).isEqualTo(earlierStates.get(i));
     }
     assertThat(shuffled.now().ownerDevices()).isNotEmpty();
   }
 
   private static MemberLog shuffled(TestDevice device, Random random) {
     MemberLog log = new MemberLog(device.log.database());
-    List<Block> left = device.blocks();
-    while (!left.isEmpty()) {
-      Collections.shuffle(left, random);
-      for (Block block : List.copyOf(left)) {
+    List<Block> remaining = device.blocks();
+    while (!remaining.isEmpty()) {
+      Collections.shuffle(remaining, random);
+      for (Block block : List.copyOf(remaining)) {
         if (log.knows(block.links())) {
           assertThat(log.refusal(block)).isEmpty();
           log.add(block);
           log.add(block);
-          left.remove(block);
+          remaining.remove(block);
         }
       }
     }
@@ -139,23 +141,23 @@ class MemberHistoryTest {
   }
 
   @Property
-  void whoeverMayRead_hasTheKeyAndNobodyElse(
+  void currentKey_isKnownToExactlyTheDevicesThatMayRead(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int steps) {
     History history = new History(seed, steps);
-    history.allMeet();
+    history.syncAll();
     TestDevice founder = history.founder;
-    Optional<byte[]> entry = founder.entries.newKey(founder.now(), TestDevice.NOW);
+    Optional<byte[]> entry = founder.entries.newKey(founder.state(), TestDevice.NOW);
     while (entry.isPresent()) {
       founder.write(entry.get());
-      entry = founder.entries.newKey(founder.now(), TestDevice.NOW);
+      entry = founder.entries.newKey(founder.state(), TestDevice.NOW);
     }
-    history.allMeet();
+    history.syncAll();
     for (TestDevice device : history.devices) {
       boolean mayRead = device.role(device).map(Role::mayRead).orElse(false);
-      assertThat(device.keys.current(device.now()).isPresent()).isEqualTo(mayRead);
+      assertThat(device.keys.current(device.state()).isPresent()).isEqualTo(mayRead);
       assertThat(!mayRead || device.keys.names().equals(founder.keys.names())).isTrue();
     }
-    assertThat(founder.now().needsKey()).isFalse();
+    assertThat(founder.state().needsKey()).isFalse();
   }
 
   /**
@@ -163,79 +165,80 @@ class MemberHistoryTest {
    * devices that it invites.
    */
   @Property
-  void memberWhoWasTakenOut_gainsNothingForItselfOrFriends(
+  void removedMember_cannotGainAccessForItselfOrItsInvitees(
       @ForAll long seed, @ForAll @IntRange(min = 2, max = 40) int steps) {
     History history = new History(seed, steps);
-    history.allMeet();
+    history.syncAll();
     TestDevice founder = history.founder;
-    TestDevice out = history.any();
-    if (founder.role(out).isEmpty() || out.member().equals(founder.member())) {
+    TestDevice removed = history.randomDevice();
+    if (founder.role(removed).isEmpty() || removed.member().equals(founder.member())) {
       return;
     }
     Cid tip = Cid.ofDagCbor(new byte[] {7});
     founder
         .entries
         .decide(
-            founder.now(),
-            out.member().id(),
+            founder.state(),
+            removed.member().id(),
             Optional.empty(),
             Set.of(),
             Map.of(NOTES, List.of(tip)))
         .forEach(founder::write);
-    Set<PublicKey> before = devicesIn(founder);
-    List<Optional<Role>> roles = founder.now().members().stream().map(Member::role).toList();
+    Set<PublicKey> before = activeDevices(founder);
+    List<Optional<Role>> roles = founder.state().members().stream().map(Member::role).toList();
     int known = roles.size();
-    goOnApart(out, history.random);
-    founder.take(out);
-    assertThat(devicesIn(founder)).isEqualTo(before);
-    assertThat(founder.now().members().stream().filter(member -> member.role().isPresent()).count())
+    continueConcurrently(removed, history.random);
+    founder.receiveFrom(removed);
+    assertThat(activeDevices(founder)).isEqualTo(before);
+    assertThat(
+            founder.state().members().stream().filter(member -> member.role().isPresent()).count())
         .isEqualTo(roles.stream().filter(Optional::isPresent).count());
-    assertThat(founder.now().members()).hasSizeGreaterThanOrEqualTo(known);
-    assertThat(founder.now().counting(out.author, NOTES).names(Cid.ofDagCbor(new byte[] {8})))
+    assertThat(founder.state().members()).hasSizeGreaterThanOrEqualTo(known);
+    assertThat(founder.state().counting(removed.author, NOTES).names(Cid.ofDagCbor(new byte[] {8})))
         .isFalse();
-    assertThat(founder.now().counting(out.author, NOTES).names(tip)).isTrue();
+    assertThat(founder.state().counting(removed.author, NOTES).names(tip)).isTrue();
   }
 
-  private static Set<PublicKey> devicesIn(TestDevice device) {
-    Set<PublicKey> in = new TreeSet<>();
-    for (Member member : device.now().members()) {
+  private static Set<PublicKey> activeDevices(TestDevice device) {
+    Set<PublicKey> active = new TreeSet<>();
+    for (Member member : device.state().members()) {
       if (member.role().isPresent()) {
-        member.devices().stream().filter(own -> !own.isOut()).forEach(own -> in.add(own.key()));
+        member.devices().stream().filter(own -> !own.isOut()).forEach(own -> active.add(own.key()));
       }
     }
-    return new HashSet<>(in);
+    return new HashSet<>(active);
   }
 
-  private static void goOnApart(TestDevice out, Random random) {
-    TestDevice friend = out;
+  private static void continueConcurrently(TestDevice removed, Random random) {
+    TestDevice friend = removed;
     for (int i = 0; i < 12; i++) {
       try {
         switch (random.nextInt(4)) {
           case 0 -> friend = friend.invite("friend " + i, ROLES[random.nextInt(ROLES.length)]);
           case 1 -> friend = friend.inviteOwnDevice("friend " + i);
           case 2 -> {
-            List<Member> members = friend.now().members();
+            List<Member> members = friend.state().members();
             Cid member = members.get(random.nextInt(members.size())).id();
             Optional<Role> role = Optional.of(ROLES[random.nextInt(ROLES.length)]);
             friend
                 .entries
-                .decide(friend.now(), member, role, Set.of(), Map.of())
+                .decide(friend.state(), member, role, Set.of(), Map.of())
                 .forEach(friend::write);
           }
           default ->
               friend.write(
                   friend.entries.invite(
-                      friend.now(),
+                      friend.state(),
                       Role.OWNER,
                       Set.of(),
                       OptionalLong.empty(),
                       "",
                       TestDevice.digest("open " + i)));
         }
-      } catch (IllegalStateException mayNot) {
-        assertThat(mayNot).isNotNull();
+      } catch (IllegalStateException notAllowed) {
+        assertThat(notAllowed).isNotNull();
       }
     }
-    out.take(friend);
+    removed.receiveFrom(friend);
   }
 }

@@ -27,12 +27,12 @@ class MemberLogTest {
   @Test
   void founder_isOwner() {
     assertThat(ann.role(ann)).contains(Role.OWNER);
-    assertThat(ann.now().members()).hasSize(1);
+    assertThat(ann.state().members()).hasSize(1);
     assertThat(ann.entries.nameOf(ann.member())).contains("ann");
   }
 
   @Test
-  void beforeTheFirstEntry_nobodyIsMember() {
+  void emptyLog_hasNoMembers() {
     MemberLog empty = new MemberLog(ann.log.database());
     assertThat(empty.now().members()).isEmpty();
     assertThat(empty.now().mayWrite(ann.author, NOTES)).isFalse();
@@ -50,21 +50,21 @@ class MemberLogTest {
   }
 
   @Test
-  void openInvite_isAMemberWithoutADevice() {
+  void unusedInvite_isAMemberWithoutADevice() {
     ann.write(
         ann.entries.invite(
-            ann.now(), Role.READ, Set.of(), OptionalLong.of(7), "ben", TestDevice.digest("x")));
-    Member ben = ann.now().members().get(1);
+            ann.state(), Role.READ, Set.of(), OptionalLong.of(7), "ben", TestDevice.digest("x")));
+    Member ben = ann.state().members().get(1);
     assertThat(ben.isOpen()).isTrue();
     assertThat(ben.expiresMillis()).hasValue(7);
     assertThat(ben.role()).contains(Role.READ);
   }
 
   @Test
-  void writerWhoIsLimited_mayWriteOnlyThere() {
+  void limitedWriter_mayWriteOnlyItsCollections() {
     TestDevice ben = ann.invite("ben", Role.WRITE, NOTES);
-    assertThat(ann.now().mayWrite(ben.author, NOTES)).isTrue();
-    assertThat(ann.now().mayWrite(ben.author, scope("letters"))).isFalse();
+    assertThat(ann.state().mayWrite(ben.author, NOTES)).isTrue();
+    assertThat(ann.state().mayWrite(ben.author, scope("letters"))).isFalse();
   }
 
   @Test
@@ -76,133 +76,134 @@ class MemberLogTest {
   }
 
   @Test
-  void admin_givesRolesUpToItsOwnAndTouchesNoOwner() {
+  void admin_grantsRolesUpToItsOwnAndCannotRemoveAnOwner() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     assertThatThrownBy(() -> ben.invite("eve", Role.OWNER))
         .isInstanceOf(IllegalStateException.class);
-    assertThatThrownBy(() -> ben.takeOut(ann)).isInstanceOf(IllegalStateException.class);
+    assertThatThrownBy(() -> ben.removeMember(ann)).isInstanceOf(IllegalStateException.class);
     assertThat(ann.role(ben.invite("dan", Role.ADMIN))).isEmpty();
-    ann.take(ben);
-    assertThat(ann.now().members()).hasSize(3);
+    ann.receiveFrom(ben);
+    assertThat(ann.state().members()).hasSize(3);
   }
 
   @Test
-  void anyMember_mayLowerItselfAndNeverRaise() {
+  void member_mayLowerButNotRaiseItsOwnRole() {
     TestDevice ben = ann.invite("ben", Role.WRITE);
     assertThatThrownBy(() -> ben.decide(ben, Optional.of(Role.ADMIN)))
         .isInstanceOf(IllegalStateException.class);
     ben.decide(ben, Optional.of(Role.READ));
     assertThat(ben.role(ben)).contains(Role.READ);
-    ben.takeOut(ben);
+    ben.removeMember(ben);
     assertThat(ben.role(ben)).isEmpty();
   }
 
   @Test
-  void limitedWriter_mayNotWidenItself() {
+  void limitedWriter_mayNotExtendItsOwnCollections() {
     TestDevice ben = ann.invite("ben", Role.WRITE, NOTES);
     assertThatThrownBy(() -> ben.decide(ben, Optional.of(Role.WRITE)))
         .isInstanceOf(IllegalStateException.class);
   }
 
   @Test
-  void lastOwner_stays() {
+  void lastOwner_cannotBeRemoved() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
-    assertThatThrownBy(() -> ann.takeOut(ann)).hasMessageContaining("no owner");
-    assertThatThrownBy(() -> ann.entries.removeDevice(ann.now(), ann.peerKey.publicKey(), Map.of()))
+    assertThatThrownBy(() -> ann.removeMember(ann)).hasMessageContaining("no owner");
+    assertThatThrownBy(
+            () -> ann.entries.removeDevice(ann.state(), ann.peerKey.publicKey(), Map.of()))
         .hasMessageContaining("no owner");
     ann.decide(ben, Optional.of(Role.OWNER));
-    ann.takeOut(ann);
+    ann.removeMember(ann);
     assertThat(ann.role(ben)).contains(Role.OWNER);
   }
 
   @Test
-  void twoOwnersWhoLeaveApart_oneStays() {
+  void twoOwnersLeaveConcurrently_oneRemains() {
     TestDevice ben = ann.invite("ben", Role.OWNER);
-    ann.takeOut(ann);
-    ben.takeOut(ben);
-    ann.agreeWith(ben);
-    assertThat(ann.now().ownerDevices()).hasSize(1);
-    assertThat(ben.now().ownerDevices()).isEqualTo(ann.now().ownerDevices());
+    ann.removeMember(ann);
+    ben.removeMember(ben);
+    ann.syncWith(ben);
+    assertThat(ann.state().ownerDevices()).hasSize(1);
+    assertThat(ben.state().ownerDevices()).isEqualTo(ann.state().ownerDevices());
   }
 
   @Test
-  void ownerWhoLeft_doesNotComeBackByOlderHeads() {
+  void ownerWhoLeft_cannotRegainControlByWritingOnOlderHeads() {
     TestDevice ben = ann.invite("ben", Role.OWNER);
     List<Cid> older = ann.log.heads();
-    byte[] takeOutBen =
+    byte[] removeBen =
         ann.entries
-            .decide(ann.now(), ben.member().id(), Optional.empty(), Set.of(), Map.of())
+            .decide(ann.state(), ben.member().id(), Optional.empty(), Set.of(), Map.of())
             .get(0);
-    ann.takeOut(ann);
-    ben.take(ann);
+    ann.removeMember(ann);
+    ben.receiveFrom(ann);
     TestDevice dan = ben.invite("dan", Role.ADMIN);
-    ann.write(older, takeOutBen);
-    ben.take(ann);
+    ann.write(older, removeBen);
+    ben.receiveFrom(ann);
     assertThat(ben.role(ben)).contains(Role.OWNER);
     assertThat(ben.role(dan)).contains(Role.ADMIN);
     assertThat(ben.role(ann)).isEmpty();
   }
 
   @Test
-  void stolenDeviceThatLeavesForItsMember_isTakenOutAndTheMemberStays() {
+  void stolenDeviceRemovesItsMember_deviceIsRemovedAndMemberRemains() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice stolen = ben.inviteOwnDevice("stolen");
-    stolen.takeOut(stolen);
-    ben.write(ben.entries.removeDevice(ben.now(), stolen.peerKey.publicKey(), Map.of()).get(0));
+    stolen.removeMember(stolen);
+    ben.write(ben.entries.removeDevice(ben.state(), stolen.peerKey.publicKey(), Map.of()).get(0));
     TestDevice dan = ben.invite("dan", Role.READ);
-    ben.take(stolen);
+    ben.receiveFrom(stolen);
     assertThat(ben.role(ben)).contains(Role.ADMIN);
     assertThat(ben.role(dan)).contains(Role.READ);
     assertThat(ben.role(stolen)).isEmpty();
   }
 
   @Test
-  void memberTakenOut_keepsWhatWasSeen() {
+  void removedMember_blocksReceivedBeforeRemovalStillTakeEffect() {
     TestDevice ben = ann.invite("ben", Role.WRITE);
     Cid seen = Cid.ofDagCbor(new byte[] {1});
     Cid unseen = Cid.ofDagCbor(new byte[] {2});
     ann.write(
         ann.entries
             .decide(
-                ann.now(),
+                ann.state(),
                 ben.member().id(),
                 Optional.empty(),
                 Set.of(),
                 Map.of(NOTES, List.of(seen), scope("empty"), List.of()))
             .get(0));
-    Seen counting = ann.now().counting(ben.author, NOTES);
-    assertThat(counting.isAll()).isFalse();
-    assertThat(counting.names(seen)).isTrue();
-    assertThat(counting.names(unseen)).isFalse();
-    assertThat(ann.now().counting(ben.author, scope("empty")).names(seen)).isFalse();
-    assertThat(ann.now().counting(ben.author, scope("elsewhere")).isAll()).isTrue();
+    Seen effectiveBlocks = ann.state().counting(ben.author, NOTES);
+    assertThat(effectiveBlocks.isAll()).isFalse();
+    assertThat(effectiveBlocks.names(seen)).isTrue();
+    assertThat(effectiveBlocks.names(unseen)).isFalse();
+    assertThat(ann.state().counting(ben.author, scope("empty")).names(seen)).isFalse();
+    assertThat(ann.state().counting(ben.author, scope("elsewhere")).isAll()).isTrue();
     ann.decide(ben, Optional.of(Role.WRITE));
-    assertThat(ann.now().counting(ben.author, NOTES).isAll()).isTrue();
+    assertThat(ann.state().counting(ben.author, NOTES).isAll()).isTrue();
   }
 
   @Test
-  void seenByTwoWhoTookTheRightApart_isJoined() {
+  void concurrentRemovals_cutoffsAreCombined() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice dan = ann.invite("dan", Role.WRITE);
-    ben.take(ann);
+    ben.receiveFrom(ann);
     Cid atAnn = Cid.ofDagCbor(new byte[] {1});
     Cid atBen = Cid.ofDagCbor(new byte[] {2});
     Cid id = dan.member().id();
     ann.write(
         ann.entries
-            .decide(ann.now(), id, Optional.empty(), Set.of(), Map.of(NOTES, List.of(atAnn)))
+            .decide(ann.state(), id, Optional.empty(), Set.of(), Map.of(NOTES, List.of(atAnn)))
             .get(0));
     ben.write(
         ben.entries
-            .decide(ben.now(), id, Optional.empty(), Set.of(), Map.of(NOTES, List.of(atBen)))
+            .decide(ben.state(), id, Optional.empty(), Set.of(), Map.of(NOTES, List.of(atBen)))
             .get(0));
-    ann.agreeWith(ben);
-    Seen counting = ann.now().counting(dan.author, NOTES);
-    assertThat(counting.names(atAnn) && counting.names(atBen)).isTrue();
+    ann.syncWith(ben);
+    Seen effectiveBlocks = ann.state().counting(dan.author, NOTES);
+    assertThat(effectiveBlocks.names(atAnn) && effectiveBlocks.names(atBen)).isTrue();
   }
 
   @Test
-  void moreSeenThanABlockHolds_takesSeveralEntries() {
+  void cutoffLargerThanABlock_isSplitIntoSeveralEntries() {
     TestDevice ben = ann.invite("ben", Role.WRITE);
     List<Cid> tips = new ArrayList<>();
     for (int i = 0; i < 30_000; i++) {
@@ -210,159 +211,160 @@ class MemberLogTest {
     }
     List<byte[]> entries =
         ben.entries.decide(
-            ben.now(), ben.member().id(), Optional.empty(), Set.of(), Map.of(NOTES, tips));
+            ben.state(), ben.member().id(), Optional.empty(), Set.of(), Map.of(NOTES, tips));
     assertThat(entries).hasSize(3);
     entries.forEach(ben::write);
     assertThat(ben.role(ben)).isEmpty();
-    assertThat(tips).allMatch(ben.now().counting(ben.author, NOTES)::names);
+    assertThat(tips).allMatch(ben.state().counting(ben.author, NOTES)::names);
   }
 
   @Test
-  void decisionsMadeApart_theLessStandsAndALaterOneReplacesBoth() {
+  void concurrentRoleChanges_lowerRoleWinsUntilALaterChange() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice dan = ann.invite("dan", Role.READ);
-    ben.take(ann);
+    ben.receiveFrom(ann);
     ann.decide(dan, Optional.of(Role.ADMIN));
     ben.decide(dan, Optional.of(Role.WRITE));
-    ann.agreeWith(ben);
+    ann.syncWith(ben);
     assertThat(ann.role(dan)).contains(Role.WRITE);
     ben.decide(dan, Optional.of(Role.ADMIN));
     assertThat(ben.role(dan)).contains(Role.ADMIN);
   }
 
   @Test
-  void adminsWhoTakeEachOtherOutApart_theSeniorStays() {
+  void adminsRemoveEachOtherConcurrently_seniorRemains() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice dan = ann.invite("dan", Role.ADMIN);
-    ben.take(ann);
-    ben.takeOut(dan);
-    dan.takeOut(ben);
-    ben.agreeWith(dan);
+    ben.receiveFrom(ann);
+    ben.removeMember(dan);
+    dan.removeMember(ben);
+    ben.syncWith(dan);
     assertThat(ben.role(ben)).contains(Role.ADMIN);
     assertThat(ben.role(dan)).isEmpty();
     assertThat(dan.role(ben)).contains(Role.ADMIN);
   }
 
   @Test
-  void seniorWhoDoesNotObject_isTakenOutByAJunior() {
+  void juniorRemovesSenior_withoutCounterRemoval_takesEffect() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice dan = ann.invite("dan", Role.ADMIN);
-    ben.take(ann);
-    dan.takeOut(ben);
+    ben.receiveFrom(ann);
+    dan.removeMember(ben);
     ben.invite("fay", Role.READ);
-    ben.agreeWith(dan);
+    ben.syncWith(dan);
     assertThat(ben.role(ben)).isEmpty();
-    assertThat(ben.now().members())
+    assertThat(ben.state().members())
         .anyMatch(member -> member.role().equals(Optional.of(Role.READ)));
   }
 
   @Test
-  void inviteByAnAdminWhoWasTakenOutApart_doesNotCountUntilSomebodyDecidesAgain() {
+  void inviteByConcurrentlyRemovedAdmin_hasNoEffectUntilRoleIsAssigned() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice eve = ben.invite("eve", Role.WRITE);
-    ann.takeOut(ben);
-    ann.agreeWith(ben, eve);
+    ann.removeMember(ben);
+    ann.syncWith(ben, eve);
     assertThat(ann.role(eve)).isEmpty();
-    assertThat(ann.now().counting(eve.author, NOTES).isAll()).isFalse();
+    assertThat(ann.state().counting(eve.author, NOTES).isAll()).isFalse();
     ann.decide(eve, Optional.of(Role.WRITE));
     assertThat(ann.role(eve)).contains(Role.WRITE);
-    assertThat(ann.now().counting(eve.author, NOTES).isAll()).isTrue();
+    assertThat(ann.state().counting(eve.author, NOTES).isAll()).isTrue();
   }
 
   @Test
-  void whatAnAdminDidBeforeItWasTakenOut_stays() {
+  void inviteByAdminBeforeItsRemoval_remainsValid() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice eve = ben.invite("eve", Role.WRITE);
-    ann.take(eve);
-    ann.takeOut(ben);
+    ann.receiveFrom(eve);
+    ann.removeMember(ben);
     assertThat(ann.role(eve)).contains(Role.WRITE);
   }
 
   @Test
-  void adminMadeByOneWhoWasTakenOutApart_hasDoneNothingThatCounts() {
+  void adminInvitedByConcurrentlyRemovedAdmin_entriesHaveNoEffect() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice dan = ben.invite("dan", Role.ADMIN);
     TestDevice eve = dan.invite("eve", Role.WRITE);
-    ann.takeOut(ben);
-    ann.agreeWith(eve);
+    ann.removeMember(ben);
+    ann.syncWith(eve);
     assertThat(ann.role(dan)).isEmpty();
     assertThat(ann.role(eve)).isEmpty();
   }
 
   @Test
-  void ownerTakesOutAnAdminWhoIsInLonger_alsoApart() {
+  void ownerRemovesEarlierAdmin_concurrentInviteOfAdminHasNoEffect() {
     TestDevice ben = ann.invite("ben", Role.ADMIN);
     TestDevice dan = ann.invite("dan", Role.OWNER);
-    ben.take(ann);
+    ben.receiveFrom(ann);
     TestDevice eve = ben.invite("eve", Role.ADMIN);
-    dan.takeOut(ben);
-    dan.agreeWith(eve);
+    dan.removeMember(ben);
+    dan.syncWith(eve);
     assertThat(dan.role(eve)).isEmpty();
   }
 
   @Test
-  void ownDevice_hasTheMembersRoleAndTakesOthersOut() {
+  void additionalDevice_hasTheMembersRoleAndCanBeRemoved() {
     TestDevice ben = ann.invite("ben", Role.WRITE);
     TestDevice phone = ben.inviteOwnDevice("phone");
     assertThat(phone.role(phone)).contains(Role.WRITE);
     assertThat(phone.member().devices()).hasSize(2);
     ben.write(
         ben.entries
-            .removeDevice(ben.now(), phone.peerKey.publicKey(), Map.of(NOTES, List.<Cid>of()))
+            .removeDevice(ben.state(), phone.peerKey.publicKey(), Map.of(NOTES, List.<Cid>of()))
             .get(0));
     assertThat(ben.role(phone)).isEmpty();
     assertThat(ben.role(ben)).contains(Role.WRITE);
-    assertThat(ben.now().counting(phone.author, NOTES).isAll()).isFalse();
-    assertThat(ben.now().counting(ben.author, NOTES).isAll()).isTrue();
+    assertThat(ben.state().counting(phone.author, NOTES).isAll()).isFalse();
+    assertThat(ben.state().counting(ben.author, NOTES).isAll()).isTrue();
   }
 
   @Test
-  void inviteInAnArchive_servesAsOftenAsThatIsRestored() {
-    ann.write(ann.entries.inviteByArchive(ann.now(), TestDevice.digest("archive")));
+  void archiveInvite_canBeUsedForEveryRestore() {
+    ann.write(ann.entries.inviteByArchive(ann.state(), TestDevice.digest("archive")));
     TestDevice phone = ann.join("phone", "archive");
     TestDevice laptop = phone.join("laptop", "archive");
     assertThat(laptop.role(laptop)).contains(Role.OWNER);
-    ann.take(laptop);
-    ann.write(ann.entries.newKey(ann.now(), TestDevice.NOW).orElseGet(ann.entries::author));
+    ann.receiveFrom(laptop);
+    ann.write(ann.entries.newKey(ann.state(), TestDevice.NOW).orElseGet(ann.entries::author));
     TestDevice desktop = ann.join("desktop", "archive");
     assertThat(ann.role(desktop)).contains(Role.OWNER);
-    assertThat(desktop.keys.current(desktop.now())).isPresent();
+    assertThat(desktop.keys.current(desktop.state())).isPresent();
   }
 
   @Test
-  void deviceTakenOut_joinsAgainByANewInviteAndAllItWroteCounts() {
+  void removedDevice_rejoinsWithNewInvite_allItsBlocksTakeEffect() {
     TestDevice phone = ann.inviteOwnDevice("phone");
     ann.write(
         ann.entries
-            .removeDevice(ann.now(), phone.peerKey.publicKey(), Map.of(NOTES, List.<Cid>of()))
+            .removeDevice(ann.state(), phone.peerKey.publicKey(), Map.of(NOTES, List.<Cid>of()))
             .get(0));
-    phone.take(ann);
+    phone.receiveFrom(ann);
     ann.write(
-        ann.entries.inviteOwnDevice(ann.now(), OptionalLong.empty(), TestDevice.digest("again")));
-    phone.take(ann);
+        ann.entries.inviteOwnDevice(ann.state(), OptionalLong.empty(), TestDevice.digest("again")));
+    phone.receiveFrom(ann);
     phone.write(phone.entries.join(phone.log, TestDevice.digest("again"), "phone"));
     assertThat(phone.role(phone)).contains(Role.OWNER);
-    assertThat(phone.now().counting(phone.author, NOTES).isAll()).isTrue();
+    assertThat(phone.state().counting(phone.author, NOTES).isAll()).isTrue();
     assertThat(phone.member().devices()).hasSize(2);
   }
 
   @Test
-  void deviceInvitedByAStolenOne_isNotIn() {
+  void deviceInvitedByConcurrentlyRemovedDevice_isNotActive() {
     TestDevice ben = ann.invite("ben", Role.WRITE);
     TestDevice stolen = ben.inviteOwnDevice("stolen");
     TestDevice thief = stolen.inviteOwnDevice("thief");
     ben.write(
         ben.entries
-            .removeDevice(ben.now(), stolen.peerKey.publicKey(), Map.<ScopeId, List<Cid>>of())
+            .removeDevice(ben.state(), stolen.peerKey.publicKey(), Map.<ScopeId, List<Cid>>of())
             .get(0));
-    ben.agreeWith(thief);
+    ben.syncWith(thief);
     assertThat(ben.role(thief)).isEmpty();
-    assertThat(ben.now().counting(thief.author, NOTES).names(Cid.ofDagCbor(new byte[1]))).isFalse();
+    assertThat(ben.state().counting(thief.author, NOTES).names(Cid.ofDagCbor(new byte[1])))
+        .isFalse();
     assertThat(ben.role(ben)).contains(Role.WRITE);
   }
 
   @Test
-  void freshAuthorKey_speaksForItsDevice() {
+  void newAuthorKey_afterBinding_hasTheRoleOfItsDevice() {
     TestDevice ben = ann.invite("ben", Role.WRITE);
     TestDevice restored = ben.restored();
     assertThat(restored.role(restored)).isEmpty();
@@ -373,28 +375,28 @@ class MemberLogTest {
   }
 
   @Test
-  void moreThan16Heads_eachAuthorNamesOneThatKnowsIt() {
+  void heads_moreThan16_includeOneAtWhichTheAuthorIsAMember() {
     for (int i = 0; i < 20; i++) {
       ann.write(
           ann.entries.invite(
-              ann.now(),
+              ann.state(),
               Role.WRITE,
               Set.of(),
               OptionalLong.empty(),
               "guest",
               TestDevice.digest("guest" + i)));
     }
-    TestDevice door = ann.stranger("door");
+    TestDevice hub = ann.newNonMember("door");
     for (int i = 0; i < 20; i++) {
-      TestDevice guest = ann.stranger("guest" + i);
+      TestDevice guest = ann.newNonMember("guest" + i);
       guest.write(guest.entries.join(guest.log, TestDevice.digest("guest" + i), "guest"));
-      door.take(guest);
-      List<Cid> heads = door.log.heads(guest.author);
+      hub.receiveFrom(guest);
+      List<Cid> heads = hub.log.heads(guest.author);
       assertThat(heads).hasSizeLessThanOrEqualTo(Block.LINKS_MAX).isSorted();
-      assertThat(door.log.at(heads).role(guest.author)).contains(Role.WRITE);
+      assertThat(hub.log.at(heads).role(guest.author)).contains(Role.WRITE);
     }
-    assertThat(door.log.heads()).hasSize(Block.LINKS_MAX);
-    ann.take(door);
+    assertThat(hub.log.heads()).hasSize(Block.LINKS_MAX);
+    ann.receiveFrom(hub);
     ann.write(ann.entries.author());
     assertThat(ann.log.heads()).hasSize(5);
   }

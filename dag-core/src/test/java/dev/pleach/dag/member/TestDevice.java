@@ -64,11 +64,11 @@ final class TestDevice {
   static TestDevice founder(String name, boolean hasKeyPerCollection) {
     SigningKey peerKey = key("peer " + name);
     AuthorId author = AuthorId.of(key("author " + name).publicKey());
-    Founding founding =
+    Founding genesis =
         MemberEntries.found(
             peerKey, author, name, hasKeyPerCollection, new Random(name.hashCode())::nextBytes);
-    TestDevice device = new TestDevice(name, name, founding.database());
-    device.write(founding.entry());
+    TestDevice device = new TestDevice(name, name, genesis.database());
+    device.write(genesis.entry());
     return device;
   }
 
@@ -85,9 +85,9 @@ final class TestDevice {
   }
 
   /** Returns a new device that has a copy of this device's log but is not a member yet. */
-  TestDevice stranger(String other) {
+  TestDevice newNonMember(String other) {
     TestDevice device = new TestDevice(other, other, log.database());
-    device.take(this);
+    device.receiveFrom(this);
     return device;
   }
 
@@ -97,49 +97,50 @@ final class TestDevice {
    */
   TestDevice restored() {
     TestDevice device = new TestDevice(name + " restored", name, log.database());
-    device.take(this);
+    device.receiveFrom(this);
     return device;
   }
 
   /** Invites a new member, lets a device with the same name join, and receives the join entry. */
-  TestDevice invite(String other, Role role, ScopeId... only) {
+  TestDevice invite(String other, Role role, ScopeId... scopes) {
     write(
         entries.invite(
-            now(), role, Set.of(only), OptionalLong.empty(), other, digest("invite " + other)));
+            state(), role, Set.of(scopes), OptionalLong.empty(), other, digest("invite " + other)));
     return join(other, "invite " + other);
   }
 
   /** Lets a new device join with an invite that is in the log. */
   TestDevice join(String other, String inviteSeed) {
-    TestDevice device = stranger(other);
+    TestDevice device = newNonMember(other);
     device.write(device.entries.join(device.log, digest(inviteSeed), other));
-    take(device);
+    receiveFrom(device);
     return device;
   }
 
   TestDevice inviteOwnDevice(String other) {
-    write(entries.inviteOwnDevice(now(), OptionalLong.empty(), digest("invite " + other)));
+    write(entries.inviteOwnDevice(state(), OptionalLong.empty(), digest("invite " + other)));
     return join(other, "invite " + other);
   }
 
-  Block decide(TestDevice member, Optional<Role> role, ScopeId... only) {
-    return write(entries.decide(now(), member.member().id(), role, Set.of(only), Map.of()).get(0));
+  Block decide(TestDevice member, Optional<Role> role, ScopeId... scopes) {
+    return write(
+        entries.decide(state(), member.member().id(), role, Set.of(scopes), Map.of()).get(0));
   }
 
-  Block takeOut(TestDevice member) {
+  Block removeMember(TestDevice member) {
     return decide(member, Optional.empty());
   }
 
-  MemberState now() {
+  MemberState state() {
     return log.now();
   }
 
   Member member() {
-    return now().member(peerKey.publicKey()).orElseThrow();
+    return state().member(peerKey.publicKey()).orElseThrow();
   }
 
   Optional<Role> role(TestDevice other) {
-    return now().role(other.author);
+    return state().role(other.author);
   }
 
   /** Writes an entry on the current local heads. */
@@ -171,7 +172,7 @@ final class TestDevice {
   }
 
   /** Receives and validates the entries of another device. */
-  void take(TestDevice other) {
+  void receiveFrom(TestDevice other) {
     for (Block block : other.blocks()) {
       if (!log.contains(block.cid())) {
         assertThat(log.refusal(block)).isEmpty();
@@ -180,12 +181,12 @@ final class TestDevice {
     }
   }
 
-  void agreeWith(TestDevice... others) {
+  void syncWith(TestDevice... others) {
     for (TestDevice other : others) {
-      take(other);
+      receiveFrom(other);
     }
     for (TestDevice other : others) {
-      other.take(this);
+      other.receiveFrom(this);
     }
   }
 

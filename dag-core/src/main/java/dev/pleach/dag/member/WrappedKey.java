@@ -20,8 +20,8 @@ import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
  * and the encrypted key (48). The encryption is HPKE (RFC 9180) in base mode with X25519,
  * HKDF-SHA-256 and ChaCha20-Poly1305. An absent key is encoded as an empty array.
  */
-final class HandedKey {
-  static final HandedKey NONE = new HandedKey(new byte[0]);
+final class WrappedKey {
+  static final WrappedKey NONE = new WrappedKey(new byte[0]);
 
   /**
    * The number of recipients that fit into one entry, leaving space for the other fields of the
@@ -29,14 +29,14 @@ final class HandedKey {
    */
   static final int RECIPIENTS_MAX = 2_900;
 
-  private static final int NAME_BYTES = 8;
+  private static final int RECIPIENT_ID_BYTES = 8;
   private static final int POINT_BYTES = 32;
-  private static final int SEALED_BYTES = ContentKey.BYTES + 16;
-  private static final int RECIPIENT_BYTES = NAME_BYTES + POINT_BYTES + SEALED_BYTES;
+  private static final int CIPHERTEXT_BYTES = ContentKey.BYTES + 16;
+  private static final int RECIPIENT_BYTES = RECIPIENT_ID_BYTES + POINT_BYTES + CIPHERTEXT_BYTES;
 
   private final byte[] bytes;
 
-  private HandedKey(byte[] bytes) {
+  private WrappedKey(byte[] bytes) {
     this.bytes = bytes;
   }
 
@@ -45,41 +45,48 @@ final class HandedKey {
    *
    * @throws IllegalArgumentException if the bytes do not have the layout of a wrapped key
    */
-  static HandedKey of(byte[] bytes) {
+  static WrappedKey of(byte[] bytes) {
     int recipients = bytes.length - ContentKey.ID_BYTES;
     if (bytes.length > 0 && (recipients < 0 || recipients % RECIPIENT_BYTES != 0)) {
       throw new IllegalArgumentException("a wrapped key of " + bytes.length + " bytes");
     }
-    return new HandedKey(bytes.clone());
+    return new WrappedKey(bytes.clone());
   }
 
   /**
    * Wraps a key for the given X25519 public keys, of which there may be at most {@link
    * #RECIPIENTS_MAX}.
    */
-  static HandedKey seal(
+  static WrappedKey wrap(
       DatabaseId database, ContentKey key, List<byte[]> recipients, Consumer<byte[]> random) {
     HPKE hpke = hpke();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(ByteBuffer.allocate(ContentKey.ID_BYTES).putInt(key.id()).array());
     for (byte[] recipient : recipients) {
-      byte[] chance = new byte[32];
-      random.accept(chance);
-      out.write(recipient, 0, NAME_BYTES);
-      out.writeBytes(seal(hpke, recipient, info(database), new byte[0], key.secret(), chance));
+      byte[] ephemeralSeed = new byte[32];
+      random.accept(ephemeralSeed);
+      out.write(recipient, 0, RECIPIENT_ID_BYTES);
+      out.writeBytes(
+          wrap(hpke, recipient, info(database), new byte[0], key.secret(), ephemeralSeed));
     }
-    return new HandedKey(out.toByteArray());
+    return new WrappedKey(out.toByteArray());
   }
 
-  static byte[] seal(
-      HPKE hpke, byte[] recipient, byte[] info, byte[] context, byte[] text, byte[] chance) {
+  static byte[] wrap(
+      HPKE hpke,
+      byte[] recipient,
+      byte[] info,
+      byte[] context,
+      byte[] plaintext,
+      byte[] ephemeralSeed) {
     HPKEContextWithEncapsulation sender =
-        hpke.setupBaseS(hpke.deserializePublicKey(recipient), info, hpke.deriveKeyPair(chance));
+        hpke.setupBaseS(
+            hpke.deserializePublicKey(recipient), info, hpke.deriveKeyPair(ephemeralSeed));
     try {
-      byte[] sealed = sender.seal(context, text);
-      return ByteBuffer.allocate(POINT_BYTES + sealed.length)
+      byte[] ciphertext = sender.seal(context, plaintext);
+      return ByteBuffer.allocate(POINT_BYTES + ciphertext.length)
           .put(sender.getEncapsulation())
-          .put(sealed)
+          .put(ciphertext)
           .array();
     } catch (InvalidCipherTextException e) {
       throw new IllegalStateException("wrapping a key failed", e);
@@ -110,37 +117,42 @@ final class HandedKey {
 
   /** Returns the recipient ids of the devices and invites that the key is wrapped for. */
   long[] recipients() {
-    long[] names = new long[bytes.length / RECIPIENT_BYTES];
-    for (int i = 0; i < names.length; i++) {
-      names[i] = ByteBuffer.wrap(bytes).getLong(ContentKey.ID_BYTES + i * RECIPIENT_BYTES);
+    long[] recipientIds = new long[bytes.length / RECIPIENT_BYTES];
+    for (int i = 0; i < recipientIds.length; i++) {
+      recipientIds[i] = ByteBuffer.wrap(bytes).getLong(ContentKey.ID_BYTES + i * RECIPIENT_BYTES);
     }
-    return names;
+    return recipientIds;
   }
 
   /**
    * Unwraps the key. Returns empty if the key is not wrapped for this recipient or does not match
    * its id.
    */
-  Optional<ContentKey> open(DatabaseId database, AgreementKey recipient) {
-    long[] names = recipients();
+  Optional<ContentKey> unwrap(DatabaseId database, AgreementKey recipient) {
+    long[] recipientIds = recipients();
     Optional<ContentKey> key = Optional.empty();
-    for (int i = 0; i < names.length && key.isEmpty(); i++) {
-      if (names[i] == AgreementKey.nameOf(recipient.point())) {
-        key = open(ContentKey.ID_BYTES + i * RECIPIENT_BYTES + NAME_BYTES, database, recipient);
+    for (int i = 0; i < recipientIds.length && key.isEmpty(); i++) {
+      if (recipientIds[i] == AgreementKey.recipientId(recipient.point())) {
+        key =
+            unwrap(
+                ContentKey.ID_BYTES + i * RECIPIENT_BYTES + RECIPIENT_ID_BYTES,
+                database,
+                recipient);
       }
     }
     return key;
   }
 
-  private Optional<ContentKey> open(int at, DatabaseId database, AgreementKey recipient) {
+  private Optional<ContentKey> unwrap(int offset, DatabaseId database, AgreementKey recipient) {
     byte[] encapsulated = new byte[POINT_BYTES];
-    byte[] sealed = new byte[SEALED_BYTES];
-    ByteBuffer.wrap(bytes).position(at).get(encapsulated).get(sealed);
+    byte[] ciphertext = new byte[CIPHERTEXT_BYTES];
+    ByteBuffer.wrap(bytes).position(offset).get(encapsulated).get(ciphertext);
     HPKE hpke = hpke();
     try {
       AsymmetricCipherKeyPair pair =
           hpke.deserializePrivateKey(recipient.scalar(), recipient.point());
-      byte[] secret = hpke.setupBaseR(encapsulated, pair, info(database)).open(new byte[0], sealed);
+      byte[] secret =
+          hpke.setupBaseR(encapsulated, pair, info(database)).open(new byte[0], ciphertext);
       return Optional.of(new ContentKey(secret)).filter(key -> key.id() == id());
     } catch (InvalidCipherTextException | RuntimeException e) {
       // A member encrypted other data, or used an invalid point.

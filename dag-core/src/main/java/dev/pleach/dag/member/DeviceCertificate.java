@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
  * <p>The layout has 128 bytes: the peer key (32), the X25519 key (32), and the signature (64) of
  * the peer key over "pleach device 1", the database id, the author key and the X25519 key.
  */
-record Card(PublicKey device, byte[] point, Signature signature) {
+record DeviceCertificate(PublicKey device, byte[] point, Signature signature) {
   static final int BYTES = 128;
 
   /**
@@ -25,20 +25,21 @@ record Card(PublicKey device, byte[] point, Signature signature) {
    */
   static final DatabaseId NO_DATABASE = DatabaseId.of(new byte[32]);
 
-  static Card of(byte[] bytes) {
+  static DeviceCertificate of(byte[] bytes) {
     byte[] device = new byte[32];
     byte[] point = new byte[32];
     byte[] signature = new byte[64];
     ByteBuffer.wrap(bytes).get(device).get(point).get(signature);
-    return new Card(PublicKey.of(device), point, Signature.of(signature));
+    return new DeviceCertificate(PublicKey.of(device), point, Signature.of(signature));
   }
 
-  static Card sign(DatabaseId database, SigningKey peerKey, AuthorId author) {
+  static DeviceCertificate sign(DatabaseId database, SigningKey peerKey, AuthorId author) {
     byte[] point = AgreementKey.ofSeed(peerKey.seed()).point();
-    return new Card(peerKey.publicKey(), point, peerKey.sign(signedBytes(database, author, point)));
+    return new DeviceCertificate(
+        peerKey.publicKey(), point, peerKey.sign(signedBytes(database, author, point)));
   }
 
-  boolean isOf(DatabaseId database, AuthorId author) {
+  boolean isValidFor(DatabaseId database, AuthorId author) {
     return device.verifies(signedBytes(database, author, point), signature)
         && AgreementKey.isUsable(point);
   }

@@ -21,14 +21,15 @@ import java.util.function.Function;
  *
  * <p>Not thread-safe.
  */
-final class SharedKeys {
+final class SharedCollectionKeys {
   private final Map<ScopeId, Map<Integer, List<ContentKey>>> keys = new TreeMap<>();
   private final Map<ScopeId, Set<Entry.Label>> labels = new HashMap<>();
 
   /** Decrypts and stores the keys of a share entry, given the entry's unwrapped key. */
-  void take(Entry.Share share, ContentKey handed) {
-    for (Entry.FormerKey sealed : share.keys()) {
-      Keyring.secretOf(handed, sealed).ifPresent(secret -> add(share.scope(), sealed.id(), secret));
+  void addEntry(Entry.Share share, ContentKey unwrappedKey) {
+    for (Entry.FormerKey encrypted : share.keys()) {
+      Keyring.decryptFormerKey(unwrappedKey, encrypted)
+          .ifPresent(secret -> add(share.scope(), encrypted.id(), secret));
     }
   }
 
@@ -41,13 +42,13 @@ final class SharedKeys {
     }
   }
 
-  void take(Entry.Label label) {
-    if (label.sealed().length >= ContentKey.ID_BYTES) {
+  void addEntry(Entry.Label label) {
+    if (label.encrypted().length >= ContentKey.ID_BYTES) {
       labels.computeIfAbsent(label.scope(), any -> new LinkedHashSet<>()).add(label);
     }
   }
 
-  List<ContentKey> of(ScopeId scope, int id) {
+  List<ContentKey> candidates(ScopeId scope, int id) {
     return keys.getOrDefault(scope, Map.of()).getOrDefault(id, List.of());
   }
 
@@ -64,10 +65,10 @@ final class SharedKeys {
   private Optional<CollectionSecret> collection(
       ScopeId scope, Function<ScopeSecret, ScopeId> scopeOf) {
     for (Entry.Label label : labels.getOrDefault(scope, Set.of())) {
-      for (ContentKey key : of(scope, ByteBuffer.wrap(label.sealed()).getInt())) {
-        Optional<CollectionSecret> said = CollectionSecret.open(key, label);
-        if (said.isPresent() && scopeOf.apply(said.get().scope()).equals(scope)) {
-          return said;
+      for (ContentKey key : candidates(scope, ByteBuffer.wrap(label.encrypted()).getInt())) {
+        Optional<CollectionSecret> decrypted = CollectionSecret.decrypt(key, label);
+        if (decrypted.isPresent() && scopeOf.apply(decrypted.get().scope()).equals(scope)) {
+          return decrypted;
         }
       }
     }

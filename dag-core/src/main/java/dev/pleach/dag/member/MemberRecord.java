@@ -13,66 +13,66 @@ import java.util.Set;
  *
  * @param origin the entry that added the member
  * @param invitedBy the member who created the invite
- * @param standing the role assignments for the member that no later assignment supersedes
+ * @param assignments the role assignments for the member that no later assignment supersedes
  * @param since for each role up to the member's own, the entry since which the member has had at
  *     least that role
  * @param hadRole whether a role assignment for the member has ever taken effect
- * @param seen the blocks of the member that the members who revoked its permissions had received
+ * @param cutoffs the blocks of the member that the members who revoked its permissions had received
  */
-record MemberRow(
-    PlacedEntry origin,
+record MemberRecord(
+    EntryNode origin,
     SealedName name,
     Optional<Cid> invitedBy,
-    List<Decision> standing,
-    List<PlacedEntry> since,
+    List<RoleAssignment> assignments,
+    List<EntryNode> since,
     boolean hadRole,
-    List<SeenBlocks> seen) {
+    List<RevocationCutoff> cutoffs) {
 
   /**
    * Returns the member after one more role assignment, which supersedes the assignments that are
    * its ancestors.
    */
-  MemberRow with(Decision decision, SeenBlocks newlySeen, PriorEntries past) {
-    List<Decision> left = new ArrayList<>();
-    for (Decision old : standing) {
-      if (!past.isBefore(old.place(), decision.place())) {
-        left.add(old);
+  MemberRecord with(RoleAssignment assignment, RevocationCutoff newCutoff, CausalContext context) {
+    List<RoleAssignment> remaining = new ArrayList<>();
+    for (RoleAssignment old : assignments) {
+      if (!context.happenedBefore(old.node(), assignment.node())) {
+        remaining.add(old);
       }
     }
-    left.add(decision);
-    Optional<Role> role = Collections.min(left).role();
+    remaining.add(assignment);
+    Optional<Role> role = Collections.min(remaining).role();
     int roles = role.map(given -> given.ordinal() + 1).orElse(0);
-    List<PlacedEntry> allSince = new ArrayList<>(since.subList(0, Math.min(roles, since.size())));
+    List<EntryNode> allSince = new ArrayList<>(since.subList(0, Math.min(roles, since.size())));
     while (allSince.size() < roles) {
-      allSince.add(decision.place());
+      allSince.add(assignment.node());
     }
-    return new MemberRow(
+    return new MemberRecord(
         origin,
         name,
         invitedBy,
-        List.copyOf(left),
+        List.copyOf(remaining),
         List.copyOf(allSince),
         hadRole || role.isPresent(),
-        newlySeen.rows().isEmpty() ? seen : SeenBlocks.joined(seen, newlySeen));
+        newCutoff.rows().isEmpty() ? cutoffs : RevocationCutoff.append(cutoffs, newCutoff));
   }
 
   /** Returns the role, or empty if the member was removed or its invite has no effect. */
   Optional<Role> role() {
-    return standing.isEmpty() ? Optional.empty() : stands().role();
+    return assignments.isEmpty() ? Optional.empty() : effectiveAssignment().role();
   }
 
   /** Returns the collections that the member is limited to. An empty set means all collections. */
-  Set<ScopeId> only() {
-    return standing.isEmpty() ? Set.of() : stands().only();
+  Set<ScopeId> scopes() {
+    return assignments.isEmpty() ? Set.of() : effectiveAssignment().scopes();
   }
 
   /**
    * Returns the entry since which the member has had at least this role, or empty if the member has
    * a lower role or none.
    */
-  Optional<PlacedEntry> since(Role least) {
-    return least.ordinal() < since.size()
-        ? Optional.of(since.get(least.ordinal()))
+  Optional<EntryNode> since(Role minimum) {
+    return minimum.ordinal() < since.size()
+        ? Optional.of(since.get(minimum.ordinal()))
         : Optional.empty();
   }
 
@@ -81,16 +81,16 @@ record MemberRow(
    * key.
    */
   boolean isLimitedReader() {
-    return role().equals(Optional.of(Role.READ)) && !only().isEmpty();
+    return role().equals(Optional.of(Role.READ)) && !scopes().isEmpty();
   }
 
   boolean mayWrite(ScopeId scope) {
     return role().isPresent()
         && role().get().mayWrite()
-        && (only().isEmpty() || only().contains(scope));
+        && (scopes().isEmpty() || scopes().contains(scope));
   }
 
-  private Decision stands() {
-    return standing.size() == 1 ? standing.get(0) : Collections.min(standing);
+  private RoleAssignment effectiveAssignment() {
+    return assignments.size() == 1 ? assignments.get(0) : Collections.min(assignments);
   }
 }

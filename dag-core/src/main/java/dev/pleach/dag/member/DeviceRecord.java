@@ -19,11 +19,11 @@ import java.util.OptionalLong;
  * @param authors the keys with which the device signs blocks, in the order in which they were added
  * @param isInvite whether this is an invite
  * @param expiresMillis the expiry time of the invite
- * @param used the devices that used the invite
- * @param wasIn whether the device has ever been active
- * @param seen the blocks of the device that the members who removed it had received
+ * @param usedBy the devices that used the invite
+ * @param wasActive whether the device has ever been active
+ * @param cutoffs the blocks of the device that the members who removed it had received
  */
-record DeviceRow(
+record DeviceRecord(
     PublicKey key,
     byte[] point,
     SealedName name,
@@ -31,23 +31,23 @@ record DeviceRow(
     List<AuthorId> authors,
     boolean isInvite,
     OptionalLong expiresMillis,
-    List<PublicKey> used,
-    boolean wasIn,
-    List<SeenBlocks> seen) {
+    List<PublicKey> usedBy,
+    boolean wasActive,
+    List<RevocationCutoff> cutoffs) {
 
   /**
    * A join or a removal of a device.
    *
-   * @param place the entry that made the change
+   * @param node the entry that made the change
    * @param member the member that the device belongs to
    * @param invite the invite with which the device joined; empty for the device that created the
    *     database
    */
-  record Change(PlacedEntry place, boolean isIn, Cid member, Optional<PlacedEntry> invite) {}
+  record Change(EntryNode node, boolean isActive, Cid member, Optional<EntryNode> invite) {}
 
-  static DeviceRow invite(
+  static DeviceRecord invite(
       PublicKey key, byte[] point, SealedName name, OptionalLong expiresMillis, Change change) {
-    return new DeviceRow(
+    return new DeviceRecord(
         key,
         point,
         name,
@@ -56,14 +56,14 @@ record DeviceRow(
         true,
         expiresMillis,
         List.of(),
-        change.isIn(),
+        change.isActive(),
         List.of());
   }
 
-  static DeviceRow device(Card card, SealedName name) {
-    return new DeviceRow(
-        card.device(),
-        card.point(),
+  static DeviceRecord device(DeviceCertificate certificate, SealedName name) {
+    return new DeviceRecord(
+        certificate.device(),
+        certificate.point(),
         name,
         List.of(),
         List.of(),
@@ -74,41 +74,41 @@ record DeviceRow(
         List.of());
   }
 
-  DeviceRow with(Change change, SeenBlocks newlySeen, PriorEntries past) {
-    List<Change> left = new ArrayList<>();
+  DeviceRecord with(Change change, RevocationCutoff newCutoff, CausalContext context) {
+    List<Change> remaining = new ArrayList<>();
     for (Change old : changes) {
-      if (!past.isBefore(old.place(), change.place())) {
-        left.add(old);
+      if (!context.happenedBefore(old.node(), change.node())) {
+        remaining.add(old);
       }
     }
-    left.add(change);
-    return new DeviceRow(
+    remaining.add(change);
+    return new DeviceRecord(
         key,
         point,
         name,
-        List.copyOf(left),
+        List.copyOf(remaining),
         authors,
         isInvite,
         expiresMillis,
-        used,
-        wasIn || change.isIn(),
-        newlySeen.rows().isEmpty() ? seen : SeenBlocks.joined(seen, newlySeen));
+        usedBy,
+        wasActive || change.isActive(),
+        newCutoff.rows().isEmpty() ? cutoffs : RevocationCutoff.append(cutoffs, newCutoff));
   }
 
-  DeviceRow withAuthor(AuthorId author, Card card) {
+  DeviceRecord withAuthor(AuthorId author, DeviceCertificate certificate) {
     List<AuthorId> more = new ArrayList<>(authors);
     more.add(author);
-    return new DeviceRow(
+    return new DeviceRecord(
         key,
-        card.point(),
+        certificate.point(),
         name,
         changes,
         List.copyOf(more),
         isInvite,
         expiresMillis,
-        used,
-        wasIn,
-        seen);
+        usedBy,
+        wasActive,
+        cutoffs);
   }
 
   /**
@@ -116,20 +116,21 @@ record DeviceRow(
    * be used more than once.
    */
   boolean isSpent() {
-    return isInvite && !used.isEmpty() && !isLasting();
+    return isInvite && !usedBy.isEmpty() && !isReusable();
   }
 
-  private boolean isLasting() {
-    return stands()
+  private boolean isReusable() {
+    return effectiveChange()
         .invite()
-        .filter(invite -> invite.entry() instanceof Entry.InviteDevice device && device.isLasting())
+        .filter(
+            invite -> invite.entry() instanceof Entry.InviteDevice device && device.isReusable())
         .isPresent();
   }
 
-  DeviceRow usedBy(PublicKey device) {
-    List<PublicKey> more = new ArrayList<>(used);
+  DeviceRecord withUser(PublicKey device) {
+    List<PublicKey> more = new ArrayList<>(usedBy);
     more.add(device);
-    return new DeviceRow(
+    return new DeviceRecord(
         key,
         point,
         name,
@@ -138,24 +139,24 @@ record DeviceRow(
         isInvite,
         expiresMillis,
         List.copyOf(more),
-        wasIn,
-        seen);
+        wasActive,
+        cutoffs);
   }
 
   /**
    * Returns true unless the device was removed. If a removal and a join are concurrent, the removal
    * wins.
    */
-  boolean isIn() {
-    return changes.stream().allMatch(Change::isIn);
+  boolean isActive() {
+    return changes.stream().allMatch(Change::isActive);
   }
 
   /** Returns the change that assigns the device to its member. */
-  Change stands() {
+  Change effectiveChange() {
     return changes.get(0);
   }
 
   Cid member() {
-    return stands().member();
+    return effectiveChange().member();
   }
 }

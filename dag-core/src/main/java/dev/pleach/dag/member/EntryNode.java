@@ -12,28 +12,28 @@ import org.jspecify.annotations.Nullable;
  * height and then by block CID, so ancestors come first and all replicas order concurrent entries
  * identically.
  *
- * @param right the authorization with which the entry was written, if the entry grants or revokes
- *     permissions
+ * @param authorization the authorization with which the entry was written, if the entry grants or
+ *     revokes permissions
  */
-record PlacedEntry(
+record EntryNode(
     Cid cid,
     long height,
     AuthorId author,
-    List<PlacedEntry> links,
+    List<EntryNode> links,
     Entry entry,
-    Optional<Right> right)
-    implements Comparable<PlacedEntry> {
-  private static final Comparator<PlacedEntry> ORDER =
-      Comparator.comparingLong(PlacedEntry::height).thenComparing(PlacedEntry::cid);
+    Optional<Authorization> authorization)
+    implements Comparable<EntryNode> {
+  private static final Comparator<EntryNode> ORDER =
+      Comparator.comparingLong(EntryNode::height).thenComparing(EntryNode::cid);
 
   @Override
-  public int compareTo(PlacedEntry other) {
+  public int compareTo(EntryNode other) {
     return ORDER.compare(this, other);
   }
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof PlacedEntry that && cid.equals(that.cid);
+    return other instanceof EntryNode that && cid.equals(that.cid);
   }
 
   @Override
@@ -43,6 +43,6 @@ record PlacedEntry(
 
   @Override
   public String toString() {
-    return "PlacedEntry(" + height + ", " + cid + ")";
+    return "EntryNode(" + height + ", " + cid + ")";
   }
 }

@@ -17,11 +17,11 @@ import javax.crypto.spec.SecretKeySpec;
  *
  * <p>Thread-safe.
  */
-final class SyntheticIv {
+final class SivCipher {
   /** The number of bytes by which a ciphertext is longer than its plaintext. */
-  static final int BYTES_MORE = 16;
+  static final int IV_BYTES = 16;
 
-  private final Hmac proof;
+  private final Hmac mac;
   private final SecretKeySpec cipherKey;
 
   /** The cipher is reused, because looking up a cipher takes longer than using it. */
@@ -30,13 +30,13 @@ final class SyntheticIv {
   /**
    * Creates a cipher from a 32-byte secret for one purpose. Two keys are derived from the secret.
    */
-  SyntheticIv(byte[] secret) {
-    this.proof = new Hmac(Hmac.derive(secret, "proof"));
+  SivCipher(byte[] secret) {
+    this.mac = new Hmac(Hmac.derive(secret, "proof"));
     this.cipherKey = new SecretKeySpec(Hmac.derive(secret, "cipher"), "AES");
     try {
       this.cipher = Cipher.getInstance("AES/CTR/NoPadding");
     } catch (GeneralSecurityException e) {
-      throw Hmac.impossible(e);
+      throw Hmac.missingAlgorithm(e);
     }
   }
 
@@ -45,39 +45,42 @@ final class SyntheticIv {
    *
    * @param context the associated data, which must have the same length in every call
    */
-  byte[] seal(byte[] context, byte[] text) {
-    byte[] iv = iv(context, text);
-    byte[] sealed = Arrays.copyOf(iv, BYTES_MORE + text.length);
-    count(iv, text, 0, sealed, BYTES_MORE);
-    return sealed;
+  byte[] encrypt(byte[] context, byte[] plaintext) {
+    byte[] iv = iv(context, plaintext);
+    byte[] ciphertext = Arrays.copyOf(iv, IV_BYTES + plaintext.length);
+    applyCounterMode(iv, plaintext, 0, ciphertext, IV_BYTES);
+    return ciphertext;
   }
 
   /**
    * Decrypts the ciphertext that starts at the given offset. Returns empty if it was not encrypted
    * with this key and context.
    */
-  Optional<byte[]> open(byte[] context, byte[] sealed, int from) {
-    int length = sealed.length - from - BYTES_MORE;
+  Optional<byte[]> decrypt(byte[] context, byte[] ciphertext, int from) {
+    int length = ciphertext.length - from - IV_BYTES;
     if (length < 0) {
       return Optional.empty();
     }
-    byte[] iv = Arrays.copyOfRange(sealed, from, from + BYTES_MORE);
-    byte[] text = new byte[length];
-    count(iv, sealed, from + BYTES_MORE, text, 0);
-    return MessageDigest.isEqual(iv, iv(context, text)) ? Optional.of(text) : Optional.empty();
+    byte[] iv = Arrays.copyOfRange(ciphertext, from, from + IV_BYTES);
+    byte[] plaintext = new byte[length];
+    applyCounterMode(iv, ciphertext, from + IV_BYTES, plaintext, 0);
+    return MessageDigest.isEqual(iv, iv(context, plaintext))
+        ? Optional.of(plaintext)
+        : Optional.empty();
   }
 
-  private byte[] iv(byte[] context, byte[] text) {
-    return Arrays.copyOf(proof.of(context, text), BYTES_MORE);
+  private byte[] iv(byte[] context, byte[] plaintext) {
+    return Arrays.copyOf(mac.compute(context, plaintext), IV_BYTES);
   }
 
   /** Applies counter mode, which both encrypts and decrypts. */
-  private synchronized void count(byte[] iv, byte[] in, int from, byte[] out, int at) {
+  private synchronized void applyCounterMode(
+      byte[] iv, byte[] in, int from, byte[] out, int outOffset) {
     try {
       cipher.init(Cipher.ENCRYPT_MODE, cipherKey, new IvParameterSpec(iv));
-      cipher.doFinal(in, from, in.length - from, out, at);
+      cipher.doFinal(in, from, in.length - from, out, outOffset);
     } catch (GeneralSecurityException e) {
-      throw Hmac.impossible(e);
+      throw Hmac.missingAlgorithm(e);
     }
   }
 }

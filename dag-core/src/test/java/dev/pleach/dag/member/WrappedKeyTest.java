@@ -9,8 +9,8 @@ import java.util.Random;
 import org.bouncycastle.math.ec.rfc7748.X25519;
 import org.junit.jupiter.api.Test;
 
-/** Tests how {@link HandedKey} wraps and unwraps content keys with HPKE. */
-class HandedKeyTest {
+/** Tests how {@link WrappedKey} wraps and unwraps content keys with HPKE. */
+class WrappedKeyTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final DatabaseId DATABASE = DatabaseId.of(TestDevice.digest("database"));
   private static final ContentKey KEY = new ContentKey(TestDevice.digest("a key"));
@@ -20,16 +20,16 @@ class HandedKeyTest {
    * implementations.
    */
   @Test
-  void sealing_isThatOfTheRfc() {
-    byte[] sealed =
-        HandedKey.seal(
-            HandedKey.hpke(),
+  void wrap_matchesRfcTestVector() {
+    byte[] ciphertext =
+        WrappedKey.wrap(
+            WrappedKey.hpke(),
             HEX.parseHex("4310ee97d88cc1f088a5576c77ab0cf5c3ac797f3d95139c6c84b5429c59662a"),
             HEX.parseHex("4f6465206f6e2061204772656369616e2055726e"),
             HEX.parseHex("436f756e742d30"),
             HEX.parseHex("4265617574792069732074727574682c20747275746820626561757479"),
             HEX.parseHex("909a9b35d3dc4713a5e72a4da274b55d3d3821a37e5d099e74a647db583a904b"));
-    assertThat(HEX.formatHex(sealed))
+    assertThat(HEX.formatHex(ciphertext))
         .isEqualTo(
             "1afa08d3dec047a643885163f1180476fa7ddb54c6a8029ea33f95796bf2ac4a"
                 + "1c5250d8034ec2b784ba2cfd69dbdb8af406cfe3ff938e131f0def8c8b60b4db"
@@ -37,19 +37,19 @@ class HandedKeyTest {
   }
 
   @Test
-  void handedKey_isOpenedByItsRecipientsInThisDatabaseAlone() {
+  void unwrap_succeedsOnlyForRecipientsInTheSameDatabase() {
     AgreementKey ann = AgreementKey.ofSeed(TestDevice.digest("ann"));
     AgreementKey ben = AgreementKey.ofSeed(TestDevice.digest("ben"));
     AgreementKey eve = AgreementKey.ofSeed(TestDevice.digest("eve"));
-    HandedKey handed =
-        HandedKey.seal(DATABASE, KEY, List.of(ann.point(), ben.point()), new Random(1)::nextBytes);
-    assertThat(handed.open(DATABASE, ann).orElseThrow().secret()).isEqualTo(KEY.secret());
-    assertThat(handed.open(DATABASE, ben).orElseThrow().id()).isEqualTo(KEY.id());
-    assertThat(handed.open(DATABASE, eve)).isEmpty();
-    assertThat(handed.open(Card.NO_DATABASE, ann)).isEmpty();
-    byte[] other = handed.bytes();
+    WrappedKey wrapped =
+        WrappedKey.wrap(DATABASE, KEY, List.of(ann.point(), ben.point()), new Random(1)::nextBytes);
+    assertThat(wrapped.unwrap(DATABASE, ann).orElseThrow().secret()).isEqualTo(KEY.secret());
+    assertThat(wrapped.unwrap(DATABASE, ben).orElseThrow().id()).isEqualTo(KEY.id());
+    assertThat(wrapped.unwrap(DATABASE, eve)).isEmpty();
+    assertThat(wrapped.unwrap(DeviceCertificate.NO_DATABASE, ann)).isEmpty();
+    byte[] other = wrapped.bytes();
     other[3] ^= 1;
-    assertThat(HandedKey.of(other).open(DATABASE, ann)).isEmpty();
+    assertThat(WrappedKey.of(other).unwrap(DATABASE, ann)).isEmpty();
   }
 
   /**
@@ -57,7 +57,7 @@ class HandedKeyTest {
    * zero.
    */
   @Test
-  void pointOfSmallOrder_isNoKeyToSealTo() {
+  void isUsable_pointOfSmallOrder_returnsFalse() {
     String zeros = "00".repeat(31);
     String ones = "ff".repeat(30) + "7f";
     for (String point :

@@ -9,20 +9,21 @@ import org.jspecify.annotations.Nullable;
  * Hash Trees). The map is immutable. A put returns a new map that shares almost all nodes with the
  * old map, so a log can store its state after every entry.
  */
-final class SharedMap<K, V> {
+final class PersistentHashMap<K, V> {
   private static final int BITS = 5;
 
-  private static final SharedMap<?, ?> EMPTY = new SharedMap<>(new Branch<>(0, new Node<?, ?>[0]));
+  private static final PersistentHashMap<?, ?> EMPTY =
+      new PersistentHashMap<>(new Branch<>(0, new Node<?, ?>[0]));
 
   private final Branch<K, V> root;
 
-  private SharedMap(Branch<K, V> root) {
+  private PersistentHashMap(Branch<K, V> root) {
     this.root = root;
   }
 
   @SuppressWarnings("unchecked")
-  static <K, V> SharedMap<K, V> empty() {
-    return (SharedMap<K, V>) EMPTY;
+  static <K, V> PersistentHashMap<K, V> empty() {
+    return (PersistentHashMap<K, V>) EMPTY;
   }
 
   @Nullable V get(K key) {
@@ -38,12 +39,12 @@ final class SharedMap<K, V> {
     return leaf == null ? null : leaf.value;
   }
 
-  boolean has(K key) {
+  boolean containsKey(K key) {
     return get(key) != null;
   }
 
-  SharedMap<K, V> put(K key, V value) {
-    return new SharedMap<>(root.put(0, new Leaf<>(key.hashCode(), key, value, null)));
+  PersistentHashMap<K, V> put(K key, V value) {
+    return new PersistentHashMap<>(root.put(0, new Leaf<>(key.hashCode(), key, value, null)));
   }
 
   /** Passes all values to the action, in unspecified order. */
@@ -65,13 +66,13 @@ final class SharedMap<K, V> {
       if (leaf.hash != hash) {
         return new Branch<K, V>(0, new Node<?, ?>[0]).put(shift, this).put(shift, leaf);
       }
-      Leaf<K, V> row = new Leaf<>(hash, leaf.key, leaf.value, null);
+      Leaf<K, V> chain = new Leaf<>(hash, leaf.key, leaf.value, null);
       for (Leaf<K, V> old = this; old != null; old = old.next) {
         if (!old.key.equals(leaf.key)) {
-          row = new Leaf<>(hash, old.key, old.value, row);
+          chain = new Leaf<>(hash, old.key, old.value, chain);
         }
       }
-      return row;
+      return chain;
     }
 
     @Override
@@ -94,7 +95,7 @@ final class SharedMap<K, V> {
 
     @Nullable Node<K, V> child(int hash) {
       int bit = 1 << hash;
-      return (bits & bit) == 0 ? null : at(index(bit));
+      return (bits & bit) == 0 ? null : childAt(index(bit));
     }
 
     private int index(int bit) {
@@ -102,7 +103,7 @@ final class SharedMap<K, V> {
     }
 
     @SuppressWarnings("unchecked")
-    private Node<K, V> at(int index) {
+    private Node<K, V> childAt(int index) {
       return (Node<K, V>) children[index];
     }
 
@@ -113,7 +114,7 @@ final class SharedMap<K, V> {
       Node<?, ?>[] copy;
       if ((bits & bit) != 0) {
         copy = children.clone();
-        copy[index] = at(index).put(shift + BITS, leaf);
+        copy[index] = childAt(index).put(shift + BITS, leaf);
       } else {
         copy = Arrays.copyOf(children, children.length + 1);
         System.arraycopy(children, index, copy, index + 1, children.length - index);
@@ -125,7 +126,7 @@ final class SharedMap<K, V> {
     @Override
     public void forEach(Consumer<? super V> action) {
       for (int i = 0; i < children.length; i++) {
-        at(i).forEach(action);
+        childAt(i).forEach(action);
       }
     }
   }

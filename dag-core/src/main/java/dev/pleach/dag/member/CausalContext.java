@@ -4,30 +4,30 @@ package dev.pleach.dag.member;
  * Provides the causal order and the validity of the entries that are in the log when another entry
  * is applied.
  */
-interface PriorEntries {
+interface CausalContext {
   /**
    * The context without concurrency: all earlier entries are ancestors of the entry, and the entry
    * takes effect.
    */
-  PriorEntries ALL =
-      new PriorEntries() {
+  CausalContext SEQUENTIAL =
+      new CausalContext() {
         @Override
-        public boolean isBefore(PlacedEntry earlier, PlacedEntry later) {
+        public boolean happenedBefore(EntryNode earlier, EntryNode later) {
           return true;
         }
 
         @Override
-        public boolean counts(PlacedEntry entry) {
+        public boolean takesEffect(EntryNode entry) {
           return true;
         }
       };
 
   /** Returns true if {@code earlier} is an ancestor of {@code later}. */
-  boolean isBefore(PlacedEntry earlier, PlacedEntry later);
+  boolean happenedBefore(EntryNode earlier, EntryNode later);
 
   /**
    * Returns true unless a more senior member concurrently revoked the permission to write this
    * entry.
    */
-  boolean counts(PlacedEntry entry);
+  boolean takesEffect(EntryNode entry);
 }

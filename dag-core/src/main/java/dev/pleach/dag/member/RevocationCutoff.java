@@ -20,18 +20,18 @@ import java.util.TreeSet;
  * scope id, followed by the first 16 bytes of the digest of each block, sorted and without
  * duplicates. A byte string may list no blocks.
  */
-final class SeenBlocks {
-  static final SeenBlocks NONE = new SeenBlocks(List.of());
+final class RevocationCutoff {
+  static final RevocationCutoff NONE = new RevocationCutoff(List.of());
 
   private static final int SCOPE_BYTES = 8;
 
   private final List<byte[]> rows;
-  private final Map<Long, byte[]> names = new HashMap<>();
+  private final Map<Long, byte[]> prefixes = new HashMap<>();
 
-  private SeenBlocks(List<byte[]> rows) {
+  private RevocationCutoff(List<byte[]> rows) {
     this.rows = rows;
     for (byte[] row : rows) {
-      names.put(Seen.scopeOf(row), Arrays.copyOfRange(row, SCOPE_BYTES, row.length));
+      prefixes.put(Seen.scopeKey(row), Arrays.copyOfRange(row, SCOPE_BYTES, row.length));
     }
   }
 
@@ -40,29 +40,29 @@ final class SeenBlocks {
    *
    * @throws IllegalArgumentException if the byte strings do not have the required layout
    */
-  static SeenBlocks of(List<byte[]> rows) {
+  static RevocationCutoff of(List<byte[]> rows) {
     for (int i = 0; i < rows.size(); i++) {
       checkRow(rows.get(i));
-      if (i > 0 && compareNames(rows.get(i - 1), 0, rows.get(i), 0, SCOPE_BYTES) >= 0) {
+      if (i > 0 && comparePrefixes(rows.get(i - 1), 0, rows.get(i), 0, SCOPE_BYTES) >= 0) {
         throw new IllegalArgumentException("collections must be sorted and without duplicates");
       }
     }
-    return new SeenBlocks(List.copyOf(rows));
+    return new RevocationCutoff(List.copyOf(rows));
   }
 
   private static void checkRow(byte[] row) {
-    if (row.length < SCOPE_BYTES || (row.length - SCOPE_BYTES) % Seen.NAME_BYTES != 0) {
+    if (row.length < SCOPE_BYTES || (row.length - SCOPE_BYTES) % Seen.PREFIX_BYTES != 0) {
       throw new IllegalArgumentException("seen blocks of " + row.length + " bytes");
     }
-    int size = Seen.NAME_BYTES;
-    for (int at = SCOPE_BYTES + size; at < row.length; at += size) {
-      if (compareNames(row, at - size, row, at, size) >= 0) {
+    int size = Seen.PREFIX_BYTES;
+    for (int offset = SCOPE_BYTES + size; offset < row.length; offset += size) {
+      if (comparePrefixes(row, offset - size, row, offset, size) >= 0) {
         throw new IllegalArgumentException("seen blocks must be sorted and without duplicates");
       }
     }
   }
 
-  private static int compareNames(byte[] a, int atA, byte[] b, int atB, int length) {
+  private static int comparePrefixes(byte[] a, int atA, byte[] b, int atB, int length) {
     return Arrays.compareUnsigned(a, atA, atA + length, b, atB, atB + length);
   }
 
@@ -70,42 +70,44 @@ final class SeenBlocks {
    * Encodes the newest blocks of each collection, split into parts of at most {@code bytesMax}
    * bytes.
    */
-  static List<SeenBlocks> of(Map<ScopeId, List<Cid>> tips, int bytesMax) {
-    List<SeenBlocks> parts = new ArrayList<>();
+  static List<RevocationCutoff> of(Map<ScopeId, List<Cid>> tips, int bytesMax) {
+    List<RevocationCutoff> parts = new ArrayList<>();
     List<byte[]> rows = new ArrayList<>();
-    int room = bytesMax;
+    int bytesLeft = bytesMax;
     for (ScopeId scope : tips.keySet().stream().sorted().toList()) {
       SortedSet<byte[]> sorted = new TreeSet<>(Arrays::compareUnsigned);
-      tips.getOrDefault(scope, List.of()).forEach(tip -> sorted.add(Seen.nameOf(tip)));
-      List<byte[]> names = List.copyOf(sorted);
+      tips.getOrDefault(scope, List.of()).forEach(tip -> sorted.add(Seen.digestPrefix(tip)));
+      List<byte[]> prefixes = List.copyOf(sorted);
       int from = 0;
       do {
-        if (room < SCOPE_BYTES + 2 * Seen.NAME_BYTES) {
-          parts.add(new SeenBlocks(List.copyOf(rows)));
+        if (bytesLeft < SCOPE_BYTES + 2 * Seen.PREFIX_BYTES) {
+          parts.add(new RevocationCutoff(List.copyOf(rows)));
           rows.clear();
-          room = bytesMax;
+          bytesLeft = bytesMax;
         }
-        int to = Math.min(names.size(), from + (room - SCOPE_BYTES - 8) / Seen.NAME_BYTES);
-        byte[] row = row(scope, names.subList(from, to));
+        int to =
+            Math.min(prefixes.size(), from + (bytesLeft - SCOPE_BYTES - 8) / Seen.PREFIX_BYTES);
+        byte[] row = row(scope, prefixes.subList(from, to));
         rows.add(row);
-        room -= row.length + 8;
+        bytesLeft -= row.length + 8;
         from = to;
-      } while (from < names.size());
+      } while (from < prefixes.size());
     }
-    parts.add(new SeenBlocks(List.copyOf(rows)));
+    parts.add(new RevocationCutoff(List.copyOf(rows)));
     return parts;
   }
 
-  private static byte[] row(ScopeId scope, List<byte[]> names) {
-    ByteBuffer row = ByteBuffer.allocate(SCOPE_BYTES + names.size() * Seen.NAME_BYTES);
+  private static byte[] row(ScopeId scope, List<byte[]> prefixes) {
+    ByteBuffer row = ByteBuffer.allocate(SCOPE_BYTES + prefixes.size() * Seen.PREFIX_BYTES);
     row.putLong(scope.prefix64());
-    names.forEach(row::put);
+    prefixes.forEach(row::put);
     return row.array();
   }
 
-  static List<SeenBlocks> joined(List<SeenBlocks> some, SeenBlocks more) {
-    List<SeenBlocks> all = new ArrayList<>(some);
-    all.add(more);
+  static List<RevocationCutoff> append(
+      List<RevocationCutoff> cutoffs, RevocationCutoff additional) {
+    List<RevocationCutoff> all = new ArrayList<>(cutoffs);
+    all.add(additional);
     return List.copyOf(all);
   }
 
@@ -117,7 +119,7 @@ final class SeenBlocks {
    * Returns the concatenated digest prefixes of the blocks in a collection, or empty if the
    * collection is not listed.
    */
-  Optional<byte[]> in(ScopeId scope) {
-    return Optional.ofNullable(names.get(scope.prefix64()));
+  Optional<byte[]> prefixesIn(ScopeId scope) {
+    return Optional.ofNullable(prefixes.get(scope.prefix64()));
   }
 }

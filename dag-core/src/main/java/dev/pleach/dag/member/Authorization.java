@@ -1,0 +1,100 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The authorization with which a device wrote an invite, a role assignment or a removal, according
+ * to the state before that entry.
+ *
+ * @param device the device that wrote the entry
+ * @param member the member who owns the device
+ * @param role the role of the member
+ * @param requiredRole the lowest role that may write the entry
+ * @param roleSince the entry since which the member has had this role, or the entry that added the
+ *     member if the member is not an admin or owner
+ * @param deviceSince the entry with which the device joined
+ * @param invite the invite with which the device joined; empty for the device that created the
+ *     database
+ * @param prerequisites the entries that the authorization depends on
+ */
+record Authorization(
+    PublicKey device,
+    Cid member,
+    Role role,
+    Role requiredRole,
+    EntryNode roleSince,
+    EntryNode deviceSince,
+    Optional<EntryNode> invite,
+    List<EntryNode> prerequisites) {
+  /**
+   * Orders members by seniority: owners, then admins, then all others. Within a group, the member
+   * who entered the group earlier is senior.
+   */
+  private static final Comparator<Authorization> BY_MEMBER_SENIORITY =
+      Comparator.comparing(
+              (Authorization authorization) ->
+                  authorization.role.mayInvite() ? authorization.role : Role.RELAY)
+          .reversed()
+          .thenComparing(Authorization::roleSince);
+
+  private static final Comparator<Authorization> BY_DEVICE_SENIORITY =
+      BY_MEMBER_SENIORITY.thenComparing(Authorization::deviceSince);
+
+  private static final Comparator<EntryNode> PROCESSING_ORDER =
+      Comparator.comparing(
+              (EntryNode node) -> node.authorization().orElseThrow(), BY_MEMBER_SENIORITY)
+          .thenComparing(Authorization::stageOf)
+          .thenComparing(node -> node.authorization().orElseThrow(), BY_DEVICE_SENIORITY)
+          .thenComparing(Comparator.naturalOrder());
+
+  boolean isSeniorTo(Authorization other) {
+    return BY_DEVICE_SENIORITY.compare(this, other) < 0;
+  }
+
+  /**
+   * Orders entries that have an authorization: senior members first, and each member's entries in
+   * log order. Among the entries of one member, removals of its other devices come first, then
+   * entries in which it gives up its own permissions, and then all others. As a result, a stolen
+   * device cannot give up the member's permissions, and the other entries of a member who has left
+   * have no effect.
+   */
+  static int compareBySeniority(EntryNode a, EntryNode b) {
+    return PROCESSING_ORDER.compare(a, b);
+  }
+
+  private static int stageOf(EntryNode node) {
+    Authorization authorization = node.authorization().orElseThrow();
+    boolean isOwnDevice =
+        node.entry() instanceof Entry.Out && authorization.requiredRole == Role.RELAY;
+    return authorization.isSelfRevocation(node.entry()) ? 1 : isOwnDevice ? 0 : 2;
+  }
+
+  /**
+   * Returns true if the holder of this authorization gives up one of its own permissions with the
+   * entry.
+   */
+  boolean isSelfRevocation(Entry entry) {
+    return entry instanceof Entry.Decide decide
+        ? decide.member().equals(member)
+        : entry instanceof Entry.Out removal && removal.device().equals(device);
+  }
+
+  /**
+   * Returns true if the entry revokes this authorization for entries that are concurrent with it.
+   */
+  boolean isRevokedBy(Entry entry) {
+    if (entry instanceof Entry.Out removal) {
+      return removal.device().equals(device);
+    }
+    if (entry instanceof Entry.TakeBack revocation) {
+      return invite.isPresent() && invite.get().cid().equals(revocation.invite());
+    }
+    return entry instanceof Entry.Decide decide
+        && decide.member().equals(member)
+        && (decide.role().isEmpty() || decide.role().get().compareTo(requiredRole) < 0);
+  }
+}

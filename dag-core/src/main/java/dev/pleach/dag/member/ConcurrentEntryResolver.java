@@ -1,0 +1,164 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.Cid;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/**
+ * Decides which of the concurrent entries of a member log take effect, and merges them. The class
+ * examines the entries after the last entry that is an ancestor or a descendant of all other
+ * entries.
+ *
+ * <p>Entries of senior members are processed first. An entry that revokes a permission invalidates
+ * the concurrent entries that less senior members wrote with that permission, and all entries that
+ * depend on those entries. Because of this order, no decision needs to be revisited.
+ */
+final class ConcurrentEntryResolver implements CausalContext {
+  private final List<EntryNode> nodes = new ArrayList<>();
+  private final Set<EntryNode> regionNodes;
+  private final Set<EntryNode> invalidated = new HashSet<>();
+  private final EntryNode commonBase;
+
+  private ConcurrentEntryResolver(List<EntryNode> heads) {
+    PriorityQueue<EntryNode> pending = new PriorityQueue<>(Collections.reverseOrder());
+    Set<EntryNode> queued = new HashSet<>(heads);
+    pending.addAll(queued);
+    while (pending.size() > 1) {
+      EntryNode next = pending.remove();
+      nodes.add(next);
+      for (EntryNode link : next.links()) {
+        if (queued.add(link)) {
+          pending.add(link);
+        }
+      }
+    }
+    commonBase = pending.remove();
+    regionNodes = new HashSet<>(nodes);
+    Collections.reverse(nodes);
+    applyRevocations();
+  }
+
+  /** Returns the member state after the given entries and all their ancestors. */
+  static MemberState merge(List<EntryNode> heads, Function<EntryNode, MemberState> after) {
+    ConcurrentEntryResolver region = new ConcurrentEntryResolver(heads);
+    MemberState state = after.apply(region.commonBase);
+    for (EntryNode node : region.nodes) {
+      state = EntryApplier.apply(state, node, region);
+    }
+    return state;
+  }
+
+  private void applyRevocations() {
+    List<EntryNode> authorizedNodes =
+        nodes.stream().filter(node -> node.authorization().isPresent()).toList();
+    Map<Object, List<EntryNode>> byActor = new HashMap<>();
+    for (EntryNode node : authorizedNodes) {
+      Authorization authorization = node.authorization().orElseThrow();
+      byActor.computeIfAbsent(authorization.device(), device -> new ArrayList<>()).add(node);
+      byActor.computeIfAbsent(authorization.member(), member -> new ArrayList<>()).add(node);
+      Optional<Cid> invite =
+          authorization
+              .invite()
+              .map(EntryNode::cid)
+              .filter(by -> !by.equals(authorization.member()));
+      invite.ifPresent(by -> byActor.computeIfAbsent(by, some -> new ArrayList<>()).add(node));
+    }
+    Map<EntryNode, List<EntryNode>> revocations = new TreeMap<>(Authorization::compareBySeniority);
+    for (EntryNode node : authorizedNodes) {
+      if (node.entry() instanceof Entry.Decide decide) {
+        revocations.put(node, byActor.getOrDefault(decide.member(), List.of()));
+      } else if (node.entry() instanceof Entry.Out removal) {
+        revocations.put(node, byActor.getOrDefault(removal.device(), List.of()));
+      } else if (node.entry() instanceof Entry.TakeBack revokeInvite) {
+        revocations.put(node, byActor.getOrDefault(revokeInvite.invite(), List.of()));
+      }
+    }
+    revocations.forEach(
+        (revocation, affected) -> {
+          if (!invalidated.contains(revocation) && invalidateConcurrent(revocation, affected)) {
+            invalidateDependents(authorizedNodes);
+          }
+        });
+  }
+
+  private boolean invalidateConcurrent(EntryNode revocation, List<EntryNode> affected) {
+    Authorization authorization = revocation.authorization().orElseThrow();
+    List<EntryNode> juniors =
+        affected.stream()
+            .filter(node -> node.authorization().orElseThrow().isRevokedBy(revocation.entry()))
+            .filter(
+                node ->
+                    authorization.isSelfRevocation(revocation.entry())
+                        || authorization.isSeniorTo(node.authorization().orElseThrow()))
+            .toList();
+    if (juniors.isEmpty()) {
+      return false;
+    }
+    Set<EntryNode> concurrent = new HashSet<>(juniors);
+    concurrent.removeAll(descendantsAndSelf(revocation));
+    concurrent.removeAll(ancestors(revocation, 0));
+    return invalidated.addAll(concurrent);
+  }
+
+  /** Returns the given entry and its descendants. */
+  private Set<EntryNode> descendantsAndSelf(EntryNode earlier) {
+    Set<EntryNode> after = new HashSet<>(Set.of(earlier));
+    for (EntryNode node : nodes) {
+      if (node.links().stream().anyMatch(after::contains)) {
+        after.add(node);
+      }
+    }
+    return after;
+  }
+
+  /**
+   * Invalidates the entries whose permission depends on an invalidated entry. One pass is enough,
+   * because the prerequisites of an entry come before the entry.
+   */
+  private void invalidateDependents(List<EntryNode> authorizedNodes) {
+    for (EntryNode node : authorizedNodes) {
+      if (node.authorization().orElseThrow().prerequisites().stream()
+          .anyMatch(invalidated::contains)) {
+        invalidated.add(node);
+      }
+    }
+  }
+
+  @Override
+  public boolean takesEffect(EntryNode entry) {
+    return !invalidated.contains(entry);
+  }
+
+  @Override
+  public boolean happenedBefore(EntryNode earlier, EntryNode later) {
+    if (!regionNodes.contains(earlier)) {
+      return true;
+    }
+    return ancestors(later, earlier.height()).contains(earlier);
+  }
+
+  /** Returns the ancestors of an entry within the concurrent region, down to the given height. */
+  private Set<EntryNode> ancestors(EntryNode later, long height) {
+    Set<EntryNode> found = new HashSet<>();
+    Deque<EntryNode> pending = new ArrayDeque<>(List.of(later));
+    while (!pending.isEmpty()) {
+      for (EntryNode link : pending.pop().links()) {
+        if (link.height() >= height && regionNodes.contains(link) && found.add(link)) {
+          pending.push(link);
+        }
+      }
+    }
+    return found;
+  }
+}

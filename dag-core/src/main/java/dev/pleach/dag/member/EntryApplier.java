@@ -1,0 +1,248 @@
+package dev.pleach.dag.member;
+
+import dev.pleach.dag.AuthorId;
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.PublicKey;
+import dev.pleach.dag.ScopeId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Applies one entry to a member state and computes the resulting state. */
+final class EntryApplier {
+  private static final SortedSet<ScopeId> ALL_SCOPES = new TreeSet<>();
+
+  private final EntryNode node;
+  private final CausalContext context;
+
+  private PersistentHashMap<AuthorId, PublicKey> authors;
+  private PersistentHashMap<PublicKey, DeviceRecord> devices;
+  private PersistentHashMap<Cid, DeviceRecord> invites;
+  private PersistentHashMap<Cid, MemberRecord> members;
+  private KeyHistory keys;
+  private CollectionKeyState collectionKeys;
+  private MemberState.@Nullable PublishedScopes publishedScopes;
+
+  private EntryApplier(MemberState before, EntryNode node, CausalContext context) {
+    this.node = node;
+    this.context = context;
+    this.authors = before.authors();
+    this.devices = before.devices();
+    this.invites = before.invites();
+    this.members = before.memberRecords();
+    this.keys = before.keys();
+    this.collectionKeys = before.collectionKeys();
+    this.publishedScopes = before.publishedScopes();
+  }
+
+  /** Returns the state after an entry, or the unchanged state if the entry has no effect. */
+  static MemberState apply(MemberState before, EntryNode node, CausalContext context) {
+    Entry entry = node.entry();
+    boolean isRevocation =
+        entry instanceof Entry.Decide
+            || entry instanceof Entry.Out
+            || entry instanceof Entry.TakeBack;
+    if (isRevocation && !context.takesEffect(node)) {
+      return before;
+    }
+    EntryApplier applier = new EntryApplier(before, node, context);
+    applier.applyEntry(entry);
+    if (isRevocation) {
+      applier.collectionKeys = applier.collectionKeys.withPermissionChange(node, context);
+    }
+    MemberState after =
+        new MemberState(
+            applier.authors,
+            applier.devices,
+            applier.invites,
+            applier.members,
+            applier.keys,
+            applier.collectionKeys,
+            applier.publishedScopes);
+    boolean leavesNoOwner =
+        isRevocation && before.affectsOwner(entry) && after.ownerDevices().isEmpty();
+    return leavesNoOwner ? before : after;
+  }
+
+  private void applyEntry(Entry entry) {
+    if (entry instanceof Entry.Begin begin) {
+      begin(begin);
+    } else if (entry instanceof Entry.Invite invite) {
+      invite(invite);
+    } else if (entry instanceof Entry.InviteDevice invite) {
+      inviteDevice(invite);
+    } else if (entry instanceof Entry.Join join) {
+      join(join);
+    } else if (entry instanceof Entry.Author author) {
+      bindAuthor(author.certificate());
+    } else if (entry instanceof Entry.Decide decide) {
+      MemberRecord row = requirePresent(members.get(decide.member()));
+      RoleAssignment assignment = new RoleAssignment(node, decide.role(), decide.scopes());
+      members = members.put(decide.member(), row.with(assignment, decide.cutoff(), context));
+    } else if (entry instanceof Entry.Out removal) {
+      removeDevice(requirePresent(devices.get(removal.device())), removal.cutoff());
+    } else if (entry instanceof Entry.TakeBack revocation) {
+      revokeInvite(revocation.invite(), revocation.cutoff());
+    } else if (entry instanceof Entry.Key key) {
+      Set<Integer> formerKeyIds = new HashSet<>();
+      key.formerKeys().forEach(old -> formerKeyIds.add(old.id()));
+      recordWrappedKey(key.wrappedKey(), formerKeyIds);
+    } else if (entry instanceof Entry.Scope scope) {
+      publishedScopes = new MemberState.PublishedScopes(scope.secret(), publishedScopes);
+    } else if (entry instanceof Entry.Share share) {
+      collectionKeys = collectionKeys.with(share);
+    }
+  }
+
+  private void begin(Entry.Begin begin) {
+    collectionKeys =
+        begin.hasKeyPerCollection()
+            ? CollectionKeyState.PER_COLLECTION
+            : CollectionKeyState.SINGLE_KEY;
+    addMember(begin.name(), Role.OWNER, ALL_SCOPES, Optional.empty());
+    DeviceRecord device = DeviceRecord.device(begin.certificate(), begin.name());
+    applyChange(
+        device,
+        new DeviceRecord.Change(node, true, node.cid(), Optional.empty()),
+        RevocationCutoff.NONE);
+    bindAuthor(begin.certificate());
+    recordWrappedKey(begin.wrappedKey(), Set.of());
+  }
+
+  private void invite(Entry.Invite invite) {
+    Authorization authorization = node.authorization().orElseThrow();
+    addMember(invite.name(), invite.role(), invite.scopes(), Optional.of(authorization.member()));
+    DeviceRecord.Change change = new DeviceRecord.Change(node, true, node.cid(), Optional.of(node));
+    invites =
+        invites.put(
+            node.cid(),
+            DeviceRecord.invite(
+                invite.key(), invite.point(), invite.name(), invite.expiresMillis(), change));
+    recordWrappedKey(invite.wrappedKey(), Set.of());
+  }
+
+  private void addMember(
+      SealedName name, Role role, SortedSet<ScopeId> scopes, Optional<Cid> invitedBy) {
+    MemberRecord row =
+        new MemberRecord(node, name, invitedBy, List.of(), List.of(), false, List.of());
+    RoleAssignment assignment = new RoleAssignment(node, Optional.of(role), scopes);
+    members =
+        members.put(
+            node.cid(),
+            context.takesEffect(node) ? row.with(assignment, RevocationCutoff.NONE, context) : row);
+  }
+
+  private void inviteDevice(Entry.InviteDevice invite) {
+    Cid member = node.authorization().orElseThrow().member();
+    SealedName name = requirePresent(members.get(member)).name();
+    invites =
+        invites.put(
+            node.cid(),
+            DeviceRecord.invite(
+                invite.key(),
+                invite.point(),
+                name,
+                invite.expiresMillis(),
+                new DeviceRecord.Change(
+                    node, context.takesEffect(node), member, Optional.of(node))));
+    recordWrappedKey(invite.wrappedKey(), Set.of());
+  }
+
+  /**
+   * Applies a join. A device that is already active stays with its member. If the invite was
+   * revoked concurrently or has no effect, the device is recorded but is not active.
+   */
+  private void join(Entry.Join join) {
+    DeviceRecord invite = requirePresent(invites.get(join.invite()));
+    invites = invites.put(join.invite(), invite.withUser(join.certificate().device()));
+    DeviceRecord known = devices.get(join.certificate().device());
+    DeviceRecord device =
+        known != null ? known : DeviceRecord.device(join.certificate(), join.name());
+    if (!device.isActive() || device.changes().isEmpty()) {
+      DeviceRecord.Change inviteChange = invite.effectiveChange();
+      applyChange(
+          device,
+          new DeviceRecord.Change(node, invite.isActive(), invite.member(), inviteChange.invite()),
+          RevocationCutoff.NONE);
+    }
+    bindAuthor(join.certificate());
+    recordWrappedKey(join.wrappedKey(), Set.of());
+  }
+
+  /**
+   * Removes a device and revokes the invites whose secrets the device knows: the invite that it
+   * joined with and the invites that it created, unless they are spent.
+   */
+  private void removeDevice(DeviceRecord device, RevocationCutoff cutoff) {
+    DeviceRecord.Change effective = device.effectiveChange();
+    applyChange(
+        device,
+        new DeviceRecord.Change(node, false, effective.member(), effective.invite()),
+        cutoff);
+    List<Cid> known = new ArrayList<>();
+    invites.forEach(
+        invite -> {
+          if (invite.isActive() && knowsInviteSecret(device, invite)) {
+            known.add(invite.effectiveChange().invite().orElseThrow().cid());
+          }
+        });
+    known.forEach(invite -> revokeInvite(invite, cutoff));
+  }
+
+  private boolean knowsInviteSecret(DeviceRecord device, DeviceRecord invite) {
+    return invite.usedBy().contains(device.key())
+        || device.authors().contains(invite.effectiveChange().invite().orElseThrow().author());
+  }
+
+  /** Revokes an invite and removes the devices that used the invite concurrently. */
+  private void revokeInvite(Cid id, RevocationCutoff cutoff) {
+    DeviceRecord invite = requirePresent(invites.get(id));
+    DeviceRecord.Change effective = invite.effectiveChange();
+    DeviceRecord.Change change =
+        new DeviceRecord.Change(node, false, effective.member(), effective.invite());
+    invites = invites.put(id, invite.with(change, cutoff, context));
+    for (PublicKey user : invite.usedBy()) {
+      DeviceRecord device = requirePresent(devices.get(user));
+      if (device.isActive() && !context.happenedBefore(device.effectiveChange().node(), node)) {
+        removeDevice(device, cutoff);
+      }
+    }
+  }
+
+  private void applyChange(
+      DeviceRecord device, DeviceRecord.Change change, RevocationCutoff cutoff) {
+    devices = devices.put(device.key(), device.with(change, cutoff, context));
+  }
+
+  /**
+   * Binds the entry's author key to a device. An author key belongs only to the first device that
+   * the log binds it to.
+   */
+  private void bindAuthor(DeviceCertificate certificate) {
+    if (!authors.containsKey(node.author())) {
+      authors = authors.put(node.author(), certificate.device());
+      DeviceRecord device = requirePresent(devices.get(certificate.device()));
+      devices = devices.put(device.key(), device.withAuthor(node.author(), certificate));
+    }
+  }
+
+  private void recordWrappedKey(WrappedKey wrappedKey, Set<Integer> formerKeyIds) {
+    DeviceRecord sender = requirePresent(devices.get(requirePresent(authors.get(node.author()))));
+    if (!wrappedKey.isNone() && !keys.contains(wrappedKey.id())) {
+      collectionKeys = collectionKeys.withNewKey(node, context);
+    }
+    keys = keys.with(wrappedKey, AgreementKey.recipientId(sender.point()), formerKeyIds);
+  }
+
+  private static <T> T requirePresent(@Nullable T value) {
+    if (value == null) {
+      throw new IllegalStateException("an entry of the member log was added before its links");
+    }
+    return value;
+  }
+}
