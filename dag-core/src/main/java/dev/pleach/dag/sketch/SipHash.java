@@ -67,11 +67,11 @@ public final class SipHash {
    * Returns the 64-bit hash of two full words and a final word, given as {@link #hash64} would read
    * them. This method allocates no arrays or buffers, because a sketch hashes millions of items.
    */
-  static long words(long k0, long k1, long first, long second, long last) {
+  static long hashWords(long k0, long k1, long first, long second, long last) {
     SipHash state = new SipHash(k0, k1);
-    state.word(first);
-    state.word(second);
-    state.word(last);
+    state.absorbWord(first);
+    state.absorbWord(second);
+    state.absorbWord(last);
     return state.finish(0xff);
   }
 
@@ -112,9 +112,9 @@ public final class SipHash {
     public Output hash(long first, long second) {
       SipHash state = new SipHash(k0, k1);
       state.v1 ^= 0xee;
-      state.word(first);
-      state.word(second);
-      state.word(LENGTH);
+      state.absorbWord(first);
+      state.absorbWord(second);
+      state.absorbWord(LENGTH);
       long left = state.finish(0xee);
       state.v1 ^= 0xdd;
       state.rounds(4);
@@ -125,16 +125,16 @@ public final class SipHash {
   private void absorb(byte[] input) {
     ByteBuffer words = ByteBuffer.wrap(input).order(ByteOrder.LITTLE_ENDIAN);
     while (words.remaining() >= Long.BYTES) {
-      word(words.getLong());
+      absorbWord(words.getLong());
     }
     long last = (long) input.length << 56;
     for (int shift = 0; words.hasRemaining(); shift += 8) {
       last |= (words.get() & 0xffL) << shift;
     }
-    word(last);
+    absorbWord(last);
   }
 
-  private void word(long word) {
+  private void absorbWord(long word) {
     v3 ^= word;
     rounds(2);
     v0 ^= word;

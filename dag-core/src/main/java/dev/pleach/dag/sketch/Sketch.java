@@ -13,7 +13,7 @@ package dev.pleach.dag.sketch;
  */
 public final class Sketch {
   private final SketchKey key;
-  private final Cells cells;
+  private final SymbolArray cells;
 
   /** Creates a sketch with the first {@code count} symbols of the empty set. */
   public Sketch(SketchKind kind, SketchKey key, int count) {
@@ -25,7 +25,7 @@ public final class Sketch {
    */
   public Sketch(SketchKind kind, SketchKey key, int from, int count) {
     this.key = key;
-    cells = Cells.empty(kind, from, count);
+    cells = SymbolArray.empty(kind, from, count);
   }
 
   /**

@@ -40,23 +40,23 @@ public final class SketchDecoder {
    * A decoded item that has been removed from all symbols below {@code index}, which is the next
    * symbol that contains the item.
    */
-  private record Known(SketchItem item, long hash, long sign, int index, long state) {
-    Known next() {
-      long stepped = Mapping.step(state);
-      return new Known(item, hash, sign, Mapping.after(index, stepped), stepped);
+  private record DecodedItem(SketchItem item, long hash, long sign, int index, long state) {
+    DecodedItem next() {
+      long stepped = IndexMapping.step(state);
+      return new DecodedItem(item, hash, sign, IndexMapping.nextIndex(index, stepped), stepped);
     }
   }
 
   private final SketchKind kind;
   private final List<SketchSet> sets;
-  private final SketchEstimate estimate = new SketchEstimate();
+  private final DifferenceEstimator estimate = new DifferenceEstimator();
   private final Set<SketchItem> found = new HashSet<>();
   private final List<SketchDifference> differences = new ArrayList<>();
-  private final Cells cells;
+  private final SymbolArray cells;
 
   /** The decoded items, ordered by the index of their first symbol that has not been added yet. */
-  private final PriorityQueue<Known> known =
-      new PriorityQueue<>(Comparator.comparingInt(Known::index));
+  private final PriorityQueue<DecodedItem> decodedItems =
+      new PriorityQueue<>(Comparator.comparingInt(DecodedItem::index));
 
   private int[] queue = new int[64];
   private int queued;
@@ -73,26 +73,26 @@ public final class SketchDecoder {
     if (this.sets.isEmpty()) {
       throw new IllegalArgumentException("no set to compare");
     }
-    cells = Cells.empty(kind, 0, 0);
+    cells = SymbolArray.empty(kind, 0, 0);
   }
 
   /**
    * Adds the symbols that follow the symbols added so far, and decodes as much as possible.
    *
    * @param remote the symbols of the remote side
-   * @param own the local symbols with the same indexes
+   * @param local the local symbols with the same indexes
    * @return the resulting state; unchanged if the state was no longer {@link State#OPEN}
    * @throws IllegalArgumentException if the symbols do not have the next indexes
    */
-  public State add(Symbols remote, Symbols own) {
+  public State add(Symbols remote, Symbols local) {
     if (state != State.OPEN) {
       return state;
     }
     int from = cells.end();
-    Cells next = remote.minus(own).cells();
+    SymbolArray next = remote.minus(local).cells();
     cells.append(next);
     estimate.add(next);
-    takeOutKnown();
+    removeDecodedItems();
     for (int i = from; i < cells.end(); i++) {
       enqueue(i);
     }
@@ -140,46 +140,48 @@ public final class SketchDecoder {
     long check = cells.check(index);
     for (int set = 0; set < sets.size(); set++) {
       if (sets.get(set).key().hash(kind, item) == check) {
-        take(index, new SketchDifference(set, item, counter > 0), check);
+        acceptDifference(index, new SketchDifference(set, item, counter > 0), check);
         return;
       }
     }
   }
 
-  private void take(int index, SketchDifference difference, long hash) {
+  private void acceptDifference(int index, SketchDifference difference, long hash) {
     SketchItem item = difference.item();
-    boolean isOwn = sets.get(difference.set()).contains(item);
-    if (isOwn == difference.isRemote() || differences.size() >= cells.count() || !found.add(item)) {
+    boolean isLocal = sets.get(difference.set()).contains(item);
+    if (isLocal == difference.isRemote()
+        || differences.size() >= cells.count()
+        || !found.add(item)) {
       state = State.GARBAGE;
       return;
     }
     differences.add(difference);
-    takeOut(item, hash, difference.isRemote() ? -1 : 1);
+    removeFromSymbols(item, hash, difference.isRemote() ? -1 : 1);
     if (!cells.isEmpty(index)) {
       state = State.GARBAGE;
     }
   }
 
-  private void takeOut(SketchItem item, long hash, long sign) {
+  private void removeFromSymbols(SketchItem item, long hash, long sign) {
     int end = cells.end();
     int index = 0;
-    long z = Mapping.start(hash);
+    long z = IndexMapping.start(hash);
     while (index < end) {
       cells.applyTo(index, item, hash, sign);
       enqueue(index);
-      z = Mapping.step(z);
-      index = Mapping.after(index, z);
+      z = IndexMapping.step(z);
+      index = IndexMapping.nextIndex(index, z);
     }
-    known.add(new Known(item, hash, sign, index, z));
+    decodedItems.add(new DecodedItem(item, hash, sign, index, z));
   }
 
   /** Removes the items decoded so far from the newly added symbols only. */
-  private void takeOutKnown() {
+  private void removeDecodedItems() {
     int end = cells.end();
-    while (!known.isEmpty() && known.peek().index() < end) {
-      Known one = known.remove();
-      cells.applyTo(one.index(), one.item(), one.hash(), one.sign());
-      known.add(one.next());
+    while (!decodedItems.isEmpty() && decodedItems.peek().index() < end) {
+      DecodedItem decoded = decodedItems.remove();
+      cells.applyTo(decoded.index(), decoded.item(), decoded.hash(), decoded.sign());
+      decodedItems.add(decoded.next());
     }
   }
 

@@ -35,7 +35,7 @@ public final class SketchKey {
     if (kind == SketchKind.TIPS) {
       last |= Integer.reverseBytes(item.third()) & 0xffff_ffffL;
     }
-    return SipHash.words(
+    return SipHash.hashWords(
         k0, k1, Long.reverseBytes(item.first()), Long.reverseBytes(item.second()), last);
   }
 

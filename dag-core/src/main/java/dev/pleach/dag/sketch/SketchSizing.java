@@ -21,7 +21,7 @@ public final class SketchSizing {
 
   private static final int EXCHANGE_SYMBOLS_FLOOR = 1024;
   private static final int STEP = 16;
-  private static final int ROUGH = 256;
+  private static final int ROUGH_ESTIMATE_SYMBOLS = 256;
   private static final int CHEAP_BYTES = 65_536;
 
   private SketchSizing() {}
@@ -31,23 +31,23 @@ public final class SketchSizing {
    * The result is at least 16 more than the current number.
    *
    * @param kind the kind of the items, which determines the size of a symbol
-   * @param held the current number of symbols
+   * @param currentCount the current number of symbols
    * @param estimate the estimated size of the difference, from {@link SketchDecoder#estimate}
    */
-  public static int next(SketchKind kind, int held, double estimate) {
+  public static int next(SketchKind kind, int currentCount, double estimate) {
     double wanted;
-    if (held < ROUGH) {
+    if (currentCount < ROUGH_ESTIMATE_SYMBOLS) {
       double generous = 2.0 * estimate;
       wanted =
           generous * kind.symbolBytes() <= CHEAP_BYTES
               ? generous
               : Math.min(1.5 * estimate, SCOPE_SYMBOLS);
-    } else if (held < SCOPE_SYMBOLS) {
+    } else if (currentCount < SCOPE_SYMBOLS) {
       wanted = Math.min(1.5 * estimate, SCOPE_SYMBOLS);
     } else {
       wanted = 1.40 * estimate + STEP;
     }
-    return atMost(Math.max(wanted, held + (double) STEP), EXCHANGE_SYMBOLS_MAX);
+    return atMost(Math.max(wanted, currentCount + (double) STEP), EXCHANGE_SYMBOLS_MAX);
   }
 
   /**
@@ -65,8 +65,8 @@ public final class SketchSizing {
   /**
    * Returns the moving average after one more difference. The first difference becomes the average.
    */
-  public static double average(double before, boolean isFirst, double difference) {
-    return isFirst ? difference : before + (difference - before) / 4;
+  public static double average(double previous, boolean isFirst, double difference) {
+    return isFirst ? difference : previous + (difference - previous) / 4;
   }
 
   /**
@@ -78,8 +78,8 @@ public final class SketchSizing {
   }
 
   /** Returns the maximum number of symbols in one exchange between sets of these sizes. */
-  public static int symbolsMax(long own, long claimed) {
-    double half = ((double) own + claimed) / 2;
+  public static int symbolsMax(long localSize, long claimedRemoteSize) {
+    double half = ((double) localSize + claimedRemoteSize) / 2;
     return Math.max(EXCHANGE_SYMBOLS_FLOOR, atMost(half, EXCHANGE_SYMBOLS_MAX));
   }
 

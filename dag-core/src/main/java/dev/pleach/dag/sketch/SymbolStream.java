@@ -29,7 +29,7 @@ public final class SymbolStream {
     states = new long[items.size()];
     indexes = new int[items.size()];
     for (int i = 0; i < states.length; i++) {
-      states[i] = Mapping.start(key.hash(kind, items.get(i)));
+      states[i] = IndexMapping.start(key.hash(kind, items.get(i)));
     }
   }
 
@@ -45,7 +45,7 @@ public final class SymbolStream {
 
   /** Generates the next {@code count} symbols. */
   public Symbols next(int count) {
-    Cells cells = Cells.empty(kind, end, count);
+    SymbolArray cells = SymbolArray.empty(kind, end, count);
     end = cells.end();
     for (int i = 0; i < states.length; i++) {
       if (indexes[i] < end) {
@@ -55,15 +55,15 @@ public final class SymbolStream {
     return new Symbols(cells);
   }
 
-  private void apply(Cells cells, int i) {
+  private void apply(SymbolArray cells, int i) {
     SketchItem item = items.get(i);
     long hash = key.hash(kind, item);
     long state = states[i];
     int index = indexes[i];
     while (index < end) {
       cells.applyTo(index, item, hash, 1);
-      state = Mapping.step(state);
-      index = Mapping.after(index, state);
+      state = IndexMapping.step(state);
+      index = IndexMapping.nextIndex(index, state);
     }
     states[i] = state;
     indexes[i] = index;

@@ -19,15 +19,15 @@ public final class Symbols {
 
   private static final int UVARINT_BYTES_MAX = 9;
 
-  private final Cells cells;
+  private final SymbolArray cells;
 
-  Symbols(Cells cells) {
+  Symbols(SymbolArray cells) {
     this.cells = cells;
   }
 
   /** Returns the symbols of the empty set. */
   public static Symbols none(SketchKind kind, int from, int count) {
-    return new Symbols(Cells.empty(kind, from, count));
+    return new Symbols(SymbolArray.empty(kind, from, count));
   }
 
   /** Returns the type of the items. */
@@ -83,12 +83,12 @@ public final class Symbols {
    * at symbol 0. Returns infinity if there are too few symbols.
    */
   public double estimate() {
-    SketchEstimate estimate = new SketchEstimate();
+    DifferenceEstimator estimate = new DifferenceEstimator();
     estimate.add(cells);
     return estimate.size();
   }
 
-  Cells cells() {
+  SymbolArray cells() {
     return cells;
   }
 
@@ -132,10 +132,10 @@ public final class Symbols {
   public static Optional<Symbols> parse(SketchKind kind, long from, long n, byte[] bytes) {
     int symbolBytesMin = kind.itemBytes() + Long.BYTES + 1;
     int countMax = bytes.length / symbolBytesMin;
-    if (n < 0 || n > ITEMS_MAX || from < 0 || from > Mapping.INDEX_END - countMax) {
+    if (n < 0 || n > ITEMS_MAX || from < 0 || from > IndexMapping.INDEX_END - countMax) {
       return Optional.empty();
     }
-    Cells cells = Cells.empty(kind, (int) from, countMax);
+    SymbolArray cells = SymbolArray.empty(kind, (int) from, countMax);
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int index = (int) from;
     while (in.hasRemaining()) {
@@ -147,7 +147,7 @@ public final class Symbols {
     return Optional.of(new Symbols(cells.copy((int) from, index - (int) from)));
   }
 
-  private static boolean readSymbol(ByteBuffer in, Cells cells, int index, long n) {
+  private static boolean readSymbol(ByteBuffer in, SymbolArray cells, int index, long n) {
     SketchKind kind = cells.kind();
     if (in.remaining() < kind.itemBytes() + Long.BYTES + 1) {
       return false;
@@ -156,11 +156,11 @@ public final class Symbols {
     long second = in.getLong();
     int third = kind == SketchKind.TIPS ? in.getInt() : 0;
     long check = in.getLong();
-    long folded = readUvarint(in);
-    if (folded < 0) {
+    long zigzag = readUvarint(in);
+    if (zigzag < 0) {
       return false;
     }
-    long excess = folded >>> 1 ^ -(folded & 1);
+    long excess = zigzag >>> 1 ^ -(zigzag & 1);
     cells.set(index, new SketchItem(first, second, third), check, expected(n, index) + excess);
     return true;
   }

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * 00..n-1.
  */
 class SipHashTest {
-  private static byte[] upTo(int n) {
+  private static byte[] ascendingBytes(int n) {
     byte[] bytes = new byte[n];
     for (int i = 0; i < n; i++) {
       bytes[i] = (byte) i;
@@ -41,19 +41,21 @@ class SipHashTest {
     "32, ce7cf2722f512771, 7c3956ca5eeafc3e363e9d556546eb68",
     "63, 724506eb4c328a95, 5150d1772f50834a503e069a973fbd7c"
   })
-  void hash_publishedVectors(int length, String hash64, String hash128) {
-    long hash = SipHash.hash64(upTo(16), upTo(length));
-    byte[] least = ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(hash).array();
-    assertThat(HexFormat.of().formatHex(least)).isEqualTo(hash64);
-    assertThat(HexFormat.of().formatHex(SipHash.hash128(upTo(16), upTo(length))))
+  void hash_matchesPublishedVectors(int length, String hash64, String hash128) {
+    long hash = SipHash.hash64(ascendingBytes(16), ascendingBytes(length));
+    byte[] littleEndian =
+        ByteBuffer.allocate(8).order(ByteOrder.LITTLE_ENDIAN).putLong(hash).array();
+    assertThat(HexFormat.of().formatHex(littleEndian)).isEqualTo(hash64);
+    assertThat(
+            HexFormat.of().formatHex(SipHash.hash128(ascendingBytes(16), ascendingBytes(length))))
         .isEqualTo(hash128);
   }
 
   @Test
-  void hashOf16Bytes_isThatOfAnyBytes() {
-    byte[] key = upTo(16);
+  void of16Bytes_matchesTheGeneralHash() {
+    byte[] key = ascendingBytes(16);
     for (int i = 0; i < 100; i++) {
-      byte[] input = upTo(16);
+      byte[] input = ascendingBytes(16);
       input[i % 16] ^= (byte) (37 * i);
       ByteBuffer in = ByteBuffer.wrap(input).order(ByteOrder.LITTLE_ENDIAN);
       SipHash.Output output = new SipHash.Of16Bytes(key).hash(in.getLong(), in.getLong());
@@ -66,7 +68,7 @@ class SipHashTest {
   }
 
   @Test
-  void hash_keyOfAnotherLength_isRefused() {
+  void hash_keyOfWrongLength_throws() {
     assertThatThrownBy(() -> SipHash.hash64(new byte[15], new byte[0]))
         .isInstanceOf(IllegalArgumentException.class);
   }

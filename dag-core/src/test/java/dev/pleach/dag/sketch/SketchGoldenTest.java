@@ -22,7 +22,7 @@ class SketchGoldenTest {
   private static final long[] SEEDS = {0, 1, 2, 0x0123456789abcdefL, -1, Long.MIN_VALUE};
 
   @Test
-  void sketches_areThoseThatWerePromised() {
+  void sketches_matchGoldenFile() {
     assertThat(lines()).containsExactlyElementsOf(golden());
   }
 
@@ -39,12 +39,12 @@ class SketchGoldenTest {
 
   private static String indexes(long hash) {
     List<Integer> indexes = new ArrayList<>();
-    long state = Mapping.start(hash);
+    long state = IndexMapping.start(hash);
     int index = 0;
     for (int i = 0; i < INDEXES; i++) {
       indexes.add(index);
-      state = Mapping.step(state);
-      index = Mapping.after(index, state);
+      state = IndexMapping.step(state);
+      index = IndexMapping.nextIndex(index, state);
     }
     return indexes.stream().map(Object::toString).collect(Collectors.joining(" "));
   }

@@ -42,7 +42,7 @@ class SketchPropertyTest {
   }
 
   @Property(tries = 100)
-  void decode_ofSeveralSetsAddedUp_namesTheSetOfEachItem(
+  void decode_sumOfSeveralSets_identifiesTheSetOfEachItem(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 64) int sets,
       @ForAll @IntRange(max = 10) int changes) {
@@ -83,15 +83,15 @@ class SketchPropertyTest {
     assertThat(one.plus(other)).isEqualTo(union);
     assertThat(union.minus(other)).isEqualTo(one);
 
-    Sketch moving = new Sketch(kind, SketchSamples.KEY, 128);
-    second.forEach(moving::add);
-    first.forEach(moving::add);
-    second.forEach(moving::remove);
-    assertThat(moving.symbols()).isEqualTo(one);
+    Sketch changing = new Sketch(kind, SketchSamples.KEY, 128);
+    second.forEach(changing::add);
+    first.forEach(changing::add);
+    second.forEach(changing::remove);
+    assertThat(changing.symbols()).isEqualTo(one);
   }
 
   @Property(tries = 100)
-  void parse_ofBytes_returnsTheSymbols(
+  void symbols_roundTripThroughBytes(
       @ForAll SketchKind kind,
       @ForAll long seed,
       @ForAll @IntRange(max = 2000) int count,
@@ -107,7 +107,7 @@ class SketchPropertyTest {
   }
 
   @Property(tries = 50)
-  void stream_inAnyRuns_givesThePrefix(
+  void stream_anyBatchSize_givesTheSameSymbolsAsASketch(
       @ForAll SketchKind kind, @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int step) {
     List<SketchItem> items = SketchSamples.items(kind, new Random(seed), 150);
     SymbolStream stream = new SymbolStream(kind, SketchSamples.KEY, items);

@@ -12,7 +12,7 @@ class SketchSizingTest {
   }
 
   @Test
-  void next_fewSymbolsAndDear_stopsOverAt4096() {
+  void next_fewSymbolsAndExpensive_isCappedAt4096() {
     assertThat(SketchSizing.next(SketchKind.DOCUMENTS, 64, 2000)).isEqualTo(3000);
     assertThat(SketchSizing.next(SketchKind.DOCUMENTS, 64, 200_000)).isEqualTo(4096);
   }
@@ -41,13 +41,13 @@ class SketchSizingTest {
   }
 
   @Test
-  void average_firstOneCountsWhole() {
+  void average_firstDifference_becomesTheAverage() {
     assertThat(SketchSizing.average(0, true, 40)).isEqualTo(40);
     assertThat(SketchSizing.average(40, false, 80)).isEqualTo(50);
   }
 
   @Test
-  void symbolsMax_isHalfOfBothWithinBounds() {
+  void symbolsMax_isHalfOfBothSizesWithinBounds() {
     assertThat(SketchSizing.symbolsMax(10, 10)).isEqualTo(1024);
     assertThat(SketchSizing.symbolsMax(10_000, 20_000)).isEqualTo(15_000);
     assertThat(SketchSizing.symbolsMax(1_000_000, Long.MAX_VALUE)).isEqualTo(524_288);

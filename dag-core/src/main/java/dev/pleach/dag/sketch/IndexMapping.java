@@ -15,14 +15,14 @@ package dev.pleach.dag.sketch;
  * <p>The maximum matters once in 2^53 steps, when u is exactly 1. Without the maximum, an item
  * would be added to the same symbol twice.
  */
-final class Mapping {
+final class IndexMapping {
   /** The exclusive upper bound of symbol indexes. */
   static final int INDEX_END = Integer.MAX_VALUE;
 
   private static final long MULTIPLIER = 0xda942042e4dd58b5L;
   private static final double UNIT = 0x1p-53;
 
-  private Mapping() {}
+  private IndexMapping() {}
 
   static long start(long hash) {
     return hash | 1;
@@ -33,8 +33,8 @@ final class Mapping {
   }
 
   /** Returns the index after {@code index}. The caller must already have stepped {@code state}. */
-  static int after(int index, long state) {
-    double next = after((double) index, state);
+  static int nextIndex(int index, long state) {
+    double next = nextIndex((double) index, state);
     return next < INDEX_END ? (int) next : INDEX_END;
   }
 
@@ -43,7 +43,7 @@ final class Mapping {
    * upper bound. A caller that iterates over many indexes thus avoids the conversions between int
    * and double, which would make each step wait for the previous step.
    */
-  static double after(double index, long state) {
+  static double nextIndex(double index, long state) {
     double u = ((state >>> 11) + 1) * UNIT;
     double gap = Math.ceil((index + 1.5) * (1 / Math.sqrt(u) - 1));
     return index + (gap < 1 ? 1 : gap);

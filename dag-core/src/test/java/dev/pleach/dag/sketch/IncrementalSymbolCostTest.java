@@ -12,15 +12,15 @@ import org.junit.jupiter.api.Test;
  * Tests that adding symbols one at a time costs at most a small multiple of adding them all at
  * once.
  */
-class SymbolWorkTest {
+class IncrementalSymbolCostTest {
   private static final SketchKind KIND = SketchKind.TIPS;
 
   @Test
-  void append_oneByOne_growsByAPart() {
-    Cells cells = Cells.empty(KIND, 0, 0);
+  void append_oneByOne_growsCapacityGeometrically() {
+    SymbolArray cells = SymbolArray.empty(KIND, 0, 0);
     Set<Integer> capacities = new HashSet<>();
     for (int i = 0; i < 20_000; i++) {
-      cells.append(Cells.empty(KIND, i, 1));
+      cells.append(SymbolArray.empty(KIND, i, 1));
       capacities.add(cells.capacity());
     }
     assertThat(cells.count()).isEqualTo(20_000);
@@ -29,34 +29,34 @@ class SymbolWorkTest {
   }
 
   @Test
-  void decode_oneByOne_looksAtEachFoundItemWhereItBelongs() {
+  void decode_oneByOne_hashesABoundedNumberOfTimesPerSymbol() {
     Random random = new Random(7);
     List<SketchItem> theirs = SketchSamples.items(KIND, random, 200);
     SymbolStream remote = new SymbolStream(KIND, SketchSamples.KEY, theirs);
     SketchSet none = SketchSamples.set(SketchSamples.KEY, List.of());
-    Counted own = new Counted(none);
+    CountingSketchSet own = new CountingSketchSet(none);
     SketchDecoder decoder = new SketchDecoder(KIND, List.of(own));
     while (decoder.state() == SketchDecoder.State.OPEN) {
-      int held = decoder.held();
-      decoder.add(remote.next(1), Symbols.none(KIND, held, 1));
+      int symbolCount = decoder.held();
+      decoder.add(remote.next(1), Symbols.none(KIND, symbolCount, 1));
     }
     assertThat(decoder.state()).isEqualTo(SketchDecoder.State.DONE);
     assertThat(decoder.differences()).hasSize(200);
-    assertThat(own.keys).isLessThan(20 * decoder.held());
+    assertThat(own.keyRequests).isLessThan(20 * decoder.held());
   }
 
   /** Counts how often the key is requested to hash an item. */
-  private static final class Counted implements SketchSet {
+  private static final class CountingSketchSet implements SketchSet {
     private final SketchSet set;
-    private int keys;
+    private int keyRequests;
 
-    Counted(SketchSet set) {
+    CountingSketchSet(SketchSet set) {
       this.set = set;
     }
 
     @Override
     public SketchKey key() {
-      keys++;
+      keyRequests++;
       return set.key();
     }
 

@@ -13,22 +13,22 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the statistical properties of sketches that the sizing rules and cost estimates assume. The
  * seeds are fixed, so every run has the same results.
  */
-class SketchFiguresTest {
+class SketchStatisticsTest {
   private static final SketchKind KIND = SketchKind.TIPS;
 
   @ParameterizedTest
   @CsvSource({"10, 15, 20, 400", "100, 135, 155, 100", "1000, 1340, 1420, 20"})
-  void symbolsNeeded_areAsPlanned(int difference, int least, int most, int runs) {
+  void symbolsNeeded_areWithinExpectedRange(int difference, int min, int max, int runs) {
     Random random = new Random(difference);
     long sum = 0;
     for (int run = 0; run < runs; run++) {
-      sum += needed(SketchSamples.items(KIND, random, difference));
+      sum += symbolsNeeded(SketchSamples.items(KIND, random, difference));
     }
 
-    assertThat((double) sum / runs).isBetween((double) least, (double) most);
+    assertThat((double) sum / runs).isBetween((double) min, (double) max);
   }
 
-  private static int needed(List<SketchItem> items) {
+  private static int symbolsNeeded(List<SketchItem> items) {
     SymbolStream stream = new SymbolStream(KIND, SketchSamples.KEY, items);
     SketchDecoder decoder =
         new SketchDecoder(KIND, List.of(SketchSamples.set(SketchSamples.KEY, List.of())));
@@ -47,7 +47,8 @@ class SketchFiguresTest {
     "256, 1000, true, 0.21",
     "256, 5000, false, 0.21"
   })
-  void estimate_spreadsAsPlanned(int symbols, int difference, boolean isOneSided, double spread) {
+  void estimate_errorIsWithinExpectedSpread(
+      int symbols, int difference, boolean isOneSided, double spread) {
     int runs = 200;
     double[] ratios = new double[runs];
     Random random = new Random(symbols + difference);
@@ -72,17 +73,17 @@ class SketchFiguresTest {
             SketchSamples.KEY,
             SketchSamples.items(KIND, random, difference - remote),
             symbols);
-    SketchEstimate estimate = new SketchEstimate();
+    DifferenceEstimator estimate = new DifferenceEstimator();
     estimate.add(theirs.minus(ours).cells());
     return estimate.size();
   }
 
   @Test
-  void mapping_touchesAboutSixteenOfTheFirst4096() {
+  void mapping_itemIsInAboutSixteenOfTheFirst4096Symbols() {
     Random random = new Random(3);
     long touched = 0;
     for (int i = 0; i < 10_000; i++) {
-      Cells cells = Cells.empty(KIND, 0, SketchSizing.SCOPE_SYMBOLS);
+      SymbolArray cells = SymbolArray.empty(KIND, 0, SketchSizing.SCOPE_SYMBOLS);
       cells.apply(SketchItem.of(1, 1), random.nextLong(), 1);
       for (int index = 0; index < cells.end(); index++) {
         touched += cells.counter(index);

@@ -6,14 +6,14 @@ package dev.pleach.dag.sketch;
  * - rho_i). The mean over i = 4..k-1 of (c_i - rho_i c_0)^2 / (rho_i (1 - rho_i)) is therefore an
  * unbiased estimate of d.
  */
-final class SketchEstimate {
+final class DifferenceEstimator {
   /**
    * The first index that is used. Earlier symbols are too similar to the complete set to be
    * informative.
    */
   private static final int INDEX_MIN = 4;
 
-  private double all;
+  private double totalCount;
   private double sum;
   private int terms;
 
@@ -21,15 +21,15 @@ final class SketchEstimate {
    * Adds the next symbols of a difference. No decoded item may have been removed from the symbols
    * yet.
    */
-  void add(Cells cells) {
+  void add(SymbolArray cells) {
     for (int i = cells.from(); i < cells.end(); i++) {
       if (i == 0) {
-        all = cells.counter(0);
+        totalCount = cells.counter(0);
       }
       if (i >= INDEX_MIN) {
         double rho = 2.0 / (i + 2);
-        double off = cells.counter(i) - rho * all;
-        sum += off * off / (rho * (1 - rho));
+        double deviation = cells.counter(i) - rho * totalCount;
+        sum += deviation * deviation / (rho * (1 - rho));
         terms++;
       }
     }

@@ -7,7 +7,7 @@ import java.util.Arrays;
  * stored as consecutive longs: the sum (two longs, or three for items of 20 bytes), the checksum
  * and the count. All symbols share one array, so a symbol occupies only one or two cache lines.
  */
-final class Cells {
+final class SymbolArray {
   private final SketchKind kind;
   private final int stride;
   private final int from;
@@ -16,7 +16,7 @@ final class Cells {
   /** The number of longs in use. The array may be longer. */
   private int used;
 
-  private Cells(SketchKind kind, int from, long[] words) {
+  private SymbolArray(SketchKind kind, int from, long[] words) {
     this.kind = kind;
     this.from = from;
     this.words = words;
@@ -24,11 +24,11 @@ final class Cells {
     stride = stride(kind);
   }
 
-  static Cells empty(SketchKind kind, int from, int count) {
-    if (from < 0 || count < 0 || count > Mapping.INDEX_END - from) {
+  static SymbolArray empty(SketchKind kind, int from, int count) {
+    if (from < 0 || count < 0 || count > IndexMapping.INDEX_END - from) {
       throw new IllegalArgumentException("invalid range of " + count + " symbols from " + from);
     }
-    return new Cells(kind, from, new long[Math.multiplyExact(count, stride(kind))]);
+    return new SymbolArray(kind, from, new long[Math.multiplyExact(count, stride(kind))]);
   }
 
   private static int stride(SketchKind kind) {
@@ -63,19 +63,21 @@ final class Cells {
   void apply(SketchItem item, long hash, long sign) {
     double end = end();
     double index = 0;
-    for (long state = Mapping.start(hash); index < end; index = Mapping.after(index, state)) {
+    for (long state = IndexMapping.start(hash);
+        index < end;
+        index = IndexMapping.nextIndex(index, state)) {
       if (index >= from) {
         applyAt(((int) index - from) * stride, item, hash, sign);
       }
-      state = Mapping.step(state);
+      state = IndexMapping.step(state);
     }
   }
 
-  private void applyAt(int at, SketchItem item, long hash, long sign) {
+  private void applyAt(int offset, SketchItem item, long hash, long sign) {
     long[] cells = words;
-    cells[at] ^= item.first();
-    cells[at + 1] ^= item.second();
-    int check = at + 2;
+    cells[offset] ^= item.first();
+    cells[offset + 1] ^= item.second();
+    int check = offset + 2;
     if (stride == 5) {
       cells[check] ^= item.third();
       check++;
@@ -90,9 +92,9 @@ final class Cells {
   }
 
   SketchItem sum(int index) {
-    int at = (index - from) * stride;
-    int third = stride == 5 ? (int) words[at + 2] : 0;
-    return new SketchItem(words[at], words[at + 1], third);
+    int offset = (index - from) * stride;
+    int third = stride == 5 ? (int) words[offset + 2] : 0;
+    return new SketchItem(words[offset], words[offset + 1], third);
   }
 
   long check(int index) {
@@ -104,57 +106,57 @@ final class Cells {
   }
 
   void set(int index, SketchItem sum, long check, long counter) {
-    int at = (index - from) * stride;
-    words[at] = sum.first();
-    words[at + 1] = sum.second();
+    int offset = (index - from) * stride;
+    words[offset] = sum.first();
+    words[offset + 1] = sum.second();
     if (stride == 5) {
-      words[at + 2] = sum.third();
+      words[offset + 2] = sum.third();
     }
-    words[at + stride - 2] = check;
-    words[at + stride - 1] = counter;
+    words[offset + stride - 2] = check;
+    words[offset + stride - 1] = counter;
   }
 
   boolean isEmpty(int index) {
-    int at = (index - from) * stride;
+    int offset = (index - from) * stride;
     long any = 0;
-    for (int i = at; i < at + stride; i++) {
+    for (int i = offset; i < offset + stride; i++) {
       any |= words[i];
     }
     return any == 0;
   }
 
   /** Returns a copy of a range of the symbols. */
-  Cells copy(int first, int count) {
+  SymbolArray copy(int first, int count) {
     if (first < from || count < 0 || count > end() - first) {
       throw new IllegalArgumentException(
           count + " symbols from " + first + ", there are " + count() + " from " + from);
     }
-    int at = (first - from) * stride;
-    return new Cells(kind, first, Arrays.copyOfRange(words, at, at + count * stride));
+    int offset = (first - from) * stride;
+    return new SymbolArray(kind, first, Arrays.copyOfRange(words, offset, offset + count * stride));
   }
 
   /**
    * Returns the sum of these symbols and other symbols with the same indexes if {@code sign} is 1,
    * or their difference if {@code sign} is -1.
    */
-  Cells combine(Cells other, long sign) {
+  SymbolArray combine(SymbolArray other, long sign) {
     if (other.kind != kind || other.from != from || other.used != used) {
       throw new IllegalArgumentException("symbols of a different kind or with different indexes");
     }
     long[] sums = Arrays.copyOf(words, used);
-    for (int at = 0; at < sums.length; at += stride) {
-      for (int i = at; i < at + stride - 1; i++) {
+    for (int offset = 0; offset < sums.length; offset += stride) {
+      for (int i = offset; i < offset + stride - 1; i++) {
         sums[i] ^= other.words[i];
       }
-      sums[at + stride - 1] += sign * other.words[at + stride - 1];
+      sums[offset + stride - 1] += sign * other.words[offset + stride - 1];
     }
-    return new Cells(kind, from, sums);
+    return new SymbolArray(kind, from, sums);
   }
 
   /**
    * Appends the symbols that directly follow these symbols. If the array is full, it grows by half.
    */
-  void append(Cells next) {
+  void append(SymbolArray next) {
     if (next.kind != kind || next.from != end()) {
       throw new IllegalArgumentException("symbols from " + next.from + " do not follow " + end());
     }
@@ -167,7 +169,7 @@ final class Cells {
     used = needed;
   }
 
-  boolean sameAs(Cells other) {
+  boolean sameAs(SymbolArray other) {
     return kind == other.kind
         && from == other.from
         && Arrays.equals(words, 0, used, other.words, 0, other.used);
