@@ -58,7 +58,7 @@ public final class DocumentPacks {
    * @param blocks blocks of this document, without duplicates, in any order
    */
   public static List<byte[]> write(DocumentName name, Collection<SignedBlock> blocks) {
-    DocumentView view = new Listed(name, blocks);
+    DocumentView view = new BlockSubsetView(name, blocks);
     SendPlan plan = new SendPlan(view);
     plan.add(Chains.sorted(view, blocks.stream().map(one -> one.block().cid()).toList()));
     List<byte[]> packs = new ArrayList<>();
@@ -85,10 +85,10 @@ public final class DocumentPacks {
    */
   public static Decoded<Part> read(ScopeId scope, byte[] pack) {
     return DagCbor.decodeOpen(
-        pack, BYTES_MAX, NESTING_MAX, reader -> part(scope, reader.value(NESTING_MAX)));
+        pack, BYTES_MAX, NESTING_MAX, reader -> decodePart(scope, reader.value(NESTING_MAX)));
   }
 
-  private static Part part(ScopeId scope, Value value) {
+  private static Part decodePart(ScopeId scope, Value value) {
     if (!(value instanceof Value.ListValue list)
         || list.values().size() < FIELDS
         || !(list.values().get(0) instanceof Value.Int root)
@@ -100,11 +100,14 @@ public final class DocumentPacks {
         || idHash.length() != ID_BYTES) {
       throw new MalformedException("the pack does not have the expected fields");
     }
-    int rootType = (int) within(root, 0xff);
+    int rootType = (int) checkRange(root, 0xff);
     DocumentName name = new DocumentName(scope, rootType, Digest.of(idHash.bytes()));
     PackBody read =
         new PackBody(
-            within(enc, 0xff), within(rawLength, 1 << 30), body.bytes(), signatures.bytes());
+            checkRange(enc, 0xff),
+            checkRange(rawLength, 1 << 30),
+            body.bytes(),
+            signatures.bytes());
     if (!read.isSpoken()) {
       throw new MalformedException(
           "the pack has encoding " + read.enc() + ", which requires a later release");
@@ -119,7 +122,7 @@ public final class DocumentPacks {
     return new Part(name, records.orThrow());
   }
 
-  private static long within(Value.Int number, long max) {
+  private static long checkRange(Value.Int number, long max) {
     if (number.big().signum() < 0
         || number.big().bitLength() > 62
         || number.big().longValue() > max) {
@@ -129,11 +132,11 @@ public final class DocumentPacks {
   }
 
   /** A view of a subset of a document's blocks, with only the operations needed to build packs. */
-  private static final class Listed implements DocumentView {
+  private static final class BlockSubsetView implements DocumentView {
     private final DocumentName name;
     private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
 
-    Listed(DocumentName name, Collection<SignedBlock> blocks) {
+    BlockSubsetView(DocumentName name, Collection<SignedBlock> blocks) {
       this.name = name;
       blocks.forEach(one -> this.blocks.put(one.block().cid(), one));
     }

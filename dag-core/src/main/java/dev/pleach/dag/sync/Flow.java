@@ -12,8 +12,8 @@ public enum Flow {
   NONE;
 
   /** Returns the flow with the given directions. */
-  public static Flow of(boolean takes, boolean sends) {
-    if (takes) {
+  public static Flow of(boolean receives, boolean sends) {
+    if (receives) {
       return sends ? BOTH : IN;
     }
     return sends ? OUT : NONE;

@@ -59,19 +59,20 @@ public final class FrameCodec {
    * @param frameBytesMax the maximum frame length, including the length prefix of the transport
    */
   public static List<byte[]> cut(byte[] message, long number, int frameBytesMax) {
-    int room = frameBytesMax - PREFIX_BYTES;
-    if (message.length + 1 <= room) {
+    int capacity = frameBytesMax - PREFIX_BYTES;
+    if (message.length + 1 <= capacity) {
       byte[] frame = new byte[message.length + 1];
       frame[0] = KIND_WHOLE;
       System.arraycopy(message, 0, frame, 1, message.length);
       return List.of(frame);
     }
-    int payload = room - 1 - Column.numberLength(number) - Column.numberLength(2L * FRAGMENTS_MAX);
+    int payload =
+        capacity - 1 - Column.numberLength(number) - Column.numberLength(2L * FRAGMENTS_MAX);
     List<byte[]> frames = new ArrayList<>();
     for (int from = 0; from < message.length; from += payload) {
       int length = Math.min(payload, message.length - from);
       boolean isLast = from + length == message.length;
-      Column out = new Column(new byte[room], 0, 0);
+      Column out = new Column(new byte[capacity], 0, 0);
       out.putNumber(KIND_FRAGMENT);
       out.putNumber(number);
       out.putNumber(2L * frames.size() + (isLast ? 1 : 0));
@@ -95,9 +96,9 @@ public final class FrameCodec {
         return new Decoded.Bad<>("frames of kind " + kind + " are not spoken");
       }
       long message = in.number("message number", Long.MAX_VALUE);
-      long place = in.number("fragment index", 2L * FRAGMENTS_MAX - 1);
+      long indexAndFin = in.number("fragment index", 2L * FRAGMENTS_MAX - 1);
       return new Decoded.Ok<>(
-          new Frame(kind, message, (int) (place / 2), place % 2 == 1, in.toBytes()));
+          new Frame(kind, message, (int) (indexAndFin / 2), indexAndFin % 2 == 1, in.toBytes()));
     } catch (MalformedException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     }

@@ -117,19 +117,19 @@ public final class PackedItems {
 
   /** Returns 8 bytes of an item as a big-endian number. */
   public long int64(int item, int offset) {
-    return ByteBuffer.wrap(bytes).getLong(at(item) + offset);
+    return ByteBuffer.wrap(bytes).getLong(offsetOf(item) + offset);
   }
 
   /** Returns 4 bytes of an item as an unsigned big-endian number. */
   public long uint32(int item, int offset) {
-    return ByteBuffer.wrap(bytes).getInt(at(item) + offset) & 0xffff_ffffL;
+    return ByteBuffer.wrap(bytes).getInt(offsetOf(item) + offset) & 0xffff_ffffL;
   }
 
   /** Returns up to 8 bytes of an item as a big-endian number. */
   public long bits(int item, int offset, int length) {
     long value = 0;
     for (int i = 0; i < length; i++) {
-      value = value << 8 | bytes[at(item) + offset + i] & 0xff;
+      value = value << 8 | bytes[offsetOf(item) + offset + i] & 0xff;
     }
     return value;
   }
@@ -155,7 +155,7 @@ public final class PackedItems {
 
   /** Returns a digest. */
   public Digest digest(int item) {
-    return Digest.of(Arrays.copyOfRange(bytes, at(item), at(item) + DIGEST_BYTES));
+    return Digest.of(Arrays.copyOfRange(bytes, offsetOf(item), offsetOf(item) + DIGEST_BYTES));
   }
 
   /**
@@ -165,21 +165,21 @@ public final class PackedItems {
    * @param to the end index, exclusive
    */
   public PackedItems part(int from, int to) {
-    return new PackedItems(width, Arrays.copyOfRange(bytes, at(from), at(to)));
+    return new PackedItems(width, Arrays.copyOfRange(bytes, offsetOf(from), offsetOf(to)));
   }
 
   /** Returns true if each item is greater than the previous item, compared as unsigned bytes. */
   public boolean isAscending() {
     for (int i = 1; i < size(); i++) {
-      int at = at(i);
-      if (Arrays.compareUnsigned(bytes, at - width, at, bytes, at, at + width) >= 0) {
+      int start = offsetOf(i);
+      if (Arrays.compareUnsigned(bytes, start - width, start, bytes, start, start + width) >= 0) {
         return false;
       }
     }
     return true;
   }
 
-  private int at(int item) {
+  private int offsetOf(int item) {
     return item * width;
   }
 

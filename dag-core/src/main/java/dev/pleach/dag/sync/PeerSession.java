@@ -72,10 +72,10 @@ public final class PeerSession {
   private static final int HELLO_DOUBLINGS = 2;
 
   /** Sending is suspended if the peer reads none of the queued data for this long. */
-  static final long DEAF_NANOS = 60 * ExchangeTimers.SECOND;
+  static final long STALL_NANOS = 60 * ExchangeTimers.SECOND;
 
   /** The next fragment of a message is considered lost after this time. */
-  private static final long REST_NANOS = 2 * ExchangeTimers.SECOND;
+  private static final long FRAGMENT_WAIT_NANOS = 2 * ExchangeTimers.SECOND;
 
   private static final int FRAME_BYTES_MIN = 1_024;
   private static final long WAKE_MIN = 1_000_000L;
@@ -85,21 +85,21 @@ public final class PeerSession {
   private final DocumentExchanges documents;
   private final ScopeExchanges scopeExchanges;
   private final ScopeComparisons comparisons;
-  private final Reassembly reassembly = new Reassembly();
+  private final Reassembly reassembler = new Reassembly();
   private final List<Timer> timers;
   private boolean isBlocked;
-  private boolean isGreeted;
+  private boolean hasPeerHello;
   private boolean isClosed;
   private int hellosSent;
   private long helloAt = Long.MAX_VALUE;
   private long digestAt = Long.MAX_VALUE;
-  private long wakeSaid = Long.MAX_VALUE;
+  private long reportedWakeAt = Long.MAX_VALUE;
 
   /** The last time at which the peer accepted a frame or nothing was queued. */
-  private long takenAt;
+  private long lastReadAt;
 
   /** The deadline for the next fragment of a partially received message. */
-  private long restUntil = Long.MIN_VALUE;
+  private long fragmentDeadline = Long.MIN_VALUE;
 
   /** Creates a session that retains no state about the peer across connections. */
   public PeerSession(
@@ -134,23 +134,23 @@ public final class PeerSession {
     documents = new DocumentExchanges(context, scopes);
     scopeExchanges = new ScopeExchanges(context, scopes, documents);
     comparisons = scopeExchanges.comparisons();
-    timers = timers();
+    timers = createTimers();
   }
 
   /** A timed event and its due time, which is {@code Long.MAX_VALUE} if it is not scheduled. */
   private record Timer(LongSupplier due, Runnable event) {}
 
   /** Creates all timers of the session. Timers that are due together fire in this order. */
-  private List<Timer> timers() {
+  private List<Timer> createTimers() {
     return List.of(
         // The peer has not answered the HELLO.
         new Timer(() -> helloAt, () -> sendHello(List.of())),
         // Both sides periodically send their scope digests.
-        new Timer(() -> digestAt, this::compareRound),
+        new Timer(() -> digestAt, this::runAntiEntropyRound),
         // The peer has sent nothing for a long time.
         new Timer(context.faults()::silentAt, context.faults()::silent),
         // The peer has read nothing for a long time.
-        new Timer(this::deafAt, this::suspend),
+        new Timer(this::stallDeadline, this::suspend),
         // A document exchange has received no answer.
         new Timer(documents::retryAt, () -> documents.retry(isBusy())),
         // A queued document is due for its exchange.
@@ -168,7 +168,7 @@ public final class PeerSession {
   /** Starts the session by sending HELLO. Call this method when the connection is open. */
   public void start(long nowNanos) {
     context.at(nowNanos);
-    takenAt = nowNanos;
+    lastReadAt = nowNanos;
     context.faults().heard();
     List<SharedScope> attached = scopeExchanges.worthAttaching();
     sendHello(attached);
@@ -181,18 +181,21 @@ public final class PeerSession {
     context.at(nowNanos);
     context.faults().heard();
     Decoded<FrameCodec.Frame> read = FrameCodec.read(frame);
-    Decoded<Optional<byte[]>> whole =
+    Decoded<Optional<byte[]>> reassembled =
         read instanceof Decoded.Ok<FrameCodec.Frame> ok
-            ? reassembly.take(ok.get())
+            ? reassembler.take(ok.get())
             : new Decoded.Bad<>(read.refusal().orElse(""));
     if (frame.length > context.options().frameBytesMax()) {
-      garbage("a frame of " + frame.length + " bytes");
-    } else if (whole instanceof Decoded.Bad<Optional<byte[]>> bad) {
-      garbage(bad.reason());
+      rejectMalformed("a frame of " + frame.length + " bytes");
+    } else if (reassembled instanceof Decoded.Bad<Optional<byte[]>> bad) {
+      rejectMalformed(bad.reason());
     } else {
-      whole.orThrow().ifPresentOrElse(this::message, () -> restUntil = nowNanos + REST_NANOS);
+      reassembled
+          .orThrow()
+          .ifPresentOrElse(
+              this::handleMessage, () -> fragmentDeadline = nowNanos + FRAGMENT_WAIT_NANOS);
     }
-    settle();
+    runPendingWork();
   }
 
   /** Reports backpressure: {@link #poll} returns no frames until {@link #writable} is called. */
@@ -204,7 +207,7 @@ public final class PeerSession {
   public void writable(long nowNanos) {
     context.at(nowNanos);
     isBlocked = false;
-    settle();
+    runPendingWork();
   }
 
   /**
@@ -215,7 +218,7 @@ public final class PeerSession {
   public void stored(DeliveryResult result, long nowNanos) {
     context.at(nowNanos);
     documents.stored(result);
-    settle();
+    runPendingWork();
   }
 
   /**
@@ -228,7 +231,7 @@ public final class PeerSession {
   public void appended(DocumentId document, List<SignedBlock> blocks, long nowNanos) {
     context.at(nowNanos);
     documents.appended(document, blocks);
-    settle();
+    runPendingWork();
   }
 
   /**
@@ -242,26 +245,26 @@ public final class PeerSession {
   /** Reports that the set of joined scopes has changed. */
   public void scopesChanged(long nowNanos) {
     context.at(nowNanos);
-    if (isGreeted) {
+    if (hasPeerHello) {
       scopeExchanges.scopesChanged();
     }
-    settle();
+    runPendingWork();
   }
 
   /** Works like {@link #scopesChanged}, but examines only the one scope that was joined or left. */
   public void scopeChanged(ScopeId scope, long nowNanos) {
     context.at(nowNanos);
-    if (isGreeted) {
+    if (hasPeerHello) {
       scopeExchanges.scopeChanged(scope);
     }
-    settle();
+    runPendingWork();
   }
 
   /** Schedules a document to be synced with the peer soon. */
   public void wish(DocumentId document, long nowNanos) {
     context.at(nowNanos);
     documents.wish(document);
-    settle();
+    runPendingWork();
   }
 
   /**
@@ -271,7 +274,7 @@ public final class PeerSession {
   public void compare(long nowNanos) {
     context.at(nowNanos);
     scopeExchanges.compare();
-    settle();
+    runPendingWork();
   }
 
   /**
@@ -280,13 +283,13 @@ public final class PeerSession {
    */
   public void tick(long nowNanos) {
     context.at(nowNanos);
-    wakeSaid = Long.MAX_VALUE;
+    reportedWakeAt = Long.MAX_VALUE;
     for (Timer timer : timers) {
       if (timer.due().getAsLong() <= nowNanos) {
         timer.event().run();
       }
     }
-    settle();
+    runPendingWork();
   }
 
   // ---- outputs ----
@@ -303,29 +306,29 @@ public final class PeerSession {
     if (!isBlocked) {
       Optional<byte[]> frame = context.outbox().nextFrame(context.now());
       if (frame.isEmpty()) {
-        settle();
+        runPendingWork();
         frame = context.outbox().nextFrame(context.now());
       }
       if (frame.isPresent()) {
-        takenAt = context.now();
+        lastReadAt = context.now();
         return frame.map(SessionOutput.Send::new);
       }
     }
     if (!context.outbox().hasBacklog()) {
-      takenAt = context.now();
+      lastReadAt = context.now();
     }
-    return context.nextOutput().or(this::wake);
+    return context.nextOutput().or(this::nextWakeUp);
   }
 
-  private Optional<SessionOutput> wake() {
+  private Optional<SessionOutput> nextWakeUp() {
     long next = Long.MAX_VALUE;
     for (Timer timer : timers) {
       next = Math.min(next, timer.due().getAsLong());
     }
-    if (next == wakeSaid || next == Long.MAX_VALUE) {
+    if (next == reportedWakeAt || next == Long.MAX_VALUE) {
       return Optional.empty();
     }
-    wakeSaid = next;
+    reportedWakeAt = next;
     // Postpone a time in the past slightly, or the driver would call tick in a busy loop.
     return Optional.of(new SessionOutput.WakeAt(Math.max(next, context.now() + WAKE_MIN)));
   }
@@ -385,26 +388,26 @@ public final class PeerSession {
   // ---- implementation ----
 
   private boolean isBusy() {
-    return isBlocked || context.now() < restUntil || context.outbox().hasBacklog();
+    return isBlocked || context.now() < fragmentDeadline || context.outbox().hasBacklog();
   }
 
-  private void settle() {
-    listenAgain();
+  private void runPendingWork() {
+    resumeIfReadable();
     context.giveBack();
     documents.settle();
     scopeExchanges.settle();
     scopes.sayWaiting();
   }
 
-  private void compareRound() {
+  private void runAntiEntropyRound() {
     digestAt = context.now() + context.aboutAsLongAs(context.options().digestIntervalNanos());
     scopes.sayRound();
     scopeExchanges.sketches().audit();
   }
 
-  private long deafAt() {
+  private long stallDeadline() {
     boolean isWaiting = context.outbox().hasBacklog() && !context.outbox().isMute();
-    return isWaiting ? takenAt + DEAF_NANOS : Long.MAX_VALUE;
+    return isWaiting ? lastReadAt + STALL_NANOS : Long.MAX_VALUE;
   }
 
   /** Drops all queued work for a peer that reads nothing. Sync restarts when the peer reads. */
@@ -414,10 +417,10 @@ public final class PeerSession {
     comparisons.suspend();
   }
 
-  private void listenAgain() {
+  private void resumeIfReadable() {
     if (context.outbox().isMute() && !isBlocked && context.outbox().isOpen()) {
       context.outbox().unmute();
-      takenAt = context.now();
+      lastReadAt = context.now();
       scopes.sayAll();
     }
   }
@@ -425,33 +428,33 @@ public final class PeerSession {
   /** Sends HELLO, which announces that sketches of the given scopes follow. */
   private void sendHello(List<SharedScope> following) {
     SessionOptions options = context.options();
-    boolean areMany = scopes.areMany();
+    boolean usesSketch = scopes.areMany();
     context
         .outbox()
         .control(
             new Message.Hello(
                 PROTO,
-                context.caps() | (isGreeted ? Message.CAP_GREETED : 0),
+                context.caps() | (hasPeerHello ? Message.CAP_GREETED : 0),
                 options.frameBytesMax(),
                 options.connectionWindowBytes(),
                 scopes.ownNonce(),
                 scopes.form(),
-                areMany ? List.of() : scopes.claimsForHello(),
-                areMany ? Optional.of(scopes.claimSketch()) : Optional.empty(),
+                usesSketch ? List.of() : scopes.claimsForHello(),
+                usesSketch ? Optional.of(scopes.claimSketch()) : Optional.empty(),
                 PackedItems.ofNames(
                     following.stream().map(scope -> scope.ownTag().high()).toList()),
                 context.replica().timeOfDay()));
     hellosSent++;
-    boolean isAgain = !isGreeted && hellosSent < HELLOS_MAX;
+    boolean willRetry = !hasPeerHello && hellosSent < HELLOS_MAX;
     long delay = ExchangeTimers.SECOND << Math.min(hellosSent - 1, HELLO_DOUBLINGS);
     helloAt =
-        isAgain ? context.now() + ExchangeTimers.jitter(delay, context.random()) : Long.MAX_VALUE;
+        willRetry ? context.now() + ExchangeTimers.jitter(delay, context.random()) : Long.MAX_VALUE;
   }
 
-  private void message(byte[] bytes) {
+  private void handleMessage(byte[] bytes) {
     Decoded<Message> decoded = MessageCodec.decode(bytes);
     if (decoded instanceof Decoded.Bad<Message> bad) {
-      garbage(bad.reason());
+      rejectMalformed(bad.reason());
       return;
     }
     Message message = decoded.orThrow();
@@ -462,18 +465,18 @@ public final class PeerSession {
           "sent this side's own HELLO back");
       return;
     }
-    if (isGreeted && message instanceof Message.Hello hello) {
-      greetedAgain(hello);
+    if (hasPeerHello && message instanceof Message.Hello hello) {
+      onRepeatedHello(hello);
       return;
     }
-    if (!isGreeted && message.type() != 0) {
+    if (!hasPeerHello && message.type() != 0) {
       return;
     }
     boolean isFree = Outbox.isExempt(message.type(), bytes.length);
-    charged(message, isFree ? 0 : bytes.length);
+    chargeAndHandle(message, isFree ? 0 : bytes.length);
   }
 
-  private void charged(Message message, int cost) {
+  private void chargeAndHandle(Message message, int cost) {
     Charge charge = new Charge(context, cost);
     if (cost > 0 && !context.connection().window().arrived(cost)) {
       close(SessionOutput.Cause.FLOOD, "sends more than it was granted");
@@ -482,11 +485,11 @@ public final class PeerSession {
     Optional<Exchange> before = exchangeOf(message);
     handle(message, charge);
     Optional<Exchange> exchange = before.isPresent() ? before : exchangeOf(message);
-    boolean isItsOwn =
+    boolean isOfExchange =
         exchange.isPresent()
             && exchange.get().xid() == message.xid()
             && !(message instanceof Message.ScopeDiff); // SCOPE_DIFF ends its own exchange
-    if (cost > 0 && isItsOwn && !charge.belongsTo(exchange.orElseThrow())) {
+    if (cost > 0 && isOfExchange && !charge.belongsTo(exchange.orElseThrow())) {
       context.fault(
           SessionOutput.Severity.GRAVE,
           SessionOutput.Cause.FLOOD,
@@ -500,17 +503,17 @@ public final class PeerSession {
   }
 
   private void handle(Message message, Charge charge) {
-    if (context.outbox().isMute() && !isHeardWhileDeaf(message.type())) {
+    if (context.outbox().isMute() && !isHandledWhileSuspended(message.type())) {
       return;
     }
     switch (message.type()) {
-      case 0 -> greeted((Message.Hello) message);
+      case 0 -> onHello((Message.Hello) message);
       case 1 -> scopeExchanges.digests((Message.ScopeDigests) message);
-      case 2 -> credit((Message.Credit) message);
+      case 2 -> onCredit((Message.Credit) message);
       case 3 -> {
         // An ERR is informational only; the timers retry the refused request.
       }
-      case 4 -> wasReset((Message.Reset) message);
+      case 4 -> onReset((Message.Reset) message);
       case 8 -> scopeExchanges.sketches().scopeSketch((Message.ScopeSketch) message);
       case 9 -> scopeExchanges.scopeMore((Message.ScopeMore) message);
       case 10 -> scopeExchanges.scopeDiff((Message.ScopeDiff) message);
@@ -527,18 +530,18 @@ public final class PeerSession {
   }
 
   /** Returns true for control messages and incoming blocks, which are handled while suspended. */
-  private static boolean isHeardWhileDeaf(int type) {
+  private static boolean isHandledWhileSuspended(int type) {
     return type <= 4 || type == 21 || type >= 32;
   }
 
   /** Resends HELLO if the peer has not received it yet, because it may have been lost. */
-  private void greetedAgain(Message.Hello hello) {
+  private void onRepeatedHello(Message.Hello hello) {
     if ((hello.caps() & Message.CAP_GREETED) == 0 && hellosSent < HELLOS_MAX) {
       sendHello(List.of());
     }
   }
 
-  private void greeted(Message.Hello hello) {
+  private void onHello(Message.Hello hello) {
     if (hello.proto() != PROTO || hello.maxFrame() < FRAME_BYTES_MIN) {
       context.err(ErrorCode.UNSUPPORTED, 0, "protocol " + hello.proto());
       close(
@@ -546,7 +549,7 @@ public final class PeerSession {
           "speaks protocol " + hello.proto() + " in frames of " + hello.maxFrame());
       return;
     }
-    isGreeted = true;
+    hasPeerHello = true;
     helloAt = Long.MAX_VALUE;
     context.greeted(hello.caps(), hello.maxFrame(), hello.credit());
     if (hello.timeOfDay() > 0) {
@@ -557,13 +560,15 @@ public final class PeerSession {
     }
     List<SharedScope> found = scopes.greeted(hello);
     // A sketch reveals which scopes differ; the listener decodes it first and sends their digests.
-    hello.sketch().ifPresent(many -> scopeExchanges.claimed(many, !context.isDialler()));
+    hello
+        .sketch()
+        .ifPresent(claimSketch -> scopeExchanges.claimed(claimSketch, !context.isDialler()));
     scopes.sayRest();
     hello.following().names().forEach(scopeExchanges::awaitSketch);
     scopeExchanges.compareAfterHello(found);
   }
 
-  private void credit(Message.Credit credit) {
+  private void onCredit(Message.Credit credit) {
     if (credit.xid() == 0) {
       context.connection().granted(credit.bytes());
     } else {
@@ -578,13 +583,13 @@ public final class PeerSession {
     }
   }
 
-  private void wasReset(Message.Reset reset) {
+  private void onReset(Message.Reset reset) {
     if (!documents.wasReset(reset)) {
       scopeExchanges.wasReset(reset);
     }
   }
 
-  private void garbage(String reason) {
+  private void rejectMalformed(String reason) {
     context.err(ErrorCode.GARBAGE, 0, "");
     context.garbage(reason);
   }

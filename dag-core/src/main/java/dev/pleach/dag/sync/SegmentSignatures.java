@@ -48,17 +48,18 @@ public final class SegmentSignatures {
    * block, the signature of that block is not verified and is omitted from the result.
    */
   public static Verdict judge(List<SignedBlock> blocks) {
-    Map<Cid, Block> vouched = new HashMap<>();
+    Map<Cid, Block> successors = new HashMap<>();
     List<SignedBlock> authenticated = new ArrayList<>();
     List<SignedBlock> unproven = new ArrayList<>();
     List<SignedBlock> refused = new ArrayList<>();
     for (int i = blocks.size() - 1; i >= 0; i--) {
       SignedBlock signed = blocks.get(i);
       Block block = signed.block();
-      boolean isVouched = isVouchedBy(Optional.ofNullable(vouched.get(block.cid())), block);
-      if (isVouched || signed.isVerified()) {
-        authenticated.add(isVouched ? new SignedBlock(block, Optional.empty()) : signed);
-        block.back().ifPresent(back -> vouched.put(back, block));
+      boolean isCovered =
+          isAuthenticatedBy(Optional.ofNullable(successors.get(block.cid())), block);
+      if (isCovered || signed.isVerified()) {
+        authenticated.add(isCovered ? new SignedBlock(block, Optional.empty()) : signed);
+        block.back().ifPresent(back -> successors.put(back, block));
       } else {
         (signed.signature().isPresent() ? refused : unproven).add(signed);
       }
@@ -69,7 +70,7 @@ public final class SegmentSignatures {
     return new Verdict(authenticated, unproven, refused);
   }
 
-  private static boolean isVouchedBy(Optional<Block> later, Block block) {
+  private static boolean isAuthenticatedBy(Optional<Block> later, Block block) {
     AuthorId author = block.author();
     return later.isPresent()
         && later.get().author().equals(author)

@@ -32,10 +32,9 @@ public record SessionOptions(
     check("digestIntervalNanos", digestIntervalNanos, 1_000_000, Long.MAX_VALUE / 4);
   }
 
-  private static void check(String what, long value, long least, long greatest) {
-    if (value < least || value > greatest) {
-      throw new IllegalArgumentException(
-          what + " is " + value + ", must be " + least + ".." + greatest);
+  private static void check(String name, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(name + " is " + value + ", must be " + min + ".." + max);
     }
   }
 

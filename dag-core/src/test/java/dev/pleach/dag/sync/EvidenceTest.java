@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Tests that the deprecated API for fork proofs rejects every proof. */
 class EvidenceTest {
   @Test
-  void proof_isRefusedAsAValue() {
-    SignedBlock signed = Samples.CHAIN.get(0);
+  void forkProof_createdOrDecoded_returnsFailure() {
+    SignedBlock signed = MessageSamples.CHAIN.get(0);
     EquivocationProof.Side side =
         new EquivocationProof.Side(List.of(signed.block()), signed.signature().orElseThrow());
     assertThat(EquivocationProof.of(side, side).refusal()).isPresent();

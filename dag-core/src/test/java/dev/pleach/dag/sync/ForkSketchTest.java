@@ -26,11 +26,11 @@ import org.junit.jupiter.api.Test;
 /** Tests the sync of an author whose forked chains have more blocks than a list can contain. */
 class ForkSketchTest {
   private static final SigningKey FORKER = TestReplica.keyOf("forker");
-  private static final int LONG = 2_400;
+  private static final int CHAIN_LENGTH = 2_400;
 
-  private final SyncWorld world = new SyncWorld(1);
-  private final TestReplica alice = world.replica("alice");
-  private final TestReplica bob = world.replica("bob");
+  private final SyncSimulation simulation = new SyncSimulation(1);
+  private final TestReplica alice = simulation.replica("alice");
+  private final TestReplica bob = simulation.replica("bob");
   private final TestScope atAlice = alice.join("tasks");
   private final TestScope atBob = bob.join("tasks");
   private final DocumentName doc = atAlice.name("doc");
@@ -48,7 +48,7 @@ class ForkSketchTest {
   private static List<SignedBlock> chain(SignedBlock root, int variant) {
     List<SignedBlock> chain = new ArrayList<>();
     Optional<Block> back = Optional.of(root.block());
-    for (int i = 0; i < LONG; i++) {
+    for (int i = 0; i < CHAIN_LENGTH; i++) {
       AuthorId author = root.block().author();
       byte[] payload = {(byte) variant};
       Block block = Block.append(author, root.block().document(), back, List.of(), 1, payload);
@@ -63,73 +63,75 @@ class ForkSketchTest {
     chain.subList(0, bobs).forEach(signed -> bob.store(atBob, doc, signed));
   }
 
-  private void meet() {
-    world.connect("alice", "bob");
-    world.drive(60 * SyncWorld.SECOND);
+  private void sync() {
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(60 * SyncSimulation.SECOND);
     assertThat(atBob.document(doc).cids()).isEqualTo(atAlice.document(doc).cids());
-    assertThat(world.faults).isEmpty();
+    assertThat(simulation.faults).isEmpty();
   }
 
-  private List<Message.Forked> shown() {
-    return world.log.stream()
-        .map(SyncWorld.Sent::message)
+  private List<Message.Forked> advertisedForks() {
+    return simulation.log.stream()
+        .map(SyncSimulation.Sent::message)
         .filter(Message.Need.class::isInstance)
         .flatMap(need -> ((Message.Need) need).forked().stream())
         .toList();
   }
 
   @Test
-  void fewBlocksLacked_areFoundByOneSketch_andSentOnce() {
+  void sync_fewBlocksMissing_usesOneSketchAndSendsEachOnce() {
     fork(20, 30);
-    meet();
-    assertThat(shown()).singleElement().matches(one -> one.form() == Message.FORM_SKETCH);
-    assertThat(world.duplicates()).isZero();
-    assertThat(world.bytesOf(22)).isLessThan(10_000);
+    sync();
+    assertThat(advertisedForks()).singleElement().matches(one -> one.form() == Message.FORM_SKETCH);
+    assertThat(simulation.duplicates()).isZero();
+    assertThat(simulation.bytesOf(22)).isLessThan(10_000);
   }
 
   @Test
-  void manyBlocksLacked_areFoundByALargerSketch_andSentOnce() {
+  void sync_manyBlocksMissing_usesLargerSketchAndSendsEachOnce() {
     fork(300, 300);
-    meet();
-    assertThat(shown()).hasSizeBetween(2, 3).allMatch(one -> one.form() == Message.FORM_SKETCH);
-    assertThat(world.duplicates()).isZero();
+    sync();
+    assertThat(advertisedForks())
+        .hasSizeBetween(2, 3)
+        .allMatch(one -> one.form() == Message.FORM_SKETCH);
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Test
-  void mostBlocksLacked_areShownByAList() {
-    fork(LONG, LONG);
-    meet();
-    assertThat(shown()).anyMatch(one -> one.form() == Message.FORM_LIST);
-    assertThat(world.duplicates()).isZero();
+  void sync_mostBlocksMissing_fallsBackToList() {
+    fork(CHAIN_LENGTH, CHAIN_LENGTH);
+    sync();
+    assertThat(advertisedForks()).anyMatch(one -> one.form() == Message.FORM_LIST);
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Test
-  void underLoss_bothEndEqual() {
-    world.loss = 0.1;
-    world.reordering = 0.2;
+  void sync_withMessageLoss_converges() {
+    simulation.loss = 0.1;
+    simulation.reordering = 0.2;
     fork(20, 300);
-    world.connect("alice", "bob");
-    world.run(120 * SyncWorld.SECOND);
+    simulation.connect("alice", "bob");
+    simulation.run(120 * SyncSimulation.SECOND);
     assertThat(atBob.document(doc).cids()).isEqualTo(atAlice.document(doc).cids());
   }
 
   // ---- peers that do not support sketches or send invalid ones
 
   @Test
-  void peerThatRefusesASketch_isShownASampleFromThenOn() {
+  void exchange_peerRejectedSketch_sendsSampleAfterwards() {
     fork(10, 10);
-    TipSketchMemory memory = new TipSketchMemory();
-    DocumentExchange exchange = exchange(memory);
+    TipSketchMemory estimator = new TipSketchMemory();
+    DocumentExchange exchange = exchange(estimator);
     exchange.open(1);
     assertThat(forms(exchange.message(delta(1), 2))).containsExactly(1L);
     exchange.wasReset(ErrorCode.UNSUPPORTED.number());
-    DocumentExchange next = exchange(memory);
+    DocumentExchange next = exchange(estimator);
     next.open(3);
     assertThat(forms(next.message(delta(1), 4))).containsExactly(0L);
   }
 
   @Test
-  void garbage_isAnsweredByASample_andOnlySoOften() {
+  void need_malformedSketch_isAnsweredWithSampleUpToLimit() {
     fork(10, 10);
     DocumentExchange exchange = exchange(new TipSketchMemory());
     exchange.open(1);
@@ -153,7 +155,7 @@ class ForkSketchTest {
     assertThat(answers).hasSize(ExchangeRepair.COMPARED_MAX).containsOnly(0L);
   }
 
-  private DocumentExchange exchange(TipSketchMemory memory) {
+  private DocumentExchange exchange(TipSketchMemory estimator) {
     return new DocumentExchange(
         new ExchangeSetup(
             new LocalDocument(
@@ -165,7 +167,7 @@ class ForkSketchTest {
             () -> new PackTarget(60_000, false, false),
             new TipCollection.Room(),
             () -> 1,
-            memory));
+            estimator));
   }
 
   private static long author8() {
@@ -175,11 +177,11 @@ class ForkSketchTest {
   private static Message.DocDelta delta(long xid) {
     return new Message.DocDelta(
         xid,
-        Samples.heads(1),
+        MessageSamples.heads(1),
         1,
         PackedItems.none(PackedItems.NAME_BYTES),
         PackedItems.none(PackedItems.TIP_BYTES),
-        Samples.names(author8()),
+        MessageSamples.names(author8()),
         true,
         false);
   }

@@ -24,21 +24,21 @@ class FrameCodecTest {
     return bytes;
   }
 
-  private static Optional<byte[]> take(Reassembly reassembly, byte[] frame) {
-    return reassembly.take(FrameCodec.read(frame).orThrow()).orThrow();
+  private static Optional<byte[]> accept(Reassembly reassembler, byte[] frame) {
+    return reassembler.take(FrameCodec.read(frame).orThrow()).orThrow();
   }
 
   @Test
-  void cut_smallMessage_isOneWholeFrame() {
+  void cut_smallMessage_returnsOneFrame() {
     List<byte[]> frames = FrameCodec.cut(new byte[] {1, 2}, 5, 1_024);
     assertThat(frames).containsExactly(new byte[] {0, 1, 2});
   }
 
   @Test
-  void cut_atTheFrameSize_isWhole_andAboveItIsCut() {
-    List<byte[]> whole = FrameCodec.cut(message(1_020), 0, 1_024);
-    assertThat(whole).hasSize(1);
-    assertThat(whole.get(0)).hasSize(1_024 - FrameCodec.PREFIX_BYTES);
+  void cut_aroundFrameSize_fragmentsOnlyAboveIt() {
+    List<byte[]> complete = FrameCodec.cut(message(1_020), 0, 1_024);
+    assertThat(complete).hasSize(1);
+    assertThat(complete.get(0)).hasSize(1_024 - FrameCodec.PREFIX_BYTES);
     List<byte[]> cut = FrameCodec.cut(message(1_021), 300, 1_024);
     assertThat(cut).hasSize(2).allMatch(frame -> frame.length <= 1_021);
     assertThat(HexFormat.of().formatHex(cut.get(0), 0, 4)).isEqualTo("02ac0200");
@@ -46,35 +46,35 @@ class FrameCodecTest {
   }
 
   @Property(tries = 200)
-  void fragmentsInAnyOrderWithDoubles_giveTheMessage(@ForAll long seed) {
+  void reassembly_shuffledAndDuplicatedFragments_returnsMessageOnce(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] message = message(2_000 + random.nextInt(40_000));
     List<byte[]> frames = new ArrayList<>(FrameCodec.cut(message, 7, 1_024));
     Collections.shuffle(frames, random);
     frames.add(random.nextInt(frames.size()), frames.get(0));
-    Reassembly reassembly = new Reassembly();
-    List<byte[]> whole = new ArrayList<>();
-    frames.forEach(frame -> take(reassembly, frame).ifPresent(whole::add));
-    assertThat(whole).containsExactly(message);
-    assertThat(reassembly.halfReceived()).isZero();
+    Reassembly reassembler = new Reassembly();
+    List<byte[]> complete = new ArrayList<>();
+    frames.forEach(frame -> accept(reassembler, frame).ifPresent(complete::add));
+    assertThat(complete).containsExactly(message);
+    assertThat(reassembler.halfReceived()).isZero();
   }
 
   @Test
-  void reassembly_eightHalfMessages_areKept_andTheNinthReplacesTheOldest() {
-    Reassembly reassembly = new Reassembly();
+  void reassembly_ninthPartialMessage_evictsOldest() {
+    Reassembly reassembler = new Reassembly();
     List<List<byte[]>> cut = new ArrayList<>();
     for (int i = 0; i < 9; i++) {
       cut.add(FrameCodec.cut(message(1_500), i, 1_024));
     }
     for (int i = 0; i < 8; i++) {
-      take(reassembly, cut.get(i).get(0));
+      accept(reassembler, cut.get(i).get(0));
     }
-    assertThat(reassembly.halfReceived()).isEqualTo(8);
-    take(reassembly, cut.get(8).get(0));
-    assertThat(reassembly.halfReceived()).isEqualTo(8);
-    assertThat(take(reassembly, cut.get(8).get(1))).isPresent();
-    assertThat(take(reassembly, cut.get(1).get(1))).isPresent();
-    assertThat(take(reassembly, cut.get(0).get(1))).isEmpty();
+    assertThat(reassembler.halfReceived()).isEqualTo(8);
+    accept(reassembler, cut.get(8).get(0));
+    assertThat(reassembler.halfReceived()).isEqualTo(8);
+    assertThat(accept(reassembler, cut.get(8).get(1))).isPresent();
+    assertThat(accept(reassembler, cut.get(1).get(1))).isPresent();
+    assertThat(accept(reassembler, cut.get(0).get(1))).isEmpty();
   }
 
   @Test
@@ -84,16 +84,16 @@ class FrameCodecTest {
   }
 
   private static Decoded<Optional<byte[]>> join(int length) {
-    Reassembly reassembly = new Reassembly();
+    Reassembly reassembler = new Reassembly();
     Decoded<Optional<byte[]>> last = new Decoded.Bad<>("no frame");
     for (byte[] frame : FrameCodec.cut(new byte[length], 1, 65_536)) {
-      last = reassembly.take(FrameCodec.read(frame).orThrow());
+      last = reassembler.take(FrameCodec.read(frame).orThrow());
     }
     return last;
   }
 
   @Test
-  void read_kindsThatAreNotSpoken_areRefused() {
+  void read_unsupportedOrMalformedFrame_isRefused() {
     assertThat(FrameCodec.read(new byte[] {1, 0, 0}).refusal()).isPresent();
     assertThat(FrameCodec.read(new byte[] {3}).refusal()).isPresent();
     assertThat(FrameCodec.read(new byte[] {}).refusal()).isPresent();
@@ -106,10 +106,10 @@ class FrameCodecTest {
 
   @Property(tries = 2_000)
   void readAndReassemble_randomFrames_neverThrow(@ForAll @Size(max = 20) List<byte[]> frames) {
-    Reassembly reassembly = new Reassembly();
+    Reassembly reassembler = new Reassembly();
     for (byte[] frame : frames) {
-      FrameCodec.read(frame).value().ifPresent(reassembly::take);
+      FrameCodec.read(frame).value().ifPresent(reassembler::take);
     }
-    assertThat(reassembly.halfReceived()).isLessThanOrEqualTo(8);
+    assertThat(reassembler.halfReceived()).isLessThanOrEqualTo(8);
   }
 }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests an honest session against a peer that sends arbitrary messages. */
 class HostilePeerTest {
-  private static final long SECOND = SyncWorld.SECOND;
+  private static final long SECOND = SyncSimulation.SECOND;
   private static final Sum128 NONCE = new Sum128(11, 12);
 
   private final TestReplica alice = new TestReplica(TestReplica.keyOf("alice"));
@@ -50,7 +50,7 @@ class HostilePeerTest {
           alice,
           random::nextLong);
   private final Reassembly tap = new Reassembly();
-  private final List<Message> said = new ArrayList<>();
+  private final List<Message> sent = new ArrayList<>();
   private final List<SessionOutput.PeerFault> faults = new ArrayList<>();
   private final List<Delivery> deliveries = new ArrayList<>();
   private boolean isClosed;
@@ -63,7 +63,7 @@ class HostilePeerTest {
       if (output instanceof SessionOutput.Send send) {
         tap.take(FrameCodec.read(send.frame()).orThrow())
             .orThrow()
-            .ifPresent(bytes -> said.add(MessageCodec.decode(bytes).orThrow()));
+            .ifPresent(bytes -> sent.add(MessageCodec.decode(bytes).orThrow()));
       } else if (output instanceof SessionOutput.PeerFault fault) {
         faults.add(fault);
       } else if (output instanceof SessionOutput.Close) {
@@ -73,44 +73,44 @@ class HostilePeerTest {
       }
     }
     while (storesAtOnce && !deliveries.isEmpty()) {
-      session.stored(alice.take(deliveries.remove(0), new ArrayList<>()), now);
+      session.stored(alice.ingest(deliveries.remove(0), new ArrayList<>()), now);
       drain();
     }
   }
 
-  private void hear(Message message) {
-    hear(MessageCodec.encode(message));
+  private void receive(Message message) {
+    receive(MessageCodec.encode(message));
   }
 
-  private void hear(byte[] message) {
+  private void receive(byte[] message) {
     for (byte[] frame : FrameCodec.cut(message, number++, 65_536)) {
       session.frame(frame, now);
     }
     drain();
   }
 
-  private void greet(boolean isMember) {
+  private void handshake(boolean isMember) {
     session.start(now);
     drain();
     List<Message.ScopeClaim> claims = new ArrayList<>();
     if (isMember) {
       claims.add(new Message.ScopeClaim(tag(), 0, Sum128.ZERO));
     }
-    hear(new Message.Hello(1, 0, 65_536, 1 << 20, NONCE, 0, claims));
+    receive(new Message.Hello(1, 0, 65_536, 1 << 20, NONCE, 0, claims));
   }
 
   private Sum128 tag() {
     return Sum128.of(scope.secret().tag(mallory.peerKey(), alice.peerKey(), NONCE.bytes()));
   }
 
-  private <T extends Message> List<T> said(Class<T> kind) {
-    return said.stream().filter(kind::isInstance).map(kind::cast).toList();
+  private <T extends Message> List<T> sent(Class<T> kind) {
+    return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
   private static Message.DocOpen open(long xid, DocumentId document, Heads heads) {
     PackedItems none = PackedItems.none(8);
     return new Message.DocOpen(
-        xid, document, heads, 1, none, new OpenBody.Listed(true, Samples.tips(1)));
+        xid, document, heads, 1, none, new OpenBody.Listed(true, MessageSamples.tips(1)));
   }
 
   private static Heads someHeads(int count) {
@@ -122,16 +122,16 @@ class HostilePeerTest {
   }
 
   @Test
-  void stranger_learnsNothing() {
+  void requests_fromNonMember_revealNothing() {
     alice.write(scope, doc, 10);
-    greet(false);
-    said.clear();
-    hear(open(2, doc.documentId(), someHeads(1)));
-    hear(new Message.ScopeList(4, Samples.names(1), 0, true, emptyItems()));
-    hear(
+    handshake(false);
+    sent.clear();
+    receive(open(2, doc.documentId(), someHeads(1)));
+    receive(new Message.ScopeList(4, MessageSamples.names(1), 0, true, emptyItems()));
+    receive(
         new Message.Push(
             doc.documentId(), Optional.empty(), 0, new byte[0], new byte[0], Optional.empty()));
-    assertThat(said)
+    assertThat(sent)
         .containsExactly(
             new Message.Reset(2, ErrorCode.NO_DOC.number()),
             new Message.Reset(4, ErrorCode.DENIED.number()),
@@ -144,33 +144,33 @@ class HostilePeerTest {
   }
 
   @Test
-  void unknownDocument_hasTheSameAnswerAsAForeignOne() {
-    greet(true);
-    said.clear();
-    hear(open(2, doc.documentId(), someHeads(1)));
-    assertThat(said).containsExactly(new Message.Reset(2, ErrorCode.NO_DOC.number()));
+  void docOpen_unknownDocument_getsSameAnswerAsUnsharedDocument() {
+    handshake(true);
+    sent.clear();
+    receive(open(2, doc.documentId(), someHeads(1)));
+    assertThat(sent).containsExactly(new Message.Reset(2, ErrorCode.NO_DOC.number()));
   }
 
   @Test
-  void formsOfTheNextStage_getATypedAnswer() {
+  void docOpen_unknownForm_swapsRoles() {
     alice.write(scope, doc, 10);
-    greet(true);
-    said.clear();
-    hear(unspokenOpen(6, doc.documentId(), someHeads(1)));
-    assertThat(said).containsExactlyInAnyOrder(openedAnew(6));
+    handshake(true);
+    sent.clear();
+    receive(openWithUnknownForm(6, doc.documentId(), someHeads(1)));
+    assertThat(sent).containsExactlyInAnyOrder(swappedOpen(6));
   }
 
   /**
    * Returns the expected answer to a DOC_OPEN of an unknown form, with which the sides swap roles.
    */
-  private Message openedAnew(long xid) {
+  private Message swappedOpen(long xid) {
     TestDocument document = scope.document(doc);
     Heads heads = Heads.of(document.heads());
     OpenBody list = new OpenBody.Listed(true, ownTips());
     return new Message.DocOpen(xid, doc.documentId(), heads, 1, PackedItems.none(8), list);
   }
 
-  private static byte[] unspokenOpen(long xid, DocumentId document, Heads heads) {
+  private static byte[] openWithUnknownForm(long xid, DocumentId document, Heads heads) {
     byte[] list = MessageCodec.encode(open(xid, document, heads));
     Value.ListValue fields = (Value.ListValue) DagCbor.decode(list, list.length).orThrow();
     List<Value> changed = new ArrayList<>(fields.values());
@@ -180,17 +180,17 @@ class HostilePeerTest {
 
   /** An earlier release lists the authors that forked, and sends the blocks that prove the fork. */
   @Test
-  void whatAnEarlierReleaseSaysOfForkedChains_isPassedOver() {
+  void forkReports_fromEarlierRelease_areIgnored() {
     alice.write(scope, doc, 10);
     alice.write(scope, doc, 10);
-    greet(true);
-    said.clear();
+    handshake(true);
+    sent.clear();
     Heads first = Heads.of(Frontier.of(scope.document(doc).at(authorOf(alice), 1)));
     OpenBody none = new OpenBody.Listed(true, PackedItems.none(PackedItems.TIP_BYTES));
-    hear(new Message.DocOpen(2, doc.documentId(), first, 1, Samples.names(7), none));
-    assertThat(said).hasOnlyElementsOfType(Message.Pack.class).hasSize(1);
-    hear(DagCbor.encode(Value.of(List.of(Value.of(33), Value.of(new byte[32])))));
-    assertThat(said).hasSize(1);
+    receive(new Message.DocOpen(2, doc.documentId(), first, 1, MessageSamples.names(7), none));
+    assertThat(sent).hasOnlyElementsOfType(Message.Pack.class).hasSize(1);
+    receive(DagCbor.encode(Value.of(List.of(Value.of(33), Value.of(new byte[32])))));
+    assertThat(sent).hasSize(1);
     assertThat(faults).isEmpty();
   }
 
@@ -199,27 +199,27 @@ class HostilePeerTest {
   }
 
   @Test
-  void packOfAnotherEncoding_isRefusedAsUnsupported() {
+  void pack_unknownEncoding_isRefusedAsUnsupported() {
     alice.write(scope, doc, 10);
-    greet(true);
-    hear(open(2, doc.documentId(), someHeads(1)));
-    said.clear();
-    hear(
+    handshake(true);
+    receive(open(2, doc.documentId(), someHeads(1)));
+    sent.clear();
+    receive(
         new Message.Pack(
             2, Optional.empty(), Optional.empty(), 0, true, 99, 0, new byte[9], new byte[0]));
-    assertThat(said).containsExactly(new Message.Reset(2, ErrorCode.UNSUPPORTED.number()));
+    assertThat(sent).containsExactly(new Message.Reset(2, ErrorCode.UNSUPPORTED.number()));
   }
 
   @Test
-  void falseHeads_endInBackoff_andCountOnceTheyComeOftenInARow() {
+  void falseHeads_announcedRepeatedly_failAndThenCountAsFault() {
     alice.write(scope, doc, 10);
-    greet(true);
-    announceInVain(2);
-    assertThat(said(Message.Need.class)).hasSize(2);
-    assertThat(said(Message.Reset.class)).contains(new Message.Reset(2, ErrorCode.LIMIT.number()));
+    handshake(true);
+    announceFalseHeads(2);
+    assertThat(sent(Message.Need.class)).hasSize(2);
+    assertThat(sent(Message.Reset.class)).contains(new Message.Reset(2, ErrorCode.LIMIT.number()));
     assertThat(faults).as("message loss can cause the same failure").isEmpty();
     for (int i = 1; i < RepeatedFaults.CLAIMS_MAX; i++) {
-      announceInVain(2 + 2 * i);
+      announceFalseHeads(2 + 2 * i);
     }
     assertThat(faults)
         .singleElement()
@@ -228,10 +228,10 @@ class HostilePeerTest {
     assertThat(scope.document(doc).heads().heads()).hasSize(1);
   }
 
-  private void announceInVain(long xid) {
-    hear(open(xid, doc.documentId(), someHeads(3)));
+  private void announceFalseHeads(long xid) {
+    receive(open(xid, doc.documentId(), someHeads(3)));
     for (int i = 0; i < 5; i++) {
-      hear(
+      receive(
           new Message.Pack(
               xid, Optional.empty(), Optional.empty(), i, true, 0, 0, new byte[0], new byte[0]));
     }
@@ -242,13 +242,13 @@ class HostilePeerTest {
     for (int i = 0; i < 300; i++) {
       alice.write(scope, scope.name("doc" + i), 10);
     }
-    greet(true);
-    said.clear();
+    handshake(true);
+    sent.clear();
     for (int i = 0; i < 300; i++) {
-      hear(open(2 + 2L * i, scope.name("doc" + i).documentId(), someHeads(1)));
+      receive(open(2 + 2L * i, scope.name("doc" + i).documentId(), someHeads(1)));
     }
     assertThat(session.openExchanges()).isEqualTo(DocumentExchanges.OPEN_MAX);
-    assertThat(said(Message.Reset.class))
+    assertThat(sent(Message.Reset.class))
         .hasSize(300 - DocumentExchanges.OPEN_MAX)
         .allMatch(reset -> reset.code() == ErrorCode.BUSY.number());
   }
@@ -256,12 +256,12 @@ class HostilePeerTest {
   @Test
   void creditExceeded_endsTheConnection() {
     alice.write(scope, doc, 10);
-    greet(true);
+    handshake(true);
     storesAtOnce = false;
     int pushes = 0;
     while (!isClosed && pushes < 100) {
       byte[] many = manyRecords();
-      hear(
+      receive(
           new Message.Push(
               doc.documentId(), Optional.empty(), 0, many, new byte[0], Optional.empty()));
       pushes++;
@@ -272,32 +272,37 @@ class HostilePeerTest {
   }
 
   private static byte[] manyRecords() {
-    return Samples.plain(Collections.nCopies(1_000, Samples.CHAIN.get(0))).body();
+    return MessageSamples.plain(Collections.nCopies(1_000, MessageSamples.CHAIN.get(0))).body();
   }
 
   @Test
-  void introOfAnotherDocument_isGarbage() {
-    greet(true);
-    Message.Intro lie =
+  void push_introOfAnotherDocument_isGraveFault() {
+    handshake(true);
+    Message.Intro wrongIntro =
         new Message.Intro(
             tag().high(), 0, PackedItems.of(32, scope.name("other").idHash().bytes()));
-    hear(
+    receive(
         new Message.Push(
-            doc.documentId(), Optional.of(lie), 0, new byte[0], new byte[0], Optional.empty()));
+            doc.documentId(),
+            Optional.of(wrongIntro),
+            0,
+            new byte[0],
+            new byte[0],
+            Optional.empty()));
     assertThat(deliveries).isEmpty();
     assertThat(faults).hasSize(1);
     assertThat(faults.get(0).severity()).isEqualTo(SessionOutput.Severity.GRAVE);
   }
 
   @Test
-  void scopeListOutOfOrder_isGarbage() {
-    greet(true);
+  void scopeList_outOfOrder_isFault() {
+    handshake(true);
     byte[] items = new byte[32];
     items[0] = 1;
     ScopeItems unsorted = new ScopeItems(Optional.empty(), PackedItems.of(16, items));
-    hear(new Message.ScopeList(2, Samples.names(tag().high()), 0, true, unsorted));
+    receive(new Message.ScopeList(2, MessageSamples.names(tag().high()), 0, true, unsorted));
     assertThat(faults).hasSize(1);
-    assertThat(said(Message.ScopeDiff.class)).isEmpty();
+    assertThat(sent(Message.ScopeDiff.class)).isEmpty();
   }
 
   /**
@@ -305,24 +310,24 @@ class HostilePeerTest {
    * the meantime.
    */
   @Test
-  void scopeListBegunAnew_overlapsWhatWasListed_isNoFault() {
-    greet(true);
-    said.clear();
-    PackedItems names = Samples.names(tag().high());
-    PackedItems some = Samples.docs(4, 1L << 60);
+  void scopeList_restartedWithOverlap_isNotAFault() {
+    handshake(true);
+    sent.clear();
+    PackedItems names = MessageSamples.names(tag().high());
+    PackedItems some = MessageSamples.docs(4, 1L << 60);
     ScopeItems first = new ScopeItems(Optional.empty(), some.part(0, 3));
     ScopeItems rest = new ScopeItems(Optional.empty(), some.part(1, 4));
-    hear(new Message.ScopeList(2, names, 0, false, first));
-    hear(new Message.ScopeList(2, names, 1, true, rest));
+    receive(new Message.ScopeList(2, names, 0, false, first));
+    receive(new Message.ScopeList(2, names, 1, true, rest));
     assertThat(faults).isEmpty();
-    assertThat(said(Message.ScopeDiff.class).stream().flatMap(d -> d.unknown().names().stream()))
+    assertThat(sent(Message.ScopeDiff.class).stream().flatMap(d -> d.unknown().names().stream()))
         .containsExactlyElementsOf(List.of(0L, 1L << 60, 2L << 60, 3L << 60));
   }
 
   /** Each unknown state might be an older state, and checking that requires a graph walk. */
   @Test
   @Tag("long")
-  void manyWrongStates_costNoWalkEach() {
+  void scopeList_manyFalseStates_doesNotWalkEachDocument() {
     int documents = 300;
     Map<Long, DocumentName> byDoc8 = new TreeMap<>(Long::compareUnsigned);
     for (int i = 0; i < documents; i++) {
@@ -332,51 +337,53 @@ class HostilePeerTest {
         alice.write(scope, name, 10);
       }
     }
-    greet(true);
+    handshake(true);
     ByteBuffer items = ByteBuffer.allocate(16 * documents);
     byDoc8.keySet().forEach(doc8 -> items.putLong(doc8).putLong(doc8));
     int before = byDoc8.values().stream().mapToInt(name -> scope.document(name).reads).sum();
     ScopeItems wrong = new ScopeItems(Optional.empty(), PackedItems.of(16, items.array()));
-    hear(new Message.ScopeList(2, Samples.names(tag().high()), 0, true, wrong));
+    receive(new Message.ScopeList(2, MessageSamples.names(tag().high()), 0, true, wrong));
     int after = byDoc8.values().stream().mapToInt(name -> scope.document(name).reads).sum();
     assertThat(after - before).isBetween(documents, 30 * documents);
   }
 
   @Test
-  void otherProtocol_isClosed() {
+  void hello_otherProtocolVersion_closesConnection() {
     session.start(now);
-    hear(new Message.Hello(2, 0, 65_536, 1 << 20, NONCE, 0, List.of()));
+    receive(new Message.Hello(2, 0, 65_536, 1 << 20, NONCE, 0, List.of()));
     assertThat(isClosed).isTrue();
   }
 
   @Property(tries = 300, shrinking = ShrinkingMode.OFF)
-  void anyMessages_neverThrow(@ForAll long seed, @ForAll @Size(max = 30) List<byte[]> noise) {
-    assertThatCode(() -> new HostilePeerTest().beHostile(seed, noise)).doesNotThrowAnyException();
+  void session_arbitraryMessages_neverThrows(
+      @ForAll long seed, @ForAll @Size(max = 30) List<byte[]> noise) {
+    assertThatCode(() -> new HostilePeerTest().sendRandomMessages(seed, noise))
+        .doesNotThrowAnyException();
   }
 
   /** Sends messages of all types with meaningful ids, some of them mutated, while time advances. */
-  private void beHostile(long seed, List<byte[]> noise) {
+  private void sendRandomMessages(long seed, List<byte[]> noise) {
     Random any = new Random(seed);
     for (int i = 0; i < 5; i++) {
       alice.write(scope, doc, 10);
     }
-    greet(true);
-    List<byte[]> words = new ArrayList<>();
-    Samples.all().values().forEach(message -> words.add(MessageCodec.encode(message)));
+    handshake(true);
+    List<byte[]> samples = new ArrayList<>();
+    MessageSamples.all().values().forEach(message -> samples.add(MessageCodec.encode(message)));
     for (int i = 0; i < 60 && !isClosed; i++) {
-      byte[] word = words.get(any.nextInt(words.size())).clone();
+      byte[] sample = samples.get(any.nextInt(samples.size())).clone();
       int kind = any.nextInt(4);
       if (kind == 0) {
-        word[any.nextInt(word.length)] = (byte) any.nextInt(256);
-        hear(word);
+        sample[any.nextInt(sample.length)] = (byte) any.nextInt(256);
+        receive(sample);
       } else if (kind == 1 && !noise.isEmpty()) {
         session.frame(noise.get(any.nextInt(noise.size())), now);
         drain();
       } else {
-        hear(plausible(any));
+        receive(plausible(any));
       }
       if (any.nextInt(4) == 0) {
-        now += any.nextInt(3_000) * SyncWorld.MILLI;
+        now += any.nextInt(3_000) * SyncSimulation.MILLI;
         session.tick(now);
         drain();
       }
@@ -386,10 +393,11 @@ class HostilePeerTest {
   private Message plausible(Random any) {
     long xid = any.nextInt(6);
     PackedItems none = PackedItems.none(8);
-    PackedItems tips = any.nextBoolean() ? Samples.tips(3) : ownTips();
+    PackedItems tips = any.nextBoolean() ? MessageSamples.tips(3) : ownTips();
     Heads heads = any.nextBoolean() ? someHeads(2) : Heads.of(scope.document(doc).heads());
     PackedItems digests = heads.digests();
-    byte[] body = any.nextBoolean() ? new byte[0] : Samples.plain(Samples.CHAIN).body();
+    byte[] body =
+        any.nextBoolean() ? new byte[0] : MessageSamples.plain(MessageSamples.CHAIN).body();
     return switch (any.nextInt(13)) {
       case 0 ->
           new Message.DocOpen(
@@ -424,8 +432,13 @@ class HostilePeerTest {
       case 9 -> new Message.DocMore(xid, any.nextInt(40), any.nextInt(100));
       case 11 ->
           new Message.Need(
-              xid, PackedItems.none(32), PackedItems.none(20), List.of(), Samples.names(7, 9));
-      case 10 -> new Message.DocSymbols(xid, any.nextInt(40), Samples.symbols(2, any.nextInt(40)));
+              xid,
+              PackedItems.none(32),
+              PackedItems.none(20),
+              List.of(),
+              MessageSamples.names(7, 9));
+      case 10 ->
+          new Message.DocSymbols(xid, any.nextInt(40), MessageSamples.symbols(2, any.nextInt(40)));
       case 5 -> new Message.Ack(xid, any.nextInt(3), Optional.of(digests));
       case 6 ->
           new Message.Done(
@@ -433,15 +446,15 @@ class HostilePeerTest {
       case 7 ->
           new Message.ScopeList(
               xid,
-              Samples.names(tag().high()),
+              MessageSamples.names(tag().high()),
               any.nextInt(2),
               any.nextBoolean(),
-              new ScopeItems(Optional.empty(), Samples.docs(2, 1L << 61)));
+              new ScopeItems(Optional.empty(), MessageSamples.docs(2, 1L << 61)));
       default ->
           new Message.ScopeDiff(
               xid,
               any.nextBoolean(),
-              Samples.names(doc.documentId().prefix64()),
+              MessageSamples.names(doc.documentId().prefix64()),
               List.of(),
               List.of());
     };
@@ -453,7 +466,7 @@ class HostilePeerTest {
             ? any.nextLong()
             : Heads.of(scope.document(doc).heads()).state().prefix64();
     byte[] symbols =
-        any.nextBoolean() ? new byte[any.nextInt(200)] : Samples.symbols(any.nextInt(5), 40);
+        any.nextBoolean() ? new byte[any.nextInt(200)] : MessageSamples.symbols(any.nextInt(5), 40);
     return switch (any.nextInt(3)) {
       case 0 -> new OpenBody.Listed(any.nextBoolean(), tips);
       case 1 -> new OpenBody.Sketched(new Sum128(1, any.nextInt(2)), any.nextInt(1_000), symbols);
@@ -466,6 +479,6 @@ class HostilePeerTest {
   }
 
   private static PackedItems names(PackedItems tips) {
-    return Samples.names(tips.name(0));
+    return MessageSamples.names(tips.name(0));
   }
 }

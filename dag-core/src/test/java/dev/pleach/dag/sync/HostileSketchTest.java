@@ -35,13 +35,13 @@ class HostileSketchTest {
           alice,
           random::nextLong);
   private final Reassembly tap = new Reassembly();
-  private final List<Message> said = new ArrayList<>();
+  private final List<Message> sent = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
-  private long now = 5 * SyncWorld.SECOND;
+  private long now = 5 * SyncSimulation.SECOND;
   private long number;
 
   @BeforeEach
-  void greet() {
+  void handshake() {
     for (int i = 0; i < DOCUMENTS; i++) {
       alice.write(scope, scope.name("doc" + i), 5);
     }
@@ -49,8 +49,8 @@ class HostileSketchTest {
     drain();
     List<Message.ScopeClaim> claims =
         List.of(new Message.ScopeClaim(tag(), DOCUMENTS, Sum128.ZERO));
-    hear(new Message.Hello(1, 0, 65_536, 1 << 24, NONCE, 0, claims));
-    said.clear();
+    receive(new Message.Hello(1, 0, 65_536, 1 << 24, NONCE, 0, claims));
+    sent.clear();
   }
 
   private void drain() {
@@ -58,14 +58,14 @@ class HostileSketchTest {
       if (next.get() instanceof SessionOutput.Send send) {
         tap.take(FrameCodec.read(send.frame()).orThrow())
             .orThrow()
-            .ifPresent(bytes -> said.add(MessageCodec.decode(bytes).orThrow()));
+            .ifPresent(bytes -> sent.add(MessageCodec.decode(bytes).orThrow()));
       } else if (next.get() instanceof SessionOutput.PeerFault fault) {
         faults.add(fault.reason());
       }
     }
   }
 
-  private void hear(Message message) {
+  private void receive(Message message) {
     for (byte[] frame : FrameCodec.cut(MessageCodec.encode(message), number++, 65_536)) {
       session.frame(frame, now);
     }
@@ -91,84 +91,84 @@ class HostileSketchTest {
     return bytes;
   }
 
-  private <T extends Message> List<T> said(Class<T> kind) {
-    return said.stream().filter(kind::isInstance).map(kind::cast).toList();
+  private <T extends Message> List<T> sent(Class<T> kind) {
+    return sent.stream().filter(kind::isInstance).map(kind::cast).toList();
   }
 
   /** Returns the number of lists that were sent, each of which may have several parts. */
   private long lists() {
-    return said(Message.ScopeList.class).stream().map(Message.ScopeList::xid).distinct().count();
+    return sent(Message.ScopeList.class).stream().map(Message.ScopeList::xid).distinct().count();
   }
 
   private void assertReset(long xid, ErrorCode code) {
-    assertThat(said(Message.Reset.class)).contains(new Message.Reset(xid, code.number()));
+    assertThat(sent(Message.Reset.class)).contains(new Message.Reset(xid, code.number()));
   }
 
   /** Returns a corrupt sketch, from which an item was subtracted that Alice does not have. */
-  private byte[] spoilt(int count) {
-    scope.spoil();
+  private byte[] corruptSymbols(int count) {
+    scope.corruptSymbols();
     return scope.symbols(0, count).bytes(DOCUMENTS);
   }
 
   @Test
-  void sketch_garbage_isAnsweredByAFreshOneThenByAListThenByRest() {
-    byte[] garbage = spoilt(64);
-    hear(sketch(2, Optional.empty(), 0, new byte[] {1, 2, 3}));
+  void sketch_malformedThreeTimes_triesFreshKeyThenListThenReportsFault() {
+    byte[] garbage = corruptSymbols(64);
+    receive(sketch(2, Optional.empty(), 0, new byte[] {1, 2, 3}));
     assertReset(2, ErrorCode.GARBAGE);
-    List<Message.ScopeSketch> fresh = said(Message.ScopeSketch.class);
+    List<Message.ScopeSketch> fresh = sent(Message.ScopeSketch.class);
     assertThat(fresh).hasSize(1);
     assertThat(fresh.get(0).key()).isPresent();
 
-    hear(new Message.Reset(fresh.get(0).xid(), ErrorCode.BUSY.number()));
-    hear(sketch(4, Optional.empty(), 0, new byte[] {1, 2, 3}));
+    receive(new Message.Reset(fresh.get(0).xid(), ErrorCode.BUSY.number()));
+    receive(sketch(4, Optional.empty(), 0, new byte[] {1, 2, 3}));
     assertReset(4, ErrorCode.GARBAGE);
-    List<Message.ScopeList> lists = said(Message.ScopeList.class);
+    List<Message.ScopeList> lists = sent(Message.ScopeList.class);
     assertThat(lists()).isEqualTo(1);
 
-    hear(new Message.Reset(lists.get(0).xid(), ErrorCode.BUSY.number()));
-    hear(sketch(6, Optional.empty(), 0, garbage.length > 0 ? new byte[] {9} : garbage));
+    receive(new Message.Reset(lists.get(0).xid(), ErrorCode.BUSY.number()));
+    receive(sketch(6, Optional.empty(), 0, garbage.length > 0 ? new byte[] {9} : garbage));
     assertReset(6, ErrorCode.GARBAGE);
     assertThat(faults).hasSize(1);
     assertThat(lists()).isEqualTo(1);
   }
 
   @Test
-  void sketch_noiseWithoutEnd_isAskedForOnlySoOften() {
-    hear(sketch(2, Optional.empty(), 0, noise(0, 64)));
-    int asked = 0;
-    while (asked < said(Message.ScopeMore.class).size()) {
-      Message.ScopeMore more = said(Message.ScopeMore.class).get(asked);
-      asked++;
+  void sketch_endlessRandomSymbols_boundsRequestsForMore() {
+    receive(sketch(2, Optional.empty(), 0, noise(0, 64)));
+    int requests = 0;
+    while (requests < sent(Message.ScopeMore.class).size()) {
+      Message.ScopeMore more = sent(Message.ScopeMore.class).get(requests);
+      requests++;
       if (more.count() > 0) {
         assertThat(more.from() + more.count()).isLessThanOrEqualTo(1_024);
-        hear(
+        receive(
             sketch(2, Optional.empty(), more.from(), noise((int) more.from(), (int) more.count())));
       }
     }
-    assertThat(asked).isLessThan(10);
-    assertThat(session.isIdle() || !said(Message.ScopeSketch.class).isEmpty() || asked > 0)
+    assertThat(requests).isLessThan(10);
+    assertThat(session.isIdle() || !sent(Message.ScopeSketch.class).isEmpty() || requests > 0)
         .isTrue();
   }
 
   @Test
-  void sketch_ofMoreThanWasAsked_isGarbage() {
-    hear(sketch(2, Optional.empty(), 0, noise(0, 5_000)));
+  void sketch_moreSymbolsThanRequested_isResetAsGarbage() {
+    receive(sketch(2, Optional.empty(), 0, noise(0, 5_000)));
     assertReset(2, ErrorCode.GARBAGE);
   }
 
   @Test
-  void sketch_ofAStrangersScope_isDenied() {
+  void sketch_unsharedScope_isDenied() {
     PackedItems tags = PackedItems.ofNames(List.of(77L));
-    hear(
+    receive(
         new Message.ScopeSketch(
             2, tags, List.of(0L), Optional.empty(), DOCUMENTS, 0, noise(0, 64)));
     assertReset(2, ErrorCode.DENIED);
   }
 
   @Test
-  void sketch_ofAnEpochThatIsNotKnown_isUnsupported() {
+  void sketch_unknownEpoch_isUnsupported() {
     PackedItems tags = PackedItems.ofNames(List.of(tag().high()));
-    hear(
+    receive(
         new Message.ScopeSketch(
             2, tags, List.of(7L), Optional.empty(), DOCUMENTS, 0, noise(0, 64)));
     assertReset(2, ErrorCode.UNSUPPORTED);
@@ -176,26 +176,26 @@ class HostileSketchTest {
 
   @Test
   void freshKeys_inQuickSuccession_areRefused() {
-    hear(sketch(2, Optional.of(KEY), 0, noise(0, 64)));
-    hear(sketch(4, Optional.of(KEY), 0, noise(0, 64)));
+    receive(sketch(2, Optional.of(KEY), 0, noise(0, 64)));
+    receive(sketch(4, Optional.of(KEY), 0, noise(0, 64)));
     assertReset(4, ErrorCode.BUSY);
   }
 
   @Test
-  void more_thanAnExchangeMayHave_isRefused() {
-    hear(new Message.ScopeDigests(0, List.of(new Message.ScopeClaim(tag(), 300, Sum128.ZERO))));
-    long xid = said(Message.ScopeSketch.class).get(0).xid();
-    hear(new Message.ScopeMore(xid, 64, 1L << 40));
+  void scopeMore_aboveSymbolLimit_isRefused() {
+    receive(new Message.ScopeDigests(0, List.of(new Message.ScopeClaim(tag(), 300, Sum128.ZERO))));
+    long xid = sent(Message.ScopeSketch.class).get(0).xid();
+    receive(new Message.ScopeMore(xid, 64, 1L << 40));
     assertReset(xid, ErrorCode.LIMIT);
   }
 
   @Test
   void trie_ofAnEarlierRelease_isAnsweredByTheList() {
-    hear(trie(2));
+    receive(trie(2));
     assertReset(2, ErrorCode.SUPERSEDED);
     assertThat(lists()).isEqualTo(1);
     assertThat(
-            said(Message.ScopeList.class).stream()
+            sent(Message.ScopeList.class).stream()
                 .mapToInt(one -> one.items().items().size())
                 .sum())
         .isEqualTo(DOCUMENTS);
@@ -208,11 +208,11 @@ class HostileSketchTest {
   }
 
   @Test
-  void trie_startedAgainAndAgain_isRefused() {
+  void trie_sentRepeatedly_isRefused() {
     for (int i = 0; i < 9; i++) {
-      hear(trie(2 + 2 * i));
-      said(Message.ScopeList.class)
-          .forEach(list -> hear(new Message.Reset(list.xid(), ErrorCode.BUSY.number())));
+      receive(trie(2 + 2 * i));
+      sent(Message.ScopeList.class)
+          .forEach(list -> receive(new Message.Reset(list.xid(), ErrorCode.BUSY.number())));
     }
     assertReset(18, ErrorCode.BUSY);
     assertThat(lists()).isEqualTo(8);

@@ -45,8 +45,8 @@ class LargeDocumentTest {
   private static final Signature SIGNATURE = Signature.of(new byte[64]);
 
   /** A document whose blocks are generated when they are read. */
-  private abstract static class OneDocument implements DocumentView {
-    abstract DeliveryResult take(Delivery delivery);
+  private abstract static class GeneratedDocument implements DocumentView {
+    abstract DeliveryResult ingest(Delivery delivery);
 
     @Override
     public DocumentId id() {
@@ -63,7 +63,7 @@ class LargeDocumentTest {
    * A replica and scope view of a single document. The view is a separate object because the
    * document has its own id.
    */
-  private record OneScope(OneDocument document) implements ReplicaView, ScopeView {
+  private record SingleDocumentScope(GeneratedDocument document) implements ReplicaView, ScopeView {
     @Override
     public Collection<? extends ScopeView> scopes() {
       return List.of(this);
@@ -118,10 +118,10 @@ class LargeDocumentTest {
    * A document that consists of the first blocks of one chain, of which only the digests are
    * stored.
    */
-  private static final class Chain extends OneDocument {
+  private static final class ChainDocument extends GeneratedDocument {
     private static final AuthorId AUTHOR = AuthorId.of(new byte[32]);
     private final CidList cids;
-    private final Map<Cid, Long> lately =
+    private final Map<Cid, Long> recentlyRead =
         new LinkedHashMap<>(16, 0.75f, true) {
           private static final long serialVersionUID = 1;
 
@@ -132,7 +132,7 @@ class LargeDocumentTest {
         };
     private long length;
 
-    Chain(CidList cids, long length) {
+    ChainDocument(CidList cids, long length) {
       this.cids = cids;
       this.length = length;
     }
@@ -169,7 +169,7 @@ class LargeDocumentTest {
 
     @Override
     public List<Tip> tips() {
-      return length == 0 ? List.of() : List.of(new Tip(AUTHOR, length, named(length)));
+      return length == 0 ? List.of() : List.of(new Tip(AUTHOR, length, cidAt(length)));
     }
 
     @Override
@@ -177,15 +177,15 @@ class LargeDocumentTest {
       return length;
     }
 
-    private Cid named(long seq) {
+    private Cid cidAt(long seq) {
       Cid cid = cids.get((int) seq - 1);
-      lately.put(cid, seq);
+      recentlyRead.put(cid, seq);
       return cid;
     }
 
     @Override
     public boolean known(Cid cid) {
-      return lately.getOrDefault(cid, Long.MAX_VALUE) <= length
+      return recentlyRead.getOrDefault(cid, Long.MAX_VALUE) <= length
           || heads().heads().contains(cid)
           || inFirstHalf(cid);
     }
@@ -195,29 +195,29 @@ class LargeDocumentTest {
       long half = cids.size() / 2;
       boolean isHalf = length > half && cids.get((int) half - 1).equals(cid);
       if (isHalf) {
-        lately.put(cid, half);
+        recentlyRead.put(cid, half);
       }
       return isHalf;
     }
 
     @Override
     public List<Cid> at(AuthorId author, long seq) {
-      return seq <= length ? List.of(named(seq)) : List.of();
+      return seq <= length ? List.of(cidAt(seq)) : List.of();
     }
 
     @Override
     public Optional<SignedBlock> block(Cid cid) {
-      Long seq = heads().heads().contains(cid) ? Long.valueOf(length) : lately.get(cid);
+      Long seq = heads().heads().contains(cid) ? Long.valueOf(length) : recentlyRead.get(cid);
       if (seq == null || seq > length) {
         return Optional.empty();
       }
       Block block = block(cids, seq);
-      block.back().ifPresent(back -> lately.put(back, seq - 1));
+      block.back().ifPresent(back -> recentlyRead.put(back, seq - 1));
       return Optional.of(new SignedBlock(block, Optional.of(SIGNATURE)));
     }
 
     @Override
-    DeliveryResult take(Delivery delivery) {
+    DeliveryResult ingest(Delivery delivery) {
       for (PackRecord record : delivery.records()) {
         assertThat(record.block().orThrow().cid()).isEqualTo(cids.get((int) length));
         length++;
@@ -227,7 +227,7 @@ class LargeDocumentTest {
   }
 
   /** A document with many authors and one block for each author. */
-  private static final class Wide extends OneDocument {
+  private static final class ManyHeadsDocument extends GeneratedDocument {
     private final Map<Cid, Block> blocks = new HashMap<>();
     private Frontier frontier = Frontier.EMPTY;
     private List<Tip> tips = List.of();
@@ -278,7 +278,7 @@ class LargeDocumentTest {
     }
 
     @Override
-    DeliveryResult take(Delivery delivery) {
+    DeliveryResult ingest(Delivery delivery) {
       List<Block> more = new ArrayList<>();
       for (PackRecord record : delivery.records()) {
         Block block = record.block().orThrow();
@@ -294,7 +294,7 @@ class LargeDocumentTest {
    * Runs two sessions without latency until neither has any output, and returns the number of bytes
    * sent.
    */
-  private static long talk(OneDocument... documents) {
+  private static long sync(GeneratedDocument... documents) {
     Random random = new Random(1);
     AtomicLong bytes = new AtomicLong();
     PeerSession[] sessions = new PeerSession[2];
@@ -305,69 +305,70 @@ class LargeDocumentTest {
               TestReplica.keyOf("side" + side).publicKey(),
               TestReplica.keyOf("side" + (1 - side)).publicKey(),
               side == 0,
-              new OneScope(documents[side]),
+              new SingleDocumentScope(documents[side]),
               random::nextLong);
       sessions[side].start(1);
     }
-    boolean isMoving = true;
-    while (isMoving) {
-      isMoving = move(0, sessions, documents, bytes) | move(1, sessions, documents, bytes);
+    boolean isActive = true;
+    while (isActive) {
+      isActive =
+          drainOutputs(0, sessions, documents, bytes) | drainOutputs(1, sessions, documents, bytes);
     }
     assertThat(sessions[0].isIdle() && sessions[1].isIdle()).isTrue();
     return bytes.get();
   }
 
-  private static boolean move(
-      int side, PeerSession[] sessions, OneDocument[] documents, AtomicLong bytes) {
-    boolean hasMoved = false;
+  private static boolean drainOutputs(
+      int side, PeerSession[] sessions, GeneratedDocument[] documents, AtomicLong bytes) {
+    boolean hadOutput = false;
     Optional<SessionOutput> next = sessions[side].poll();
     while (next.isPresent()) {
       SessionOutput output = next.get();
-      hasMoved |= !(output instanceof SessionOutput.WakeAt);
+      hadOutput |= !(output instanceof SessionOutput.WakeAt);
       if (output instanceof SessionOutput.Send send) {
         bytes.addAndGet(send.frame().length);
         sessions[1 - side].frame(send.frame(), 2);
       } else if (output instanceof SessionOutput.Deliver deliver) {
-        sessions[side].stored(documents[side].take(deliver.delivery()), 2);
+        sessions[side].stored(documents[side].ingest(deliver.delivery()), 2);
       }
       assertThat(output).isNotInstanceOf(SessionOutput.PeerFault.class);
       next = sessions[side].poll();
     }
-    return hasMoved;
+    return hadOutput;
   }
 
-  private static void chain(int length) {
-    CidList cids = Chain.build(length);
-    Chain full = new Chain(cids, length);
-    Chain empty = new Chain(cids, 0);
-    talk(full, empty);
+  private static void assertChainSyncs(int length) {
+    CidList cids = ChainDocument.build(length);
+    ChainDocument full = new ChainDocument(cids, length);
+    ChainDocument empty = new ChainDocument(cids, 0);
+    sync(full, empty);
     assertThat(empty.blockCount()).isEqualTo(length);
-    Chain half = new Chain(cids, length / 2);
-    talk(half, full);
+    ChainDocument half = new ChainDocument(cids, length / 2);
+    sync(half, full);
     assertThat(half.blockCount()).isEqualTo(length);
   }
 
   private static void heads(int shared, int own) {
     List<Block> common = new ArrayList<>();
     for (int i = 0; i < shared; i++) {
-      common.add(Wide.block(i));
+      common.add(ManyHeadsDocument.block(i));
     }
-    Wide[] sides = {new Wide(), new Wide()};
+    ManyHeadsDocument[] sides = {new ManyHeadsDocument(), new ManyHeadsDocument()};
     for (int side = 0; side < 2; side++) {
       List<Block> blocks = new ArrayList<>(common);
       for (int i = 0; i < own; i++) {
-        blocks.add(Wide.block(shared + side * own + i));
+        blocks.add(ManyHeadsDocument.block(shared + side * own + i));
       }
       sides[side].add(blocks);
     }
-    talk(sides);
+    sync(sides);
     assertThat(sides[0].heads()).isEqualTo(sides[1].heads());
     assertThat(sides[0].blockCount()).isEqualTo(shared + 2L * own);
   }
 
   @Test
   void chainOfTwentyThousand_isStreamed() {
-    chain(20_000);
+    assertChainSyncs(20_000);
   }
 
   @Test
@@ -378,7 +379,7 @@ class LargeDocumentTest {
   @Test
   @Tag("soak")
   void chainOfAMillion_isStreamed() {
-    chain(1_000_000);
+    assertChainSyncs(1_000_000);
   }
 
   @Test

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the encoding, strict decoding and limits of {@link MessageCodec}. */
 class MessageCodecTest {
-  private static final Map<String, Message> SAMPLES = Samples.all();
+  private static final Map<String, Message> SAMPLES = MessageSamples.all();
 
   @Test
   void encode_eachMessage_isGolden() {
@@ -35,7 +35,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void decode_eachMessage_writesBack() {
+  void decode_eachMessage_roundTrips() {
     SAMPLES.forEach(
         (name, message) -> {
           byte[] bytes = MessageCodec.encode(message);
@@ -73,13 +73,13 @@ class MessageCodecTest {
 
   /** An earlier release reported forked chains by sending the blocks of both branches. */
   @Test
-  void decode_numberThirtyThree_isSkipped() {
-    Value blocks = Value.of(List.of(Value.of(Samples.CHAIN.get(0).block().bytes())));
+  void decode_obsoleteType33_isSkipped() {
+    Value blocks = Value.of(List.of(Value.of(MessageSamples.CHAIN.get(0).block().bytes())));
     Value signature = Value.of(new byte[64]);
     assertThat(
             decode(
                     Value.of(33),
-                    Value.of(Samples.DOC.bytes()),
+                    Value.of(MessageSamples.DOC.bytes()),
                     blocks,
                     signature,
                     blocks,
@@ -89,7 +89,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void decode_formsOfTheNextStage_areToldApart() {
+  void decode_formsOfLaterReleases_areRecognised() {
     Value sketch = Value.of(List.of(Value.of(new byte[16]), Value.of(5), Value.of(new byte[3])));
     Message open =
         decode(
@@ -120,7 +120,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void decode_nestingOfEight_isTheMost() {
+  void decode_nestingDeeperThanEight_isRefused() {
     assertThat(MessageCodec.decode(nested(6)).value()).isPresent();
     assertThat(MessageCodec.decode(nested(7)).value()).isPresent();
     assertThat(MessageCodec.decode(nested(8)).refusal()).isPresent();
@@ -135,7 +135,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void b4_formsThatAreNotCanonical_areNoMessages() {
+  void b4_nonCanonicalEncodings_areRefused() {
     for (String hex :
         List.of(
             "83040702", // valid: RESET of exchange 7 with code 2
@@ -151,10 +151,10 @@ class MessageCodecTest {
             "8404" + "0702" + "61ff", // invalid UTF-8 in a trailing field
             "82" + "1840" + "fb7ff8000000000000", // NaN in a message of a future type
             "d9d9f7" + "83040702")) {
-      boolean isRight = hex.equals("83040702");
+      boolean isValid = hex.equals("83040702");
       assertThat(MessageCodec.decode(HexFormat.of().parseHex(hex)).value().isPresent())
           .as(hex)
-          .isEqualTo(isRight);
+          .isEqualTo(isValid);
     }
   }
 
@@ -170,7 +170,7 @@ class MessageCodecTest {
 
   @Test
   void decode_headsThatDoNotAgreeWithTheirNumber_areRefused() {
-    byte[] two = Samples.heads(2).digests().bytes();
+    byte[] two = MessageSamples.heads(2).digests().bytes();
     assertThat(done(2, two).value()).isPresent();
     assertThat(done(1, two).refusal()).isPresent();
     assertThat(done(1_024, two).refusal()).isPresent();
@@ -188,7 +188,7 @@ class MessageCodecTest {
   }
 
   @Test
-  void decode_limits_holdAtNAndNotAtOneMore() {
+  void decode_sizeLimits_acceptMaximumAndRefuseOneMore() {
     assertThat(list(16_000 * 20).value()).isPresent();
     assertThat(list(16_001 * 20).refusal()).isPresent();
     assertThat(list(19).refusal()).isPresent();
@@ -224,9 +224,9 @@ class MessageCodecTest {
 
   @Test
   void decode_messageLength_isBounded() {
-    byte[] most = MessageCodec.encode(packOf(Message.BYTES_MAX - 15));
-    assertThat(most.length).isEqualTo(Message.BYTES_MAX);
-    assertThat(MessageCodec.decode(most).value()).isPresent();
+    byte[] longest = MessageCodec.encode(packOf(Message.BYTES_MAX - 15));
+    assertThat(longest.length).isEqualTo(Message.BYTES_MAX);
+    assertThat(MessageCodec.decode(longest).value()).isPresent();
     assertThat(MessageCodec.decode(new byte[Message.BYTES_MAX + 1]).refusal()).isPresent();
     assertThatThrownBy(() -> MessageCodec.encode(packOf(Message.BYTES_MAX - 14)))
         .isInstanceOf(IllegalArgumentException.class);
@@ -256,11 +256,11 @@ class MessageCodecTest {
         .value()
         .filter(message -> message instanceof Message.Pack)
         .map(message -> (Message.Pack) message)
-        .ifPresent(pack -> PackBody.of(pack).read(Samples.DOC));
+        .ifPresent(pack -> PackBody.of(pack).read(MessageSamples.DOC));
   }
 
   @Property(tries = 100) // of up to 200 items each
-  void groupedItems_writeBack(@ForAll long seed) {
+  void groupedItems_packedAndUnpacked_roundTrip(@ForAll long seed) {
     java.util.Random random = new java.util.Random(seed);
     java.util.TreeSet<Long> names = new java.util.TreeSet<>(Long::compareUnsigned);
     for (int i = random.nextInt(200); i >= 0; i--) {

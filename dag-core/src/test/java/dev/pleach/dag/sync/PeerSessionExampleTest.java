@@ -99,7 +99,7 @@ class PeerSessionExampleTest {
           }
         };
     return new End(
-        session, delivery -> self.take(delivery, new ArrayList<>()), toPeer, this::observe);
+        session, delivery -> self.ingest(delivery, new ArrayList<>()), toPeer, this::observe);
   }
 
   private void observe(SessionOutput output) {
@@ -122,8 +122,8 @@ class PeerSessionExampleTest {
       thread.execute(() -> end.input(end.session::start));
     }
 
-    SessionOutput told = inSync.get(SECONDS_MAX, TimeUnit.SECONDS);
-    assertThat(told).isEqualTo(new SessionOutput.ScopeInSync(atAlice.id()));
+    SessionOutput output = inSync.get(SECONDS_MAX, TimeUnit.SECONDS);
+    assertThat(output).isEqualTo(new SessionOutput.ScopeInSync(atAlice.id()));
     assertThat(thread.submit(atAlice::digest).get()).isEqualTo(thread.submit(atBob::digest).get());
     assertThat(thread.submit(atAlice::documentCount).get()).isEqualTo(2);
   }

@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the sync of two replicas through {@link PeerSession} over a simulated network. */
 class PeerSessionTest {
-  private final SyncWorld world = new SyncWorld(1);
-  private final TestReplica alice = world.replica("alice");
-  private final TestReplica bob = world.replica("bob");
+  private final SyncSimulation simulation = new SyncSimulation(1);
+  private final TestReplica alice = simulation.replica("alice");
+  private final TestReplica bob = simulation.replica("bob");
   private final TestScope atAlice = alice.join("tasks");
   private final TestScope atBob = bob.join("tasks");
   private final DocumentName doc = atAlice.name("doc");
@@ -26,7 +26,7 @@ class PeerSessionTest {
     assertThat(atBob.digest()).isEqualTo(atAlice.digest());
     assertThat(atBob.all().stream().map(d -> d.cids()).toList())
         .isEqualTo(atAlice.all().stream().map(d -> d.cids()).toList());
-    assertThat(world.faults).isEmpty();
+    assertThat(simulation.faults).isEmpty();
   }
 
   private void sharedHistory(int blocks) {
@@ -37,26 +37,26 @@ class PeerSessionTest {
   }
 
   @Test
-  void connect_nothingChanged_saysSoWithinTheGreeting() {
+  void connect_nothingChanged_reportsInSyncAfterHandshake() {
     sharedHistory(10);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(SyncWorld.SECOND);
-    assertThat(world.typesSent()).containsExactly(0, 0);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(SyncSimulation.SECOND);
+    assertThat(simulation.typesSent()).containsExactly(0, 0);
     assertThat(link.outputs).contains(new SessionOutput.ScopeInSync(atAlice.id())).hasSize(4);
   }
 
   @Test
-  void connect_newcomer_isSentEverything() {
+  void connect_emptyReplica_receivesEverything() {
     for (int d = 0; d < 20; d++) {
       for (int i = 0; i < 5; i++) {
         alice.write(atAlice, atAlice.name("doc" + d), 50);
       }
     }
-    world.connect("alice", "bob");
-    world.drive(2 * SyncWorld.SECOND);
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(2 * SyncSimulation.SECOND);
     assertEqual();
     assertThat(atBob.documentCount()).isEqualTo(20);
-    assertThat(world.duplicates()).isZero();
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Test
@@ -68,10 +68,10 @@ class PeerSessionTest {
       bob.write(atBob, atBob.name("other"), 20);
       alice.write(atAlice, atAlice.name("third"), 20);
     }
-    world.connect("alice", "bob");
-    world.drive(2 * SyncWorld.SECOND);
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(2 * SyncSimulation.SECOND);
     assertEqual();
-    assertThat(world.duplicates()).isZero();
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Test
@@ -79,31 +79,31 @@ class PeerSessionTest {
     for (int i = 0; i < 300; i++) {
       alice.write(atAlice, doc, 10_000);
     }
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(10 * SyncWorld.SECOND);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(10 * SyncSimulation.SECOND);
     assertEqual();
-    assertThat(world.duplicates()).isZero();
+    assertThat(simulation.duplicates()).isZero();
     assertThat(link.outputs).contains(new SessionOutput.Progress(doc.documentId(), 300, 0));
   }
 
   @Test
   void appended_blockIsPushedAndConfirmed() {
     sharedHistory(3);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(SyncWorld.SECOND);
-    world.log.clear();
-    world.write("alice", atAlice, doc, 20);
-    world.drive(SyncWorld.SECOND);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(SyncSimulation.SECOND);
+    simulation.log.clear();
+    simulation.write("alice", atAlice, doc, 20);
+    simulation.runUntilIdle(SyncSimulation.SECOND);
     assertEqual();
-    assertThat(world.typesSent()).containsExactly(32);
+    assertThat(simulation.typesSent()).containsExactly(32);
     link.outputs.clear();
-    world.run(4 * SyncWorld.SECOND);
-    assertThat(world.typesSent()).containsExactly(32, 1, 1);
+    simulation.run(4 * SyncSimulation.SECOND);
+    assertThat(simulation.typesSent()).containsExactly(32, 1, 1);
     assertThat(link.outputs).contains(new SessionOutput.ScopeInSync(atAlice.id()));
   }
 
   @Test
-  void connect_forkedAuthor_endsEqual() {
+  void connect_forkedAuthor_converges() {
     sharedHistory(3);
     SigningKey mallory = TestReplica.keyOf("mallory");
     SignedBlock base = alice.write(atAlice, doc, mallory, 10);
@@ -113,127 +113,129 @@ class PeerSessionTest {
     alice.write(atAlice, doc, 10);
     bob.writeOn(atBob, doc, mallory, back, List.of(), 12);
     bob.write(atBob, doc, 10);
-    world.connect("alice", "bob");
-    world.drive(3 * SyncWorld.SECOND);
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(3 * SyncSimulation.SECOND);
     assertEqual();
-    assertThat(world.duplicates()).isZero();
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Test
-  void largeNewDocument_thatThePeerOpensMeanwhile_isNotWaitedFor() {
+  void largePush_peerOpensSameDocumentMeanwhile_finishesWithoutTimeout() {
     for (String pusher : List.of("alice", "bob")) {
       String other = pusher.equals("alice") ? "bob" : "alice";
       TestScope atPusher = pusher.equals("alice") ? atAlice : atBob;
       TestScope atOther = pusher.equals("alice") ? atBob : atAlice;
       DocumentName name = atPusher.name("large of " + pusher);
       for (int i = 0; i < 100; i++) {
-        world.replica(pusher).write(atPusher, name, 10_000);
+        simulation.replica(pusher).write(atPusher, name, 10_000);
       }
-      SyncWorld.Link link = world.connect("alice", "bob");
-      world.run(world.latency);
-      while (world.typesSent().stream().noneMatch(type -> type == 21)) {
-        world.run(SyncWorld.MILLI);
+      SyncSimulation.Link link = simulation.connect("alice", "bob");
+      simulation.run(simulation.latency);
+      while (simulation.typesSent().stream().noneMatch(type -> type == 21)) {
+        simulation.run(SyncSimulation.MILLI);
       }
-      world.replica(other).write(atOther, name, 20); // the sessions are not notified
-      link.session(other).wish(name.documentId(), world.now - SyncWorld.SECOND);
-      link.session(other).tick(world.now);
+      simulation.replica(other).write(atOther, name, 20); // the sessions are not notified
+      link.session(other).wish(name.documentId(), simulation.now - SyncSimulation.SECOND);
+      link.session(other).tick(simulation.now);
       link.drain(other.equals("alice") ? 0 : 1);
-      long began = world.now;
-      world.drive(20 * SyncWorld.SECOND);
+      long began = simulation.now;
+      simulation.runUntilIdle(20 * SyncSimulation.SECOND);
       assertEqual();
-      assertThat(world.now - began).isLessThan(4 * SyncWorld.SECOND);
-      link.cut();
-      world.log.clear();
+      assertThat(simulation.now - began).isLessThan(4 * SyncSimulation.SECOND);
+      link.disconnect();
+      simulation.log.clear();
     }
   }
 
   @Test
-  void slowPeer_isNotAskedAgainForWhatItHasNotComeTo() {
+  void docOpen_stillQueuedAtSlowPeer_isNotRepeated() {
     for (int d = 0; d < 200; d++) {
       DocumentName name = atAlice.name("doc" + d);
       bob.store(atBob, name, alice.write(atAlice, name, 20));
       alice.write(atAlice, name, 20);
       bob.write(atBob, name, 20);
     }
-    world.frameCosts.put("bob", 20 * SyncWorld.MILLI);
-    world.frameCosts.put("alice", 5 * SyncWorld.MILLI);
-    world.connect("alice", "bob");
-    world.drive(30 * SyncWorld.SECOND);
+    simulation.frameCosts.put("bob", 20 * SyncSimulation.MILLI);
+    simulation.frameCosts.put("alice", 5 * SyncSimulation.MILLI);
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(30 * SyncSimulation.SECOND);
     assertEqual();
-    assertThat(world.typesSent()).filteredOn(type -> type == 16).hasSize(200);
-    assertThat(world.duplicates()).isZero();
+    assertThat(simulation.typesSent()).filteredOn(type -> type == 16).hasSize(200);
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Test
-  void connect_newcomerFarAway_isSentEverythingOnce() {
+  void connect_emptyReplicaWithHighLatency_receivesEachBlockOnce() {
     for (int d = 0; d < 50; d++) {
       alice.write(atAlice, atAlice.name("doc" + d), 50);
     }
-    world.latency = 700 * SyncWorld.MILLI;
-    world.connect("alice", "bob");
-    world.run(20 * SyncWorld.SECOND);
+    simulation.latency = 700 * SyncSimulation.MILLI;
+    simulation.connect("alice", "bob");
+    simulation.run(20 * SyncSimulation.SECOND);
     assertEqual();
-    assertThat(world.duplicates()).isZero();
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Test
-  void peerFarAway_isAskedTwiceTheFirstTimeOnly() {
+  void docOpen_highLatency_isNotRepeatedOnceRttIsKnown() {
     sharedHistory(1);
-    world.latency = 700 * SyncWorld.MILLI;
-    SyncWorld.Link link = world.connect("alice", "bob");
-    List<Long> asked = new ArrayList<>();
+    simulation.latency = 700 * SyncSimulation.MILLI;
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    List<Long> openCounts = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      world.log.clear();
+      simulation.log.clear();
       bob.write(atBob, doc, 10); // the sessions are not notified
-      link.session("bob").wish(doc.documentId(), world.now);
+      link.session("bob").wish(doc.documentId(), simulation.now);
       link.drain(1);
-      world.run(10 * SyncWorld.SECOND);
-      asked.add(
-          world.log.stream()
+      simulation.run(10 * SyncSimulation.SECOND);
+      openCounts.add(
+          simulation.log.stream()
               .filter(sent -> sent.from().equals("bob") && sent.message().type() == 16)
               .count());
     }
     assertEqual();
-    assertThat(asked).endsWith(1L);
+    assertThat(openCounts).endsWith(1L);
   }
 
   @Test
-  void peersVeryFarAway_doNotGreetEachOtherOnAndOn() {
+  void hello_veryHighLatency_isNotRepeatedEndlessly() {
     sharedHistory(1);
-    world.latency = 1_500 * SyncWorld.MILLI;
-    world.connect("alice", "bob");
-    world.run(100 * SyncWorld.SECOND);
-    assertThat(world.log.stream().filter(sent -> sent.message().type() == 0)).hasSizeLessThan(9);
+    simulation.latency = 1_500 * SyncSimulation.MILLI;
+    simulation.connect("alice", "bob");
+    simulation.run(100 * SyncSimulation.SECOND);
+    assertThat(simulation.log.stream().filter(sent -> sent.message().type() == 0))
+        .hasSizeLessThan(9);
   }
 
   @Test
-  void messageOfWhichAPartWasLost_doesNotHoldUpWhatIsAskedAgain() {
+  void retry_afterLostFragment_isNotBlocked() {
     sharedHistory(1);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(SyncWorld.SECOND);
-    link.session("bob").frame(FrameCodec.cut(new byte[100_000], 999, 65_536).get(0), world.now);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(SyncSimulation.SECOND);
+    link.session("bob")
+        .frame(FrameCodec.cut(new byte[100_000], 999, 65_536).get(0), simulation.now);
     bob.write(atBob, doc, 10); // the sessions are not notified
-    world.loss = 1;
-    link.session("bob").wish(doc.documentId(), world.now);
+    simulation.loss = 1;
+    link.session("bob").wish(doc.documentId(), simulation.now);
     link.drain(1);
-    world.run(SyncWorld.SECOND / 2);
-    world.loss = 0;
+    simulation.run(SyncSimulation.SECOND / 2);
+    simulation.loss = 0;
     for (int i = 0; i < 10; i++) {
-      world.write("alice", atAlice, atAlice.name("chat" + i), 10);
-      world.run(SyncWorld.SECOND / 2);
+      simulation.write("alice", atAlice, atAlice.name("chat" + i), 10);
+      simulation.run(SyncSimulation.SECOND / 2);
     }
     assertThat(alice.find(doc.documentId()).orElseThrow().blockCount()).isEqualTo(2);
   }
 
   @Test
-  void peerThatReadsNothing_isNotWokenForAgainAndAgain() {
+  void wakeUps_peerReadsNothing_areRare() {
     sharedHistory(1);
-    PeerSession session = world.connect("alice", "bob").sessions[0];
-    world.drive(SyncWorld.SECOND);
+    PeerSession session = simulation.connect("alice", "bob").sessions[0];
+    simulation.runUntilIdle(SyncSimulation.SECOND);
     session.blocked();
-    long end = world.now + 3_600 * SyncWorld.SECOND;
+    long end = simulation.now + 3_600 * SyncSimulation.SECOND;
     int wakes = 0;
-    for (long now = world.now; now < end && wakes < 10_000; wakes++) {
+    for (long now = simulation.now; now < end && wakes < 10_000; wakes++) {
       session.tick(now);
       now = lastWakeOf(session);
     }
@@ -250,36 +252,36 @@ class PeerSessionTest {
 
   @Test
   void scopeJoinedLater_isSyncedOverTheOpenConnection() {
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(SyncWorld.SECOND);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(SyncSimulation.SECOND);
     TestScope noteAtAlice = alice.join("notes");
     alice.write(noteAtAlice, noteAtAlice.name("note"), 10);
-    link.sessions[0].scopesChanged(world.now);
+    link.sessions[0].scopesChanged(simulation.now);
     link.drain(0);
-    world.drive(SyncWorld.SECOND);
+    simulation.runUntilIdle(SyncSimulation.SECOND);
     TestScope noteAtBob = bob.join("notes");
-    link.sessions[1].scopesChanged(world.now);
+    link.sessions[1].scopesChanged(simulation.now);
     link.drain(1);
-    world.drive(2 * SyncWorld.SECOND);
+    simulation.runUntilIdle(2 * SyncSimulation.SECOND);
     assertThat(noteAtBob.digest()).isEqualTo(noteAtAlice.digest()).isNotEqualTo(Sum128.ZERO);
     assertThat(link.sessions[0].sharedScopes()).contains(noteAtAlice.id());
-    assertThat(world.faults).isEmpty();
+    assertThat(simulation.faults).isEmpty();
   }
 
   @Test
-  void scopeLeftInTheMiddle_endsItsExchanges() {
+  void scope_leftDuringSync_endsItsExchanges() {
     for (int i = 0; i < 100; i++) {
       alice.write(atAlice, doc, 20_000);
     }
     bob.write(atBob, atBob.name("other"), 10);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.run(220 * SyncWorld.MILLI);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.run(220 * SyncSimulation.MILLI);
     alice.leave("tasks");
-    link.sessions[0].scopesChanged(world.now);
+    link.sessions[0].scopesChanged(simulation.now);
     link.drain(0);
-    world.drive(5 * SyncWorld.SECOND);
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
     assertThat(link.sessions[0].sharedScopes()).isEmpty();
-    assertThat(world.faults).isEmpty();
+    assertThat(simulation.faults).isEmpty();
   }
 
   @Test
@@ -308,11 +310,11 @@ class PeerSessionTest {
     }
     alice.write(atAlice, names.get(7), 10);
     bob.write(atBob, names.get(9), 10);
-    world.connect("alice", "bob");
-    world.drive(10 * SyncWorld.SECOND);
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(10 * SyncSimulation.SECOND);
     assertThat(atBob.digest()).isEqualTo(atAlice.digest());
-    long listed = world.bytesOf(11);
+    long listed = simulation.bytesOf(11);
     assertThat(listed).isBetween(66_000L * 14, 66_000L * 15 + 70_000);
-    assertThat(world.bytesOf(16, 20, 24)).isLessThan(3_000);
+    assertThat(simulation.bytesOf(16, 20, 24)).isLessThan(3_000);
   }
 }

@@ -22,14 +22,18 @@ final class RandomHistory {
   private final List<TestScope> scopes = new ArrayList<>();
   private final List<SigningKey> keys = new ArrayList<>();
   private final int documents;
-  private final double forks;
+  private final double forkProbability;
 
   RandomHistory(
-      Random random, List<TestReplica> replicas, int documents, int authors, double forks) {
+      Random random,
+      List<TestReplica> replicas,
+      int documents,
+      int authors,
+      double forkProbability) {
     this.random = random;
     this.replicas = replicas;
     this.documents = documents;
-    this.forks = forks;
+    this.forkProbability = forkProbability;
     replicas.forEach(replica -> scopes.add(replica.join("random")));
     for (int i = 0; i < authors; i++) {
       keys.add(TestReplica.keyOf("author" + i));
@@ -48,7 +52,7 @@ final class RandomHistory {
       int author = random.nextInt(keys.size());
       int at = author % replicas.size();
       DocumentName name = scopes.get(0).name("doc" + random.nextInt(documents));
-      if (random.nextDouble() < forks) {
+      if (random.nextDouble() < forkProbability) {
         fork(random.nextInt(replicas.size()), name, keys.get(author));
       } else {
         writeOne(at, name, keys.get(author));
@@ -100,8 +104,8 @@ final class RandomHistory {
             .map(cid -> source.block(cid).orElseThrow())
             .sorted(Comparator.comparing(SignedBlock::block, Block.TOPOLOGICAL))
             .toList();
-    int most = sorted.isEmpty() ? 0 : random.nextInt(sorted.size() + 1);
-    for (SignedBlock signed : sorted.subList(0, most)) {
+    int count = sorted.isEmpty() ? 0 : random.nextInt(sorted.size() + 1);
+    for (SignedBlock signed : sorted.subList(0, count)) {
       TestDocument target = scopes.get(to).document(name);
       if (!target.known(signed.block().cid())
           && signed.block().links().stream().allMatch(target::known)) {

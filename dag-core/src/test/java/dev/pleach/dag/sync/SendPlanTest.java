@@ -32,10 +32,10 @@ class SendPlanTest {
   private static final int PAYLOAD = 2_000;
   private static final int PACK = 256 << 10;
 
-  private final TestDocument document = new TestDocument(Samples.NAME);
+  private final TestDocument document = new TestDocument(MessageSamples.NAME);
 
   /** Writes the chains of concurrent authors, each of which is signed only on its last block. */
-  private void write(boolean isWoven) {
+  private void write(boolean hasCrossLinks) {
     Random random = new Random(1);
     List<SigningKey> keys = new ArrayList<>();
     for (int author = 0; author < AUTHORS; author++) {
@@ -47,13 +47,13 @@ class SendPlanTest {
         byte[] payload = new byte[PAYLOAD];
         random.nextBytes(payload);
         Block other = newest.get((author + AUTHORS - 1) % AUTHORS);
-        List<Block> on = isWoven && i > 0 && other != null ? List.of(other) : List.of();
+        List<Block> parents = hasCrossLinks && i > 0 && other != null ? List.of(other) : List.of();
         Block block =
             Block.append(
                 AuthorId.of(keys.get(author).publicKey()),
-                Samples.DOC,
+                MessageSamples.DOC,
                 Optional.ofNullable(newest.get(author)),
-                on,
+                parents,
                 1,
                 payload);
         newest.put(author, block);
@@ -68,29 +68,29 @@ class SendPlanTest {
   /** A receiver that tracks the blocks that it must buffer until they are authenticated. */
   private static final class Receiver {
     private final Map<Cid, Block> waiting = new HashMap<>();
-    private final Set<Cid> proven = new HashSet<>();
+    private final Set<Cid> authenticated = new HashSet<>();
     private final Set<Cid> all = new HashSet<>();
-    private long most;
+    private long peakBytes;
     private int records;
 
-    void take(List<PackRecord> pack) {
+    void receive(List<PackRecord> pack) {
       for (PackRecord packed : pack) {
         Block block = packed.block().orThrow();
         records++;
         all.add(block.cid());
-        if (!proven.contains(block.cid())) {
+        if (!authenticated.contains(block.cid())) {
           waiting.put(block.cid(), block);
         }
         if (packed.signature().isPresent()) {
-          prove(block);
+          authenticate(block);
         }
       }
-      most = Math.max(most, waiting.values().stream().mapToLong(Block::length).sum());
+      peakBytes = Math.max(peakBytes, waiting.values().stream().mapToLong(Block::length).sum());
     }
 
-    private void prove(Block signed) {
+    private void authenticate(Block signed) {
       Optional<Block> next = Optional.of(signed);
-      while (next.isPresent() && proven.add(next.get().cid())) {
+      while (next.isPresent() && authenticated.add(next.get().cid())) {
         Block block = next.get();
         waiting.remove(block.cid());
         next = block.back().flatMap(back -> Optional.ofNullable(waiting.get(back)));
@@ -104,7 +104,7 @@ class SendPlanTest {
     Receiver receiver = new Receiver();
     while (!plan.isEmpty()) {
       PackBody pack = PackBuilder.build(document, plan, new PackTarget(PACK, false, false));
-      receiver.take(pack.read(Samples.DOC).orThrow());
+      receiver.receive(pack.read(MessageSamples.DOC).orThrow());
     }
     assertThat(receiver.all).isEqualTo(document.cids());
     assertThat(receiver.waiting).isEmpty();
@@ -112,32 +112,32 @@ class SendPlanTest {
   }
 
   @Test
-  void longUnsignedStretchesOfManyAuthors_areVouchedForBeforeTheyFillTheOthersMemory() {
+  void longUnsignedRuns_ofManyAuthors_areAuthenticatedBeforeBufferFills() {
     write(false);
-    assertThatLittleWaits();
+    assertBufferIsBounded();
   }
 
   @Test
-  void longUnsignedStretchesThatStandOnEachOther_areVouchedForToo() {
+  void longUnsignedRuns_dependingOnEachOther_areAuthenticatedBeforeBufferFills() {
     write(true);
-    assertThatLittleWaits();
+    assertBufferIsBounded();
   }
 
-  private void assertThatLittleWaits() {
+  private void assertBufferIsBounded() {
     Receiver receiver = send();
-    assertThat(receiver.most).isLessThan(SendPlan.OPEN_BYTES_MAX + 3 * PACK);
+    assertThat(receiver.peakBytes).isLessThan(SendPlan.OPEN_BYTES_MAX + 3 * PACK);
     assertThat(receiver.records).isLessThanOrEqualTo(2 * AUTHORS * BLOCKS);
   }
 
   @Test
-  void whatIsVouchedForInTime_isSentOnce() {
+  void blocks_signedAtShortIntervals_areSentOnce() {
     Block newest = null;
     SigningKey key = TestReplica.keyOf("one");
     for (int i = 0; i < 3_000; i++) {
       newest =
           Block.append(
               AuthorId.of(key.publicKey()),
-              Samples.DOC,
+              MessageSamples.DOC,
               Optional.ofNullable(newest),
               List.of(),
               1,
@@ -155,14 +155,14 @@ class SendPlanTest {
    * run.
    */
   @Test
-  void longStretch_goesInPacksThatEndOnASignature() {
+  void longRun_splitIntoPacks_eachEndsWithSignature() {
     Block newest = null;
     SigningKey key = TestReplica.keyOf("one");
     for (int i = 0; i < 3_000; i++) {
       newest =
           Block.append(
               AuthorId.of(key.publicKey()),
-              Samples.DOC,
+              MessageSamples.DOC,
               Optional.ofNullable(newest),
               List.of(),
               1,
@@ -174,7 +174,7 @@ class SendPlanTest {
     int packs = 0;
     for (; !plan.isEmpty(); packs++) {
       PackBody pack = PackBuilder.build(document, plan, new PackTarget(PACK, false, false));
-      List<PackRecord> blocks = pack.read(Samples.DOC).orThrow();
+      List<PackRecord> blocks = pack.read(MessageSamples.DOC).orThrow();
       assertThat(blocks).hasSizeLessThanOrEqualTo(256);
       assertThat(blocks.get(blocks.size() - 1).signature()).isPresent();
       assertThat(pack.signatures().length).isLessThan(70);

@@ -17,7 +17,7 @@ class Sum128Test {
   }
 
   @Property
-  void plusAndMinus_areThoseOfIntegersModulo2To128(
+  void plusAndMinus_anyValues_matchIntegersModulo2To128(
       @ForAll long a, @ForAll long b, @ForAll long c, @ForAll long d) {
     Sum128 left = new Sum128(a, b);
     Sum128 right = new Sum128(c, d);

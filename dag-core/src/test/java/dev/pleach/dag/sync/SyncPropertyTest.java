@@ -24,10 +24,10 @@ import net.jqwik.api.constraints.IntRange;
 class SyncPropertyTest {
   private static final String[] NAMES = {"alice", "bob", "carol"};
 
-  private static List<TestReplica> replicas(SyncWorld world, int count) {
+  private static List<TestReplica> replicas(SyncSimulation simulation, int count) {
     List<TestReplica> replicas = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      replicas.add(world.replica(NAMES[i]));
+      replicas.add(simulation.replica(NAMES[i]));
     }
     return replicas;
   }
@@ -40,174 +40,181 @@ class SyncPropertyTest {
         .collect(Collectors.toSet());
   }
 
-  private static void assertEqual(SyncWorld world, List<TestScope> scopes) {
+  private static void assertEqual(SyncSimulation simulation, List<TestScope> scopes) {
     for (TestScope scope : scopes) {
       assertThat(scope.digest()).isEqualTo(scopes.get(0).digest());
       assertThat(scope.all().stream().map(TestDocument::cids).toList())
           .isEqualTo(scopes.get(0).all().stream().map(TestDocument::cids).toList());
       assertThat(scope.all()).allMatch(document -> document.pendingCount() == 0);
     }
-    assertThat(world.faults).isEmpty();
+    assertThat(simulation.faults).isEmpty();
   }
 
   @Property
-  void twoReplicas_withoutLoss_endEqualAndSendEachBlockOnce(
+  void twoReplicas_withoutLoss_convergeAndSendEachBlockOnce(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 120) int blocks) {
-    SyncWorld world = new SyncWorld(seed);
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 3, 6, 0);
+    SyncSimulation simulation = new SyncSimulation(seed);
+    RandomHistory history = new RandomHistory(simulation.random, replicas(simulation, 2), 3, 6, 0);
     history.write(blocks);
-    world.connect("alice", "bob");
-    world.drive(5 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
-    assertThat(world.duplicates()).isZero();
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Property
-  void twoReplicas_withForks_endEqualAndSendEachBlockOnce(
+  void twoReplicas_withForks_convergeAndSendEachBlockOnce(
       @ForAll long seed,
       @ForAll @IntRange(min = 1, max = 80) int blocks,
       @ForAll @IntRange(min = 1, max = 4) int authors,
       @ForAll boolean isAliceDialling) {
-    SyncWorld world = new SyncWorld(seed);
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 2, authors, 0.3);
+    SyncSimulation simulation = new SyncSimulation(seed);
+    RandomHistory history =
+        new RandomHistory(simulation.random, replicas(simulation, 2), 2, authors, 0.3);
     history.write(blocks);
     Set<Cid> written = blocks(history.scopes());
-    world.connect(isAliceDialling ? "alice" : "bob", isAliceDialling ? "bob" : "alice");
-    world.drive(5 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
+    simulation.connect(isAliceDialling ? "alice" : "bob", isAliceDialling ? "bob" : "alice");
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
     assertThat(blocks(history.scopes().subList(0, 1))).isEqualTo(written);
-    assertThat(world.duplicates()).isZero();
+    assertThat(simulation.duplicates()).isZero();
   }
 
   /** A device that was restored from a backup continues to write on two branches. */
   @Property
-  void oneAuthorWhoForksWhileWriting_underLoss_losesNothing(
+  void forkingAuthor_withMessageLoss_losesNoBlock(
       @ForAll long seed, @ForAll boolean isAliceDialling) {
-    SyncWorld world = new SyncWorld(seed);
-    world.options = SessionOptions.DEFAULT.withDigestIntervalNanos(5 * SyncWorld.SECOND);
-    world.loss = 0.15;
-    world.duplication = 0.1;
-    world.reordering = 0.3;
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 2, 1, 0.5);
+    SyncSimulation simulation = new SyncSimulation(seed);
+    simulation.options = SessionOptions.DEFAULT.withDigestIntervalNanos(5 * SyncSimulation.SECOND);
+    simulation.loss = 0.15;
+    simulation.duplication = 0.1;
+    simulation.reordering = 0.3;
+    RandomHistory history =
+        new RandomHistory(simulation.random, replicas(simulation, 2), 2, 1, 0.5);
     history.write(30);
     Set<Cid> written = blocks(history.scopes());
-    world.connect(isAliceDialling ? "alice" : "bob", isAliceDialling ? "bob" : "alice");
+    simulation.connect(isAliceDialling ? "alice" : "bob", isAliceDialling ? "bob" : "alice");
     for (int i = 0; i < 5; i++) {
-      world.run(world.random.nextInt(1000) * SyncWorld.MILLI);
+      simulation.run(simulation.random.nextInt(1000) * SyncSimulation.MILLI);
       history.write(4); // the sessions are not notified
       written.addAll(blocks(history.scopes()));
     }
     for (int i = 0; i < 100 && !isEqual(history); i++) {
-      world.run(20 * SyncWorld.SECOND);
+      simulation.run(20 * SyncSimulation.SECOND);
     }
-    world.faults.clear(); // message loss can look like an unresponsive peer
-    assertEqual(world, history.scopes());
+    simulation.faults.clear(); // message loss can look like an unresponsive peer
+    assertEqual(simulation, history.scopes());
     assertThat(blocks(history.scopes().subList(0, 1))).isEqualTo(written);
   }
 
   @Property
-  void replicasThatHaveMet_sayWhatChanged_andSendEachBlockOnce(
+  void twoReplicas_reconnectingAfterWrites_convergeAndSendEachBlockOnce(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int blocks) {
-    SyncWorld world = new SyncWorld(seed);
-    List<TestReplica> both = replicas(world, 2);
-    RandomHistory history = new RandomHistory(world.random, both, 2, 6, 0.1);
+    SyncSimulation simulation = new SyncSimulation(seed);
+    List<TestReplica> both = replicas(simulation, 2);
+    RandomHistory history = new RandomHistory(simulation.random, both, 2, 6, 0.1);
     history.write(40);
     for (int i = 0; i < 3; i++) {
-      SyncWorld.Link link = world.connect("alice", "bob");
-      world.drive(5 * SyncWorld.SECOND);
-      assertEqual(world, history.scopes());
-      link.cut();
+      SyncSimulation.Link link = simulation.connect("alice", "bob");
+      simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+      assertEqual(simulation, history.scopes());
+      link.disconnect();
       history.write(blocks);
     }
-    world.connect("bob", "alice");
-    world.drive(5 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
-    assertThat(world.duplicates()).isZero();
+    simulation.connect("bob", "alice");
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
+    assertThat(simulation.duplicates()).isZero();
   }
 
   @Property
   void manyAuthors_areComparedBySketch_andSendEachBlockOnce(
       @ForAll long seed, @ForAll @IntRange(min = 1, max = 60) int blocks) {
-    SyncWorld world = new SyncWorld(seed);
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 1, 180, 0.01);
+    SyncSimulation simulation = new SyncSimulation(seed);
+    RandomHistory history =
+        new RandomHistory(simulation.random, replicas(simulation, 2), 1, 180, 0.01);
     history.write(500);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(5 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
-    link.cut();
-    world.log.clear();
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
+    link.disconnect();
+    simulation.log.clear();
     history.write(blocks);
-    world.connect("alice", "bob");
-    world.drive(5 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
-    assertThat(world.duplicates()).isZero();
-    assertThat(openings(world).stream().limit(1)).allMatch(form -> form == Message.FORM_SKETCH);
+    simulation.connect("alice", "bob");
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
+    assertThat(simulation.duplicates()).isZero();
+    assertThat(docOpenForms(simulation).stream().limit(1))
+        .allMatch(form -> form == Message.FORM_SKETCH);
   }
 
   @Property
-  void manyAuthors_underLoss_endEqual(@ForAll long seed) {
-    SyncWorld world = new SyncWorld(seed);
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 1, 150, 0.01);
+  void manyAuthors_withMessageLoss_converge(@ForAll long seed) {
+    SyncSimulation simulation = new SyncSimulation(seed);
+    RandomHistory history =
+        new RandomHistory(simulation.random, replicas(simulation, 2), 1, 150, 0.01);
     history.write(300);
-    world.loss = 0.1;
-    world.duplication = 0.1;
-    world.reordering = 0.2;
-    world.connect("alice", "bob");
+    simulation.loss = 0.1;
+    simulation.duplication = 0.1;
+    simulation.reordering = 0.2;
+    simulation.connect("alice", "bob");
     for (int i = 0; i < 100 && !isEqual(history); i++) {
-      world.run(20 * SyncWorld.SECOND);
+      simulation.run(20 * SyncSimulation.SECOND);
     }
-    world.faults.clear();
-    assertEqual(world, history.scopes());
+    simulation.faults.clear();
+    assertEqual(simulation, history.scopes());
   }
 
-  private static List<Long> openings(SyncWorld world) {
-    return world.log.stream()
-        .map(SyncWorld.Sent::message)
+  private static List<Long> docOpenForms(SyncSimulation simulation) {
+    return simulation.log.stream()
+        .map(SyncSimulation.Sent::message)
         .filter(message -> message instanceof Message.DocOpen)
         .map(message -> ((Message.DocOpen) message).body().form())
         .toList();
   }
 
   @Property
-  void threeReplicas_inALine_whileWriting_endEqual(@ForAll long seed) {
-    SyncWorld world = new SyncWorld(seed);
-    world.storeDelay = 3 * SyncWorld.MILLI;
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 3), 3, 6, 0.1);
+  void threeReplicas_inALineWhileWriting_converge(@ForAll long seed) {
+    SyncSimulation simulation = new SyncSimulation(seed);
+    simulation.storeDelay = 3 * SyncSimulation.MILLI;
+    RandomHistory history =
+        new RandomHistory(simulation.random, replicas(simulation, 3), 3, 6, 0.1);
     history.write(40);
-    world.connect("alice", "bob");
-    world.connect("carol", "bob");
+    simulation.connect("alice", "bob");
+    simulation.connect("carol", "bob");
     for (int i = 0; i < 20; i++) {
-      int at = world.random.nextInt(3);
-      DocumentName name = history.scopes().get(0).name("doc" + world.random.nextInt(4));
-      world.write(NAMES[at], history.scopes().get(at), name, 20);
-      world.run(world.random.nextInt(100) * SyncWorld.MILLI);
+      int at = simulation.random.nextInt(3);
+      DocumentName name = history.scopes().get(0).name("doc" + simulation.random.nextInt(4));
+      simulation.write(NAMES[at], history.scopes().get(at), name, 20);
+      simulation.run(simulation.random.nextInt(100) * SyncSimulation.MILLI);
     }
-    world.run(200 * SyncWorld.SECOND);
-    world.drive(60 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
+    simulation.run(200 * SyncSimulation.SECOND);
+    simulation.runUntilIdle(60 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
   }
 
   @Property
-  void lossDuplicationReordering_endEqual(@ForAll long seed) {
-    SyncWorld world = new SyncWorld(seed);
-    world.options = SessionOptions.DEFAULT.withDigestIntervalNanos(5 * SyncWorld.SECOND);
-    world.loss = 0.15;
-    world.duplication = 0.1;
-    world.reordering = 0.3;
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 3, 5, 0.1);
+  void twoReplicas_withLossDuplicationAndReordering_converge(@ForAll long seed) {
+    SyncSimulation simulation = new SyncSimulation(seed);
+    simulation.options = SessionOptions.DEFAULT.withDigestIntervalNanos(5 * SyncSimulation.SECOND);
+    simulation.loss = 0.15;
+    simulation.duplication = 0.1;
+    simulation.reordering = 0.3;
+    RandomHistory history =
+        new RandomHistory(simulation.random, replicas(simulation, 2), 3, 5, 0.1);
     history.write(60);
-    world.connect("alice", "bob");
+    simulation.connect("alice", "bob");
     for (int i = 0; i < 10; i++) {
-      int at = world.random.nextInt(2);
-      DocumentName name = history.scopes().get(0).name("doc" + world.random.nextInt(4));
-      world.write(NAMES[at], history.scopes().get(at), name, 20);
-      world.run(world.random.nextInt(1000) * SyncWorld.MILLI);
+      int at = simulation.random.nextInt(2);
+      DocumentName name = history.scopes().get(0).name("doc" + simulation.random.nextInt(4));
+      simulation.write(NAMES[at], history.scopes().get(at), name, 20);
+      simulation.run(simulation.random.nextInt(1000) * SyncSimulation.MILLI);
     }
     for (int i = 0; i < 100 && !isEqual(history); i++) {
-      world.run(20 * SyncWorld.SECOND);
+      simulation.run(20 * SyncSimulation.SECOND);
     }
-    world.faults.clear(); // message loss can look like an unresponsive peer
-    assertEqual(world, history.scopes());
+    simulation.faults.clear(); // message loss can look like an unresponsive peer
+    assertEqual(simulation, history.scopes());
   }
 
   /**
@@ -215,8 +222,8 @@ class SyncPropertyTest {
    * twice.
    */
   @Example
-  void aBlockInTwoSegments_leavesItsPackReadable() {
-    lossDuplicationReordering_endEqual(22_087);
+  void pack_blockInTwoSegments_isReadable() {
+    twoReplicas_withLossDuplicationAndReordering_converge(22_087);
   }
 
   private static boolean isEqual(RandomHistory history) {
@@ -224,43 +231,44 @@ class SyncPropertyTest {
   }
 
   @Property
-  void connectionsCutAtRandom_endEqual(@ForAll long seed) {
-    SyncWorld world = new SyncWorld(seed);
-    world.options = SessionOptions.DEFAULT.withPackBytesMax(1_024).withFrameBytesMax(1_024);
-    world.storeDelay = 2 * SyncWorld.MILLI;
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 3, 5, 0.1);
+  void twoReplicas_withRandomDisconnections_converge(@ForAll long seed) {
+    SyncSimulation simulation = new SyncSimulation(seed);
+    simulation.options = SessionOptions.DEFAULT.withPackBytesMax(1_024).withFrameBytesMax(1_024);
+    simulation.storeDelay = 2 * SyncSimulation.MILLI;
+    RandomHistory history =
+        new RandomHistory(simulation.random, replicas(simulation, 2), 3, 5, 0.1);
     history.write(80);
     for (int i = 0; i < 6; i++) {
-      SyncWorld.Link link = world.connect("alice", "bob");
-      world.run(world.random.nextInt(500) * SyncWorld.MILLI);
-      link.cut();
+      SyncSimulation.Link link = simulation.connect("alice", "bob");
+      simulation.run(simulation.random.nextInt(500) * SyncSimulation.MILLI);
+      link.disconnect();
     }
-    world.connect("bob", "alice");
-    world.drive(10 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
+    simulation.connect("bob", "alice");
+    simulation.runUntilIdle(10 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
   }
 
   @Property
-  void bothOpenAtOnce_endEqualAndSendEachBlockOnce(@ForAll long seed) {
-    SyncWorld world = new SyncWorld(seed);
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 1, 4, 0);
+  void twoReplicas_openingAtOnce_convergeAndSendEachBlockOnce(@ForAll long seed) {
+    SyncSimulation simulation = new SyncSimulation(seed);
+    RandomHistory history = new RandomHistory(simulation.random, replicas(simulation, 2), 1, 4, 0);
     history.write(10);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(5 * SyncWorld.SECOND);
-    world.run(5 * SyncWorld.SECOND);
-    world.received.clear();
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+    simulation.run(5 * SyncSimulation.SECOND);
+    simulation.received.clear();
     history.write(10); // the sessions are not notified
     DocumentName name = history.scopes().get(0).name("doc0");
     for (PeerSession session : link.sessions) {
-      session.wish(name.documentId(), world.now);
+      session.wish(name.documentId(), simulation.now);
     }
-    link.sessions[0].tick(world.now + SyncWorld.SECOND);
-    link.sessions[1].tick(world.now + SyncWorld.SECOND);
+    link.sessions[0].tick(simulation.now + SyncSimulation.SECOND);
+    link.sessions[1].tick(simulation.now + SyncSimulation.SECOND);
     link.drain(0);
     link.drain(1);
-    world.drive(10 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
-    assertThat(world.duplicates()).isZero();
+    simulation.runUntilIdle(10 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
+    assertThat(simulation.duplicates()).isZero();
   }
 
   /**
@@ -268,25 +276,26 @@ class SyncPropertyTest {
    * side continued the exchange that the other had abandoned, and both waited.
    */
   @Property
-  void openedAgainBeforeTheAnswerIsHeard_doNotWaitForEachOther(@ForAll long seed) {
-    SyncWorld world = new SyncWorld(seed);
-    world.latency = SyncWorld.MILLI;
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 1, 4, 0);
+  void exchange_reopenedBeforeAnswerArrives_doesNotDeadlock(@ForAll long seed) {
+    SyncSimulation simulation = new SyncSimulation(seed);
+    simulation.latency = SyncSimulation.MILLI;
+    RandomHistory history = new RandomHistory(simulation.random, replicas(simulation, 2), 1, 4, 0);
     history.write(10);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.drive(5 * SyncWorld.SECOND);
-    world.run(5 * SyncWorld.SECOND);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.runUntilIdle(5 * SyncSimulation.SECOND);
+    simulation.run(5 * SyncSimulation.SECOND);
     history.write(10); // the sessions are not notified
-    int opener = world.random.nextInt(2);
+    int initiator = simulation.random.nextInt(2);
     DocumentName name = history.scopes().get(0).name("doc0");
-    link.sessions[opener].wish(name.documentId(), world.now - SyncWorld.SECOND);
-    link.sessions[opener].tick(world.now);
-    world.lateness.put(NAMES[opener], 1_000 * SyncWorld.MILLI + world.random.nextInt(600_000_000));
-    link.drain(opener);
-    world.run(3 * SyncWorld.SECOND);
-    world.lateness.clear();
-    world.drive(4 * SyncWorld.SECOND);
-    assertEqual(world, history.scopes());
+    link.sessions[initiator].wish(name.documentId(), simulation.now - SyncSimulation.SECOND);
+    link.sessions[initiator].tick(simulation.now);
+    simulation.extraDelays.put(
+        NAMES[initiator], 1_000 * SyncSimulation.MILLI + simulation.random.nextInt(600_000_000));
+    link.drain(initiator);
+    simulation.run(3 * SyncSimulation.SECOND);
+    simulation.extraDelays.clear();
+    simulation.runUntilIdle(4 * SyncSimulation.SECOND);
+    assertEqual(simulation, history.scopes());
   }
 
   /**
@@ -294,21 +303,21 @@ class SyncPropertyTest {
    * for the next anti-entropy round.
    */
   @Property
-  void greetingsLostWhileBothWrite_endEqualSoonAfter(@ForAll long seed) {
-    SyncWorld world = new SyncWorld(seed);
-    RandomHistory history = new RandomHistory(world.random, replicas(world, 2), 1, 4, 0);
+  void twoReplicas_hellosLostWhileWriting_convergeSoonAfter(@ForAll long seed) {
+    SyncSimulation simulation = new SyncSimulation(seed);
+    RandomHistory history = new RandomHistory(simulation.random, replicas(simulation, 2), 1, 4, 0);
     history.write(10);
-    world.loss = 0.7;
-    world.connect("alice", "bob");
+    simulation.loss = 0.7;
+    simulation.connect("alice", "bob");
     for (int i = 0; i < 8; i++) {
-      int at = world.random.nextInt(2);
-      DocumentName name = history.scopes().get(0).name("doc" + world.random.nextInt(4));
-      world.write(NAMES[at], history.scopes().get(at), name, 20);
-      world.run(world.random.nextInt(2_000) * SyncWorld.MILLI);
+      int at = simulation.random.nextInt(2);
+      DocumentName name = history.scopes().get(0).name("doc" + simulation.random.nextInt(4));
+      simulation.write(NAMES[at], history.scopes().get(at), name, 20);
+      simulation.run(simulation.random.nextInt(2_000) * SyncSimulation.MILLI);
     }
-    world.loss = 0;
-    world.run(30 * SyncWorld.SECOND);
-    world.faults.clear(); // message loss can look like an unresponsive peer
-    assertEqual(world, history.scopes());
+    simulation.loss = 0;
+    simulation.run(30 * SyncSimulation.SECOND);
+    simulation.faults.clear(); // message loss can look like an unresponsive peer
+    assertEqual(simulation, history.scopes());
   }
 }

@@ -86,20 +86,20 @@ public final class TestDocument implements DocumentView {
 
   @Override
   public List<Cid> vouchers(Cid cid) {
-    List<Cid> kept = new ArrayList<>();
+    List<Cid> descendants = new ArrayList<>();
     Optional<SignedBlock> at = Optional.ofNullable(blocks.get(cid));
     while (at.isPresent() && at.get().signature().isEmpty()) {
       Block block = at.get().block();
-      if (bySeqChild(block).isPresent()) {
+      if (successorOf(block).isPresent()) {
         return List.of();
       }
       at =
           pending.values().stream()
               .filter(one -> one.block().back().equals(Optional.of(block.cid())))
               .findFirst();
-      at.ifPresent(next -> kept.add(next.block().cid()));
+      at.ifPresent(next -> descendants.add(next.block().cid()));
     }
-    return kept;
+    return descendants;
   }
 
   Set<Cid> cids() {
@@ -123,14 +123,14 @@ public final class TestDocument implements DocumentView {
         .computeIfAbsent(block.seq(), s -> new TreeSet<>())
         .add(block.cid());
     block.back().ifPresent(back -> tips.remove(blocks.get(back).block().tip()));
-    if (bySeqChild(block).isEmpty()) {
+    if (successorOf(block).isEmpty()) {
       tips.add(block.tip());
     }
     block.links().forEach(heads::remove);
     heads.add(block.cid());
   }
 
-  private Optional<Cid> bySeqChild(Block block) {
+  private Optional<Cid> successorOf(Block block) {
     return at(block.author(), block.seq() + 1).stream()
         .filter(cid -> blocks.get(cid).block().back().equals(Optional.of(block.cid())))
         .findFirst();
@@ -140,7 +140,7 @@ public final class TestDocument implements DocumentView {
    * Ingests a delivery. Blocks that are authenticated and whose dependencies are present are added
    * to the document.
    */
-  DeliveryResult take(long number, List<SignedBlock> received, List<SignedBlock> added) {
+  DeliveryResult ingest(long number, List<SignedBlock> received, List<SignedBlock> added) {
     List<SignedBlock> all = new ArrayList<>(pending.values());
     received.stream()
         .filter(signed -> !known(signed.block().cid()))
@@ -151,12 +151,12 @@ public final class TestDocument implements DocumentView {
         .filter(signed -> pending.containsKey(signed.block().cid()))
         .forEach(all::add);
     all.sort(Comparator.comparing(SignedBlock::block, Block.TOPOLOGICAL));
-    SegmentSignatures.Verdict verdict = SegmentSignatures.judge(all);
+    SegmentSignatures.Verdict result = SegmentSignatures.judge(all);
     List<Rejection> rejections = new ArrayList<>();
-    verdict.refused().forEach(bad -> rejections.add(new Rejection.BadSignature(bad.block().cid())));
-    verdict.unproven().forEach(signed -> pending.put(signed.block().cid(), signed));
+    result.refused().forEach(bad -> rejections.add(new Rejection.BadSignature(bad.block().cid())));
+    result.unproven().forEach(signed -> pending.put(signed.block().cid(), signed));
     int before = blocks.size();
-    for (SignedBlock signed : verdict.authenticated()) {
+    for (SignedBlock signed : result.authenticated()) {
       Block block = signed.block();
       if (block.links().stream().allMatch(this::known)) {
         Optional<Rejection> rejection = BlockStructure.check(block, cid -> blocks.get(cid).block());

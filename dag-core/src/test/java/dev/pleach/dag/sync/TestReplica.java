@@ -138,12 +138,12 @@ public final class TestReplica implements ReplicaView {
    * Excludes the documents that were found to be corrupt. Called between two inputs of the
    * sessions.
    */
-  void leaveOutDamaged() {
-    scopes.values().forEach(TestScope::leaveOutDamaged);
+  void excludeCorrupt() {
+    scopes.values().forEach(TestScope::excludeCorrupt);
   }
 
   /** Validates and stores a delivery, and appends the newly durable blocks to {@code added}. */
-  DeliveryResult take(Delivery delivery, List<SignedBlock> added) {
+  DeliveryResult ingest(Delivery delivery, List<SignedBlock> added) {
     TestScope scope = scopes.get(delivery.scope());
     if (scope == null) {
       return DeliveryResult.refused(delivery.number());
@@ -165,7 +165,7 @@ public final class TestReplica implements ReplicaView {
         delivery.name().or(() -> find(delivery.document()).map(TestDocument::name)).orElseThrow();
     TestDocument document = scope.pendingOr(name);
     DeliveryResult[] result = new DeliveryResult[1];
-    scope.change(document, () -> result[0] = document.take(delivery.number(), blocks, added));
+    scope.change(document, () -> result[0] = document.ingest(delivery.number(), blocks, added));
     return result[0];
   }
 
@@ -177,10 +177,10 @@ public final class TestReplica implements ReplicaView {
     private final TreeMap<DocumentId, TestDocument> documents = new TreeMap<>();
     private final Map<DocumentId, TestDocument> onlyPending = new LinkedHashMap<>();
     private Sum128 digest = Sum128.ZERO;
-    private boolean isSpoilt;
-    private final Set<DocumentId> damaged = new HashSet<>();
-    private final Set<DocumentId> met = new HashSet<>();
-    private final Set<DocumentId> leftOut = new HashSet<>();
+    private boolean hasCorruptSymbols;
+    private final Set<DocumentId> corrupted = new HashSet<>();
+    private final Set<DocumentId> detected = new HashSet<>();
+    private final Set<DocumentId> excluded = new HashSet<>();
     private Optional<Sum128> forged = Optional.empty();
 
     public TestScope(ScopeSecret secret) {
@@ -199,22 +199,22 @@ public final class TestReplica implements ReplicaView {
 
     private TestDocument pendingOr(DocumentName name) {
       DocumentId document = name.documentId();
-      TestDocument here = documents.get(document);
-      return here != null ? here : onlyPending.computeIfAbsent(document, any -> create(name));
+      TestDocument stored = documents.get(document);
+      return stored != null ? stored : onlyPending.computeIfAbsent(document, any -> create(name));
     }
 
     private TestDocument create(DocumentName name) {
-      TestDocument made = new TestDocument(name);
-      return made;
+      TestDocument created = new TestDocument(name);
+      return created;
     }
 
     private void change(TestDocument document, Runnable change) {
-      boolean isIn = !leftOut.contains(document.id());
-      if (isIn && !document.heads().isEmpty()) {
+      boolean isIncluded = !excluded.contains(document.id());
+      if (isIncluded && !document.heads().isEmpty()) {
         digest = digest.minus(digests.of(DocumentState.of(document.id(), document.heads())));
       }
       change.run();
-      if (isIn && !document.heads().isEmpty()) {
+      if (isIncluded && !document.heads().isEmpty()) {
         digest = digest.plus(digests.of(DocumentState.of(document.id(), document.heads())));
         onlyPending.remove(document.id());
         documents.put(document.id(), document);
@@ -237,7 +237,7 @@ public final class TestReplica implements ReplicaView {
 
     @Override
     public long documentCount() {
-      return (long) documents.size() - leftOut.size();
+      return (long) documents.size() - excluded.size();
     }
 
     @Override
@@ -246,34 +246,34 @@ public final class TestReplica implements ReplicaView {
     }
 
     /** Makes the scope return corrupt symbols from now on. */
-    void spoil() {
-      isSpoilt = true;
+    void corruptSymbols() {
+      hasCorruptSymbols = true;
     }
 
     @Override
     public dev.pleach.dag.sketch.Symbols symbols(int from, int count) {
-      dev.pleach.dag.sketch.Symbols right = ScopeView.super.symbols(from, count);
-      if (!isSpoilt) {
-        return right;
+      dev.pleach.dag.sketch.Symbols correct = ScopeView.super.symbols(from, count);
+      if (!hasCorruptSymbols) {
+        return correct;
       }
       dev.pleach.dag.sketch.SketchKey key = ScopeSketches.key(secret);
       List<DocumentState> none = List.of(new DocumentState(name("nobody's").documentId(), 1));
-      return right.minus(ScopeSketches.scan(key, none.iterator(), from, count));
+      return correct.minus(ScopeSketches.scan(key, none.iterator(), from, count));
     }
 
     /**
      * Makes the blocks of a document unreadable. After a session has tried to read them, the
      * document is excluded from the session's next input on.
      */
-    void damage(DocumentId document) {
-      damaged.add(document);
+    void corrupt(DocumentId document) {
+      corrupted.add(document);
     }
 
     /** Excludes the documents that were found to be corrupt. Called between two inputs. */
-    void leaveOutDamaged() {
-      met.removeIf(leftOut::contains);
-      for (DocumentId document : met) {
-        leftOut.add(document);
+    void excludeCorrupt() {
+      detected.removeIf(excluded::contains);
+      for (DocumentId document : detected) {
+        excluded.add(document);
         digest = digest.minus(digests.of(stateOf(document)));
       }
     }
@@ -284,12 +284,12 @@ public final class TestReplica implements ReplicaView {
 
     @Override
     public boolean isUnreadable(long doc8) {
-      return leftOut.stream().anyMatch(document -> document.prefix64() == doc8);
+      return excluded.stream().anyMatch(document -> document.prefix64() == doc8);
     }
 
     /** Makes the scope report the given digest from now on, regardless of its documents. */
-    void forge(Sum128 said) {
-      forged = Optional.of(said);
+    void forgeDigest(Sum128 forgedDigest) {
+      forged = Optional.of(forgedDigest);
     }
 
     @Override
@@ -303,7 +303,7 @@ public final class TestReplica implements ReplicaView {
         private Optional<DocumentState> find() {
           while (all.hasNext()) {
             TestDocument document = all.next();
-            if (!leftOut.contains(document.id())) {
+            if (!excluded.contains(document.id())) {
               return Optional.of(DocumentState.of(document.id(), document.heads()));
             }
           }
@@ -326,41 +326,44 @@ public final class TestReplica implements ReplicaView {
 
     @Override
     public Optional<DocumentView> document(DocumentId document) {
-      return Optional.ofNullable(leftOut.contains(document) ? null : documents.get(document))
-          .map(here -> damaged.contains(document) ? new Damaged(here, met) : here);
+      return Optional.ofNullable(excluded.contains(document) ? null : documents.get(document))
+          .map(
+              stored ->
+                  corrupted.contains(document) ? new CorruptDocument(stored, detected) : stored);
     }
   }
 
   /** A document whose metadata is intact but whose blocks are unreadable. */
-  private record Damaged(TestDocument here, Set<DocumentId> met) implements DocumentView {
+  private record CorruptDocument(TestDocument stored, Set<DocumentId> detected)
+      implements DocumentView {
     private RuntimeException unreadable() {
-      met.add(here.id());
-      return new UnreadableDocumentException(here.id(), new IllegalStateException("planted"));
+      detected.add(stored.id());
+      return new UnreadableDocumentException(stored.id(), new IllegalStateException("planted"));
     }
 
     @Override
     public DocumentId id() {
-      return here.id();
+      return stored.id();
     }
 
     @Override
     public DocumentName name() {
-      return here.name();
+      return stored.name();
     }
 
     @Override
     public Frontier heads() {
-      return here.heads();
+      return stored.heads();
     }
 
     @Override
     public List<Tip> tips() {
-      return here.tips();
+      return stored.tips();
     }
 
     @Override
     public long blockCount() {
-      return here.blockCount();
+      return stored.blockCount();
     }
 
     @Override
@@ -370,7 +373,7 @@ public final class TestReplica implements ReplicaView {
 
     @Override
     public List<Cid> at(AuthorId author, long seq) {
-      return here.at(author, seq);
+      return stored.at(author, seq);
     }
 
     @Override

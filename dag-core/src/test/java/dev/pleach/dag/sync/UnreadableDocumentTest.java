@@ -17,11 +17,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  * affecting other documents.
  */
 class UnreadableDocumentTest {
-  private static final long HOUR = 3_600 * SyncWorld.SECOND;
+  private static final long HOUR = 3_600 * SyncSimulation.SECOND;
 
-  private final SyncWorld world = new SyncWorld(1);
-  private final TestReplica alice = world.replica("alice");
-  private final TestReplica bob = world.replica("bob");
+  private final SyncSimulation simulation = new SyncSimulation(1);
+  private final TestReplica alice = simulation.replica("alice");
+  private final TestReplica bob = simulation.replica("bob");
   private final TestScope atAlice = alice.join("tasks");
   private final TestScope atBob = bob.join("tasks");
 
@@ -51,35 +51,35 @@ class UnreadableDocumentTest {
 
   @ParameterizedTest
   @ValueSource(ints = {6, 300})
-  void itsExchangeEnds_andAllOthersAgree_overOneConnection(int documents) {
+  void sync_oneDocumentUnreadable_syncsAllOthersOverSameConnection(int documents) {
     diverge(documents);
-    DocumentId damaged = name(documents / 2).documentId();
-    atAlice.damage(damaged);
-    SyncWorld.Link link = world.connect("alice", "bob");
-    world.run(20 * SyncWorld.SECOND);
+    DocumentId corrupt = name(documents / 2).documentId();
+    atAlice.corrupt(corrupt);
+    SyncSimulation.Link link = simulation.connect("alice", "bob");
+    simulation.run(20 * SyncSimulation.SECOND);
     assertThat(differing(documents)).isEqualTo(1);
     assertThat(link.isUp).isTrue();
-    assertThat(world.faults).isEmpty();
-    Cid fresh = world.write("bob", atBob, name(0), 5).block().cid();
-    world.run(SyncWorld.SECOND);
+    assertThat(simulation.faults).isEmpty();
+    Cid fresh = simulation.write("bob", atBob, name(0), 5).block().cid();
+    simulation.run(SyncSimulation.SECOND);
     assertThat(alice.find(name(0).documentId()).orElseThrow().known(fresh)).isTrue();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {6, 120})
   @Tag("long")
-  void whereNobodyCanMendIt_theTwoDoNotTryForEver(int documents) {
+  void sync_documentCannotBeRepaired_throttlesRetries(int documents) {
     diverge(documents);
-    atAlice.damage(name(documents / 2).documentId());
-    world.connect("alice", "bob");
-    world.run(HOUR / 6);
-    int before = world.log.size();
-    world.run(HOUR);
+    atAlice.corrupt(name(documents / 2).documentId());
+    simulation.connect("alice", "bob");
+    simulation.run(HOUR / 6);
+    int before = simulation.log.size();
+    simulation.run(HOUR);
     long opened =
-        world.log.subList(before, world.log.size()).stream()
+        simulation.log.subList(before, simulation.log.size()).stream()
             .filter(sent -> List.of(16, 21, 32).contains(sent.message().type()))
             .count();
     assertThat(opened).as("DOC_OPEN, PACK and PUSH messages in an hour").isLessThanOrEqualTo(4);
-    assertThat(world.log.size() - before).as("messages in an hour").isLessThan(2_000);
+    assertThat(simulation.log.size() - before).as("messages in an hour").isLessThan(2_000);
   }
 }

@@ -2,13 +2,13 @@ package dev.pleach.dag.sync.internal.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.pleach.dag.sync.ManyDocumentsReplica;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.ScopeMemory;
 import dev.pleach.dag.sync.SessionOptions;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.TestReplica;
-import dev.pleach.dag.sync.WideReplica;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how {@link ScopeListing} splits the document list of a scope into parts. */
 class ScopeListingTest {
-  private final WideReplica replica = new WideReplica(200);
+  private final ManyDocumentsReplica replica = new ManyDocumentsReplica(200);
 
   private List<PackedItems> parts() {
     SessionContext context =
@@ -42,7 +42,7 @@ class ScopeListingTest {
 
   @Test
   void documentsOfOneTruncatedName_areInOnePart() {
-    replica.ids().stream().skip(1).forEach(replica::twin);
+    replica.ids().stream().skip(1).forEach(replica::addPrefixCollision);
     List<PackedItems> parts = parts();
     assertThat(parts.stream().mapToInt(PackedItems::size).sum()).isEqualTo(399);
     assertThat(parts).hasSizeGreaterThan(2);

@@ -12,7 +12,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.Samples;
+import dev.pleach.dag.sync.MessageSamples;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -60,12 +60,12 @@ class AnnouncedHeadsTest {
   private record Counted(long blockCount, int head) implements DocumentView {
     @Override
     public DocumentId id() {
-      return Samples.DOC;
+      return MessageSamples.DOC;
     }
 
     @Override
     public DocumentName name() {
-      return Samples.NAME;
+      return MessageSamples.NAME;
     }
 
     @Override

@@ -15,9 +15,9 @@ import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Heads;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.MessageCodec;
+import dev.pleach.dag.sync.MessageSamples;
 import dev.pleach.dag.sync.OpenBody;
 import dev.pleach.dag.sync.PackedItems;
-import dev.pleach.dag.sync.Samples;
 import dev.pleach.dag.sync.SessionOptions;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.TestDocument;
@@ -78,7 +78,7 @@ class ExchangeBoundsTest {
 
   private static Message.DocOpen open(OpenBody body) {
     Heads heads = Heads.of(Frontier.of(List.of(Cid.ofBlock(Digest.sha256(new byte[9])))));
-    return new Message.DocOpen(2, Samples.DOC, heads, 1, PackedItems.none(8), body);
+    return new Message.DocOpen(2, MessageSamples.DOC, heads, 1, PackedItems.none(8), body);
   }
 
   private DocumentExchange exchange(DocumentView view) {

@@ -16,8 +16,8 @@ import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.SymbolStream;
 import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.MessageSamples;
 import dev.pleach.dag.sync.OpenBody;
-import dev.pleach.dag.sync.Samples;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.TipItem;
 import java.util.List;
@@ -119,12 +119,12 @@ class TipReadingTest {
   private record Tips(List<Tip> tips) implements DocumentView {
     @Override
     public DocumentId id() {
-      return Samples.DOC;
+      return MessageSamples.DOC;
     }
 
     @Override
     public DocumentName name() {
-      return Samples.NAME;
+      return MessageSamples.NAME;
     }
 
     @Override

@@ -16,8 +16,8 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.history.internal.columns.BlockRowCodec;
 import dev.pleach.dag.history.internal.columns.ColumnsWriter;
 import dev.pleach.dag.sync.Message;
+import dev.pleach.dag.sync.MessageSamples;
 import dev.pleach.dag.sync.PackRecord;
-import dev.pleach.dag.sync.Samples;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -32,15 +32,15 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the encoding, decoding and limits of compact and deflated pack bodies. */
 class PackBodyTest {
-  private static final DocumentId DOC = Samples.DOC;
+  private static final DocumentId DOC = MessageSamples.DOC;
 
   // ---- golden files ----
 
   @Test
   void compact_isGolden() {
     List<String> lines = new ArrayList<>();
-    lines.add("chain: " + hex(Samples.compact(Samples.CHAIN).body()));
-    lines.add("from the second: " + hex(compact(blocks(Samples.CHAIN).subList(1, 3))));
+    lines.add("chain: " + hex(MessageSamples.compact(MessageSamples.CHAIN).body()));
+    lines.add("from the second: " + hex(compact(blocks(MessageSamples.CHAIN).subList(1, 3))));
     lines.add("two authors: " + hex(compact(woven())));
     Goldens.assertSame("packs.txt", lines);
   }
@@ -49,9 +49,9 @@ class PackBodyTest {
   void goldens_readAsTheirBlocks() {
     List<String> lines = Goldens.lines("packs.txt");
     assertThat(cids(lines.get(0)))
-        .isEqualTo(blocks(Samples.CHAIN).stream().map(Block::cid).toList());
+        .isEqualTo(blocks(MessageSamples.CHAIN).stream().map(Block::cid).toList());
     assertThat(cids(lines.get(1)))
-        .isEqualTo(blocks(Samples.CHAIN).subList(1, 3).stream().map(Block::cid).toList());
+        .isEqualTo(blocks(MessageSamples.CHAIN).subList(1, 3).stream().map(Block::cid).toList());
     assertThat(cids(lines.get(2))).isEqualTo(woven().stream().map(Block::cid).toList());
   }
 

@@ -6,10 +6,10 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.DocumentState;
+import dev.pleach.dag.sync.ManyDocumentsReplica;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ScopeDigest;
 import dev.pleach.dag.sync.Sum128;
-import dev.pleach.dag.sync.WideReplica;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class SharedScopeTest {
   private static final Frontier HEADS_BEFORE = Frontier.EMPTY;
 
-  private final WideReplica replica = new WideReplica(3);
+  private final ManyDocumentsReplica replica = new ManyDocumentsReplica(3);
   private final DocumentId document = replica.ids().get(0);
 
   /**

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Provides one message of each type with fixed contents, for golden files and mutation tests. */
-public final class Samples {
+public final class MessageSamples {
   static final SigningKey KEY = TestReplica.keyOf("golden");
   static final TestReplica.TestScope SCOPE =
       new TestReplica.TestScope(TestReplica.secretOf("golden"));
@@ -30,7 +30,7 @@ public final class Samples {
   public static final DocumentId DOC = NAME.documentId();
   public static final List<SignedBlock> CHAIN = chain(3);
 
-  private Samples() {}
+  private MessageSamples() {}
 
   private static List<SignedBlock> chain(int length) {
     List<SignedBlock> chain = new ArrayList<>();
@@ -162,7 +162,7 @@ public final class Samples {
     all.put("DONE", new Message.Done(5, 1, Optional.empty(), 300));
     all.put("DONE heads", new Message.Done(5, 2, Optional.of(heads(2)), 300));
     all.put("PUSH", new Message.Push(DOC, Optional.of(intro()), 0, body, sigs, Optional.empty()));
-    ScopeSamples.addTo(all);
+    ScopeMessageSamples.addTo(all);
     return all;
   }
 

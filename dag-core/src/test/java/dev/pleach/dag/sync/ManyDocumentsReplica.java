@@ -24,7 +24,7 @@ import java.util.TreeMap;
  * A test replica with many documents that all share the same blocks, which makes large scopes cheap
  * to create.
  */
-public final class WideReplica implements ReplicaView, ScopeView {
+public final class ManyDocumentsReplica implements ReplicaView, ScopeView {
   /** The number of document lookups. */
   long lookups;
 
@@ -32,7 +32,7 @@ public final class WideReplica implements ReplicaView, ScopeView {
   private final NavigableMap<DocumentId, DocumentName> names = new TreeMap<>();
   final TestDocument blocks = new TestDocument(scope.name("any"));
 
-  public WideReplica(int documents) {
+  public ManyDocumentsReplica(int documents) {
     for (int i = 0; i < documents; i++) {
       DocumentName name = scope.name("doc" + i);
       names.put(name.documentId(), name);
@@ -40,7 +40,7 @@ public final class WideReplica implements ReplicaView, ScopeView {
   }
 
   /** Adds a document whose id has the same prefix as the given id. */
-  public void twin(DocumentId document) {
+  public void addPrefixCollision(DocumentId document) {
     byte[] id = document.bytes();
     id[31]++;
     names.put(DocumentId.of(id), names.get(document));

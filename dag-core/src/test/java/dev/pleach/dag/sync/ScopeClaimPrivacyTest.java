@@ -11,7 +11,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Tests which scope claims a session reveals to a connecting peer. */
-class ClaimsTest {
+class ScopeClaimPrivacyTest {
   private static final Sum128 NONCE = new Sum128(11, 12);
 
   private final TestReplica mallory = new TestReplica(TestReplica.keyOf("mallory"));
@@ -29,7 +29,7 @@ class ClaimsTest {
    * Returns the messages that a replica sends to Mallory before and after it receives the HELLO of
    * an earlier release.
    */
-  private List<Message> saidBy(TestReplica replica, List<Message.ScopeClaim> claims) {
+  private List<Message> sentBy(TestReplica replica, List<Message.ScopeClaim> claims) {
     PeerSession session =
         new PeerSession(
             SessionOptions.DEFAULT,
@@ -42,20 +42,20 @@ class ClaimsTest {
     Message hello = new Message.Hello(1, 0, 65_536, 1 << 20, NONCE, Message.FORM_LIST, claims);
     FrameCodec.cut(MessageCodec.encode(hello), 0, 65_536).forEach(frame -> session.frame(frame, 1));
     Reassembly tap = new Reassembly();
-    List<Message> said = new ArrayList<>();
+    List<Message> sent = new ArrayList<>();
     for (Optional<SessionOutput> next = session.poll(); next.isPresent(); next = session.poll()) {
       if (next.get() instanceof SessionOutput.Send send) {
         tap.take(FrameCodec.read(send.frame()).orThrow())
             .orThrow()
-            .ifPresent(bytes -> said.add(MessageCodec.decode(bytes).orThrow()));
+            .ifPresent(bytes -> sent.add(MessageCodec.decode(bytes).orThrow()));
       }
     }
-    return said;
+    return sent;
   }
 
-  private static List<Message.ScopeClaim> claims(List<Message> said) {
+  private static List<Message.ScopeClaim> claims(List<Message> sent) {
     List<Message.ScopeClaim> claims = new ArrayList<>();
-    for (Message message : said) {
+    for (Message message : sent) {
       if (message instanceof Message.Hello hello) {
         claims.addAll(hello.scopes());
       } else if (message instanceof Message.ScopeDigests digests) {
@@ -66,30 +66,30 @@ class ClaimsTest {
   }
 
   @Test
-  void strangerLearnsNeitherHowMuchThereIs_norWhoHasTheSame() {
+  void claims_toNonMember_revealNeitherDocumentCountNorDigest() {
     TestReplica alice = member("alice");
     Sum128 digest = alice.join("tasks").digest();
-    assertThat(claims(saidBy(alice, List.of())))
+    assertThat(claims(sentBy(alice, List.of())))
         .hasSize(4)
         .noneMatch(claim -> claim.digest().equals(digest) || claim.documents() == 1)
         .filteredOn(claim -> !claim.digest().equals(Sum128.ZERO))
         .hasSize(2);
-    List<Sum128> ofOthers =
-        claims(saidBy(alice, List.of())).stream().map(Message.ScopeClaim::digest).toList();
-    assertThat(claims(saidBy(alice, List.of())))
+    List<Sum128> earlierDigests =
+        claims(sentBy(alice, List.of())).stream().map(Message.ScopeClaim::digest).toList();
+    assertThat(claims(sentBy(alice, List.of())))
         .filteredOn(claim -> !claim.digest().equals(Sum128.ZERO))
         .extracting(Message.ScopeClaim::digest)
-        .doesNotContainAnyElementsOf(ofOthers);
+        .doesNotContainAnyElementsOf(earlierDigests);
   }
 
   @Test
-  void memberOfAnEarlierRelease_isToldOfWhatItHasNamed() {
+  void claims_toMemberOfEarlierRelease_areUnmaskedForScopesItNamed() {
     TestReplica alice = member("alice");
     TestScope tasks = alice.join("tasks");
     byte[] tag = tasks.secret().tag(mallory.peerKey(), alice.peerKey(), NONCE.bytes());
-    List<Message> said =
-        saidBy(alice, List.of(new Message.ScopeClaim(Sum128.of(tag), 0, Sum128.ZERO)));
-    assertThat(claims(said.subList(1, said.size())))
+    List<Message> sent =
+        sentBy(alice, List.of(new Message.ScopeClaim(Sum128.of(tag), 0, Sum128.ZERO)));
+    assertThat(claims(sent.subList(1, sent.size())))
         .filteredOn(claim -> claim.digest().equals(tasks.digest()) && claim.documents() == 1)
         .isNotEmpty();
   }

@@ -21,7 +21,7 @@ import java.util.Random;
  * Simulates replicas and the sessions between them on a virtual clock. The same seed reproduces the
  * same run.
  */
-final class SyncWorld {
+final class SyncSimulation {
   static final long MILLI = 1_000_000L;
   static final long SECOND = 1_000 * MILLI;
 
@@ -35,13 +35,13 @@ final class SyncWorld {
   /**
    * The additional delay with which each replica receives frames, which simulates a busy replica.
    */
-  final Map<String, Long> lateness = new HashMap<>();
+  final Map<String, Long> extraDelays = new HashMap<>();
 
   /**
    * The mask that is applied to the caps of each HELLO. Clearing bits simulates earlier releases on
    * both sides.
    */
-  long capsHeard = -1;
+  long capsMask = -1;
 
   double loss;
   double duplication;
@@ -112,7 +112,7 @@ final class SyncWorld {
       }
     }
 
-    void cut() {
+    void disconnect() {
       isUp = false;
       links.remove(this);
     }
@@ -140,7 +140,7 @@ final class SyncWorld {
         faults.add(names[side] + ": " + fault.reason());
       } else if (output instanceof SessionOutput.Close close) {
         faults.add(names[side] + " closes: " + close.reason());
-        cut();
+        disconnect();
       } else {
         outputs.add(output);
       }
@@ -150,12 +150,12 @@ final class SyncWorld {
       if (isUp) {
         input.run();
         drain(side);
-        replica(side).leaveOutDamaged();
+        replica(side).excludeCorrupt();
       }
     }
 
-    private void transmit(int side, byte[] said) {
-      byte[] frame = asHeard(said);
+    private void transmit(int side, byte[] original) {
+      byte[] frame = applyCapsMask(original);
       tap(side, frame);
       if (random.nextDouble() < loss) {
         return;
@@ -163,7 +163,7 @@ final class SyncWorld {
       int copies = random.nextDouble() < duplication ? 2 : 1;
       for (int i = 0; i < copies; i++) {
         String to = names[1 - side];
-        long at = now + latency + lateness.getOrDefault(to, 0L);
+        long at = now + latency + extraDelays.getOrDefault(to, 0L);
         at = Math.max(at, lastArrival[side] + frameCosts.getOrDefault(to, Long.MIN_VALUE / 2));
         if (random.nextDouble() < reordering) {
           at += (long) (random.nextDouble() * 3 * latency);
@@ -176,19 +176,19 @@ final class SyncWorld {
       }
     }
 
-    private byte[] asHeard(byte[] frame) {
+    private byte[] applyCapsMask(byte[] frame) {
       FrameCodec.Frame read = FrameCodec.read(frame).orThrow();
       Optional<Message> message =
-          read.kind() == FrameCodec.KIND_WHOLE && capsHeard != -1
+          read.kind() == FrameCodec.KIND_WHOLE && capsMask != -1
               ? MessageCodec.decode(read.bytes()).value()
               : Optional.empty();
       if (message.isEmpty() || !(message.get() instanceof Message.Hello hello)) {
         return frame;
       }
-      Message.Hello less =
+      Message.Hello masked =
           new Message.Hello(
               hello.proto(),
-              hello.caps() & capsHeard,
+              hello.caps() & capsMask,
               hello.maxFrame(),
               hello.credit(),
               hello.nonce(),
@@ -196,7 +196,7 @@ final class SyncWorld {
               hello.scopes(),
               hello.sketch(),
               hello.following());
-      return FrameCodec.cut(MessageCodec.encode(less), 0, options.frameBytesMax()).get(0);
+      return FrameCodec.cut(MessageCodec.encode(masked), 0, options.frameBytesMax()).get(0);
     }
 
     private void tap(int side, byte[] frame) {
@@ -215,14 +215,14 @@ final class SyncWorld {
           side,
           () -> {
             List<SignedBlock> added = new ArrayList<>();
-            DeliveryResult result = replica(side).take(delivery, added);
+            DeliveryResult result = replica(side).ingest(delivery, added);
             sessions[side].stored(result, now);
             relay(names[side], this, delivery.document(), added);
           });
     }
   }
 
-  SyncWorld(long seed) {
+  SyncSimulation(long seed) {
     random = new Random(seed);
   }
 
@@ -298,7 +298,7 @@ final class SyncWorld {
    * Runs the simulation until all sessions are idle, and fails if that takes longer than the given
    * time.
    */
-  void drive(long nanosMax) {
+  void runUntilIdle(long nanosMax) {
     long end = now + nanosMax;
     while (!isIdle() || !events.isEmpty() && events.peek().at <= now + 4 * latency) {
       if (events.isEmpty() || events.peek().at > end) {

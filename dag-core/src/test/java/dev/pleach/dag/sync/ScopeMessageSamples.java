@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Provides the messages that compare scopes by sketches and tries, with fixed contents. */
-final class ScopeSamples {
-  private ScopeSamples() {}
+final class ScopeMessageSamples {
+  private ScopeMessageSamples() {}
 
   static void addTo(Map<String, Message> all) {
     PackedItems noNames = PackedItems.none(PackedItems.NAME_BYTES);
@@ -20,7 +20,7 @@ final class ScopeSamples {
         "SCOPE_SKETCH",
         new Message.ScopeSketch(
             4,
-            Samples.names(77, 78),
+            MessageSamples.names(77, 78),
             List.of(0L, 0L),
             Optional.empty(),
             300,
@@ -30,7 +30,7 @@ final class ScopeSamples {
         "SCOPE_SKETCH keyed",
         new Message.ScopeSketch(
             4,
-            Samples.names(77),
+            MessageSamples.names(77),
             List.of(0L),
             Optional.of(new Sum128(8, 9)),
             300,
@@ -38,10 +38,10 @@ final class ScopeSamples {
             new byte[] {1}));
     Message.TrieNode inner = new Message.TrieNode(new byte[] {1}, 0, new byte[32], new byte[] {3});
     Message.TrieNode leaf =
-        new Message.TrieNode(new byte[] {2, 3}, 1, new byte[0], Samples.docs(2, 1).bytes());
+        new Message.TrieNode(new byte[] {2, 3}, 1, new byte[0], MessageSamples.docs(2, 1).bytes());
     all.put(
         "SCOPE_TRIE",
-        new Message.ScopeTrie(4, Samples.names(77), new Sum128(8, 9), List.of(inner, leaf)));
+        new Message.ScopeTrie(4, MessageSamples.names(77), new Sum128(8, 9), List.of(inner, leaf)));
     all.put(
         "SCOPE_DIFF behind",
         new Message.ScopeDiff(
@@ -77,7 +77,7 @@ final class ScopeSamples {
             0,
             claims,
             Optional.empty(),
-            Samples.names(77)));
+            MessageSamples.names(77)));
     all.put(
         "HELLO masked",
         new Message.Hello(

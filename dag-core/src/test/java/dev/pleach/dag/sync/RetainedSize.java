@@ -15,22 +15,22 @@ import java.util.Optional;
  * Estimates the memory that an object retains, excluding the replica that it reads. The estimate is
  * the size of all arrays plus a fixed size for each object, field and collection entry.
  */
-final class Retained {
+final class RetainedSize {
   private static final int OBJECT_BYTES = 16;
   private static final int SLOT_BYTES = 8;
   private static final int ENTRY_BYTES = 48;
 
   private final Map<Object, Boolean> seen = new IdentityHashMap<>();
-  private final Deque<Object> open = new ArrayDeque<>();
+  private final Deque<Object> pending = new ArrayDeque<>();
   private long bytes;
 
-  private Retained() {}
+  private RetainedSize() {}
 
   static long bytes(Object root) {
-    Retained retained = new Retained();
+    RetainedSize retained = new RetainedSize();
     retained.visit(root);
-    while (!retained.open.isEmpty()) {
-      retained.look(retained.open.removeLast());
+    while (!retained.pending.isEmpty()) {
+      retained.measure(retained.pending.removeLast());
     }
     return retained.bytes;
   }
@@ -44,11 +44,11 @@ final class Retained {
             || object instanceof Class
             || object instanceof Enum;
     if (!isOutside && seen.put(object, true) == null) {
-      open.addLast(object);
+      pending.addLast(object);
     }
   }
 
-  private void look(Object object) {
+  private void measure(Object object) {
     bytes += OBJECT_BYTES;
     if (object.getClass().isArray()) {
       array(object);
@@ -59,11 +59,12 @@ final class Retained {
             visit(key);
             visit(value);
           });
-    } else if (object instanceof Collection<?> some) {
-      bytes += (long) (some instanceof List || some instanceof Deque ? 8 : 40) * some.size();
-      some.forEach(this::visit);
-    } else if (object instanceof Optional<?> some) {
-      some.ifPresent(this::visit);
+    } else if (object instanceof Collection<?> contents) {
+      bytes +=
+          (long) (contents instanceof List || contents instanceof Deque ? 8 : 40) * contents.size();
+      contents.forEach(this::visit);
+    } else if (object instanceof Optional<?> contents) {
+      contents.ifPresent(this::visit);
     } else if (object.getClass().getName().startsWith("dev.pleach.")) {
       fields(object);
     } else {
