@@ -6,8 +6,8 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.sync.internal.compare.ScopeComparisons;
-import dev.pleach.dag.sync.internal.compare.ScopeExchanges;
+import dev.pleach.dag.sync.internal.compare.ActiveScopeComparisons;
+import dev.pleach.dag.sync.internal.compare.ScopeReconciler;
 import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
 import dev.pleach.dag.sync.internal.session.Charge;
 import dev.pleach.dag.sync.internal.session.Exchange;
@@ -83,8 +83,8 @@ public final class PeerSession {
   private final SessionContext context;
   private final SharedScopes scopes;
   private final DocumentExchanges documents;
-  private final ScopeExchanges scopeExchanges;
-  private final ScopeComparisons comparisons;
+  private final ScopeReconciler scopeExchanges;
+  private final ActiveScopeComparisons comparisons;
   private final Reassembly reassembler = new Reassembly();
   private final List<Timer> timers;
   private boolean isBlocked;
@@ -132,7 +132,7 @@ public final class PeerSession {
     context = new SessionContext(options, self, remote, isDialler, replica, random, memory);
     scopes = new SharedScopes(context, random);
     documents = new DocumentExchanges(context, scopes);
-    scopeExchanges = new ScopeExchanges(context, scopes, documents);
+    scopeExchanges = new ScopeReconciler(context, scopes, documents);
     comparisons = scopeExchanges.comparisons();
     timers = createTimers();
   }
@@ -170,7 +170,7 @@ public final class PeerSession {
     context.at(nowNanos);
     lastReadAt = nowNanos;
     context.faults().heard();
-    List<SharedScope> attached = scopeExchanges.worthAttaching();
+    List<SharedScope> attached = scopeExchanges.scopesToSketchWithHello();
     sendHello(attached);
     scopeExchanges.sketches().attach(attached);
     digestAt = nowNanos + context.aboutAsLongAs(context.options().digestIntervalNanos());
@@ -395,7 +395,7 @@ public final class PeerSession {
     resumeIfReadable();
     context.giveBack();
     documents.settle();
-    scopeExchanges.settle();
+    scopeExchanges.compareIdleScopes();
     scopes.sayWaiting();
   }
 
@@ -508,21 +508,21 @@ public final class PeerSession {
     }
     switch (message.type()) {
       case 0 -> onHello((Message.Hello) message);
-      case 1 -> scopeExchanges.digests((Message.ScopeDigests) message);
+      case 1 -> scopeExchanges.onDigests((Message.ScopeDigests) message);
       case 2 -> onCredit((Message.Credit) message);
       case 3 -> {
         // An ERR is informational only; the timers retry the refused request.
       }
       case 4 -> onReset((Message.Reset) message);
-      case 8 -> scopeExchanges.sketches().scopeSketch((Message.ScopeSketch) message);
-      case 9 -> scopeExchanges.scopeMore((Message.ScopeMore) message);
-      case 10 -> scopeExchanges.scopeDiff((Message.ScopeDiff) message);
-      case 11 -> scopeExchanges.scopeList((Message.ScopeList) message);
+      case 8 -> scopeExchanges.sketches().onScopeSketch((Message.ScopeSketch) message);
+      case 9 -> scopeExchanges.onScopeMore((Message.ScopeMore) message);
+      case 10 -> scopeExchanges.onScopeDiff((Message.ScopeDiff) message);
+      case 11 -> scopeExchanges.onScopeList((Message.ScopeList) message);
       case 16 -> documents.docOpen((Message.DocOpen) message, charge);
       case 21 -> documents.pack((Message.Pack) message, charge);
       case 17, 18, 19, 20, 22, 23, 24 -> documents.message(message, charge);
       case 32 -> documents.push((Message.Push) message, charge);
-      case 12 -> scopeExchanges.sketches().scopeTrie((Message.ScopeTrie) message);
+      case 12 -> scopeExchanges.sketches().onScopeTrie((Message.ScopeTrie) message);
       default -> {
         // Skip message types of later or earlier protocol versions.
       }
@@ -562,7 +562,7 @@ public final class PeerSession {
     // A sketch reveals which scopes differ; the listener decodes it first and sends their digests.
     hello
         .sketch()
-        .ifPresent(claimSketch -> scopeExchanges.claimed(claimSketch, !context.isDialler()));
+        .ifPresent(claimSketch -> scopeExchanges.onClaimSketch(claimSketch, !context.isDialler()));
     scopes.sayRest();
     hello.following().names().forEach(scopeExchanges::awaitSketch);
     scopeExchanges.compareAfterHello(found);
@@ -585,7 +585,7 @@ public final class PeerSession {
 
   private void onReset(Message.Reset reset) {
     if (!documents.wasReset(reset)) {
-      scopeExchanges.wasReset(reset);
+      scopeExchanges.onReset(reset);
     }
   }
 

@@ -48,18 +48,18 @@ abstract class ScopeComparison implements Exchange {
     return scopes;
   }
 
-  private boolean isAnswer() {
+  private boolean isResponder() {
     return context.isPeersXid(xid);
   }
 
   /** Extends the deadline because the comparison is active. */
-  final void activity() {
-    long patience = Math.max(4 * context.rttAtMost(), ExchangeTimers.SECOND) << Math.min(tries, 5);
+  final void extendDeadline() {
+    long timeout = Math.max(4 * context.rttAtMost(), ExchangeTimers.SECOND) << Math.min(tries, 5);
     deadline =
         context.now()
-            + (isAnswer()
+            + (isResponder()
                 ? 4 * Math.max(4 * context.rtt(), ExchangeTimers.SECOND)
-                : ExchangeTimers.jitter(patience, context.random()));
+                : ExchangeTimers.jitter(timeout, context.random()));
   }
 
   final long deadline() {
@@ -67,12 +67,12 @@ abstract class ScopeComparison implements Exchange {
   }
 
   /** Handles a timeout. Returns false if the comparison must be abandoned. */
-  final boolean tryAgain(boolean isBusy) {
-    if (isAnswer()) {
+  final boolean retry(boolean isBusy) {
+    if (isResponder()) {
       return false;
     }
     if (isBusy) {
-      activity();
+      extendDeadline();
       return true;
     }
     tries++;

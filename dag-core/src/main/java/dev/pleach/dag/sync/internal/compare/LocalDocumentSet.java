@@ -17,16 +17,16 @@ import java.util.Map;
  * are cached because each id prefix is queried more than once, so an instance is valid only while
  * the documents do not change.
  */
-final class OwnDocuments implements SketchSet {
+final class LocalDocumentSet implements SketchSet {
   /** A document and the scope that contains it. */
-  record Found(SharedScope scope, DocumentState state) {}
+  record ScopedDocument(SharedScope scope, DocumentState state) {}
 
   private final List<SharedScope> scopes;
   private final SketchKey key;
   private final StateKey states;
-  private final Map<Long, List<Found>> lookedUp = new HashMap<>();
+  private final Map<Long, List<ScopedDocument>> cache = new HashMap<>();
 
-  OwnDocuments(List<SharedScope> scopes, SketchKey key, StateKey states) {
+  LocalDocumentSet(List<SharedScope> scopes, SketchKey key, StateKey states) {
     this.scopes = scopes;
     this.key = key;
     this.states = states;
@@ -39,16 +39,16 @@ final class OwnDocuments implements SketchSet {
 
   @Override
   public boolean contains(SketchItem item) {
-    return find(item.first()).stream().anyMatch(own -> own.state().state8() == item.second());
+    return find(item.first()).stream().anyMatch(local -> local.state().state8() == item.second());
   }
 
   /** Returns the documents whose id has the given prefix. */
-  List<Found> find(long doc8) {
-    return lookedUp.computeIfAbsent(doc8, this::lookUp);
+  List<ScopedDocument> find(long doc8) {
+    return cache.computeIfAbsent(doc8, this::lookUp);
   }
 
-  private List<Found> lookUp(long doc8) {
-    List<Found> found = new ArrayList<>();
+  private List<ScopedDocument> lookUp(long doc8) {
+    List<ScopedDocument> found = new ArrayList<>();
     for (SharedScope scope : scopes) {
       scope.view().ifPresent(view -> collect(scope, view.documents(doc8, states), doc8, found));
     }
@@ -56,13 +56,13 @@ final class OwnDocuments implements SketchSet {
   }
 
   private static void collect(
-      SharedScope scope, Iterator<DocumentState> states, long doc8, List<Found> found) {
+      SharedScope scope, Iterator<DocumentState> states, long doc8, List<ScopedDocument> found) {
     while (states.hasNext()) {
       DocumentState state = states.next();
       if (state.doc8() != doc8) {
         return;
       }
-      found.add(new Found(scope, state));
+      found.add(new ScopedDocument(scope, state));
     }
   }
 }

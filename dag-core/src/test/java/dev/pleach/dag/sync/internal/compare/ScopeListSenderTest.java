@@ -15,8 +15,8 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests how {@link ScopeListing} splits the document list of a scope into parts. */
-class ScopeListingTest {
+/** Tests how {@link ScopeListSender} splits the document list of a scope into parts. */
+class ScopeListSenderTest {
   private final ManyDocumentsReplica replica = new ManyDocumentsReplica(200);
 
   private List<PackedItems> parts() {
@@ -29,19 +29,20 @@ class ScopeListingTest {
             replica,
             () -> 1,
             ScopeMemory.NONE);
-    Message.ScopeClaim nothing = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
-    SharedScope scope = new SharedScope(replica, replica.id(), Sum128.ZERO, nothing, stirred -> {});
-    ScopeListing listing = new ScopeListing(context, scope, replica.documentCount());
+    Message.ScopeClaim emptyClaim = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
+    SharedScope scope =
+        new SharedScope(replica, replica.id(), Sum128.ZERO, emptyClaim, activeScope -> {});
+    ScopeListSender sender = new ScopeListSender(context, scope, replica.documentCount());
     List<PackedItems> parts = new ArrayList<>();
-    while (listing.hasBulk()) {
-      Message.ScopeList part = (Message.ScopeList) listing.nextBulk(0).orElseThrow();
+    while (sender.hasBulk()) {
+      Message.ScopeList part = (Message.ScopeList) sender.nextBulk(0).orElseThrow();
       parts.add(part.items().items());
     }
     return parts;
   }
 
   @Test
-  void documentsOfOneTruncatedName_areInOnePart() {
+  void nextBulk_documentsWithSamePrefix_areInOnePart() {
     replica.ids().stream().skip(1).forEach(replica::addPrefixCollision);
     List<PackedItems> parts = parts();
     assertThat(parts.stream().mapToInt(PackedItems::size).sum()).isEqualTo(399);

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Tracks the scope comparisons that are in progress with the peer, at most one for each scope. */
-public final class ScopeComparisons {
+public final class ActiveScopeComparisons {
   private static final int ANSWERED_MAX = 256;
 
   private final SessionContext context;
@@ -24,7 +24,7 @@ public final class ScopeComparisons {
   /** The ids of recently answered comparisons. */
   private final Map<Long, Boolean> answered = new LatestMap<>(ANSWERED_MAX);
 
-  ScopeComparisons(SessionContext context) {
+  ActiveScopeComparisons(SessionContext context) {
     this.context = context;
   }
 
@@ -41,42 +41,45 @@ public final class ScopeComparisons {
     return Optional.ofNullable(open.get(xid)).filter(kind::isInstance).map(kind::cast);
   }
 
-  void begin(ScopeComparison one) {
-    open.put(one.xid(), one);
-    answered.remove(one.xid()); // the comparison may restart after a message loss
-    if (one instanceof BulkSource source) {
+  void begin(ScopeComparison comparison) {
+    open.put(comparison.xid(), comparison);
+    answered.remove(comparison.xid()); // the comparison may restart after a message loss
+    if (comparison instanceof BulkSource source) {
       context.outbox().addSource(source);
     }
-    for (SharedScope scope : one.scopes()) {
-      scope.comparisonBegins(one);
+    for (SharedScope scope : comparison.scopes()) {
+      scope.comparisonBegins(comparison);
       scope.moved();
     }
   }
 
-  void end(ScopeComparison one) {
-    open.remove(one.xid());
-    one.release();
-    if (one instanceof BulkSource source) {
+  void end(ScopeComparison comparison) {
+    open.remove(comparison.xid());
+    comparison.release();
+    if (comparison instanceof BulkSource source) {
       context.outbox().removeSource(source);
     }
-    one.scopes().forEach(scope -> scope.comparisonEnds(one));
-    if (one instanceof SketchTarget) {
-      answered(one.xid()); // a list, in contrast, may restart under its id
+    comparison.scopes().forEach(scope -> scope.comparisonEnds(comparison));
+    if (comparison instanceof ScopeSketchReceiver) {
+      markAnswered(comparison.xid()); // a list, in contrast, may restart under its id
     }
   }
 
   /** Ends the current comparison of a scope so that a preferred one can replace it. */
   void end(SharedScope scope) {
-    scope.comparison().ifPresent(one -> end((ScopeComparison) one));
+    scope.comparison().ifPresent(comparison -> end((ScopeComparison) comparison));
   }
 
   /** Returns true if this side initiated the current comparison of the scope. */
-  boolean isOurs(SharedScope scope) {
-    return scope.comparison().filter(one -> !context.isPeersXid(one.xid())).isPresent();
+  boolean isLocallyInitiated(SharedScope scope) {
+    return scope
+        .comparison()
+        .filter(comparison -> !context.isPeersXid(comparison.xid()))
+        .isPresent();
   }
 
   /** Records that a comparison that the peer initiated needs no further answer. */
-  void answered(long xid) {
+  void markAnswered(long xid) {
     answered.put(xid, true);
   }
 
@@ -88,7 +91,7 @@ public final class ScopeComparisons {
    * Sends an empty final SCOPE_DIFF and returns true if the comparison was already answered. The
    * earlier answer is late or was lost, but the work that the comparison triggered was not lost.
    */
-  boolean isAnsweredAgain(long xid) {
+  boolean replyIfAnswered(long xid) {
     if (isAnswered(xid)) {
       PackedItems none = PackedItems.none(PackedItems.NAME_BYTES);
       context.outbox().control(new Message.ScopeDiff(xid, true, none, List.of(), List.of()));
@@ -98,10 +101,10 @@ public final class ScopeComparisons {
 
   /** Ends the comparisons of scopes that are no longer shared. */
   public void dropUnshared(SharedScopes shared) {
-    for (ScopeComparison one : List.copyOf(open.values())) {
-      if (!one.scopes().stream().allMatch(shared::isShared)) {
-        context.resetExchange(one.xid(), ErrorCode.DENIED);
-        end(one);
+    for (ScopeComparison comparison : List.copyOf(open.values())) {
+      if (!comparison.scopes().stream().allMatch(shared::isShared)) {
+        context.resetExchange(comparison.xid(), ErrorCode.DENIED);
+        end(comparison);
       }
     }
   }
@@ -114,17 +117,17 @@ public final class ScopeComparisons {
   /** Returns the time at which {@link #retry} must be called. */
   public long retryAt() {
     long next = Long.MAX_VALUE;
-    for (ScopeComparison one : open.values()) {
-      next = Math.min(next, one.deadline());
+    for (ScopeComparison comparison : open.values()) {
+      next = Math.min(next, comparison.deadline());
     }
     return next;
   }
 
   /** Retries or abandons the comparisons whose deadline has passed. */
   public void retry(boolean isBusy) {
-    for (ScopeComparison one : List.copyOf(open.values())) {
-      if (one.deadline() <= context.now() && !one.tryAgain(isBusy)) {
-        end(one);
+    for (ScopeComparison comparison : List.copyOf(open.values())) {
+      if (comparison.deadline() <= context.now() && !comparison.retry(isBusy)) {
+        end(comparison);
       }
     }
   }

@@ -22,15 +22,15 @@ import java.util.Optional;
  * batch describe the documents as they were when the batch began. If a document changes between two
  * batches, their symbols are inconsistent, so the sender restarts from symbol 0.
  */
-final class SketchSource extends ScopeComparison implements BulkSource {
+final class ScopeSketchSender extends ScopeComparison implements BulkSource {
   /**
    * The maximum number of symbols that a session buffers for sending (8 MiB). One scan of all
    * documents computes up to this many.
    */
-  private static final int READY_MAX = 262_144;
+  private static final int BUFFERED_MAX = 262_144;
 
   /** The number of symbols that may always be computed at once, even if the buffer is full. */
-  private static final int READY_MIN = SketchSizing.SCOPE_SYMBOLS;
+  private static final int BUFFERED_MIN = SketchSizing.SCOPE_SYMBOLS;
 
   /**
    * The overhead in bytes of a message, excluding its symbols, and of each scope in the message.
@@ -39,41 +39,44 @@ final class SketchSource extends ScopeComparison implements BulkSource {
 
   private static final int SCOPE_BYTES = PackedItems.NAME_BYTES + 1;
 
-  private final Optional<Sum128> fresh;
-  private final int firstFlight;
+  private final Optional<Sum128> freshKey;
+  private final int initialSymbolCount;
   private final int perMessage;
   private List<Sum128> digests = List.of();
   private long documents;
-  private Symbols ready = Symbols.none(SketchKind.DOCUMENTS, 0, 0);
+  private Symbols buffered = Symbols.none(SketchKind.DOCUMENTS, 0, 0);
   private int sent;
-  private int asked;
+  private int requested;
 
-  SketchSource(
-      SessionContext context, List<SharedScope> scopes, Optional<Sum128> fresh, int firstFlight) {
+  ScopeSketchSender(
+      SessionContext context,
+      List<SharedScope> scopes,
+      Optional<Sum128> freshKey,
+      int initialSymbolCount) {
     super(context, context.newXid(), scopes);
-    this.fresh = fresh;
-    this.firstFlight = firstFlight;
-    int room = context.options().packBytesMax() - MESSAGE_BYTES - SCOPE_BYTES * scopes.size();
-    this.perMessage = room / (SketchKind.DOCUMENTS.symbolBytes() + 1);
-    begin(firstFlight);
+    this.freshKey = freshKey;
+    this.initialSymbolCount = initialSymbolCount;
+    int capacity = context.options().packBytesMax() - MESSAGE_BYTES - SCOPE_BYTES * scopes.size();
+    this.perMessage = capacity / (SketchKind.DOCUMENTS.symbolBytes() + 1);
+    begin(initialSymbolCount);
   }
 
-  boolean isFresh() {
-    return fresh.isPresent();
+  boolean hasFreshKey() {
+    return freshKey.isPresent();
   }
 
   @Override
   void restart() {
-    begin(firstFlight);
+    begin(initialSymbolCount);
   }
 
   private void begin(int count) {
     digests = digestsOf(scopes);
     documents = documentsOf(scopes);
     sent = 0;
-    asked = count;
+    requested = count;
     release();
-    activity();
+    extendDeadline();
   }
 
   /**
@@ -81,44 +84,44 @@ final class SketchSource extends ScopeComparison implements BulkSource {
    * nothing.
    */
   private void prepare() {
-    if (sent >= ready.end()) {
+    if (sent >= buffered.end()) {
       if (!digestsOf(scopes).equals(digests)) {
-        begin(asked);
+        begin(requested);
       }
       release();
-      int room = Math.max(READY_MIN, READY_MAX - context.symbolsReady());
-      ready = sum(scopes, fresh, sent, Math.min(room, asked - sent));
-      context.symbolsHeld(ready.count());
+      int capacity = Math.max(BUFFERED_MIN, BUFFERED_MAX - context.symbolsReady());
+      buffered = sum(scopes, freshKey, sent, Math.min(capacity, requested - sent));
+      context.symbolsHeld(buffered.count());
     }
   }
 
   @Override
   void release() {
-    context.symbolsHeld(-ready.count());
-    ready = Symbols.none(SketchKind.DOCUMENTS, sent, 0);
+    context.symbolsHeld(-buffered.count());
+    buffered = Symbols.none(SketchKind.DOCUMENTS, sent, 0);
   }
 
   /**
    * Returns the sum of the scopes' sketches, under their own keys or under a fresh key. A fresh key
    * requires a scan of all documents.
    */
-  static Symbols sum(List<SharedScope> scopes, Optional<Sum128> fresh, int from, int count) {
+  static Symbols sum(List<SharedScope> scopes, Optional<Sum128> freshKey, int from, int count) {
     Symbols sum = Symbols.none(SketchKind.DOCUMENTS, from, count);
     for (SharedScope scope : scopes) {
       Optional<ScopeView> view = scope.view();
       if (view.isPresent()) {
-        sum = sum.plus(symbols(view.get(), fresh, from, count));
+        sum = sum.plus(symbols(view.get(), freshKey, from, count));
       }
     }
     return sum;
   }
 
-  private static Symbols symbols(ScopeView view, Optional<Sum128> fresh, int from, int count) {
-    if (fresh.isEmpty()) {
+  private static Symbols symbols(ScopeView view, Optional<Sum128> freshKey, int from, int count) {
+    if (freshKey.isEmpty()) {
       return view.symbols(from, count);
     }
-    SketchKey key = SketchKey.of(fresh.get().bytes());
-    return ScopeSketches.scan(key, view.documents(0, StateKey.of(fresh.get())), from, count);
+    SketchKey key = SketchKey.of(freshKey.get().bytes());
+    return ScopeSketches.scan(key, view.documents(0, StateKey.of(freshKey.get())), from, count);
   }
 
   static List<Sum128> digestsOf(List<SharedScope> scopes) {
@@ -133,22 +136,22 @@ final class SketchSource extends ScopeComparison implements BulkSource {
    * Handles the peer's request for a range of symbols. Returns false if the range exceeds the
    * limit.
    */
-  boolean more(long from, long count) {
+  boolean acceptRequest(long from, long count) {
     long claimed = scopes.stream().mapToLong(scope -> scope.theirs().documents()).sum();
-    int most = SketchSizing.symbolsMax(documents, Math.max(0, claimed));
-    if (from < 0 || count < 0 || from > most || count > most - from) {
+    int symbolsMax = SketchSizing.symbolsMax(documents, Math.max(0, claimed));
+    if (from < 0 || count < 0 || from > symbolsMax || count > symbolsMax - from) {
       return false;
     }
-    asked = (int) (from + count);
+    requested = (int) (from + count);
     sent = (int) from;
     release();
-    activity();
+    extendDeadline();
     return true;
   }
 
   @Override
   public boolean hasBulk() {
-    return sent < asked && credit().isOpen();
+    return sent < requested && credit().isOpen();
   }
 
   @Override
@@ -158,19 +161,19 @@ final class SketchSource extends ScopeComparison implements BulkSource {
 
   /** Returns the next symbols as a message. */
   Message nextMessage() {
-    activity();
+    extendDeadline();
     prepare();
-    int count = Math.min(perMessage, ready.end() - sent);
-    byte[] symbols = ready.run(sent, count).bytes(documents);
+    int count = Math.min(perMessage, buffered.end() - sent);
+    byte[] symbols = buffered.run(sent, count).bytes(documents);
     int from = sent;
     sent += count;
-    if (sent == ready.end()) {
+    if (sent == buffered.end()) {
       release();
     }
     List<Long> tags = new ArrayList<>();
     scopes.forEach(scope -> tags.add(scope.ownTag().high()));
     List<Long> epochs = scopes.stream().map(scope -> ScopeSketches.EPOCH).toList();
     return new Message.ScopeSketch(
-        xid(), PackedItems.ofNames(tags), epochs, fresh, documents, from, symbols);
+        xid(), PackedItems.ofNames(tags), epochs, freshKey, documents, from, symbols);
   }
 }

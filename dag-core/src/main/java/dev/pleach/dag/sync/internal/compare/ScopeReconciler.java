@@ -27,10 +27,10 @@ import java.util.Set;
  * <p>The side with fewer documents lists them if they are few or if the other side has at least a
  * third more. With equal counts, the listener sends the list after the handshake; later, the
  * receiver of the DIGEST sends it. A new replica therefore sends an empty list and receives
- * everything. All other scopes are compared by sketches ({@link SketchExchanges}), which the same
- * side initiates.
+ * everything. All other scopes are compared by sketches ({@link ScopeSketchReconciler}), which the
+ * same side initiates.
  */
-public final class ScopeExchanges {
+public final class ScopeReconciler {
   /**
    * A scope with at most this many documents is listed, because a sketch of 64 symbols is as large.
    */
@@ -39,22 +39,23 @@ public final class ScopeExchanges {
   private final SessionContext context;
   private final SharedScopes scopes;
   private final DocumentExchanges documents;
-  private final SketchExchanges sketches;
-  private final ScopeComparisons comparisons;
+  private final ScopeSketchReconciler sketches;
+  private final ActiveScopeComparisons comparisons;
 
-  public ScopeExchanges(SessionContext context, SharedScopes scopes, DocumentExchanges documents) {
+  public ScopeReconciler(SessionContext context, SharedScopes scopes, DocumentExchanges documents) {
     this.context = context;
     this.scopes = scopes;
     this.documents = documents;
-    this.comparisons = new ScopeComparisons(context);
-    this.sketches = new SketchExchanges(context, scopes, documents, comparisons, this::list);
+    this.comparisons = new ActiveScopeComparisons(context);
+    this.sketches =
+        new ScopeSketchReconciler(context, scopes, documents, comparisons, this::startListing);
   }
 
-  public SketchExchanges sketches() {
+  public ScopeSketchReconciler sketches() {
     return sketches;
   }
 
-  public ScopeComparisons comparisons() {
+  public ActiveScopeComparisons comparisons() {
     return comparisons;
   }
 
@@ -65,20 +66,20 @@ public final class ScopeExchanges {
    * sketches of these scopes with its HELLO. An unknown peer gets none, because it may have the
    * same documents or none at all.
    */
-  public List<SharedScope> worthAttaching() {
-    List<SharedScope> some = new ArrayList<>();
+  public List<SharedScope> scopesToSketchWithHello() {
+    List<SharedScope> selected = new ArrayList<>();
     for (ScopeView view : context.replica().scopes()) {
-      boolean isWorthIt =
+      boolean shouldSketch =
           context.isDialler()
               && context.flow(view.id()) == Flow.BOTH
               && view.documentCount() > LISTED_MAX
-              && some.size() < Message.SCOPES_MAX
-              && sketches.memory().isKnownToDiffer(view);
-      if (isWorthIt) {
-        some.add(scopes.expected(view));
+              && selected.size() < Message.SCOPES_MAX
+              && sketches.estimator().isKnownToDiffer(view);
+      if (shouldSketch) {
+        selected.add(scopes.expected(view));
       }
     }
-    return some;
+    return selected;
   }
 
   /** Records that the peer is about to send a sketch of this scope. */
@@ -90,10 +91,10 @@ public final class ScopeExchanges {
 
   /** Updates the shared scopes after any number of scopes were joined or left locally. */
   public void scopesChanged() {
-    List<SharedScope> news = scopes.match();
+    List<SharedScope> newlyShared = scopes.match();
     dropUnshared();
     scopes.sayNew();
-    compareAfterHello(news);
+    compareAfterHello(newlyShared);
   }
 
   /** Updates the shared scopes after one scope was joined or left locally. */
@@ -103,9 +104,9 @@ public final class ScopeExchanges {
       scopes.left(id);
       dropUnshared();
     } else {
-      List<SharedScope> news = scopes.match(joined);
+      List<SharedScope> newlyShared = scopes.match(joined);
       scopes.sayNew(joined);
-      compareAfterHello(news);
+      compareAfterHello(newlyShared);
     }
   }
 
@@ -121,7 +122,7 @@ public final class ScopeExchanges {
   public void compareAfterHello(List<SharedScope> found) {
     List<SharedScope> sketched = new ArrayList<>();
     for (SharedScope scope : found) {
-      if (compareEqual(scope) || scope.isBusy()) {
+      if (reportIfEqual(scope) || scope.isBusy()) {
         continue;
       }
       if (!scope.isSaid() || scope.coverage().leads()) {
@@ -130,7 +131,7 @@ public final class ScopeExchanges {
         scopes.say(List.of(scope));
       } else if (scope.awaitsSketch(context.now())) {
         scope.compareWithoutSketch();
-      } else if (isListed(scope)) {
+      } else if (prefersList(scope)) {
         listAfterHello(scope);
       } else if (!context.isDialler()) {
         sketched.add(scope);
@@ -144,14 +145,14 @@ public final class ScopeExchanges {
   private void listAfterHello(SharedScope scope) {
     int order = Long.compareUnsigned(scope.documents(), scope.theirs().documents());
     if (order < 0 || (order == 0 && !context.isDialler())) {
-      list(scope);
+      startListing(scope);
     }
   }
 
   /**
    * Returns true if, by the document counts, a list from the smaller side is cheaper than a sketch.
    */
-  private static boolean isListed(SharedScope scope) {
+  private static boolean prefersList(SharedScope scope) {
     long few = Math.min(scope.documents(), scope.theirs().documents());
     long many = Math.max(scope.documents(), scope.theirs().documents());
     return few <= LISTED_MAX || SketchSizing.isListBetter(many - (double) few, few);
@@ -161,7 +162,7 @@ public final class ScopeExchanges {
   private void compareAfterDigest(List<SharedScope> found) {
     List<SharedScope> sketched = new ArrayList<>();
     for (SharedScope scope : found) {
-      if (compareEqual(scope) || scope.isBusy()) {
+      if (reportIfEqual(scope) || scope.isBusy()) {
         continue;
       }
       if (scope.mayBeOnItsWay(context.now())) {
@@ -171,10 +172,10 @@ public final class ScopeExchanges {
         scope.sayAgain(context.now(), context::aboutAsLongAs);
       } else if (!scope.mayList(context.now())) {
         scope.compareBy(scope.noListBefore());
-      } else if (!isListed(scope)) {
+      } else if (!prefersList(scope)) {
         sketched.add(scope);
       } else if (Long.compareUnsigned(scope.documents(), scope.theirs().documents()) <= 0) {
-        list(scope);
+        startListing(scope);
       } else {
         scopes.say(List.of(scope));
         scope.sayAgain(context.now(), context::aboutAsLongAs);
@@ -183,11 +184,11 @@ public final class ScopeExchanges {
     sketches.begin(sketched);
   }
 
-  private boolean compareEqual(SharedScope scope) {
+  private boolean reportIfEqual(SharedScope scope) {
     if (!scope.isEqual()) {
       return false;
     }
-    foundEqual(scope);
+    reportEqual(scope);
     if (!scope.isSaid()) {
       scopes.say(List.of(scope));
     }
@@ -195,52 +196,55 @@ public final class ScopeExchanges {
   }
 
   /** Records and reports that a scope is equal on both sides. The peer already knows this. */
-  public void foundEqual(SharedScope scope) {
+  public void reportEqual(SharedScope scope) {
     scope.foundEqual();
     scope.forgetPushes(context.now());
-    scope.view().ifPresent(sketches.memory()::agreed);
+    scope.view().ifPresent(sketches.estimator()::recordAgreement);
     context.output(new SessionOutput.ScopeInSync(scope.id()));
   }
 
-  private void list(SharedScope scope) {
+  private void startListing(SharedScope scope) {
     scope.listed(context.now());
-    comparisons.begin(new ScopeListing(context, scope, scope.documents()));
+    comparisons.begin(new ScopeListSender(context, scope, scope.documents()));
   }
 
   // ---- messages ----
 
-  public void digests(Message.ScopeDigests digests) {
+  public void onDigests(Message.ScopeDigests digests) {
     if (digests.form() > Message.FORM_SKETCH) {
       context.err(ErrorCode.UNSUPPORTED, 0, "DIGEST of form " + digests.form());
       return;
     }
     compareAfterDigest(scopes.claimed(digests));
-    digests.sketch().ifPresent(many -> claimed(many, true));
+    digests.sketch().ifPresent(many -> onClaimSketch(many, true));
   }
 
   /**
    * Handles a sketch of claims, and sends the differing claims if it is this side's job to reply.
    */
-  public void claimed(Message.ClaimSketch many, boolean isToSpeak) {
-    scopes.claimed(many, isToSpeak).forEach(this::foundEqual);
+  public void onClaimSketch(Message.ClaimSketch many, boolean shouldReply) {
+    scopes.claimed(many, shouldReply).forEach(this::reportEqual);
   }
 
-  public void scopeList(Message.ScopeList list) {
-    ScopeAnswer answer =
-        comparisons.find(list.xid(), ScopeAnswer.class).or(() -> beginAnswer(list)).orElse(null);
-    if (answer == null || !answer.isDue(list.part())) {
+  public void onScopeList(Message.ScopeList list) {
+    ScopeListReceiver receiver =
+        comparisons
+            .find(list.xid(), ScopeListReceiver.class)
+            .or(() -> startListReceiver(list))
+            .orElse(null);
+    if (receiver == null || !receiver.isNextPart(list.part())) {
       return;
     }
-    if (!answer.take(list)) {
+    if (!receiver.comparePart(list)) {
       context.resetExchange(list.xid(), ErrorCode.GARBAGE);
       context.garbage("a scope's list is out of order");
-      comparisons.end(answer);
+      comparisons.end(receiver);
       return;
     }
-    answerPart(answer, list.last());
+    answerPart(receiver, list.last());
   }
 
-  private Optional<ScopeAnswer> beginAnswer(Message.ScopeList list) {
+  private Optional<ScopeListReceiver> startListReceiver(Message.ScopeList list) {
     if (!context.isPeersXid(list.xid())) {
       return Optional.empty();
     }
@@ -253,48 +257,48 @@ public final class ScopeExchanges {
       context.resetExchange(list.xid(), ErrorCode.DENIED);
       return Optional.empty();
     }
-    if (list.part() != 0 || comparisons.isAnsweredAgain(list.xid())) {
+    if (list.part() != 0 || comparisons.replyIfAnswered(list.xid())) {
       return Optional.empty();
     }
-    return beginAnswer(list.xid(), scope.get());
+    return startListReceiver(list.xid(), scope.get());
   }
 
-  private Optional<ScopeAnswer> beginAnswer(long xid, SharedScope scope) {
-    if (comparisons.isOurs(scope) && context.isSelfSmaller()) {
+  private Optional<ScopeListReceiver> startListReceiver(long xid, SharedScope scope) {
+    if (comparisons.isLocallyInitiated(scope) && context.isSelfSmaller()) {
       context.resetExchange(xid, ErrorCode.SUPERSEDED);
       return Optional.empty();
     }
     comparisons.end(scope);
-    ScopeFindings findings = new ScopeFindings(context, documents, List.of(scope));
-    ScopeAnswer answer = new ScopeAnswer(context, scope, xid, findings);
-    comparisons.begin(answer);
-    return Optional.of(answer);
+    ScopeDiffHandler diffHandler = new ScopeDiffHandler(context, documents, List.of(scope));
+    ScopeListReceiver receiver = new ScopeListReceiver(context, scope, xid, diffHandler);
+    comparisons.begin(receiver);
+    return Optional.of(receiver);
   }
 
-  private void answerPart(ScopeAnswer answer, boolean isLast) {
-    answer.report(isLast);
+  private void answerPart(ScopeListReceiver receiver, boolean isLast) {
+    receiver.report(isLast);
     if (isLast) {
-      answer.scopes().forEach(scope -> scope.listed(context.now()));
-      comparisons.answered(answer.xid());
-      comparisons.end(answer);
+      receiver.scopes().forEach(scope -> scope.listed(context.now()));
+      comparisons.markAnswered(receiver.xid());
+      comparisons.end(receiver);
     }
   }
 
-  public void scopeDiff(Message.ScopeDiff diff) {
+  public void onScopeDiff(Message.ScopeDiff diff) {
     ScopeComparison compared = comparisons.find(diff.xid(), ScopeComparison.class).orElse(null);
-    if (compared == null || compared instanceof ScopeAnswer) {
+    if (compared == null || compared instanceof ScopeListReceiver) {
       return;
     }
     for (SharedScope scope : compared.scopes()) {
       diff.unknown().names().forEach(doc8 -> pushUnknown(scope, doc8));
       pushNewer(scope, diff.behind());
     }
-    if (compared instanceof ScopeListing) {
-      compared.activity();
+    if (compared instanceof ScopeListSender) {
+      compared.extendDeadline();
     }
     if (diff.last()) {
-      if (compared instanceof SketchSource) {
-        sketches.differed(compared.scopes(), diff.found());
+      if (compared instanceof ScopeSketchSender) {
+        sketches.recordDifferences(compared.scopes(), diff.found());
       }
       comparisons.end(compared);
     }
@@ -310,25 +314,25 @@ public final class ScopeExchanges {
    * so does a second state of the same document.
    */
   private void pushNewer(SharedScope scope, PackedItems behind) {
-    Set<Long> named = new HashSet<>();
+    Set<Long> seenPrefixes = new HashSet<>();
     for (int i = 0; i < behind.size(); i++) {
       long doc4 = behind.bits(i, 0, 4);
       long state8 = behind.bits(i, 4, 3) << 40;
-      if (named.add(doc4)) {
+      if (seenPrefixes.add(doc4)) {
         scope
             .named(doc4, Integer.SIZE)
-            .forEach(one -> documents.pushNewer(scope, one.document(), StateKey.SHORT, state8));
+            .forEach(state -> documents.pushNewer(scope, state.document(), StateKey.SHORT, state8));
       }
     }
   }
 
   /** Handles the peer's request for the list or for more symbols of a sketch. */
-  public void scopeMore(Message.ScopeMore more) {
+  public void onScopeMore(Message.ScopeMore more) {
     comparisons
-        .find(more.xid(), SketchSource.class)
-        .ifPresent(source -> sketches.scopeMore(source, more));
+        .find(more.xid(), ScopeSketchSender.class)
+        .ifPresent(source -> sketches.onScopeMore(source, more));
     comparisons
-        .find(more.xid(), ScopeListing.class)
+        .find(more.xid(), ScopeListSender.class)
         .ifPresent(
             listing -> {
               if (more.count() == 0) {
@@ -340,12 +344,14 @@ public final class ScopeExchanges {
             });
   }
 
-  public void wasReset(Message.Reset reset) {
+  public void onReset(Message.Reset reset) {
     Optional<ScopeComparison> ended = comparisons.find(reset.xid(), ScopeComparison.class);
     ended.ifPresent(comparisons::end);
-    comparisons.answered(reset.xid());
+    comparisons.markAnswered(reset.xid());
     boolean isKeyUnknown = reset.code() == ErrorCode.UNSUPPORTED.number();
-    if (isKeyUnknown && ended.orElse(null) instanceof SketchSource source && !source.isFresh()) {
+    if (isKeyUnknown
+        && ended.orElse(null) instanceof ScopeSketchSender source
+        && !source.hasFreshKey()) {
       sketches.beginFresh(source.scopes());
     }
   }
@@ -364,7 +370,7 @@ public final class ScopeExchanges {
   /** Sends the digests of the scopes whose deferred comparison is due. */
   public void compareDue() {
     for (SharedScope scope : scopes.active()) {
-      if (scope.takeDue(context.now()) && !scope.isBusy() && !compareEqual(scope)) {
+      if (scope.takeDue(context.now()) && !scope.isBusy() && !reportIfEqual(scope)) {
         scopes.say(List.of(scope));
         scope.sayAgain(context.now(), context::aboutAsLongAs);
       }
@@ -374,14 +380,14 @@ public final class ScopeExchanges {
   /** Sends the digests of the scopes that are not known to be equal. */
   public void compare() {
     for (SharedScope scope : scopes.shared()) {
-      if (!compareEqual(scope)) {
+      if (!reportIfEqual(scope)) {
         scopes.say(List.of(scope));
       }
     }
   }
 
   /** Compares the scopes whose last pending operation has just finished. */
-  public void settle() {
+  public void compareIdleScopes() {
     for (SharedScope scope : scopes.active()) {
       if (!scope.takeSettled()) {
         continue;
@@ -389,12 +395,12 @@ public final class ScopeExchanges {
       if (scope.isEqual()) {
         // The peer's last claim and its changes since then make the scope equal. The peer knows the
         // same about this side, to the extent that the exchanges revealed it.
-        foundEqual(scope);
+        reportEqual(scope);
       }
       if (scope.isEqual() && scope.isToBeSaid()) {
         scopes.say(List.of(scope));
       } else if (!scope.isEqual() && !scope.isSaid()) {
-        sayWhenSettled(scope);
+        sendClaimRateLimited(scope);
       }
       if (!scope.isEqual()) {
         scope.sayAgain(context.now(), context::aboutAsLongAs);
@@ -403,7 +409,7 @@ public final class ScopeExchanges {
   }
 
   /** Sends the digest immediately, but rate-limited if many documents arrive in succession. */
-  private void sayWhenSettled(SharedScope scope) {
+  private void sendClaimRateLimited(SharedScope scope) {
     if (scope.maySettle(context.now())) {
       scopes.say(List.of(scope));
     } else {

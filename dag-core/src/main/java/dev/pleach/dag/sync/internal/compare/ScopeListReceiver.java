@@ -17,28 +17,29 @@ import java.util.Optional;
  * Each part is compared on arrival over the range of doc8 that the part spans, so the complete list
  * is never in memory.
  */
-final class ScopeAnswer extends ScopeComparison {
+final class ScopeListReceiver extends ScopeComparison {
   private final SharedScope scope;
-  private final ScopeFindings findings;
+  private final ScopeDiffHandler diffHandler;
   private long nextPart;
   private long fromDoc8;
   private boolean isAtEnd;
 
-  ScopeAnswer(SessionContext context, SharedScope scope, long xid, ScopeFindings findings) {
+  ScopeListReceiver(
+      SessionContext context, SharedScope scope, long xid, ScopeDiffHandler diffHandler) {
     super(context, xid, List.of(scope));
-    this.findings = findings;
+    this.diffHandler = diffHandler;
     this.scope = scope;
-    activity();
+    extendDeadline();
   }
 
   /** Returns true if this is the next expected part. Any other part is a duplicate or is early. */
-  boolean isDue(long part) {
+  boolean isNextPart(long part) {
     return part == nextPart;
   }
 
   /** Compares one part. Returns false if its items are out of order. */
-  boolean take(Message.ScopeList list) {
-    activity();
+  boolean comparePart(Message.ScopeList list) {
+    extendDeadline();
     nextPart++;
     PackedItems items = list.items().items();
     for (int i = 1; i < items.size(); i++) {
@@ -71,12 +72,12 @@ final class ScopeAnswer extends ScopeComparison {
   }
 
   private void compare(PackedItems items, long toDoc8) {
-    Iterator<DocumentState> own =
+    Iterator<DocumentState> local =
         scope.view().map(view -> view.documents(fromDoc8)).orElseGet(Collections::emptyIterator);
-    Optional<DocumentState> next = nextOf(own, toDoc8);
+    Optional<DocumentState> next = nextOf(local, toDoc8);
     int at = 0;
     while (at < items.size() || next.isPresent()) {
-      long doc8 = least(items, at, next);
+      long doc8 = smallestDoc8(items, at, next);
       List<Long> theirs = new ArrayList<>();
       for (; at < items.size() && items.name(at) == doc8; at++) {
         theirs.add(items.int64(at, 8));
@@ -84,46 +85,46 @@ final class ScopeAnswer extends ScopeComparison {
       List<DocumentState> ours = new ArrayList<>();
       while (next.isPresent() && next.get().doc8() == doc8) {
         ours.add(next.get());
-        next = nextOf(own, toDoc8);
+        next = nextOf(local, toDoc8);
       }
       compareOne(doc8, theirs, ours);
     }
   }
 
-  private static Optional<DocumentState> nextOf(Iterator<DocumentState> own, long toDoc8) {
-    if (!own.hasNext()) {
+  private static Optional<DocumentState> nextOf(Iterator<DocumentState> local, long toDoc8) {
+    if (!local.hasNext()) {
       return Optional.empty();
     }
-    DocumentState state = own.next();
+    DocumentState state = local.next();
     boolean isWithin = Long.compareUnsigned(state.doc8(), toDoc8) <= 0;
     return isWithin ? Optional.of(state) : Optional.empty();
   }
 
-  private static long least(PackedItems items, int at, Optional<DocumentState> next) {
+  private static long smallestDoc8(PackedItems items, int at, Optional<DocumentState> next) {
     if (next.isEmpty()) {
       return items.name(at);
     }
-    long own = next.get().doc8();
-    return at < items.size() && Long.compareUnsigned(items.name(at), own) < 0
+    long local = next.get().doc8();
+    return at < items.size() && Long.compareUnsigned(items.name(at), local) < 0
         ? items.name(at)
-        : own;
+        : local;
   }
 
   /** Compares the documents of one doc8, which is occasionally shared by several documents. */
   private void compareOne(long doc8, List<Long> theirs, List<DocumentState> ours) {
-    List<DocumentState> left = new ArrayList<>();
+    List<DocumentState> unmatched = new ArrayList<>();
     for (DocumentState state : ours) {
       if (!theirs.remove(state.state8())) {
-        left.add(state);
+        unmatched.add(state);
       }
     }
-    if (!theirs.isEmpty() || !left.isEmpty()) {
-      findings.compared(scope, doc8, theirs, left, StateKey.PLAIN);
+    if (!theirs.isEmpty() || !unmatched.isEmpty()) {
+      diffHandler.addDifference(scope, doc8, theirs, unmatched, StateKey.PLAIN);
     }
   }
 
   /** Sends the differences that have been found so far to the peer. */
   void report(boolean isLast) {
-    findings.report(this, isLast);
+    diffHandler.report(this, isLast);
   }
 }

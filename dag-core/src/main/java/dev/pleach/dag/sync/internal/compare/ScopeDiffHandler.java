@@ -25,7 +25,7 @@ import java.util.Optional;
  * state, is pushed. For any other document an exchange is opened; if there are many, the newer
  * blocks are requested instead.
  */
-final class ScopeFindings {
+final class ScopeDiffHandler {
   /**
    * The maximum number of prefixes or items in one SCOPE_DIFF, which the peer handles in one step.
    */
@@ -38,35 +38,35 @@ final class ScopeFindings {
    * The maximum number of failed deep searches for an earlier state. After that, only the last few
    * blocks are examined; otherwise a list of false states would cost one graph walk for each state.
    */
-  private static final int FAR_MAX = 64;
+  private static final int FAILED_DEEP_SEARCHES_MAX = 64;
 
-  private static final int NEAR_BLOCKS = 4;
+  private static final int SHALLOW_SEARCH_BLOCKS = 4;
 
   /** The expected size in bytes of a requested document. */
   static final long DOCUMENT_BYTES = 512;
 
-  private record Differing(SharedScope scope, DocumentState ours) {}
+  private record DifferingDocument(SharedScope scope, DocumentState ours) {}
 
   private final SessionContext context;
   private final DocumentExchanges documents;
   private final List<Long> unknown = new ArrayList<>();
-  private final List<Differing> differing = new ArrayList<>();
-  private long found;
-  private int inVain;
+  private final List<DifferingDocument> differing = new ArrayList<>();
+  private long differenceCount;
+  private int failedSearches;
   private int opened;
 
   /**
    * The one-way scopes led by this side that need no transfer so far, with the sender's digests.
    */
-  private final Map<SharedScope, Sum128> covered = new LinkedHashMap<>();
+  private final Map<SharedScope, Sum128> caughtUp = new LinkedHashMap<>();
 
   /** True if a document of the peer is missing locally and is not requested. */
-  private boolean isLeftOut;
+  private boolean hasSkippedDocument;
 
-  ScopeFindings(SessionContext context, DocumentExchanges documents, List<SharedScope> scopes) {
+  ScopeDiffHandler(SessionContext context, DocumentExchanges documents, List<SharedScope> scopes) {
     scopes.stream()
         .filter(scope -> scope.coverage().leads())
-        .forEach(scope -> covered.put(scope, scope.sendersDigest()));
+        .forEach(scope -> caughtUp.put(scope, scope.sendersDigest()));
     this.context = context;
     this.documents = documents;
   }
@@ -78,10 +78,10 @@ final class ScopeFindings {
    * @param ours the local documents that the peer does not have in the same state
    * @param key the key under which the peer's states are hashed
    */
-  void compared(
+  void addDifference(
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
     if (!SessionContext.isReadable(() -> compare(scope, doc8, theirs, ours, key))) {
-      covered.remove(scope);
+      caughtUp.remove(scope);
     }
   }
 
@@ -89,96 +89,97 @@ final class ScopeFindings {
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
     if (theirs.isEmpty()) {
       ours.forEach(state -> documents.pushWhole(scope, state.document()));
-      toSend(scope);
+      markSendPending(scope);
     } else if (ours.isEmpty()) {
-      unknown(List.of(scope), doc8);
+      addUnknown(List.of(scope), doc8);
     } else if (ours.size() == 1
         && theirs.size() == 1
         && isBehind(scope, ours.get(0), theirs.get(0), key)) {
       if (scope.sends()) {
         documents.pushNewer(scope, ours.get(0).document(), key, theirs.get(0));
       }
-      toSend(scope);
+      markSendPending(scope);
     } else if (scope.coverage().leads()) {
-      ours.forEach(state -> openUnlessCovered(scope, state.document(), theirs.get(0)));
+      ours.forEach(state -> openUnlessCaughtUp(scope, state.document(), theirs.get(0)));
     } else {
-      ours.forEach(state -> differing.add(new Differing(scope, state)));
+      ours.forEach(state -> differing.add(new DifferingDocument(scope, state)));
     }
   }
 
-  private void toSend(SharedScope scope) {
+  private void markSendPending(SharedScope scope) {
     if (scope.sends()) {
-      covered.remove(scope);
+      caughtUp.remove(scope);
     }
   }
 
-  private void openUnlessCovered(SharedScope scope, DocumentId document, long theirs) {
+  private void openUnlessCaughtUp(SharedScope scope, DocumentId document, long theirs) {
     if (scope
         .view()
         .flatMap(view -> view.document(document))
         .filter(ours -> scope.coverage().covers(ours, theirs))
         .isEmpty()) {
-      covered.remove(scope);
+      caughtUp.remove(scope);
       documents.wishNow(document);
     }
   }
 
   /** Handles a doc8 for which the peer has documents and this side has no readable document. */
-  void unknown(List<SharedScope> scopes, long doc8) {
+  void addUnknown(List<SharedScope> scopes, long doc8) {
     if (scopes.stream().noneMatch(SharedScope::takes)) {
       return;
     }
     List<ScopeView> views = scopes.stream().flatMap(scope -> scope.view().stream()).toList();
-    boolean isDamaged = views.stream().anyMatch(view -> view.isUnreadable(doc8));
+    boolean isCorrupt = views.stream().anyMatch(view -> view.isUnreadable(doc8));
     boolean isErased = views.stream().anyMatch(view -> view.isErased(doc8));
-    if (!isErased && (!isDamaged || context.mayMend(doc8))) {
+    if (!isErased && (!isCorrupt || context.mayMend(doc8))) {
       unknown.add(doc8);
-      covered.keySet().removeIf(SharedScope::takes);
+      caughtUp.keySet().removeIf(SharedScope::takes);
     } else {
-      isLeftOut = true;
+      hasSkippedDocument = true;
     }
   }
 
   private boolean isBehind(SharedScope scope, DocumentState ours, long theirs, StateKey key) {
-    int blocks = inVain < FAR_MAX ? PastState.BLOCKS_MAX : NEAR_BLOCKS;
+    int blocks =
+        failedSearches < FAILED_DEEP_SEARCHES_MAX ? PastState.BLOCKS_MAX : SHALLOW_SEARCH_BLOCKS;
     boolean isBehind =
         scope
             .view()
             .flatMap(view -> view.document(ours.document()))
             .filter(document -> PastState.isBehind(document, key, theirs, blocks))
             .isPresent();
-    inVain += isBehind ? 0 : 1;
+    failedSearches += isBehind ? 0 : 1;
     return isBehind;
   }
 
   /** Records the number of differing items that a sketch has revealed. */
-  void found(long items) {
-    found = items;
+  void setDifferenceCount(long items) {
+    differenceCount = items;
   }
 
   /** Sends the differences that have been found so far to the peer. */
   void report(Exchange exchange, boolean isLast) {
     if (isLast) {
-      covered.forEach((scope, sent) -> scope.covered(sent, !isLeftOut));
+      caughtUp.forEach((scope, sendersDigest) -> scope.covered(sendersDigest, !hasSkippedDocument));
     }
-    List<Long> names = List.copyOf(unknown);
-    List<Differing> behind = new ArrayList<>();
+    List<Long> prefixes = List.copyOf(unknown);
+    List<DifferingDocument> behind = new ArrayList<>();
     if (opened + differing.size() <= OPENS_MAX) {
       opened += differing.size();
-      differing.forEach(one -> documents.wishNow(one.ours().document()));
+      differing.forEach(entry -> documents.wishNow(entry.ours().document()));
     } else {
       behind.addAll(differing);
     }
     unknown.clear();
     differing.clear();
-    int size = Math.max(names.size(), behind.size());
+    int size = Math.max(prefixes.size(), behind.size());
     if (size > OPENS_MAX) {
       context.expect(Optional.empty(), size * DOCUMENT_BYTES);
     }
     for (int from = 0; from < size || from == 0 && isLast; from += PER_MESSAGE) {
       int to = from + PER_MESSAGE;
-      PackedItems named = PackedItems.ofNames(part(names, from, to));
-      diff(exchange, isLast && to >= size, named, items(part(behind, from, to)));
+      PackedItems unknownItems = PackedItems.ofNames(part(prefixes, from, to));
+      sendDiff(exchange, isLast && to >= size, unknownItems, behindItems(part(behind, from, to)));
     }
   }
 
@@ -186,30 +187,38 @@ final class ScopeFindings {
     return all.subList(Math.min(from, all.size()), Math.min(to, all.size()));
   }
 
-  private void diff(Exchange exchange, boolean isLast, PackedItems named, PackedItems behind) {
+  private void sendDiff(
+      Exchange exchange, boolean isLast, PackedItems unknownItems, PackedItems behind) {
     Message diff =
         new Message.ScopeDiff(
-            exchange.xid(), isLast, named, List.of(), List.of(), behind, isLast ? found : 0);
+            exchange.xid(),
+            isLast,
+            unknownItems,
+            List.of(),
+            List.of(),
+            behind,
+            isLast ? differenceCount : 0);
     context.outbox().control(diff); // charged only to the connection, as it ends the exchange
   }
 
   /**
    * Encodes the {@code behind} items of 7 bytes each: the first 4 of doc8, the first 3 of state8.
    */
-  private static PackedItems items(List<Differing> some) {
-    ByteBuffer out = ByteBuffer.allocate(some.size() * PackedItems.BEHIND_BYTES);
-    for (Differing one : some) {
-      int state = (int) (plainState(one) >>> 40);
-      out.putInt((int) (one.ours().doc8() >>> 32));
+  private static PackedItems behindItems(List<DifferingDocument> entries) {
+    ByteBuffer out = ByteBuffer.allocate(entries.size() * PackedItems.BEHIND_BYTES);
+    for (DifferingDocument entry : entries) {
+      int state = (int) (plainState(entry) >>> 40);
+      out.putInt((int) (entry.ours().doc8() >>> 32));
       out.put((byte) (state >>> 16)).put((byte) (state >>> 8)).put((byte) state);
     }
     return PackedItems.own(PackedItems.BEHIND_BYTES, out.array());
   }
 
-  private static long plainState(Differing one) {
-    return one.scope()
+  private static long plainState(DifferingDocument entry) {
+    return entry
+        .scope()
         .view()
-        .flatMap(view -> view.document(one.ours().document()))
+        .flatMap(view -> view.document(entry.ours().document()))
         .map(document -> StateKey.PLAIN.state8(document.heads()))
         .orElse(0L);
   }

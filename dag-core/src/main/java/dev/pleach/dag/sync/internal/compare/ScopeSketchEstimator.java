@@ -19,15 +19,15 @@ import java.util.Set;
  * Estimates the number of symbols for the first message of a scope sketch, from the sizes of past
  * differences with the peer.
  */
-final class SketchMemory {
+final class ScopeSketchEstimator {
   private final ScopeMemory memory;
   private final Map<ScopeId, Double> averages = new HashMap<>();
-  private final Map<ScopeId, Sum128> remembered = new HashMap<>();
+  private final Map<ScopeId, Sum128> agreedDigests = new HashMap<>();
 
   /** The scopes compared since they were last equal, whose earlier changes the peer knows. */
   private final Set<ScopeId> compared = new HashSet<>();
 
-  SketchMemory(ScopeMemory memory) {
+  ScopeSketchEstimator(ScopeMemory memory) {
     this.memory = memory;
   }
 
@@ -42,7 +42,7 @@ final class SketchMemory {
   }
 
   /** Records the number of items that differed. */
-  void differed(ScopeId scope, double items) {
+  void recordDifferences(ScopeId scope, double items) {
     double before = average(scope);
     averages.put(scope, SketchSizing.average(before, before == 0, items));
     compared.add(scope);
@@ -52,11 +52,11 @@ final class SketchMemory {
    * Records that a scope is equal on both sides. Nothing is stored for a scope that is small enough
    * to be listed, because it needs no sketch.
    */
-  void agreed(ScopeView view) {
+  void recordAgreement(ScopeView view) {
     compared.remove(view.id());
-    if (view.documentCount() > ScopeExchanges.LISTED_MAX
-        && !view.digest().equals(remembered.get(view.id()))) {
-      remembered.put(view.id(), view.digest());
+    if (view.documentCount() > ScopeReconciler.LISTED_MAX
+        && !view.digest().equals(agreedDigests.get(view.id()))) {
+      agreedDigests.put(view.id(), view.digest());
       memory.remember(
           view.id(),
           new ScopeAgreement(
@@ -65,18 +65,18 @@ final class SketchMemory {
   }
 
   /** Returns the number of symbols to send first. */
-  int firstFlight(List<SharedScope> scopes) {
+  int initialSymbolCount(List<SharedScope> scopes) {
     double expected = 0;
     for (SharedScope scope : scopes) {
-      double ownChange = scope.view().map(this::ownChange).orElse(0.0);
+      double localChanges = scope.view().map(this::estimateLocalChanges).orElse(0.0);
       // The amount of local change is a reasonable estimate of the peer's amount of change.
-      expected += Math.max(average(scope.id()), 2 * ownChange);
+      expected += Math.max(average(scope.id()), 2 * localChanges);
     }
     return SketchSizing.first(SketchKind.DOCUMENTS, expected);
   }
 
   /** Estimates the number of locally changed items that the peer does not know about. */
-  private double ownChange(ScopeView view) {
+  private double estimateLocalChanges(ScopeView view) {
     if (compared.contains(view.id())) {
       return 0;
     }

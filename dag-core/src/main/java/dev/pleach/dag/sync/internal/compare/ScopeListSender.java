@@ -19,7 +19,7 @@ import java.util.Optional;
  * Sends the document list of a scope to the peer in parts, and reads each part only when it can be
  * sent.
  */
-final class ScopeListing extends ScopeComparison implements BulkSource {
+final class ScopeListSender extends ScopeComparison implements BulkSource {
   /**
    * The maximum number of items in a part. The peer compares a part in one step, which delays its
    * other work.
@@ -33,13 +33,13 @@ final class ScopeListing extends ScopeComparison implements BulkSource {
   private long part;
   private boolean isSent;
 
-  ScopeListing(SessionContext context, SharedScope scope, long documents) {
+  ScopeListSender(SessionContext context, SharedScope scope, long documents) {
     super(context, context.newXid(), List.of(scope));
     this.scope = scope;
     this.isGrouped = documents >= ScopeItems.GROUPED_FROM;
     this.itemsPerPart =
         Math.min(ITEMS_MAX, (context.options().packBytesMax() - 256) / PackedItems.DOC_BYTES);
-    activity();
+    extendDeadline();
   }
 
   @Override
@@ -52,19 +52,19 @@ final class ScopeListing extends ScopeComparison implements BulkSource {
     nextDoc8 = 0;
     part = 0;
     isSent = false;
-    activity();
+    extendDeadline();
   }
 
   @Override
   public Optional<Message> nextBulk(long now) {
-    activity();
+    extendDeadline();
     Optional<ScopeView> view = scope.view();
     ByteBuffer items = ByteBuffer.allocate(itemsPerPart * PackedItems.DOC_BYTES);
     Iterator<DocumentState> documents =
         view.isPresent() ? view.get().documents(nextDoc8) : Collections.emptyIterator();
-    Optional<DocumentState> beyond = fill(items, documents);
-    isSent = beyond.isEmpty();
-    beyond.ifPresent(state -> nextDoc8 = state.doc8());
+    Optional<DocumentState> firstOfNextPart = fill(items, documents);
+    isSent = firstOfNextPart.isEmpty();
+    firstOfNextPart.ifPresent(state -> nextDoc8 = state.doc8());
     byte[] bytes = new byte[items.position()];
     items.flip().get(bytes);
     PackedItems packed = PackedItems.own(PackedItems.DOC_BYTES, bytes);
