@@ -8,7 +8,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.internal.compare.ActiveScopeComparisons;
 import dev.pleach.dag.sync.internal.compare.ScopeReconciler;
-import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
+import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
 import dev.pleach.dag.sync.internal.session.Charge;
 import dev.pleach.dag.sync.internal.session.Exchange;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
@@ -82,7 +82,7 @@ public final class PeerSession {
 
   private final SessionContext context;
   private final SharedScopes scopes;
-  private final DocumentExchanges documents;
+  private final DocumentExchangeManager documents;
   private final ScopeReconciler scopeExchanges;
   private final ActiveScopeComparisons comparisons;
   private final Reassembly reassembler = new Reassembly();
@@ -131,7 +131,7 @@ public final class PeerSession {
       ScopeMemory memory) {
     context = new SessionContext(options, self, remote, isDialler, replica, random, memory);
     scopes = new SharedScopes(context, random);
-    documents = new DocumentExchanges(context, scopes);
+    documents = new DocumentExchangeManager(context, scopes);
     scopeExchanges = new ScopeReconciler(context, scopes, documents);
     comparisons = scopeExchanges.comparisons();
     timers = createTimers();
@@ -154,7 +154,7 @@ public final class PeerSession {
         // A document exchange has received no answer.
         new Timer(documents::retryAt, () -> documents.retry(isBusy())),
         // A queued document is due for its exchange.
-        new Timer(documents::wishAt, documents::openWished),
+        new Timer(documents::nextOpenAt, documents::openScheduled),
         // A scope comparison has received no answer.
         new Timer(comparisons::retryAt, () -> comparisons.retry(isBusy())),
         // A deferred scope comparison is due.
@@ -217,7 +217,7 @@ public final class PeerSession {
    */
   public void stored(DeliveryResult result, long nowNanos) {
     context.at(nowNanos);
-    documents.stored(result);
+    documents.onStored(result);
     runPendingWork();
   }
 
@@ -230,7 +230,7 @@ public final class PeerSession {
    */
   public void appended(DocumentId document, List<SignedBlock> blocks, long nowNanos) {
     context.at(nowNanos);
-    documents.appended(document, blocks);
+    documents.onAppended(document, blocks);
     runPendingWork();
   }
 
@@ -263,7 +263,7 @@ public final class PeerSession {
   /** Schedules a document to be synced with the peer soon. */
   public void wish(DocumentId document, long nowNanos) {
     context.at(nowNanos);
-    documents.wish(document);
+    documents.schedule(document);
     runPendingWork();
   }
 
@@ -377,7 +377,7 @@ public final class PeerSession {
 
   /** Returns the number of documents that are queued for sync or are being synced. */
   public int unsettledDocuments() {
-    return documents.unsettledCount();
+    return documents.unsyncedCount();
   }
 
   /** Returns true if there is no open exchange, no queued work and no pending delivery. */
@@ -394,7 +394,7 @@ public final class PeerSession {
   private void runPendingWork() {
     resumeIfReadable();
     context.giveBack();
-    documents.settle();
+    documents.runPendingWork();
     scopeExchanges.compareIdleScopes();
     scopes.sayWaiting();
   }
@@ -518,10 +518,10 @@ public final class PeerSession {
       case 9 -> scopeExchanges.onScopeMore((Message.ScopeMore) message);
       case 10 -> scopeExchanges.onScopeDiff((Message.ScopeDiff) message);
       case 11 -> scopeExchanges.onScopeList((Message.ScopeList) message);
-      case 16 -> documents.docOpen((Message.DocOpen) message, charge);
-      case 21 -> documents.pack((Message.Pack) message, charge);
-      case 17, 18, 19, 20, 22, 23, 24 -> documents.message(message, charge);
-      case 32 -> documents.push((Message.Push) message, charge);
+      case 16 -> documents.onDocOpen((Message.DocOpen) message, charge);
+      case 21 -> documents.onPack((Message.Pack) message, charge);
+      case 17, 18, 19, 20, 22, 23, 24 -> documents.onMessage(message, charge);
+      case 32 -> documents.onPush((Message.Push) message, charge);
       case 12 -> scopeExchanges.sketches().onScopeTrie((Message.ScopeTrie) message);
       default -> {
         // Skip message types of later or earlier protocol versions.
@@ -584,7 +584,7 @@ public final class PeerSession {
   }
 
   private void onReset(Message.Reset reset) {
-    if (!documents.wasReset(reset)) {
+    if (!documents.onReset(reset)) {
       scopeExchanges.onReset(reset);
     }
   }

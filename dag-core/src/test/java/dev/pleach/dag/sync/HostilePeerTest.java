@@ -12,7 +12,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.sync.TestReplica.TestScope;
-import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
+import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
 import dev.pleach.dag.sync.internal.session.Reassembly;
 import dev.pleach.dag.sync.internal.session.RepeatedFaults;
 import java.nio.ByteBuffer;
@@ -247,9 +247,9 @@ class HostilePeerTest {
     for (int i = 0; i < 300; i++) {
       receive(open(2 + 2L * i, scope.name("doc" + i).documentId(), someHeads(1)));
     }
-    assertThat(session.openExchanges()).isEqualTo(DocumentExchanges.OPEN_MAX);
+    assertThat(session.openExchanges()).isEqualTo(DocumentExchangeManager.OPEN_MAX);
     assertThat(sent(Message.Reset.class))
-        .hasSize(300 - DocumentExchanges.OPEN_MAX)
+        .hasSize(300 - DocumentExchangeManager.OPEN_MAX)
         .allMatch(reset -> reset.code() == ErrorCode.BUSY.number());
   }
 

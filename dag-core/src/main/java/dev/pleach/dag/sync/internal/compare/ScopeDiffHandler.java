@@ -7,8 +7,8 @@ import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.StateKey;
 import dev.pleach.dag.sync.Sum128;
-import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
-import dev.pleach.dag.sync.internal.documents.PastState;
+import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
+import dev.pleach.dag.sync.internal.documents.PastStateFinder;
 import dev.pleach.dag.sync.internal.session.Exchange;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
@@ -48,7 +48,7 @@ final class ScopeDiffHandler {
   private record DifferingDocument(SharedScope scope, DocumentState ours) {}
 
   private final SessionContext context;
-  private final DocumentExchanges documents;
+  private final DocumentExchangeManager documents;
   private final List<Long> unknown = new ArrayList<>();
   private final List<DifferingDocument> differing = new ArrayList<>();
   private long differenceCount;
@@ -63,7 +63,8 @@ final class ScopeDiffHandler {
   /** True if a document of the peer is missing locally and is not requested. */
   private boolean hasSkippedDocument;
 
-  ScopeDiffHandler(SessionContext context, DocumentExchanges documents, List<SharedScope> scopes) {
+  ScopeDiffHandler(
+      SessionContext context, DocumentExchangeManager documents, List<SharedScope> scopes) {
     scopes.stream()
         .filter(scope -> scope.coverage().leads())
         .forEach(scope -> caughtUp.put(scope, scope.sendersDigest()));
@@ -88,7 +89,7 @@ final class ScopeDiffHandler {
   private void compare(
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
     if (theirs.isEmpty()) {
-      ours.forEach(state -> documents.pushWhole(scope, state.document()));
+      ours.forEach(state -> documents.pushDocument(scope, state.document()));
       markSendPending(scope);
     } else if (ours.isEmpty()) {
       addUnknown(List.of(scope), doc8);
@@ -119,7 +120,7 @@ final class ScopeDiffHandler {
         .filter(ours -> scope.coverage().covers(ours, theirs))
         .isEmpty()) {
       caughtUp.remove(scope);
-      documents.wishNow(document);
+      documents.scheduleNow(document);
     }
   }
 
@@ -141,12 +142,14 @@ final class ScopeDiffHandler {
 
   private boolean isBehind(SharedScope scope, DocumentState ours, long theirs, StateKey key) {
     int blocks =
-        failedSearches < FAILED_DEEP_SEARCHES_MAX ? PastState.BLOCKS_MAX : SHALLOW_SEARCH_BLOCKS;
+        failedSearches < FAILED_DEEP_SEARCHES_MAX
+            ? PastStateFinder.BLOCKS_MAX
+            : SHALLOW_SEARCH_BLOCKS;
     boolean isBehind =
         scope
             .view()
             .flatMap(view -> view.document(ours.document()))
-            .filter(document -> PastState.isBehind(document, key, theirs, blocks))
+            .filter(document -> PastStateFinder.isBehind(document, key, theirs, blocks))
             .isPresent();
     failedSearches += isBehind ? 0 : 1;
     return isBehind;
@@ -166,7 +169,7 @@ final class ScopeDiffHandler {
     List<DifferingDocument> behind = new ArrayList<>();
     if (opened + differing.size() <= OPENS_MAX) {
       opened += differing.size();
-      differing.forEach(entry -> documents.wishNow(entry.ours().document()));
+      differing.forEach(entry -> documents.scheduleNow(entry.ours().document()));
     } else {
       behind.addAll(differing);
     }

@@ -9,7 +9,7 @@ import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.dag.sync.StateKey;
-import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
+import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
@@ -38,11 +38,12 @@ public final class ScopeReconciler {
 
   private final SessionContext context;
   private final SharedScopes scopes;
-  private final DocumentExchanges documents;
+  private final DocumentExchangeManager documents;
   private final ScopeSketchReconciler sketches;
   private final ActiveScopeComparisons comparisons;
 
-  public ScopeReconciler(SessionContext context, SharedScopes scopes, DocumentExchanges documents) {
+  public ScopeReconciler(
+      SessionContext context, SharedScopes scopes, DocumentExchangeManager documents) {
     this.context = context;
     this.scopes = scopes;
     this.documents = documents;
@@ -305,7 +306,7 @@ public final class ScopeReconciler {
   }
 
   private void pushUnknown(SharedScope scope, long doc8) {
-    scope.named(doc8, 0).forEach(state -> documents.pushWhole(scope, state.document()));
+    scope.named(doc8, 0).forEach(state -> documents.pushDocument(scope, state.document()));
   }
 
   /**

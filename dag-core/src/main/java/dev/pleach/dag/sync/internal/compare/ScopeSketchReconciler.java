@@ -9,7 +9,7 @@ import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.ScopeSketches;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.dag.sync.Sum128;
-import dev.pleach.dag.sync.internal.documents.DocumentExchanges;
+import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
 import dev.pleach.dag.sync.internal.exchange.TipReading;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.Repeats;
@@ -42,7 +42,7 @@ public final class ScopeSketchReconciler {
 
   private final SessionContext context;
   private final SharedScopes scopes;
-  private final DocumentExchanges documents;
+  private final DocumentExchangeManager documents;
   private final ActiveScopeComparisons comparisons;
   private final Consumer<SharedScope> startListing;
   private final ScopeSketchEstimator estimator;
@@ -62,7 +62,7 @@ public final class ScopeSketchReconciler {
   ScopeSketchReconciler(
       SessionContext context,
       SharedScopes scopes,
-      DocumentExchanges documents,
+      DocumentExchangeManager documents,
       ActiveScopeComparisons comparisons,
       Consumer<SharedScope> startListing) {
     this.context = context;

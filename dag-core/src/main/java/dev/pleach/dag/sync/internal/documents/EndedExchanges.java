@@ -12,7 +12,7 @@ import java.util.Optional;
 final class EndedExchanges {
   private static final int ENDED_MAX = 256;
 
-  private record Ended(DocumentId document, AnnouncedHeads heads) {}
+  private record Ended(DocumentId document, AnnouncedHeads applyLateDone) {}
 
   private final Map<Long, Ended> byXid = new LatestMap<>(ENDED_MAX);
 
@@ -29,13 +29,13 @@ final class EndedExchanges {
   }
 
   /** Applies a late DONE and returns the heads that both sides have announced. */
-  AnnouncedHeads heads(Message.Done lastWord) {
-    Ended one = byXid.get(lastWord.xid());
-    if (one == null) {
-      throw new IllegalArgumentException("no exchange " + lastWord.xid() + " has ended recently");
+  AnnouncedHeads applyLateDone(Message.Done done) {
+    Ended ended = byXid.get(done.xid());
+    if (ended == null) {
+      throw new IllegalArgumentException("no exchange " + done.xid() + " has ended recently");
     }
-    one.heads().heardIn(lastWord);
-    one.heads().forgetLists();
-    return one.heads();
+    ended.applyLateDone().heardIn(done);
+    ended.applyLateDone().forgetLists();
+    return ended.applyLateDone();
   }
 }

@@ -20,10 +20,10 @@ import java.util.Set;
 /** An open document exchange together with the state that the session stores for it. */
 final class OpenExchange {
   /** The memory use for the peer, in bytes, above which no further exchange is started. */
-  static final long HELD_BYTES_MAX = 2 << 20;
+  static final long MEMORY_BYTES_MAX = 2 << 20;
 
   /** The lower memory limit that applies while the peer grants no credit. */
-  static final long HELD_BYTES_CLOSED = 1 << 19;
+  static final long MEMORY_BYTES_NO_CREDIT = 1 << 19;
 
   /** The maximum number of ids retained for an exchange. Each reopening adds an id. */
   static final int XIDS_MAX = 64;
@@ -37,19 +37,19 @@ final class OpenExchange {
   final Set<Long> xids = new LinkedHashSet<>();
 
   /** The peer's requests that are deferred during a large send backlog, along with their credit. */
-  final Deque<Heard> waiting = new ArrayDeque<>();
+  final Deque<DeferredMessage> deferred = new ArrayDeque<>();
 
   /** The credit of the current exchange id. */
   ExchangeCredit credit;
 
   /** The sequence number of the last request that was sent in this exchange. */
-  long question;
+  long lastRequest;
 
-  boolean isWishedAgain;
+  boolean needsResync;
   long openedAt = Long.MIN_VALUE;
 
   /** A deferred message, and the credit that is returned after the message is handled. */
-  record Heard(Message message, Charge charge) {}
+  record DeferredMessage(Message message, Charge charge) {}
 
   OpenExchange(
       DocumentExchange exchange,
@@ -64,13 +64,13 @@ final class OpenExchange {
   }
 
   /** Creates the pending delivery for blocks of this exchange. */
-  Deliveries.UnderWay underWay(ExchangeEffect.Deliver deliver, Charge charge) {
-    return new Deliveries.UnderWay(
+  PendingDeliveries.PendingDelivery pendingDelivery(ExchangeEffect.Deliver deliver, Charge charge) {
+    return new PendingDeliveries.PendingDelivery(
         scope, exchange.document(), origin, deliver.xid(), deliver.pack(), charge);
   }
 
   /** Removes and returns the oldest id if it is so old that an honest peer no longer uses it. */
-  Optional<Long> outdated() {
+  Optional<Long> evictOldestXid() {
     Optional<Long> oldest =
         xids.size() > XIDS_MAX ? Optional.of(xids.iterator().next()) : Optional.empty();
     oldest.ifPresent(xids::remove);
@@ -84,20 +84,20 @@ final class OpenExchange {
   OptionalLong roundTrip(long xid, long now) {
     boolean isFirstAnswer =
         exchange.isOpening() && openedAt != Long.MIN_VALUE && xids.iterator().next() == xid;
-    OptionalLong taken = isFirstAnswer ? OptionalLong.of(now - openedAt) : OptionalLong.empty();
+    OptionalLong elapsed = isFirstAnswer ? OptionalLong.of(now - openedAt) : OptionalLong.empty();
     openedAt = Long.MIN_VALUE;
-    return taken;
+    return elapsed;
   }
 
   /**
    * Returns true if the open exchanges and the outbox use so much memory that no further exchange
    * may be started.
    */
-  static boolean isEnough(Collection<OpenExchange> all, Outbox outbox) {
+  static boolean isOverBudget(Collection<OpenExchange> all, Outbox outbox) {
     long bytes = outbox.bytes();
-    for (OpenExchange one : all) {
-      bytes += one.exchange.bytes();
+    for (OpenExchange open : all) {
+      bytes += open.exchange.bytes();
     }
-    return !all.isEmpty() && bytes > (outbox.isOpen() ? HELD_BYTES_MAX : HELD_BYTES_CLOSED);
+    return !all.isEmpty() && bytes > (outbox.isOpen() ? MEMORY_BYTES_MAX : MEMORY_BYTES_NO_CREDIT);
   }
 }

@@ -15,7 +15,7 @@ final class PushQueue {
   /** The maximum queue length. Further documents are left to the next scope comparison. */
   static final int QUEUED_MAX = 1 << 19;
 
-  private static final int LENGTH_FIRST = 64;
+  private static final int INITIAL_CAPACITY = 64;
 
   /**
    * The scope and the type of a push, which many entries share.
@@ -29,12 +29,12 @@ final class PushQueue {
   /** The id prefix of a document, with the state that the peer has. */
   record Entry(Kind kind, long doc8, long state8) {}
 
-  private long[] doc8s = new long[LENGTH_FIRST];
-  private long[] state8s = new long[LENGTH_FIRST];
-  private int[] kinds = new int[LENGTH_FIRST];
+  private long[] doc8s = new long[INITIAL_CAPACITY];
+  private long[] state8s = new long[INITIAL_CAPACITY];
+  private int[] kinds = new int[INITIAL_CAPACITY];
 
   /** The distinct kinds that the entries refer to. The list is cleared when the queue is empty. */
-  private final List<Kind> named = new ArrayList<>();
+  private final List<Kind> distinctKinds = new ArrayList<>();
 
   private int first;
   private int size;
@@ -50,31 +50,31 @@ final class PushQueue {
     int at = (first + size) % doc8s.length;
     doc8s[at] = doc8;
     state8s[at] = state8;
-    kinds[at] = numberOf(kind);
+    kinds[at] = indexOf(kind);
     size++;
     return true;
   }
 
-  private int numberOf(Kind kind) {
-    int known = named.lastIndexOf(kind);
+  private int indexOf(Kind kind) {
+    int known = distinctKinds.lastIndexOf(kind);
     if (known >= 0) {
       return known;
     }
-    named.add(kind);
-    return named.size() - 1;
+    distinctKinds.add(kind);
+    return distinctKinds.size() - 1;
   }
 
   private void grow() {
     int length = doc8s.length;
-    doc8s = turned(doc8s);
-    state8s = turned(state8s);
+    doc8s = unwrapAndGrow(doc8s);
+    state8s = unwrapAndGrow(state8s);
     int[] longer = Arrays.copyOf(Arrays.copyOfRange(kinds, first, length), 2 * length);
     System.arraycopy(kinds, 0, longer, length - first, first);
     kinds = longer;
     first = 0;
   }
 
-  private long[] turned(long[] ring) {
+  private long[] unwrapAndGrow(long[] ring) {
     long[] longer = Arrays.copyOf(Arrays.copyOfRange(ring, first, ring.length), 2 * ring.length);
     System.arraycopy(ring, 0, longer, ring.length - first, first);
     return longer;
@@ -97,16 +97,16 @@ final class PushQueue {
     if (size == 0) {
       throw new IllegalStateException("the queue is empty");
     }
-    Entry entry = new Entry(named.get(kinds[first]), doc8s[first], state8s[first]);
+    Entry entry = new Entry(distinctKinds.get(kinds[first]), doc8s[first], state8s[first]);
     first = (first + 1) % doc8s.length;
     size--;
     if (size == 0) {
-      named.clear();
+      distinctKinds.clear();
       first = 0;
-      if (doc8s.length > LENGTH_FIRST) {
-        doc8s = new long[LENGTH_FIRST];
-        state8s = new long[LENGTH_FIRST];
-        kinds = new int[LENGTH_FIRST];
+      if (doc8s.length > INITIAL_CAPACITY) {
+        doc8s = new long[INITIAL_CAPACITY];
+        state8s = new long[INITIAL_CAPACITY];
+        kinds = new int[INITIAL_CAPACITY];
       }
     }
     return entry;

@@ -8,32 +8,33 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /** A queue of documents to sync, ordered by due time. Each document is queued at most once. */
-final class WishList {
+final class SyncQueue {
   /** The maximum queue length. Further documents are left to the next scope comparison. */
-  static final int WISHES_MAX = 1 << 14;
+  static final int QUEUED_MAX = 1 << 14;
 
-  private record Wish(DocumentId document, long at, long number) {}
+  private record QueuedDocument(DocumentId document, long at, long number) {}
 
-  private final Map<DocumentId, Wish> byDocument = new HashMap<>();
-  private final TreeSet<Wish> inOrder =
-      new TreeSet<>(Comparator.comparingLong(Wish::at).thenComparingLong(Wish::number));
+  private final Map<DocumentId, QueuedDocument> byDocument = new HashMap<>();
+  private final TreeSet<QueuedDocument> inOrder =
+      new TreeSet<>(
+          Comparator.comparingLong(QueuedDocument::at).thenComparingLong(QueuedDocument::number));
   private long nextNumber;
 
   /** Queues a document, unless it is already due earlier. Returns true if it was newly added. */
   boolean add(DocumentId document, long at) {
-    Wish before = byDocument.get(document);
+    QueuedDocument before = byDocument.get(document);
     if (before != null && before.at() <= at || isFull()) {
       return false;
     }
     remove(document);
-    Wish wish = new Wish(document, at, nextNumber++);
-    byDocument.put(document, wish);
-    inOrder.add(wish);
+    QueuedDocument entry = new QueuedDocument(document, at, nextNumber++);
+    byDocument.put(document, entry);
+    inOrder.add(entry);
     return before == null;
   }
 
   boolean isFull() {
-    return byDocument.size() >= WISHES_MAX;
+    return byDocument.size() >= QUEUED_MAX;
   }
 
   void clear() {
@@ -42,14 +43,14 @@ final class WishList {
   }
 
   void remove(DocumentId document) {
-    Wish wish = byDocument.remove(document);
-    if (wish != null) {
-      inOrder.remove(wish);
+    QueuedDocument entry = byDocument.remove(document);
+    if (entry != null) {
+      inOrder.remove(entry);
     }
   }
 
   /** Removes and returns the document that has been due longest, or empty if none is due. */
-  Optional<DocumentId> take(long now) {
+  Optional<DocumentId> pollDue(long now) {
     if (nextAt() > now) {
       return Optional.empty();
     }

@@ -37,7 +37,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Coordinates all document exchanges and pushes of one session. */
-public final class DocumentExchanges {
+public final class DocumentExchangeManager {
   /** The maximum number of open exchanges with one peer, regardless of the initiator. */
   public static final int OPEN_MAX = 256;
 
@@ -49,16 +49,16 @@ public final class DocumentExchanges {
 
   private final SessionContext context;
   private final SharedScopes scopes;
-  private final Deliveries deliveries;
-  private final Places places;
-  private final Openings openings = new Openings();
-  private final LivePushes pushes;
-  private final NewDocuments newDocuments;
-  private final WishList wishes = new WishList();
-  private final TipCollection.Room tipRoom = new TipCollection.Room();
-  private final TipSketchMemory sketches = new TipSketchMemory();
-  private final Backoffs backoffs = new Backoffs();
-  private final Questions questions = new Questions();
+  private final PendingDeliveries deliveries;
+  private final PackResolver resolver;
+  private final DeferredOpenRequests deferredOpens = new DeferredOpenRequests();
+  private final LivePusher pushes;
+  private final DocumentPusher pusher;
+  private final SyncQueue syncQueue = new SyncQueue();
+  private final TipCollection.Room tipQuota = new TipCollection.Room();
+  private final TipSketchMemory estimator = new TipSketchMemory();
+  private final DocumentBackoff backoff = new DocumentBackoff();
+  private final PendingRequests requests = new PendingRequests();
 
   /** The open exchanges, indexed by document and by their recent ids. */
   private final Map<DocumentId, OpenExchange> byDocument = new HashMap<>();
@@ -67,20 +67,20 @@ public final class DocumentExchanges {
 
   private final EndedExchanges ended = new EndedExchanges();
 
-  public DocumentExchanges(SessionContext context, SharedScopes scopes) {
+  public DocumentExchangeManager(SessionContext context, SharedScopes scopes) {
     this.context = context;
     this.scopes = scopes;
-    this.deliveries = new Deliveries(context);
-    this.pushes = new LivePushes(context);
-    this.places = new Places(context, scopes);
-    this.newDocuments =
-        new NewDocuments(
+    this.deliveries = new PendingDeliveries(context);
+    this.pushes = new LivePusher(context);
+    this.resolver = new PackResolver(context, scopes);
+    this.pusher =
+        new DocumentPusher(
             context,
             pushes,
-            () -> mayOpen() && wishes.size() < OWN_OPEN_MAX,
+            () -> mayOpen() && syncQueue.size() < OWN_OPEN_MAX,
             this::pushInExchange,
-            this::wishNow);
-    context.outbox().addSource(newDocuments);
+            this::scheduleNow);
+    context.outbox().addSource(pusher);
   }
 
   public int openCount() {
@@ -88,65 +88,65 @@ public final class DocumentExchanges {
   }
 
   /** Returns the number of documents that are open or queued, counting each occurrence. */
-  public int unsettledCount() {
-    return byDocument.size() + wishes.size() + newDocuments.size();
+  public int unsyncedCount() {
+    return byDocument.size() + syncQueue.size() + pusher.size();
   }
 
   public boolean isIdle() {
-    return unsettledCount() == 0 && deliveries.isEmpty();
+    return unsyncedCount() == 0 && deliveries.isEmpty();
   }
 
   /** Schedules an exchange of the document after a short delay that coalesces further requests. */
-  public void wish(DocumentId document) {
+  public void schedule(DocumentId document) {
     long spread = Long.remainderUnsigned(context.random().getAsLong(), COALESCE_SPAN);
-    wish(document, COALESCE_MIN + spread);
+    schedule(document, COALESCE_MIN + spread);
   }
 
   /** Schedules an exchange of the document as soon as the limits allow it. */
-  public void wishNow(DocumentId document) {
-    wish(document, 0);
+  public void scheduleNow(DocumentId document) {
+    schedule(document, 0);
   }
 
-  private void wish(DocumentId document, long delay) {
+  private void schedule(DocumentId document, long delay) {
     if (byDocument.containsKey(document)) {
       return; // the open exchange finds the same difference
     }
     Optional<SharedScope> scope = scopes.sharedScopeOf(document);
-    long at = backoffs.notBefore(document, context.now() + delay);
-    boolean isTaken = scope.isPresent() && !context.outbox().isMute();
-    if (isTaken && (wishes.isFull() || wishes.add(document, at))) {
+    long at = backoff.notBefore(document, context.now() + delay);
+    boolean isAccepted = scope.isPresent() && !context.outbox().isMute();
+    if (isAccepted && (syncQueue.isFull() || syncQueue.add(document, at))) {
       scope.ifPresent(SharedScope::moved);
     }
   }
 
-  public void pushWhole(SharedScope scope, DocumentId document) {
-    newDocuments.add(scope, document);
+  public void pushDocument(SharedScope scope, DocumentId document) {
+    pusher.add(scope, document);
   }
 
   /** Pushes the blocks that are newer than the peer's state, which is hashed under the key. */
   public void pushNewer(SharedScope scope, DocumentId document, StateKey key, long state8) {
     if (!byDocument.containsKey(document)) {
-      newDocuments.addNewer(scope, document, key, state8);
+      pusher.addNewer(scope, document, key, state8);
     }
   }
 
   private boolean mayOpen() {
-    return byDocument.size() < OWN_OPEN_MAX && !isLoaded();
+    return byDocument.size() < OWN_OPEN_MAX && !isOverBudget();
   }
 
-  private boolean isLoaded() {
-    return OpenExchange.isEnough(byDocument.values(), context.outbox());
+  private boolean isOverBudget() {
+    return OpenExchange.isOverBudget(byDocument.values(), context.outbox());
   }
 
-  /** Returns when {@link #openWished} is due. At capacity, only an input can make it due. */
-  public long wishAt() {
-    return mayOpen() ? wishes.nextAt() : Long.MAX_VALUE;
+  /** Returns when {@link #openScheduled} is due. At capacity, only an input can make it due. */
+  public long nextOpenAt() {
+    return mayOpen() ? syncQueue.nextAt() : Long.MAX_VALUE;
   }
 
   /** Opens the exchanges of the documents that are due, as far as the limits allow. */
-  public void openWished() {
-    while (wishes.size() > 0 && mayOpen()) {
-      Optional<DocumentId> next = wishes.take(context.now());
+  public void openScheduled() {
+    while (syncQueue.size() > 0 && mayOpen()) {
+      Optional<DocumentId> next = syncQueue.pollDue(context.now());
       if (next.isEmpty()) {
         return;
       }
@@ -168,15 +168,15 @@ public final class DocumentExchanges {
     if (byDocument.containsKey(view.id())) {
       return;
     }
-    pushes.peerKnows(view.id());
+    pushes.markKnownToPeer(view.id());
     OpenExchange open = begin(view.id(), scope, Delivery.Origin.EXCHANGE, Optional.empty());
-    Message.Intro intro = LivePushes.intro(scope, view.name());
+    Message.Intro intro = LivePusher.intro(scope, view.name());
     step(open, () -> open.exchange.pushAll(intro, context.now()), Optional.empty());
   }
 
   private OpenExchange begin(
       DocumentId document, SharedScope scope, Delivery.Origin origin, Optional<DocumentName> name) {
-    wishes.remove(document);
+    syncQueue.remove(document);
     DocumentExchange exchange =
         new DocumentExchange(
             new ExchangeSetup(
@@ -186,9 +186,9 @@ public final class DocumentExchanges {
                 context::newXid,
                 new ExchangeTimers(context.random(), context::rttAtMost),
                 context::packTarget,
-                tipRoom,
+                tipQuota,
                 context.random(),
-                sketches));
+                estimator));
     OpenExchange open = new OpenExchange(exchange, scope, origin, name);
     byDocument.put(document, open);
     scope.workBegins();
@@ -203,14 +203,14 @@ public final class DocumentExchanges {
     return Optional.ofNullable(byXid.get(xid)).map(open -> open.exchange);
   }
 
-  public void docOpen(Message.DocOpen message, Charge charge) {
+  public void onDocOpen(Message.DocOpen message, Charge charge) {
     Optional<SharedScope> scope = scopes.sharedScopeOf(message.document());
     if (ended.contains(message.xid())) {
       return;
     }
     OpenExchange open = byDocument.get(message.document());
-    boolean isOwnNumber = !context.isPeersXid(message.xid());
-    if (isOwnNumber && (open == null || open.exchange.xid() != message.xid())) {
+    boolean isLocalXid = !context.isPeersXid(message.xid());
+    if (isLocalXid && (open == null || open.exchange.xid() != message.xid())) {
       context.faults().strange("opens an exchange with an id that is reserved for this side");
       return;
     }
@@ -222,86 +222,87 @@ public final class DocumentExchanges {
       context.resetExchange(message.xid(), ErrorCode.BUSY);
       return;
     }
-    pushes.peerKnows(message.document());
-    if (!isOwnNumber && viewOf(message.document()).isPresent()) {
+    pushes.markKnownToPeer(message.document());
+    if (!isLocalXid && viewOf(message.document()).isPresent()) {
       context.faults().opens(message.document());
     }
     if (open != null) {
       step(open, () -> open.exchange.message(message, context.now()), Optional.of(charge));
-    } else if (!isLoaded()) {
+    } else if (!isOverBudget()) {
       answer(scope.get(), message, charge);
-    } else if (!openings.add(message, charge, context.now())) {
+    } else if (!deferredOpens.add(message, charge, context.now())) {
       context.resetExchange(message.xid(), ErrorCode.BUSY);
     }
   }
 
   private void answer(SharedScope scope, Message.DocOpen message, Charge charge) {
-    OpenExchange one = begin(message.document(), scope, Delivery.Origin.EXCHANGE, Optional.empty());
-    step(one, () -> one.exchange.message(message, context.now()), Optional.of(charge));
+    OpenExchange opened =
+        begin(message.document(), scope, Delivery.Origin.EXCHANGE, Optional.empty());
+    step(opened, () -> opened.exchange.message(message, context.now()), Optional.of(charge));
   }
 
   /** Answers the DOC_OPEN requests that were deferred until the peer's memory use dropped. */
-  private void answerWaiting() {
-    while (!openings.isEmpty() && byDocument.size() < OPEN_MAX && !isLoaded()) {
-      openings.next(context.now()).ifPresent(this::answer);
+  private void answerDeferred() {
+    while (!deferredOpens.isEmpty() && byDocument.size() < OPEN_MAX && !isOverBudget()) {
+      deferredOpens.next(context.now()).ifPresent(this::answer);
     }
   }
 
-  private void answer(Openings.Opening opening) {
-    Message.DocOpen message = opening.message();
+  private void answer(DeferredOpenRequests.Request request) {
+    Message.DocOpen message = request.message();
     Optional<SharedScope> scope = scopes.sharedScopeOf(message.document());
     if (scope.isPresent() && !byDocument.containsKey(message.document())) {
-      answer(scope.get(), message, opening.charge());
-      exchange(message.xid()).ifPresent(opening.charge()::belongsTo);
+      answer(scope.get(), message, request.charge());
+      exchange(message.xid()).ifPresent(request.charge()::belongsTo);
     }
-    opening.charge().release();
+    request.charge().release();
   }
 
   /** Handles the requests that were deferred until the exchange's send backlog was drained. */
-  private void goOn(OpenExchange open) {
-    while (!open.waiting.isEmpty() && !open.exchange.isFull()) {
-      OpenExchange.Heard heard = open.waiting.removeFirst();
+  private void handleDeferred(OpenExchange open) {
+    while (!open.deferred.isEmpty() && !open.exchange.isFull()) {
+      OpenExchange.DeferredMessage deferred = open.deferred.removeFirst();
       step(
           open,
-          () -> open.exchange.message(heard.message(), context.now()),
-          Optional.of(heard.charge()));
-      heard.charge().release();
+          () -> open.exchange.message(deferred.message(), context.now()),
+          Optional.of(deferred.charge()));
+      deferred.charge().release();
     }
   }
 
   /** Handles a message of an open or recently closed exchange. */
-  public void message(Message message, Charge charge) {
+  public void onMessage(Message message, Charge charge) {
     OpenExchange open = byXid.get(message.xid());
     if (open == null) {
-      SessionContext.isReadable(() -> late(message));
+      SessionContext.isReadable(() -> onLateMessage(message));
       return;
     }
-    pushes.peerKnows(open.exchange.document());
+    pushes.markKnownToPeer(open.exchange.document());
     context.faults().goesOn(message, open.exchange.document());
     open.roundTrip(message.xid(), context.now()).ifPresent(context::rttMeasured);
-    questions.heard(open, message, context.now());
+    requests.recordReceived(open, message, context.now());
     if (message instanceof Message.Need && open.exchange.isFull()) {
       charge.hold();
-      open.waiting.addLast(new OpenExchange.Heard(message, charge));
+      open.deferred.addLast(new OpenExchange.DeferredMessage(message, charge));
       return;
     }
     step(open, () -> open.exchange.message(message, context.now()), Optional.of(charge));
   }
 
   /** Handles a DONE for a closed exchange. Unknown heads cause a new exchange. */
-  private void late(Message message) {
+  private void onLateMessage(Message message) {
     Optional<DocumentId> document = ended.document(message.xid());
     Optional<DocumentView> view = document.flatMap(this::viewOf);
     Optional<SharedScope> scope = document.flatMap(scopes::sharedScopeOf);
     if (view.isPresent() && scope.isPresent() && message instanceof Message.Done done) {
-      AnnouncedHeads heads = ended.heads(done);
+      AnnouncedHeads heads = ended.applyLateDone(done);
       Frontier mine = view.get().heads();
       heads.settleUnion(mine, view.get());
       if (heads.areTheirs(mine)) {
-        inSync(scope.get(), view.get().id(), mine, heads.movedTo(mine));
+        reportInSync(scope.get(), view.get().id(), mine, heads.movedTo(mine));
       } else if (done.heads().isPresent()
           && !done.heads().get().listed().stream().allMatch(view.get()::known)) {
-        wish(view.get().id());
+        schedule(view.get().id());
       }
     }
   }
@@ -314,7 +315,7 @@ public final class DocumentExchanges {
   }
 
   /** Handles a RESET. Returns false if the id does not belong to a document exchange. */
-  public boolean wasReset(Message.Reset reset) {
+  public boolean onReset(Message.Reset reset) {
     OpenExchange open = byXid.get(reset.xid());
     if (open == null) {
       return ended.contains(reset.xid());
@@ -325,31 +326,32 @@ public final class DocumentExchanges {
     return true;
   }
 
-  public void pack(Message.Pack pack, Charge charge) {
+  public void onPack(Message.Pack pack, Charge charge) {
     if (byXid.containsKey(pack.xid()) || ended.contains(pack.xid())) {
-      message(pack, charge);
+      onMessage(pack, charge);
     } else if (pack.document().isPresent()) {
-      packOfOther(pack, pack.document().get(), charge);
+      onPackWithoutExchange(pack, pack.document().get(), charge);
     }
   }
 
   /** Handles a pack that starts a new exchange or belongs to no exchange. */
-  private void packOfOther(Message.Pack pack, DocumentId document, Charge charge) {
-    Optional<Places.Place> place = places.of(document, pack.intro(), pack.xid());
+  private void onPackWithoutExchange(Message.Pack pack, DocumentId document, Charge charge) {
+    Optional<PackResolver.Destination> destination =
+        resolver.resolve(document, pack.intro(), pack.xid());
     Optional<List<PackRecord>> records =
-        place.flatMap(any -> places.records(PackBody.of(pack), document, pack.xid()));
-    if (place.isEmpty() || records.isEmpty()) {
+        destination.flatMap(any -> resolver.decodeRecords(PackBody.of(pack), document, pack.xid()));
+    if (destination.isEmpty() || records.isEmpty()) {
       return;
     }
-    pushes.peerKnows(document);
+    pushes.markKnownToPeer(document);
     OpenExchange open = byDocument.get(document);
-    boolean isAlone = pack.xid() == 0 || open != null || !context.isPeersXid(pack.xid());
-    if (isAlone) {
-      deliver(place.get(), document, Delivery.Origin.NEW_DOCUMENT, records.get(), charge);
+    boolean isStandalone = pack.xid() == 0 || open != null || !context.isPeersXid(pack.xid());
+    if (isStandalone) {
+      deliver(destination.get(), document, Delivery.Origin.NEW_DOCUMENT, records.get(), charge);
     } else if (byDocument.size() >= OPEN_MAX) {
       context.resetExchange(pack.xid(), ErrorCode.BUSY);
     } else {
-      Places.Place found = place.get();
+      PackResolver.Destination found = destination.get();
       OpenExchange begun =
           begin(document, found.scope(), Delivery.Origin.NEW_DOCUMENT, found.name());
       begun.exchange.receiveAll(pack.xid(), context.now());
@@ -357,19 +359,20 @@ public final class DocumentExchanges {
     }
   }
 
-  public void push(Message.Push push, Charge charge) {
-    Optional<Places.Place> place = places.of(push.document(), push.intro(), 0);
+  public void onPush(Message.Push push, Charge charge) {
+    Optional<PackResolver.Destination> destination =
+        resolver.resolve(push.document(), push.intro(), 0);
     Optional<List<PackRecord>> records =
-        place.flatMap(any -> places.records(PackBody.of(push), push.document(), 0));
-    if (place.isPresent() && records.isPresent()) {
-      pushes.peerKnows(push.document());
-      place.get().scope().live(context.now(), context.aboutAsLongAs(ExchangeTimers.SECOND));
-      deliver(place.get(), push.document(), Delivery.Origin.PUSH, records.get(), charge);
+        destination.flatMap(any -> resolver.decodeRecords(PackBody.of(push), push.document(), 0));
+    if (destination.isPresent() && records.isPresent()) {
+      pushes.markKnownToPeer(push.document());
+      destination.get().scope().live(context.now(), context.aboutAsLongAs(ExchangeTimers.SECOND));
+      deliver(destination.get(), push.document(), Delivery.Origin.PUSH, records.get(), charge);
     }
   }
 
   private void deliver(
-      Places.Place place,
+      PackResolver.Destination destination,
       DocumentId document,
       Delivery.Origin origin,
       List<PackRecord> records,
@@ -380,15 +383,16 @@ public final class DocumentExchanges {
     }
     long xid = open == null ? 0 : open.exchange.xid();
     deliveries.begin(
-        new Deliveries.UnderWay(place.scope(), document, origin, xid, -1, charge),
-        place.name(),
+        new PendingDeliveries.PendingDelivery(
+            destination.scope(), document, origin, xid, -1, charge),
+        destination.name(),
         records);
   }
 
   // ---- local events ----
 
-  public void stored(DeliveryResult result) {
-    Deliveries.UnderWay ended = deliveries.end(result.number());
+  public void onStored(DeliveryResult result) {
+    PendingDeliveries.PendingDelivery ended = deliveries.end(result.number());
     if (result.added() > 0) {
       ended.scope().progressed(context.now());
       context.faults().succeeded(ended.document());
@@ -399,9 +403,9 @@ public final class DocumentExchanges {
           open,
           () -> open.exchange.stored(ended.xid(), ended.pack(), result, context.now()),
           Optional.empty());
-      progress(open.exchange);
+      reportProgress(open.exchange);
     } else if (!result.missing().isEmpty() || result.isRefused()) {
-      wish(ended.document());
+      schedule(ended.document());
     }
     if (ended.pack() < 0 && result.rejections().stream().anyMatch(r -> r.isSendersFault())) {
       String reason = result.rejections().get(0).reason();
@@ -409,13 +413,13 @@ public final class DocumentExchanges {
     }
   }
 
-  private void progress(DocumentExchange exchange) {
+  private void reportProgress(DocumentExchange exchange) {
     context.output(
         new SessionOutput.Progress(
             exchange.document(), exchange.blocksReceived(), exchange.blocksExpected()));
   }
 
-  public void appended(DocumentId document, List<SignedBlock> blocks) {
+  public void onAppended(DocumentId document, List<SignedBlock> blocks) {
     Optional<SharedScope> scope = scopes.sharedScopeOf(document).filter(SharedScope::sends);
     if (scope.isEmpty() || blocks.isEmpty()) {
       return;
@@ -425,7 +429,7 @@ public final class DocumentExchanges {
       open.exchange.grewBeside(blocks.size());
     }
     if (open != null && open.exchange.holdsPushes()) {
-      open.isWishedAgain |= !pushes.hold(document, blocks);
+      open.needsResync |= !pushes.defer(document, blocks);
     } else {
       pushNow(scope.get(), document, blocks);
     }
@@ -434,21 +438,21 @@ public final class DocumentExchanges {
   private void pushNow(SharedScope scope, DocumentId document, List<SignedBlock> blocks) {
     Optional<DocumentView> view = scope.view().flatMap(docs -> docs.document(document));
     if (view.isPresent() && !pushes.push(scope, view.get(), blocks)) {
-      wish(document);
+      schedule(document);
     }
   }
 
   /** Sends the pushes that waited for the exchange, except for blocks that the exchange sends. */
-  private void releaseHeld(OpenExchange open) {
+  private void flushPushes(OpenExchange open) {
     DocumentId document = open.exchange.document();
-    if (!pushes.isHolding(document) || open.exchange.holdsPushes()) {
+    if (!pushes.hasDeferred(document) || open.exchange.holdsPushes()) {
       return;
     }
     List<SignedBlock> blocks = new ArrayList<>();
     boolean isReadable =
         SessionContext.isReadable(
             () ->
-                pushes.takeHeld(document).stream()
+                pushes.takeDeferred(document).stream()
                     .flatMap(cid -> viewOf(document).flatMap(view -> view.block(cid)).stream())
                     .filter(signed -> !open.exchange.covers(BlockHeader.of(signed.block())))
                     .forEach(blocks::add));
@@ -469,7 +473,7 @@ public final class DocumentExchanges {
   /** Retries or abandons the exchanges whose deadline has passed. */
   public void retry(boolean isBusy) {
     for (OpenExchange open : List.copyOf(byDocument.values())) {
-      boolean isSlow = isBusy || questions.isStillToCome(open.question, context.now());
+      boolean isSlow = isBusy || requests.isQueuedAtPeer(open.lastRequest, context.now());
       if (open.exchange.deadline() <= context.now()) {
         step(open, () -> open.exchange.tick(context.now(), isSlow), Optional.empty());
       }
@@ -477,24 +481,24 @@ public final class DocumentExchanges {
   }
 
   /** Performs the work that the last input or sent frame has made possible. */
-  public void settle() {
-    openWished();
+  public void runPendingWork() {
+    openScheduled();
     for (OpenExchange open : List.copyOf(byDocument.values())) {
       if (open.exchange.isUnreadable()) {
         apply(open, open.exchange.unreadable(), Optional.empty());
       } else {
-        goOn(open);
-        releaseHeld(open);
+        handleDeferred(open);
+        flushPushes(open);
       }
     }
-    answerWaiting();
+    answerDeferred();
   }
 
   /** Drops all work because the peer is not reading. Sync restarts when the peer reads again. */
   public void suspend() {
-    openings.clear();
-    wishes.clear();
-    newDocuments.clear();
+    deferredOpens.clear();
+    syncQueue.clear();
+    pusher.clear();
     pushes.clear();
     for (OpenExchange open : List.copyOf(byDocument.values())) {
       apply(open, open.exchange.drop(), Optional.empty());
@@ -529,7 +533,7 @@ public final class DocumentExchanges {
     DocumentExchange exchange = open.exchange;
     if (exchange.xid() != 0 && open.xids.add(exchange.xid())) {
       byXid.put(exchange.xid(), open);
-      open.outdated().ifPresent(byXid::remove);
+      open.evictOldestXid().ifPresent(byXid::remove);
     }
     if (open.credit != exchange.credit()) {
       context.outbox().drop(open.credit);
@@ -537,23 +541,23 @@ public final class DocumentExchanges {
     }
     for (ExchangeEffect effect : effects) {
       if (effect instanceof ExchangeEffect.Send send) {
-        open.question = questions.after(open.question, send.message());
+        open.lastRequest = requests.recordSent(open.lastRequest, send.message());
         context.outbox().small(send.message(), exchange.credit());
       } else if (effect instanceof ExchangeEffect.SendLater later) {
         context.outbox().later(later.maker(), later.bytes(), Optional.of(exchange.credit()));
       } else if (effect instanceof ExchangeEffect.Deliver deliver) {
         begin(open, deliver, charge.orElseThrow());
       } else if (effect instanceof ExchangeEffect.InSync inSync) {
-        inSync(open.scope, exchange.document(), inSync.heads(), inSync.before());
+        reportInSync(open.scope, exchange.document(), inSync.heads(), inSync.before());
       } else if (effect instanceof ExchangeEffect.Closed end) {
         end(open);
         if (end.again()) {
-          wish(exchange.document());
+          schedule(exchange.document());
         }
       } else if (effect instanceof ExchangeEffect.Failed failed) {
         context.outbox().drop(exchange.credit());
         end(open);
-        failed(exchange.document(), failed);
+        reportFailure(exchange.document(), failed);
       }
     }
   }
@@ -561,15 +565,17 @@ public final class DocumentExchanges {
   private void begin(OpenExchange open, ExchangeEffect.Deliver deliver, Charge charge) {
     boolean isNew = viewOf(open.exchange.document()).isEmpty();
     deliveries.begin(
-        open.underWay(deliver, charge), isNew ? open.name : Optional.empty(), deliver.records());
+        open.pendingDelivery(deliver, charge),
+        isNew ? open.name : Optional.empty(),
+        deliver.records());
   }
 
-  private void inSync(
+  private void reportInSync(
       SharedScope scope, DocumentId document, Frontier heads, Optional<Digest> before) {
     before.ifPresent(old -> scope.peerMoved(document, old, heads));
     scope.progressed(context.now());
     context.faults().succeeded(document);
-    backoffs.succeeded(document);
+    backoff.recordSuccess(document);
     context.output(new SessionOutput.DocumentInSync(document, heads));
   }
 
@@ -579,19 +585,19 @@ public final class DocumentExchanges {
     byXid.keySet().removeAll(open.xids);
     open.xids.forEach(xid -> ended.add(xid, exchange));
     context.outbox().removeSource(exchange);
-    open.waiting.forEach(heard -> heard.charge().release());
-    open.waiting.clear();
-    releaseHeld(open);
+    open.deferred.forEach(deferred -> deferred.charge().release());
+    open.deferred.clear();
+    flushPushes(open);
     open.scope.workEnds();
-    if (open.isWishedAgain) {
-      wish(exchange.document());
+    if (open.needsResync) {
+      schedule(exchange.document());
     }
   }
 
-  private void failed(DocumentId document, ExchangeEffect.Failed failed) {
-    long retryAt = backoffs.failed(document, failed.isPeersFault(), context.now());
+  private void reportFailure(DocumentId document, ExchangeEffect.Failed failed) {
+    long retryAt = backoff.recordFailure(document, failed.isPeersFault(), context.now());
     context.faults().failed(failed.code(), failed.isPeersFault(), failed.reason());
     context.output(new SessionOutput.ExchangeFailed(document, failed.code(), retryAt));
-    wish(document);
+    schedule(document);
   }
 }

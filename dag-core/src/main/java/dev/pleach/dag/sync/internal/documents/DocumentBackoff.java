@@ -6,7 +6,7 @@ import dev.pleach.dag.sync.internal.session.LatestMap;
 import java.util.Map;
 
 /** Computes the exponential backoff for documents whose exchange with the peer has failed. */
-final class Backoffs {
+final class DocumentBackoff {
   private static final int DOCUMENTS_MAX = 1_024;
   private static final long FIRST_DELAY = 5 * ExchangeTimers.SECOND;
   private static final long DELAY_MAX = 600 * ExchangeTimers.SECOND;
@@ -14,22 +14,22 @@ final class Backoffs {
   /**
    * The maximum delay after a failure that message loss or a temporarily busy peer may have caused.
    */
-  private static final long DELAY_UNLUCKY_MAX = 10 * ExchangeTimers.SECOND;
+  private static final long TRANSIENT_DELAY_MAX = 10 * ExchangeTimers.SECOND;
 
   private record Failures(int count, long until) {}
 
   private final Map<DocumentId, Failures> failures = new LatestMap<>(DOCUMENTS_MAX);
 
   /** Records a failure and returns the earliest time of the next attempt. */
-  long failed(DocumentId document, boolean isPeersFault, long now) {
+  long recordFailure(DocumentId document, boolean isPeersFault, long now) {
     int count = failures.getOrDefault(document, new Failures(0, now)).count() + 1;
-    long most = isPeersFault ? DELAY_MAX : DELAY_UNLUCKY_MAX;
-    long delay = Math.min(most, FIRST_DELAY << Math.min(count - 1, 7));
+    long delayMax = isPeersFault ? DELAY_MAX : TRANSIENT_DELAY_MAX;
+    long delay = Math.min(delayMax, FIRST_DELAY << Math.min(count - 1, 7));
     failures.put(document, new Failures(count, now + delay));
     return now + delay;
   }
 
-  void succeeded(DocumentId document) {
+  void recordSuccess(DocumentId document) {
     failures.remove(document);
   }
 

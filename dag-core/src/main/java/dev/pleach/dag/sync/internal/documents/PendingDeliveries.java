@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Tracks the deliveries of blocks that the driver is validating and storing. */
-final class Deliveries {
+final class PendingDeliveries {
   /**
    * A delivery whose result is pending.
    *
@@ -25,7 +25,7 @@ final class Deliveries {
    * @param pack the index of the pack in the exchange; -1 if the pack is not part of the exchange
    * @param charge the credit that is returned to the peer afterwards
    */
-  record UnderWay(
+  record PendingDelivery(
       SharedScope scope,
       DocumentId document,
       Delivery.Origin origin,
@@ -34,15 +34,15 @@ final class Deliveries {
       Charge charge) {}
 
   private final SessionContext context;
-  private final Map<Long, UnderWay> underWay = new HashMap<>();
+  private final Map<Long, PendingDelivery> pending = new HashMap<>();
   private long nextNumber;
 
-  Deliveries(SessionContext context) {
+  PendingDeliveries(SessionContext context) {
     this.context = context;
   }
 
   /** Passes blocks to the driver for validation and storage. */
-  void begin(UnderWay delivery, Optional<DocumentName> name, List<PackRecord> records) {
+  void begin(PendingDelivery delivery, Optional<DocumentName> name, List<PackRecord> records) {
     long number = nextNumber++;
     delivery.charge().hold();
     if (delivery.origin() == Delivery.Origin.PUSH) {
@@ -53,7 +53,7 @@ final class Deliveries {
     if (delivery.origin() != Delivery.Origin.EXCHANGE) {
       delivery.scope().movesUnheard();
     }
-    underWay.put(number, delivery);
+    pending.put(number, delivery);
     context.output(
         new SessionOutput.Deliver(
             new Delivery(
@@ -70,8 +70,8 @@ final class Deliveries {
    *
    * @throws IllegalArgumentException if no delivery with that number is pending
    */
-  UnderWay end(long number) {
-    UnderWay delivery = underWay.remove(number);
+  PendingDelivery end(long number) {
+    PendingDelivery delivery = pending.remove(number);
     if (delivery == null) {
       throw new IllegalArgumentException("no delivery " + number + " is pending");
     }
@@ -81,6 +81,6 @@ final class Deliveries {
   }
 
   boolean isEmpty() {
-    return underWay.isEmpty();
+    return pending.isEmpty();
   }
 }

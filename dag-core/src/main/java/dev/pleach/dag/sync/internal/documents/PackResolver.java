@@ -14,25 +14,25 @@ import java.util.List;
 import java.util.Optional;
 
 /** Resolves the scope and document of the blocks that a peer sends, and decodes the blocks. */
-final class Places {
+final class PackResolver {
   private final SessionContext context;
   private final SharedScopes scopes;
 
-  Places(SessionContext context, SharedScopes scopes) {
+  PackResolver(SessionContext context, SharedScopes scopes) {
     this.context = context;
     this.scopes = scopes;
   }
 
   /** The scope that blocks belong to, and the name of the document if it is unknown locally. */
-  record Place(SharedScope scope, Optional<DocumentName> name) {}
+  record Destination(SharedScope scope, Optional<DocumentName> name) {}
 
   /**
    * Returns the destination of the blocks. If there is none, notifies the peer and returns empty.
    */
-  Optional<Place> of(DocumentId document, Optional<Message.Intro> intro, long xid) {
-    Optional<Place> place = find(document, intro, xid);
-    if (place.isEmpty() || place.get().scope().takes()) {
-      return place;
+  Optional<Destination> resolve(DocumentId document, Optional<Message.Intro> intro, long xid) {
+    Optional<Destination> destination = find(document, intro, xid);
+    if (destination.isEmpty() || destination.get().scope().takes()) {
+      return destination;
     }
     if (xid != 0) {
       context.resetExchange(xid, ErrorCode.NO_DOC);
@@ -40,10 +40,10 @@ final class Places {
     return Optional.empty();
   }
 
-  private Optional<Place> find(DocumentId document, Optional<Message.Intro> intro, long xid) {
+  private Optional<Destination> find(DocumentId document, Optional<Message.Intro> intro, long xid) {
     Optional<SharedScope> known = scopes.sharedScopeOf(document);
     if (known.isPresent()) {
-      return known.map(scope -> new Place(scope, Optional.empty()));
+      return known.map(scope -> new Destination(scope, Optional.empty()));
     }
     Optional<SharedScope> scope = intro.flatMap(given -> scopes.byTheirTag8(given.scopeTag8()));
     if (scope.isEmpty()) {
@@ -58,11 +58,11 @@ final class Places {
       context.garbage("an intro of another document");
       return Optional.empty();
     }
-    return Optional.of(new Place(scope.get(), Optional.of(name)));
+    return Optional.of(new Destination(scope.get(), Optional.of(name)));
   }
 
   /** Decodes the records. If they cannot be decoded, notifies the peer and returns empty. */
-  Optional<List<PackRecord>> records(PackBody content, DocumentId document, long xid) {
+  Optional<List<PackRecord>> decodeRecords(PackBody content, DocumentId document, long xid) {
     if (!content.isSpoken()) {
       context.err(ErrorCode.UNSUPPORTED, xid, "encoding " + content.enc());
       return Optional.empty();

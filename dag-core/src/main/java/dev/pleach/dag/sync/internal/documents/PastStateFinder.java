@@ -22,12 +22,12 @@ import java.util.TreeSet;
  * exactly those blocks. The search needs no stored history: it removes the newest blocks one at a
  * time and hashes the remaining heads.
  */
-public final class PastState {
+public final class PastStateFinder {
   /** The maximum number of blocks that are removed. */
   public static final int BLOCKS_MAX = 64;
 
   /** The maximum number of blocks that are visited for each block that may be removed. */
-  private static final int LOOKS_EACH = 4;
+  private static final int VISITS_PER_BLOCK = 4;
 
   private final DocumentView view;
   private final int blocksMax;
@@ -38,12 +38,12 @@ public final class PastState {
   /** The visited blocks, newest first. */
   private final List<BlockHeader> newest = new ArrayList<>();
 
-  private final Set<Cid> met = new HashSet<>();
+  private final Set<Cid> visited = new HashSet<>();
 
   private final Map<Cid, Integer> children = new HashMap<>();
-  private int taken;
+  private int removedCount;
 
-  private PastState(DocumentView view, int blocksMax) {
+  private PastStateFinder(DocumentView view, int blocksMax) {
     this.view = view;
     this.blocksMax = blocksMax;
     view.heads().heads().forEach(this::enqueue);
@@ -59,10 +59,11 @@ public final class PastState {
    * Returns the blocks that a peer with the given state lacks, newest first, or empty if the state
    * is not recognised.
    */
-  static Optional<List<BlockHeader>> lackedBy(DocumentView view, StateKey key, long state8) {
-    PastState past = new PastState(view, BLOCKS_MAX);
-    return past.find(key, state8)
-        ? Optional.of(List.copyOf(past.newest.subList(0, past.taken)))
+  static Optional<List<BlockHeader>> blocksMissingFrom(
+      DocumentView view, StateKey key, long state8) {
+    PastStateFinder finder = new PastStateFinder(view, BLOCKS_MAX);
+    return finder.find(key, state8)
+        ? Optional.of(List.copyOf(finder.newest.subList(0, finder.removedCount)))
         : Optional.empty();
   }
 
@@ -72,7 +73,7 @@ public final class PastState {
    * @param blocksMax the maximum number of lacking blocks, at most {@link #BLOCKS_MAX}
    */
   public static boolean isBehind(DocumentView view, StateKey key, long state8, int blocksMax) {
-    return new PastState(view, blocksMax).find(key, state8);
+    return new PastStateFinder(view, blocksMax).find(key, state8);
   }
 
   /**
@@ -83,12 +84,12 @@ public final class PastState {
     if (key.state8(view.heads()) == state8) {
       return true;
     }
-    while (taken < blocksMax && look(taken)) {
-      BlockHeader gone = newest.get(taken);
-      taken++;
-      heads.remove(gone.cid());
-      for (Cid link : gone.links()) {
-        if (!lookAt(link)) {
+    while (removedCount < blocksMax && visitUpToIndex(removedCount)) {
+      BlockHeader removed = newest.get(removedCount);
+      removedCount++;
+      heads.remove(removed.cid());
+      for (Cid link : removed.links()) {
+        if (!visitUntil(link)) {
           return false;
         }
         if (children.merge(link, -1, Integer::sum) == 0) {
@@ -103,28 +104,30 @@ public final class PastState {
   }
 
   /** Continues the traversal until the block, and thus every block that links to it, is visited. */
-  private boolean lookAt(Cid cid) {
+  private boolean visitUntil(Cid cid) {
     boolean hasMore = true;
-    while (hasMore && !met.contains(cid)) {
-      hasMore = look(newest.size());
+    while (hasMore && !visited.contains(cid)) {
+      hasMore = visitUpToIndex(newest.size());
     }
-    return met.contains(cid);
+    return visited.contains(cid);
   }
 
   /**
    * Continues the traversal until the block with the given index, counted from the newest, is
    * visited.
    */
-  private boolean look(int number) {
-    while (newest.size() <= number && newest.size() < LOOKS_EACH * blocksMax && !queue.isEmpty()) {
+  private boolean visitUpToIndex(int index) {
+    while (newest.size() <= index
+        && newest.size() < VISITS_PER_BLOCK * blocksMax
+        && !queue.isEmpty()) {
       BlockHeader next = queue.remove();
       newest.add(next);
-      met.add(next.cid());
+      visited.add(next.cid());
       for (Cid link : next.links()) {
         children.merge(link, 1, Integer::sum);
         enqueue(link);
       }
     }
-    return number < newest.size();
+    return index < newest.size();
   }
 }

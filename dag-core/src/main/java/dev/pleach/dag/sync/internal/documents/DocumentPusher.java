@@ -28,41 +28,41 @@ import java.util.function.Consumer;
  * peer has an older state of a document, the newer blocks are sent in one pack; if there are too
  * many, an exchange is opened.
  */
-final class NewDocuments implements BulkSource {
+final class DocumentPusher implements BulkSource {
 
   /**
    * The maximum number of pushed documents with the same id prefix. So many collisions can only be
    * constructed deliberately.
    */
-  private static final int CLASHING_MAX = 16;
+  private static final int COLLISIONS_MAX = 16;
 
   /** An additional document with the same id prefix as a queue entry. */
-  private record Clashing(PushQueue.Entry entry, DocumentId document) {}
+  private record Collision(PushQueue.Entry entry, DocumentId document) {}
 
   private final SessionContext context;
-  private final LivePushes pushes;
-  private final BooleanSupplier hasRoom;
+  private final LivePusher pushes;
+  private final BooleanSupplier canOpenExchange;
   private final BiConsumer<SharedScope, DocumentView> pushInExchange;
   private final Consumer<DocumentId> open;
   private final PushQueue queue = new PushQueue();
-  private final Deque<Clashing> clashing = new ArrayDeque<>();
+  private final Deque<Collision> collisions = new ArrayDeque<>();
 
   /**
    * Creates a pusher with an empty queue.
    *
-   * @param hasRoom returns true while another exchange may be opened
+   * @param canOpenExchange returns true while another exchange may be opened
    * @param pushInExchange pushes a document that does not fit into one pack
    * @param open opens the exchange of a document whose newer blocks do not fit into one pack
    */
-  NewDocuments(
+  DocumentPusher(
       SessionContext context,
-      LivePushes pushes,
-      BooleanSupplier hasRoom,
+      LivePusher pushes,
+      BooleanSupplier canOpenExchange,
       BiConsumer<SharedScope, DocumentView> pushInExchange,
       Consumer<DocumentId> open) {
     this.context = context;
     this.pushes = pushes;
-    this.hasRoom = hasRoom;
+    this.canOpenExchange = canOpenExchange;
     this.pushInExchange = pushInExchange;
     this.open = open;
   }
@@ -90,16 +90,16 @@ final class NewDocuments implements BulkSource {
   }
 
   int size() {
-    return queue.size() + clashing.size();
+    return queue.size() + collisions.size();
   }
 
   boolean isEmpty() {
-    return queue.isEmpty() && clashing.isEmpty();
+    return queue.isEmpty() && collisions.isEmpty();
   }
 
   /** Discards all queued documents. */
   void clear() {
-    clashing.clear();
+    collisions.clear();
     while (!queue.isEmpty()) {
       queue.remove().kind().scope().workEnds();
     }
@@ -112,23 +112,23 @@ final class NewDocuments implements BulkSource {
 
   @Override
   public boolean hasBulk() {
-    return !isEmpty() && hasRoom.getAsBoolean();
+    return !isEmpty() && canOpenExchange.getAsBoolean();
   }
 
   @Override
   public Optional<Message> nextBulk(long now) {
-    if (!clashing.isEmpty()) {
-      Clashing next = clashing.removeFirst();
+    if (!collisions.isEmpty()) {
+      Collision next = collisions.removeFirst();
       return messageOf(next.entry(), next.document(), now);
     }
     PushQueue.Entry entry = queue.remove();
     SharedScope scope = entry.kind().scope();
-    List<DocumentId> named = scope.view().map(view -> view.named(entry.doc8())).orElse(List.of());
-    for (int i = 1; i < Math.min(named.size(), CLASHING_MAX); i++) {
-      clashing.add(new Clashing(entry, named.get(i)));
+    List<DocumentId> matches = scope.view().map(view -> view.named(entry.doc8())).orElse(List.of());
+    for (int i = 1; i < Math.min(matches.size(), COLLISIONS_MAX); i++) {
+      collisions.add(new Collision(entry, matches.get(i)));
     }
     Optional<Message> message =
-        named.isEmpty() ? Optional.empty() : messageOf(entry, named.get(0), now);
+        matches.isEmpty() ? Optional.empty() : messageOf(entry, matches.get(0), now);
     scope.workEnds();
     return message;
   }
@@ -152,30 +152,30 @@ final class NewDocuments implements BulkSource {
   private Optional<Message> push(PushQueue.Entry entry, DocumentView view) {
     return entry.kind().key().isPresent()
         ? pushNewer(view, entry.kind().key().get(), entry.state8())
-        : pushWhole(entry.kind().scope(), view);
+        : pushDocument(entry.kind().scope(), view);
   }
 
   private Optional<Message> pushNewer(DocumentView view, StateKey key, long state8) {
-    Optional<List<BlockHeader>> lacked = PastState.lackedBy(view, key, state8);
-    if (lacked.isEmpty() || lacked.get().size() > PackBuilder.BLOCKS_MAX) {
+    Optional<List<BlockHeader>> missing = PastStateFinder.blocksMissingFrom(view, key, state8);
+    if (missing.isEmpty() || missing.get().size() > PackBuilder.BLOCKS_MAX) {
       open.accept(view.id());
       return Optional.empty();
     }
-    if (lacked.get().isEmpty()) {
+    if (missing.get().isEmpty()) {
       return Optional.empty();
     }
     SendPlan plan = new SendPlan(view);
-    plan.add(Chains.sorted(view, lacked.get().stream().map(BlockHeader::cid).toList()));
+    plan.add(Chains.sorted(view, missing.get().stream().map(BlockHeader::cid).toList()));
     PackBody body = PackBuilder.build(view, plan, context.packTarget());
     if (!plan.isEmpty()) {
       open.accept(view.id());
       return Optional.empty();
     }
-    pushes.peerKnows(view.id());
+    pushes.markKnownToPeer(view.id());
     return Optional.of(pack(view, Optional.empty(), body));
   }
 
-  private Optional<Message> pushWhole(SharedScope scope, DocumentView view) {
+  private Optional<Message> pushDocument(SharedScope scope, DocumentView view) {
     if (view.blockCount() > PackBuilder.BLOCKS_MAX) {
       pushInExchange.accept(scope, view);
       return Optional.empty();
@@ -187,8 +187,8 @@ final class NewDocuments implements BulkSource {
       pushInExchange.accept(scope, view);
       return Optional.empty();
     }
-    pushes.peerKnows(view.id());
-    Message.Intro intro = LivePushes.intro(scope, view.name());
+    pushes.markKnownToPeer(view.id());
+    Message.Intro intro = LivePusher.intro(scope, view.name());
     return Optional.of(pack(view, Optional.of(intro), body));
   }
 

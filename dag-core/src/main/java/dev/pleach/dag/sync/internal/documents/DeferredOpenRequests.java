@@ -12,7 +12,7 @@ import java.util.Optional;
  * Queues the peer's DOC_OPEN requests, the latest for each document, until the memory use for the
  * peer drops. The credit for a queued request is withheld, which keeps the queue small.
  */
-public final class Openings {
+public final class DeferredOpenRequests {
   /**
    * The maximum total size of the queued requests. The limit is only a fraction of the receive
    * window, so the queued requests never exhaust the window.
@@ -23,9 +23,9 @@ public final class Openings {
   private static final long WAIT_MAX = ExchangeTimers.PROGRESS_MAX;
 
   /** A queued DOC_OPEN, and the credit that is returned after the request is handled. */
-  record Opening(Message.DocOpen message, Charge charge, long since) {}
+  record Request(Message.DocOpen message, Charge charge, long since) {}
 
-  private final Map<DocumentId, Opening> waiting = new LinkedHashMap<>();
+  private final Map<DocumentId, Request> waiting = new LinkedHashMap<>();
   private long bytes;
 
   /**
@@ -33,20 +33,20 @@ public final class Openings {
    * full.
    */
   boolean add(Message.DocOpen message, Charge charge, long now) {
-    take(message.document()).ifPresent(older -> older.charge().release());
-    if (bytes + charge.bytes() > BYTES_MAX || waiting.size() == DocumentExchanges.OPEN_MAX) {
+    remove(message.document()).ifPresent(older -> older.charge().release());
+    if (bytes + charge.bytes() > BYTES_MAX || waiting.size() == DocumentExchangeManager.OPEN_MAX) {
       return false;
     }
     charge.hold();
     bytes += charge.bytes();
-    waiting.put(message.document(), new Opening(message, charge, now));
+    waiting.put(message.document(), new Request(message, charge, now));
     return true;
   }
 
-  private Optional<Opening> take(DocumentId document) {
-    Optional<Opening> taken = Optional.ofNullable(waiting.remove(document));
-    taken.ifPresent(gone -> bytes -= gone.charge().bytes());
-    return taken;
+  private Optional<Request> remove(DocumentId document) {
+    Optional<Request> removed = Optional.ofNullable(waiting.remove(document));
+    removed.ifPresent(request -> bytes -= request.charge().bytes());
+    return removed;
   }
 
   boolean isEmpty() {
@@ -54,9 +54,9 @@ public final class Openings {
   }
 
   /** Removes and returns the oldest request that has not expired. */
-  Optional<Opening> next(long now) {
+  Optional<Request> next(long now) {
     while (!waiting.isEmpty()) {
-      Optional<Opening> oldest = take(waiting.keySet().iterator().next());
+      Optional<Request> oldest = remove(waiting.keySet().iterator().next());
       if (oldest.isPresent() && now - oldest.get().since() < WAIT_MAX) {
         return oldest;
       }
@@ -66,7 +66,7 @@ public final class Openings {
   }
 
   void clear() {
-    waiting.values().forEach(one -> one.charge().release());
+    waiting.values().forEach(queued -> queued.charge().release());
     waiting.clear();
     bytes = 0;
   }

@@ -25,7 +25,7 @@ import java.util.Set;
  * Pushes new blocks to the peer as they are written, and defers blocks while an exchange of their
  * document is open.
  */
-final class LivePushes {
+final class LivePusher {
   /** The maximum total size of the blocks in one push. An exchange transfers anything larger. */
   static final int PUSH_BYTES_MAX = 65_536;
 
@@ -33,7 +33,7 @@ final class LivePushes {
   static final long QUEUED_BYTES_MAX = 1 << 20;
 
   /** The maximum number of blocks of a document that are deferred during its exchange. */
-  static final int HELD_MAX = 1_024;
+  static final int DEFERRED_MAX = 1_024;
 
   /**
    * The number of most recent documents that are recorded as known to the peer. The number is small
@@ -42,22 +42,22 @@ final class LivePushes {
   private static final int KNOWN_MAX = 256;
 
   private final SessionContext context;
-  private final Map<DocumentId, List<Cid>> held = new HashMap<>();
+  private final Map<DocumentId, List<Cid>> deferred = new HashMap<>();
   private final Map<DocumentId, Boolean> known = new LatestMap<>(KNOWN_MAX);
 
-  LivePushes(SessionContext context) {
+  LivePusher(SessionContext context) {
     this.context = context;
   }
 
   /** Records that the peer knows the document, or will know it from the message being sent. */
-  void peerKnows(DocumentId document) {
+  void markKnownToPeer(DocumentId document) {
     known.put(document, true);
   }
 
-  /** Defers blocks until {@link #takeHeld} is called. Returns false if there are too many. */
-  boolean hold(DocumentId document, List<SignedBlock> blocks) {
-    List<Cid> waiting = held.computeIfAbsent(document, any -> new ArrayList<>());
-    if (waiting.size() + blocks.size() > HELD_MAX) {
+  /** Defers blocks until {@link #takeDeferred} is called. Returns false if there are too many. */
+  boolean defer(DocumentId document, List<SignedBlock> blocks) {
+    List<Cid> waiting = deferred.computeIfAbsent(document, any -> new ArrayList<>());
+    if (waiting.size() + blocks.size() > DEFERRED_MAX) {
       return false;
     }
     blocks.forEach(signed -> waiting.add(signed.block().cid()));
@@ -65,15 +65,15 @@ final class LivePushes {
   }
 
   void clear() {
-    held.clear();
+    deferred.clear();
   }
 
-  boolean isHolding(DocumentId document) {
-    return held.containsKey(document);
+  boolean hasDeferred(DocumentId document) {
+    return deferred.containsKey(document);
   }
 
-  List<Cid> takeHeld(DocumentId document) {
-    List<Cid> waiting = held.remove(document);
+  List<Cid> takeDeferred(DocumentId document) {
+    List<Cid> waiting = deferred.remove(document);
     return waiting == null ? List.of() : waiting;
   }
 
@@ -91,9 +91,9 @@ final class LivePushes {
     if (body.isEmpty()) {
       return false;
     }
-    boolean isNews = known.putIfAbsent(view.id(), true) == null;
+    boolean isNewToPeer = known.putIfAbsent(view.id(), true) == null;
     Optional<Message.Intro> intro =
-        isNews ? Optional.of(intro(scope, view.name())) : Optional.empty();
+        isNewToPeer ? Optional.of(intro(scope, view.name())) : Optional.empty();
     context
         .outbox()
         .push(
@@ -110,10 +110,10 @@ final class LivePushes {
 
   private static Optional<PackBody> bodyOf(List<SignedBlock> blocks) {
     PackContent records = new PackContent();
-    Set<Cid> vouched = backs(blocks);
+    Set<Cid> withSuccessor = backs(blocks);
     boolean[] isSigned = new boolean[blocks.size()];
     for (int i = 0; i < isSigned.length; i++) {
-      isSigned[i] = !vouched.contains(blocks.get(i).block().cid());
+      isSigned[i] = !withSuccessor.contains(blocks.get(i).block().cid());
       if (!records.addIfRoom(blocks.get(i), PUSH_BYTES_MAX)) {
         return Optional.empty();
       }
@@ -133,9 +133,10 @@ final class LivePushes {
   }
 
   private static boolean areEndsSigned(List<SignedBlock> blocks) {
-    Set<Cid> vouched = backs(blocks);
+    Set<Cid> withSuccessor = backs(blocks);
     return blocks.stream()
         .allMatch(
-            signed -> signed.signature().isPresent() || vouched.contains(signed.block().cid()));
+            signed ->
+                signed.signature().isPresent() || withSuccessor.contains(signed.block().cid()));
   }
 }
