@@ -10,12 +10,12 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.TestReplica.TestScope;
 import dev.pleach.dag.sync.internal.exchange.DocumentExchange;
 import dev.pleach.dag.sync.internal.exchange.ExchangeEffect;
-import dev.pleach.dag.sync.internal.exchange.ExchangeRepair;
 import dev.pleach.dag.sync.internal.exchange.ExchangeSetup;
 import dev.pleach.dag.sync.internal.exchange.LocalDocument;
-import dev.pleach.dag.sync.internal.exchange.Repair;
-import dev.pleach.dag.sync.internal.exchange.TipCollection;
-import dev.pleach.dag.sync.internal.exchange.TipSketchMemory;
+import dev.pleach.dag.sync.internal.exchange.NeedHandler;
+import dev.pleach.dag.sync.internal.exchange.NeedResponse;
+import dev.pleach.dag.sync.internal.exchange.TipListBuffer;
+import dev.pleach.dag.sync.internal.exchange.TipSketchEstimator;
 import dev.pleach.dag.sync.internal.pack.PackTarget;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.ArrayList;
@@ -120,22 +120,22 @@ class ForkSketchTest {
   @Test
   void exchange_peerRejectedSketch_sendsSampleAfterwards() {
     fork(10, 10);
-    TipSketchMemory estimator = new TipSketchMemory();
+    TipSketchEstimator estimator = new TipSketchEstimator();
     DocumentExchange exchange = exchange(estimator);
     exchange.open(1);
-    assertThat(forms(exchange.message(delta(1), 2))).containsExactly(1L);
-    exchange.wasReset(ErrorCode.UNSUPPORTED.number());
+    assertThat(forms(exchange.onMessage(delta(1), 2))).containsExactly(1L);
+    exchange.onReset(ErrorCode.UNSUPPORTED.number());
     DocumentExchange next = exchange(estimator);
     next.open(3);
-    assertThat(forms(next.message(delta(1), 4))).containsExactly(0L);
+    assertThat(forms(next.onMessage(delta(1), 4))).containsExactly(0L);
   }
 
   @Test
   void need_malformedSketch_isAnsweredWithSampleUpToLimit() {
     fork(10, 10);
-    DocumentExchange exchange = exchange(new TipSketchMemory());
+    DocumentExchange exchange = exchange(new TipSketchEstimator());
     exchange.open(1);
-    exchange.message(delta(1), 2);
+    exchange.onMessage(delta(1), 2);
     Message.Forked garbage =
         new Message.Forked(
             author8(),
@@ -143,19 +143,19 @@ class ForkSketchTest {
             PackedItems.none(PackedItems.ENTRY_BYTES),
             Optional.of(new OpenBody.Sketched(new Sum128(1, 2), 5_000, new byte[] {1, 2})));
     Message.Need need =
-        Repair.need(
+        NeedResponse.need(
             1,
             PackedItems.none(PackedItems.DIGEST_BYTES),
             PackedItems.none(PackedItems.TIP_BYTES),
             List.of(garbage));
     List<Long> answers = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      answers.addAll(forms(exchange.message(need, 3)));
+      answers.addAll(forms(exchange.onMessage(need, 3)));
     }
-    assertThat(answers).hasSize(ExchangeRepair.COMPARED_MAX).containsOnly(0L);
+    assertThat(answers).hasSize(NeedHandler.COMPARISONS_MAX).containsOnly(0L);
   }
 
-  private DocumentExchange exchange(TipSketchMemory estimator) {
+  private DocumentExchange exchange(TipSketchEstimator estimator) {
     return new DocumentExchange(
         new ExchangeSetup(
             new LocalDocument(
@@ -165,7 +165,7 @@ class ForkSketchTest {
             () -> 1,
             new ExchangeTimers(() -> 1, () -> 1),
             () -> new PackTarget(60_000, false, false),
-            new TipCollection.Room(),
+            new TipListBuffer.TipQuota(),
             () -> 1,
             estimator));
   }

@@ -12,7 +12,7 @@ import dev.pleach.dag.history.internal.bytes.Column;
 import dev.pleach.dag.sketch.SketchKey;
 import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.SymbolStream;
-import dev.pleach.dag.sync.internal.exchange.ShownTips;
+import dev.pleach.dag.sync.internal.exchange.TipAdvertiser;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.pack.PackContent;
 import java.util.ArrayList;
@@ -105,7 +105,9 @@ public final class MessageSamples {
       items.add(tips(tips).tip(i));
     }
     SketchKey key = SketchKey.of(new Sum128(1, 2).bytes());
-    return new SymbolStream(SketchKind.TIPS, key, ShownTips.items(items)).next(count).bytes(tips);
+    return new SymbolStream(SketchKind.TIPS, key, TipAdvertiser.items(items))
+        .next(count)
+        .bytes(tips);
   }
 
   static Map<String, Message> all() {

@@ -10,7 +10,7 @@ import dev.pleach.dag.sync.ScopeSketches;
 import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
-import dev.pleach.dag.sync.internal.exchange.TipReading;
+import dev.pleach.dag.sync.internal.exchange.TipReader;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.Repeats;
 import dev.pleach.dag.sync.internal.session.SessionContext;
@@ -292,7 +292,7 @@ public final class ScopeSketchReconciler {
     long smallerCount = Math.min(receiver.documents(), receiver.claimed());
     int symbolsMax = SketchSizing.symbolsMax(receiver.documents(), receiver.claimed());
     if (receiver.receivedCount() >= symbolsMax
-        || TipReading.isOvergrown(receiver.receivedCount(), estimate)) {
+        || TipReader.hasTooManySymbols(receiver.receivedCount(), estimate)) {
       fail(receiver, ErrorCode.LIMIT);
     } else if (receiver.receivedCount() >= ESTIMATE_SYMBOLS_MIN
         && SketchSizing.isListBetter(estimate, smallerCount)) {

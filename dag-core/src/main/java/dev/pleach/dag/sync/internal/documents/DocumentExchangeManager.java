@@ -20,8 +20,8 @@ import dev.pleach.dag.sync.internal.exchange.DocumentExchange;
 import dev.pleach.dag.sync.internal.exchange.ExchangeEffect;
 import dev.pleach.dag.sync.internal.exchange.ExchangeSetup;
 import dev.pleach.dag.sync.internal.exchange.LocalDocument;
-import dev.pleach.dag.sync.internal.exchange.TipCollection;
-import dev.pleach.dag.sync.internal.exchange.TipSketchMemory;
+import dev.pleach.dag.sync.internal.exchange.TipListBuffer;
+import dev.pleach.dag.sync.internal.exchange.TipSketchEstimator;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.session.Charge;
 import dev.pleach.dag.sync.internal.session.Exchange;
@@ -55,8 +55,8 @@ public final class DocumentExchangeManager {
   private final LivePusher pushes;
   private final DocumentPusher pusher;
   private final SyncQueue syncQueue = new SyncQueue();
-  private final TipCollection.Room tipQuota = new TipCollection.Room();
-  private final TipSketchMemory estimator = new TipSketchMemory();
+  private final TipListBuffer.TipQuota tipQuota = new TipListBuffer.TipQuota();
+  private final TipSketchEstimator estimator = new TipSketchEstimator();
   private final DocumentBackoff backoff = new DocumentBackoff();
   private final PendingRequests requests = new PendingRequests();
 
@@ -227,7 +227,7 @@ public final class DocumentExchangeManager {
       context.faults().opens(message.document());
     }
     if (open != null) {
-      step(open, () -> open.exchange.message(message, context.now()), Optional.of(charge));
+      step(open, () -> open.exchange.onMessage(message, context.now()), Optional.of(charge));
     } else if (!isOverBudget()) {
       answer(scope.get(), message, charge);
     } else if (!deferredOpens.add(message, charge, context.now())) {
@@ -238,7 +238,7 @@ public final class DocumentExchangeManager {
   private void answer(SharedScope scope, Message.DocOpen message, Charge charge) {
     OpenExchange opened =
         begin(message.document(), scope, Delivery.Origin.EXCHANGE, Optional.empty());
-    step(opened, () -> opened.exchange.message(message, context.now()), Optional.of(charge));
+    step(opened, () -> opened.exchange.onMessage(message, context.now()), Optional.of(charge));
   }
 
   /** Answers the DOC_OPEN requests that were deferred until the peer's memory use dropped. */
@@ -264,7 +264,7 @@ public final class DocumentExchangeManager {
       OpenExchange.DeferredMessage deferred = open.deferred.removeFirst();
       step(
           open,
-          () -> open.exchange.message(deferred.message(), context.now()),
+          () -> open.exchange.onMessage(deferred.message(), context.now()),
           Optional.of(deferred.charge()));
       deferred.charge().release();
     }
@@ -286,7 +286,7 @@ public final class DocumentExchangeManager {
       open.deferred.addLast(new OpenExchange.DeferredMessage(message, charge));
       return;
     }
-    step(open, () -> open.exchange.message(message, context.now()), Optional.of(charge));
+    step(open, () -> open.exchange.onMessage(message, context.now()), Optional.of(charge));
   }
 
   /** Handles a DONE for a closed exchange. Unknown heads cause a new exchange. */
@@ -297,9 +297,9 @@ public final class DocumentExchangeManager {
     if (view.isPresent() && scope.isPresent() && message instanceof Message.Done done) {
       AnnouncedHeads heads = ended.applyLateDone(done);
       Frontier mine = view.get().heads();
-      heads.settleUnion(mine, view.get());
-      if (heads.areTheirs(mine)) {
-        reportInSync(scope.get(), view.get().id(), mine, heads.movedTo(mine));
+      heads.resolveUnion(mine, view.get());
+      if (heads.matchesPeer(mine)) {
+        reportInSync(scope.get(), view.get().id(), mine, heads.updatePeerState(mine));
       } else if (done.heads().isPresent()
           && !done.heads().get().listed().stream().allMatch(view.get()::known)) {
         schedule(view.get().id());
@@ -321,7 +321,7 @@ public final class DocumentExchangeManager {
       return ended.contains(reset.xid());
     }
     if (open.exchange.xid() == reset.xid()) {
-      apply(open, open.exchange.wasReset(reset.code()), Optional.empty());
+      apply(open, open.exchange.onReset(reset.code()), Optional.empty());
     }
     return true;
   }
@@ -355,7 +355,7 @@ public final class DocumentExchangeManager {
       OpenExchange begun =
           begin(document, found.scope(), Delivery.Origin.NEW_DOCUMENT, found.name());
       begun.exchange.receiveAll(pack.xid(), context.now());
-      step(begun, () -> begun.exchange.message(pack, context.now()), Optional.of(charge));
+      step(begun, () -> begun.exchange.onMessage(pack, context.now()), Optional.of(charge));
     }
   }
 
@@ -379,7 +379,7 @@ public final class DocumentExchangeManager {
       Charge charge) {
     OpenExchange open = byDocument.get(document);
     if (open != null) {
-      open.exchange.awaitsStray();
+      open.exchange.awaitOutsideDelivery();
     }
     long xid = open == null ? 0 : open.exchange.xid();
     deliveries.begin(
@@ -401,7 +401,7 @@ public final class DocumentExchangeManager {
     if (open != null) {
       step(
           open,
-          () -> open.exchange.stored(ended.xid(), ended.pack(), result, context.now()),
+          () -> open.exchange.onStored(ended.xid(), ended.pack(), result, context.now()),
           Optional.empty());
       reportProgress(open.exchange);
     } else if (!result.missing().isEmpty() || result.isRefused()) {
@@ -426,9 +426,9 @@ public final class DocumentExchangeManager {
     }
     OpenExchange open = byDocument.get(document);
     if (open != null) {
-      open.exchange.grewBeside(blocks.size());
+      open.exchange.recordOutsideBlocks(blocks.size());
     }
-    if (open != null && open.exchange.holdsPushes()) {
+    if (open != null && open.exchange.defersPushes()) {
       open.needsResync |= !pushes.defer(document, blocks);
     } else {
       pushNow(scope.get(), document, blocks);
@@ -445,7 +445,7 @@ public final class DocumentExchangeManager {
   /** Sends the pushes that waited for the exchange, except for blocks that the exchange sends. */
   private void flushPushes(OpenExchange open) {
     DocumentId document = open.exchange.document();
-    if (!pushes.hasDeferred(document) || open.exchange.holdsPushes()) {
+    if (!pushes.hasDeferred(document) || open.exchange.defersPushes()) {
       return;
     }
     List<SignedBlock> blocks = new ArrayList<>();
@@ -485,7 +485,7 @@ public final class DocumentExchangeManager {
     openScheduled();
     for (OpenExchange open : List.copyOf(byDocument.values())) {
       if (open.exchange.isUnreadable()) {
-        apply(open, open.exchange.unreadable(), Optional.empty());
+        apply(open, open.exchange.closeUnreadable(), Optional.empty());
       } else {
         handleDeferred(open);
         flushPushes(open);
@@ -524,7 +524,7 @@ public final class DocumentExchangeManager {
     try {
       effects = event.get();
     } catch (UnreadableDocumentException e) {
-      effects = open.exchange.unreadable();
+      effects = open.exchange.closeUnreadable();
     }
     apply(open, effects, charge);
   }

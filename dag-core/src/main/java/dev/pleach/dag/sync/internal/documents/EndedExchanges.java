@@ -34,8 +34,8 @@ final class EndedExchanges {
     if (ended == null) {
       throw new IllegalArgumentException("no exchange " + done.xid() + " has ended recently");
     }
-    ended.applyLateDone().heardIn(done);
-    ended.applyLateDone().forgetLists();
+    ended.applyLateDone().recordDone(done);
+    ended.applyLateDone().discardLists();
     return ended.applyLateDone();
   }
 }

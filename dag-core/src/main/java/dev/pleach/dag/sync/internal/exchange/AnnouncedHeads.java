@@ -20,37 +20,37 @@ public final class AnnouncedHeads {
   private static final int ANNOUNCED_MAX = 4;
 
   /** A set of heads, identified by its size and its hash. */
-  private record Name(long count, Digest hash) {
-    static Name of(Heads heads) {
-      return new Name(heads.count(), heads.state());
+  private record Fingerprint(long count, Digest hash) {
+    static Fingerprint of(Heads heads) {
+      return new Fingerprint(heads.count(), heads.state());
     }
 
-    static Name of(Frontier frontier) {
-      return new Name(frontier.heads().size(), frontier.stateDigest());
+    static Fingerprint of(Frontier frontier) {
+      return new Fingerprint(frontier.heads().size(), frontier.stateDigest());
     }
   }
 
   /** The heads that the peer announced last. */
-  private Optional<Name> theirs = Optional.empty();
+  private Optional<Fingerprint> theirs = Optional.empty();
 
   /** The peer's last heads as a list, unless they are heads that this side announced. */
   private Optional<Heads> theirsListed = Optional.empty();
 
   /** The heads that the peer announced in DOC_OPEN or DOC_DELTA, whose blocks it must supply. */
-  private Optional<Heads> promised = Optional.empty();
+  private Optional<Heads> offered = Optional.empty();
 
   /** The heads that the peer announced first, or that it was last found to have changed to. */
-  private Optional<Name> theirsBefore = Optional.empty();
+  private Optional<Fingerprint> theirsBefore = Optional.empty();
 
   /** The number of local blocks at the start of the exchange, and the number received since. */
-  private long begun;
+  private long initialBlocks;
 
   private long received;
 
   /** True once blocks have been added that were not in the packs of the exchange. */
-  private boolean isMixed;
+  private boolean hasOutsideBlocks;
 
-  private boolean hasSentVouchers;
+  private boolean hasSentSignedDescendants;
 
   /** The block count at which the peer reported having exactly the union of both sides, or -1. */
   private long theirUnion = -1;
@@ -59,7 +59,7 @@ public final class AnnouncedHeads {
    * The heads that this side announced, keyed by the block count at the time. The count
    * distinguishes announcements that cross the peer's answer in transit.
    */
-  private final Map<Long, Name> announced = new LatestMap<>(ANNOUNCED_MAX);
+  private final Map<Long, Fingerprint> announced = new LatestMap<>(ANNOUNCED_MAX);
 
   /** Returns the heads that the peer announced last, or an empty list if they were not listed. */
   List<Cid> theirListed() {
@@ -67,13 +67,13 @@ public final class AnnouncedHeads {
   }
 
   /** Returns the heads that the peer must supply, or an empty list if they were not listed. */
-  List<Cid> promised() {
-    return promised.map(Heads::listed).orElse(List.of());
+  List<Cid> offeredList() {
+    return offered.map(Heads::listed).orElse(List.of());
   }
 
   /** Returns the heads that the peer must supply, whether or not they were listed. */
-  Optional<Heads> promise() {
-    return promised;
+  Optional<Heads> offered() {
+    return offered;
   }
 
   /** Records that this side announces its heads, and returns them. */
@@ -84,56 +84,56 @@ public final class AnnouncedHeads {
   /** Records and returns the announced heads of a document that may be absent locally. */
   Heads announce(Frontier frontier, long blocks) {
     Heads mine = Heads.of(frontier);
-    announced.put(blocks, Name.of(mine));
+    announced.put(blocks, Fingerprint.of(mine));
     return mine;
   }
 
   /** Records heads for which the peer has offered to send all ancestors. */
-  void heardPromised(Heads heads) {
-    promised = Optional.of(heads);
-    heard(heads);
+  void recordOffered(Heads heads) {
+    offered = Optional.of(heads);
+    recordPeerHeads(heads);
   }
 
-  void heard(Heads heads) {
+  void recordPeerHeads(Heads heads) {
     theirsListed = Optional.of(heads);
-    heard(Name.of(heads));
+    recordPeerHeads(Fingerprint.of(heads));
   }
 
-  private void heard(Name name) {
-    theirs = Optional.of(name);
+  private void recordPeerHeads(Fingerprint fingerprint) {
+    theirs = Optional.of(fingerprint);
     theirUnion = -1;
     if (theirsBefore.isEmpty()) {
       theirsBefore = theirs;
     }
   }
 
-  private void heardOurs(Name name) {
+  private void recordPeerHasOurs(Fingerprint fingerprint) {
     theirsListed = Optional.empty(); // these heads are present locally
-    heard(name);
+    recordPeerHeads(fingerprint);
   }
 
   /** Records the local block count at the moment when this side sends or compares its state. */
-  void beginsWith(DocumentView view) {
-    begun = view.blockCount();
+  void recordInitialState(DocumentView view) {
+    initialBlocks = view.blockCount();
     received = 0;
-    isMixed = false;
+    hasOutsideBlocks = false;
   }
 
   /** Records that blocks were added that were not in the packs of the exchange. */
-  void receivedElsewhere() {
-    isMixed = true;
+  void recordOutsideBlocks() {
+    hasOutsideBlocks = true;
   }
 
   /**
    * Records that signed descendants were sent that are outside the local document but may become
    * part of the peer's document.
    */
-  void sentVouchers() {
-    hasSentVouchers = true;
+  void recordSignedDescendantsSent() {
+    hasSentSignedDescendants = true;
   }
 
   /** Records that blocks arrived in the packs of the exchange. */
-  void received(int blocks) {
+  void recordReceived(int blocks) {
     received += blocks;
   }
 
@@ -142,28 +142,30 @@ public final class AnnouncedHeads {
    * case if all new blocks arrived in packs and the block count shows that all were added.
    */
   boolean isUnion(DocumentView view) {
-    return !isMixed && !hasSentVouchers && view.blockCount() == begun + received;
+    return !hasOutsideBlocks
+        && !hasSentSignedDescendants
+        && view.blockCount() == initialBlocks + received;
   }
 
   /**
    * Records the peer's DONE. The message contains the peer's heads, or refers to heads that this
    * side announced, or refers to the union of both initial states.
    */
-  public void heardIn(Message.Done done) {
-    Optional<Name> ours = Optional.ofNullable(announced.get(done.blocks()));
+  public void recordDone(Message.Done done) {
+    Optional<Fingerprint> ours = Optional.ofNullable(announced.get(done.blocks()));
     if (done.heads().isPresent()) {
-      heard(done.heads().get());
+      recordPeerHeads(done.heads().get());
     } else if (ours.isPresent()) {
-      heardOurs(ours.get());
+      recordPeerHasOurs(ours.get());
     } else {
       theirUnion = done.blocks();
     }
   }
 
   /** Adopts the local heads as the peer's heads if both sides have exactly the union. */
-  public void settleUnion(Frontier mine, DocumentView view) {
+  public void resolveUnion(Frontier mine, DocumentView view) {
     if (theirUnion == view.blockCount() && isUnion(view)) {
-      heardOurs(Name.of(mine));
+      recordPeerHasOurs(Fingerprint.of(mine));
     }
   }
 
@@ -171,13 +173,13 @@ public final class AnnouncedHeads {
    * Records that the peer now has the local heads. Returns the hash of the peer's previous state,
    * or empty if the peer has not announced a different state.
    */
-  public Optional<Digest> movedTo(Frontier mine) {
-    Name now = Name.of(mine);
+  public Optional<Digest> updatePeerState(Frontier mine) {
+    Fingerprint now = Fingerprint.of(mine);
     Optional<Digest> before =
         theirsBefore
-            .filter(name -> !name.equals(now))
-            .filter(name -> name.count() > 0)
-            .map(Name::hash);
+            .filter(fingerprint -> !fingerprint.equals(now))
+            .filter(fingerprint -> fingerprint.count() > 0)
+            .map(Fingerprint::hash);
     theirsBefore = Optional.of(now);
     return before;
   }
@@ -186,24 +188,24 @@ public final class AnnouncedHeads {
    * Records that the peer has heads that this side announced. Does nothing if there were several
    * announcements, because the heads are then ambiguous.
    */
-  void heardOurs() {
+  void recordPeerHasOurs() {
     if (announced.size() == 1) {
-      announced.values().forEach(this::heardOurs);
+      announced.values().forEach(this::recordPeerHasOurs);
     }
   }
 
   /** Returns true if the peer has announced exactly these heads. */
-  boolean areTheirs(Heads heads) {
-    return theirs.equals(Optional.of(Name.of(heads)));
+  boolean matchesPeer(Heads heads) {
+    return theirs.equals(Optional.of(Fingerprint.of(heads)));
   }
 
-  public boolean areTheirs(Frontier frontier) {
-    return !frontier.isEmpty() && theirs.equals(Optional.of(Name.of(frontier)));
+  public boolean matchesPeer(Frontier frontier) {
+    return !frontier.isEmpty() && theirs.equals(Optional.of(Fingerprint.of(frontier)));
   }
 
   /** Discards the lists of heads. Their hashes are retained for a late DONE. */
-  public void forgetLists() {
+  public void discardLists() {
     theirsListed = Optional.empty();
-    promised = Optional.empty();
+    offered = Optional.empty();
   }
 }

@@ -9,7 +9,7 @@ import dev.pleach.dag.sync.ErrorCode;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.dag.sync.UnreadableDocumentException;
-import dev.pleach.dag.sync.internal.exchange.ExchangeRecord.State;
+import dev.pleach.dag.sync.internal.exchange.ExchangeState.Phase;
 import dev.pleach.dag.sync.internal.pack.Chains;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.session.BulkSource;
@@ -41,95 +41,95 @@ public final class DocumentExchange implements Exchange, BulkSource {
   /** The memory use of the send plan, in bytes, above which further requests are deferred. */
   private static final long PLANNED_BYTES_MAX = 1 << 20;
 
-  private final ExchangeRecord record;
-  private final ExchangeEnding ending;
-  private final ExchangeRepair repair;
+  private final ExchangeState state;
+  private final ExchangeCompletion completion;
+  private final NeedHandler needs;
   private final TipComparison tips;
   private boolean isUnreadable;
 
   public DocumentExchange(ExchangeSetup setup) {
-    record = new ExchangeRecord(setup);
-    ending = new ExchangeEnding(record);
-    repair = new ExchangeRepair(record, ending);
-    tips = new TipComparison(record, ending, repair);
+    state = new ExchangeState(setup);
+    completion = new ExchangeCompletion(state);
+    needs = new NeedHandler(state, completion);
+    tips = new TipComparison(state, completion, needs);
   }
 
   // ---- queries of the session ----
 
   public DocumentId document() {
-    return record.here.id();
+    return state.local.id();
   }
 
   /** Returns true while the local DOC_OPEN waits for its answer. */
   public boolean isOpening() {
-    return record.state == State.OPENED;
+    return state.phase == Phase.OPENED;
   }
 
   @Override
   public long xid() {
-    return record.xid;
+    return state.xid;
   }
 
   @Override
   public ExchangeCredit credit() {
-    return record.credit;
+    return state.credit;
   }
 
   public long deadline() {
-    return record.setup.timers().deadline();
+    return state.setup.timers().deadline();
   }
 
   public long blocksReceived() {
-    return record.in.added();
+    return state.in.added();
   }
 
   /** Returns the heads that both sides have announced. Called after the exchange has ended. */
   public AnnouncedHeads endedHeads() {
-    record.heads.forgetLists();
-    return record.heads;
+    state.heads.discardLists();
+    return state.heads;
   }
 
   /** Returns the approximate memory use of the open exchange in bytes. */
   public long bytes() {
-    return EXCHANGE_BYTES + tips.bytes() + record.out.bytes();
+    return EXCHANGE_BYTES + tips.bytes() + state.out.bytes();
   }
 
   /** Returns true if the send backlog is so large that further requests must be deferred. */
   public boolean isFull() {
-    return record.out.bytes() > PLANNED_BYTES_MAX && !record.out.isHeld();
+    return state.out.bytes() > PLANNED_BYTES_MAX && !state.out.isPaused();
   }
 
   /** Returns the number of blocks that the peer claims to have beyond the local block count. */
   public long blocksExpected() {
-    return Math.max(0, record.theirBlocks - record.here.blockCount());
+    return Math.max(0, state.theirBlocks - state.local.blockCount());
   }
 
   /**
    * Returns true while live pushes of this document must wait. They wait while the peer's missing
    * blocks are still being determined, or while blocks that a push may depend on are unsent.
    */
-  public boolean holdsPushes() {
-    return record.state == State.OPENED
-        || record.state == State.COLLECTING
-        || (record.isOpen() && record.out.isOwing());
+  public boolean defersPushes() {
+    return state.phase == Phase.OPENED
+        || state.phase == Phase.COLLECTING
+        || (state.isOpen() && state.out.hasUnsent());
   }
 
   /** Records that blocks became durable that were not in the packs of the exchange. */
-  public void grewBeside(int blocks) {
+  public void recordOutsideBlocks(int blocks) {
     if (blocks > 0) {
-      record.heads.receivedElsewhere();
+      state.heads.recordOutsideBlocks();
     }
   }
 
   /** Returns true if this exchange sends the block. */
   public boolean covers(BlockHeader block) {
-    return record.out.covers(block);
+    return state.out.covers(block);
   }
 
-  private void reset(long xid, boolean isOwn, Optional<Message.Intro> intro) {
-    record.reset(xid, isOwn, intro);
-    ending.reset();
-    repair.reset();
+  private void reset(long xid, boolean isInitiator, Optional<Message.Intro> intro) {
+    state.reset(xid, isInitiator, intro);
+    completion.reset();
+    needs.reset();
     tips.reset(false);
   }
 
@@ -137,188 +137,188 @@ public final class DocumentExchange implements Exchange, BulkSource {
 
   /** Opens the exchange with the current heads. */
   public List<ExchangeEffect> open(long now) {
-    reset(record.setup.xids().getAsLong(), true, Optional.empty());
-    if (record.here.isAbsent()) {
-      return record.close();
+    reset(state.setup.xids().getAsLong(), true, Optional.empty());
+    if (state.local.isAbsent()) {
+      return state.close();
     }
-    DocumentView view = record.here.view();
-    record.state = State.OPENED;
-    record.setup.timers().begin(now);
+    DocumentView view = state.local.view();
+    state.phase = Phase.OPENED;
+    state.setup.timers().begin(now);
     tips.open(view);
-    return record.drain();
+    return state.drain();
   }
 
   /** Pushes a document that the peer is known to lack. */
   public List<ExchangeEffect> pushAll(Message.Intro intro, long now) {
-    reset(record.setup.xids().getAsLong(), true, Optional.of(intro));
-    DocumentView view = record.here.view();
-    record.state = State.TRANSFER;
-    record.setup.timers().begin(now);
-    record.heads.beginsWith(view);
-    record.out.send(view, Chains.above(view, view.tips(), List.of()));
-    return record.drain();
+    reset(state.setup.xids().getAsLong(), true, Optional.of(intro));
+    DocumentView view = state.local.view();
+    state.phase = Phase.TRANSFER;
+    state.setup.timers().begin(now);
+    state.heads.recordInitialState(view);
+    state.out.send(view, Chains.above(view, view.tips(), List.of()));
+    return state.drain();
   }
 
   /** Starts receiving a locally unknown document that the peer pushes under its own exchange id. */
   public void receiveAll(long theirXid, long now) {
     reset(theirXid, false, Optional.empty());
-    record.state = State.TRANSFER;
-    record.setup.timers().begin(now);
-    record.in.expect();
+    state.phase = Phase.TRANSFER;
+    state.setup.timers().begin(now);
+    state.in.expectAnswer();
   }
 
   @Override
   public void granted(long now) {
-    record.setup.timers().progress(now); // credit is returned for blocks that are durable
-    record.setup.timers().heard(now, isOnlySending());
+    state.setup.timers().progress(now); // credit is returned for blocks that are durable
+    state.setup.timers().heard(now, isOnlySending());
   }
 
   /** Handles a message of this exchange, or a DOC_OPEN for its document. */
-  public List<ExchangeEffect> message(Message message, long now) {
-    if (record.isGone()) {
-      record.send(new Message.Reset(record.xid, ErrorCode.NO_DOC.number()));
-      return record.close();
+  public List<ExchangeEffect> onMessage(Message message, long now) {
+    if (state.isDocumentRemoved()) {
+      state.send(new Message.Reset(state.xid, ErrorCode.NO_DOC.number()));
+      return state.close();
     }
     switch (message.type()) {
-      case 16 -> docOpen((Message.DocOpen) message, now);
-      case 17 -> tips.docMore((Message.DocMore) message);
-      case 18 -> tips.docSymbols((Message.DocSymbols) message);
-      case 19 -> tips.docList((Message.DocList) message);
-      case 20 -> tips.docDelta((Message.DocDelta) message);
-      case 21 -> pack((Message.Pack) message, now);
-      case 22 -> repair.need((Message.Need) message);
-      case 23 -> ending.ack((Message.Ack) message, now);
-      case 24 -> ending.done((Message.Done) message);
+      case 16 -> onDocOpen((Message.DocOpen) message, now);
+      case 17 -> tips.onDocMore((Message.DocMore) message);
+      case 18 -> tips.onDocSymbols((Message.DocSymbols) message);
+      case 19 -> tips.onDocList((Message.DocList) message);
+      case 20 -> tips.onDocDelta((Message.DocDelta) message);
+      case 21 -> onPack((Message.Pack) message, now);
+      case 22 -> needs.onNeed((Message.Need) message);
+      case 23 -> completion.ack((Message.Ack) message, now);
+      case 24 -> completion.onDone((Message.Done) message);
       default ->
-          record.fail(ErrorCode.UNSUPPORTED, false, "unsupported message type " + message.type());
+          state.fail(ErrorCode.UNSUPPORTED, false, "unsupported message type " + message.type());
     }
-    record.setup.timers().heard(now, isOnlySending());
-    return record.drain();
+    state.setup.timers().heard(now, isOnlySending());
+    return state.drain();
   }
 
   /** Handles a RESET from the peer. */
-  public List<ExchangeEffect> wasReset(long code) {
+  public List<ExchangeEffect> onReset(long code) {
     ErrorCode known = ErrorCode.of(code).orElse(ErrorCode.UNSUPPORTED);
     if (known == ErrorCode.SUPERSEDED || known == ErrorCode.NO_DOC) {
-      return record.close();
+      return state.close();
     }
-    if (known == ErrorCode.UNSUPPORTED && repair.isForkSketched()) {
-      record.setup.sketches().forksAreNotRead(); // an earlier release; list a sample next time
+    if (known == ErrorCode.UNSUPPORTED && needs.isForkSketched()) {
+      state.setup.estimator().disableForkSketches(); // an earlier release; list a sample next time
     }
-    record.endWith(new ExchangeEffect.Failed(known, false, "reset by the peer: " + known));
-    return record.drain();
+    state.endWith(new ExchangeEffect.Failed(known, false, "reset by the peer: " + known));
+    return state.drain();
   }
 
   /** Closes the exchange because this side no longer syncs the document. */
   public List<ExchangeEffect> drop() {
-    return record.close();
+    return state.close();
   }
 
   /** Closes the exchange of an unreadable document, which is reported to the peer as absent. */
-  public List<ExchangeEffect> unreadable() {
-    record.effects.clear();
+  public List<ExchangeEffect> closeUnreadable() {
+    state.effects.clear();
     isUnreadable = false;
-    record.send(new Message.Reset(record.xid, ErrorCode.NO_DOC.number()));
-    return record.close();
+    state.send(new Message.Reset(state.xid, ErrorCode.NO_DOC.number()));
+    return state.close();
   }
 
   /** Returns true if the document turned out to be unreadable while a pack was built. */
   public boolean isUnreadable() {
-    return isUnreadable && record.isOpen();
+    return isUnreadable && state.isOpen();
   }
 
   /**
    * Makes the exchange also wait for blocks that arrived outside its packs and are being stored.
    */
-  public void awaitsStray() {
-    record.in.strayArrived();
+  public void awaitOutsideDelivery() {
+    state.in.beginOutsideDelivery();
   }
 
   /**
    * Handles the result of storing a pack, or of storing blocks that arrived outside the exchange
    * ({@code pack} is -1).
    */
-  public List<ExchangeEffect> stored(long ofXid, long pack, DeliveryResult result, long now) {
-    if (!record.isOpen()) {
-      return record.drain();
+  public List<ExchangeEffect> onStored(long ofXid, long pack, DeliveryResult result, long now) {
+    if (!state.isOpen()) {
+      return state.drain();
     }
     if (result.added() > 0) {
-      ending.blocksCame();
-      record.setup.timers().progress(now);
+      completion.recordProgress();
+      state.setup.timers().progress(now);
     }
-    boolean isOfLedger = pack >= 0 && ofXid == record.xid;
-    if (isOfLedger) {
-      record.in.durable(pack, result.added());
+    boolean isOfExchange = pack >= 0 && ofXid == state.xid;
+    if (isOfExchange) {
+      state.in.markDurable(pack, result.added());
     } else {
-      record.in.strayStored(result.added());
-      grewBeside(result.added());
+      state.in.endOutsideDelivery(result.added());
+      recordOutsideBlocks(result.added());
     }
-    record.in.missing(result.missing());
+    state.in.missing(result.missing());
     if (result.isRefused()) {
-      record.fail(ErrorCode.BUSY, false, "the blocks could not be stored locally");
-    } else if (result.rejections().stream().anyMatch(one -> one.isSendersFault())) {
-      record.fail(ErrorCode.GARBAGE, true, result.rejections().get(0).reason());
+      state.fail(ErrorCode.BUSY, false, "the blocks could not be stored locally");
+    } else if (result.rejections().stream().anyMatch(rejection -> rejection.isSendersFault())) {
+      state.fail(ErrorCode.GARBAGE, true, result.rejections().get(0).reason());
     } else {
-      ending.advance();
-      ending.ackIfDue();
+      completion.advance();
+      completion.ackIfDue();
     }
-    record.setup.timers().activity(now, isOnlySending());
-    return record.drain();
+    state.setup.timers().activity(now, isOnlySending());
+    return state.drain();
   }
 
   /**
    * Handles the passage of time. {@code isBusy} is true if the connection itself causes the delay.
    */
   public List<ExchangeEffect> tick(long now, boolean isBusy) {
-    ExchangeTimers timers = record.setup.timers();
-    if (!record.isOpen() || now < timers.deadline()) {
-      return record.drain();
+    ExchangeTimers timers = state.setup.timers();
+    if (!state.isOpen() || now < timers.deadline()) {
+      return state.drain();
     }
-    if (record.in.isWaitingForStore() || (isBusy && !timers.isStale(now))) {
+    if (state.in.isWaitingForStore() || (isBusy && !timers.isStale(now))) {
       timers.activity(now, isOnlySending());
-      return record.drain();
+      return state.drain();
     }
     if (!timers.tryAgain(now)) {
-      record.fail(ErrorCode.LIMIT, false, "no progress");
-      return record.drain();
+      state.fail(ErrorCode.LIMIT, false, "no progress");
+      return state.drain();
     }
-    return record.here.isAbsent() ? record.close() : open(now);
+    return state.local.isAbsent() ? state.close() : open(now);
   }
 
   private boolean isOnlySending() {
-    boolean isMoving = record.state == State.TRANSFER || record.state == State.REPAIR;
-    return isMoving && record.in.isSatisfied() && !record.out.isHeld() && !record.out.isDone();
+    boolean isTransferring = state.phase == Phase.TRANSFER || state.phase == Phase.REPAIR;
+    return isTransferring && state.in.isSatisfied() && !state.out.isPaused() && !state.out.isDone();
   }
 
   // ---- bulk messages, pulled by the session ----
 
   @Override
   public boolean hasBulk() {
-    boolean isOwing = record.isOpen() && (tips.hasMore() || record.out.hasPack());
-    return isOwing
+    boolean hasUnsent = state.isOpen() && (tips.hasMore() || state.out.hasPack());
+    return hasUnsent
         && !isUnreadable
-        && record.credit.isOpen()
-        && !record.isGone(); // the last check costs a lookup
+        && state.credit.isOpen()
+        && !state.isDocumentRemoved(); // the last check costs a lookup
   }
 
   @Override
   public Optional<ExchangeCredit> bulkCredit() {
-    return Optional.of(record.credit);
+    return Optional.of(state.credit);
   }
 
   @Override
   public Optional<Message> nextBulk(long now) {
     Optional<Message> next = tips.hasMore() ? Optional.of(tips.next()) : nextPack();
-    record.setup.timers().activity(now, isOnlySending());
+    state.setup.timers().activity(now, isOnlySending());
     return next;
   }
 
   private Optional<Message> nextPack() {
     try {
       Optional<Message> pack =
-          Optional.of(record.out.next(record.here.view(), record.xid, record.setup.packs().get()));
-      if (record.out.hasVouchers()) {
-        record.heads.sentVouchers();
+          Optional.of(state.out.next(state.local.view(), state.xid, state.setup.packs().get()));
+      if (state.out.hasSignedDescendants()) {
+        state.heads.recordSignedDescendantsSent();
       }
       return pack;
     } catch (UnreadableDocumentException e) {
@@ -329,95 +329,95 @@ public final class DocumentExchange implements Exchange, BulkSource {
 
   // ---- opening and answering ----
 
-  private void docOpen(Message.DocOpen open, long now) {
-    boolean isSwap = record.isOpen() && open.xid() == record.xid;
-    if (isSwap && (!record.isOpener || record.state != State.OPENED)) {
+  private void onDocOpen(Message.DocOpen open, long now) {
+    boolean isSwap = state.isOpen() && open.xid() == state.xid;
+    if (isSwap && (!state.isInitiator || state.phase != Phase.OPENED)) {
       return; // a duplicate
     }
-    if (!isSwap && record.state == State.OPENED && record.setup.isSelfSmaller()) {
-      record.send(new Message.Reset(open.xid(), ErrorCode.SUPERSEDED.number()));
+    if (!isSwap && state.phase == Phase.OPENED && state.setup.isSelfSmaller()) {
+      state.send(new Message.Reset(open.xid(), ErrorCode.SUPERSEDED.number()));
       return;
     }
-    ExchangeCredit before = record.credit;
+    ExchangeCredit before = state.credit;
     reset(open.xid(), false, Optional.empty());
     if (isSwap) {
       tips.reset(true);
-      record.credit = before;
+      state.credit = before;
     }
-    record.setup.timers().begin(now);
-    record.heads.heardPromised(open.heads());
-    record.theirBlocks = open.blocks();
+    state.setup.timers().begin(now);
+    state.heads.recordOffered(open.heads());
+    state.theirBlocks = open.blocks();
     tips.answer(open);
   }
 
   // ---- transfer and repair ----
 
-  private void pack(Message.Pack pack, long now) {
-    if (!record.here.takes()) {
-      passOver(pack, now);
+  private void onPack(Message.Pack pack, long now) {
+    if (!state.local.receives()) {
+      discardPack(pack, now);
       return;
     }
     Optional<List<PackRecord>> records = recordsOf(pack);
     if (records.isEmpty()) {
       return;
     }
-    if (pack.xid() != record.xid) {
-      record.in.strayArrived();
-      record.effects.add(new ExchangeEffect.Deliver(pack.xid(), -1, records.get()));
+    if (pack.xid() != state.xid) {
+      state.in.beginOutsideDelivery();
+      state.effects.add(new ExchangeEffect.Deliver(pack.xid(), -1, records.get()));
       return;
     }
-    if (record.state == State.OPENED) {
-      record.state = State.TRANSFER;
-      record.in.expect();
+    if (state.phase == Phase.OPENED) {
+      state.phase = Phase.TRANSFER;
+      state.in.expectAnswer();
     }
-    take(pack, records.get(), now);
+    acceptPack(pack, records.get(), now);
   }
 
   /**
    * Discards the blocks of a pack because this side accepts none. A pack that directly answers a
    * DOC_OPEN proves that the peer has all local blocks, and more.
    */
-  private void passOver(Message.Pack pack, long now) {
-    if (pack.xid() == record.xid && record.state == State.OPENED) {
-      record.promiseIsKnown();
-      record.withdraw();
-    } else if (pack.xid() == record.xid) {
-      take(pack, List.of(), now);
+  private void discardPack(Message.Pack pack, long now) {
+    if (pack.xid() == state.xid && state.phase == Phase.OPENED) {
+      state.confirmOfferedHeads();
+      state.abortWithoutRetry();
+    } else if (pack.xid() == state.xid) {
+      acceptPack(pack, List.of(), now);
     }
   }
 
   private Optional<List<PackRecord>> recordsOf(Message.Pack pack) {
     if (!PackBody.of(pack).isSpoken()) {
-      record.fail(ErrorCode.UNSUPPORTED, false, "unsupported pack encoding " + pack.enc());
+      state.fail(ErrorCode.UNSUPPORTED, false, "unsupported pack encoding " + pack.enc());
       return Optional.empty();
     }
     Decoded<List<PackRecord>> records = PackBody.of(pack).read(document());
-    records.refusal().ifPresent(reason -> record.fail(ErrorCode.GARBAGE, true, reason));
+    records.refusal().ifPresent(reason -> state.fail(ErrorCode.GARBAGE, true, reason));
     return records.value();
   }
 
-  private void take(Message.Pack pack, List<PackRecord> records, long now) {
-    if (record.in.isKnown(pack.index())) {
-      if (record.in.isDurable(pack.index())) {
-        ending.ack();
+  private void acceptPack(Message.Pack pack, List<PackRecord> records, long now) {
+    if (state.in.isKnown(pack.index())) {
+      if (state.in.isDurable(pack.index())) {
+        completion.ack();
       }
-    } else if (record.in.isTooFarAhead(pack.index())) {
-      record.fail(
+    } else if (state.in.isTooFarAhead(pack.index())) {
+      state.fail(
           ErrorCode.LIMIT, true, "pack " + pack.index() + " is too far ahead of the stored packs");
     } else {
       // A pack that arrives before this side has requested any answers an earlier DOC_OPEN.
-      record.in.arrived(pack.index(), pack.last() && record.state != State.COLLECTING);
-      record.heads.received(records.size());
-      if (record.in.haveLastsCome()) {
-        record.out.release(); // the peer requested no block that the paused blocks depend on
+      state.in.markArrived(pack.index(), pack.last() && state.phase != Phase.COLLECTING);
+      state.heads.recordReceived(records.size());
+      if (state.in.haveAnswersEnded()) {
+        state.out.resume(); // the peer requested no block that the paused blocks depend on
       }
       if (records.isEmpty()) {
-        record.in.durable(pack.index(), 0);
-        record.setup.timers().progress(now);
-        ending.advance();
-        ending.ackIfDue();
+        state.in.markDurable(pack.index(), 0);
+        state.setup.timers().progress(now);
+        completion.advance();
+        completion.ackIfDue();
       } else {
-        record.effects.add(new ExchangeEffect.Deliver(record.xid, pack.index(), records));
+        state.effects.add(new ExchangeEffect.Deliver(state.xid, pack.index(), records));
       }
     }
   }

@@ -9,24 +9,24 @@ import java.util.function.Supplier;
 /**
  * The dependencies and settings of a document exchange.
  *
- * @param here the local document
+ * @param local the local document
  * @param isSelfSmaller true if the local peer key is the smaller one; the local DOC_OPEN then wins
  *     if both sides open at once
  * @param options the size limits
  * @param xids supplies local exchange ids
  * @param timers the retry timers
  * @param packs supplies the size and encoding of packs
- * @param room the quota for the tips of incomplete lists
+ * @param tipQuota the quota for the tips of incomplete lists
  * @param random uniform numbers that the peer cannot predict
- * @param sketches the results of earlier sketches
+ * @param estimator the results of earlier sketches
  */
 public record ExchangeSetup(
-    LocalDocument here,
+    LocalDocument local,
     boolean isSelfSmaller,
     SessionOptions options,
     LongSupplier xids,
     ExchangeTimers timers,
     Supplier<PackTarget> packs,
-    TipCollection.Room room,
+    TipListBuffer.TipQuota tipQuota,
     LongSupplier random,
-    TipSketchMemory sketches) {}
+    TipSketchEstimator estimator) {}

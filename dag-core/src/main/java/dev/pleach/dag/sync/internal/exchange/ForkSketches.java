@@ -29,7 +29,7 @@ final class ForkSketches {
   /**
    * The number of symbols in the first sketch of an author, which is enough for a close estimate.
    */
-  static final int SYMBOLS_FIRST = 256;
+  static final int INITIAL_SYMBOLS = 256;
 
   /** The maximum number of symbols in a message, about 245 kB. */
   static final int SYMBOLS_MAX = 8_192;
@@ -37,20 +37,20 @@ final class ForkSketches {
   /** The result of decoding a sketch against the local blocks. */
   sealed interface Outcome {
     /** The blocks that only the peer has, and the blocks that only this side has. */
-    record Read(List<TipItem> theirs, List<TipItem> ours) implements Outcome {}
+    record Success(List<TipItem> theirs, List<TipItem> ours) implements Outcome {}
 
     /** Decoding failed, but the given number of symbols is likely to be enough. */
-    record More(int symbols) implements Outcome {}
+    record NeedsMore(int symbols) implements Outcome {}
 
     /** Decoding failed, and a list should be used instead. */
-    record Unreadable() implements Outcome {}
+    record Undecodable() implements Outcome {}
   }
 
   private ForkSketches() {}
 
   static Message.Forked write(long author8, Sum128 key, List<TipItem> blocks, int symbols) {
     int count = Math.min(symbols, SYMBOLS_MAX);
-    byte[] bytes = symbols(key, ShownTips.items(blocks), count).bytes(blocks.size());
+    byte[] bytes = symbols(key, TipAdvertiser.items(blocks), count).bytes(blocks.size());
     return new Message.Forked(
         author8,
         Message.FORM_SKETCH,
@@ -63,45 +63,45 @@ final class ForkSketches {
   }
 
   /** Decodes a sketch from an untrusted peer against all local blocks of the author. */
-  static Outcome read(long author8, OpenBody.Sketched told, List<TipItem> own) {
+  static Outcome read(long author8, OpenBody.Sketched sketch, List<TipItem> local) {
     Optional<Symbols> symbols =
-        Symbols.parse(SketchKind.TIPS, 0, told.count(), told.symbols())
-            .filter(some -> some.count() > 0 && some.count() <= SYMBOLS_MAX);
+        Symbols.parse(SketchKind.TIPS, 0, sketch.count(), sketch.symbols())
+            .filter(parsed -> parsed.count() > 0 && parsed.count() <= SYMBOLS_MAX);
     if (symbols.isEmpty()) {
-      return new Outcome.Unreadable();
+      return new Outcome.Undecodable();
     }
-    List<SketchItem> items = ShownTips.items(own);
-    Own set = new Own(SketchKey.of(told.key().bytes()), new HashSet<>(items));
+    List<SketchItem> items = TipAdvertiser.items(local);
+    LocalSet set = new LocalSet(SketchKey.of(sketch.key().bytes()), new HashSet<>(items));
     SketchDecoder decoder = new SketchDecoder(SketchKind.TIPS, List.of(set));
     int count = symbols.get().count();
-    return switch (decoder.add(symbols.get(), symbols(told.key(), items, count))) {
+    return switch (decoder.add(symbols.get(), symbols(sketch.key(), items, count))) {
       case DONE -> difference(author8, decoder.differences());
-      case GARBAGE -> new Outcome.Unreadable();
-      case OPEN -> larger(count, decoder.estimate(), Math.min(own.size(), told.count()));
+      case GARBAGE -> new Outcome.Undecodable();
+      case OPEN -> largerSketch(count, decoder.estimate(), Math.min(local.size(), sketch.count()));
     };
   }
 
   private static Outcome difference(long author8, List<SketchDifference> differences) {
     List<TipItem> theirs = new ArrayList<>();
     List<TipItem> ours = new ArrayList<>();
-    for (SketchDifference one : differences) {
-      TipItem item = ShownTips.ofSketch(one.item());
+    for (SketchDifference difference : differences) {
+      TipItem item = TipAdvertiser.ofSketch(difference.item());
       if (item.author8() != author8) {
-        return new Outcome.Unreadable();
+        return new Outcome.Undecodable();
       }
-      (one.isRemote() ? theirs : ours).add(item);
+      (difference.isRemote() ? theirs : ours).add(item);
     }
-    return new Outcome.Read(theirs, ours);
+    return new Outcome.Success(theirs, ours);
   }
 
-  private static Outcome larger(int held, double estimate, long smaller) {
-    int next = SketchSizing.next(SketchKind.TIPS, held, estimate);
+  private static Outcome largerSketch(int received, double estimate, long smaller) {
+    int next = SketchSizing.next(SketchKind.TIPS, received, estimate);
     return next > SYMBOLS_MAX || SketchSizing.isListBetter(estimate, smaller)
-        ? new Outcome.Unreadable()
-        : new Outcome.More(next);
+        ? new Outcome.Undecodable()
+        : new Outcome.NeedsMore(next);
   }
 
-  private record Own(SketchKey key, Set<SketchItem> items) implements SketchSet {
+  private record LocalSet(SketchKey key, Set<SketchItem> items) implements SketchSet {
     @Override
     public boolean contains(SketchItem item) {
       return items.contains(item);

@@ -21,13 +21,13 @@ import java.util.function.Supplier;
  * @param find looks the document up again on each call
  * @param unreadable returns true if the document stays absent whatever is received, because it is
  *     unreadable or erased
- * @param coverage the one-way sync state of the document's scope
+ * @param oneWayState the one-way sync state of the document's scope
  */
 public record LocalDocument(
     DocumentId id,
     Supplier<Optional<DocumentView>> find,
     BooleanSupplier unreadable,
-    Coverage coverage) {
+    Coverage oneWayState) {
   /** Creates a handle to a document that syncs in both directions. */
   public LocalDocument(
       DocumentId id, Supplier<Optional<DocumentView>> find, BooleanSupplier unreadable) {
@@ -50,14 +50,14 @@ public record LocalDocument(
   }
 
   boolean sends() {
-    return coverage.flow().sends();
+    return oneWayState.flow().sends();
   }
 
-  boolean takes() {
-    return coverage.flow().takes();
+  boolean receives() {
+    return oneWayState.flow().takes();
   }
 
-  Optional<DocumentView> found() {
+  Optional<DocumentView> findView() {
     return find.get();
   }
 
@@ -83,11 +83,11 @@ public record LocalDocument(
   }
 
   /** Returns the blocks of both collections that are missing locally, up to the given limit. */
-  List<Cid> missing(Collection<Cid> blocks, Collection<Cid> more, int most) {
-    Optional<DocumentView> here = find.get();
+  List<Cid> missing(Collection<Cid> blocks, Collection<Cid> more, int limit) {
+    Optional<DocumentView> local = find.get();
     Set<Cid> missing = new LinkedHashSet<>(blocks);
     missing.addAll(more);
-    missing.removeIf(cid -> here.isPresent() && here.get().known(cid));
-    return missing.stream().limit(most).toList();
+    missing.removeIf(cid -> local.isPresent() && local.get().known(cid));
+    return missing.stream().limit(limit).toList();
   }
 }

@@ -7,7 +7,7 @@ import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.OpenBody;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.TipItem;
-import dev.pleach.dag.sync.internal.exchange.ExchangeRecord.State;
+import dev.pleach.dag.sync.internal.exchange.ExchangeState.Phase;
 import dev.pleach.dag.sync.internal.pack.ChainSegment;
 import dev.pleach.dag.sync.internal.pack.Chains;
 import java.util.List;
@@ -18,142 +18,142 @@ import java.util.List;
  */
 final class TipComparison {
   /** The maximum number of answers to earlier DOC_OPENs that are handled, one for each attempt. */
-  private static final int EARLIER_MAX = 3;
+  private static final int EARLIER_ANSWERS_MAX = 3;
 
-  private final ExchangeRecord record;
-  private final ExchangeEnding ending;
-  private final ExchangeRepair repair;
+  private final ExchangeState state;
+  private final ExchangeCompletion completion;
+  private final NeedHandler needs;
 
   /** The blocks that the responder requests from this side. */
-  private Deltas deltas = new Deltas();
+  private DocDeltaHandler deltas = new DocDeltaHandler();
 
   /** The local tips, in the form in which they are sent to the peer. */
-  private ShownTips shown = ShownTips.none();
+  private TipAdvertiser advertiser = TipAdvertiser.none();
 
   /** True once the sides have swapped roles under the current exchange id. */
   private boolean isSwapped;
 
-  private int earlier;
+  private int earlierAnswers;
 
-  TipComparison(ExchangeRecord record, ExchangeEnding ending, ExchangeRepair repair) {
-    this.record = record;
-    this.ending = ending;
-    this.repair = repair;
+  TipComparison(ExchangeState state, ExchangeCompletion completion, NeedHandler needs) {
+    this.state = state;
+    this.completion = completion;
+    this.needs = needs;
   }
 
   /** Resets the state for a new exchange id, or for a role swap under the same id. */
   void reset(boolean isSwap) {
-    deltas = new Deltas();
-    shown = ShownTips.none();
+    deltas = new DocDeltaHandler();
+    advertiser = TipAdvertiser.none();
     isSwapped = isSwap;
   }
 
   long bytes() {
-    return shown.bytes() + record.reading.bytes();
+    return advertiser.bytes() + state.tipReader.bytes();
   }
 
   /** Returns true if tips remain to be sent. */
   boolean hasMore() {
-    return shown.hasMore();
+    return advertiser.hasMore();
   }
 
   Message next() {
-    return shown.next(record.xid);
+    return advertiser.next(state.xid);
   }
 
   /** Sends the heads and tips in the form that is likely to be the shortest. */
   void open(DocumentView view) {
-    earlier = 0;
-    record.heads.beginsWith(view);
-    Heads mine = record.promise(view);
-    shown = ShownTips.of(view);
+    earlierAnswers = 0;
+    state.heads.recordInitialState(view);
+    Heads mine = state.offerHeads(view);
+    advertiser = TipAdvertiser.of(view);
     sendOpen(mine, view, listOrSketch(mine.digests().raw().length));
   }
 
-  private OpenBody listOrSketch(int besideBytes) {
-    if (shown.size() <= ShownTips.LISTED_AT_ONCE) {
-      return shown.list(besideBytes);
+  private OpenBody listOrSketch(int otherBytes) {
+    if (advertiser.size() <= TipAdvertiser.LISTED_MAX) {
+      return advertiser.list(otherBytes);
     }
-    return shown.sketch(record.freshKey(), record.setup.sketches().first(record.here.id()));
+    return advertiser.sketch(
+        state.freshKey(), state.setup.estimator().initialSymbolCount(state.local.id()));
   }
 
   private void sendOpen(Heads mine, DocumentView view, OpenBody body) {
     PackedItems convicted = PackedItems.none(PackedItems.NAME_BYTES);
-    record.send(
-        new Message.DocOpen(
-            record.xid, record.here.id(), mine, view.blockCount(), convicted, body));
+    state.send(
+        new Message.DocOpen(state.xid, state.local.id(), mine, view.blockCount(), convicted, body));
   }
 
   /** Answers a DOC_OPEN. */
   void answer(Message.DocOpen open) {
-    if (record.here.isAbsent()) {
-      record.send(new Message.Reset(record.xid, ErrorCode.NO_DOC.number()));
-      record.endWith(new ExchangeEffect.Closed(false));
+    if (state.local.isAbsent()) {
+      state.send(new Message.Reset(state.xid, ErrorCode.NO_DOC.number()));
+      state.endWith(new ExchangeEffect.Closed(false));
       return;
     }
-    DocumentView view = record.here.view();
-    record.heads.beginsWith(view);
+    DocumentView view = state.local.view();
+    state.heads.recordInitialState(view);
     if (open.heads().areOf(view.heads())) {
-      ending.sendDone();
-      record.endWith(new ExchangeEffect.Closed(false));
+      completion.sendDone();
+      state.endWith(new ExchangeEffect.Closed(false));
     } else if (open.heads().isListed() && open.heads().listed().stream().allMatch(view::known)) {
-      record.state = State.TRANSFER;
-      record.out.send(view, Chains.notBelow(view, open.heads().listed()));
-      if (!record.here.sends()) {
-        ending.advance();
+      state.phase = Phase.TRANSFER;
+      state.out.send(view, Chains.notBelow(view, open.heads().listed()));
+      if (!state.local.sends()) {
+        completion.advance();
       }
     } else {
-      record.state = State.COLLECTING;
-      read(record.reading.open(view, open.body()));
+      state.phase = Phase.COLLECTING;
+      handleOutcome(state.tipReader.readOpen(view, open.body()));
     }
   }
 
-  void docMore(Message.DocMore more) {
-    if (record.state != State.OPENED || more.xid() != record.xid) {
+  void onDocMore(Message.DocMore more) {
+    if (state.phase != Phase.OPENED || more.xid() != state.xid) {
       return;
     }
     if (more.count() != 0) {
-      if (!shown.askedFor(more.from(), more.count())) {
-        record.fail(
+      if (!advertiser.acceptRequest(more.from(), more.count())) {
+        state.fail(
             ErrorCode.LIMIT,
             false,
             "invalid request for symbols " + more.from() + " + " + more.count());
       }
       return;
     }
-    shown.restart();
-    if (!shown.hasMore()) {
-      record.send(shown.next(record.xid));
+    advertiser.restart();
+    if (!advertiser.hasMore()) {
+      state.send(advertiser.next(state.xid));
     }
   }
 
-  void docSymbols(Message.DocSymbols symbols) {
-    if (record.state == State.COLLECTING && symbols.xid() == record.xid) {
-      read(record.reading.symbols(symbols));
+  void onDocSymbols(Message.DocSymbols symbols) {
+    if (state.phase == Phase.COLLECTING && symbols.xid() == state.xid) {
+      handleOutcome(state.tipReader.readSymbols(symbols));
     }
   }
 
-  void docList(Message.DocList list) {
-    if (record.state == State.COLLECTING && list.xid() == record.xid) {
-      read(record.reading.list(list.tips(), list.last()));
+  void onDocList(Message.DocList list) {
+    if (state.phase == Phase.COLLECTING && list.xid() == state.xid) {
+      handleOutcome(state.tipReader.readList(list.tips(), list.last()));
     }
   }
 
-  private void read(TipReading.Outcome outcome) {
-    if (outcome instanceof TipReading.Outcome.Read read) {
-      record
-          .reading
+  private void handleOutcome(TipReader.Outcome outcome) {
+    if (outcome instanceof TipReader.Outcome.Success read) {
+      state
+          .tipReader
           .difference()
-          .ifPresent(tips -> record.setup.sketches().found(record.here.id(), tips));
-      record.reading.clear();
-      answerList(record.here.view(), read.tips());
-    } else if (outcome instanceof TipReading.Outcome.More more) {
-      record.send(new Message.DocMore(record.xid, more.from(), more.count()));
-    } else if (outcome instanceof TipReading.Outcome.Unreadable unreadable) {
-      record.reading.clear();
-      haveListed(record.here.view(), unreadable.claimed());
-    } else if (outcome instanceof TipReading.Outcome.TooMany) {
-      record.fail(ErrorCode.LIMIT, true, "too many tips");
+          .ifPresent(tips -> state.setup.estimator().recordDifference(state.local.id(), tips));
+      state.tipReader.clear();
+      answerList(state.local.view(), read.tips());
+    } else if (outcome instanceof TipReader.Outcome.NeedsMore more) {
+      state.send(new Message.DocMore(state.xid, more.from(), more.count()));
+    } else if (outcome instanceof TipReader.Outcome.Undecodable unreadable) {
+      state.tipReader.clear();
+      fallBackToList(state.local.view(), unreadable.claimed());
+    } else if (outcome instanceof TipReader.Outcome.OverQuota) {
+      state.fail(ErrorCode.LIMIT, true, "too many tips");
     }
   }
 
@@ -162,63 +162,63 @@ final class TipComparison {
    * swap roles. They also swap roles if the initiator has not reported its number of tips; this
    * side then opens in the form that it would normally choose.
    */
-  private void haveListed(DocumentView view, long claimed) {
-    boolean isUnsaid = claimed == 0;
-    if (isSwapped || !(isUnsaid || view.tips().size() < claimed)) {
-      record.send(new Message.DocMore(record.xid, 0, 0));
+  private void fallBackToList(DocumentView view, long claimed) {
+    boolean isCountUnknown = claimed == 0;
+    if (isSwapped || !(isCountUnknown || view.tips().size() < claimed)) {
+      state.send(new Message.DocMore(state.xid, 0, 0));
       return;
     }
     isSwapped = true;
-    record.isOpener = true;
-    record.state = State.OPENED;
-    shown = ShownTips.of(view);
-    Heads mine = record.promise(view);
-    int beside = mine.digests().raw().length;
-    sendOpen(mine, view, isUnsaid ? listOrSketch(beside) : shown.list(beside));
+    state.isInitiator = true;
+    state.phase = Phase.OPENED;
+    advertiser = TipAdvertiser.of(view);
+    Heads mine = state.offerHeads(view);
+    int headBytes = mine.digests().raw().length;
+    sendOpen(mine, view, isCountUnknown ? listOrSketch(headBytes) : advertiser.list(headBytes));
   }
 
   private void answerList(DocumentView view, List<TipItem> theirs) {
     TipDifference difference = TipDifference.of(view, theirs);
-    if (!record.here.takes()) {
-      difference.wantNothing();
+    if (!state.local.receives()) {
+      difference.clearWants();
     }
-    ending.packsAnnounced();
+    completion.markPacksAnnounced();
     List<Long> forked = difference.forks();
-    record.state = forked.isEmpty() ? State.TRANSFER : State.REPAIR;
+    state.phase = forked.isEmpty() ? Phase.TRANSFER : Phase.REPAIR;
     boolean isSending = !difference.sends().isEmpty() || !forked.isEmpty();
-    Heads mine = record.promise(view);
-    Deltas.messages(record.xid, mine, view.blockCount(), difference, isSending)
-        .forEach(record::send);
+    Heads mine = state.offerHeads(view);
+    DocDeltaHandler.messages(state.xid, mine, view.blockCount(), difference, isSending)
+        .forEach(state::send);
     if (!difference.wants().isEmpty()) {
-      record.in.expect();
+      state.in.expectAnswer();
     }
     if (isSending) {
-      record.out.send(view, difference.sends());
+      state.out.send(view, difference.sends());
     }
     if (!forked.isEmpty()) {
       // Packs may depend on blocks of the forked authors, so all blocks are sent in one stream.
-      record.out.hold();
+      state.out.pause();
     }
-    ending.advance();
+    completion.advance();
   }
 
-  void docDelta(Message.DocDelta delta) {
-    if (delta.xid() != record.xid) {
-      earlierDelta(delta);
+  void onDocDelta(Message.DocDelta delta) {
+    if (delta.xid() != state.xid) {
+      onEarlierDelta(delta);
       return;
     }
-    boolean isAwaited = record.isOpener && !deltas.isComplete() && !ending.isDoneReceived();
-    if (!isAwaited || !record.isOpen()) {
+    boolean isAwaited = state.isInitiator && !deltas.isComplete() && !completion.isDoneReceived();
+    if (!isAwaited || !state.isOpen()) {
       return;
     }
-    if (deltas.size() + delta.wants().size() + delta.forks().size() > TipCollection.TIPS_MAX) {
-      record.fail(ErrorCode.LIMIT, true, "too many requested tips");
+    if (deltas.size() + delta.wants().size() + delta.forks().size() > TipListBuffer.TIPS_MAX) {
+      state.fail(ErrorCode.LIMIT, true, "too many requested tips");
       return;
     }
-    record.heads.heardPromised(delta.heads());
-    record.theirBlocks = delta.blocks();
+    state.heads.recordOffered(delta.heads());
+    state.theirBlocks = delta.blocks();
     if (deltas.add(delta)) {
-      serve(record.here.view(), delta.packsComing());
+      serve(state.local.view(), delta.packsComing());
     }
   }
 
@@ -228,39 +228,40 @@ final class TipComparison {
    * Everything else is left to the next answer. Packs with the earlier id are accepted as they
    * arrive.
    */
-  private void earlierDelta(Message.DocDelta delta) {
-    boolean isPlain = !delta.more() && delta.forks().isEmpty();
-    boolean isAwaited = record.isOpener && record.state == State.OPENED && earlier < EARLIER_MAX;
-    if (isAwaited && isPlain && !record.out.isOwing()) {
-      earlier++;
-      Deltas answer = new Deltas();
+  private void onEarlierDelta(Message.DocDelta delta) {
+    boolean isSimple = !delta.more() && delta.forks().isEmpty();
+    boolean isAwaited =
+        state.isInitiator && state.phase == Phase.OPENED && earlierAnswers < EARLIER_ANSWERS_MAX;
+    if (isAwaited && isSimple && !state.out.hasUnsent()) {
+      earlierAnswers++;
+      DocDeltaHandler answer = new DocDeltaHandler();
       answer.add(delta);
-      DocumentView view = record.here.view();
+      DocumentView view = state.local.view();
       List<ChainSegment> segments = answer.serve(view);
       if (!segments.isEmpty()) {
-        record.out.send(view, segments);
+        state.out.send(view, segments);
       }
     }
   }
 
   private void serve(DocumentView view, boolean arePacksComing) {
-    record.state = State.TRANSFER;
-    ending.packsAnnounced();
+    state.phase = Phase.TRANSFER;
+    completion.markPacksAnnounced();
     if (arePacksComing) {
-      record.in.expect();
+      state.in.expectAnswer();
     }
     List<ChainSegment> segments = deltas.serve(view);
-    if (deltas.isWanting()) {
-      record.out.send(view, segments);
+    if (deltas.hasWants()) {
+      state.out.send(view, segments);
     }
     if (!deltas.forks().isEmpty()) {
-      record.state = State.REPAIR;
-      record.out.hold();
-      repair.show(
+      state.phase = Phase.REPAIR;
+      state.out.pause();
+      needs.advertise(
           deltas.forks().stream()
-              .map(author8 -> new ForkedShow.Author(author8, ForkSketches.SYMBOLS_FIRST))
+              .map(author8 -> new ForkAdvertiser.Author(author8, ForkSketches.INITIAL_SYMBOLS))
               .toList());
     }
-    ending.advance();
+    completion.advance();
   }
 }

@@ -23,14 +23,14 @@ import java.util.Set;
  */
 final class TipDifference {
   private final DocumentView view;
-  private final TipTable own;
+  private final TipTable local;
   private final List<TipItem> wants = new ArrayList<>();
   private final List<Long> forks = new ArrayList<>();
   private final List<ChainSegment> sends = new ArrayList<>();
 
-  private TipDifference(DocumentView view, TipTable own) {
+  private TipDifference(DocumentView view, TipTable local) {
     this.view = view;
-    this.own = own;
+    this.local = local;
   }
 
   /** Computes the difference. {@code remote} must be sorted and free of duplicates. */
@@ -47,7 +47,7 @@ final class TipDifference {
     return wants;
   }
 
-  void wantNothing() {
+  void clearWants() {
     wants.clear();
   }
 
@@ -64,25 +64,25 @@ final class TipDifference {
   private void merge(List<TipItem> remote) {
     int theirs = 0;
     int ours = 0;
-    while (theirs < remote.size() || ours < own.size()) {
-      long author8 = leastAuthor(remote, theirs, ours);
+    while (theirs < remote.size() || ours < local.size()) {
+      long author8 = smallestAuthor(remote, theirs, ours);
       int theirsFrom = theirs;
       while (theirs < remote.size() && remote.get(theirs).author8() == author8) {
         theirs++;
       }
       int oursFrom = ours;
-      while (ours < own.size() && own.name(ours) == author8) {
+      while (ours < local.size() && local.name(ours) == author8) {
         ours++;
       }
       compare(author8, remote.subList(theirsFrom, theirs), tips(oursFrom, ours));
     }
   }
 
-  private long leastAuthor(List<TipItem> remote, int theirs, int ours) {
-    if (ours == own.size()) {
+  private long smallestAuthor(List<TipItem> remote, int theirs, int ours) {
+    if (ours == local.size()) {
       return remote.get(theirs).author8();
     }
-    long mine = own.name(ours);
+    long mine = local.name(ours);
     if (theirs == remote.size()) {
       return mine;
     }
@@ -93,7 +93,7 @@ final class TipDifference {
   private List<Tip> tips(int from, int to) {
     List<Tip> tips = new ArrayList<>();
     for (int i = from; i < to; i++) {
-      tips.add(own.get(i));
+      tips.add(local.get(i));
     }
     return tips;
   }

@@ -19,45 +19,45 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how {@link AnnouncedHeads} infers the peer's heads from block counts. */
 class AnnouncedHeadsTest {
-  private final AnnouncedHeads talk = new AnnouncedHeads();
+  private final AnnouncedHeads announced = new AnnouncedHeads();
 
-  private static Message.Done unsaid(long blocks) {
+  private static Message.Done doneWithoutHeads(long blocks) {
     return new Message.Done(2, 1, Optional.empty(), blocks);
   }
 
   @Test
-  void union_whereAllCameInPacks_isBelieved() {
-    talk.beginsWith(new Counted(10, 1));
-    talk.received(2);
-    talk.heardIn(unsaid(12));
-    Counted now = new Counted(12, 2);
-    talk.settleUnion(now.heads(), now);
-    assertThat(talk.areTheirs(now.heads())).isTrue();
+  void union_allBlocksArrivedInPacks_isAccepted() {
+    announced.recordInitialState(new StubDocument(10, 1));
+    announced.recordReceived(2);
+    announced.recordDone(doneWithoutHeads(12));
+    StubDocument now = new StubDocument(12, 2);
+    announced.resolveUnion(now.heads(), now);
+    assertThat(announced.matchesPeer(now.heads())).isTrue();
   }
 
   @Test
-  void union_whereADoubleAndAnothersBlockMakeUpForEachOther_isNot() {
-    talk.beginsWith(new Counted(10, 1));
-    talk.received(2);
+  void union_duplicateOffsetByOutsideBlock_isRejected() {
+    announced.recordInitialState(new StubDocument(10, 1));
+    announced.recordReceived(2);
     // One of the two blocks was already present, and another peer has sent a third block.
-    talk.receivedElsewhere();
-    talk.heardIn(unsaid(12));
-    Counted now = new Counted(12, 2);
-    assertThat(talk.isUnion(now)).isFalse();
-    talk.settleUnion(now.heads(), now);
-    assertThat(talk.areTheirs(now.heads())).isFalse();
+    announced.recordOutsideBlocks();
+    announced.recordDone(doneWithoutHeads(12));
+    StubDocument now = new StubDocument(12, 2);
+    assertThat(announced.isUnion(now)).isFalse();
+    announced.resolveUnion(now.heads(), now);
+    assertThat(announced.matchesPeer(now.heads())).isFalse();
   }
 
   @Test
-  void number_ofOneAnnouncement_tellsItsHeads() {
-    Counted before = new Counted(10, 1);
-    talk.announce(before);
-    talk.heardIn(unsaid(10));
-    assertThat(talk.areTheirs(before.heads())).isTrue();
+  void done_blockCountOfAnnouncement_identifiesItsHeads() {
+    StubDocument before = new StubDocument(10, 1);
+    announced.announce(before);
+    announced.recordDone(doneWithoutHeads(10));
+    assertThat(announced.matchesPeer(before.heads())).isTrue();
   }
 
   /** A stub document with the given block count and one head that is derived from a number. */
-  private record Counted(long blockCount, int head) implements DocumentView {
+  private record StubDocument(long blockCount, int head) implements DocumentView {
     @Override
     public DocumentId id() {
       return MessageSamples.DOC;

@@ -34,7 +34,7 @@ class EarlyPackTest {
   private final TestScope atBob = bob.join("tasks");
   private final DocumentName doc = atAlice.name("doc");
 
-  private DocumentExchange answering() {
+  private DocumentExchange responder() {
     return new DocumentExchange(
         new ExchangeSetup(
             new LocalDocument(
@@ -44,37 +44,37 @@ class EarlyPackTest {
             () -> 2,
             new ExchangeTimers(() -> 1, () -> 1),
             () -> new PackTarget(60_000, false, false),
-            new TipCollection.Room(),
+            new TipListBuffer.TipQuota(),
             () -> 1,
-            new TipSketchMemory()));
+            new TipSketchEstimator()));
   }
 
-  private Message.Pack pack(Outbound out, SignedBlock block) {
+  private Message.Pack pack(OutboundPacks out, SignedBlock block) {
     DocumentView view = atAlice.document(doc);
     out.send(view, List.of(Chains.sorted(view, List.of(block.block().cid()))));
     return out.next(view, XID, new PackTarget(60_000, false, false));
   }
 
-  private List<ExchangeEffect> take(
+  private List<ExchangeEffect> receive(
       DocumentExchange exchange, Message.Pack pack, SignedBlock block) {
     ExchangeEffect.Deliver deliver =
-        exchange.message(pack, 1).stream()
+        exchange.onMessage(pack, 1).stream()
             .filter(ExchangeEffect.Deliver.class::isInstance)
             .map(ExchangeEffect.Deliver.class::cast)
             .findFirst()
             .orElseThrow();
     bob.store(atBob, doc, block);
-    return exchange.stored(deliver.xid(), deliver.pack(), DeliveryResult.stored(0, 1), 1);
+    return exchange.onStored(deliver.xid(), deliver.pack(), DeliveryResult.stored(0, 1), 1);
   }
 
   @Test
-  void packBeforeAllTipsAreShown_countsAmongThoseThatCome() {
+  void pack_arrivesBeforeTipListEnds_countsTowardsExchange() {
     bob.store(atBob, doc, alice.write(atAlice, doc, 10));
     SignedBlock first = alice.write(atAlice, doc, 10);
     SignedBlock second = alice.write(atAlice, doc, 10);
     DocumentView theirs = atAlice.document(doc);
-    DocumentExchange exchange = answering();
-    exchange.message(
+    DocumentExchange exchange = responder();
+    exchange.onMessage(
         new Message.DocOpen(
             XID,
             doc.documentId(),
@@ -83,12 +83,12 @@ class EarlyPackTest {
             PackedItems.none(PackedItems.NAME_BYTES),
             new OpenBody.Listed(false, PackedItems.none(PackedItems.TIP_BYTES))),
         1);
-    Outbound out = new Outbound(Optional.empty(), Optional.empty());
+    OutboundPacks out = new OutboundPacks(Optional.empty(), Optional.empty());
 
-    take(exchange, pack(out, first), first);
+    receive(exchange, pack(out, first), first);
     PackedItems tips = PackedItems.ofTips(theirs.tips().stream().map(TipItem::of).toList());
-    exchange.message(new Message.DocList(XID, true, tips), 1);
-    List<ExchangeEffect> end = take(exchange, pack(out, second), second);
+    exchange.onMessage(new Message.DocList(XID, true, tips), 1);
+    List<ExchangeEffect> end = receive(exchange, pack(out, second), second);
 
     assertThat(end)
         .anyMatch(

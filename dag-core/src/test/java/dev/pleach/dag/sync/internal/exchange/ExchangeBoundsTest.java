@@ -49,21 +49,21 @@ class ExchangeBoundsTest {
   @Test
   void open_manyTips_fitsAMessage() {
     List<Tip> tips = tips(17_000);
-    View view = new View(scope.document(doc));
+    CountingView view = new CountingView(scope.document(doc));
     view.tips = Optional.of(tips);
     OpenBody unreadable = new OpenBody.Sketched(new Sum128(1, 2), 1L << 40, new byte[] {1});
 
-    List<ExchangeEffect> answer = exchange(view).message(open(unreadable), 1);
+    List<ExchangeEffect> answer = exchange(view).onMessage(open(unreadable), 1);
 
     assertThat(encoded(answer)).singleElement().isInstanceOf(Message.DocOpen.class);
   }
 
   /** Earlier releases send the tips that changed since both sides last agreed. */
   @Test
-  void openSince_isAnsweredWithOnesOwnTips() {
+  void open_sinceForm_isAnsweredWithLocalTips() {
     OpenBody since = new OpenBody.Since(5, PackedItems.none(PackedItems.TIP_BYTES));
 
-    List<ExchangeEffect> answer = exchange(scope.document(doc)).message(open(since), 1);
+    List<ExchangeEffect> answer = exchange(scope.document(doc)).onMessage(open(since), 1);
 
     assertThat(encoded(answer)).singleElement().isInstanceOf(Message.DocOpen.class);
   }
@@ -90,9 +90,9 @@ class ExchangeBoundsTest {
             () -> 1,
             new ExchangeTimers(() -> 1, () -> 1),
             () -> new PackTarget(60_000, false, false),
-            new TipCollection.Room(),
+            new TipListBuffer.TipQuota(),
             () -> 1,
-            new TipSketchMemory()));
+            new TipSketchEstimator()));
   }
 
   private static List<Message> encoded(List<ExchangeEffect> effects) {
@@ -106,37 +106,39 @@ class ExchangeBoundsTest {
   // ---- work ----
 
   @Test
-  void need_namesAForkedAuthor_looksAtEachBlockAFewTimes() {
+  void need_forkedAuthor_readsEachBlockAFewTimes() {
     int forks = 200;
-    View view = new View(scope.document(doc));
+    CountingView view = new CountingView(scope.document(doc));
     fork(forks);
-    List<ForkedShow.Author> authors = List.of(new ForkedShow.Author(author8(), 256));
-    Message.Need need = new ForkedShow(2, authors, () -> new Sum128(1, 2)).next(view).orElseThrow();
-    view.looked = 0;
+    List<ForkAdvertiser.Author> authors = List.of(new ForkAdvertiser.Author(author8(), 256));
+    Message.Need need =
+        new ForkAdvertiser(2, authors, () -> new Sum128(1, 2)).next(view).orElseThrow();
+    view.blockLookups = 0;
 
-    Repair repair = Repair.of(view, need);
+    NeedResponse response = NeedResponse.of(view, need);
 
-    assertThat(repair.asksBack(2)).isEmpty();
-    assertThat(view.looked).isBetween(forks, 8 * forks);
+    assertThat(response.counterRequest(2)).isEmpty();
+    assertThat(view.blockLookups).isBetween(forks, 8 * forks);
   }
 
   @Test
-  void need_namesAnAuthorOften_walksItsChainOnce() {
+  void need_authorRepeated_walksChainOnce() {
     int length = 300;
-    View view = new View(scope.document(doc));
+    CountingView view = new CountingView(scope.document(doc));
     SignedBlock last = alice.writeOn(scope, doc, FORKER, Optional.empty(), List.of(), 1);
     for (int i = 1; i < length; i++) {
       last = alice.writeOn(scope, doc, FORKER, Optional.of(last.block()), List.of(), 1);
     }
     Message.Forked nothing = new Message.Forked(author8(), 0, PackedItems.none(12));
-    List<Message.Forked> often = IntStream.range(0, 200).mapToObj(i -> nothing).toList();
+    List<Message.Forked> repeated = IntStream.range(0, 200).mapToObj(i -> nothing).toList();
     PackedItems none = PackedItems.none(PackedItems.TIP_BYTES);
 
-    Repair repair = Repair.of(view, Repair.need(2, PackedItems.none(32), none, often));
+    NeedResponse response =
+        NeedResponse.of(view, NeedResponse.need(2, PackedItems.none(32), none, repeated));
 
-    assertThat(repair.segments().stream().mapToInt(ExchangeBoundsTest::count).sum())
+    assertThat(response.segments().stream().mapToInt(ExchangeBoundsTest::count).sum())
         .isEqualTo(length);
-    assertThat(view.looked).isBetween(length, 8 * length);
+    assertThat(view.blockLookups).isBetween(length, 8 * length);
   }
 
   private static int count(ChainSegment segment) {
@@ -148,22 +150,22 @@ class ExchangeBoundsTest {
   }
 
   @Test
-  void delta_wantsBlocksOfAForkedAuthor_looksAtEachBlockAFewTimes() {
+  void delta_requestsForForkedAuthor_readsEachBlockAFewTimes() {
     int forks = 200;
-    View view = new View(scope.document(doc));
+    CountingView view = new CountingView(scope.document(doc));
     fork(forks);
-    Deltas deltas = new Deltas();
+    DocDeltaHandler deltas = new DocDeltaHandler();
     List<TipItem> wants = view.tips().stream().map(TipItem::of).toList();
     Heads heads = Heads.of(view.heads());
     PackedItems none = PackedItems.none(8);
     deltas.add(
         new Message.DocDelta(2, heads, 1, none, PackedItems.ofTips(wants), none, false, false));
-    view.looked = 0;
+    view.blockLookups = 0;
 
     deltas.serve(view);
 
     assertThat(deltas.forks()).containsExactly(author8());
-    assertThat(view.looked).isLessThanOrEqualTo(8 * forks);
+    assertThat(view.blockLookups).isLessThanOrEqualTo(8 * forks);
   }
 
   /**
@@ -171,8 +173,8 @@ class ExchangeBoundsTest {
    * answers.
    */
   @Test
-  void deltasOfEarlierOpenings_areLookedAtAFewTimes() {
-    View view = new View(scope.document(doc));
+  void delta_manyForEarlierOpens_onlyFewAreProcessed() {
+    CountingView view = new CountingView(scope.document(doc));
     view.tips = Optional.of(tips(1_000));
     DocumentExchange exchange = exchange(view);
     exchange.open(1);
@@ -182,7 +184,7 @@ class ExchangeBoundsTest {
     view.tipsRead = 0;
 
     for (int i = 0; i < 100; i++) {
-      exchange.message(
+      exchange.onMessage(
           new Message.DocDelta(1_000 + i, heads, 1, none, wants, none, false, false), 2);
     }
 
@@ -201,13 +203,13 @@ class ExchangeBoundsTest {
   }
 
   /** A document that counts every block lookup. */
-  private static final class View implements DocumentView {
+  private static final class CountingView implements DocumentView {
     private final TestDocument document;
     private Optional<List<Tip>> tips = Optional.empty();
-    private int looked;
+    private int blockLookups;
     private int tipsRead;
 
-    View(TestDocument document) {
+    CountingView(TestDocument document) {
       this.document = document;
     }
 
@@ -245,13 +247,13 @@ class ExchangeBoundsTest {
     @Override
     public List<Cid> at(AuthorId author, long seq) {
       List<Cid> found = new ArrayList<>(document.at(author, seq));
-      looked += found.size();
+      blockLookups += found.size();
       return found;
     }
 
     @Override
     public Optional<SignedBlock> block(Cid cid) {
-      looked++;
+      blockLookups++;
       return document.block(cid);
     }
   }

@@ -12,12 +12,12 @@ import dev.pleach.dag.sync.internal.pack.SendPlan;
 import java.util.Optional;
 
 /** Builds the packs that one exchange sends, and tracks the peer's acknowledgements. */
-final class Outbound {
+final class OutboundPacks {
   private Optional<SendPlan> plan = Optional.empty();
   private final Optional<DocumentId> document;
   private final Optional<Message.Intro> intro;
-  private int owedLasts;
-  private boolean isHeld;
+  private int pendingAnswers;
+  private boolean isPaused;
   private long nextIndex;
   private long ackedBelow;
   private boolean isClosed;
@@ -26,7 +26,7 @@ final class Outbound {
   private boolean isWithholding;
 
   /** Creates the outbound state. The document is omitted if the peer already knows the exchange. */
-  Outbound(Optional<DocumentId> document, Optional<Message.Intro> intro) {
+  OutboundPacks(Optional<DocumentId> document, Optional<Message.Intro> intro) {
     this.document = document;
     this.intro = intro;
   }
@@ -41,7 +41,7 @@ final class Outbound {
       segments.forEach(extended::add);
     }
     plan = Optional.of(extended);
-    owedLasts++;
+    pendingAnswers++;
   }
 
   /**
@@ -58,50 +58,50 @@ final class Outbound {
   }
 
   /**
-   * Pauses sending until {@link #release}, because the dependencies of the blocks are still being
+   * Pauses sending until {@link #resume}, because the dependencies of the blocks are still being
    * determined.
    */
-  void hold() {
-    isHeld = true;
+  void pause() {
+    isPaused = true;
   }
 
-  boolean isHeld() {
-    return isHeld;
+  boolean isPaused() {
+    return isPaused;
   }
 
-  void release() {
-    isHeld = false;
+  void resume() {
+    isPaused = false;
   }
 
   /** Records that the peer has everything it has requested so far, whether or not it was sent. */
-  void dismissed() {
-    isHeld = false;
-    owedLasts = 0;
+  void markPeerDone() {
+    isPaused = false;
+    pendingAnswers = 0;
     ackedBelow = nextIndex;
   }
 
   /** Stops sending because the peer accepts no more packs. */
   void close() {
     isClosed = true;
-    isHeld = false;
-    owedLasts = 0;
+    isPaused = false;
+    pendingAnswers = 0;
   }
 
   /**
    * Returns true if the plan includes or included a signed descendant from outside the local
    * document.
    */
-  boolean hasVouchers() {
+  boolean hasSignedDescendants() {
     return plan.filter(SendPlan::hasVouchers).isPresent();
   }
 
   boolean hasPack() {
-    return owedLasts > 0 && !isHeld && !isClosed;
+    return pendingAnswers > 0 && !isPaused && !isClosed;
   }
 
   /** Returns true if packs remain to be built. */
-  boolean isOwing() {
-    return owedLasts > 0;
+  boolean hasUnsent() {
+    return pendingAnswers > 0;
   }
 
   boolean covers(BlockHeader block) {
@@ -117,7 +117,7 @@ final class Outbound {
     SendPlan from = plan.orElseThrow();
     PackBody body = PackBuilder.build(view, from, target);
     boolean isLast = from.isEmpty();
-    owedLasts -= isLast ? 1 : 0;
+    pendingAnswers -= isLast ? 1 : 0;
     long index = nextIndex++;
     return new Message.Pack(
         xid,
@@ -132,14 +132,14 @@ final class Outbound {
   }
 
   /** Records an acknowledgement. Returns true if it covers additional packs. */
-  boolean acked(long below) {
-    boolean isNews = below > ackedBelow && below <= nextIndex;
-    ackedBelow = isNews ? below : ackedBelow;
-    return isNews;
+  boolean recordAck(long below) {
+    boolean isAdvance = below > ackedBelow && below <= nextIndex;
+    ackedBelow = isAdvance ? below : ackedBelow;
+    return isAdvance;
   }
 
   /** Returns true if nothing remains to be sent and all sent packs are durable at the peer. */
   boolean isDone() {
-    return owedLasts == 0 && ackedBelow >= nextIndex;
+    return pendingAnswers == 0 && ackedBelow >= nextIndex;
   }
 }

@@ -9,7 +9,7 @@ import java.util.TreeSet;
 /**
  * Tracks which packs of an exchange have been received and stored, and whether more are expected.
  */
-final class Inbound {
+final class InboundPacks {
   /** The maximum distance of a pack index from the first pack that is not durable yet. */
   static final int AHEAD_MAX = 1_024;
 
@@ -21,23 +21,23 @@ final class Inbound {
   private final Set<Long> inFlight = new HashSet<>();
 
   /** The indexes of packs that end an answer, and the number of expected answers. */
-  private final TreeSet<Long> lasts = new TreeSet<>();
+  private final TreeSet<Long> answerEnds = new TreeSet<>();
 
-  private int expectedLasts;
-  private long lastsDurable;
+  private int expectedAnswers;
+  private long durableAnswers;
   private final Set<Cid> missing = new LinkedHashSet<>();
   private long acked;
-  private int strays;
+  private int outsideDeliveries;
   private long added;
 
   /** Records a request, for which one more pack with the {@code last} flag must arrive. */
-  void expect() {
-    expectedLasts++;
+  void expectAnswer() {
+    expectedAnswers++;
   }
 
   /** Stops expecting further packs. */
-  void giveUp() {
-    expectedLasts = 0;
+  void stopExpecting() {
+    expectedAnswers = 0;
   }
 
   boolean isKnown(long index) {
@@ -52,33 +52,33 @@ final class Inbound {
     return index >= durableBelow + AHEAD_MAX;
   }
 
-  void arrived(long index, boolean isLast) {
+  void markArrived(long index, boolean isLast) {
     inFlight.add(index);
     if (isLast) {
-      lasts.add(index);
+      answerEnds.add(index);
     }
   }
 
-  void durable(long index, int blocks) {
+  void markDurable(long index, int blocks) {
     inFlight.remove(index);
     added += blocks;
     durableAhead.add(index);
     while (durableAhead.remove(durableBelow)) {
       durableBelow++;
     }
-    while (!lasts.isEmpty() && lasts.first() < durableBelow) {
-      lasts.pollFirst();
-      lastsDurable++;
+    while (!answerEnds.isEmpty() && answerEnds.first() < durableBelow) {
+      answerEnds.pollFirst();
+      durableAnswers++;
     }
   }
 
   /** Records that blocks that arrived outside the packs of the exchange are being stored. */
-  void strayArrived() {
-    strays++;
+  void beginOutsideDelivery() {
+    outsideDeliveries++;
   }
 
-  void strayStored(int blocks) {
-    strays = Math.max(0, strays - 1);
+  void endOutsideDelivery(int blocks) {
+    outsideDeliveries = Math.max(0, outsideDeliveries - 1);
     added += blocks;
   }
 
@@ -91,7 +91,7 @@ final class Inbound {
   }
 
   /** Clears the missing blocks after they were requested, because the peer may not have them. */
-  void missingAskedFor() {
+  void clearMissing() {
     missing.clear();
   }
 
@@ -100,17 +100,17 @@ final class Inbound {
   }
 
   boolean isWaitingForStore() {
-    return !inFlight.isEmpty() || strays > 0;
+    return !inFlight.isEmpty() || outsideDeliveries > 0;
   }
 
   /** Returns true if all requested packs have arrived and are durable. */
   boolean isSatisfied() {
-    return !isWaitingForStore() && lastsDurable >= expectedLasts;
+    return !isWaitingForStore() && durableAnswers >= expectedAnswers;
   }
 
   /** Returns true if the last pack of every answer has arrived. */
-  boolean haveLastsCome() {
-    return lastsDurable + lasts.size() >= expectedLasts;
+  boolean haveAnswersEnded() {
+    return durableAnswers + answerEnds.size() >= expectedAnswers;
   }
 
   /** Returns the number of durable packs that have not been acknowledged. */
@@ -124,7 +124,7 @@ final class Inbound {
   }
 
   /** Marks all durable packs as acknowledged and returns their number. */
-  long acking() {
+  long acknowledge() {
     acked = durableBelow;
     return acked;
   }

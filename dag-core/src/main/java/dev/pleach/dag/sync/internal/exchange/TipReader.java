@@ -23,49 +23,49 @@ import java.util.TreeSet;
  * Reads the initiator's tips on the responder's side, from either a list or a sketch. The session's
  * shared quota bounds the memory use.
  */
-public final class TipReading {
+public final class TipReader {
   /** The number of symbols up to which the estimate is too imprecise to reject a sketch. */
   private static final int SYMBOLS_TRUSTED = 1_024;
 
   /** A sketch that needs more than this multiple of its estimate is considered malicious. */
   private static final int ESTIMATES_MAX = 3;
 
-  private final TipCollection collected;
-  private Optional<Decoding> decoding = Optional.empty();
+  private final TipListBuffer collected;
+  private Optional<SketchDecoding> decoding = Optional.empty();
 
   /** The result of a reading step. */
   sealed interface Outcome {
     /** The initiator's tips, sorted and without duplicates. */
-    record Read(List<TipItem> tips) implements Outcome {}
+    record Success(List<TipItem> tips) implements Outcome {}
 
     /** The given range of additional symbols is needed. */
-    record More(int from, int count) implements Outcome {}
+    record NeedsMore(int from, int count) implements Outcome {}
 
     /**
      * The tips cannot be decoded, so the side with fewer tips must list them.
      *
      * @param claimed the number of tips that the initiator reports; 0 if it reported none
      */
-    record Unreadable(long claimed) implements Outcome {}
+    record Undecodable(long claimed) implements Outcome {}
 
     /** More data is expected. */
     record Waiting() implements Outcome {}
 
     /** The tips exceed the quota. */
-    record TooMany() implements Outcome {}
+    record OverQuota() implements Outcome {}
   }
 
   /** Returns true if a valid sketch would have been decoded with far fewer symbols. */
-  public static boolean isOvergrown(int symbols, double estimate) {
+  public static boolean hasTooManySymbols(int symbols, double estimate) {
     return symbols > Math.max(SYMBOLS_TRUSTED, ESTIMATES_MAX * estimate);
   }
 
-  TipReading(TipCollection.Room room) {
-    collected = new TipCollection(room);
+  TipReader(TipListBuffer.TipQuota quota) {
+    collected = new TipListBuffer(quota);
   }
 
   void clear() {
-    decoding.ifPresent(Decoding::end);
+    decoding.ifPresent(SketchDecoding::end);
     decoding = Optional.empty();
     collected.clear();
   }
@@ -73,7 +73,7 @@ public final class TipReading {
   /** Returns the approximate memory use in bytes. */
   long bytes() {
     return (long) PackedItems.TIP_BYTES * collected.size()
-        + decoding.map(open -> (long) Decoding.ITEM_BYTES * open.room).orElse(0L);
+        + decoding.map(open -> (long) SketchDecoding.ITEM_BYTES * open.quota).orElse(0L);
   }
 
   /**
@@ -84,22 +84,22 @@ public final class TipReading {
   }
 
   /** Reads the body of a DOC_OPEN. */
-  Outcome open(DocumentView view, OpenBody body) {
+  Outcome readOpen(DocumentView view, OpenBody body) {
     clear();
     if (body instanceof OpenBody.Listed listed) {
-      return list(listed.tips(), listed.last());
+      return readList(listed.tips(), listed.last());
     } else if (body instanceof OpenBody.Sketched sketched) {
-      return sketch(view, sketched);
+      return readSketch(view, sketched);
     }
-    return new Outcome.Unreadable(0);
+    return new Outcome.Undecodable(0);
   }
 
   /** Reads a part of the tip list. */
-  Outcome list(PackedItems tips, boolean isLast) {
+  Outcome readList(PackedItems tips, boolean isLast) {
     if (!collected.add(tips)) {
-      return new Outcome.TooMany();
+      return new Outcome.OverQuota();
     }
-    return isLast ? new Outcome.Read(collected.takeAll()) : new Outcome.Waiting();
+    return isLast ? new Outcome.Success(collected.takeAll()) : new Outcome.Waiting();
   }
 
   private static TreeSet<TipItem> itemsOf(List<Tip> tips) {
@@ -108,20 +108,20 @@ public final class TipReading {
     return items;
   }
 
-  private Outcome sketch(DocumentView view, OpenBody.Sketched body) {
+  private Outcome readSketch(DocumentView view, OpenBody.Sketched body) {
     Optional<Symbols> symbols =
         Symbols.parse(SketchKind.TIPS, 0, body.count(), body.symbols())
             .filter(read -> read.count() > 0);
-    Decoding begun = new Decoding(view, body);
+    SketchDecoding begun = new SketchDecoding(view, body);
     if (symbols.isEmpty() || !begun.begin()) {
-      return new Outcome.Unreadable(body.count());
+      return new Outcome.Undecodable(body.count());
     }
     decoding = Optional.of(begun);
     return begun.add(symbols.get());
   }
 
   /** Reads additional symbols. */
-  Outcome symbols(Message.DocSymbols message) {
+  Outcome readSymbols(Message.DocSymbols message) {
     if (decoding.isEmpty()) {
       return new Outcome.Waiting();
     }
@@ -129,28 +129,28 @@ public final class TipReading {
   }
 
   /** Decodes one sketch against the local tips as they were when the sketch arrived. */
-  private final class Decoding implements SketchSet {
+  private final class SketchDecoding implements SketchSet {
     /** The memory use of a local tip in bytes, which is also about that of a symbol. */
     private static final int ITEM_BYTES = 32;
 
     private final SketchKey key;
     private final long claimed;
-    private final PackedItems own;
+    private final PackedItems localTips;
     private final SymbolStream stream;
     private final SketchDecoder decoder;
     private final int symbolsMax;
-    private Symbols ready = Symbols.none(SketchKind.TIPS, 0, 0);
-    private int asked;
-    private int asks;
-    private int room;
+    private Symbols cachedSymbols = Symbols.none(SketchKind.TIPS, 0, 0);
+    private int requested;
+    private int requestCount;
+    private int quota;
 
-    Decoding(DocumentView view, OpenBody.Sketched body) {
+    SketchDecoding(DocumentView view, OpenBody.Sketched body) {
       key = SketchKey.of(body.key().bytes());
       claimed = body.count();
-      own = PackedItems.ofTips(List.copyOf(itemsOf(view.tips())));
-      stream = new SymbolStream(SketchKind.TIPS, key, new ShownTips.ItemsOf(own));
+      localTips = PackedItems.ofTips(List.copyOf(itemsOf(view.tips())));
+      stream = new SymbolStream(SketchKind.TIPS, key, new TipAdvertiser.SketchItemList(localTips));
       decoder = new SketchDecoder(SketchKind.TIPS, List.of(this));
-      symbolsMax = SketchSizing.symbolsMax(own.size(), claimed);
+      symbolsMax = SketchSizing.symbolsMax(localTips.size(), claimed);
     }
 
     @Override
@@ -160,22 +160,22 @@ public final class TipReading {
 
     @Override
     public boolean contains(SketchItem item) {
-      return ShownTips.contains(own, ShownTips.ofSketch(item));
+      return TipAdvertiser.contains(localTips, TipAdvertiser.ofSketch(item));
     }
 
     boolean begin() {
-      return take(own.size());
+      return reserve(localTips.size());
     }
 
-    private boolean take(int items) {
-      boolean isTaken = collected.room().take(items);
-      room += isTaken ? items : 0;
-      return isTaken;
+    private boolean reserve(int items) {
+      boolean isReserved = collected.quota().tryAcquire(items);
+      quota += isReserved ? items : 0;
+      return isReserved;
     }
 
     void end() {
-      collected.room().give(room);
-      room = 0;
+      collected.quota().release(quota);
+      quota = 0;
     }
 
     Outcome add(Message.DocSymbols message) {
@@ -184,19 +184,19 @@ public final class TipReading {
       }
       return Symbols.parse(SketchKind.TIPS, decoder.held(), claimed, message.symbols())
           .map(this::add)
-          .orElseGet(() -> new Outcome.Unreadable(claimed));
+          .orElseGet(() -> new Outcome.Undecodable(claimed));
     }
 
     Outcome add(Symbols symbols) {
-      boolean isUnasked = symbols.end() > (asks == 0 ? symbolsMax : asked);
-      if (isUnasked || !take(symbols.count())) {
-        return new Outcome.Unreadable(claimed);
+      boolean isUnrequested = symbols.end() > (requestCount == 0 ? symbolsMax : requested);
+      if (isUnrequested || !reserve(symbols.count())) {
+        return new Outcome.Undecodable(claimed);
       }
-      asked = Math.max(asked, symbols.end());
-      return switch (decoder.add(symbols, own(symbols))) {
-        case DONE -> new Outcome.Read(remote());
-        case GARBAGE -> new Outcome.Unreadable(claimed);
-        case OPEN -> decoder.held() < asked ? new Outcome.Waiting() : askOn();
+      requested = Math.max(requested, symbols.end());
+      return switch (decoder.add(symbols, localSymbols(symbols))) {
+        case DONE -> new Outcome.Success(remoteTips());
+        case GARBAGE -> new Outcome.Undecodable(claimed);
+        case OPEN -> decoder.held() < requested ? new Outcome.Waiting() : requestMore();
       };
     }
 
@@ -204,36 +204,36 @@ public final class TipReading {
      * Returns the matching local symbols. They are computed once for the entire requested range,
      * even if the range arrives in several messages.
      */
-    private Symbols own(Symbols theirs) {
-      if (ready.end() < theirs.end()) {
-        ready = stream.next(asked - theirs.from());
+    private Symbols localSymbols(Symbols theirs) {
+      if (cachedSymbols.end() < theirs.end()) {
+        cachedSymbols = stream.next(requested - theirs.from());
       }
-      return ready.run(theirs.from(), theirs.count());
+      return cachedSymbols.run(theirs.from(), theirs.count());
     }
 
-    private Outcome askOn() {
+    private Outcome requestMore() {
       double estimate = decoder.estimate();
       int next = SketchSizing.next(SketchKind.TIPS, decoder.held(), estimate);
-      boolean isHopeless =
-          isOvergrown(decoder.held(), estimate)
-              || asks == ShownTips.ROUNDS_MAX
+      boolean shouldGiveUp =
+          hasTooManySymbols(decoder.held(), estimate)
+              || requestCount == TipAdvertiser.ROUNDS_MAX
               || next > symbolsMax
-              || SketchSizing.isListBetter(estimate, Math.min(own.size(), claimed));
-      if (isHopeless) {
-        return new Outcome.Unreadable(claimed);
+              || SketchSizing.isListBetter(estimate, Math.min(localTips.size(), claimed));
+      if (shouldGiveUp) {
+        return new Outcome.Undecodable(claimed);
       }
-      asks++;
-      asked = next;
-      return new Outcome.More(decoder.held(), next - decoder.held());
+      requestCount++;
+      requested = next;
+      return new Outcome.NeedsMore(decoder.held(), next - decoder.held());
     }
 
-    private List<TipItem> remote() {
+    private List<TipItem> remoteTips() {
       TreeSet<TipItem> remote = new TreeSet<>();
-      for (int i = 0; i < own.size(); i++) {
-        remote.add(own.tip(i));
+      for (int i = 0; i < localTips.size(); i++) {
+        remote.add(localTips.tip(i));
       }
       for (SketchDifference difference : decoder.differences()) {
-        TipItem tip = ShownTips.ofSketch(difference.item());
+        TipItem tip = TipAdvertiser.ofSketch(difference.item());
         if (difference.isRemote()) {
           remote.add(tip);
         } else {

@@ -22,9 +22,9 @@ import java.util.RandomAccess;
  * Sends a snapshot of the local tips, taken when the exchange was opened, to the peer. The tips are
  * sent as a list, or as a sketch that is extended on request.
  */
-public final class ShownTips {
+public final class TipAdvertiser {
   /** The number of tips up to which a list is likely to be shorter than a sketch. */
-  static final int LISTED_AT_ONCE = 100;
+  static final int LISTED_MAX = 100;
 
   /** The maximum number of times that the peer may request more symbols. */
   static final int ROUNDS_MAX = 12;
@@ -38,20 +38,20 @@ public final class ShownTips {
   private final PackedItems tips;
   private int listed;
   private Optional<SymbolStream> stream = Optional.empty();
-  private int symbolsAsked;
+  private int symbolsRequested;
   private int rounds;
 
-  private ShownTips(PackedItems tips) {
+  private TipAdvertiser(PackedItems tips) {
     this.tips = tips;
     this.listed = tips.size();
   }
 
-  static ShownTips none() {
-    return new ShownTips(PackedItems.none(PackedItems.TIP_BYTES));
+  static TipAdvertiser none() {
+    return new TipAdvertiser(PackedItems.none(PackedItems.TIP_BYTES));
   }
 
-  static ShownTips of(DocumentView view) {
-    return new ShownTips(PackedItems.ofTips(view.tips().stream().map(TipItem::of).toList()));
+  static TipAdvertiser of(DocumentView view) {
+    return new TipAdvertiser(PackedItems.ofTips(view.tips().stream().map(TipItem::of).toList()));
   }
 
   int size() {
@@ -70,31 +70,31 @@ public final class ShownTips {
    * Returns as many tips as fit into a message next to the given number of other bytes. The
    * remaining tips follow in DOC_LIST messages.
    */
-  OpenBody list(int besideBytes) {
+  OpenBody list(int otherBytes) {
     listed = 0;
-    PackedItems first = take(room(besideBytes));
+    PackedItems first = take(tipCapacity(otherBytes));
     return new OpenBody.Listed(listed == tips.size(), first);
   }
 
-  private static int room(int besideBytes) {
-    int fitting = (Message.BYTES_MAX - 512 - besideBytes) / PackedItems.TIP_BYTES;
+  private static int tipCapacity(int otherBytes) {
+    int fitting = (Message.BYTES_MAX - 512 - otherBytes) / PackedItems.TIP_BYTES;
     return Math.min(fitting, Message.TIPS_MAX);
   }
 
   /** Returns the first symbols of a sketch under a fresh key. */
   OpenBody sketch(Sum128 key, int count) {
     SymbolStream symbols =
-        new SymbolStream(SketchKind.TIPS, SketchKey.of(key.bytes()), new ItemsOf(tips));
+        new SymbolStream(SketchKind.TIPS, SketchKey.of(key.bytes()), new SketchItemList(tips));
     stream = Optional.of(symbols);
-    symbolsAsked = count;
+    symbolsRequested = count;
     return new OpenBody.Sketched(key, tips.size(), symbols.next(count).bytes(tips.size()));
   }
 
   /** A list that lazily converts packed tips to sketch items. */
-  static final class ItemsOf extends AbstractList<SketchItem> implements RandomAccess {
+  static final class SketchItemList extends AbstractList<SketchItem> implements RandomAccess {
     private final PackedItems tips;
 
-    ItemsOf(PackedItems tips) {
+    SketchItemList(PackedItems tips) {
       this.tips = tips;
     }
 
@@ -154,21 +154,21 @@ public final class ShownTips {
    * Handles the peer's request for more symbols. Returns false if the request or its range is not
    * allowed.
    */
-  boolean askedFor(long from, long count) {
-    boolean isFitting =
+  boolean acceptRequest(long from, long count) {
+    boolean isAllowed =
         stream.isPresent()
-            && from == symbolsAsked
+            && from == symbolsRequested
             && count <= SketchSizing.EXCHANGE_SYMBOLS_MAX - from
             && rounds < ROUNDS_MAX;
-    if (isFitting) {
+    if (isAllowed) {
       rounds++;
-      symbolsAsked += (int) count;
+      symbolsRequested += (int) count;
     }
-    return isFitting;
+    return isAllowed;
   }
 
   boolean hasMore() {
-    return listed < tips.size() || (stream.isPresent() && stream.get().end() < symbolsAsked);
+    return listed < tips.size() || (stream.isPresent() && stream.get().end() < symbolsRequested);
   }
 
   /**
@@ -181,13 +181,13 @@ public final class ShownTips {
     }
     SymbolStream symbols = stream.get();
     int from = symbols.end();
-    int count = Math.min(SYMBOLS_PER_MESSAGE, symbolsAsked - from);
+    int count = Math.min(SYMBOLS_PER_MESSAGE, symbolsRequested - from);
     return new Message.DocSymbols(xid, from, symbols.next(count).bytes(tips.size()));
   }
 
-  private PackedItems take(int most) {
+  private PackedItems take(int limit) {
     int from = listed;
-    listed = Math.min(tips.size(), from + most);
+    listed = Math.min(tips.size(), from + limit);
     return tips.part(from, listed);
   }
 }

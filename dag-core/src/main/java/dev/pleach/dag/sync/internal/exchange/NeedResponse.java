@@ -29,68 +29,68 @@ import java.util.Set;
  * peer lacks. If the list is a sample, some blocks are sent twice. No block is missed, because the
  * receiver answers a list of maximum length by advertising its own blocks.
  */
-public final class Repair {
+public final class NeedResponse {
   private final DocumentView view;
   private final TipTable tips;
-  private final NamedBlocks blocks;
-  private final Set<Cid> named = new LinkedHashSet<>();
-  private final List<BlockHeader> sends = new ArrayList<>();
-  private final List<TipItem> lacked = new ArrayList<>();
-  private final List<ForkedShow.Author> toShow = new ArrayList<>();
+  private final BlockPrefixLookup blocks;
+  private final Set<Cid> requested = new LinkedHashSet<>();
+  private final List<BlockHeader> toSend = new ArrayList<>();
+  private final List<TipItem> missing = new ArrayList<>();
+  private final List<ForkAdvertiser.Author> toAdvertise = new ArrayList<>();
 
-  private Repair(DocumentView view) {
+  private NeedResponse(DocumentView view) {
     this.view = view;
     this.tips = new TipTable(view.tips());
-    this.blocks = new NamedBlocks(view, tips);
+    this.blocks = new BlockPrefixLookup(view, tips);
   }
 
   /** Computes the response to a NEED message. */
-  static Repair of(DocumentView view, Message.Need need) {
-    Repair repair = new Repair(view);
+  static NeedResponse of(DocumentView view, Message.Need need) {
+    NeedResponse response = new NeedResponse(view);
     for (int i = 0; i < need.digests().size(); i++) {
       Cid cid = Cid.ofBlock(need.digests().digest(i));
       if (view.known(cid)) {
-        repair.named.add(cid);
+        response.requested.add(cid);
       }
     }
     for (int i = 0; i < need.tips().size(); i++) {
-      repair.named.addAll(repair.blocks.of(need.tips().tip(i)));
+      response.requested.addAll(response.blocks.find(need.tips().tip(i)));
     }
-    byAuthor(need.forked()).forEach(repair::compare);
-    return repair;
+    byAuthor(need.forked()).forEach(response::compare);
+    return response;
   }
 
   /** Groups the entries by author, so that a repeated author does not cause a second walk. */
   private static Map<Long, List<Message.Forked>> byAuthor(List<Message.Forked> forked) {
     Map<Long, List<Message.Forked>> lists = new LinkedHashMap<>();
-    for (Message.Forked one : forked) {
-      lists.computeIfAbsent(one.author8(), name -> new ArrayList<>(1)).add(one);
+    for (Message.Forked entry : forked) {
+      lists.computeIfAbsent(entry.author8(), name -> new ArrayList<>(1)).add(entry);
     }
     return lists;
   }
 
   /** Returns the blocks that the peer requests or lacks. */
   List<ChainSegment> segments() {
-    List<ChainSegment> segments = new ArrayList<>(Chains.stretches(view, sends));
-    if (!named.isEmpty()) {
-      segments.add(Chains.sorted(view, named));
+    List<ChainSegment> segments = new ArrayList<>(Chains.stretches(view, toSend));
+    if (!requested.isEmpty()) {
+      segments.add(Chains.sorted(view, requested));
     }
     return segments;
   }
 
   /** Returns a NEED for the blocks that are missing locally, or empty if there are none. */
-  Optional<Message.Need> asksBack(long xid) {
-    if (lacked.isEmpty()) {
+  Optional<Message.Need> counterRequest(long xid) {
+    if (missing.isEmpty()) {
       return Optional.empty();
     }
-    int most = Math.min(lacked.size(), Message.TIPS_MAX);
-    PackedItems items = PackedItems.ofTips(lacked.subList(0, most));
+    int count = Math.min(missing.size(), Message.TIPS_MAX);
+    PackedItems items = PackedItems.ofTips(missing.subList(0, count));
     return Optional.of(need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), items, List.of()));
   }
 
   /** Returns the authors whose local blocks must be advertised. */
-  List<ForkedShow.Author> toShow() {
-    return toShow;
+  List<ForkAdvertiser.Author> authorsToAdvertise() {
+    return toAdvertise;
   }
 
   public static Message.Need need(
@@ -103,52 +103,52 @@ public final class Repair {
     return blocks.stream().map(block -> TipItem.of(block.tip())).toList();
   }
 
-  private void compare(long author8, List<Message.Forked> shown) {
+  private void compare(long author8, List<Message.Forked> advertised) {
     Optional<OpenBody.Sketched> sketch =
-        shown.stream().flatMap(one -> one.sketch().stream()).findFirst();
+        advertised.stream().flatMap(entry -> entry.sketch().stream()).findFirst();
     if (sketch.isPresent()) {
       compareSketch(author8, sketch.get());
     } else {
-      compareLists(author8, shown.stream().map(Message.Forked::entries).toList());
+      compareLists(author8, advertised.stream().map(Message.Forked::entries).toList());
     }
   }
 
   private void compareSketch(long author8, OpenBody.Sketched sketch) {
-    List<BlockHeader> own = Chains.ofAuthor(view, tips.of(author8));
-    ForkSketches.Outcome outcome = ForkSketches.read(author8, sketch, items(own));
-    if (outcome instanceof ForkSketches.Outcome.Read read) {
+    List<BlockHeader> local = Chains.ofAuthor(view, tips.of(author8));
+    ForkSketches.Outcome outcome = ForkSketches.read(author8, sketch, items(local));
+    if (outcome instanceof ForkSketches.Outcome.Success read) {
       Set<TipItem> ours = new LinkedHashSet<>(read.ours());
-      own.stream().filter(block -> ours.contains(TipItem.of(block.tip()))).forEach(sends::add);
-      lacked.addAll(read.theirs());
-    } else if (outcome instanceof ForkSketches.Outcome.More more) {
-      toShow.add(new ForkedShow.Author(author8, more.symbols()));
+      local.stream().filter(block -> ours.contains(TipItem.of(block.tip()))).forEach(toSend::add);
+      missing.addAll(read.theirs());
+    } else if (outcome instanceof ForkSketches.Outcome.NeedsMore more) {
+      toAdvertise.add(new ForkAdvertiser.Author(author8, more.symbols()));
     } else {
-      toShow.add(new ForkedShow.Author(author8, 0));
+      toAdvertise.add(new ForkAdvertiser.Author(author8, 0));
     }
   }
 
   private void compareLists(long author8, List<PackedItems> lists) {
-    Set<Cid> held = new LinkedHashSet<>();
-    Set<TipItem> lackedHere = new LinkedHashSet<>();
+    Set<Cid> present = new LinkedHashSet<>();
+    Set<TipItem> missingItems = new LinkedHashSet<>();
     for (PackedItems entries : lists) {
       for (int i = 0; i < entries.size(); i++) {
         TipItem item = new TipItem(author8, entries.uint32(i, 0), entries.int64(i, 4));
-        List<Cid> found = blocks.of(item);
-        held.addAll(found);
+        List<Cid> found = blocks.find(item);
+        present.addAll(found);
         if (found.isEmpty()) {
-          lackedHere.add(item);
+          missingItems.add(item);
         }
       }
     }
     List<Cid> ends = tips.of(author8).stream().map(Tip::cid).toList();
-    sends.addAll(Chains.missing(view, ends, held));
-    if (lackedHere.isEmpty()) {
+    toSend.addAll(Chains.missing(view, ends, present));
+    if (missingItems.isEmpty()) {
       return;
     }
     if (lists.stream().anyMatch(list -> list.size() == Message.FORKED_ENTRIES_MAX)) {
-      toShow.add(new ForkedShow.Author(author8, ForkSketches.SYMBOLS_FIRST));
+      toAdvertise.add(new ForkAdvertiser.Author(author8, ForkSketches.INITIAL_SYMBOLS));
     } else {
-      lacked.addAll(lackedHere);
+      missing.addAll(missingItems);
     }
   }
 }

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.TreeSet;
 
 /** Buffers the parts of a peer's tip list until the list is complete. Each tip takes 20 bytes. */
-public final class TipCollection {
+public final class TipListBuffer {
   /** The maximum number of tips in one list. */
   static final int TIPS_MAX = 524_288;
 
   /** The memory quota that all tip lists and tip sketches of a session share. */
-  public static final class Room {
+  public static final class TipQuota {
     /** The maximum total number of tips and symbols in all incomplete lists and sketches. */
     static final int TIPS_MAX = 1_048_576;
 
     private int used;
 
     /** Reserves the given number of tips. Returns false if that would exceed the quota. */
-    boolean take(int tips) {
+    boolean tryAcquire(int tips) {
       if (used + tips > TIPS_MAX) {
         return false;
       }
@@ -27,21 +27,21 @@ public final class TipCollection {
       return true;
     }
 
-    void give(int tips) {
+    void release(int tips) {
       used -= tips;
     }
   }
 
-  private final Room room;
+  private final TipQuota quota;
   private final List<PackedItems> parts = new ArrayList<>();
   private int size;
 
-  TipCollection(Room room) {
-    this.room = room;
+  TipListBuffer(TipQuota quota) {
+    this.quota = quota;
   }
 
-  Room room() {
-    return room;
+  TipQuota quota() {
+    return quota;
   }
 
   int size() {
@@ -50,7 +50,7 @@ public final class TipCollection {
 
   /** Adds a part. Returns false if the part would exceed a limit. */
   boolean add(PackedItems tips) {
-    if (size + tips.size() > TIPS_MAX || !room.take(tips.size())) {
+    if (size + tips.size() > TIPS_MAX || !quota.tryAcquire(tips.size())) {
       return false;
     }
     size += tips.size();
@@ -71,7 +71,7 @@ public final class TipCollection {
   }
 
   void clear() {
-    room.give(size);
+    quota.release(size);
     size = 0;
     parts.clear();
   }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
  * if a sketch cannot be used, as a sample, half of which is the newest blocks and half evenly
  * spaced older blocks.
  */
-final class ForkedShow {
+final class ForkAdvertiser {
   /**
    * The maximum number of entries in one message, over all authors. Symbols also count as entries.
    */
@@ -42,23 +42,23 @@ final class ForkedShow {
 
   private final long xid;
   private final Supplier<Sum128> keys;
-  private final Deque<Author> left;
+  private final Deque<Author> remaining;
   private Optional<Message.Forked> next = Optional.empty();
 
   /** Creates an advertiser for the given authors in an exchange. Sketches use fresh keys. */
-  ForkedShow(long xid, Collection<Author> authors, Supplier<Sum128> keys) {
+  ForkAdvertiser(long xid, Collection<Author> authors, Supplier<Sum128> keys) {
     this.xid = xid;
-    this.left = new ArrayDeque<>(authors);
+    this.remaining = new ArrayDeque<>(authors);
     this.keys = keys;
   }
 
   /** Returns the approximate memory use in bytes while the advertiser is queued. */
   long bytes() {
-    return 32L * left.size();
+    return 32L * remaining.size();
   }
 
   boolean hasMore() {
-    return next.isPresent() || !left.isEmpty();
+    return next.isPresent() || !remaining.isEmpty();
   }
 
   /** Returns the next message, or empty if all authors have been advertised. */
@@ -67,7 +67,8 @@ final class ForkedShow {
     List<Message.Forked> batch = new ArrayList<>();
     int entries = 0;
     while (hasMore()) {
-      Message.Forked forked = next.orElseGet(() -> show(view, tips, left.removeFirst()));
+      Message.Forked forked =
+          next.orElseGet(() -> describeAuthor(view, tips, remaining.removeFirst()));
       next = Optional.empty();
       int more = entriesOf(forked);
       if (!batch.isEmpty() && entries + more > ENTRIES_PER_MESSAGE) {
@@ -77,7 +78,7 @@ final class ForkedShow {
       batch.add(forked);
       entries += more + AUTHOR_ENTRIES;
     }
-    return batch.isEmpty() ? Optional.empty() : Optional.of(showing(batch));
+    return batch.isEmpty() ? Optional.empty() : Optional.of(toNeed(batch));
   }
 
   private static int entriesOf(Message.Forked forked) {
@@ -85,36 +86,37 @@ final class ForkedShow {
     return forked.entries().size() + SYMBOL_ENTRIES * sketched / 30;
   }
 
-  private Message.Need showing(List<Message.Forked> batch) {
+  private Message.Need toNeed(List<Message.Forked> batch) {
     PackedItems noTips = PackedItems.none(PackedItems.TIP_BYTES);
-    return Repair.need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), noTips, batch);
+    return NeedResponse.need(xid, PackedItems.none(PackedItems.DIGEST_BYTES), noTips, batch);
   }
 
-  private Message.Forked show(DocumentView view, TipTable tips, Author author) {
+  private Message.Forked describeAuthor(DocumentView view, TipTable tips, Author author) {
     List<BlockHeader> blocks = Chains.ofAuthor(view, tips.of(author.author8()));
     if (blocks.size() > Message.FORKED_ENTRIES_MAX && author.symbols() > 0) {
       return ForkSketches.write(
-          author.author8(), keys.get(), Repair.items(blocks), author.symbols());
+          author.author8(), keys.get(), NeedResponse.items(blocks), author.symbols());
     }
     blocks.sort(Comparator.comparingLong(BlockHeader::seq).thenComparing(BlockHeader::cid));
-    List<BlockHeader> shown = sample(blocks, Message.FORKED_ENTRIES_MAX);
-    ByteBuffer out = ByteBuffer.allocate(shown.size() * PackedItems.ENTRY_BYTES);
-    shown.forEach(block -> out.putInt((int) block.seq()).putLong(block.cid().digest().prefix64()));
+    List<BlockHeader> sampled = sample(blocks, Message.FORKED_ENTRIES_MAX);
+    ByteBuffer out = ByteBuffer.allocate(sampled.size() * PackedItems.ENTRY_BYTES);
+    sampled.forEach(
+        block -> out.putInt((int) block.seq()).putLong(block.cid().digest().prefix64()));
     PackedItems entries = PackedItems.own(PackedItems.ENTRY_BYTES, out.array());
     return new Message.Forked(author.author8(), Message.FORM_LIST, entries);
   }
 
-  static <T> List<T> sample(List<T> all, int most) {
-    if (all.size() <= most) {
+  static <T> List<T> sample(List<T> all, int limit) {
+    if (all.size() <= limit) {
       return all;
     }
-    int newest = most / 2;
+    int newest = limit / 2;
     int older = all.size() - newest;
-    List<T> shown = new ArrayList<>(most);
-    for (int i = 0; i < most - newest; i++) {
-      shown.add(all.get((int) ((long) older * i / (most - newest))));
+    List<T> sampled = new ArrayList<>(limit);
+    for (int i = 0; i < limit - newest; i++) {
+      sampled.add(all.get((int) ((long) older * i / (limit - newest))));
     }
-    shown.addAll(all.subList(older, all.size()));
-    return shown;
+    sampled.addAll(all.subList(older, all.size()));
+    return sampled;
   }
 }

@@ -22,7 +22,7 @@ import java.util.Set;
  * Builds DOC_DELTA messages from a tip difference, and collects and serves the requests in received
  * DOC_DELTA messages.
  */
-final class Deltas {
+final class DocDeltaHandler {
   private static final int WANTS_PER_MESSAGE = 10_000;
   private static final int FORKS_PER_MESSAGE = 2_000;
 
@@ -79,7 +79,7 @@ final class Deltas {
     return wants.size() + forks.size();
   }
 
-  boolean isWanting() {
+  boolean hasWants() {
     return !wants.isEmpty();
   }
 
@@ -94,9 +94,9 @@ final class Deltas {
   /** Returns the blocks to send. A request that matches no local block indicates a fork. */
   List<ChainSegment> serve(DocumentView view) {
     TipTable tips = new TipTable(view.tips());
-    NamedBlocks blocks = new NamedBlocks(view, tips);
+    BlockPrefixLookup blocks = new BlockPrefixLookup(view, tips);
     List<ChainSegment> segments = new ArrayList<>();
-    for (TipItem want : oneOfEach()) {
+    for (TipItem want : oneWantPerAuthor()) {
       segments.addAll(segmentsAbove(view, tips, blocks, want));
     }
     return segments;
@@ -106,7 +106,7 @@ final class Deltas {
    * Returns one request for each author. An author with several different requests has forked at
    * the peer, and is added to the forks so that its chains are walked only once.
    */
-  private Collection<TipItem> oneOfEach() {
+  private Collection<TipItem> oneWantPerAuthor() {
     Map<Long, TipItem> byAuthor = new LinkedHashMap<>();
     for (TipItem want : wants) {
       TipItem before = byAuthor.putIfAbsent(want.author8(), want);
@@ -119,16 +119,16 @@ final class Deltas {
   }
 
   private List<ChainSegment> segmentsAbove(
-      DocumentView view, TipTable tips, NamedBlocks blocks, TipItem want) {
+      DocumentView view, TipTable tips, BlockPrefixLookup blocks, TipItem want) {
     if (want.seq() == 0) {
       return Chains.above(view, tips.of(want.author8()), List.of());
     }
-    List<Cid> named = blocks.of(want);
-    if (named.isEmpty()) {
+    List<Cid> matches = blocks.find(want);
+    if (matches.isEmpty()) {
       forks.add(want.author8());
       return List.of();
     }
-    BlockHeader base = Chains.header(view, named.get(0));
+    BlockHeader base = Chains.header(view, matches.get(0));
     return Chains.above(view, tips.of(base.author()), base);
   }
 }

@@ -17,30 +17,30 @@ import java.util.Set;
  * Finds local blocks by the id prefixes that a peer sends. Each combination of author and sequence
  * number is queried only once, regardless of the number of forks and prefixes.
  */
-final class NamedBlocks {
+final class BlockPrefixLookup {
   private final DocumentView view;
   private final TipTable tips;
   private final Map<Long, Set<AuthorId>> authors = new HashMap<>();
-  private final Map<Place, Map<Long, List<Cid>>> found = new HashMap<>();
+  private final Map<ChainPosition, Map<Long, List<Cid>>> cache = new HashMap<>();
 
-  private record Place(long author8, long seq) {}
+  private record ChainPosition(long author8, long seq) {}
 
-  NamedBlocks(DocumentView view, TipTable tips) {
+  BlockPrefixLookup(DocumentView view, TipTable tips) {
     this.view = view;
     this.tips = tips;
   }
 
   /** Returns the blocks that match a tip item. There can be several if prefixes collide. */
-  List<Cid> of(TipItem item) {
-    return found
-        .computeIfAbsent(new Place(item.author8(), item.seq()), this::at)
+  List<Cid> find(TipItem item) {
+    return cache
+        .computeIfAbsent(new ChainPosition(item.author8(), item.seq()), this::at)
         .getOrDefault(item.id8(), List.of());
   }
 
-  private Map<Long, List<Cid>> at(Place place) {
+  private Map<Long, List<Cid>> at(ChainPosition position) {
     Map<Long, List<Cid>> byId8 = new HashMap<>();
-    for (AuthorId author : authors.computeIfAbsent(place.author8(), this::authorsOf)) {
-      for (Cid cid : view.at(author, place.seq())) {
+    for (AuthorId author : authors.computeIfAbsent(position.author8(), this::authorsOf)) {
+      for (Cid cid : view.at(author, position.seq())) {
         byId8.computeIfAbsent(cid.digest().prefix64(), id8 -> new ArrayList<>(1)).add(cid);
       }
     }
@@ -48,10 +48,10 @@ final class NamedBlocks {
   }
 
   private Set<AuthorId> authorsOf(long author8) {
-    Set<AuthorId> named = new LinkedHashSet<>();
+    Set<AuthorId> matches = new LinkedHashSet<>();
     for (Tip tip : tips.of(author8)) {
-      named.add(tip.author());
+      matches.add(tip.author());
     }
-    return named;
+    return matches;
   }
 }

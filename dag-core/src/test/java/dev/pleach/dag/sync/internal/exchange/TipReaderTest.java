@@ -27,66 +27,66 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Tests when {@link TipReading} gives up on a tip sketch that cannot be decoded. */
-class TipReadingTest {
+/** Tests when {@link TipReader} gives up on a tip sketch that cannot be decoded. */
+class TipReaderTest {
   private static final Sum128 KEY = new Sum128(7, 9);
   private static final int CLAIMED = 9_000;
   private static final int FIXED_BYTES = SketchKind.TIPS.itemBytes() + Long.BYTES;
 
   private final List<Tip> tips = tips(9_000);
-  private final TipReading reading = new TipReading(new TipCollection.Room());
+  private final TipReader reader = new TipReader(new TipListBuffer.TipQuota());
   private final Random random = new Random(5);
 
   @Test
-  void symbols_notAskedFor_areRefused() {
-    TipReading.Outcome.More more = opened(64, i -> 0);
-    int asked = more.from() + more.count();
+  void symbols_notRequested_areRefused() {
+    TipReader.Outcome.NeedsMore more = opened(64, i -> 0);
+    int requested = more.from() + more.count();
 
-    assertThat(reading.symbols(symbols(64, asked - 64 + 1, i -> 0)))
-        .isEqualTo(new TipReading.Outcome.Unreadable(CLAIMED));
+    assertThat(reader.readSymbols(symbols(64, requested - 64 + 1, i -> 0)))
+        .isEqualTo(new TipReader.Outcome.Undecodable(CLAIMED));
   }
 
   @Test
-  void symbols_askedForInVain_areAskedForTwelveTimes() {
-    TipReading.Outcome outcome = opened(64, i -> 0);
-    int asks = 0;
-    while (outcome instanceof TipReading.Outcome.More more && asks < 100) {
-      asks++;
-      outcome = reading.symbols(symbols(more.from(), more.count(), i -> 0));
+  void symbols_neverDecodable_areRequestedTwelveTimes() {
+    TipReader.Outcome outcome = opened(64, i -> 0);
+    int requestCount = 0;
+    while (outcome instanceof TipReader.Outcome.NeedsMore more && requestCount < 100) {
+      requestCount++;
+      outcome = reader.readSymbols(symbols(more.from(), more.count(), i -> 0));
     }
-    assertThat(outcome).isEqualTo(new TipReading.Outcome.Unreadable(CLAIMED));
-    assertThat(asks).isEqualTo(ShownTips.ROUNDS_MAX);
+    assertThat(outcome).isEqualTo(new TipReader.Outcome.Undecodable(CLAIMED));
+    assertThat(requestCount).isEqualTo(TipAdvertiser.ROUNDS_MAX);
   }
 
   @Test
-  void symbols_farMoreThanTheDifference_endTheReading() {
+  void symbols_farMoreThanEstimate_endDecoding() {
     // The first counts indicate a large difference, and the later counts indicate none.
-    TipReading.Outcome.More more = opened(64, i -> i < 4 ? 0 : 8);
+    TipReader.Outcome.NeedsMore more = opened(64, i -> i < 4 ? 0 : 8);
     assertThat(more.from() + more.count()).isGreaterThan(1_024);
 
-    assertThat(reading.symbols(symbols(more.from(), more.count(), i -> 0)))
-        .isEqualTo(new TipReading.Outcome.Unreadable(CLAIMED));
+    assertThat(reader.readSymbols(symbols(more.from(), more.count(), i -> 0)))
+        .isEqualTo(new TipReader.Outcome.Undecodable(CLAIMED));
   }
 
-  private TipReading.Outcome.More opened(int count, LongUnaryOperator off) {
-    OpenBody body = new OpenBody.Sketched(KEY, CLAIMED, bytes(0, count, off));
-    TipReading.Outcome outcome = reading.open(new Tips(tips), body);
-    assertThat(outcome).isInstanceOf(TipReading.Outcome.More.class);
-    return (TipReading.Outcome.More) outcome;
+  private TipReader.Outcome.NeedsMore opened(int count, LongUnaryOperator countOffset) {
+    OpenBody body = new OpenBody.Sketched(KEY, CLAIMED, bytes(0, count, countOffset));
+    TipReader.Outcome outcome = reader.readOpen(new TipsOnlyDocument(tips), body);
+    assertThat(outcome).isInstanceOf(TipReader.Outcome.NeedsMore.class);
+    return (TipReader.Outcome.NeedsMore) outcome;
   }
 
-  private Message.DocSymbols symbols(int from, int count, LongUnaryOperator off) {
-    return new Message.DocSymbols(2, from, bytes(from, count, off));
+  private Message.DocSymbols symbols(int from, int count, LongUnaryOperator countOffset) {
+    return new Message.DocSymbols(2, from, bytes(from, count, countOffset));
   }
 
   /**
    * Returns symbols that reveal no item, and whose counts differ from the local counts by the given
    * offsets.
    */
-  private byte[] bytes(int from, int count, LongUnaryOperator off) {
+  private byte[] bytes(int from, int count, LongUnaryOperator countOffset) {
     List<TipItem> items = tips.stream().map(TipItem::of).toList();
     SymbolStream own =
-        new SymbolStream(SketchKind.TIPS, SketchKey.of(KEY.bytes()), ShownTips.items(items));
+        new SymbolStream(SketchKind.TIPS, SketchKey.of(KEY.bytes()), TipAdvertiser.items(items));
     own.next(from);
     Column out = new Column();
     for (int i = from; i < from + count; i++) {
@@ -94,7 +94,7 @@ class TipReadingTest {
       byte[] fixed = new byte[FIXED_BYTES];
       random.nextBytes(fixed);
       out.put(fixed);
-      out.putSigned(count(symbol) + off.applyAsLong(i));
+      out.putSigned(count(symbol) + countOffset.applyAsLong(i));
     }
     return out.toBytes();
   }
@@ -116,7 +116,7 @@ class TipReadingTest {
   }
 
   /** A stub document that has only tips. */
-  private record Tips(List<Tip> tips) implements DocumentView {
+  private record TipsOnlyDocument(List<Tip> tips) implements DocumentView {
     @Override
     public DocumentId id() {
       return MessageSamples.DOC;

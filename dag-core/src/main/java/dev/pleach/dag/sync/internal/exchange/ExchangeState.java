@@ -16,8 +16,8 @@ import java.util.function.Supplier;
  * The mutable state that the components of one document exchange share: its phase, its inbound and
  * outbound packs, and its pending effects.
  */
-final class ExchangeRecord {
-  enum State {
+final class ExchangeState {
+  enum Phase {
     IDLE,
     OPENED,
     COLLECTING,
@@ -27,16 +27,16 @@ final class ExchangeRecord {
   }
 
   final ExchangeSetup setup;
-  final LocalDocument here;
+  final LocalDocument local;
   final List<ExchangeEffect> effects = new ArrayList<>();
 
   /** The current phase of the exchange. */
-  State state = State.IDLE;
+  Phase phase = Phase.IDLE;
 
   /** The current exchange id, and whether this side is the initiator. */
   long xid;
 
-  boolean isOpener;
+  boolean isInitiator;
 
   /** The heads that the two sides have announced to each other. */
   AnnouncedHeads heads = new AnnouncedHeads();
@@ -45,16 +45,16 @@ final class ExchangeRecord {
   long theirBlocks;
 
   /** The block count at the heads that this side offered last, or 0 if they were not listed. */
-  private long promisedBlocks;
+  private long offeredBlocks;
 
   /** Reads the peer's tips from its list or sketch. */
-  final TipReading reading;
+  final TipReader tipReader;
 
   /** The received packs and the answers that are still expected. */
-  Inbound in = new Inbound();
+  InboundPacks in = new InboundPacks();
 
   /** The packs to send and the peer's acknowledgements. */
-  Outbound out = new Outbound(Optional.empty(), Optional.empty());
+  OutboundPacks out = new OutboundPacks(Optional.empty(), Optional.empty());
 
   /** The credit of the current exchange id, in both directions. */
   ExchangeCredit credit;
@@ -62,45 +62,45 @@ final class ExchangeRecord {
   /** The frontier that was last reported as being in sync. */
   private Optional<Frontier> reported = Optional.empty();
 
-  ExchangeRecord(ExchangeSetup setup) {
+  ExchangeState(ExchangeSetup setup) {
     this.setup = setup;
-    this.here = setup.here();
-    this.reading = new TipReading(setup.room());
+    this.local = setup.local();
+    this.tipReader = new TipReader(setup.tipQuota());
     this.credit = ExchangeCredit.ofExchange(setup.options());
   }
 
   boolean isOpen() {
-    return state != State.IDLE && state != State.CLOSED;
+    return phase != Phase.IDLE && phase != Phase.CLOSED;
   }
 
   void reportIfInSync() {
-    Frontier mine = here.heads();
-    here.found().ifPresent(view -> heads.settleUnion(mine, view));
-    if (heads.areTheirs(mine) && !reported.equals(Optional.of(mine))) {
+    Frontier mine = local.heads();
+    local.findView().ifPresent(view -> heads.resolveUnion(mine, view));
+    if (heads.matchesPeer(mine) && !reported.equals(Optional.of(mine))) {
       reported = Optional.of(mine);
-      here.coverage().peerHolds(here.id(), here.blockCount());
-      effects.add(new ExchangeEffect.InSync(mine, heads.movedTo(mine)));
+      local.oneWayState().peerHolds(local.id(), local.blockCount());
+      effects.add(new ExchangeEffect.InSync(mine, heads.updatePeerState(mine)));
     }
   }
 
   /**
    * Announces the current heads in a DOC_OPEN or DOC_DELTA. The peer is not done until it has them.
    */
-  Heads promise(DocumentView view) {
+  Heads offerHeads(DocumentView view) {
     Heads mine = heads.announce(view);
-    promisedBlocks = mine.isListed() ? view.blockCount() : 0;
+    offeredBlocks = mine.isListed() ? view.blockCount() : 0;
     return mine;
   }
 
   /** Records that the peer has the heads that this side offered. */
-  void promiseIsKnown() {
-    if (promisedBlocks > 0) {
-      here.coverage().peerHolds(here.id(), promisedBlocks);
+  void confirmOfferedHeads() {
+    if (offeredBlocks > 0) {
+      local.oneWayState().peerHolds(local.id(), offeredBlocks);
     }
   }
 
   /** Ends an exchange whose remaining blocks must not be transferred. The peer does not retry. */
-  void withdraw() {
+  void abortWithoutRetry() {
     send(new Message.Reset(xid, ErrorCode.NO_DOC.number()));
     endWith(new ExchangeEffect.Closed(false));
   }
@@ -112,8 +112,8 @@ final class ExchangeRecord {
 
   void endWith(ExchangeEffect effect) {
     reportIfInSync();
-    state = State.CLOSED;
-    reading.clear();
+    phase = Phase.CLOSED;
+    tipReader.clear();
     out.close();
     effects.add(effect);
   }
@@ -124,32 +124,32 @@ final class ExchangeRecord {
   }
 
   /** Resets the state for a new exchange id, which either side may have assigned. */
-  void reset(long newXid, boolean isOwn, Optional<Message.Intro> intro) {
+  void reset(long newXid, boolean isLocalXid, Optional<Message.Intro> intro) {
     xid = newXid;
-    isOpener = isOwn;
+    isInitiator = isLocalXid;
     heads = new AnnouncedHeads();
-    reading.clear();
-    in = new Inbound();
-    out = new Outbound(intro.map(given -> here.id()), intro);
-    if (!here.sends()) {
+    tipReader.clear();
+    in = new InboundPacks();
+    out = new OutboundPacks(intro.map(given -> local.id()), intro);
+    if (!local.sends()) {
       out.withhold();
     }
-    promisedBlocks = 0;
+    offeredBlocks = 0;
     credit = ExchangeCredit.ofExchange(setup.options());
   }
 
   /** Returns true if a document that this side was about to send was removed locally. */
-  boolean isGone() {
-    boolean needsView = isOpener || state == State.COLLECTING || out.isOwing();
-    return isOpen() && needsView && here.isAbsent();
+  boolean isDocumentRemoved() {
+    boolean needsView = isInitiator || phase == Phase.COLLECTING || out.hasUnsent();
+    return isOpen() && needsView && local.isAbsent();
   }
 
   void send(Message message) {
     effects.add(new ExchangeEffect.Send(message));
   }
 
-  void sendLater(Supplier<Optional<Message>> maker, long bytes) {
-    effects.add(new ExchangeEffect.SendLater(maker, bytes));
+  void sendLater(Supplier<Optional<Message>> supplier, long bytes) {
+    effects.add(new ExchangeEffect.SendLater(supplier, bytes));
   }
 
   List<ExchangeEffect> drain() {

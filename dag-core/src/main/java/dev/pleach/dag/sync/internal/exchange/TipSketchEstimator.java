@@ -10,30 +10,30 @@ import java.util.Map;
  * Estimates the number of symbols for the first message of a tip sketch, from the sizes of past
  * differences in the documents shared with one peer.
  */
-public final class TipSketchMemory {
+public final class TipSketchEstimator {
   /** The maximum number of documents whose average is retained. */
   private static final int DOCUMENTS_MAX = 16_384;
 
-  private boolean areForksRead = true;
+  private boolean supportsForkSketches = true;
 
   private final Map<DocumentId, Double> averages = new LatestMap<>(DOCUMENTS_MAX);
 
   /** Returns true unless the peer has rejected a sketch of a forked author. */
-  boolean areForksRead() {
-    return areForksRead;
+  boolean supportsForkSketches() {
+    return supportsForkSketches;
   }
 
-  void forksAreNotRead() {
-    areForksRead = false;
+  void disableForkSketches() {
+    supportsForkSketches = false;
   }
 
   /** Returns the number of symbols to send first. */
-  int first(DocumentId document) {
+  int initialSymbolCount(DocumentId document) {
     return SketchSizing.first(SketchKind.TIPS, averages.getOrDefault(document, 0.0));
   }
 
   /** Records a difference of the given number of tips. */
-  void found(DocumentId document, long tips) {
+  void recordDifference(DocumentId document, long tips) {
     Double before = averages.get(document);
     double average =
         before == null
