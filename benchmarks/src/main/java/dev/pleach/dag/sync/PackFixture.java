@@ -44,7 +44,7 @@ public final class PackFixture {
       blocks.get(i).block().back().ifPresent(authenticated::add);
     }
     for (SignedBlock block : blocks) {
-      if (!records.addIfRoom(block, 1 << 20)) {
+      if (!records.tryAdd(block, 1 << 20)) {
         throw new IllegalArgumentException("too many blocks for a pack");
       }
     }

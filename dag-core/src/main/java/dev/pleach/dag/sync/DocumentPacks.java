@@ -108,7 +108,7 @@ public final class DocumentPacks {
             checkRange(rawLength, 1 << 30),
             body.bytes(),
             signatures.bytes());
-    if (!read.isSpoken()) {
+    if (!read.isSupported()) {
       throw new MalformedException(
           "the pack has encoding " + read.enc() + ", which requires a later release");
     }

@@ -94,7 +94,7 @@ public final class MessageSamples {
     PackContent records = new PackContent();
     boolean[] isSigned = new boolean[blocks.size()];
     isSigned[blocks.size() - 1] = true;
-    blocks.forEach(block -> assertThat(records.addIfRoom(block, Long.MAX_VALUE)).isTrue());
+    blocks.forEach(block -> assertThat(records.tryAdd(block, Long.MAX_VALUE)).isTrue());
     return records.toBody(isSigned);
   }
 

@@ -125,7 +125,7 @@ class SendPlanTest {
 
   private void assertBufferIsBounded() {
     Receiver receiver = send();
-    assertThat(receiver.peakBytes).isLessThan(SendPlan.OPEN_BYTES_MAX + 3 * PACK);
+    assertThat(receiver.peakBytes).isLessThan(SendPlan.UNAUTHENTICATED_BYTES_MAX + 3 * PACK);
     assertThat(receiver.records).isLessThanOrEqualTo(2 * AUTHORS * BLOCKS);
   }
 

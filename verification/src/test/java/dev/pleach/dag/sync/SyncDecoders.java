@@ -77,7 +77,7 @@ public final class SyncDecoders {
     for (int i = 0; i < 20; i++) {
       AuthorId author = AuthorId.of(Digest.sha256(new byte[] {7}).bytes());
       back = Optional.of(Block.append(author, DOCUMENT, back, List.of(), 1, new byte[] {1, 0, 97}));
-      if (!records.addIfRoom(new SignedBlock(back.get(), Optional.empty()), 1 << 20)) {
+      if (!records.tryAdd(new SignedBlock(back.get(), Optional.empty()), 1 << 20)) {
         throw new AssertionError("the pack is full");
       }
     }

@@ -114,7 +114,7 @@ final class LivePusher {
     boolean[] isSigned = new boolean[blocks.size()];
     for (int i = 0; i < isSigned.length; i++) {
       isSigned[i] = !withSuccessor.contains(blocks.get(i).block().cid());
-      if (!records.addIfRoom(blocks.get(i), PUSH_BYTES_MAX)) {
+      if (!records.tryAdd(blocks.get(i), PUSH_BYTES_MAX)) {
         return Optional.empty();
       }
     }

@@ -63,7 +63,7 @@ final class PackResolver {
 
   /** Decodes the records. If they cannot be decoded, notifies the peer and returns empty. */
   Optional<List<PackRecord>> decodeRecords(PackBody content, DocumentId document, long xid) {
-    if (!content.isSpoken()) {
+    if (!content.isSupported()) {
       context.err(ErrorCode.UNSUPPORTED, xid, "encoding " + content.enc());
       return Optional.empty();
     }

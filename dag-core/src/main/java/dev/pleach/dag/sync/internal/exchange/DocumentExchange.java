@@ -387,7 +387,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
   }
 
   private Optional<List<PackRecord>> recordsOf(Message.Pack pack) {
-    if (!PackBody.of(pack).isSpoken()) {
+    if (!PackBody.of(pack).isSupported()) {
       state.fail(ErrorCode.UNSUPPORTED, false, "unsupported pack encoding " + pack.enc());
       return Optional.empty();
     }

@@ -71,7 +71,7 @@ public final class NeedResponse {
 
   /** Returns the blocks that the peer requests or lacks. */
   List<ChainSegment> segments() {
-    List<ChainSegment> segments = new ArrayList<>(Chains.stretches(view, toSend));
+    List<ChainSegment> segments = new ArrayList<>(Chains.toRuns(view, toSend));
     if (!requested.isEmpty()) {
       segments.add(Chains.sorted(view, requested));
     }

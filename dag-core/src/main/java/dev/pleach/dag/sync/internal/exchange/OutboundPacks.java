@@ -92,7 +92,7 @@ final class OutboundPacks {
    * document.
    */
   boolean hasSignedDescendants() {
-    return plan.filter(SendPlan::hasVouchers).isPresent();
+    return plan.filter(SendPlan::hasSignedDescendants).isPresent();
   }
 
   boolean hasPack() {

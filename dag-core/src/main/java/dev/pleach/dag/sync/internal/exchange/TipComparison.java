@@ -98,7 +98,7 @@ final class TipComparison {
       state.endWith(new ExchangeEffect.Closed(false));
     } else if (open.heads().isListed() && open.heads().listed().stream().allMatch(view::known)) {
       state.phase = Phase.TRANSFER;
-      state.out.send(view, Chains.notBelow(view, open.heads().listed()));
+      state.out.send(view, Chains.notAncestorsOf(view, open.heads().listed()));
       if (!state.local.sends()) {
         completion.advance();
       }

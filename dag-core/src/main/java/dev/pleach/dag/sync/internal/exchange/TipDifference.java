@@ -71,7 +71,7 @@ final class TipDifference {
         theirs++;
       }
       int oursFrom = ours;
-      while (ours < local.size() && local.name(ours) == author8) {
+      while (ours < local.size() && local.author8At(ours) == author8) {
         ours++;
       }
       compare(author8, remote.subList(theirsFrom, theirs), tips(oursFrom, ours));
@@ -82,7 +82,7 @@ final class TipDifference {
     if (ours == local.size()) {
       return remote.get(theirs).author8();
     }
-    long mine = local.name(ours);
+    long mine = local.author8At(ours);
     if (theirs == remote.size()) {
       return mine;
     }

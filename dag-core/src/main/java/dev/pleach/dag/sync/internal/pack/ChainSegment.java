@@ -25,7 +25,7 @@ public abstract class ChainSegment {
   public abstract void advance();
 
   /** Releases the iteration state after all blocks have been consumed. */
-  void end() {}
+  void release() {}
 
   /** Returns the approximate memory use of the segment in bytes. */
   abstract long bytes();
@@ -39,19 +39,19 @@ public abstract class ChainSegment {
    * directly. Otherwise the chain is walked backwards, twice in total.
    */
   public static ChainSegment ofChain(DocumentView view, long after, BlockHeader last) {
-    return new Chain(view, after, last);
+    return new ChainRange(view, after, last);
   }
 
   /** Returns a segment of individually listed blocks, which must be in topological order. */
   static ChainSegment ofList(CidList cids) {
-    return new Listed(cids);
+    return new CidListSegment(cids);
   }
 
-  private static final class Listed extends ChainSegment {
+  private static final class CidListSegment extends ChainSegment {
     private final CidList cids;
     private int next;
 
-    Listed(CidList cids) {
+    CidListSegment(CidList cids) {
       this.cids = cids;
     }
 
@@ -81,7 +81,7 @@ public abstract class ChainSegment {
     }
   }
 
-  private static final class Chain extends ChainSegment {
+  private static final class ChainRange extends ChainSegment {
     /** The distance in blocks between two checkpoints, whose CIDs are retained. */
     private static final int CHECKPOINT_BLOCKS = 512;
 
@@ -99,7 +99,7 @@ public abstract class ChainSegment {
 
     private long windowFrom;
 
-    Chain(DocumentView view, long after, BlockHeader last) {
+    ChainRange(DocumentView view, long after, BlockHeader last) {
       this.view = view;
       this.author = last.author();
       this.first = after + 1;
@@ -168,15 +168,15 @@ public abstract class ChainSegment {
     }
 
     @Override
-    void end() {
+    void release() {
       checkpoints = Optional.empty();
       window = new CidList();
     }
 
     @Override
     long bytes() {
-      int kept = window.size() + checkpoints.map(CidList::size).orElse(0);
-      return OBJECTS_BYTES + (long) PackedItems.DIGEST_BYTES * kept;
+      int retained = window.size() + checkpoints.map(CidList::size).orElse(0);
+      return OBJECTS_BYTES + (long) PackedItems.DIGEST_BYTES * retained;
     }
 
     @Override

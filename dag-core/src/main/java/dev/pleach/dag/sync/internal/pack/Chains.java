@@ -23,13 +23,13 @@ import java.util.Set;
 
 /** Selects ranges of author chains and returns them as segments to send. */
 public final class Chains {
-  private static final Comparator<BlockHeader> BY_FALLING_SEQ =
+  private static final Comparator<BlockHeader> BY_DESCENDING_SEQ =
       Comparator.comparingLong(BlockHeader::seq).reversed().thenComparing(BlockHeader::cid);
 
   private Chains() {}
 
   public static BlockHeader header(DocumentView view, Cid cid) {
-    return view.header(cid).orElseThrow(() -> vanished(cid));
+    return view.header(cid).orElseThrow(() -> missingBlock(cid));
   }
 
   /**
@@ -46,7 +46,7 @@ public final class Chains {
       if (ofAuthor.size() == 1 && without.isEmpty()) {
         segments.add(ChainSegment.ofChain(view, 0, header(view, ofAuthor.get(0).cid())));
       } else {
-        segments.addAll(stretches(view, missing(view, cids(ofAuthor), without)));
+        segments.addAll(toRuns(view, missing(view, cids(ofAuthor), without)));
       }
     }
     return segments;
@@ -59,7 +59,7 @@ public final class Chains {
       BlockHeader last = header(view, tipsOfAuthor.get(0).cid());
       return List.of(ChainSegment.ofChain(view, base.seq(), last));
     }
-    return stretches(view, missing(view, cids(tipsOfAuthor), List.of(base.cid())));
+    return toRuns(view, missing(view, cids(tipsOfAuthor), List.of(base.cid())));
   }
 
   private static List<Cid> cids(List<Tip> tips) {
@@ -76,32 +76,32 @@ public final class Chains {
    * retained until the blocks are sent then grows with the number of forks, not with the number of
    * blocks.
    */
-  public static List<ChainSegment> stretches(DocumentView view, Collection<BlockHeader> blocks) {
-    List<BlockHeader> falling = new ArrayList<>(new LinkedHashSet<>(blocks));
-    falling.sort(BY_FALLING_SEQ);
-    Map<Cid, Stretch> expecting = new HashMap<>();
-    List<Stretch> stretches = new ArrayList<>();
-    for (BlockHeader block : falling) {
-      Stretch stretch = expecting.remove(block.cid());
+  public static List<ChainSegment> toRuns(DocumentView view, Collection<BlockHeader> blocks) {
+    List<BlockHeader> descending = new ArrayList<>(new LinkedHashSet<>(blocks));
+    descending.sort(BY_DESCENDING_SEQ);
+    Map<Cid, ChainRun> expecting = new HashMap<>();
+    List<ChainRun> runs = new ArrayList<>();
+    for (BlockHeader block : descending) {
+      ChainRun stretch = expecting.remove(block.cid());
       if (stretch == null) {
-        stretch = new Stretch(block);
-        stretches.add(stretch);
+        stretch = new ChainRun(block);
+        runs.add(stretch);
       }
       stretch.first = block.seq();
       if (block.back().isPresent()) {
         expecting.putIfAbsent(block.back().get(), stretch);
       }
     }
-    List<ChainSegment> segments = new ArrayList<>(stretches.size());
-    stretches.forEach(one -> segments.add(ChainSegment.ofChain(view, one.first - 1, one.last)));
+    List<ChainSegment> segments = new ArrayList<>(runs.size());
+    runs.forEach(run -> segments.add(ChainSegment.ofChain(view, run.first - 1, run.last)));
     return segments;
   }
 
-  private static final class Stretch {
+  private static final class ChainRun {
     private final BlockHeader last;
     private long first;
 
-    Stretch(BlockHeader last) {
+    ChainRun(BlockHeader last) {
       this.last = last;
     }
   }
@@ -114,8 +114,8 @@ public final class Chains {
   public static List<BlockHeader> missing(
       DocumentView view, Collection<Cid> ends, Collection<Cid> without) {
     BackWalk walk = new BackWalk(view);
-    ends.forEach(walk::wanted);
-    without.forEach(walk::unwanted);
+    ends.forEach(walk::include);
+    without.forEach(walk::exclude);
     return walk.run();
   }
 
@@ -124,12 +124,12 @@ public final class Chains {
    * priority queue over both frontiers finds the blocks. For an author with one chain, only the
    * smallest sequence number is retained.
    */
-  public static List<ChainSegment> notBelow(DocumentView view, Collection<Cid> theirs) {
+  public static List<ChainSegment> notAncestorsOf(DocumentView view, Collection<Cid> theirs) {
     TipTable tips = new TipTable(view.tips());
     if (theirs.isEmpty()) {
       return above(view, view.tips(), List.of());
     }
-    Map<AuthorId, Long> least = new HashMap<>();
+    Map<AuthorId, Long> smallestSeq = new HashMap<>();
     List<BlockHeader> forked = new ArrayList<>();
     Walk.difference(
         headers(view, view.heads().heads()),
@@ -138,18 +138,18 @@ public final class Chains {
         block -> headers(view, block.links()),
         block -> {
           if (tips.of(block.author()).size() == 1) {
-            least.merge(block.author(), block.seq(), Math::min);
+            smallestSeq.merge(block.author(), block.seq(), Math::min);
           } else {
             forked.add(block);
           }
         });
     List<ChainSegment> segments = new ArrayList<>();
-    least.forEach(
+    smallestSeq.forEach(
         (author, seq) -> {
           BlockHeader last = header(view, tips.of(author).get(0).cid());
           segments.add(ChainSegment.ofChain(view, seq - 1, last));
         });
-    segments.addAll(stretches(view, forked));
+    segments.addAll(toRuns(view, forked));
     return segments;
   }
 
@@ -158,8 +158,8 @@ public final class Chains {
    * result includes blocks that are stored outside the document. Returns an empty list if there is
    * no signed block.
    */
-  static List<BlockHeader> vouchers(DocumentView view, BlockHeader end) {
-    Map<Cid, BlockHeader> below = new HashMap<>();
+  static List<BlockHeader> pathToSignedDescendant(DocumentView view, BlockHeader end) {
+    Map<Cid, BlockHeader> predecessors = new HashMap<>();
     ArrayDeque<BlockHeader> open = new ArrayDeque<>(List.of(end));
     while (!open.isEmpty()) {
       BlockHeader at = open.remove();
@@ -168,11 +168,12 @@ public final class Chains {
         above.addAll(view.vouchers(at.cid()));
       }
       for (Cid cid : above) {
-        SignedBlock next = view.block(cid).orElseThrow(() -> vanished(cid));
+        SignedBlock next = view.block(cid).orElseThrow(() -> missingBlock(cid));
         BlockHeader header = BlockHeader.of(next.block());
-        if (header.back().equals(Optional.of(at.cid())) && below.putIfAbsent(cid, at) == null) {
+        if (header.back().equals(Optional.of(at.cid()))
+            && predecessors.putIfAbsent(cid, at) == null) {
           if (next.signature().isPresent()) {
-            return path(header, end, below);
+            return path(header, end, predecessors);
           }
           open.add(header);
         }
@@ -182,16 +183,16 @@ public final class Chains {
   }
 
   private static List<BlockHeader> path(
-      BlockHeader last, BlockHeader end, Map<Cid, BlockHeader> below) {
+      BlockHeader last, BlockHeader end, Map<Cid, BlockHeader> predecessors) {
     List<BlockHeader> path = new ArrayList<>();
-    for (BlockHeader at = last; at != null && !at.equals(end); at = below.get(at.cid())) {
+    for (BlockHeader at = last; at != null && !at.equals(end); at = predecessors.get(at.cid())) {
       path.add(at);
     }
     Collections.reverse(path);
     return path;
   }
 
-  private static IllegalStateException vanished(Cid cid) {
+  private static IllegalStateException missingBlock(Cid cid) {
     return new IllegalStateException("block " + cid + " is no longer in the document");
   }
 
@@ -215,28 +216,28 @@ public final class Chains {
    */
   private static final class BackWalk {
     private final DocumentView view;
-    private final PriorityQueue<BlockHeader> queue = new PriorityQueue<>(BY_FALLING_SEQ);
-    private final Set<Cid> wanted = new HashSet<>();
-    private final Set<Cid> unwanted = new HashSet<>();
-    private int wantedQueued;
+    private final PriorityQueue<BlockHeader> queue = new PriorityQueue<>(BY_DESCENDING_SEQ);
+    private final Set<Cid> included = new HashSet<>();
+    private final Set<Cid> excluded = new HashSet<>();
+    private int includedQueued;
 
     BackWalk(DocumentView view) {
       this.view = view;
     }
 
-    void wanted(Cid cid) {
-      if (!unwanted.contains(cid) && wanted.add(cid)) {
+    void include(Cid cid) {
+      if (!excluded.contains(cid) && included.add(cid)) {
         queue.add(header(view, cid));
-        wantedQueued++;
+        includedQueued++;
       }
     }
 
-    void unwanted(Cid cid) {
-      if (!unwanted.add(cid)) {
+    void exclude(Cid cid) {
+      if (!excluded.add(cid)) {
         return;
       }
-      if (wanted.remove(cid)) {
-        wantedQueued--;
+      if (included.remove(cid)) {
+        includedQueued--;
       } else {
         queue.add(header(view, cid));
       }
@@ -244,15 +245,15 @@ public final class Chains {
 
     List<BlockHeader> run() {
       List<BlockHeader> found = new ArrayList<>();
-      while (wantedQueued > 0) {
+      while (includedQueued > 0) {
         BlockHeader block = queue.remove();
-        boolean isWanted = wanted.contains(block.cid());
-        if (isWanted) {
+        boolean isIncluded = included.contains(block.cid());
+        if (isIncluded) {
           found.add(block);
-          wantedQueued--;
-          block.back().ifPresent(this::wanted);
+          includedQueued--;
+          block.back().ifPresent(this::include);
         } else {
-          block.back().ifPresent(this::unwanted);
+          block.back().ifPresent(this::exclude);
         }
       }
       return found;

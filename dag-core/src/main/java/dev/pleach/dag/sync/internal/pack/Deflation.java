@@ -15,7 +15,7 @@ final class Deflation {
    * The minimum length of a body to deflate. A shorter body saves a few bytes at best, and
    * initialising a deflater takes as long as sending them.
    */
-  private static final int WORTH_BYTES = 384;
+  private static final int DEFLATE_BYTES_MIN = 384;
 
   private Deflation() {}
 
@@ -24,12 +24,12 @@ final class Deflation {
    * receiver.
    */
   static Optional<byte[]> deflate(byte[] body) {
-    if (body.length < WORTH_BYTES || body.length > RAW_BYTES_MAX) {
+    if (body.length < DEFLATE_BYTES_MIN || body.length > RAW_BYTES_MAX) {
       return Optional.empty();
     }
     byte[] deflated = RawDeflate.deflate(body, Deflater.DEFAULT_COMPRESSION);
-    boolean isWorthIt = deflated.length + Column.numberLength(body.length) < body.length;
-    return isWorthIt ? Optional.of(deflated) : Optional.empty();
+    boolean isShorter = deflated.length + Column.numberLength(body.length) < body.length;
+    return isShorter ? Optional.of(deflated) : Optional.empty();
   }
 
   /**

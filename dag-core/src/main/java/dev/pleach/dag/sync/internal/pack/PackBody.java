@@ -52,7 +52,7 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
    * Returns true if this release supports the encoding. An unsupported encoding is not the sender's
    * fault.
    */
-  public boolean isSpoken() {
+  public boolean isSupported() {
     return enc >= Message.ENC_PLAIN && enc <= Message.ENC_REPEATS;
   }
 
@@ -68,7 +68,7 @@ public record PackBody(long enc, long rawLength, byte[] body, byte[] signatures)
       return new Decoded.Ok<>(
           enc == Message.ENC_PLAIN
               ? PackContent.readPlain(raw, signatures)
-              : PackContent.sign(blocks(document, raw), signatures));
+              : PackContent.attachSignatures(blocks(document, raw), signatures));
     } catch (MalformedException e) {
       return new Decoded.Bad<>(String.valueOf(e.getMessage()));
     }

@@ -38,11 +38,11 @@ public final class PackBuilder {
 
   private final DocumentView view;
   private final List<BlockHeader> headers = new ArrayList<>();
-  private final Set<Cid> said = new HashSet<>();
+  private final Set<Cid> included = new HashSet<>();
   private final Set<Cid> ends = new HashSet<>();
   private final Set<Cid> unsignedEnds = new HashSet<>();
   private PackContent records = new PackContent();
-  private int closedAt;
+  private int signedPrefix;
 
   private PackBuilder(DocumentView view) {
     this.view = view;
@@ -52,42 +52,42 @@ public final class PackBuilder {
   public static PackBody build(DocumentView view, SendPlan plan, PackTarget target) {
     PackBuilder builder = new PackBuilder(view);
     builder.fill(plan, target.bytesMax() - OVERHEAD_BYTES);
-    builder.cutBack(plan);
-    builder.tell(plan);
+    builder.truncate(plan);
+    builder.markSent(plan);
     return builder.body(target);
   }
 
-  private void fill(SendPlan plan, int room) {
+  private void fill(SendPlan plan, int capacity) {
     int signatureBytes = 0;
     while (!plan.isEmpty() && headers.size() < BLOCKS_MAX) {
       BlockHeader header = plan.next().orElseThrow();
-      if (said.contains(header.cid())) {
+      if (included.contains(header.cid())) {
         continue; // the block is in two segments of the plan
       }
-      SignedBlock block = view.block(header.cid()).orElseThrow(() -> vanished(header));
-      int signatureMore = goesOn(header) ? 0 : SIGNATURE_BYTES;
-      int left = room - signatureBytes - signatureMore;
-      if (!records.addIfRoom(block, left)) {
+      SignedBlock block = view.block(header.cid()).orElseThrow(() -> missingBlock(header));
+      int signatureMore = extendsRun(header) ? 0 : SIGNATURE_BYTES;
+      int remaining = capacity - signatureBytes - signatureMore;
+      if (!records.tryAdd(block, remaining)) {
         plan.putBack(List.of(header));
         return;
       }
       signatureBytes += signatureMore;
       add(header, block);
     }
-    closedAt = plan.isEmpty() ? headers.size() : closedAt;
+    signedPrefix = plan.isEmpty() ? headers.size() : signedPrefix;
   }
 
   /**
    * Returns true if the block extends a run in this pack, so its signature replaces the previous
    * one.
    */
-  private boolean goesOn(BlockHeader header) {
+  private boolean extendsRun(BlockHeader header) {
     return header.back().isPresent() && ends.contains(header.back().get());
   }
 
   private void add(BlockHeader header, SignedBlock block) {
     headers.add(header);
-    said.add(header.cid());
+    included.add(header.cid());
     header.back().ifPresent(ends::remove);
     header.back().ifPresent(unsignedEnds::remove);
     ends.add(header.cid());
@@ -95,22 +95,22 @@ public final class PackBuilder {
       unsignedEnds.add(header.cid());
     }
     if (unsignedEnds.isEmpty()) {
-      closedAt = headers.size();
+      signedPrefix = headers.size();
     }
   }
 
-  private static IllegalStateException vanished(BlockHeader header) {
+  private static IllegalStateException missingBlock(BlockHeader header) {
     return new IllegalStateException("block " + header.cid() + " is no longer in the document");
   }
 
-  private void cutBack(SendPlan plan) {
-    if (closedAt > 0 && closedAt < headers.size()) {
-      plan.putBack(headers.subList(closedAt, headers.size()));
-      headers.subList(closedAt, headers.size()).clear();
-      PackContent whole = records;
+  private void truncate(SendPlan plan) {
+    if (signedPrefix > 0 && signedPrefix < headers.size()) {
+      plan.putBack(headers.subList(signedPrefix, headers.size()));
+      headers.subList(signedPrefix, headers.size()).clear();
+      PackContent untruncated = records;
       records = new PackContent();
-      for (int i = 0; i < closedAt; i++) {
-        if (!records.addIfRoom(whole.get(i), Long.MAX_VALUE)) {
+      for (int i = 0; i < signedPrefix; i++) {
+        if (!records.tryAdd(untruncated.get(i), Long.MAX_VALUE)) {
           throw new IllegalStateException(
               "the blocks of a truncated pack do not fit into the pack");
         }
@@ -118,15 +118,15 @@ public final class PackBuilder {
     }
   }
 
-  private void tell(SendPlan plan) {
+  private void markSent(SendPlan plan) {
     for (int i = 0; i < headers.size(); i++) {
       SignedBlock block = records.get(i);
-      plan.sent(headers.get(i), block.signature().isPresent(), block.block().length());
+      plan.markSent(headers.get(i), block.signature().isPresent(), block.block().length());
     }
   }
 
   private PackBody body(PackTarget target) {
-    PackBody body = records.toBody(signed());
+    PackBody body = records.toBody(selectSignatures());
     if (!target.deflates()) {
       return body;
     }
@@ -146,7 +146,7 @@ public final class PackBuilder {
    * run also gets intermediate signatures, so that a receiver of a part of the run does not have to
    * buffer many unauthenticated blocks.
    */
-  private boolean[] signed() {
+  private boolean[] selectSignatures() {
     Map<Cid, Run> runs = new HashMap<>();
     boolean[] isSigned = new boolean[headers.size()];
     for (int i = isSigned.length - 1; i >= 0; i--) {
@@ -154,7 +154,7 @@ public final class PackBuilder {
       boolean isDue = run.map(Run::isLong).orElse(true);
       isSigned[i] = isDue && records.get(i).signature().isPresent();
       if (isSigned[i] || run.isPresent()) {
-        Run next = isSigned[i] ? Run.BEGUN : run.orElse(Run.BEGUN);
+        Run next = isSigned[i] ? Run.EMPTY : run.orElse(Run.EMPTY);
         int length = records.get(i).block().length();
         headers.get(i).back().ifPresent(back -> runs.put(back, next.with(length)));
       }
@@ -164,7 +164,7 @@ public final class PackBuilder {
 
   /** The size of a run from the next signed block down to a given block. */
   private record Run(int blocks, long bytes) {
-    static final Run BEGUN = new Run(0, 0);
+    static final Run EMPTY = new Run(0, 0);
 
     Run with(int length) {
       return new Run(blocks + 1, bytes + length);

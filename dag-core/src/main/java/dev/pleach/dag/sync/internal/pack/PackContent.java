@@ -36,7 +36,7 @@ public final class PackContent {
    * added. A block that cannot be encoded compactly must start a new body, which uses the plain
    * encoding.
    */
-  public boolean addIfRoom(SignedBlock signed, long bytesMax) {
+  public boolean tryAdd(SignedBlock signed, long bytesMax) {
     Block block = signed.block();
     boolean isFirst = blocks.isEmpty();
     if (isFirst) {
@@ -118,7 +118,7 @@ public final class PackContent {
   }
 
   /** Pairs the reconstructed blocks with the received signatures. */
-  static List<PackRecord> sign(List<Block> blocks, byte[] signatures) {
+  static List<PackRecord> attachSignatures(List<Block> blocks, byte[] signatures) {
     Map<Integer, Signature> signed = readSignatures(signatures, blocks.size());
     List<PackRecord> records = new ArrayList<>(blocks.size());
     for (int i = 0; i < blocks.size(); i++) {

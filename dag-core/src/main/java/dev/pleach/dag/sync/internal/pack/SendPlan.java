@@ -30,7 +30,7 @@ public final class SendPlan {
    * descendants are sent early. This is a quarter of the 16 MiB that the receiver may buffer. The
    * threshold is not lower because blocks that are sent early are sent twice.
    */
-  public static final long OPEN_BYTES_MAX = 4 << 20;
+  public static final long UNAUTHENTICATED_BYTES_MAX = 4 << 20;
 
   /** The maximum memory use of the retained sent segments. The oldest are evicted first. */
   static final long SENT_BYTES_MAX = 1 << 16;
@@ -38,20 +38,20 @@ public final class SendPlan {
   private final DocumentView view;
 
   /** The segments that have been sent, most recent last. Their blocks need not be pushed. */
-  private final Deque<ChainSegment> done = new ArrayDeque<>();
+  private final Deque<ChainSegment> sentSegments = new ArrayDeque<>();
 
   private long sentBytes;
   private final PriorityQueue<Entry> queue =
       new PriorityQueue<>(Comparator.comparing(Entry::header, BlockHeader.TOPOLOGICAL));
   private final Deque<BlockHeader> putBack = new ArrayDeque<>();
-  private final Map<Cid, BlockHeader> open = new LinkedHashMap<>();
-  private final Deque<BlockHeader> ahead = new ArrayDeque<>();
+  private final Map<Cid, BlockHeader> unauthenticated = new LinkedHashMap<>();
+  private final Deque<BlockHeader> earlyQueue = new ArrayDeque<>();
 
   /** The blocks that are sent early. The value becomes false once a block has been sent. */
-  private final Map<Cid, Boolean> vouched = new HashMap<>();
+  private final Map<Cid, Boolean> sentEarly = new HashMap<>();
 
-  private boolean hasVouchers;
-  private long openBytes;
+  private boolean hasSignedDescendants;
+  private long unauthenticatedBytes;
   private long bytes;
 
   private record Entry(BlockHeader header, ChainSegment segment) {}
@@ -67,16 +67,16 @@ public final class SendPlan {
       queue.add(new Entry(headerOf(next.get()), segment));
       bytes += segment.bytes();
     } else {
-      remember(segment);
+      retainSent(segment);
     }
   }
 
-  private void remember(ChainSegment segment) {
-    segment.end();
-    done.add(segment);
+  private void retainSent(ChainSegment segment) {
+    segment.release();
+    sentSegments.add(segment);
     sentBytes += segment.bytes();
     while (sentBytes > SENT_BYTES_MAX) {
-      sentBytes -= done.remove().bytes();
+      sentBytes -= sentSegments.remove().bytes();
     }
   }
 
@@ -84,11 +84,11 @@ public final class SendPlan {
    * Adds the signed descendants that authenticate a block. They are higher, so they follow the
    * block.
    */
-  private void vouch(BlockHeader header) {
-    List<Cid> vouchers = view.vouchers(header.cid());
-    if (!vouchers.isEmpty()) {
-      hasVouchers = true;
-      add(Chains.sorted(view, vouchers));
+  private void addSignedDescendants(BlockHeader header) {
+    List<Cid> descendants = view.vouchers(header.cid());
+    if (!descendants.isEmpty()) {
+      hasSignedDescendants = true;
+      add(Chains.sorted(view, descendants));
     }
   }
 
@@ -102,12 +102,12 @@ public final class SendPlan {
    * Returns true if the plan contains or contained a signed descendant that lacks a dependency
    * locally. The peer may have that dependency.
    */
-  public boolean hasVouchers() {
-    return hasVouchers;
+  public boolean hasSignedDescendants() {
+    return hasSignedDescendants;
   }
 
   public boolean isEmpty() {
-    return putBack.isEmpty() && ahead.isEmpty() && queue.isEmpty();
+    return putBack.isEmpty() && earlyQueue.isEmpty() && queue.isEmpty();
   }
 
   /** Removes and returns the next block, or empty at the end. */
@@ -115,48 +115,50 @@ public final class SendPlan {
     if (!putBack.isEmpty()) {
       return Optional.of(putBack.removeFirst());
     }
-    while (ahead.isEmpty() && openBytes > OPEN_BYTES_MAX && !open.isEmpty()) {
-      vouchAhead();
+    while (earlyQueue.isEmpty()
+        && unauthenticatedBytes > UNAUTHENTICATED_BYTES_MAX
+        && !unauthenticated.isEmpty()) {
+      scheduleEarlySignature();
     }
-    if (!ahead.isEmpty()) {
-      return Optional.of(ahead.removeFirst());
+    if (!earlyQueue.isEmpty()) {
+      return Optional.of(earlyQueue.removeFirst());
     }
     Entry entry = queue.poll();
     if (entry == null) {
       return Optional.empty();
     }
-    goOn(entry);
+    advance(entry);
     while (!queue.isEmpty() && queue.peek().header().cid().equals(entry.header().cid())) {
-      goOn(queue.remove()); // the block is in two segments
+      advance(queue.remove()); // the block is in two segments
     }
-    vouch(entry.header());
+    addSignedDescendants(entry.header());
     return Optional.of(entry.header());
   }
 
   /** Schedules the signed descendants of the block that has been unauthenticated longest. */
-  private void vouchAhead() {
-    Iterator<BlockHeader> longest = open.values().iterator();
-    BlockHeader end = longest.next();
-    longest.remove();
-    for (BlockHeader voucher : Chains.vouchers(view, end)) {
-      ahead.add(voucher);
-      vouched.put(voucher.cid(), true);
+  private void scheduleEarlySignature() {
+    Iterator<BlockHeader> oldest = unauthenticated.values().iterator();
+    BlockHeader end = oldest.next();
+    oldest.remove();
+    for (BlockHeader descendant : Chains.pathToSignedDescendant(view, end)) {
+      earlyQueue.add(descendant);
+      sentEarly.put(descendant.cid(), true);
     }
   }
 
   /** Records a block that is included in a sent pack. */
-  void sent(BlockHeader header, boolean isSigned, int length) {
-    header.back().ifPresent(open::remove);
-    Boolean isAhead = vouched.remove(header.cid());
-    if (isAhead != null && isAhead) {
-      vouched.put(header.cid(), false);
-    } else if (isAhead == null && !isSigned) {
-      open.put(header.cid(), header);
+  void markSent(BlockHeader header, boolean isSigned, int length) {
+    header.back().ifPresent(unauthenticated::remove);
+    Boolean isEarly = sentEarly.remove(header.cid());
+    if (isEarly != null && isEarly) {
+      sentEarly.put(header.cid(), false);
+    } else if (isEarly == null && !isSigned) {
+      unauthenticated.put(header.cid(), header);
     }
-    openBytes = open.isEmpty() ? 0 : openBytes + length;
+    unauthenticatedBytes = unauthenticated.isEmpty() ? 0 : unauthenticatedBytes + length;
   }
 
-  private void goOn(Entry entry) {
+  private void advance(Entry entry) {
     bytes -= entry.segment().bytes();
     entry.segment().advance();
     add(entry.segment());
@@ -178,7 +180,7 @@ public final class SendPlan {
 
   /** Returns true if the block is part of this plan or was recently sent by it. */
   public boolean covers(BlockHeader block) {
-    return done.stream().anyMatch(segment -> segment.covers(block))
+    return sentSegments.stream().anyMatch(segment -> segment.covers(block))
         || queue.stream().anyMatch(entry -> entry.segment().covers(block));
   }
 }

@@ -26,7 +26,7 @@ public final class TipTable {
   public List<Tip> of(long author8) {
     int from = firstAtLeast(author8);
     int to = from;
-    while (to < tips.size() && name(to) == author8) {
+    while (to < tips.size() && author8At(to) == author8) {
       to++;
     }
     return tips.subList(from, to);
@@ -44,7 +44,7 @@ public final class TipTable {
     int high = tips.size();
     while (low < high) {
       int middle = (low + high) >>> 1;
-      if (Long.compareUnsigned(name(middle), author8) < 0) {
+      if (Long.compareUnsigned(author8At(middle), author8) < 0) {
         low = middle + 1;
       } else {
         high = middle;
@@ -53,7 +53,7 @@ public final class TipTable {
     return low;
   }
 
-  public long name(int index) {
+  public long author8At(int index) {
     return tips.get(index).author().prefix64();
   }
 }

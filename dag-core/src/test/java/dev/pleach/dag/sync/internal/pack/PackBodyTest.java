@@ -41,18 +41,18 @@ class PackBodyTest {
     List<String> lines = new ArrayList<>();
     lines.add("chain: " + hex(MessageSamples.compact(MessageSamples.CHAIN).body()));
     lines.add("from the second: " + hex(compact(blocks(MessageSamples.CHAIN).subList(1, 3))));
-    lines.add("two authors: " + hex(compact(woven())));
+    lines.add("two authors: " + hex(compact(twoAuthorHistory())));
     Goldens.assertSame("packs.txt", lines);
   }
 
   @Test
-  void goldens_readAsTheirBlocks() {
+  void goldens_decodeToTheirBlocks() {
     List<String> lines = Goldens.lines("packs.txt");
     assertThat(cids(lines.get(0)))
         .isEqualTo(blocks(MessageSamples.CHAIN).stream().map(Block::cid).toList());
     assertThat(cids(lines.get(1)))
         .isEqualTo(blocks(MessageSamples.CHAIN).subList(1, 3).stream().map(Block::cid).toList());
-    assertThat(cids(lines.get(2))).isEqualTo(woven().stream().map(Block::cid).toList());
+    assertThat(cids(lines.get(2))).isEqualTo(twoAuthorHistory().stream().map(Block::cid).toList());
   }
 
   private static List<Cid> cids(String line) {
@@ -72,7 +72,7 @@ class PackBodyTest {
    * Returns blocks with two authors, a merge, an authority frontier, a block without ops and
    * another payload type.
    */
-  private static List<Block> woven() {
+  private static List<Block> twoAuthorHistory() {
     AuthorId one = author(1);
     AuthorId two = author(2);
     Cid authority = Cid.ofDagCbor(new byte[] {1});
@@ -99,7 +99,7 @@ class PackBodyTest {
   // ---- round trips ----
 
   @Property(tries = 300)
-  void anyLegalRun_comesBack(@ForAll long seed) {
+  void encode_anyValidRun_roundTrips(@ForAll long seed) {
     Random random = new Random(seed);
     List<Block> history = history(random, 1 + random.nextInt(60));
     int from = random.nextInt(history.size());
@@ -107,8 +107,7 @@ class PackBodyTest {
     PackContent records = new PackContent();
     run.forEach(
         block ->
-            assertThat(records.addIfRoom(new SignedBlock(block, Optional.empty()), 1 << 20))
-                .isTrue());
+            assertThat(records.tryAdd(new SignedBlock(block, Optional.empty()), 1 << 20)).isTrue());
     PackBody body = records.toBody(new boolean[run.size()]);
     assertThat(body.enc()).isEqualTo(Message.ENC_COMPACT);
     assertBlocks(body.read(DOC), run);
@@ -120,7 +119,7 @@ class PackBodyTest {
   }
 
   @Property(tries = 300)
-  void aRunThatRepeatsItself_comesBack(@ForAll long seed) {
+  void encode_runWithDuplicateBlocks_roundTrips(@ForAll long seed) {
     Random random = new Random(seed);
     List<Block> run = new ArrayList<>(history(random, 1 + random.nextInt(40)));
     for (int i = random.nextInt(4); i >= 0; i--) {
@@ -128,7 +127,7 @@ class PackBodyTest {
       run.add(from + random.nextInt(run.size() - from) + 1, run.get(from));
     }
     PackContent records = new PackContent();
-    run.forEach(block -> assertThat(records.addIfRoom(unsigned(block), 1 << 20)).isTrue());
+    run.forEach(block -> assertThat(records.tryAdd(unsigned(block), 1 << 20)).isTrue());
     PackBody body = records.toBody(new boolean[run.size()]);
     assertThat(body.enc()).isEqualTo(Message.ENC_COMPACT);
     assertBlocks(body.read(DOC), run);
@@ -165,12 +164,12 @@ class PackBodyTest {
       random.nextBytes(payload);
       int ops = random.nextInt(3) == 0 ? random.nextInt(65_536) : 1;
       Block plain = Block.append(author, DOC, back, parents, ops, payload);
-      blocks.add(random.nextInt(5) == 0 ? adorned(plain, random) : plain);
+      blocks.add(random.nextInt(5) == 0 ? withAuthorityAndType(plain, random) : plain);
     }
     return blocks.stream().distinct().toList();
   }
 
-  private static Block adorned(Block plain, Random random) {
+  private static Block withAuthorityAndType(Block plain, Random random) {
     List<Cid> authority = new ArrayList<>();
     for (int i = random.nextInt(3); i >= 0; i--) {
       authority.add(Cid.ofDagCbor(new byte[] {(byte) i}));
@@ -191,9 +190,9 @@ class PackBodyTest {
   }
 
   @Test
-  void aBlockThatBreaksTheStructure_isSaidPlainly_andItsPackEndsThere() {
+  void encode_blockWithInvalidStructure_startsPlainPack() {
     Block first = Block.append(author(1), DOC, Optional.empty(), List.of(), 1, new byte[0]);
-    Block liar =
+    Block invalid =
         Block.of(
             new BlockFields(
                 author(1),
@@ -208,8 +207,8 @@ class PackBodyTest {
                 2,
                 0));
     PackContent records = new PackContent();
-    assertThat(records.addIfRoom(unsigned(first), 1_000)).isTrue();
-    assertThat(records.addIfRoom(unsigned(liar), 1_000)).isFalse();
+    assertThat(records.tryAdd(unsigned(first), 1_000)).isTrue();
+    assertThat(records.tryAdd(unsigned(invalid), 1_000)).isFalse();
     assertBlocks(records.toBody(new boolean[1]).read(DOC), List.of(first));
     Block orphan =
         Block.of(
@@ -226,14 +225,14 @@ class PackBodyTest {
                 1,
                 0));
     PackContent plain = new PackContent();
-    assertThat(plain.addIfRoom(unsigned(orphan), 1_000)).isTrue();
+    assertThat(plain.tryAdd(unsigned(orphan), 1_000)).isTrue();
     PackBody body = plain.toBody(new boolean[1]);
     assertThat(body.enc()).isEqualTo(Message.ENC_PLAIN);
     assertBlocks(body.read(DOC), List.of(orphan));
   }
 
   @Test
-  void aKeystroke_costsAFewBytes() {
+  void compact_keystrokeBlock_takesAFewBytes() {
     List<Block> chain = chain(1_000, new byte[] {1, 0, 'a'});
     int bytes = compact(chain).length;
     long blockBytes = chain.stream().mapToLong(Block::length).sum();
@@ -244,27 +243,27 @@ class PackBodyTest {
   // ---- bounds ----
 
   @Test
-  void room_isKeptToTheByte() {
+  void tryAdd_byteLimit_isExact() {
     List<Block> chain = chain(10, new byte[] {1, 0, 'a'});
     int length = compact(chain).length;
-    for (int room : new int[] {length - 1, length}) {
+    for (int capacity : new int[] {length - 1, length}) {
       PackContent records = new PackContent();
       int added = 0;
       for (Block block : chain) {
-        added += records.addIfRoom(unsigned(block), room) ? 1 : 0;
+        added += records.tryAdd(unsigned(block), capacity) ? 1 : 0;
       }
-      assertThat(added).isEqualTo(room == length ? 10 : 9);
+      assertThat(added).isEqualTo(capacity == length ? 10 : 9);
     }
   }
 
   @Test
-  void records_atTheLimitAndOnePast() {
+  void records_aboveLimit_areRefused() {
     List<Block> chain = chain(PackContent.RECORDS_MAX + 1, new byte[0]);
     PackContent records = new PackContent();
     for (int i = 0; i < PackContent.RECORDS_MAX; i++) {
-      assertThat(records.addIfRoom(unsigned(chain.get(i)), Long.MAX_VALUE)).isTrue();
+      assertThat(records.tryAdd(unsigned(chain.get(i)), Long.MAX_VALUE)).isTrue();
     }
-    assertThat(records.addIfRoom(unsigned(chain.get(PackContent.RECORDS_MAX)), Long.MAX_VALUE))
+    assertThat(records.tryAdd(unsigned(chain.get(PackContent.RECORDS_MAX)), Long.MAX_VALUE))
         .isFalse();
     byte[] body = records.toBody(new boolean[PackContent.RECORDS_MAX]).body();
     assertThat(read(1, 0, body).value()).isPresent();
@@ -293,7 +292,7 @@ class PackBodyTest {
   }
 
   @Test
-  void b8_aBomb_isNeverInflatedBeyondItsBound() {
+  void b8_decompressionBomb_isNotInflatedBeyondLimit() {
     byte[] bomb = bombOf(Deflation.RAW_BYTES_MAX + 1);
     assertThat(read(1, Deflation.RAW_BYTES_MAX + 1, bomb).refusal().orElseThrow())
         .contains("claim");
@@ -304,7 +303,7 @@ class PackBodyTest {
   }
 
   @Test
-  void b9_recordsThatGrowTheMost_costBoundedMemory() {
+  void b9_recordsWithMaximumExpansion_useBoundedMemory() {
     // Sixteen parents encoded as distances expand each record from 20 bytes to 700 bytes.
     List<Block> wide = new ArrayList<>();
     Optional<Block> back = Optional.empty();
@@ -335,7 +334,7 @@ class PackBodyTest {
   }
 
   @Test
-  void whatDeflatesTooWell_isSentWithinTheRatio() {
+  void deflate_highlyCompressibleBody_staysWithinRatioLimit() {
     byte[] zeros = new byte[200_000];
     byte[] deflated = Deflation.deflate(zeros).orElseThrow();
     assertThat(deflated.length).isBetween(zeros.length / 64, zeros.length / 7);
@@ -345,13 +344,13 @@ class PackBodyTest {
   // ---- untrusted bytes ----
 
   @Property(tries = 3_000)
-  void randomBytes_areATypedFailure(@ForAll byte[] bytes, @ForAll long seed) {
+  void read_randomBytes_neverThrows(@ForAll byte[] bytes, @ForAll long seed) {
     Random random = new Random(seed);
     read(random.nextInt(3), random.nextBoolean() ? 0 : random.nextInt(5_000), bytes);
   }
 
   @Property(tries = 2_000)
-  void mutatedBodies_areATypedFailureOrBlocks(@ForAll long seed) {
+  void read_mutatedBody_returnsFailureOrValidBlocks(@ForAll long seed) {
     Random random = new Random(seed);
     byte[] body = compact(history(random, 1 + random.nextInt(12)));
     for (int i = random.nextInt(3); i >= 0; i--) {
