@@ -9,11 +9,11 @@ import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.internal.compare.ActiveScopeComparisons;
 import dev.pleach.dag.sync.internal.compare.ScopeReconciler;
 import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
-import dev.pleach.dag.sync.internal.session.Charge;
+import dev.pleach.dag.sync.internal.session.CreditCharge;
 import dev.pleach.dag.sync.internal.session.Exchange;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
 import dev.pleach.dag.sync.internal.session.Outbox;
-import dev.pleach.dag.sync.internal.session.Reassembly;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
@@ -85,7 +85,7 @@ public final class PeerSession {
   private final DocumentExchangeManager documents;
   private final ScopeReconciler scopeExchanges;
   private final ActiveScopeComparisons comparisons;
-  private final Reassembly reassembler = new Reassembly();
+  private final FrameReassembler reassembler = new FrameReassembler();
   private final List<Timer> timers;
   private boolean isBlocked;
   private boolean hasPeerHello;
@@ -148,7 +148,7 @@ public final class PeerSession {
         // Both sides periodically send their scope digests.
         new Timer(() -> digestAt, this::runAntiEntropyRound),
         // The peer has sent nothing for a long time.
-        new Timer(context.faults()::silentAt, context.faults()::silent),
+        new Timer(context.faults()::silenceDeadline, context.faults()::onSilence),
         // The peer has read nothing for a long time.
         new Timer(this::stallDeadline, this::suspend),
         // A document exchange has received no answer.
@@ -167,23 +167,23 @@ public final class PeerSession {
 
   /** Starts the session by sending HELLO. Call this method when the connection is open. */
   public void start(long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     lastReadAt = nowNanos;
-    context.faults().heard();
+    context.faults().recordActivity();
     List<SharedScope> attached = scopeExchanges.scopesToSketchWithHello();
     sendHello(attached);
     scopeExchanges.sketches().attach(attached);
-    digestAt = nowNanos + context.aboutAsLongAs(context.options().digestIntervalNanos());
+    digestAt = nowNanos + context.randomize(context.options().digestIntervalNanos());
   }
 
   /** Handles a frame that was received from the peer. */
   public void frame(byte[] frame, long nowNanos) {
-    context.at(nowNanos);
-    context.faults().heard();
+    context.setNow(nowNanos);
+    context.faults().recordActivity();
     Decoded<FrameCodec.Frame> read = FrameCodec.read(frame);
     Decoded<Optional<byte[]>> reassembled =
         read instanceof Decoded.Ok<FrameCodec.Frame> ok
-            ? reassembler.take(ok.get())
+            ? reassembler.accept(ok.get())
             : new Decoded.Bad<>(read.refusal().orElse(""));
     if (frame.length > context.options().frameBytesMax()) {
       rejectMalformed("a frame of " + frame.length + " bytes");
@@ -205,7 +205,7 @@ public final class PeerSession {
 
   /** Reports that the connection accepts frames again. */
   public void writable(long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     isBlocked = false;
     runPendingWork();
   }
@@ -216,7 +216,7 @@ public final class PeerSession {
    * @throws IllegalArgumentException if no delivery with that number is pending
    */
   public void stored(DeliveryResult result, long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     documents.onStored(result);
     runPendingWork();
   }
@@ -229,7 +229,7 @@ public final class PeerSession {
    * @param blocks the blocks in topological order
    */
   public void appended(DocumentId document, List<SignedBlock> blocks, long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     documents.onAppended(document, blocks);
     runPendingWork();
   }
@@ -244,7 +244,7 @@ public final class PeerSession {
 
   /** Reports that the set of joined scopes has changed. */
   public void scopesChanged(long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     if (hasPeerHello) {
       scopeExchanges.scopesChanged();
     }
@@ -253,7 +253,7 @@ public final class PeerSession {
 
   /** Works like {@link #scopesChanged}, but examines only the one scope that was joined or left. */
   public void scopeChanged(ScopeId scope, long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     if (hasPeerHello) {
       scopeExchanges.scopeChanged(scope);
     }
@@ -262,7 +262,7 @@ public final class PeerSession {
 
   /** Schedules a document to be synced with the peer soon. */
   public void wish(DocumentId document, long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     documents.schedule(document);
     runPendingWork();
   }
@@ -272,7 +272,7 @@ public final class PeerSession {
    * scope that is equal, either immediately or after its differences have been synced.
    */
   public void compare(long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     scopeExchanges.compare();
     runPendingWork();
   }
@@ -282,7 +282,7 @@ public final class PeerSession {
    * SessionOutput.WakeAt}, and may be called at any other time.
    */
   public void tick(long nowNanos) {
-    context.at(nowNanos);
+    context.setNow(nowNanos);
     reportedWakeAt = Long.MAX_VALUE;
     for (Timer timer : timers) {
       if (timer.due().getAsLong() <= nowNanos) {
@@ -393,45 +393,45 @@ public final class PeerSession {
 
   private void runPendingWork() {
     resumeIfReadable();
-    context.giveBack();
+    context.releaseDeferredCharges();
     documents.runPendingWork();
     scopeExchanges.compareIdleScopes();
-    scopes.sayWaiting();
+    scopes.flushClaims();
   }
 
   private void runAntiEntropyRound() {
-    digestAt = context.now() + context.aboutAsLongAs(context.options().digestIntervalNanos());
-    scopes.sayRound();
+    digestAt = context.now() + context.randomize(context.options().digestIntervalNanos());
+    scopes.sendRoundClaims();
     scopeExchanges.sketches().audit();
   }
 
   private long stallDeadline() {
-    boolean isWaiting = context.outbox().hasBacklog() && !context.outbox().isMute();
+    boolean isWaiting = context.outbox().hasBacklog() && !context.outbox().isSuspended();
     return isWaiting ? lastReadAt + STALL_NANOS : Long.MAX_VALUE;
   }
 
   /** Drops all queued work for a peer that reads nothing. Sync restarts when the peer reads. */
   private void suspend() {
-    context.outbox().mute();
+    context.outbox().suspend();
     documents.suspend();
     comparisons.suspend();
   }
 
   private void resumeIfReadable() {
-    if (context.outbox().isMute() && !isBlocked && context.outbox().isOpen()) {
-      context.outbox().unmute();
+    if (context.outbox().isSuspended() && !isBlocked && context.outbox().hasCredit()) {
+      context.outbox().resume();
       lastReadAt = context.now();
-      scopes.sayAll();
+      scopes.sendAllClaims();
     }
   }
 
   /** Sends HELLO, which announces that sketches of the given scopes follow. */
   private void sendHello(List<SharedScope> following) {
     SessionOptions options = context.options();
-    boolean usesSketch = scopes.areMany();
+    boolean usesSketch = scopes.usesSketch();
     context
         .outbox()
-        .control(
+        .sendControl(
             new Message.Hello(
                 PROTO,
                 context.caps() | (hasPeerHello ? Message.CAP_GREETED : 0),
@@ -459,7 +459,7 @@ public final class PeerSession {
     }
     Message message = decoded.orThrow();
     if (message instanceof Message.Hello hello && hello.nonce().equals(scopes.ownNonce())) {
-      context.fault(
+      context.reportFault(
           SessionOutput.Severity.MINOR,
           SessionOutput.Cause.CONFUSION,
           "sent this side's own HELLO back");
@@ -477,8 +477,8 @@ public final class PeerSession {
   }
 
   private void chargeAndHandle(Message message, int cost) {
-    Charge charge = new Charge(context, cost);
-    if (cost > 0 && !context.connection().window().arrived(cost)) {
+    CreditCharge charge = new CreditCharge(context, cost);
+    if (cost > 0 && !context.connection().window().recordReceived(cost)) {
       close(SessionOutput.Cause.FLOOD, "sends more than it was granted");
       return;
     }
@@ -489,21 +489,21 @@ public final class PeerSession {
         exchange.isPresent()
             && exchange.get().xid() == message.xid()
             && !(message instanceof Message.ScopeDiff); // SCOPE_DIFF ends its own exchange
-    if (cost > 0 && isOfExchange && !charge.belongsTo(exchange.orElseThrow())) {
-      context.fault(
+    if (cost > 0 && isOfExchange && !charge.assignTo(exchange.orElseThrow())) {
+      context.reportFault(
           SessionOutput.Severity.GRAVE,
           SessionOutput.Cause.FLOOD,
           "passes the window of an exchange");
     }
-    context.dealtWith(charge);
+    context.releaseOrDefer(charge);
   }
 
   private Optional<Exchange> exchangeOf(Message message) {
     return documents.exchange(message.xid()).or(() -> comparisons.exchange(message.xid()));
   }
 
-  private void handle(Message message, Charge charge) {
-    if (context.outbox().isMute() && !isHandledWhileSuspended(message.type())) {
+  private void handle(Message message, CreditCharge charge) {
+    if (context.outbox().isSuspended() && !isHandledWhileSuspended(message.type())) {
       return;
     }
     switch (message.type()) {
@@ -543,7 +543,7 @@ public final class PeerSession {
 
   private void onHello(Message.Hello hello) {
     if (hello.proto() != PROTO || hello.maxFrame() < FRAME_BYTES_MIN) {
-      context.err(ErrorCode.UNSUPPORTED, 0, "protocol " + hello.proto());
+      context.sendError(ErrorCode.UNSUPPORTED, 0, "protocol " + hello.proto());
       close(
           SessionOutput.Cause.CONFUSION,
           "speaks protocol " + hello.proto() + " in frames of " + hello.maxFrame());
@@ -551,34 +551,34 @@ public final class PeerSession {
     }
     hasPeerHello = true;
     helloAt = Long.MAX_VALUE;
-    context.greeted(hello.caps(), hello.maxFrame(), hello.credit());
+    context.applyHello(hello.caps(), hello.maxFrame(), hello.credit());
     if (hello.timeOfDay() > 0) {
       context.memory().timeOfDay(hello.timeOfDay());
     }
     if (hello.form() > Message.FORMS_MASKED + Message.FORM_SKETCH) {
-      context.err(ErrorCode.UNSUPPORTED, 0, "HELLO of form " + hello.form());
+      context.sendError(ErrorCode.UNSUPPORTED, 0, "HELLO of form " + hello.form());
     }
-    List<SharedScope> found = scopes.greeted(hello);
+    List<SharedScope> found = scopes.onHello(hello);
     // A sketch reveals which scopes differ; the listener decodes it first and sends their digests.
     hello
         .sketch()
         .ifPresent(claimSketch -> scopeExchanges.onClaimSketch(claimSketch, !context.isDialler()));
-    scopes.sayRest();
+    scopes.sendClaimsAfterHello();
     hello.following().names().forEach(scopeExchanges::awaitSketch);
     scopeExchanges.compareAfterHello(found);
   }
 
   private void onCredit(Message.Credit credit) {
     if (credit.xid() == 0) {
-      context.connection().granted(credit.bytes());
+      context.connection().grant(credit.bytes());
     } else {
       exchangeOf(credit)
           .filter(exchange -> exchange.xid() == credit.xid())
           .ifPresent(
               exchange -> {
-                exchange.credit().granted(credit.bytes());
-                context.outbox().granted(exchange.credit());
-                exchange.granted(context.now());
+                exchange.credit().grant(credit.bytes());
+                context.outbox().onCreditGranted(exchange.credit());
+                exchange.onCreditGranted(context.now());
               });
     }
   }
@@ -590,13 +590,13 @@ public final class PeerSession {
   }
 
   private void rejectMalformed(String reason) {
-    context.err(ErrorCode.GARBAGE, 0, "");
-    context.garbage(reason);
+    context.sendError(ErrorCode.GARBAGE, 0, "");
+    context.reportMalformed(reason);
   }
 
   private void close(SessionOutput.Cause cause, String reason) {
     isClosed = true;
-    context.fault(SessionOutput.Severity.GRAVE, cause, reason);
+    context.reportFault(SessionOutput.Severity.GRAVE, cause, reason);
     context.output(new SessionOutput.Close(reason));
   }
 }

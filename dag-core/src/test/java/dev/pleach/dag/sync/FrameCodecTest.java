@@ -3,7 +3,7 @@ package dev.pleach.dag.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.codec.Decoded;
-import dev.pleach.dag.sync.internal.session.Reassembly;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -24,8 +24,8 @@ class FrameCodecTest {
     return bytes;
   }
 
-  private static Optional<byte[]> accept(Reassembly reassembler, byte[] frame) {
-    return reassembler.take(FrameCodec.read(frame).orThrow()).orThrow();
+  private static Optional<byte[]> accept(FrameReassembler reassembler, byte[] frame) {
+    return reassembler.accept(FrameCodec.read(frame).orThrow()).orThrow();
   }
 
   @Test
@@ -52,16 +52,16 @@ class FrameCodecTest {
     List<byte[]> frames = new ArrayList<>(FrameCodec.cut(message, 7, 1_024));
     Collections.shuffle(frames, random);
     frames.add(random.nextInt(frames.size()), frames.get(0));
-    Reassembly reassembler = new Reassembly();
+    FrameReassembler reassembler = new FrameReassembler();
     List<byte[]> complete = new ArrayList<>();
     frames.forEach(frame -> accept(reassembler, frame).ifPresent(complete::add));
     assertThat(complete).containsExactly(message);
-    assertThat(reassembler.halfReceived()).isZero();
+    assertThat(reassembler.partialCount()).isZero();
   }
 
   @Test
   void reassembly_ninthPartialMessage_evictsOldest() {
-    Reassembly reassembler = new Reassembly();
+    FrameReassembler reassembler = new FrameReassembler();
     List<List<byte[]>> cut = new ArrayList<>();
     for (int i = 0; i < 9; i++) {
       cut.add(FrameCodec.cut(message(1_500), i, 1_024));
@@ -69,9 +69,9 @@ class FrameCodecTest {
     for (int i = 0; i < 8; i++) {
       accept(reassembler, cut.get(i).get(0));
     }
-    assertThat(reassembler.halfReceived()).isEqualTo(8);
+    assertThat(reassembler.partialCount()).isEqualTo(8);
     accept(reassembler, cut.get(8).get(0));
-    assertThat(reassembler.halfReceived()).isEqualTo(8);
+    assertThat(reassembler.partialCount()).isEqualTo(8);
     assertThat(accept(reassembler, cut.get(8).get(1))).isPresent();
     assertThat(accept(reassembler, cut.get(1).get(1))).isPresent();
     assertThat(accept(reassembler, cut.get(0).get(1))).isEmpty();
@@ -84,10 +84,10 @@ class FrameCodecTest {
   }
 
   private static Decoded<Optional<byte[]>> join(int length) {
-    Reassembly reassembler = new Reassembly();
+    FrameReassembler reassembler = new FrameReassembler();
     Decoded<Optional<byte[]>> last = new Decoded.Bad<>("no frame");
     for (byte[] frame : FrameCodec.cut(new byte[length], 1, 65_536)) {
-      last = reassembler.take(FrameCodec.read(frame).orThrow());
+      last = reassembler.accept(FrameCodec.read(frame).orThrow());
     }
     return last;
   }
@@ -106,10 +106,10 @@ class FrameCodecTest {
 
   @Property(tries = 2_000)
   void readAndReassemble_randomFrames_neverThrow(@ForAll @Size(max = 20) List<byte[]> frames) {
-    Reassembly reassembler = new Reassembly();
+    FrameReassembler reassembler = new FrameReassembler();
     for (byte[] frame : frames) {
-      FrameCodec.read(frame).value().ifPresent(reassembler::take);
+      FrameCodec.read(frame).value().ifPresent(reassembler::accept);
     }
-    assertThat(reassembler.halfReceived()).isLessThanOrEqualTo(8);
+    assertThat(reassembler.partialCount()).isLessThanOrEqualTo(8);
   }
 }

@@ -13,8 +13,8 @@ import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.dag.sync.TestReplica.TestScope;
 import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
-import dev.pleach.dag.sync.internal.session.Reassembly;
-import dev.pleach.dag.sync.internal.session.RepeatedFaults;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
+import dev.pleach.dag.sync.internal.session.PeerFaultCounter;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +49,7 @@ class HostilePeerTest {
           true,
           alice,
           random::nextLong);
-  private final Reassembly tap = new Reassembly();
+  private final FrameReassembler tap = new FrameReassembler();
   private final List<Message> sent = new ArrayList<>();
   private final List<SessionOutput.PeerFault> faults = new ArrayList<>();
   private final List<Delivery> deliveries = new ArrayList<>();
@@ -61,7 +61,7 @@ class HostilePeerTest {
     for (Optional<SessionOutput> next = session.poll(); next.isPresent(); next = session.poll()) {
       SessionOutput output = next.get();
       if (output instanceof SessionOutput.Send send) {
-        tap.take(FrameCodec.read(send.frame()).orThrow())
+        tap.accept(FrameCodec.read(send.frame()).orThrow())
             .orThrow()
             .ifPresent(bytes -> sent.add(MessageCodec.decode(bytes).orThrow()));
       } else if (output instanceof SessionOutput.PeerFault fault) {
@@ -218,7 +218,7 @@ class HostilePeerTest {
     assertThat(sent(Message.Need.class)).hasSize(2);
     assertThat(sent(Message.Reset.class)).contains(new Message.Reset(2, ErrorCode.LIMIT.number()));
     assertThat(faults).as("message loss can cause the same failure").isEmpty();
-    for (int i = 1; i < RepeatedFaults.CLAIMS_MAX; i++) {
+    for (int i = 1; i < PeerFaultCounter.CLAIMS_MAX; i++) {
       announceFalseHeads(2 + 2 * i);
     }
     assertThat(faults)

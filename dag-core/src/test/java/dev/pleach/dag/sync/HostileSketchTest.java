@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.Symbols;
 import dev.pleach.dag.sync.TestReplica.TestScope;
-import dev.pleach.dag.sync.internal.session.Reassembly;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,7 +34,7 @@ class HostileSketchTest {
           true,
           alice,
           random::nextLong);
-  private final Reassembly tap = new Reassembly();
+  private final FrameReassembler tap = new FrameReassembler();
   private final List<Message> sent = new ArrayList<>();
   private final List<String> faults = new ArrayList<>();
   private long now = 5 * SyncSimulation.SECOND;
@@ -56,7 +56,7 @@ class HostileSketchTest {
   private void drain() {
     for (Optional<SessionOutput> next = session.poll(); next.isPresent(); next = session.poll()) {
       if (next.get() instanceof SessionOutput.Send send) {
-        tap.take(FrameCodec.read(send.frame()).orThrow())
+        tap.accept(FrameCodec.read(send.frame()).orThrow())
             .orThrow()
             .ifPresent(bytes -> sent.add(MessageCodec.decode(bytes).orThrow()));
       } else if (next.get() instanceof SessionOutput.PeerFault fault) {

@@ -10,8 +10,8 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.internal.session.ExchangeCredit;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
 import dev.pleach.dag.sync.internal.session.Outbox;
-import dev.pleach.dag.sync.internal.session.Reassembly;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +40,7 @@ class NonReadingPeerTest {
   private final TestReplica mallory = new TestReplica(TestReplica.keyOf("mallory"));
   private final Random random = new Random(3);
   private final List<Message> sentMessages = new ArrayList<>();
-  private final Reassembly tap = new Reassembly();
+  private final FrameReassembler tap = new FrameReassembler();
   private long now = 5 * SyncSimulation.SECOND;
   private long wakeAt = Long.MAX_VALUE;
   private boolean isPeerReading = true;
@@ -74,7 +74,7 @@ class NonReadingPeerTest {
   private void drain(PeerSession session) {
     for (Optional<SessionOutput> next = session.poll(); next.isPresent(); next = session.poll()) {
       if (next.get() instanceof SessionOutput.Send send) {
-        tap.take(FrameCodec.read(send.frame()).orThrow())
+        tap.accept(FrameCodec.read(send.frame()).orThrow())
             .orThrow()
             .ifPresent(bytes -> sentMessages.add(MessageCodec.decode(bytes).orThrow()));
         if (!isPeerReading) {
@@ -303,7 +303,7 @@ class NonReadingPeerTest {
       receive(session, new Message.ScopeList(nextXid, tags(replica), 0, true, items));
       lookups = replica.lookups - before;
     } while (sentMessages.stream().anyMatch(Message.Pack.class::isInstance));
-    assertThat(lookups).isBetween(1L, 5L * Outbox.VAIN_MAX);
+    assertThat(lookups).isBetween(1L, 5L * Outbox.EMPTY_POLLS_MAX);
     advanceTime(session, SyncSimulation.SECOND);
     assertThat(session.isIdle()).isTrue();
   }
@@ -491,12 +491,12 @@ class NonReadingPeerTest {
   void outbox_tooManyCredits_dropsOldestButNotConnectionCredit() {
     Outbox outbox = new Outbox(65_536, new ExchangeCredit(0, 0, 0));
     for (long xid = 0; xid <= 2L * Outbox.CREDITS_MAX; xid++) {
-      outbox.control(new Message.Credit(xid, 1));
+      outbox.sendControl(new Message.Credit(xid, 1));
     }
     List<Message.Credit> credits = new ArrayList<>();
     for (Optional<byte[]> f = outbox.nextFrame(0); f.isPresent(); f = outbox.nextFrame(0)) {
       byte[] message =
-          new Reassembly().take(FrameCodec.read(f.get()).orThrow()).orThrow().orElseThrow();
+          new FrameReassembler().accept(FrameCodec.read(f.get()).orThrow()).orThrow().orElseThrow();
       credits.add((Message.Credit) MessageCodec.decode(message).orThrow());
     }
     assertThat(credits).hasSize(Outbox.CREDITS_MAX);

@@ -3,7 +3,7 @@ package dev.pleach.dag.sync;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.sync.TestReplica.TestScope;
-import dev.pleach.dag.sync.internal.session.Reassembly;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,11 +41,11 @@ class ScopeClaimPrivacyTest {
     session.start(0);
     Message hello = new Message.Hello(1, 0, 65_536, 1 << 20, NONCE, Message.FORM_LIST, claims);
     FrameCodec.cut(MessageCodec.encode(hello), 0, 65_536).forEach(frame -> session.frame(frame, 1));
-    Reassembly tap = new Reassembly();
+    FrameReassembler tap = new FrameReassembler();
     List<Message> sent = new ArrayList<>();
     for (Optional<SessionOutput> next = session.poll(); next.isPresent(); next = session.poll()) {
       if (next.get() instanceof SessionOutput.Send send) {
-        tap.take(FrameCodec.read(send.frame()).orThrow())
+        tap.accept(FrameCodec.read(send.frame()).orThrow())
             .orThrow()
             .ifPresent(bytes -> sent.add(MessageCodec.decode(bytes).orThrow()));
       }

@@ -7,7 +7,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.TestReplica.TestScope;
 import dev.pleach.dag.sync.internal.pack.PackBody;
-import dev.pleach.dag.sync.internal.session.Reassembly;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -73,7 +73,7 @@ final class SyncSimulation {
   final class Link {
     final String[] names;
     final PeerSession[] sessions = new PeerSession[2];
-    final Reassembly[] taps = {new Reassembly(), new Reassembly()};
+    final FrameReassembler[] taps = {new FrameReassembler(), new FrameReassembler()};
     final long[] lastArrival = new long[2];
     final List<SessionOutput> outputs = new ArrayList<>();
 
@@ -201,7 +201,7 @@ final class SyncSimulation {
 
     private void tap(int side, byte[] frame) {
       FrameCodec.Frame read = FrameCodec.read(frame).orThrow();
-      Optional<byte[]> message = taps[side].take(read).orThrow();
+      Optional<byte[]> message = taps[side].accept(read).orThrow();
       message.ifPresent(
           bytes -> {
             Message decoded = MessageCodec.decode(bytes).orThrow();

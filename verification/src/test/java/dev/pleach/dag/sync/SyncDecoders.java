@@ -8,7 +8,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.pack.PackContent;
-import dev.pleach.dag.sync.internal.session.Reassembly;
+import dev.pleach.dag.sync.internal.session.FrameReassembler;
 import dev.pleach.verification.fuzz.ByteSource;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -26,14 +26,14 @@ public final class SyncDecoders {
    */
   public static void frames(byte[] data) {
     ByteSource in = new ByteSource(data);
-    Reassembly reassembly = new Reassembly();
+    FrameReassembler reassembly = new FrameReassembler();
     while (!in.isEmpty()) {
       Decoded<FrameCodec.Frame> frame = FrameCodec.read(in.take(in.below(256)));
       if (frame.value().isPresent()) {
-        Decoded<Optional<byte[]>> whole = reassembly.take(frame.orThrow());
+        Decoded<Optional<byte[]>> whole = reassembly.accept(frame.orThrow());
         whole.value().flatMap(bytes -> bytes).ifPresent(MessageCodec::decode);
       }
-      if (reassembly.halfReceived() > Reassembly.HALF_RECEIVED_MAX) {
+      if (reassembly.partialCount() > FrameReassembler.PARTIAL_MAX) {
         throw new AssertionError("too many partially received messages");
       }
     }

@@ -3,9 +3,9 @@ package dev.pleach.dag.sync.internal.compare;
 import dev.pleach.dag.sync.ErrorCode;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
+import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.BulkSource;
 import dev.pleach.dag.sync.internal.session.Exchange;
-import dev.pleach.dag.sync.internal.session.LatestMap;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
@@ -22,7 +22,7 @@ public final class ActiveScopeComparisons {
   private final Map<Long, ScopeComparison> open = new LinkedHashMap<>();
 
   /** The ids of recently answered comparisons. */
-  private final Map<Long, Boolean> answered = new LatestMap<>(ANSWERED_MAX);
+  private final Map<Long, Boolean> answered = new BoundedFifoMap<>(ANSWERED_MAX);
 
   ActiveScopeComparisons(SessionContext context) {
     this.context = context;
@@ -48,8 +48,8 @@ public final class ActiveScopeComparisons {
       context.outbox().addSource(source);
     }
     for (SharedScope scope : comparison.scopes()) {
-      scope.comparisonBegins(comparison);
-      scope.moved();
+      scope.beginComparison(comparison);
+      scope.markChanged();
     }
   }
 
@@ -59,7 +59,7 @@ public final class ActiveScopeComparisons {
     if (comparison instanceof BulkSource source) {
       context.outbox().removeSource(source);
     }
-    comparison.scopes().forEach(scope -> scope.comparisonEnds(comparison));
+    comparison.scopes().forEach(scope -> scope.endComparison(comparison));
     if (comparison instanceof ScopeSketchReceiver) {
       markAnswered(comparison.xid()); // a list, in contrast, may restart under its id
     }
@@ -94,7 +94,7 @@ public final class ActiveScopeComparisons {
   boolean replyIfAnswered(long xid) {
     if (isAnswered(xid)) {
       PackedItems none = PackedItems.none(PackedItems.NAME_BYTES);
-      context.outbox().control(new Message.ScopeDiff(xid, true, none, List.of(), List.of()));
+      context.outbox().sendControl(new Message.ScopeDiff(xid, true, none, List.of(), List.of()));
     }
     return isAnswered(xid);
   }

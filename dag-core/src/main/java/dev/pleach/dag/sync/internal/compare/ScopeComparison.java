@@ -54,7 +54,8 @@ abstract class ScopeComparison implements Exchange {
 
   /** Extends the deadline because the comparison is active. */
   final void extendDeadline() {
-    long timeout = Math.max(4 * context.rttAtMost(), ExchangeTimers.SECOND) << Math.min(tries, 5);
+    long timeout =
+        Math.max(4 * context.conservativeRtt(), ExchangeTimers.SECOND) << Math.min(tries, 5);
     deadline =
         context.now()
             + (isResponder()

@@ -66,7 +66,7 @@ final class ScopeDiffHandler {
   ScopeDiffHandler(
       SessionContext context, DocumentExchangeManager documents, List<SharedScope> scopes) {
     scopes.stream()
-        .filter(scope -> scope.coverage().leads())
+        .filter(scope -> scope.oneWayState().isLeader())
         .forEach(scope -> caughtUp.put(scope, scope.sendersDigest()));
     this.context = context;
     this.documents = documents;
@@ -81,7 +81,7 @@ final class ScopeDiffHandler {
    */
   void addDifference(
       SharedScope scope, long doc8, List<Long> theirs, List<DocumentState> ours, StateKey key) {
-    if (!SessionContext.isReadable(() -> compare(scope, doc8, theirs, ours, key))) {
+    if (!SessionContext.tryRead(() -> compare(scope, doc8, theirs, ours, key))) {
       caughtUp.remove(scope);
     }
   }
@@ -100,7 +100,7 @@ final class ScopeDiffHandler {
         documents.pushNewer(scope, ours.get(0).document(), key, theirs.get(0));
       }
       markSendPending(scope);
-    } else if (scope.coverage().leads()) {
+    } else if (scope.oneWayState().isLeader()) {
       ours.forEach(state -> openUnlessCaughtUp(scope, state.document(), theirs.get(0)));
     } else {
       ours.forEach(state -> differing.add(new DifferingDocument(scope, state)));
@@ -117,7 +117,7 @@ final class ScopeDiffHandler {
     if (scope
         .view()
         .flatMap(view -> view.document(document))
-        .filter(ours -> scope.coverage().covers(ours, theirs))
+        .filter(ours -> scope.oneWayState().isDocumentCaughtUp(ours, theirs))
         .isEmpty()) {
       caughtUp.remove(scope);
       documents.scheduleNow(document);
@@ -126,15 +126,15 @@ final class ScopeDiffHandler {
 
   /** Handles a doc8 for which the peer has documents and this side has no readable document. */
   void addUnknown(List<SharedScope> scopes, long doc8) {
-    if (scopes.stream().noneMatch(SharedScope::takes)) {
+    if (scopes.stream().noneMatch(SharedScope::receives)) {
       return;
     }
     List<ScopeView> views = scopes.stream().flatMap(scope -> scope.view().stream()).toList();
     boolean isCorrupt = views.stream().anyMatch(view -> view.isUnreadable(doc8));
     boolean isErased = views.stream().anyMatch(view -> view.isErased(doc8));
-    if (!isErased && (!isCorrupt || context.mayMend(doc8))) {
+    if (!isErased && (!isCorrupt || context.tryRequestRepair(doc8))) {
       unknown.add(doc8);
-      caughtUp.keySet().removeIf(SharedScope::takes);
+      caughtUp.keySet().removeIf(SharedScope::receives);
     } else {
       hasSkippedDocument = true;
     }
@@ -163,7 +163,8 @@ final class ScopeDiffHandler {
   /** Sends the differences that have been found so far to the peer. */
   void report(Exchange exchange, boolean isLast) {
     if (isLast) {
-      caughtUp.forEach((scope, sendersDigest) -> scope.covered(sendersDigest, !hasSkippedDocument));
+      caughtUp.forEach(
+          (scope, sendersDigest) -> scope.markCaughtUp(sendersDigest, !hasSkippedDocument));
     }
     List<Long> prefixes = List.copyOf(unknown);
     List<DifferingDocument> behind = new ArrayList<>();
@@ -177,7 +178,7 @@ final class ScopeDiffHandler {
     differing.clear();
     int size = Math.max(prefixes.size(), behind.size());
     if (size > OPENS_MAX) {
-      context.expect(Optional.empty(), size * DOCUMENT_BYTES);
+      context.grantInAdvance(Optional.empty(), size * DOCUMENT_BYTES);
     }
     for (int from = 0; from < size || from == 0 && isLast; from += PER_MESSAGE) {
       int to = from + PER_MESSAGE;
@@ -201,7 +202,7 @@ final class ScopeDiffHandler {
             List.of(),
             behind,
             isLast ? differenceCount : 0);
-    context.outbox().control(diff); // charged only to the connection, as it ends the exchange
+    context.outbox().sendControl(diff); // charged only to the connection, as it ends the exchange
   }
 
   /**

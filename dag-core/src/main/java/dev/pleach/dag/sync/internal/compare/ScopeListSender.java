@@ -44,7 +44,7 @@ final class ScopeListSender extends ScopeComparison implements BulkSource {
 
   @Override
   public boolean hasBulk() {
-    return !isSent && credit().isOpen();
+    return !isSent && credit().canSend();
   }
 
   @Override

@@ -92,9 +92,9 @@ public final class ScopeReconciler {
 
   /** Updates the shared scopes after any number of scopes were joined or left locally. */
   public void scopesChanged() {
-    List<SharedScope> newlyShared = scopes.match();
+    List<SharedScope> newlyShared = scopes.updateShared();
     dropUnshared();
-    scopes.sayNew();
+    scopes.sendNewClaims();
     compareAfterHello(newlyShared);
   }
 
@@ -102,11 +102,11 @@ public final class ScopeReconciler {
   public void scopeChanged(ScopeId id) {
     List<ScopeView> joined = context.replica().scope(id).stream().toList();
     if (joined.isEmpty()) {
-      scopes.left(id);
+      scopes.remove(id);
       dropUnshared();
     } else {
-      List<SharedScope> newlyShared = scopes.match(joined);
-      scopes.sayNew(joined);
+      List<SharedScope> newlyShared = scopes.updateShared(joined);
+      scopes.sendNewClaims(joined);
       compareAfterHello(newlyShared);
     }
   }
@@ -126,10 +126,10 @@ public final class ScopeReconciler {
       if (reportIfEqual(scope) || scope.isBusy()) {
         continue;
       }
-      if (!scope.isSaid() || scope.coverage().leads()) {
+      if (!scope.isClaimSent() || scope.oneWayState().isLeader()) {
         // Either the scope has changed since the local HELLO, which the peer may have found equal,
         // or the peer has to initiate.
-        scopes.say(List.of(scope));
+        scopes.sendClaims(List.of(scope));
       } else if (scope.awaitsSketch(context.now())) {
         scope.compareWithoutSketch();
       } else if (prefersList(scope)) {
@@ -138,13 +138,13 @@ public final class ScopeReconciler {
         sketched.add(scope);
       }
       // Repeat the claim later, or the side that has to initiate may never receive it.
-      scope.sayAgain(context.now(), context::aboutAsLongAs);
+      scope.scheduleClaimResend(context.now(), context::randomize);
     }
     sketches.begin(sketched);
   }
 
   private void listAfterHello(SharedScope scope) {
-    int order = Long.compareUnsigned(scope.documents(), scope.theirs().documents());
+    int order = Long.compareUnsigned(scope.documents(), scope.peerClaim().documents());
     if (order < 0 || (order == 0 && !context.isDialler())) {
       startListing(scope);
     }
@@ -154,8 +154,8 @@ public final class ScopeReconciler {
    * Returns true if, by the document counts, a list from the smaller side is cheaper than a sketch.
    */
   private static boolean prefersList(SharedScope scope) {
-    long few = Math.min(scope.documents(), scope.theirs().documents());
-    long many = Math.max(scope.documents(), scope.theirs().documents());
+    long few = Math.min(scope.documents(), scope.peerClaim().documents());
+    long many = Math.max(scope.documents(), scope.peerClaim().documents());
     return few <= LISTED_MAX || SketchSizing.isListBetter(many - (double) few, few);
   }
 
@@ -166,20 +166,20 @@ public final class ScopeReconciler {
       if (reportIfEqual(scope) || scope.isBusy()) {
         continue;
       }
-      if (scope.mayBeOnItsWay(context.now())) {
-        scope.live(context.now(), context.aboutAsLongAs(ExchangeTimers.SECOND));
-      } else if (scope.coverage().leads()) {
-        scopes.say(List.of(scope));
-        scope.sayAgain(context.now(), context::aboutAsLongAs);
+      if (scope.deferForLivePush(context.now())) {
+        scope.recordLivePush(context.now(), context.randomize(ExchangeTimers.SECOND));
+      } else if (scope.oneWayState().isLeader()) {
+        scopes.sendClaims(List.of(scope));
+        scope.scheduleClaimResend(context.now(), context::randomize);
       } else if (!scope.mayList(context.now())) {
         scope.compareBy(scope.noListBefore());
       } else if (!prefersList(scope)) {
         sketched.add(scope);
-      } else if (Long.compareUnsigned(scope.documents(), scope.theirs().documents()) <= 0) {
+      } else if (Long.compareUnsigned(scope.documents(), scope.peerClaim().documents()) <= 0) {
         startListing(scope);
       } else {
-        scopes.say(List.of(scope));
-        scope.sayAgain(context.now(), context::aboutAsLongAs);
+        scopes.sendClaims(List.of(scope));
+        scope.scheduleClaimResend(context.now(), context::randomize);
       }
     }
     sketches.begin(sketched);
@@ -190,22 +190,22 @@ public final class ScopeReconciler {
       return false;
     }
     reportEqual(scope);
-    if (!scope.isSaid()) {
-      scopes.say(List.of(scope));
+    if (!scope.isClaimSent()) {
+      scopes.sendClaims(List.of(scope));
     }
     return true;
   }
 
   /** Records and reports that a scope is equal on both sides. The peer already knows this. */
   public void reportEqual(SharedScope scope) {
-    scope.foundEqual();
-    scope.forgetPushes(context.now());
+    scope.markEqual();
+    scope.releasePushThrottle(context.now());
     scope.view().ifPresent(sketches.estimator()::recordAgreement);
     context.output(new SessionOutput.ScopeInSync(scope.id()));
   }
 
   private void startListing(SharedScope scope) {
-    scope.listed(context.now());
+    scope.recordListing(context.now());
     comparisons.begin(new ScopeListSender(context, scope, scope.documents()));
   }
 
@@ -213,10 +213,10 @@ public final class ScopeReconciler {
 
   public void onDigests(Message.ScopeDigests digests) {
     if (digests.form() > Message.FORM_SKETCH) {
-      context.err(ErrorCode.UNSUPPORTED, 0, "DIGEST of form " + digests.form());
+      context.sendError(ErrorCode.UNSUPPORTED, 0, "DIGEST of form " + digests.form());
       return;
     }
-    compareAfterDigest(scopes.claimed(digests));
+    compareAfterDigest(scopes.onClaims(digests));
     digests.sketch().ifPresent(many -> onClaimSketch(many, true));
   }
 
@@ -224,7 +224,7 @@ public final class ScopeReconciler {
    * Handles a sketch of claims, and sends the differing claims if it is this side's job to reply.
    */
   public void onClaimSketch(Message.ClaimSketch many, boolean shouldReply) {
-    scopes.claimed(many, shouldReply).forEach(this::reportEqual);
+    scopes.onClaims(many, shouldReply).forEach(this::reportEqual);
   }
 
   public void onScopeList(Message.ScopeList list) {
@@ -238,7 +238,7 @@ public final class ScopeReconciler {
     }
     if (!receiver.comparePart(list)) {
       context.resetExchange(list.xid(), ErrorCode.GARBAGE);
-      context.garbage("a scope's list is out of order");
+      context.reportMalformed("a scope's list is out of order");
       comparisons.end(receiver);
       return;
     }
@@ -279,7 +279,7 @@ public final class ScopeReconciler {
   private void answerPart(ScopeListReceiver receiver, boolean isLast) {
     receiver.report(isLast);
     if (isLast) {
-      receiver.scopes().forEach(scope -> scope.listed(context.now()));
+      receiver.scopes().forEach(scope -> scope.recordListing(context.now()));
       comparisons.markAnswered(receiver.xid());
       comparisons.end(receiver);
     }
@@ -306,7 +306,9 @@ public final class ScopeReconciler {
   }
 
   private void pushUnknown(SharedScope scope, long doc8) {
-    scope.named(doc8, 0).forEach(state -> documents.pushDocument(scope, state.document()));
+    scope
+        .documentsWithPrefix(doc8, 0)
+        .forEach(state -> documents.pushDocument(scope, state.document()));
   }
 
   /**
@@ -321,7 +323,7 @@ public final class ScopeReconciler {
       long state8 = behind.bits(i, 4, 3) << 40;
       if (seenPrefixes.add(doc4)) {
         scope
-            .named(doc4, Integer.SIZE)
+            .documentsWithPrefix(doc4, Integer.SIZE)
             .forEach(state -> documents.pushNewer(scope, state.document(), StateKey.SHORT, state8));
       }
     }
@@ -372,8 +374,8 @@ public final class ScopeReconciler {
   public void compareDue() {
     for (SharedScope scope : scopes.active()) {
       if (scope.takeDue(context.now()) && !scope.isBusy() && !reportIfEqual(scope)) {
-        scopes.say(List.of(scope));
-        scope.sayAgain(context.now(), context::aboutAsLongAs);
+        scopes.sendClaims(List.of(scope));
+        scope.scheduleClaimResend(context.now(), context::randomize);
       }
     }
   }
@@ -382,7 +384,7 @@ public final class ScopeReconciler {
   public void compare() {
     for (SharedScope scope : scopes.shared()) {
       if (!reportIfEqual(scope)) {
-        scopes.say(List.of(scope));
+        scopes.sendClaims(List.of(scope));
       }
     }
   }
@@ -390,7 +392,7 @@ public final class ScopeReconciler {
   /** Compares the scopes whose last pending operation has just finished. */
   public void compareIdleScopes() {
     for (SharedScope scope : scopes.active()) {
-      if (!scope.takeSettled()) {
+      if (!scope.takeBecameIdle()) {
         continue;
       }
       if (scope.isEqual()) {
@@ -398,23 +400,23 @@ public final class ScopeReconciler {
         // same about this side, to the extent that the exchanges revealed it.
         reportEqual(scope);
       }
-      if (scope.isEqual() && scope.isToBeSaid()) {
-        scopes.say(List.of(scope));
-      } else if (!scope.isEqual() && !scope.isSaid()) {
+      if (scope.isEqual() && scope.needsClaim()) {
+        scopes.sendClaims(List.of(scope));
+      } else if (!scope.isEqual() && !scope.isClaimSent()) {
         sendClaimRateLimited(scope);
       }
       if (!scope.isEqual()) {
-        scope.sayAgain(context.now(), context::aboutAsLongAs);
+        scope.scheduleClaimResend(context.now(), context::randomize);
       }
     }
   }
 
   /** Sends the digest immediately, but rate-limited if many documents arrive in succession. */
   private void sendClaimRateLimited(SharedScope scope) {
-    if (scope.maySettle(context.now())) {
-      scopes.say(List.of(scope));
+    if (scope.tryAcquireIdleClaim(context.now())) {
+      scopes.sendClaims(List.of(scope));
     } else {
-      scope.compareBy(scope.noSettlingBefore());
+      scope.compareBy(scope.noIdleClaimBefore());
     }
   }
 }

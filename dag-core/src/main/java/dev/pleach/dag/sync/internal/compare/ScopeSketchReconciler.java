@@ -12,7 +12,7 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.dag.sync.internal.documents.DocumentExchangeManager;
 import dev.pleach.dag.sync.internal.exchange.TipReader;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
-import dev.pleach.dag.sync.internal.session.Repeats;
+import dev.pleach.dag.sync.internal.session.RetryThrottle;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import dev.pleach.dag.sync.internal.session.SharedScopes;
@@ -48,8 +48,8 @@ public final class ScopeSketchReconciler {
   private final ScopeSketchEstimator estimator;
 
   /** Throttles the listing of scopes for a peer that sends SCOPE_TRIE. */
-  private final Repeats<ScopeId> trieThrottle =
-      new Repeats<>(TRIE_REQUESTS_FREE, Message.SCOPES_MAX);
+  private final RetryThrottle<ScopeId> trieThrottle =
+      new RetryThrottle<>(TRIE_REQUESTS_FREE, Message.SCOPES_MAX);
 
   /**
    * The earliest times at which this side and the peer may again use a fresh key, which requires
@@ -109,7 +109,7 @@ public final class ScopeSketchReconciler {
 
   private void begin(ScopeSketchSender sender) {
     comparisons.begin(sender);
-    sender.scopes().forEach(scope -> scope.listed(context.now()));
+    sender.scopes().forEach(scope -> scope.recordListing(context.now()));
   }
 
   /**
@@ -135,12 +135,14 @@ public final class ScopeSketchReconciler {
   public void audit() {
     List<SharedScope> due = new ArrayList<>();
     for (SharedScope scope : scopes.shared()) {
-      if (scope.roundPasses() >= AUDIT_ROUNDS && !scope.isBusy() && !scope.coverage().leads()) {
+      if (scope.recordRound() >= AUDIT_ROUNDS
+          && !scope.isBusy()
+          && !scope.oneWayState().isLeader()) {
         due.add(scope);
       }
     }
     if (beginFresh(due)) {
-      due.forEach(SharedScope::auditBegins);
+      due.forEach(SharedScope::beginAudit);
     }
   }
 
@@ -168,7 +170,7 @@ public final class ScopeSketchReconciler {
       comparisons.end(sender);
     } else if (more.count() > SketchSizing.SCOPE_SYMBOLS) {
       // Many documents differ, and the peer will send some of them.
-      context.expect(Optional.empty(), more.count() * ScopeDiffHandler.DOCUMENT_BYTES);
+      context.grantInAdvance(Optional.empty(), more.count() * ScopeDiffHandler.DOCUMENT_BYTES);
     }
   }
 
@@ -210,7 +212,7 @@ public final class ScopeSketchReconciler {
         new ScopeSketchReceiver(
             context, sketch.xid(), resolved.get(), sketch.key(), sketch.documents(), symbolsMax);
     comparisons.begin(receiver);
-    resolved.get().forEach(SharedScope::sketchCame);
+    resolved.get().forEach(SharedScope::stopAwaitingSketch);
     return Optional.of(receiver);
   }
 
@@ -283,7 +285,7 @@ public final class ScopeSketchReconciler {
     receiver.reportDifferences(diffHandler);
     diffHandler.setDifferenceCount(receiver.differenceCount());
     diffHandler.report(receiver, true);
-    receiver.scopes().forEach(scope -> scope.listed(context.now()));
+    receiver.scopes().forEach(scope -> scope.recordListing(context.now()));
     comparisons.end(receiver);
   }
 
@@ -306,19 +308,20 @@ public final class ScopeSketchReconciler {
       receiver.setRequested(total);
       context
           .outbox()
-          .control(new Message.ScopeMore(receiver.xid(), receiver.receivedCount(), more));
-      context.expect(Optional.of(receiver), more * (SketchKind.DOCUMENTS.symbolBytes() + 1L));
+          .sendControl(new Message.ScopeMore(receiver.xid(), receiver.receivedCount(), more));
+      context.grantInAdvance(
+          Optional.of(receiver), more * (SketchKind.DOCUMENTS.symbolBytes() + 1L));
     }
   }
 
   private void listInstead(ScopeSketchReceiver receiver) {
     comparisons.end(receiver);
-    boolean isLeader = receiver.scopes().stream().anyMatch(scope -> scope.coverage().leads());
+    boolean isLeader = receiver.scopes().stream().anyMatch(scope -> scope.oneWayState().isLeader());
     if (!isLeader && receiver.documents() < receiver.claimed()) {
       context.resetExchange(receiver.xid(), ErrorCode.SUPERSEDED);
       receiver.scopes().forEach(startListing);
     } else {
-      context.outbox().control(new Message.ScopeMore(receiver.xid(), 0, 0));
+      context.outbox().sendControl(new Message.ScopeMore(receiver.xid(), 0, 0));
     }
   }
 
@@ -327,12 +330,12 @@ public final class ScopeSketchReconciler {
     comparisons.end(receiver);
     int failures = 0;
     for (SharedScope scope : receiver.scopes()) {
-      failures = Math.max(failures, scope.comparisonFails());
-      scope.listed(context.now());
+      failures = Math.max(failures, scope.recordFailure());
+      scope.recordListing(context.now());
     }
     if (failures >= FAILURES_MAX) {
-      receiver.scopes().forEach(SharedScope::forgetFailures);
-      context.fault(
+      receiver.scopes().forEach(SharedScope::resetFailures);
+      context.reportFault(
           SessionOutput.Severity.MINOR,
           SessionOutput.Cause.GARBAGE,
           "the sketches of a scope cannot be decoded");
@@ -351,7 +354,8 @@ public final class ScopeSketchReconciler {
         trie.scopeTags().names().stream().findFirst().flatMap(scopes::byTheirTag8);
     if (scope.isEmpty()) {
       context.resetExchange(trie.xid(), ErrorCode.DENIED);
-    } else if (scope.get().isCompared() || !trieThrottle.mayDo(scope.get().id(), context.now())) {
+    } else if (scope.get().isCompared()
+        || !trieThrottle.tryAcquire(scope.get().id(), context.now())) {
       context.resetExchange(trie.xid(), ErrorCode.BUSY);
     } else {
       context.resetExchange(trie.xid(), ErrorCode.SUPERSEDED);

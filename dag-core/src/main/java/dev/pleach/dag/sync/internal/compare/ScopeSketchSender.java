@@ -89,15 +89,15 @@ final class ScopeSketchSender extends ScopeComparison implements BulkSource {
         begin(requested);
       }
       release();
-      int capacity = Math.max(BUFFERED_MIN, BUFFERED_MAX - context.symbolsReady());
+      int capacity = Math.max(BUFFERED_MIN, BUFFERED_MAX - context.bufferedSymbols());
       buffered = sum(scopes, freshKey, sent, Math.min(capacity, requested - sent));
-      context.symbolsHeld(buffered.count());
+      context.addBufferedSymbols(buffered.count());
     }
   }
 
   @Override
   void release() {
-    context.symbolsHeld(-buffered.count());
+    context.addBufferedSymbols(-buffered.count());
     buffered = Symbols.none(SketchKind.DOCUMENTS, sent, 0);
   }
 
@@ -137,7 +137,7 @@ final class ScopeSketchSender extends ScopeComparison implements BulkSource {
    * limit.
    */
   boolean acceptRequest(long from, long count) {
-    long claimed = scopes.stream().mapToLong(scope -> scope.theirs().documents()).sum();
+    long claimed = scopes.stream().mapToLong(scope -> scope.peerClaim().documents()).sum();
     int symbolsMax = SketchSizing.symbolsMax(documents, Math.max(0, claimed));
     if (from < 0 || count < 0 || from > symbolsMax || count > symbolsMax - from) {
       return false;
@@ -151,7 +151,7 @@ final class ScopeSketchSender extends ScopeComparison implements BulkSource {
 
   @Override
   public boolean hasBulk() {
-    return sent < requested && credit().isOpen();
+    return sent < requested && credit().canSend();
   }
 
   @Override

@@ -2,7 +2,7 @@ package dev.pleach.dag.sync.internal.documents;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.internal.session.Charge;
+import dev.pleach.dag.sync.internal.session.CreditCharge;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -23,7 +23,7 @@ public final class DeferredOpenRequests {
   private static final long WAIT_MAX = ExchangeTimers.PROGRESS_MAX;
 
   /** A queued DOC_OPEN, and the credit that is returned after the request is handled. */
-  record Request(Message.DocOpen message, Charge charge, long since) {}
+  record Request(Message.DocOpen message, CreditCharge charge, long since) {}
 
   private final Map<DocumentId, Request> waiting = new LinkedHashMap<>();
   private long bytes;
@@ -32,12 +32,12 @@ public final class DeferredOpenRequests {
    * Queues a request, replacing an earlier one for its document. Returns false if the queue is
    * full.
    */
-  boolean add(Message.DocOpen message, Charge charge, long now) {
+  boolean add(Message.DocOpen message, CreditCharge charge, long now) {
     remove(message.document()).ifPresent(older -> older.charge().release());
     if (bytes + charge.bytes() > BYTES_MAX || waiting.size() == DocumentExchangeManager.OPEN_MAX) {
       return false;
     }
-    charge.hold();
+    charge.retain();
     bytes += charge.bytes();
     waiting.put(message.document(), new Request(message, charge, now));
     return true;

@@ -1,8 +1,8 @@
 package dev.pleach.dag.sync.internal.documents;
 
 import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
-import dev.pleach.dag.sync.internal.session.LatestMap;
 import java.util.Map;
 
 /** Computes the exponential backoff for documents whose exchange with the peer has failed. */
@@ -18,7 +18,7 @@ final class DocumentBackoff {
 
   private record Failures(int count, long until) {}
 
-  private final Map<DocumentId, Failures> failures = new LatestMap<>(DOCUMENTS_MAX);
+  private final Map<DocumentId, Failures> failures = new BoundedFifoMap<>(DOCUMENTS_MAX);
 
   /** Records a failure and returns the earliest time of the next attempt. */
   long recordFailure(DocumentId document, boolean isPeersFault, long now) {

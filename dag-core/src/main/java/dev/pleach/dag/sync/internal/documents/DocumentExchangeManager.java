@@ -23,7 +23,7 @@ import dev.pleach.dag.sync.internal.exchange.LocalDocument;
 import dev.pleach.dag.sync.internal.exchange.TipListBuffer;
 import dev.pleach.dag.sync.internal.exchange.TipSketchEstimator;
 import dev.pleach.dag.sync.internal.pack.PackBody;
-import dev.pleach.dag.sync.internal.session.Charge;
+import dev.pleach.dag.sync.internal.session.CreditCharge;
 import dev.pleach.dag.sync.internal.session.Exchange;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
 import dev.pleach.dag.sync.internal.session.SessionContext;
@@ -113,9 +113,9 @@ public final class DocumentExchangeManager {
     }
     Optional<SharedScope> scope = scopes.sharedScopeOf(document);
     long at = backoff.notBefore(document, context.now() + delay);
-    boolean isAccepted = scope.isPresent() && !context.outbox().isMute();
+    boolean isAccepted = scope.isPresent() && !context.outbox().isSuspended();
     if (isAccepted && (syncQueue.isFull() || syncQueue.add(document, at))) {
-      scope.ifPresent(SharedScope::moved);
+      scope.ifPresent(SharedScope::markChanged);
     }
   }
 
@@ -184,14 +184,14 @@ public final class DocumentExchangeManager {
                 context.isSelfSmaller(),
                 context.options(),
                 context::newXid,
-                new ExchangeTimers(context.random(), context::rttAtMost),
+                new ExchangeTimers(context.random(), context::conservativeRtt),
                 context::packTarget,
                 tipQuota,
                 context.random(),
                 estimator));
     OpenExchange open = new OpenExchange(exchange, scope, origin, name);
     byDocument.put(document, open);
-    scope.workBegins();
+    scope.beginWork();
     context.outbox().addSource(exchange);
     return open;
   }
@@ -203,7 +203,7 @@ public final class DocumentExchangeManager {
     return Optional.ofNullable(byXid.get(xid)).map(open -> open.exchange);
   }
 
-  public void onDocOpen(Message.DocOpen message, Charge charge) {
+  public void onDocOpen(Message.DocOpen message, CreditCharge charge) {
     Optional<SharedScope> scope = scopes.sharedScopeOf(message.document());
     if (ended.contains(message.xid())) {
       return;
@@ -211,7 +211,9 @@ public final class DocumentExchangeManager {
     OpenExchange open = byDocument.get(message.document());
     boolean isLocalXid = !context.isPeersXid(message.xid());
     if (isLocalXid && (open == null || open.exchange.xid() != message.xid())) {
-      context.faults().strange("opens an exchange with an id that is reserved for this side");
+      context
+          .faults()
+          .recordUnexpected("opens an exchange with an id that is reserved for this side");
       return;
     }
     if (scope.isEmpty()) {
@@ -224,7 +226,7 @@ public final class DocumentExchangeManager {
     }
     pushes.markKnownToPeer(message.document());
     if (!isLocalXid && viewOf(message.document()).isPresent()) {
-      context.faults().opens(message.document());
+      context.faults().recordOpen(message.document());
     }
     if (open != null) {
       step(open, () -> open.exchange.onMessage(message, context.now()), Optional.of(charge));
@@ -235,7 +237,7 @@ public final class DocumentExchangeManager {
     }
   }
 
-  private void answer(SharedScope scope, Message.DocOpen message, Charge charge) {
+  private void answer(SharedScope scope, Message.DocOpen message, CreditCharge charge) {
     OpenExchange opened =
         begin(message.document(), scope, Delivery.Origin.EXCHANGE, Optional.empty());
     step(opened, () -> opened.exchange.onMessage(message, context.now()), Optional.of(charge));
@@ -253,7 +255,7 @@ public final class DocumentExchangeManager {
     Optional<SharedScope> scope = scopes.sharedScopeOf(message.document());
     if (scope.isPresent() && !byDocument.containsKey(message.document())) {
       answer(scope.get(), message, request.charge());
-      exchange(message.xid()).ifPresent(request.charge()::belongsTo);
+      exchange(message.xid()).ifPresent(request.charge()::assignTo);
     }
     request.charge().release();
   }
@@ -271,18 +273,18 @@ public final class DocumentExchangeManager {
   }
 
   /** Handles a message of an open or recently closed exchange. */
-  public void onMessage(Message message, Charge charge) {
+  public void onMessage(Message message, CreditCharge charge) {
     OpenExchange open = byXid.get(message.xid());
     if (open == null) {
-      SessionContext.isReadable(() -> onLateMessage(message));
+      SessionContext.tryRead(() -> onLateMessage(message));
       return;
     }
     pushes.markKnownToPeer(open.exchange.document());
-    context.faults().goesOn(message, open.exchange.document());
-    open.roundTrip(message.xid(), context.now()).ifPresent(context::rttMeasured);
+    context.faults().recordMessage(message, open.exchange.document());
+    open.roundTrip(message.xid(), context.now()).ifPresent(context::recordRtt);
     requests.recordReceived(open, message, context.now());
     if (message instanceof Message.Need && open.exchange.isFull()) {
-      charge.hold();
+      charge.retain();
       open.deferred.addLast(new OpenExchange.DeferredMessage(message, charge));
       return;
     }
@@ -326,7 +328,7 @@ public final class DocumentExchangeManager {
     return true;
   }
 
-  public void onPack(Message.Pack pack, Charge charge) {
+  public void onPack(Message.Pack pack, CreditCharge charge) {
     if (byXid.containsKey(pack.xid()) || ended.contains(pack.xid())) {
       onMessage(pack, charge);
     } else if (pack.document().isPresent()) {
@@ -335,7 +337,7 @@ public final class DocumentExchangeManager {
   }
 
   /** Handles a pack that starts a new exchange or belongs to no exchange. */
-  private void onPackWithoutExchange(Message.Pack pack, DocumentId document, Charge charge) {
+  private void onPackWithoutExchange(Message.Pack pack, DocumentId document, CreditCharge charge) {
     Optional<PackResolver.Destination> destination =
         resolver.resolve(document, pack.intro(), pack.xid());
     Optional<List<PackRecord>> records =
@@ -359,14 +361,17 @@ public final class DocumentExchangeManager {
     }
   }
 
-  public void onPush(Message.Push push, Charge charge) {
+  public void onPush(Message.Push push, CreditCharge charge) {
     Optional<PackResolver.Destination> destination =
         resolver.resolve(push.document(), push.intro(), 0);
     Optional<List<PackRecord>> records =
         destination.flatMap(any -> resolver.decodeRecords(PackBody.of(push), push.document(), 0));
     if (destination.isPresent() && records.isPresent()) {
       pushes.markKnownToPeer(push.document());
-      destination.get().scope().live(context.now(), context.aboutAsLongAs(ExchangeTimers.SECOND));
+      destination
+          .get()
+          .scope()
+          .recordLivePush(context.now(), context.randomize(ExchangeTimers.SECOND));
       deliver(destination.get(), push.document(), Delivery.Origin.PUSH, records.get(), charge);
     }
   }
@@ -376,7 +381,7 @@ public final class DocumentExchangeManager {
       DocumentId document,
       Delivery.Origin origin,
       List<PackRecord> records,
-      Charge charge) {
+      CreditCharge charge) {
     OpenExchange open = byDocument.get(document);
     if (open != null) {
       open.exchange.awaitOutsideDelivery();
@@ -394,8 +399,8 @@ public final class DocumentExchangeManager {
   public void onStored(DeliveryResult result) {
     PendingDeliveries.PendingDelivery ended = deliveries.end(result.number());
     if (result.added() > 0) {
-      ended.scope().progressed(context.now());
-      context.faults().succeeded(ended.document());
+      ended.scope().recordProgress(context.now());
+      context.faults().recordSuccess(ended.document());
     }
     OpenExchange open = byDocument.get(ended.document());
     if (open != null) {
@@ -409,7 +414,7 @@ public final class DocumentExchangeManager {
     }
     if (ended.pack() < 0 && result.rejections().stream().anyMatch(r -> r.isSendersFault())) {
       String reason = result.rejections().get(0).reason();
-      context.fault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.BAD_BLOCKS, reason);
+      context.reportFault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.BAD_BLOCKS, reason);
     }
   }
 
@@ -450,7 +455,7 @@ public final class DocumentExchangeManager {
     }
     List<SignedBlock> blocks = new ArrayList<>();
     boolean isReadable =
-        SessionContext.isReadable(
+        SessionContext.tryRead(
             () ->
                 pushes.takeDeferred(document).stream()
                     .flatMap(cid -> viewOf(document).flatMap(view -> view.block(cid)).stream())
@@ -519,7 +524,7 @@ public final class DocumentExchangeManager {
 
   /** Passes an event to an exchange, and ends the exchange if its document is unreadable. */
   private void step(
-      OpenExchange open, Supplier<List<ExchangeEffect>> event, Optional<Charge> charge) {
+      OpenExchange open, Supplier<List<ExchangeEffect>> event, Optional<CreditCharge> charge) {
     List<ExchangeEffect> effects;
     try {
       effects = event.get();
@@ -529,7 +534,8 @@ public final class DocumentExchangeManager {
     apply(open, effects, charge);
   }
 
-  private void apply(OpenExchange open, List<ExchangeEffect> effects, Optional<Charge> charge) {
+  private void apply(
+      OpenExchange open, List<ExchangeEffect> effects, Optional<CreditCharge> charge) {
     DocumentExchange exchange = open.exchange;
     if (exchange.xid() != 0 && open.xids.add(exchange.xid())) {
       byXid.put(exchange.xid(), open);
@@ -542,9 +548,9 @@ public final class DocumentExchangeManager {
     for (ExchangeEffect effect : effects) {
       if (effect instanceof ExchangeEffect.Send send) {
         open.lastRequest = requests.recordSent(open.lastRequest, send.message());
-        context.outbox().small(send.message(), exchange.credit());
+        context.outbox().sendSmall(send.message(), exchange.credit());
       } else if (effect instanceof ExchangeEffect.SendLater later) {
-        context.outbox().later(later.maker(), later.bytes(), Optional.of(exchange.credit()));
+        context.outbox().sendLazily(later.maker(), later.bytes(), Optional.of(exchange.credit()));
       } else if (effect instanceof ExchangeEffect.Deliver deliver) {
         begin(open, deliver, charge.orElseThrow());
       } else if (effect instanceof ExchangeEffect.InSync inSync) {
@@ -562,7 +568,7 @@ public final class DocumentExchangeManager {
     }
   }
 
-  private void begin(OpenExchange open, ExchangeEffect.Deliver deliver, Charge charge) {
+  private void begin(OpenExchange open, ExchangeEffect.Deliver deliver, CreditCharge charge) {
     boolean isNew = viewOf(open.exchange.document()).isEmpty();
     deliveries.begin(
         open.pendingDelivery(deliver, charge),
@@ -572,9 +578,9 @@ public final class DocumentExchangeManager {
 
   private void reportInSync(
       SharedScope scope, DocumentId document, Frontier heads, Optional<Digest> before) {
-    before.ifPresent(old -> scope.peerMoved(document, old, heads));
-    scope.progressed(context.now());
-    context.faults().succeeded(document);
+    before.ifPresent(old -> scope.applyPeerChange(document, old, heads));
+    scope.recordProgress(context.now());
+    context.faults().recordSuccess(document);
     backoff.recordSuccess(document);
     context.output(new SessionOutput.DocumentInSync(document, heads));
   }
@@ -588,7 +594,7 @@ public final class DocumentExchangeManager {
     open.deferred.forEach(deferred -> deferred.charge().release());
     open.deferred.clear();
     flushPushes(open);
-    open.scope.workEnds();
+    open.scope.endWork();
     if (open.needsResync) {
       schedule(exchange.document());
     }
@@ -596,7 +602,7 @@ public final class DocumentExchangeManager {
 
   private void reportFailure(DocumentId document, ExchangeEffect.Failed failed) {
     long retryAt = backoff.recordFailure(document, failed.isPeersFault(), context.now());
-    context.faults().failed(failed.code(), failed.isPeersFault(), failed.reason());
+    context.faults().recordFailure(failed.code(), failed.isPeersFault(), failed.reason());
     context.output(new SessionOutput.ExchangeFailed(document, failed.code(), retryAt));
     schedule(document);
   }

@@ -83,9 +83,9 @@ final class DocumentPusher implements BulkSource {
   }
 
   private void add(SharedScope scope, Optional<StateKey> key, DocumentId document, long state8) {
-    if (!context.outbox().isMute()
+    if (!context.outbox().isSuspended()
         && queue.add(new PushQueue.Kind(scope, key), document.prefix64(), state8)) {
-      scope.workBegins();
+      scope.beginWork();
     }
   }
 
@@ -101,7 +101,7 @@ final class DocumentPusher implements BulkSource {
   void clear() {
     collisions.clear();
     while (!queue.isEmpty()) {
-      queue.remove().kind().scope().workEnds();
+      queue.remove().kind().scope().endWork();
     }
   }
 
@@ -129,7 +129,7 @@ final class DocumentPusher implements BulkSource {
     }
     Optional<Message> message =
         matches.isEmpty() ? Optional.empty() : messageOf(entry, matches.get(0), now);
-    scope.workEnds();
+    scope.endWork();
     return message;
   }
 
@@ -142,7 +142,7 @@ final class DocumentPusher implements BulkSource {
           .flatMap(scope -> scope.document(document))
           .filter(
               view ->
-                  entry.kind().key().isPresent() || entry.kind().scope().mayPushWhole(view, now))
+                  entry.kind().key().isPresent() || entry.kind().scope().tryPushDocument(view, now))
           .flatMap(view -> push(entry, view));
     } catch (UnreadableDocumentException e) {
       return Optional.empty(); // to the peer, the document does not exist

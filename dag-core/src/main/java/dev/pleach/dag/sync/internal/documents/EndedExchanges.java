@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.internal.exchange.AnnouncedHeads;
 import dev.pleach.dag.sync.internal.exchange.DocumentExchange;
-import dev.pleach.dag.sync.internal.session.LatestMap;
+import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -14,7 +14,7 @@ final class EndedExchanges {
 
   private record Ended(DocumentId document, AnnouncedHeads applyLateDone) {}
 
-  private final Map<Long, Ended> byXid = new LatestMap<>(ENDED_MAX);
+  private final Map<Long, Ended> byXid = new BoundedFifoMap<>(ENDED_MAX);
 
   void add(long xid, DocumentExchange exchange) {
     byXid.put(xid, new Ended(exchange.document(), exchange.endedHeads()));

@@ -9,8 +9,8 @@ import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.PackedItems;
 import dev.pleach.dag.sync.internal.pack.PackBody;
 import dev.pleach.dag.sync.internal.pack.PackContent;
+import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import dev.pleach.dag.sync.internal.session.ExchangeTimers;
-import dev.pleach.dag.sync.internal.session.LatestMap;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.ArrayList;
@@ -43,7 +43,7 @@ final class LivePusher {
 
   private final SessionContext context;
   private final Map<DocumentId, List<Cid>> deferred = new HashMap<>();
-  private final Map<DocumentId, Boolean> known = new LatestMap<>(KNOWN_MAX);
+  private final Map<DocumentId, Boolean> known = new BoundedFifoMap<>(KNOWN_MAX);
 
   LivePusher(SessionContext context) {
     this.context = context;
@@ -81,7 +81,7 @@ final class LivePusher {
   boolean push(SharedScope scope, DocumentView view, List<SignedBlock> blocks) {
     int bytes = blocks.stream().mapToInt(signed -> signed.block().length()).sum();
     boolean isTooMuch =
-        context.outbox().isMute()
+        context.outbox().isSuspended()
             || bytes > PUSH_BYTES_MAX
             || context.outbox().pushBytes() + bytes > QUEUED_BYTES_MAX;
     if (isTooMuch || !areEndsSigned(blocks)) {
@@ -104,7 +104,7 @@ final class LivePusher {
                 body.get().body(),
                 body.get().signatures(),
                 Optional.empty()));
-    scope.live(context.now(), context.aboutAsLongAs(ExchangeTimers.SECOND));
+    scope.recordLivePush(context.now(), context.randomize(ExchangeTimers.SECOND));
     return true;
   }
 

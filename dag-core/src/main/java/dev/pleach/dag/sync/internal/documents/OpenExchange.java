@@ -5,7 +5,7 @@ import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.Message;
 import dev.pleach.dag.sync.internal.exchange.DocumentExchange;
 import dev.pleach.dag.sync.internal.exchange.ExchangeEffect;
-import dev.pleach.dag.sync.internal.session.Charge;
+import dev.pleach.dag.sync.internal.session.CreditCharge;
 import dev.pleach.dag.sync.internal.session.ExchangeCredit;
 import dev.pleach.dag.sync.internal.session.Outbox;
 import dev.pleach.dag.sync.internal.session.SharedScope;
@@ -49,7 +49,7 @@ final class OpenExchange {
   long openedAt = Long.MIN_VALUE;
 
   /** A deferred message, and the credit that is returned after the message is handled. */
-  record DeferredMessage(Message message, Charge charge) {}
+  record DeferredMessage(Message message, CreditCharge charge) {}
 
   OpenExchange(
       DocumentExchange exchange,
@@ -64,7 +64,8 @@ final class OpenExchange {
   }
 
   /** Creates the pending delivery for blocks of this exchange. */
-  PendingDeliveries.PendingDelivery pendingDelivery(ExchangeEffect.Deliver deliver, Charge charge) {
+  PendingDeliveries.PendingDelivery pendingDelivery(
+      ExchangeEffect.Deliver deliver, CreditCharge charge) {
     return new PendingDeliveries.PendingDelivery(
         scope, exchange.document(), origin, deliver.xid(), deliver.pack(), charge);
   }
@@ -98,6 +99,7 @@ final class OpenExchange {
     for (OpenExchange open : all) {
       bytes += open.exchange.bytes();
     }
-    return !all.isEmpty() && bytes > (outbox.isOpen() ? MEMORY_BYTES_MAX : MEMORY_BYTES_NO_CREDIT);
+    return !all.isEmpty()
+        && bytes > (outbox.hasCredit() ? MEMORY_BYTES_MAX : MEMORY_BYTES_NO_CREDIT);
   }
 }

@@ -31,7 +31,7 @@ final class PackResolver {
    */
   Optional<Destination> resolve(DocumentId document, Optional<Message.Intro> intro, long xid) {
     Optional<Destination> destination = find(document, intro, xid);
-    if (destination.isEmpty() || destination.get().scope().takes()) {
+    if (destination.isEmpty() || destination.get().scope().receives()) {
       return destination;
     }
     if (xid != 0) {
@@ -47,15 +47,15 @@ final class PackResolver {
     }
     Optional<SharedScope> scope = intro.flatMap(given -> scopes.byTheirTag8(given.scopeTag8()));
     if (scope.isEmpty()) {
-      context.err(ErrorCode.DENIED, xid, "");
+      context.sendError(ErrorCode.DENIED, xid, "");
       return Optional.empty();
     }
     Message.Intro given = intro.orElseThrow();
     DocumentName name =
         new DocumentName(scope.get().id(), given.rootType(), given.idHash().digest(0));
     if (!name.documentId().equals(document)) {
-      context.err(ErrorCode.GARBAGE, xid, "the intro is of another document");
-      context.garbage("an intro of another document");
+      context.sendError(ErrorCode.GARBAGE, xid, "the intro is of another document");
+      context.reportMalformed("an intro of another document");
       return Optional.empty();
     }
     return Optional.of(new Destination(scope.get(), Optional.of(name)));
@@ -64,13 +64,13 @@ final class PackResolver {
   /** Decodes the records. If they cannot be decoded, notifies the peer and returns empty. */
   Optional<List<PackRecord>> decodeRecords(PackBody content, DocumentId document, long xid) {
     if (!content.isSupported()) {
-      context.err(ErrorCode.UNSUPPORTED, xid, "encoding " + content.enc());
+      context.sendError(ErrorCode.UNSUPPORTED, xid, "encoding " + content.enc());
       return Optional.empty();
     }
     Decoded<List<PackRecord>> records = content.read(document);
     if (records.refusal().isPresent()) {
-      context.err(ErrorCode.GARBAGE, xid, "records");
-      context.garbage(records.refusal().get());
+      context.sendError(ErrorCode.GARBAGE, xid, "records");
+      context.reportMalformed(records.refusal().get());
     }
     return records.value();
   }

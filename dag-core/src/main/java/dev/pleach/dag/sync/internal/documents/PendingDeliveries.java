@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.sync.Delivery;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.dag.sync.SessionOutput;
-import dev.pleach.dag.sync.internal.session.Charge;
+import dev.pleach.dag.sync.internal.session.CreditCharge;
 import dev.pleach.dag.sync.internal.session.SessionContext;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ final class PendingDeliveries {
       Delivery.Origin origin,
       long xid,
       long pack,
-      Charge charge) {}
+      CreditCharge charge) {}
 
   private final SessionContext context;
   private final Map<Long, PendingDelivery> pending = new HashMap<>();
@@ -44,14 +44,14 @@ final class PendingDeliveries {
   /** Passes blocks to the driver for validation and storage. */
   void begin(PendingDelivery delivery, Optional<DocumentName> name, List<PackRecord> records) {
     long number = nextNumber++;
-    delivery.charge().hold();
+    delivery.charge().retain();
     if (delivery.origin() == Delivery.Origin.PUSH) {
-      delivery.scope().liveWorkBegins();
+      delivery.scope().beginLiveWork();
     } else {
-      delivery.scope().workBegins();
+      delivery.scope().beginWork();
     }
     if (delivery.origin() != Delivery.Origin.EXCHANGE) {
-      delivery.scope().movesUnheard();
+      delivery.scope().markUnconfirmedBlocks();
     }
     pending.put(number, delivery);
     context.output(
@@ -75,7 +75,7 @@ final class PendingDeliveries {
     if (delivery == null) {
       throw new IllegalArgumentException("no delivery " + number + " is pending");
     }
-    delivery.scope().workEnds();
+    delivery.scope().endWork();
     delivery.charge().release();
     return delivery;
   }

@@ -6,7 +6,7 @@ import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.dag.sync.Heads;
 import dev.pleach.dag.sync.Message;
-import dev.pleach.dag.sync.internal.session.LatestMap;
+import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,7 +59,7 @@ public final class AnnouncedHeads {
    * The heads that this side announced, keyed by the block count at the time. The count
    * distinguishes announcements that cross the peer's answer in transit.
    */
-  private final Map<Long, Fingerprint> announced = new LatestMap<>(ANNOUNCED_MAX);
+  private final Map<Long, Fingerprint> announced = new BoundedFifoMap<>(ANNOUNCED_MAX);
 
   /** Returns the heads that the peer announced last, or an empty list if they were not listed. */
   List<Cid> theirListed() {

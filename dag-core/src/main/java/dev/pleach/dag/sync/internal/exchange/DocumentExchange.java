@@ -168,9 +168,9 @@ public final class DocumentExchange implements Exchange, BulkSource {
   }
 
   @Override
-  public void granted(long now) {
-    state.setup.timers().progress(now); // credit is returned for blocks that are durable
-    state.setup.timers().heard(now, isOnlySending());
+  public void onCreditGranted(long now) {
+    state.setup.timers().recordProgress(now); // credit is returned for blocks that are durable
+    state.setup.timers().recordResponse(now, isOnlySending());
   }
 
   /** Handles a message of this exchange, or a DOC_OPEN for its document. */
@@ -192,7 +192,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
       default ->
           state.fail(ErrorCode.UNSUPPORTED, false, "unsupported message type " + message.type());
     }
-    state.setup.timers().heard(now, isOnlySending());
+    state.setup.timers().recordResponse(now, isOnlySending());
     return state.drain();
   }
 
@@ -244,7 +244,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     }
     if (result.added() > 0) {
       completion.recordProgress();
-      state.setup.timers().progress(now);
+      state.setup.timers().recordProgress(now);
     }
     boolean isOfExchange = pack >= 0 && ofXid == state.xid;
     if (isOfExchange) {
@@ -262,7 +262,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
       completion.advance();
       completion.ackIfDue();
     }
-    state.setup.timers().activity(now, isOnlySending());
+    state.setup.timers().extendDeadline(now, isOnlySending());
     return state.drain();
   }
 
@@ -275,10 +275,10 @@ public final class DocumentExchange implements Exchange, BulkSource {
       return state.drain();
     }
     if (state.in.isWaitingForStore() || (isBusy && !timers.isStale(now))) {
-      timers.activity(now, isOnlySending());
+      timers.extendDeadline(now, isOnlySending());
       return state.drain();
     }
-    if (!timers.tryAgain(now)) {
+    if (!timers.retry(now)) {
       state.fail(ErrorCode.LIMIT, false, "no progress");
       return state.drain();
     }
@@ -297,7 +297,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
     boolean hasUnsent = state.isOpen() && (tips.hasMore() || state.out.hasPack());
     return hasUnsent
         && !isUnreadable
-        && state.credit.isOpen()
+        && state.credit.canSend()
         && !state.isDocumentRemoved(); // the last check costs a lookup
   }
 
@@ -309,7 +309,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
   @Override
   public Optional<Message> nextBulk(long now) {
     Optional<Message> next = tips.hasMore() ? Optional.of(tips.next()) : nextPack();
-    state.setup.timers().activity(now, isOnlySending());
+    state.setup.timers().extendDeadline(now, isOnlySending());
     return next;
   }
 
@@ -413,7 +413,7 @@ public final class DocumentExchange implements Exchange, BulkSource {
       }
       if (records.isEmpty()) {
         state.in.markDurable(pack.index(), 0);
-        state.setup.timers().progress(now);
+        state.setup.timers().recordProgress(now);
         completion.advance();
         completion.ackIfDue();
       } else {

@@ -73,7 +73,7 @@ final class ExchangeCompletion {
       return;
     }
     if (state.out.recordAck(ack.packs())) {
-      state.setup.timers().progress(now);
+      state.setup.timers().recordProgress(now);
     }
     if (ack.heads().isEmpty()) {
       state.heads.recordPeerHasOurs();
@@ -130,7 +130,7 @@ final class ExchangeCompletion {
     state
         .heads
         .offered()
-        .ifPresent(theirs -> state.local.oneWayState().pulled(state.local.id(), theirs));
+        .ifPresent(theirs -> state.local.oneWayState().recordPulled(state.local.id(), theirs));
     if (state.out.hasWithheld()) {
       state.abortWithoutRetry();
       return;

@@ -78,7 +78,7 @@ final class ExchangeState {
     local.findView().ifPresent(view -> heads.resolveUnion(mine, view));
     if (heads.matchesPeer(mine) && !reported.equals(Optional.of(mine))) {
       reported = Optional.of(mine);
-      local.oneWayState().peerHolds(local.id(), local.blockCount());
+      local.oneWayState().recordPeerHas(local.id(), local.blockCount());
       effects.add(new ExchangeEffect.InSync(mine, heads.updatePeerState(mine)));
     }
   }
@@ -95,7 +95,7 @@ final class ExchangeState {
   /** Records that the peer has the heads that this side offered. */
   void confirmOfferedHeads() {
     if (offeredBlocks > 0) {
-      local.oneWayState().peerHolds(local.id(), offeredBlocks);
+      local.oneWayState().recordPeerHas(local.id(), offeredBlocks);
     }
   }
 

@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Frontier;
 import dev.pleach.dag.sync.DocumentView;
-import dev.pleach.dag.sync.internal.session.Coverage;
+import dev.pleach.dag.sync.internal.session.OneWaySyncState;
 import dev.pleach.dag.sync.internal.session.SharedScope;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -27,11 +27,11 @@ public record LocalDocument(
     DocumentId id,
     Supplier<Optional<DocumentView>> find,
     BooleanSupplier unreadable,
-    Coverage oneWayState) {
+    OneWaySyncState oneWayState) {
   /** Creates a handle to a document that syncs in both directions. */
   public LocalDocument(
       DocumentId id, Supplier<Optional<DocumentView>> find, BooleanSupplier unreadable) {
-    this(id, find, unreadable, Coverage.twoWay());
+    this(id, find, unreadable, OneWaySyncState.twoWay());
   }
 
   /** Returns the handle to a document of a scope. */
@@ -46,7 +46,7 @@ public record LocalDocument(
                     .view()
                     .filter(view -> view.isUnreadable(doc8) || view.isErased(doc8))
                     .isPresent();
-    return new LocalDocument(document, find, unreadable, scope.coverage());
+    return new LocalDocument(document, find, unreadable, scope.oneWayState());
   }
 
   boolean sends() {

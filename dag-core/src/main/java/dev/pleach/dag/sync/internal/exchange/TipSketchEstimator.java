@@ -3,7 +3,7 @@ package dev.pleach.dag.sync.internal.exchange;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.sketch.SketchKind;
 import dev.pleach.dag.sketch.SketchSizing;
-import dev.pleach.dag.sync.internal.session.LatestMap;
+import dev.pleach.dag.sync.internal.session.BoundedFifoMap;
 import java.util.Map;
 
 /**
@@ -16,7 +16,7 @@ public final class TipSketchEstimator {
 
   private boolean supportsForkSketches = true;
 
-  private final Map<DocumentId, Double> averages = new LatestMap<>(DOCUMENTS_MAX);
+  private final Map<DocumentId, Double> averages = new BoundedFifoMap<>(DOCUMENTS_MAX);
 
   /** Returns true unless the peer has rejected a sketch of a forked author. */
   boolean supportsForkSketches() {

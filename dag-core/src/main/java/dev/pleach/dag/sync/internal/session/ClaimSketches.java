@@ -36,7 +36,7 @@ final class ClaimSketches {
    * @param ours the scopes that only this side has
    * @param theirs the scopes that only the peer has
    */
-  record Read(Set<Long> differing, Set<Long> ours, Set<Long> theirs) {}
+  record ClaimDifference(Set<Long> differing, Set<Long> ours, Set<Long> theirs) {}
 
   private ClaimSketches() {}
 
@@ -63,34 +63,34 @@ final class ClaimSketches {
   /**
    * Decodes a sketch from an untrusted peer.
    *
-   * @param own the claims of the local scopes, computed with the peer's nonce and tags
+   * @param local the claims of the local scopes, computed with the peer's nonce and tags
    * @return the difference, or empty if the sketch cannot be decoded
    */
-  static Optional<Read> read(
-      Message.ClaimSketch sketch, List<Message.ScopeClaim> own, Sum128 nonce) {
+  static Optional<ClaimDifference> read(
+      Message.ClaimSketch sketch, List<Message.ScopeClaim> local, Sum128 nonce) {
     Optional<Symbols> symbols = Symbols.parse(KIND, 0, sketch.scopes(), sketch.symbols());
     if (symbols.isEmpty() || symbols.get().count() > SYMBOLS_MAX) {
       return Optional.empty();
     }
-    Set<SketchItem> known = new HashSet<>(items(own));
-    SketchDecoder decoder = new SketchDecoder(KIND, List.of(new Own(key(nonce), known)));
+    Set<SketchItem> known = new HashSet<>(items(local));
+    SketchDecoder decoder = new SketchDecoder(KIND, List.of(new LocalSet(key(nonce), known)));
     int count = symbols.get().count();
-    if (decoder.add(symbols.get(), symbols(own, nonce, count)) != SketchDecoder.State.DONE) {
+    if (decoder.add(symbols.get(), symbols(local, nonce, count)) != SketchDecoder.State.DONE) {
       return Optional.empty();
     }
     Set<Long> ours = new HashSet<>();
     Set<Long> theirs = new HashSet<>();
-    for (SketchDifference one : decoder.differences()) {
-      (one.isRemote() ? theirs : ours).add(one.item().first());
+    for (SketchDifference difference : decoder.differences()) {
+      (difference.isRemote() ? theirs : ours).add(difference.item().first());
     }
     Set<Long> differing = new HashSet<>(ours);
     differing.retainAll(theirs);
     ours.removeAll(differing);
     theirs.removeAll(differing);
-    return Optional.of(new Read(differing, ours, theirs));
+    return Optional.of(new ClaimDifference(differing, ours, theirs));
   }
 
-  private record Own(SketchKey key, Set<SketchItem> items) implements SketchSet {
+  private record LocalSet(SketchKey key, Set<SketchItem> items) implements SketchSet {
     @Override
     public boolean contains(SketchItem item) {
       return items.contains(item);

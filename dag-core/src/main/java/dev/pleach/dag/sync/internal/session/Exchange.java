@@ -7,5 +7,5 @@ public interface Exchange {
   ExchangeCredit credit();
 
   /** Called when the peer returns credit, which means that the sent data is durable at the peer. */
-  default void granted(long now) {}
+  default void onCreditGranted(long now) {}
 }

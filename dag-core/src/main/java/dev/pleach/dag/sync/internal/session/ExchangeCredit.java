@@ -13,11 +13,11 @@ public final class ExchangeCredit {
 
   private static final long CREDIT_MAX = 1L << 40;
 
-  private long mayBeSent;
+  private long sendCredit;
   private final ReceiveWindow window;
 
-  public ExchangeCredit(long mayBeSent, long window, long windowMax) {
-    this.mayBeSent = Math.min(mayBeSent, CREDIT_MAX);
+  public ExchangeCredit(long sendCredit, long window, long windowMax) {
+    this.sendCredit = Math.min(sendCredit, CREDIT_MAX);
     this.window = new ReceiveWindow(window, windowMax);
   }
 
@@ -27,16 +27,16 @@ public final class ExchangeCredit {
   }
 
   /** Returns true while a message may be sent. The last message may exceed the credit. */
-  public boolean isOpen() {
-    return mayBeSent > 0;
+  public boolean canSend() {
+    return sendCredit > 0;
   }
 
-  public void granted(long bytes) {
-    mayBeSent = Math.min(mayBeSent + bytes, CREDIT_MAX);
+  public void grant(long bytes) {
+    sendCredit = Math.min(sendCredit + bytes, CREDIT_MAX);
   }
 
-  void spent(long bytes) {
-    mayBeSent -= bytes;
+  void spend(long bytes) {
+    sendCredit -= bytes;
   }
 
   public ReceiveWindow window() {

@@ -13,7 +13,7 @@ public final class ExchangeTimers {
   private static final long DELAY_MAX = 30 * SECOND;
 
   /** The initial timeout of a side that only waits for acknowledgements or credit. */
-  private static final long PATIENCE = 8 * SECOND;
+  private static final long ACK_TIMEOUT = 8 * SECOND;
 
   private static final int TRIES_MAX = 3;
 
@@ -24,9 +24,9 @@ public final class ExchangeTimers {
   private int tries;
 
   /** The number of attempts to which the peer has not responded at all so far. */
-  private int triesUnheard;
+  private int unansweredTries;
 
-  private boolean isHeard;
+  private boolean hasResponse;
   private boolean hasBegun;
 
   /**
@@ -57,11 +57,11 @@ public final class ExchangeTimers {
    * Records a message from the peer. Unanswered attempts no longer lengthen the next timeout,
    * because the peer never received them and was not slow.
    */
-  public void heard(long now, boolean isOnlySending) {
-    tries -= triesUnheard;
-    triesUnheard = 0;
-    isHeard = true;
-    activity(now, isOnlySending);
+  public void recordResponse(long now, boolean isOnlySending) {
+    tries -= unansweredTries;
+    unansweredTries = 0;
+    hasResponse = true;
+    extendDeadline(now, isOnlySending);
   }
 
   /**
@@ -70,15 +70,15 @@ public final class ExchangeTimers {
    * retrying and its store may be slow. The timeout is still needed, because the receiver's last
    * message may be lost.
    */
-  public void activity(long now, boolean isOnlySending) {
-    deadline = now + (isOnlySending ? delay(PATIENCE) : delay());
+  public void extendDeadline(long now, boolean isOnlySending) {
+    deadline = now + (isOnlySending ? delay(ACK_TIMEOUT) : delay());
   }
 
   /** Records that blocks became durable on either side. */
-  public void progress(long now) {
+  public void recordProgress(long now) {
     lastProgress = now;
     tries = 0;
-    triesUnheard = 0;
+    unansweredTries = 0;
   }
 
   /** Returns true if nothing has become durable for {@link #PROGRESS_MAX}. */
@@ -87,10 +87,10 @@ public final class ExchangeTimers {
   }
 
   /** Records that the deadline has passed. Returns false if the exchange must be abandoned. */
-  public boolean tryAgain(long now) {
+  public boolean retry(long now) {
     tries++;
-    triesUnheard += isHeard ? 0 : 1;
-    isHeard = false;
+    unansweredTries += hasResponse ? 0 : 1;
+    hasResponse = false;
     return tries < TRIES_MAX && !isStale(now);
   }
 
@@ -98,8 +98,8 @@ public final class ExchangeTimers {
     return delay(DELAY_MIN);
   }
 
-  private long delay(long least) {
-    long base = Math.min(DELAY_MAX, Math.max(4 * rtt.getAsLong(), least) << tries);
+  private long delay(long minDelay) {
+    long base = Math.min(DELAY_MAX, Math.max(4 * rtt.getAsLong(), minDelay) << tries);
     return jitter(base, random);
   }
 

@@ -35,7 +35,7 @@ public final class Outbox {
    * The number of consecutive empty results from bulk sources after which the outbox yields to
    * other work.
    */
-  public static final int VAIN_MAX = 64;
+  public static final int EMPTY_POLLS_MAX = 64;
 
   /**
    * The priorities of messages. Frames of a higher priority are sent between frames of a lower one.
@@ -47,9 +47,9 @@ public final class Outbox {
     BULK
   }
 
-  private final Waiting control = new Waiting();
-  private final Waiting pushes = new Waiting();
-  private final Waiting small = new Waiting();
+  private final OutgoingQueue control = new OutgoingQueue();
+  private final OutgoingQueue pushes = new OutgoingQueue();
+  private final OutgoingQueue small = new OutgoingQueue();
 
   /**
    * The maximum number of exchanges with queued credit. Beyond it, the oldest credit is dropped;
@@ -73,8 +73,8 @@ public final class Outbox {
   private int frameBytesMax;
   private long nextNumber;
   private long attachedBytes;
-  private boolean isGreeting;
-  private boolean isMute;
+  private boolean isHelloQueued;
+  private boolean isSuspended;
   private boolean isInterrupted;
   private boolean isBulk;
 
@@ -87,10 +87,10 @@ public final class Outbox {
   }
 
   /** Applies the frame size and the credit from the peer's HELLO. */
-  void greeted(long peersFrameMax, ExchangeCredit granted) {
+  void applyHello(long peersFrameMax, ExchangeCredit granted) {
     frameBytesMax = (int) Math.min(frameBytesMax, peersFrameMax);
     connection = granted;
-    connection.spent(attachedBytes);
+    connection.spend(attachedBytes);
     attachedBytes = 0;
   }
 
@@ -100,26 +100,26 @@ public final class Outbox {
   public void attach(Message message) {
     byte[] bytes = MessageCodec.encode(message);
     attachedBytes += bytes.length;
-    control.add(Outgoing.whole(bytes, Optional.empty()));
+    control.add(OutgoingEntry.ofEncoded(bytes, Optional.empty()));
   }
 
   /** Queues a control message, which consumes no credit unless it is too large. */
-  public void control(Message message) {
+  public void sendControl(Message message) {
     if (message instanceof Message.Credit credit) {
-      credit(credit);
+      queueCredit(credit);
     } else if (message instanceof Message.Hello) {
-      greet(message);
+      queueHello(message);
     } else {
       send(message, Optional.empty());
     }
   }
 
   /** Returns true if deferrable control messages may be queued and still leave space for others. */
-  boolean hasRoomForControl() {
+  boolean hasControlCapacity() {
     return control.bytes() < CONTROL_BYTES_MAX * 3 / 4;
   }
 
-  private void credit(Message.Credit credit) {
+  private void queueCredit(Message.Credit credit) {
     credits.merge(credit.xid(), credit.bytes(), Long::sum);
     if (credits.size() > CREDITS_MAX) {
       credits.keySet().stream()
@@ -130,25 +130,25 @@ public final class Outbox {
   }
 
   /** Queues a HELLO, which may be large, unless one is already queued. */
-  private void greet(Message hello) {
-    if (!isGreeting) {
-      isGreeting = true;
-      control.add(Outgoing.whole(MessageCodec.encode(hello), Optional.empty()));
+  private void queueHello(Message hello) {
+    if (!isHelloQueued) {
+      isHelloQueued = true;
+      control.add(OutgoingEntry.ofEncoded(MessageCodec.encode(hello), Optional.empty()));
     }
   }
 
-  public void small(Message message, ExchangeCredit credit) {
+  public void sendSmall(Message message, ExchangeCredit credit) {
     send(message, Optional.of(credit));
   }
 
   private void send(Message message, Optional<ExchangeCredit> credit) {
     byte[] bytes = MessageCodec.encode(message);
     if (!isExempt(message.type(), bytes.length)) {
-      if (!isMute) {
-        small.add(Outgoing.whole(bytes, credit));
+      if (!isSuspended) {
+        small.add(OutgoingEntry.ofEncoded(bytes, credit));
       }
     } else if (control.bytes() < CONTROL_BYTES_MAX) {
-      control.add(Outgoing.whole(bytes, Optional.empty()));
+      control.add(OutgoingEntry.ofEncoded(bytes, Optional.empty()));
     }
   }
 
@@ -157,16 +157,16 @@ public final class Outbox {
    *
    * @param bytes the memory that the supplier retains in the meantime
    */
-  public void later(
-      Supplier<Optional<Message>> maker, long bytes, Optional<ExchangeCredit> credit) {
-    if (!isMute) {
-      small.add(Outgoing.made(maker, bytes, credit));
+  public void sendLazily(
+      Supplier<Optional<Message>> supplier, long bytes, Optional<ExchangeCredit> credit) {
+    if (!isSuspended) {
+      small.add(OutgoingEntry.ofSupplier(supplier, bytes, credit));
     }
   }
 
   public void push(Message message) {
-    if (!isMute) {
-      pushes.add(Outgoing.whole(MessageCodec.encode(message), Optional.empty()));
+    if (!isSuspended) {
+      pushes.add(OutgoingEntry.ofEncoded(MessageCodec.encode(message), Optional.empty()));
     }
   }
 
@@ -192,8 +192,8 @@ public final class Outbox {
   }
 
   /** Unblocks the messages of an exchange that has received credit. */
-  public void granted(ExchangeCredit credit) {
-    small.granted(credit);
+  public void onCreditGranted(ExchangeCredit credit) {
+    small.onCreditGranted(credit);
   }
 
   /**
@@ -210,18 +210,18 @@ public final class Outbox {
    * are still sent, or two sides with exhausted windows would deadlock. The rest of a partially
    * sent message is also sent.
    */
-  public void mute() {
-    isMute = true;
+  public void suspend() {
+    isSuspended = true;
     pushes.clear();
     small.clear();
   }
 
-  public void unmute() {
-    isMute = false;
+  public void resume() {
+    isSuspended = false;
   }
 
-  public boolean isMute() {
-    return isMute;
+  public boolean isSuspended() {
+    return isSuspended;
   }
 
   // ---- queue size
@@ -244,8 +244,8 @@ public final class Outbox {
   }
 
   /** Returns true if the connection has credit. */
-  public boolean isOpen() {
-    return connection.isOpen();
+  public boolean hasCredit() {
+    return connection.canSend();
   }
 
   /** Returns true if any data is queued that only the connection delays. */
@@ -263,8 +263,8 @@ public final class Outbox {
   public Optional<byte[]> nextFrame(long now) {
     isInterrupted = false;
     for (Priority priority : Priority.values()) {
-      if (frames(priority).isEmpty() && (!isMute || priority == Priority.CONTROL)) {
-        nextMessage(priority, now).ifPresent(bytes -> cut(priority, bytes));
+      if (frames(priority).isEmpty() && (!isSuspended || priority == Priority.CONTROL)) {
+        nextMessage(priority, now).ifPresent(bytes -> splitIntoFrames(priority, bytes));
       }
       if (!frames(priority).isEmpty()) {
         isBulk = priority == Priority.BULK;
@@ -284,7 +284,7 @@ public final class Outbox {
     return isInterrupted;
   }
 
-  private void cut(Priority priority, byte[] bytes) {
+  private void splitIntoFrames(Priority priority, byte[] bytes) {
     frames(priority).addAll(FrameCodec.cut(bytes, nextNumber++, frameBytesMax));
   }
 
@@ -292,7 +292,7 @@ public final class Outbox {
     if (priority == Priority.CONTROL) {
       return nextControl();
     }
-    if (!connection.isOpen()) {
+    if (!connection.canSend()) {
       return Optional.empty();
     }
     return switch (priority) {
@@ -307,7 +307,7 @@ public final class Outbox {
     if (next.isPresent()) {
       return next;
     }
-    isGreeting = false;
+    isHelloQueued = false;
     Optional<Message.Credit> credit =
         credits.entrySet().stream()
             .findFirst()
@@ -317,23 +317,23 @@ public final class Outbox {
   }
 
   private void spend(long bytes, Optional<ExchangeCredit> credit) {
-    connection.spent(bytes);
-    credit.ifPresent(exchange -> exchange.spent(bytes));
+    connection.spend(bytes);
+    credit.ifPresent(exchange -> exchange.spend(bytes));
   }
 
   private Optional<byte[]> nextBulk(long now) {
     int idle = 0;
-    int vain = 0;
+    int emptyPolls = 0;
     while (idle < ring.size() && !isInterrupted) { // a few rounds make any deficit positive
       BulkSource source = ring.getFirst();
       boolean hasBulk = source.hasBulk();
       long deficit = deficits.getOrDefault(source, 0L);
       if (hasBulk && deficit > 0) {
-        Optional<byte[]> made = make(source, deficit, now);
-        if (made.isPresent()) {
-          return made;
+        Optional<byte[]> encoded = createBulk(source, deficit, now);
+        if (encoded.isPresent()) {
+          return encoded;
         }
-        isInterrupted = ++vain == VAIN_MAX;
+        isInterrupted = ++emptyPolls == EMPTY_POLLS_MAX;
       } else {
         deficits.put(source, hasBulk ? deficit + QUANTUM_BYTES : 0L);
         ring.addLast(ring.removeFirst());
@@ -343,15 +343,15 @@ public final class Outbox {
     return Optional.empty();
   }
 
-  private Optional<byte[]> make(BulkSource source, long deficit, long now) {
+  private Optional<byte[]> createBulk(BulkSource source, long deficit, long now) {
     Optional<ExchangeCredit> credit = source.bulkCredit();
-    Optional<byte[]> made = source.nextBulk(now).map(MessageCodec::encode);
-    if (made.isPresent()) {
-      int length = made.get().length;
+    Optional<byte[]> encoded = source.nextBulk(now).map(MessageCodec::encode);
+    if (encoded.isPresent()) {
+      int length = encoded.get().length;
       spend(length, credit);
       deficits.computeIfPresent(source, (same, before) -> deficit - length);
     }
-    return made;
+    return encoded;
   }
 
   private Deque<byte[]> frames(Priority priority) {

@@ -23,7 +23,7 @@ public final class ReceiveWindow {
   /**
    * Records received bytes. Returns false if the peer exceeds its credit by more than one message.
    */
-  public boolean arrived(long bytes) {
+  public boolean recordReceived(long bytes) {
     used += bytes;
     return used <= window + Message.BYTES_MAX;
   }
@@ -36,7 +36,7 @@ public final class ReceiveWindow {
   }
 
   /** Records processed bytes. Returns the credit to grant to the peer, or 0 if none is due yet. */
-  long done(long bytes, long now, long rtt) {
+  long recordProcessed(long bytes, long now, long rtt) {
     consumed += bytes;
     growthBytes += bytes;
     if (consumed < window / 4) {

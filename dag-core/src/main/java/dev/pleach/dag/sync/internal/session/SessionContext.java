@@ -22,10 +22,10 @@ import java.util.function.LongSupplier;
  */
 public final class SessionContext {
   /** The number of requests for an unreadable document that are sent before throttling starts. */
-  private static final int MENDED_FREE = 4;
+  private static final int REPAIR_REQUESTS_FREE = 4;
 
-  private static final int MENDED_MAX = 16_384;
-  private static final long RTT_AT_FIRST = ExchangeTimers.SECOND / 4;
+  private static final int REPAIR_DOCUMENTS_MAX = 16_384;
+  private static final long INITIAL_RTT = ExchangeTimers.SECOND / 4;
 
   /** The round-trip time of a distant peer, for example over a satellite link. */
   private static final long RTT_FAR = 3 * ExchangeTimers.SECOND / 4;
@@ -47,16 +47,17 @@ public final class SessionContext {
   private boolean isPeerReadingColumns;
 
   /** Throttles the requests for unreadable local documents, keyed by doc8. */
-  private final Repeats<Long> mended = new Repeats<>(MENDED_FREE, MENDED_MAX);
+  private final RetryThrottle<Long> repairThrottle =
+      new RetryThrottle<>(REPAIR_REQUESTS_FREE, REPAIR_DOCUMENTS_MAX);
 
   /** Counts the peer's repeated faults. */
-  private final RepeatedFaults faults = new RepeatedFaults(this);
+  private final PeerFaultCounter faults = new PeerFaultCounter(this);
 
   /** The outputs that the driver has not polled yet. */
   private final Deque<SessionOutput> outputs = new ArrayDeque<>();
 
   /** The charges of messages that were handled while the outbox was full, to be released later. */
-  private final Deque<Charge> dealtWith = new ArrayDeque<>();
+  private final Deque<CreditCharge> deferredCharges = new ArrayDeque<>();
 
   /** The credit of the connection, which is replaced when the peer's HELLO arrives. */
   private ExchangeCredit connection;
@@ -65,10 +66,10 @@ public final class SessionContext {
   private long now;
 
   /** The number of scope sketch symbols that are buffered for sending. */
-  private int symbolsReady;
+  private int bufferedSymbols;
 
   /** The smoothed round-trip time. */
-  private long rtt = RTT_AT_FIRST;
+  private long rtt = INITIAL_RTT;
 
   private boolean isRttMeasured;
 
@@ -99,7 +100,7 @@ public final class SessionContext {
   }
 
   /** Sets the time of the current input, in nanoseconds. */
-  public void at(long nowNanos) {
+  public void setNow(long nowNanos) {
     now = nowNanos;
   }
 
@@ -149,7 +150,7 @@ public final class SessionContext {
   }
 
   /** Returns the counter of the peer's repeated faults. */
-  public RepeatedFaults faults() {
+  public PeerFaultCounter faults() {
     return faults;
   }
 
@@ -162,26 +163,26 @@ public final class SessionContext {
    * Returns true, and counts the attempt, if an unreadable document may be requested from the peer
    * again.
    */
-  public boolean mayMend(long doc8) {
-    return mended.mayDo(doc8, now);
+  public boolean tryRequestRepair(long doc8) {
+    return repairThrottle.tryAcquire(doc8, now);
   }
 
-  public int symbolsReady() {
-    return symbolsReady;
+  public int bufferedSymbols() {
+    return bufferedSymbols;
   }
 
   /** Adjusts the number of buffered symbols. A negative value releases symbols. */
-  public void symbolsHeld(int more) {
-    symbolsReady += more;
+  public void addBufferedSymbols(int more) {
+    bufferedSymbols += more;
   }
 
   /** Applies the capabilities, frame size and credit from the peer's HELLO. */
-  public void greeted(long caps, long peersFrameMax, long granted) {
+  public void applyHello(long caps, long peersFrameMax, long granted) {
     isPeerInflating = (caps & Message.CAP_DEFLATE) != 0;
     peerCaps = caps;
     isPeerReadingColumns = (caps & Message.CAP_COLUMNS) != 0;
     connection = connectionOf(granted);
-    outbox.greeted(peersFrameMax, connection);
+    outbox.applyHello(peersFrameMax, connection);
   }
 
   /** Returns true if the peer's HELLO has the given bit of {@code caps}. */
@@ -211,10 +212,10 @@ public final class SessionContext {
         replica
             .flow()
             .map(
-                own ->
+                target ->
                     Flow.of(
-                        own.takes() && !peerHas(Message.CAP_SENDS_NONE),
-                        own.sends() && !peerHas(Message.CAP_TAKES_NONE)))
+                        target.takes() && !peerHas(Message.CAP_SENDS_NONE),
+                        target.sends() && !peerHas(Message.CAP_TAKES_NONE)))
             .orElse(Flow.BOTH);
     return flow == Flow.BOTH || replica.isTwoWay(scope) ? Flow.BOTH : flow;
   }
@@ -248,11 +249,11 @@ public final class SessionContext {
    * Returns the round-trip time for retry timeouts. Until it has been measured, the peer is assumed
    * to be distant, because blocks that are requested twice are also sent twice.
    */
-  public long rttAtMost() {
+  public long conservativeRtt() {
     return isRttMeasured ? rtt : RTT_FAR;
   }
 
-  public void rttMeasured(long nanos) {
+  public void recordRtt(long nanos) {
     rtt = isRttMeasured ? rtt + (nanos - rtt) / 4 : nanos;
     isRttMeasured = true;
   }
@@ -267,36 +268,37 @@ public final class SessionContext {
   }
 
   /** Reports malformed data that no honest peer sends. */
-  public void garbage(String reason) {
-    fault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.GARBAGE, reason);
+  public void reportMalformed(String reason) {
+    reportFault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.GARBAGE, reason);
   }
 
-  public void fault(SessionOutput.Severity severity, SessionOutput.Cause cause, String reason) {
+  public void reportFault(
+      SessionOutput.Severity severity, SessionOutput.Cause cause, String reason) {
     output(new SessionOutput.PeerFault(severity, cause, reason));
   }
 
-  public void err(ErrorCode code, long xid, String text) {
-    outbox.control(new Message.Err(code.number(), xid, text));
+  public void sendError(ErrorCode code, long xid, String text) {
+    outbox.sendControl(new Message.Err(code.number(), xid, text));
   }
 
   public void resetExchange(long xid, ErrorCode code) {
-    outbox.control(new Message.Reset(xid, code.number()));
+    outbox.sendControl(new Message.Reset(xid, code.number()));
   }
 
   /**
    * Grants credit in advance for the bytes that the peer is expected to send, within the window
    * limits.
    */
-  public void expect(Optional<Exchange> exchange, long bytes) {
+  public void grantInAdvance(Optional<Exchange> exchange, long bytes) {
     long granted = connection.window().widen(bytes);
     if (granted > 0) {
-      outbox.control(new Message.Credit(0, granted));
+      outbox.sendControl(new Message.Credit(0, granted));
     }
     exchange.ifPresent(
-        own -> {
-          long more = own.credit().window().widen(bytes);
+        target -> {
+          long more = target.credit().window().widen(bytes);
           if (more > 0) {
-            outbox.control(new Message.Credit(own.xid(), more));
+            outbox.sendControl(new Message.Credit(target.xid(), more));
           }
         });
   }
@@ -305,23 +307,23 @@ public final class SessionContext {
    * Returns the credit for a handled message to the peer, or defers it if the outbox is full. A
    * peer that does not read the answers to its requests must not be able to request more.
    */
-  public void dealtWith(Charge charge) {
+  public void releaseOrDefer(CreditCharge charge) {
     if (outbox.isFull()) {
-      dealtWith.addLast(charge);
+      deferredCharges.addLast(charge);
     } else {
       charge.release();
     }
   }
 
   /** Returns the credit that was deferred while the outbox was full. */
-  public void giveBack() {
-    while (!dealtWith.isEmpty() && !outbox.isFull()) {
-      dealtWith.removeFirst().release();
+  public void releaseDeferredCharges() {
+    while (!deferredCharges.isEmpty() && !outbox.isFull()) {
+      deferredCharges.removeFirst().release();
     }
   }
 
   /** Runs an action that reads a document. Returns false if the document is unreadable. */
-  public static boolean isReadable(Runnable reading) {
+  public static boolean tryRead(Runnable reading) {
     try {
       reading.run();
       return true;
@@ -331,7 +333,7 @@ public final class SessionContext {
   }
 
   /** Returns a random delay between 0.5 and 1.5 times the given delay. */
-  public long aboutAsLongAs(long nanos) {
+  public long randomize(long nanos) {
     return nanos / 2 + Long.remainderUnsigned(random.getAsLong(), Math.max(1, nanos));
   }
 

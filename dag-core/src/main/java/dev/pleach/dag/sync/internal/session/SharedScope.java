@@ -28,14 +28,14 @@ public final class SharedScope {
   private static final long LIST_DELAY_FIRST = ExchangeTimers.SECOND;
   private static final long LIST_DELAY_MAX = 60 * ExchangeTimers.SECOND;
 
-  private static final long SAY_DELAY_FIRST = 2 * ExchangeTimers.SECOND;
-  private static final long SAY_DELAY_MAX = 6 * ExchangeTimers.SECOND;
+  private static final long RESEND_DELAY_FIRST = 2 * ExchangeTimers.SECOND;
+  private static final long RESEND_DELAY_MAX = 6 * ExchangeTimers.SECOND;
 
   /** The maximum delay before the next listing if blocks were transferred since the last one. */
-  private static final long LIST_DELAY_MOVING = 4 * ExchangeTimers.SECOND;
+  private static final long LIST_DELAY_AFTER_PROGRESS = 4 * ExchangeTimers.SECOND;
 
   private static final long LIVE_NANOS = ExchangeTimers.SECOND / 2;
-  private static final long SETTLING_NANOS = ExchangeTimers.SECOND / 10;
+  private static final long IDLE_CLAIM_INTERVAL = ExchangeTimers.SECOND / 10;
   private static final int DEFERRALS_MAX = 4;
 
   /** The number of pushes of the same document that are allowed before throttling starts. */
@@ -59,7 +59,7 @@ public final class SharedScope {
   private Message.ScopeClaim theirs;
 
   /** The digest that this side sent last. */
-  private Optional<Sum128> said = Optional.empty();
+  private Optional<Sum128> sentDigest = Optional.empty();
 
   /** The current comparison of the scope, initiated by either side. */
   private Optional<Exchange> comparison = Optional.empty();
@@ -80,47 +80,47 @@ public final class SharedScope {
    * The number of pending operations in this scope: scheduled syncs, exchanges, pushes and
    * deliveries.
    */
-  private int work;
+  private int pendingWork;
 
   /** True if something has changed since the scope was last compared. */
-  private boolean isMoved;
+  private boolean isChanged;
 
   /** True if blocks were received whose outcome the peer cannot know. */
-  private boolean isUnheard;
+  private boolean hasUnconfirmedBlocks;
 
   /** The time of the next deferred comparison, if there is one. */
   private long compareAt = Long.MAX_VALUE;
 
   /** Throttles the documents that were recently pushed completely, if there are any. */
-  private Optional<Repeats<Pushed>> pushed = Optional.empty();
+  private Optional<RetryThrottle<Pushed>> pushThrottle = Optional.empty();
 
   private long pushedAt;
 
   private long lastLive = Long.MIN_VALUE;
   private int deferrals;
   private long noListBefore = Long.MIN_VALUE;
-  private long noSettlingBefore = Long.MIN_VALUE;
+  private long noIdleClaimBefore = Long.MIN_VALUE;
   private long listDelay;
-  private long sayDelay;
+  private long resendDelay;
 
   /** True if the scope was joined after the peer's last claim, until the peer sends a new claim. */
-  private boolean isClaimOld;
+  private boolean isClaimStale;
 
-  private final Consumer<SharedScope> stirred;
-  private final Coverage coverage;
+  private final Consumer<SharedScope> onActive;
+  private final OneWaySyncState oneWayState;
 
   /**
    * Creates the state from a claim of the peer.
    *
-   * @param stirred notified whenever the scope may have become {@linkplain #isActive active}
+   * @param onActive notified whenever the scope may have become {@linkplain #isActive active}
    */
   public SharedScope(
       ReplicaView replica,
       ScopeId id,
       Sum128 ownTag,
       Message.ScopeClaim theirs,
-      Consumer<SharedScope> stirred) {
-    this(replica, id, ownTag, theirs, stirred, Coverage.twoWay());
+      Consumer<SharedScope> onActive) {
+    this(replica, id, ownTag, theirs, onActive, OneWaySyncState.twoWay());
   }
 
   SharedScope(
@@ -128,10 +128,10 @@ public final class SharedScope {
       ScopeId id,
       Sum128 ownTag,
       Message.ScopeClaim theirs,
-      Consumer<SharedScope> stirred,
-      Coverage coverage) {
-    this.coverage = coverage;
-    this.stirred = stirred;
+      Consumer<SharedScope> onActive,
+      OneWaySyncState oneWayState) {
+    this.oneWayState = oneWayState;
+    this.onActive = onActive;
     this.replica = replica;
     this.id = id;
     this.ownTag = ownTag;
@@ -148,7 +148,7 @@ public final class SharedScope {
   }
 
   /** Returns the local documents whose doc8 starts with the given bits. */
-  public List<DocumentState> named(long prefix, int shift) {
+  public List<DocumentState> documentsWithPrefix(long prefix, int shift) {
     List<DocumentState> found = new ArrayList<>();
     Iterator<DocumentState> states =
         view().map(view -> view.documents(prefix << shift)).orElse(Collections.emptyIterator());
@@ -166,23 +166,23 @@ public final class SharedScope {
     return ownTag;
   }
 
-  public Message.ScopeClaim theirs() {
+  public Message.ScopeClaim peerClaim() {
     return theirs;
   }
 
-  void claimed(Message.ScopeClaim claim) {
+  void setPeerClaim(Message.ScopeClaim claim) {
     received = claim;
     theirs = claim;
-    isClaimOld = false;
+    isClaimStale = false;
   }
 
   /** Records that the peer's claim predates the local join and has not been updated since. */
-  void claimIsOld() {
-    isClaimOld = true;
+  void markClaimStale() {
+    isClaimStale = true;
   }
 
-  boolean isClaimOld() {
-    return isClaimOld;
+  boolean isClaimStale() {
+    return isClaimStale;
   }
 
   /**
@@ -190,20 +190,20 @@ public final class SharedScope {
    * time.
    */
   boolean isActive() {
-    return isMoved || compareAt != Long.MAX_VALUE;
+    return isChanged || compareAt != Long.MAX_VALUE;
   }
 
   /**
    * Updates the peer's claim after an exchange has shown that a document changed at the peer. The
    * digest is a sum, so the new claim can be computed without a message.
    */
-  public void peerMoved(DocumentId document, Digest before, Frontier after) {
+  public void applyPeerChange(DocumentId document, Digest before, Frontier after) {
     Optional<ScopeDigest> digests = view().map(scope -> new ScopeDigest(scope.secret()));
     if (digests.isPresent()) {
       DocumentState old = new DocumentState(document, before.prefix64());
       Sum128 without = theirs.digest().minus(digests.get().of(old));
-      Sum128 moved = without.plus(digests.get().of(DocumentState.of(document, after)));
-      theirs = new Message.ScopeClaim(theirs.tag(), theirs.documents(), moved);
+      Sum128 updated = without.plus(digests.get().of(DocumentState.of(document, after)));
+      theirs = new Message.ScopeClaim(theirs.tag(), theirs.documents(), updated);
     }
   }
 
@@ -215,18 +215,18 @@ public final class SharedScope {
     return view().map(ScopeView::documentCount).orElse(0L);
   }
 
-  public Coverage coverage() {
-    return coverage;
+  public OneWaySyncState oneWayState() {
+    return oneWayState;
   }
 
   /** Returns true if blocks of the scope are sent to the peer. */
   public boolean sends() {
-    return coverage.flow().sends();
+    return oneWayState.flow().sends();
   }
 
   /** Returns true if blocks of the scope are accepted from the peer. */
-  public boolean takes() {
-    return coverage.flow().takes();
+  public boolean receives() {
+    return oneWayState.flow().takes();
   }
 
   /**
@@ -234,12 +234,12 @@ public final class SharedScope {
    * of a one-way scope has everything that the sender has.
    */
   public boolean isEqual() {
-    if (!coverage.leads()) {
-      return coverage.flow() == Flow.NONE || theirs.digest().equals(digest());
+    if (!oneWayState.isLeader()) {
+      return oneWayState.flow() == Flow.NONE || theirs.digest().equals(digest());
     }
     return sends()
-        ? coverage.isCovered(digest(), theirs.digest(), theirs.documents())
-        : coverage.isCovered(theirs.digest(), digest(), documents());
+        ? oneWayState.isCaughtUp(digest(), theirs.digest(), theirs.documents())
+        : oneWayState.isCaughtUp(theirs.digest(), digest(), documents());
   }
 
   /** Returns the digest of the sending side of a one-way scope. */
@@ -251,13 +251,13 @@ public final class SharedScope {
    * Records that a comparison, which started when the sender had the given digest, found nothing to
    * transfer.
    *
-   * @param isWhole false if the receiver omits some of the sender's documents
+   * @param hasAllDocuments false if the receiver omits some of the sender's documents
    */
-  public void covered(Sum128 sent, boolean isWhole) {
+  public void markCaughtUp(Sum128 senderDigest, boolean hasAllDocuments) {
     if (sends()) {
-      coverage.found(sent, theirs.digest(), theirs.documents(), isWhole);
+      oneWayState.markCaughtUp(senderDigest, theirs.digest(), theirs.documents(), hasAllDocuments);
     } else {
-      coverage.found(sent, digest(), documents(), isWhole);
+      oneWayState.markCaughtUp(senderDigest, digest(), documents(), hasAllDocuments);
     }
   }
 
@@ -265,11 +265,11 @@ public final class SharedScope {
    * Returns the claim to send for the scope. The leader of a one-way scope claims at least as many
    * documents as the peer has, so that the peer initiates the comparison.
    */
-  Message.ScopeClaim toSay() {
-    if (!coverage.leads()) {
+  Message.ScopeClaim localClaim() {
+    if (!oneWayState.isLeader()) {
       return new Message.ScopeClaim(ownTag, documents(), digest());
     }
-    return takes() && isEqual() && coverage.isWhole()
+    return receives() && isEqual() && oneWayState.hasAllDocuments()
         ? new Message.ScopeClaim(ownTag, theirs.documents(), theirs.digest())
         : new Message.ScopeClaim(ownTag, Math.max(documents(), theirs.documents()), digest());
   }
@@ -278,35 +278,35 @@ public final class SharedScope {
    * Returns true if the digest may be sent now that work has ended. After a true result, returns
    * false for a short interval.
    */
-  public boolean maySettle(long now) {
-    boolean may = now >= noSettlingBefore;
-    noSettlingBefore = may ? now + SETTLING_NANOS : noSettlingBefore;
-    return may;
+  public boolean tryAcquireIdleClaim(long now) {
+    boolean isAllowed = now >= noIdleClaimBefore;
+    noIdleClaimBefore = isAllowed ? now + IDLE_CLAIM_INTERVAL : noIdleClaimBefore;
+    return isAllowed;
   }
 
-  public long noSettlingBefore() {
-    return noSettlingBefore;
+  public long noIdleClaimBefore() {
+    return noIdleClaimBefore;
   }
 
   /** Returns the claim to send for the scope, and records it as sent. */
-  Message.ScopeClaim claim() {
-    Message.ScopeClaim claim = toSay();
-    said(claim.digest());
+  Message.ScopeClaim markClaimSent() {
+    Message.ScopeClaim claim = localClaim();
+    setSentDigest(claim.digest());
     return claim;
   }
 
-  void said(Sum128 digest) {
-    said = Optional.of(digest);
-    isUnheard = false;
+  void setSentDigest(Sum128 digest) {
+    sentDigest = Optional.of(digest);
+    hasUnconfirmedBlocks = false;
   }
 
   /** Returns true if the current digest has been sent to the peer. */
-  public boolean isSaid() {
-    return said.equals(Optional.of(toSay().digest()));
+  public boolean isClaimSent() {
+    return sentDigest.equals(Optional.of(localClaim().digest()));
   }
 
   public boolean isBusy() {
-    return isCompared() || work > 0;
+    return isCompared() || pendingWork > 0;
   }
 
   /** Returns true while either side compares the scope. */
@@ -319,32 +319,32 @@ public final class SharedScope {
     return comparison;
   }
 
-  public void comparisonBegins(Exchange own) {
-    comparison = Optional.of(own);
+  public void beginComparison(Exchange exchange) {
+    comparison = Optional.of(exchange);
   }
 
-  public void comparisonEnds(Exchange own) {
-    comparison = comparison.filter(one -> one != own);
+  public void endComparison(Exchange exchange) {
+    comparison = comparison.filter(one -> one != exchange);
   }
 
   /** Records a failed sketch comparison and returns the number of consecutive failures. */
-  public int comparisonFails() {
+  public int recordFailure() {
     failures++;
     return failures;
   }
 
-  public void forgetFailures() {
+  public void resetFailures() {
     failures = 0;
   }
 
   /** Records an anti-entropy round and returns the number of rounds since the last audit. */
-  public int roundPasses() {
+  public int recordRound() {
     rounds++;
     return rounds;
   }
 
   /** Records the start of an audit, which compares the scope regardless of the digests. */
-  public void auditBegins() {
+  public void beginAudit() {
     rounds = 0;
   }
 
@@ -353,7 +353,7 @@ public final class SharedScope {
     awaitsSketchUntil = until;
   }
 
-  public void sketchCame() {
+  public void stopAwaitingSketch() {
     awaitsSketchUntil = Long.MIN_VALUE;
   }
 
@@ -364,13 +364,13 @@ public final class SharedScope {
   /** Schedules a comparison for the case that the announced sketch does not arrive in time. */
   public void compareWithoutSketch() {
     compareAt = awaitsSketchUntil;
-    stirred.accept(this);
+    onActive.accept(this);
   }
 
   /** Schedules a comparison of the scope no later than the given time. */
   public void compareBy(long time) {
     compareAt = Math.min(compareAt, time);
-    stirred.accept(this);
+    onActive.accept(this);
   }
 
   /**
@@ -387,46 +387,46 @@ public final class SharedScope {
     return isDue;
   }
 
-  public void workBegins() {
-    work++;
-    moved();
+  public void beginWork() {
+    pendingWork++;
+    markChanged();
   }
 
   /**
    * Records that pushed blocks are being stored. Unlike other work, this triggers no comparison
    * when it ends.
    */
-  public void liveWorkBegins() {
-    work++;
+  public void beginLiveWork() {
+    pendingWork++;
   }
 
-  public void workEnds() {
-    if (work == 0) {
+  public void endWork() {
+    if (pendingWork == 0) {
       throw new IllegalStateException("more operations ended than were started in " + id);
     }
-    work--;
+    pendingWork--;
   }
 
-  public void moved() {
-    isMoved = true;
-    stirred.accept(this);
+  public void markChanged() {
+    isChanged = true;
+    onActive.accept(this);
   }
 
   /** Records that blocks arrive outside an exchange, so no message confirms them to the peer. */
-  public void movesUnheard() {
-    isUnheard = true;
+  public void markUnconfirmedBlocks() {
+    hasUnconfirmedBlocks = true;
   }
 
   /** Returns true if the peer may wrongly believe that the scopes differ. */
-  public boolean isToBeSaid() {
-    return isUnheard && !isSaid();
+  public boolean needsClaim() {
+    return hasUnconfirmedBlocks && !isClaimSent();
   }
 
   /**
    * Records that live blocks were sent or received, and schedules a comparison after the given
    * delay.
    */
-  public void live(long now, long delay) {
+  public void recordLivePush(long now, long delay) {
     lastLive = now;
     compareBy(now + delay);
   }
@@ -435,16 +435,16 @@ public final class SharedScope {
    * Schedules the claim to be sent again, at increasing intervals until the scopes are equal. If
    * the scopes differ and no work is pending, the last claim may have been lost.
    */
-  public void sayAgain(long now, LongUnaryOperator about) {
-    sayDelay = Math.min(SAY_DELAY_MAX, Math.max(SAY_DELAY_FIRST, 2 * sayDelay));
-    compareBy(now + about.applyAsLong(sayDelay));
+  public void scheduleClaimResend(long now, LongUnaryOperator randomize) {
+    resendDelay = Math.min(RESEND_DELAY_MAX, Math.max(RESEND_DELAY_FIRST, 2 * resendDelay));
+    compareBy(now + randomize.applyAsLong(resendDelay));
   }
 
   /**
    * Returns true if live blocks in transit may explain a difference. The number of consecutive true
    * results is limited.
    */
-  public boolean mayBeOnItsWay(long now) {
+  public boolean deferForLivePush(long now) {
     boolean isRecent = lastLive != Long.MIN_VALUE && now - lastLive < LIVE_NANOS;
     if (!isRecent || deferrals >= DEFERRALS_MAX) {
       deferrals = 0;
@@ -455,19 +455,19 @@ public final class SharedScope {
   }
 
   /** Returns true once after the last pending operation has ended. */
-  public boolean takeSettled() {
-    boolean isSettled = isMoved && !isBusy();
-    isMoved &= !isSettled;
-    if (isSettled) {
+  public boolean takeBecameIdle() {
+    boolean becameIdle = isChanged && !isBusy();
+    isChanged &= !becameIdle;
+    if (becameIdle) {
       undoChangesCountedTwice();
     }
-    return isSettled;
+    return becameIdle;
   }
 
   /**
    * A claim can overtake the last messages of exchanges whose changes it already includes, and
-   * {@link #peerMoved} then adds those changes again. The peer does not repeat its claim, so the
-   * scopes would seem to differ until the next round of anti-entropy. An exchange shows only
+   * {@link #applyPeerChange} then adds those changes again. The peer does not repeat its claim, so
+   * the scopes would seem to differ until the next round of anti-entropy. An exchange shows only
    * changes that this side also has, so a received claim that equals the digest here includes all
    * of them.
    */
@@ -489,7 +489,7 @@ public final class SharedScope {
     return noListBefore;
   }
 
-  public void listed(long now) {
+  public void recordListing(long now) {
     listDelay = Math.min(LIST_DELAY_MAX, Math.max(LIST_DELAY_FIRST, listDelay * 2));
     noListBefore = now + listDelay;
   }
@@ -498,9 +498,9 @@ public final class SharedScope {
    * Shortens the delays because blocks were transferred since the last listing, so the next listing
    * is also likely to be useful.
    */
-  public void progressed(long now) {
-    sayDelay = 0;
-    listDelay = Math.min(listDelay, LIST_DELAY_MOVING);
+  public void recordProgress(long now) {
+    resendDelay = 0;
+    listDelay = Math.min(listDelay, LIST_DELAY_AFTER_PROGRESS);
     noListBefore = Math.min(noListBefore, now + listDelay);
   }
 
@@ -508,11 +508,12 @@ public final class SharedScope {
    * Returns true, and counts the push, if the complete document may be pushed now. A peer that
    * keeps requesting a document is unable to store it.
    */
-  public boolean mayPushWhole(DocumentView view, long now) {
-    Repeats<Pushed> before = pushed.orElseGet(() -> new Repeats<>(PUSHES_FREE, PUSHED_MAX));
-    pushed = Optional.of(before);
+  public boolean tryPushDocument(DocumentView view, long now) {
+    RetryThrottle<Pushed> before =
+        pushThrottle.orElseGet(() -> new RetryThrottle<>(PUSHES_FREE, PUSHED_MAX));
+    pushThrottle = Optional.of(before);
     pushedAt = now;
-    return before.mayDo(new Pushed(view.id(), view.heads().stateDigest().prefix64()), now);
+    return before.tryAcquire(new Pushed(view.id(), view.heads().stateDigest().prefix64()), now);
   }
 
   /**
@@ -520,15 +521,15 @@ public final class SharedScope {
    * throttle is retained shortly after a push, because a peer could claim equality and then request
    * the document again.
    */
-  public void forgetPushes(long now) {
+  public void releasePushThrottle(long now) {
     if (now - pushedAt >= PUSHES_KEPT_NANOS) {
-      pushed = Optional.empty();
+      pushThrottle = Optional.empty();
     }
   }
 
-  public void foundEqual() {
+  public void markEqual() {
     listDelay = 0;
-    sayDelay = 0;
+    resendDelay = 0;
     deferrals = 0;
     failures = 0;
     noListBefore = Long.MIN_VALUE;

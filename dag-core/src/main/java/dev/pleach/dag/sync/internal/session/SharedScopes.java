@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
  * joined, only the claim is retained, in case this side joins later.
  *
  * <p>A side with very many scopes sends no claims of its own accord, and requests the peer's claims
- * instead ({@link ScopeQuestions}).
+ * instead ({@link ScopeClaimRequests}).
  */
 public final class SharedScopes {
   /** The maximum number of the peer's claims that are retained. */
@@ -49,11 +49,11 @@ public final class SharedScopes {
    * Up to this many shared scopes, the driver is notified of every change. Above it, the driver is
    * notified only when the count has changed by a sixteenth.
    */
-  private static final int TOLD_EACH_MAX = 1_024;
+  private static final int NOTIFY_EACH_MAX = 1_024;
 
   private final SessionContext context;
   private final Sum128 ownNonce;
-  private final ScopeQuestions questions;
+  private final ScopeClaimRequests requests;
   private Optional<Sum128> theirNonce = Optional.empty();
 
   /**
@@ -65,36 +65,36 @@ public final class SharedScopes {
   private final Map<Sum128, Message.ScopeClaim> claims = new LinkedHashMap<>();
   private final Map<ScopeId, SharedScope> shared = new LinkedHashMap<>();
   private Optional<Set<ScopeId>> sharedIds = Optional.empty();
-  private int sharedWhenTold;
+  private int lastNotifiedCount;
   private final Map<Long, SharedScope> byTheirTag8 = new HashMap<>();
 
   /** The local scopes that the peer has not claimed, keyed by the tag8 that the peer would use. */
   private final Map<Long, ScopeId> unclaimed = new HashMap<>();
 
   /** The scopes that may be {@linkplain SharedScope#isActive active}. */
-  private final Set<SharedScope> stirred = new LinkedHashSet<>();
+  private final Set<SharedScope> maybeActive = new LinkedHashSet<>();
 
   /** The scopes whose claims wait for capacity in the queue of control messages. */
-  private final Set<ScopeId> unsaid = new LinkedHashSet<>();
+  private final Set<ScopeId> queuedClaims = new LinkedHashSet<>();
 
   /** The number of scopes that the peer last reported. */
   private long theirCount;
 
   /** The tag8 of each scope in the peer's sketch that was not joined locally at the time. */
-  private final Set<Long> foreign = new HashSet<>();
+  private final Set<Long> peerOnlyTags = new HashSet<>();
 
   /** The scopes that the peer is expected to claim. */
   private final Map<ScopeId, SharedScope> expected = new HashMap<>();
 
   /** The scopes that have been announced to the peer, whether or not they are shared. */
-  private Set<ScopeId> told = new HashSet<>();
+  private Set<ScopeId> announced = new HashSet<>();
 
   /** The digests sent in the HELLO, retained for scopes that turn out to be shared later. */
-  private final Map<ScopeId, Sum128> said = new HashMap<>();
+  private final Map<ScopeId, Sum128> sentDigests = new HashMap<>();
 
   public SharedScopes(SessionContext context, LongSupplier random) {
     this.context = context;
-    this.questions = new ScopeQuestions(context);
+    this.requests = new ScopeClaimRequests(context);
     this.ownNonce = new Sum128(random.getAsLong(), random.getAsLong());
   }
 
@@ -125,15 +125,15 @@ public final class SharedScopes {
   /** Returns true if a scope is shared and the peer has sent a claim since it became shared. */
   public boolean isConfirmed(ScopeId scope) {
     SharedScope known = shared.get(scope);
-    return known != null && !known.isClaimOld();
+    return known != null && !known.isClaimStale();
   }
 
   /**
    * Returns the shared scopes that need attention. They are few, however many scopes are shared.
    */
   public List<SharedScope> active() {
-    stirred.removeIf(scope -> !scope.isActive() || !isShared(scope));
-    return List.copyOf(stirred);
+    maybeActive.removeIf(scope -> !scope.isActive() || !isShared(scope));
+    return List.copyOf(maybeActive);
   }
 
   public Optional<SharedScope> sharedScopeOf(DocumentId document) {
@@ -147,21 +147,21 @@ public final class SharedScopes {
 
   /** Returns the claims to send in the HELLO. */
   public List<Message.ScopeClaim> claimsForHello() {
-    told = joinedIds();
+    announced = joinedIds();
     return claimsOf(context.replica().scopes()).stream().limit(CLAIMS_IN_HELLO).toList();
   }
 
   private List<Message.ScopeClaim> claimsOf(Collection<? extends ScopeView> scopes) {
-    List<Message.ScopeClaim> made = new ArrayList<>();
+    List<Message.ScopeClaim> scopeClaims = new ArrayList<>();
     for (ScopeView scope : scopes) {
       if (isMasked || shared.containsKey(scope.id())) {
-        said.put(scope.id(), scope.digest());
-        made.add(claimOf(scope));
+        sentDigests.put(scope.id(), scope.digest());
+        scopeClaims.add(claimOf(scope));
       } else {
-        made.add(new Message.ScopeClaim(ownTag(scope), 0, Sum128.ZERO));
+        scopeClaims.add(new Message.ScopeClaim(ownTag(scope), 0, Sum128.ZERO));
       }
     }
-    return made;
+    return scopeClaims;
   }
 
   /** Returns the claim for a scope in the form in which it is sent to the peer. */
@@ -170,7 +170,7 @@ public final class SharedScopes {
     return masked(
         scope,
         known != null
-            ? known.toSay()
+            ? known.localClaim()
             : new Message.ScopeClaim(ownTag(scope), scope.documentCount(), scope.digest()));
   }
 
@@ -189,7 +189,7 @@ public final class SharedScopes {
   /**
    * Handles the peer's HELLO. Returns the scopes that the peer claims and that are joined locally.
    */
-  public List<SharedScope> greeted(Message.Hello hello) {
+  public List<SharedScope> onHello(Message.Hello hello) {
     theirNonce = Optional.of(hello.nonce());
     isMasked = hello.form() >= Message.FORMS_MASKED;
     theirCount = hello.scopes().size();
@@ -197,9 +197,9 @@ public final class SharedScopes {
         .replica()
         .scopes()
         .forEach(view -> unclaimed.put(theirTag(view, hello.nonce()).high(), view.id()));
-    List<SharedScope> found = take(hello.scopes(), new ArrayList<>());
+    List<SharedScope> found = recordClaims(hello.scopes(), new ArrayList<>());
     if (!isMasked) { // the peer may not have read the request in the local HELLO
-      tellOfUnknown(new Message.ScopeDigests(Message.FORM_LIST, hello.scopes()));
+      reportUnknown(new Message.ScopeDigests(Message.FORM_LIST, hello.scopes()));
     }
     return found;
   }
@@ -207,16 +207,17 @@ public final class SharedScopes {
   /** Returns the form of the claims in the HELLO. */
   public long form() {
     return (isMasked ? Message.FORMS_MASKED : 0)
-        + (areMany() ? Message.FORM_SKETCH : Message.FORM_LIST);
+        + (usesSketch() ? Message.FORM_SKETCH : Message.FORM_LIST);
   }
 
   /**
    * Returns true if there are so many scopes that the claims are sent as a sketch. The peer must
    * support masks; otherwise the sketch could reveal scopes that the peer does not know.
    */
-  public boolean areMany() {
+  public boolean usesSketch() {
     return isMasked
-        && (questions.isAsking() || context.replica().scopes().size() >= ClaimSketches.SCOPES_MIN);
+        && (requests.isRequesting()
+            || context.replica().scopes().size() >= ClaimSketches.SCOPES_MIN);
   }
 
   /**
@@ -224,10 +225,10 @@ public final class SharedScopes {
    * to decode the sketch, so no digest in it is recorded as sent.
    */
   public Message.ClaimSketch claimSketch() {
-    if (questions.isAsking()) {
-      return questions.question();
+    if (requests.isRequesting()) {
+      return requests.createRequest();
     }
-    told = joinedIds();
+    announced = joinedIds();
     return ClaimSketches.write(
         context.replica().scopes().stream().map(this::claimOf).toList(), ownNonce);
   }
@@ -237,48 +238,48 @@ public final class SharedScopes {
    * the other shared scopes if {@code shouldReply} is true. Sends all digests if the sketch cannot
    * be decoded.
    */
-  public List<SharedScope> claimed(Message.ClaimSketch sketch, boolean isToSpeak) {
+  public List<SharedScope> onClaims(Message.ClaimSketch sketch, boolean shouldReply) {
     if (theirNonce.isEmpty()) {
       return List.of();
     }
     theirCount = sketch.scopes();
-    questions.heard(sketch);
-    if (questions.isAsking()) {
+    requests.onClaimSketch(sketch);
+    if (requests.isRequesting()) {
       return List.of();
     }
     if (sketch.isQuestion()) {
-      sayAll();
+      sendAllClaims();
       return List.of();
     }
     if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
-      sayInLists();
+      sendClaimsAsLists();
       return List.of();
     }
-    List<OwnClaim> own = ownClaims(theirNonce.get());
-    Optional<ClaimSketches.Read> read =
+    List<MatchingClaim> matching = matchingClaims(theirNonce.get());
+    Optional<ClaimSketches.ClaimDifference> read =
         ClaimSketches.read(
             sketch,
-            own.stream().map(one -> masked(one.view(), one.claim())).toList(),
+            matching.stream().map(entry -> masked(entry.view(), entry.claim())).toList(),
             theirNonce.get());
     if (read.isEmpty()) {
-      sayAll();
+      sendAllClaims();
       return List.of();
     }
-    foreign.clear();
-    foreign.addAll(read.get().theirs());
+    peerOnlyTags.clear();
+    peerOnlyTags.addAll(read.get().theirs());
     List<SharedScope> equal = new ArrayList<>();
     List<SharedScope> differing = new ArrayList<>();
-    for (OwnClaim one : own) {
-      long tag8 = one.claim().tag().high();
+    for (MatchingClaim entry : matching) {
+      long tag8 = entry.claim().tag().high();
       if (read.get().differing().contains(tag8)) {
-        differing.add(shared(one.view(), unlike(one.claim())));
+        differing.add(shared(entry.view(), differingClaim(entry.claim())));
       } else if (!read.get().ours().contains(tag8)) {
-        equal.add(shared(one.view(), one.claim()));
+        equal.add(shared(entry.view(), entry.claim()));
       }
     }
-    tellOfShared();
-    if (isToSpeak) {
-      say(differing);
+    notifyShared();
+    if (shouldReply) {
+      sendClaims(differing);
     }
     return equal;
   }
@@ -293,31 +294,31 @@ public final class SharedScopes {
    * fewer scopes lists all of them and the other side answers, so the cost depends on the smaller
    * count.
    */
-  private void sayInLists() {
+  private void sendClaimsAsLists() {
     if (surplus() > 0) {
-      sayShared();
+      sendSharedClaims();
     } else {
-      sayAll();
+      sendAllClaims();
     }
   }
 
   /**
    * The claim that the peer would make about a scope if its contents equalled the local contents.
    */
-  private record OwnClaim(ScopeView view, Message.ScopeClaim claim) {}
+  private record MatchingClaim(ScopeView view, Message.ScopeClaim claim) {}
 
-  private List<OwnClaim> ownClaims(Sum128 nonce) {
-    List<OwnClaim> own = new ArrayList<>();
+  private List<MatchingClaim> matchingClaims(Sum128 nonce) {
+    List<MatchingClaim> matching = new ArrayList<>();
     for (ScopeView view : context.replica().scopes()) {
       Sum128 tag = theirTag(view, nonce);
       SharedScope known = shared.get(view.id());
       Message.ScopeClaim claim =
-          known != null && known.coverage().leads() && known.isEqual()
-              ? known.theirs()
+          known != null && known.oneWayState().isLeader() && known.isEqual()
+              ? known.peerClaim()
               : new Message.ScopeClaim(tag, view.documentCount(), view.digest());
-      own.add(new OwnClaim(view, claim));
+      matching.add(new MatchingClaim(view, claim));
     }
-    return own;
+    return matching;
   }
 
   private SharedScope shared(ScopeView view, Message.ScopeClaim claim) {
@@ -325,14 +326,14 @@ public final class SharedScopes {
     if (known == null) {
       return share(view, claim);
     }
-    known.claimed(claim);
+    known.setPeerClaim(claim);
     return known;
   }
 
   /** Returns a placeholder for a claim that is only known to differ from the given claim. */
-  private static Message.ScopeClaim unlike(Message.ScopeClaim own) {
-    Sum128 digest = new Sum128(~own.digest().high(), own.digest().low());
-    return new Message.ScopeClaim(own.tag(), own.documents(), digest);
+  private static Message.ScopeClaim differingClaim(Message.ScopeClaim matching) {
+    Sum128 digest = new Sum128(~matching.digest().high(), matching.digest().low());
+    return new Message.ScopeClaim(matching.tag(), matching.documents(), digest);
   }
 
   /**
@@ -340,103 +341,105 @@ public final class SharedScopes {
    * that makes a scope shared is answered, because the earlier local claim may be outdated or the
    * peer may not have retained it.
    */
-  public List<SharedScope> claimed(Message.ScopeDigests made) {
-    List<SharedScope> news = new ArrayList<>();
-    List<SharedScope> found = take(made.scopes(), news);
-    tellOfUnknown(made);
-    found.stream().filter(SharedScopes::isNewcomers).forEach(news::add);
-    say(news);
+  public List<SharedScope> onClaims(Message.ScopeDigests scopeClaims) {
+    List<SharedScope> newlyShared = new ArrayList<>();
+    List<SharedScope> found = recordClaims(scopeClaims.scopes(), newlyShared);
+    reportUnknown(scopeClaims);
+    found.stream().filter(SharedScopes::isEmptyAtPeer).forEach(newlyShared::add);
+    sendClaims(newlyShared);
     return found;
   }
 
-  private void tellOfUnknown(Message.ScopeDigests made) {
-    questions.named(theirNonce.orElseThrow(), made, byTheirTag8::containsKey);
+  private void reportUnknown(Message.ScopeDigests scopeClaims) {
+    requests.reportUnknown(theirNonce.orElseThrow(), scopeClaims, byTheirTag8::containsKey);
   }
 
   /**
    * Returns true if the peer claims no documents of a non-empty scope. The peer may have left and
    * rejoined the scope, and then no longer knows the local claim.
    */
-  private static boolean isNewcomers(SharedScope scope) {
-    return scope.theirs().documents() == 0 && scope.documents() > 0;
+  private static boolean isEmptyAtPeer(SharedScope scope) {
+    return scope.peerClaim().documents() == 0 && scope.documents() > 0;
   }
 
-  private List<SharedScope> take(List<Message.ScopeClaim> made, List<SharedScope> news) {
+  private List<SharedScope> recordClaims(
+      List<Message.ScopeClaim> scopeClaims, List<SharedScope> newlyShared) {
     List<SharedScope> found = new ArrayList<>();
-    for (Message.ScopeClaim claim : made) {
+    for (Message.ScopeClaim claim : scopeClaims) {
       if (claims.size() < CLAIMS_MAX || claims.containsKey(claim.tag())) {
         claims.put(claim.tag(), claim);
       }
       Optional.ofNullable(unclaimed.get(claim.tag().high()))
           .flatMap(context.replica()::scope)
           .filter(view -> theirTag(view, theirNonce.orElseThrow()).equals(claim.tag()))
-          .ifPresent(view -> news.add(share(view, claim)));
+          .ifPresent(view -> newlyShared.add(share(view, claim)));
       SharedScope scope = byTheirTag8.get(claim.tag().high());
       if (scope != null) {
-        scope.view().ifPresent(view -> scope.claimed(masked(view, claim)));
+        scope.view().ifPresent(view -> scope.setPeerClaim(masked(view, claim)));
         found.add(scope);
       }
     }
-    tellOfNews(news);
+    notifyIfNewlyShared(newlyShared);
     return found;
   }
 
   /** Recomputes which scopes are shared, and returns the newly shared scopes. */
-  public List<SharedScope> match() {
+  public List<SharedScope> updateShared() {
     List.copyOf(shared.keySet()).stream()
         .filter(id -> context.replica().scope(id).isEmpty())
-        .forEach(this::left);
+        .forEach(this::remove);
     unclaimed.clear();
-    questions.askIfNew();
-    return match(context.replica().scopes());
+    requests.requestIfNeeded();
+    return updateShared(context.replica().scopes());
   }
 
   /**
    * Checks whether the given locally joined scopes are shared, and returns the newly shared scopes.
    */
-  public List<SharedScope> match(Collection<? extends ScopeView> views) {
-    List<SharedScope> news = new ArrayList<>();
+  public List<SharedScope> updateShared(Collection<? extends ScopeView> views) {
+    List<SharedScope> newlyShared = new ArrayList<>();
     for (ScopeView view : views) {
       if (!shared.containsKey(view.id())) {
         Sum128 tag = theirTag(view, theirNonce.orElseThrow());
         unclaimed.put(tag.high(), view.id());
-        claimOf(view, tag).ifPresent(claim -> news.add(share(view, claim)));
+        claimOf(view, tag).ifPresent(claim -> newlyShared.add(share(view, claim)));
       }
     }
-    news.forEach(SharedScope::claimIsOld);
-    tellOfNews(news);
-    return news;
+    newlyShared.forEach(SharedScope::markClaimStale);
+    notifyIfNewlyShared(newlyShared);
+    return newlyShared;
   }
 
   /** Removes a scope that is no longer joined locally. */
-  public void left(ScopeId id) {
-    told.remove(id);
-    said.remove(id);
+  public void remove(ScopeId id) {
+    announced.remove(id);
+    sentDigests.remove(id);
     SharedScope scope = shared.remove(id);
     if (scope != null) {
-      byTheirTag8.remove(scope.theirs().tag().high());
+      byTheirTag8.remove(scope.peerClaim().tag().high());
       sharedIds = Optional.empty();
-      tellOfShared();
+      notifyShared();
     }
   }
 
-  private void tellOfNews(List<SharedScope> news) {
-    if (!news.isEmpty() || shared.isEmpty()) {
-      tellOfShared();
+  private void notifyIfNewlyShared(List<SharedScope> newlyShared) {
+    if (!newlyShared.isEmpty() || shared.isEmpty()) {
+      notifyShared();
     }
   }
 
-  private void tellOfShared() {
+  private void notifyShared() {
     int count = shared.size();
-    if (count <= TOLD_EACH_MAX || Math.abs(count - sharedWhenTold) > count / 16) {
-      sharedWhenTold = count;
+    if (count <= NOTIFY_EACH_MAX || Math.abs(count - lastNotifiedCount) > count / 16) {
+      lastNotifiedCount = count;
       context.output(new SessionOutput.PeerScopes(sharedIds()));
     }
   }
 
   private Optional<Message.ScopeClaim> claimOf(ScopeView view, Sum128 tag) {
-    if (foreign.remove(tag.high())) {
-      return Optional.of(unlike(new Message.ScopeClaim(tag, view.documentCount(), view.digest())));
+    if (peerOnlyTags.remove(tag.high())) {
+      return Optional.of(
+          differingClaim(new Message.ScopeClaim(tag, view.documentCount(), view.digest())));
     }
     return Optional.ofNullable(claims.get(tag)).map(claim -> masked(view, claim));
   }
@@ -446,98 +449,104 @@ public final class SharedScopes {
    * then.
    */
   public SharedScope expected(ScopeView view) {
-    Message.ScopeClaim nothing = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
+    Message.ScopeClaim emptyClaim = new Message.ScopeClaim(Sum128.ZERO, 0, Sum128.ZERO);
     return expected.computeIfAbsent(
         view.id(),
         id ->
             new SharedScope(
-                context.replica(), id, ownTag(view), nothing, stirred::add, coverageOf(id)));
+                context.replica(),
+                id,
+                ownTag(view),
+                emptyClaim,
+                maybeActive::add,
+                createOneWayState(id)));
   }
 
-  private Coverage coverageOf(ScopeId id) {
-    return new Coverage(
+  private OneWaySyncState createOneWayState(ScopeId id) {
+    return new OneWaySyncState(
         () -> context.flow(id), () -> context.peerHas(Message.CAP_FLOWS), context.memory());
   }
 
   private SharedScope share(ScopeView view, Message.ScopeClaim claim) {
     SharedScope scope = expected(view);
     expected.remove(view.id());
-    scope.claimed(claim);
-    Optional.ofNullable(said.remove(view.id())).ifPresent(scope::said);
+    scope.setPeerClaim(claim);
+    Optional.ofNullable(sentDigests.remove(view.id())).ifPresent(scope::setSentDigest);
     shared.put(view.id(), scope);
     sharedIds = Optional.empty();
-    stirred.add(scope); // the scope may have been compared while it was expected
+    maybeActive.add(scope); // the scope may have been compared while it was expected
     unclaimed.remove(claim.tag().high());
     byTheirTag8.put(claim.tag().high(), scope);
     return scope;
   }
 
   /** Sends the current digests of the given shared scopes. */
-  public void say(Collection<SharedScope> scopes) {
-    scopes.forEach(scope -> unsaid.add(scope.id()));
-    sayWaiting();
+  public void sendClaims(Collection<SharedScope> scopes) {
+    scopes.forEach(scope -> queuedClaims.add(scope.id()));
+    flushClaims();
   }
 
   /**
    * Sends as many queued claims as the outbox accepts without dropping them. The rest stay queued.
    */
-  public void sayWaiting() {
-    while (!unsaid.isEmpty() && context.outbox().hasRoomForControl()) {
+  public void flushClaims() {
+    while (!queuedClaims.isEmpty() && context.outbox().hasControlCapacity()) {
       List<ScopeView> next = new ArrayList<>();
-      for (Iterator<ScopeId> ids = unsaid.iterator();
+      for (Iterator<ScopeId> ids = queuedClaims.iterator();
           ids.hasNext() && next.size() < CLAIMS_PER_DIGEST;
           ids.remove()) {
         ScopeId id = ids.next();
         context.replica().scope(id).ifPresent(next::add);
-        Optional.ofNullable(shared.get(id)).ifPresent(SharedScope::claim);
+        Optional.ofNullable(shared.get(id)).ifPresent(SharedScope::markClaimSent);
       }
       if (!next.isEmpty()) {
         context
             .outbox()
-            .control(
+            .sendControl(
                 new Message.ScopeDigests(
-                    Message.FORM_LIST, claimsOf(next), Optional.empty(), questions.hints(next)));
+                    Message.FORM_LIST, claimsOf(next), Optional.empty(), requests.hints(next)));
       }
     }
   }
 
   /** Sends the claims of an anti-entropy round. */
-  public void sayRound() {
-    if (questions.isAsking()) {
-      sayShared();
-      questions.ask();
-    } else if (!areMany()) {
-      sayShared();
+  public void sendRoundClaims() {
+    if (requests.isRequesting()) {
+      sendSharedClaims();
+      requests.sendRequest();
+    } else if (!usesSketch()) {
+      sendSharedClaims();
     } else if (Math.abs(surplus()) > ClaimSketches.SYMBOLS_MAX) {
-      sayInLists();
+      sendClaimsAsLists();
     } else {
       Message.ClaimSketch sketch = claimSketch();
       context
           .outbox()
-          .control(new Message.ScopeDigests(Message.FORM_SKETCH, List.of(), Optional.of(sketch)));
+          .sendControl(
+              new Message.ScopeDigests(Message.FORM_SKETCH, List.of(), Optional.of(sketch)));
     }
   }
 
-  private void sayShared() {
-    say(shared.values().stream().filter(scope -> !scope.isBusy()).toList());
+  private void sendSharedClaims() {
+    sendClaims(shared.values().stream().filter(scope -> !scope.isBusy()).toList());
   }
 
   /** Sends the digests of all locally joined scopes, whether or not they are shared. */
-  public void sayAll() {
-    told.clear();
-    sayNew();
+  public void sendAllClaims() {
+    announced.clear();
+    sendNewClaims();
   }
 
   /** Sends the digests of the scopes that have not been announced to the peer. */
-  public void sayNew() {
-    sayNew(context.replica().scopes());
-    told = joinedIds();
+  public void sendNewClaims() {
+    sendNewClaims(context.replica().scopes());
+    announced = joinedIds();
   }
 
   /** Sends the digests of those of the given scopes that have not been announced to the peer. */
-  public void sayNew(Collection<? extends ScopeView> views) {
-    views.stream().map(ScopeView::id).filter(told::add).forEach(unsaid::add);
-    sayWaiting();
+  public void sendNewClaims(Collection<? extends ScopeView> views) {
+    views.stream().map(ScopeView::id).filter(announced::add).forEach(queuedClaims::add);
+    flushClaims();
   }
 
   private Set<ScopeId> joinedIds() {
@@ -550,12 +559,12 @@ public final class SharedScopes {
    * Sends the digests of the scopes that were joined after the HELLO, or whose claims in the HELLO
    * the peer could not read.
    */
-  public void sayRest() {
+  public void sendClaimsAfterHello() {
     if (!isMasked) {
-      said.clear();
-      sayAll();
+      sentDigests.clear();
+      sendAllClaims();
       return;
     }
-    sayNew();
+    sendNewClaims();
   }
 }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
  */
 class ExchangeTimersTest {
   private static final long SECOND = ExchangeTimers.SECOND;
-  private static final long ANSWER = SECOND * 4 / 5;
-  private static final long ACKNOWLEDGEMENT = 8 * ANSWER;
+  private static final long ANSWER_TIMEOUT = SECOND * 4 / 5;
+  private static final long ACK_TIMEOUT = 8 * ANSWER_TIMEOUT;
 
   private final ExchangeTimers timers = new ExchangeTimers(() -> 0, () -> SECOND / 10);
   private long now;
@@ -23,74 +23,74 @@ class ExchangeTimersTest {
   }
 
   @Test
-  void silentPeer_isAskedMoreAndMoreSeldom_thenGivenUp() {
-    assertThat(patience()).isEqualTo(ANSWER);
-    assertThat(deadlinePasses()).isTrue();
+  void timeout_silentPeer_doublesAndThenGivesUp() {
+    assertThat(timeout()).isEqualTo(ANSWER_TIMEOUT);
+    assertThat(expireDeadline()).isTrue();
     timers.begin(now);
-    assertThat(patience()).isEqualTo(2 * ANSWER);
-    assertThat(deadlinePasses()).isTrue();
+    assertThat(timeout()).isEqualTo(2 * ANSWER_TIMEOUT);
+    assertThat(expireDeadline()).isTrue();
     timers.begin(now);
-    assertThat(patience()).isEqualTo(4 * ANSWER);
-    assertThat(deadlinePasses()).isFalse();
+    assertThat(timeout()).isEqualTo(4 * ANSWER_TIMEOUT);
+    assertThat(expireDeadline()).isFalse();
   }
 
   @Test
-  void slowPeer_isWaitedForLongerEachTime() {
-    timers.heard(now, true);
-    assertThat(patience()).isEqualTo(ACKNOWLEDGEMENT);
-    assertThat(deadlinePasses()).isTrue();
+  void timeout_slowPeer_growsWithEachRetry() {
+    timers.recordResponse(now, true);
+    assertThat(timeout()).isEqualTo(ACK_TIMEOUT);
+    assertThat(expireDeadline()).isTrue();
     timers.begin(now);
-    timers.heard(now, true);
-    assertThat(patience()).isEqualTo(2 * ACKNOWLEDGEMENT);
+    timers.recordResponse(now, true);
+    assertThat(timeout()).isEqualTo(2 * ACK_TIMEOUT);
   }
 
   /** Lost DOC_OPENs are no indication of how long an acknowledgement takes. */
   @Test
-  void peerThatAnswersInTheEnd_isNotTakenForSlow() {
-    assertThat(deadlinePasses()).isTrue();
+  void timeout_answerAfterLostRequests_isNotIncreased() {
+    assertThat(expireDeadline()).isTrue();
     timers.begin(now);
-    assertThat(deadlinePasses()).isTrue();
+    assertThat(expireDeadline()).isTrue();
     timers.begin(now);
-    timers.heard(now, true);
-    assertThat(patience()).isEqualTo(ACKNOWLEDGEMENT);
-    assertThat(deadlinePasses()).isTrue();
+    timers.recordResponse(now, true);
+    assertThat(timeout()).isEqualTo(ACK_TIMEOUT);
+    assertThat(expireDeadline()).isTrue();
     timers.begin(now);
-    timers.heard(now, true);
-    assertThat(patience()).isEqualTo(2 * ACKNOWLEDGEMENT);
+    timers.recordResponse(now, true);
+    assertThat(timeout()).isEqualTo(2 * ACK_TIMEOUT);
   }
 
   @Test
-  void answersWithoutProgress_doNotKeepAnExchangeForEver() {
+  void exchange_answersWithoutProgress_isEventuallyAbandoned() {
     int tries = 0;
     do {
-      timers.heard(now, false);
+      timers.recordResponse(now, false);
       tries++;
-    } while (deadlinePasses() && tries < 1_000);
+    } while (expireDeadline() && tries < 1_000);
     assertThat(tries).isLessThan(1_000);
     assertThat(now).isLessThanOrEqualTo(2 * ExchangeTimers.PROGRESS_MAX);
   }
 
   @Test
-  void silenceBetweenAnswers_doesNotKeepAnExchangeForEver() {
+  void exchange_silenceBetweenAnswers_isEventuallyAbandoned() {
     int tries = 0;
     do {
       if (tries % 2 == 0) {
-        timers.heard(now, false);
+        timers.recordResponse(now, false);
       }
       tries++;
-    } while (deadlinePasses() && tries < 1_000);
+    } while (expireDeadline() && tries < 1_000);
     assertThat(tries).isLessThan(1_000);
     assertThat(now).isLessThanOrEqualTo(2 * ExchangeTimers.PROGRESS_MAX);
   }
 
-  private long patience() {
+  private long timeout() {
     return timers.deadline() - now;
   }
 
-  private boolean deadlinePasses() {
+  private boolean expireDeadline() {
     now = timers.deadline();
-    boolean isTriedAgain = timers.tryAgain(now);
-    timers.activity(now, false);
-    return isTriedAgain;
+    boolean isRetried = timers.retry(now);
+    timers.extendDeadline(now, false);
+    return isRetried;
   }
 }

@@ -28,12 +28,12 @@ class SharedScopeTest {
    */
   private SharedScope afterExchange(Sum128 claimed, Frontier headsAfter) {
     SharedScope scope =
-        new SharedScope(replica, replica.id(), Sum128.ZERO, claim(Sum128.ZERO), stirred -> {});
-    scope.workBegins();
-    scope.claimed(claim(claimed));
-    scope.peerMoved(document, HEADS_BEFORE.stateDigest(), headsAfter);
-    scope.workEnds();
-    assertThat(scope.takeSettled()).isTrue();
+        new SharedScope(replica, replica.id(), Sum128.ZERO, claim(Sum128.ZERO), activeScope -> {});
+    scope.beginWork();
+    scope.setPeerClaim(claim(claimed));
+    scope.applyPeerChange(document, HEADS_BEFORE.stateDigest(), headsAfter);
+    scope.endWork();
+    assertThat(scope.takeBecameIdle()).isTrue();
     return scope;
   }
 

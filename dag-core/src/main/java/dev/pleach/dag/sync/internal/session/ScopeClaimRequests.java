@@ -18,43 +18,44 @@ import java.util.function.LongPredicate;
  * in each session. A side with very many scopes or peers therefore requests the peer's claims
  * instead of sending its own, and each claim in the answer has a hint for finding the scope.
  */
-final class ScopeQuestions {
+final class ScopeClaimRequests {
   /** The scope count from which a peer is not asked for its scopes: half of the retained claims. */
   private static final int NAMED_MAX = SharedScopes.CLAIMS_MAX / 2;
 
   private static final int HINT_BYTES = Message.ScopeDigests.HINT_BYTES;
 
   private final SessionContext context;
-  private boolean hasAsked;
-  private boolean wasAsked;
+  private boolean hasRequested;
+  private boolean hasPeerRequested;
 
-  ScopeQuestions(SessionContext context) {
+  ScopeClaimRequests(SessionContext context) {
     this.context = context;
   }
 
   /** Returns true if this side names only the scopes that the peer has named. */
-  boolean isAsking() {
+  boolean isRequesting() {
     return context.replica().scopesOnRequest() > 0;
   }
 
-  Message.ClaimSketch question() {
-    hasAsked = true;
+  Message.ClaimSketch createRequest() {
+    hasRequested = true;
     return Message.ClaimSketch.question(context.replica().scopesOnRequest());
   }
 
-  void ask() {
+  void sendRequest() {
     context
         .outbox()
-        .control(new Message.ScopeDigests(Message.FORM_SKETCH, List.of(), Optional.of(question())));
+        .sendControl(
+            new Message.ScopeDigests(Message.FORM_SKETCH, List.of(), Optional.of(createRequest())));
   }
 
   /**
    * Sends the first request if one is now needed. A side can switch to requests during a session,
    * when it has gained more scopes.
    */
-  void askIfNew() {
-    if (isAsking() && !hasAsked) {
-      ask();
+  void requestIfNeeded() {
+    if (isRequesting() && !hasRequested) {
+      sendRequest();
     }
   }
 
@@ -62,15 +63,15 @@ final class ScopeQuestions {
    * Handles a claim sketch from the peer. If both sides send requests, the side with fewer scopes
    * sends all its claims.
    */
-  void heard(Message.ClaimSketch sketch) {
-    wasAsked |= sketch.isQuestion();
-    if (!isAsking()) {
+  void onClaimSketch(Message.ClaimSketch sketch) {
+    hasPeerRequested |= sketch.isQuestion();
+    if (!isRequesting()) {
       return;
     }
     if (sketch.scopes() >= Math.min(NAMED_MAX, context.replica().scopesOnRequest())) {
       context.output(new SessionOutput.AllScopesWanted());
     } else if (!sketch.isQuestion()) {
-      ask();
+      sendRequest();
     }
   }
 
@@ -79,7 +80,7 @@ final class ScopeQuestions {
    * peers have the same scope, so they are sent only to a peer that this side has dialled.
    */
   PackedItems hints(List<ScopeView> scopes) {
-    if (!wasAsked || !context.isDialler()) {
+    if (!hasPeerRequested || !context.isDialler()) {
       return PackedItems.none(HINT_BYTES);
     }
     ByteBuffer hints = ByteBuffer.allocate(HINT_BYTES * scopes.size());
@@ -88,18 +89,18 @@ final class ScopeQuestions {
   }
 
   /** Reports the claims that match no shared scope to the driver. */
-  void named(Sum128 nonce, Message.ScopeDigests made, LongPredicate isShared) {
-    if (!isAsking()) {
+  void reportUnknown(Sum128 nonce, Message.ScopeDigests digests, LongPredicate isShared) {
+    if (!isRequesting()) {
       return;
     }
     Map<Long, OptionalInt> unknown = new HashMap<>();
-    for (int i = 0; i < made.scopes().size(); i++) {
-      long tag8 = made.scopes().get(i).tag().high();
+    for (int i = 0; i < digests.scopes().size(); i++) {
+      long tag8 = digests.scopes().get(i).tag().high();
       if (!isShared.test(tag8)) {
         unknown.put(
             tag8,
-            i < made.hints().size()
-                ? OptionalInt.of((int) made.hints().bits(i, 0, HINT_BYTES))
+            i < digests.hints().size()
+                ? OptionalInt.of((int) digests.hints().bits(i, 0, HINT_BYTES))
                 : OptionalInt.empty());
       }
     }

@@ -14,27 +14,27 @@ import java.util.TreeMap;
 /**
  * Reassembles messages from fragments, which may arrive in any order.
  *
- * <p>At most {@link #HALF_RECEIVED_MAX} messages are partially received at a time; a further
- * message evicts the oldest. Eviction never happens on an ordered channel. On a lossy channel, it
- * discards a message that would not be completed anyway.
+ * <p>At most {@link #PARTIAL_MAX} messages are partially received at a time; a further message
+ * evicts the oldest. Eviction never happens on an ordered channel. On a lossy channel, it discards
+ * a message that would not be completed anyway.
  */
-public final class Reassembly {
+public final class FrameReassembler {
   /** The maximum number of partially received messages. */
-  public static final int HALF_RECEIVED_MAX = 8;
+  public static final int PARTIAL_MAX = 8;
 
   /**
    * The number of completed message numbers that are retained so that late duplicates are ignored.
    */
   private static final int FINISHED_MAX = 64;
 
-  private final Map<Long, Partial> halfReceived = new LinkedHashMap<>();
+  private final Map<Long, Partial> partials = new LinkedHashMap<>();
   private final Deque<Long> finished = new ArrayDeque<>();
 
   /**
    * Adds a frame. Returns the message that the frame completes, if any, or the reason for rejecting
    * the frame.
    */
-  public Decoded<Optional<byte[]>> take(FrameCodec.Frame frame) {
+  public Decoded<Optional<byte[]>> accept(FrameCodec.Frame frame) {
     if (frame.kind() == FrameCodec.KIND_WHOLE) {
       return new Decoded.Ok<>(Optional.of(frame.bytes()));
     }
@@ -44,25 +44,25 @@ public final class Reassembly {
     Partial partial = partialOf(frame.message());
     Optional<String> refusal = partial.add(frame);
     if (refusal.isPresent()) {
-      halfReceived.remove(frame.message());
+      partials.remove(frame.message());
       return new Decoded.Bad<>(refusal.get());
     }
     return new Decoded.Ok<>(partial.isComplete() ? Optional.of(finish(frame)) : Optional.empty());
   }
 
-  public int halfReceived() {
-    return halfReceived.size();
+  public int partialCount() {
+    return partials.size();
   }
 
   private Partial partialOf(long message) {
-    if (!halfReceived.containsKey(message) && halfReceived.size() == HALF_RECEIVED_MAX) {
-      halfReceived.remove(halfReceived.keySet().iterator().next());
+    if (!partials.containsKey(message) && partials.size() == PARTIAL_MAX) {
+      partials.remove(partials.keySet().iterator().next());
     }
-    return halfReceived.computeIfAbsent(message, number -> new Partial());
+    return partials.computeIfAbsent(message, number -> new Partial());
   }
 
   private byte[] finish(FrameCodec.Frame frame) {
-    Partial partial = halfReceived.remove(frame.message());
+    Partial partial = partials.remove(frame.message());
     finished.addLast(frame.message());
     if (finished.size() > FINISHED_MAX) {
       finished.removeFirst();

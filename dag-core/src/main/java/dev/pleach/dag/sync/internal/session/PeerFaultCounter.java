@@ -13,7 +13,7 @@ import java.util.Map;
  * reported when an event occurs more often in a row than an honest peer would cause in a network
  * that loses three of ten frames. The fault is reported again each time the count doubles.
  */
-public final class RepeatedFaults {
+public final class PeerFaultCounter {
   /** The limit for consecutive exchanges that fail although the peer responds. */
   static final int FAILURES_MAX = 12;
 
@@ -24,7 +24,7 @@ public final class RepeatedFaults {
   static final int OPENINGS_MAX = 32;
 
   /** The limit for messages whose exchange id cannot belong to an exchange of the peer. */
-  static final int STRANGE_MAX = 64;
+  static final int UNEXPECTED_MAX = 64;
 
   /**
    * The silence after which a peer becomes suspect. An honest peer sends its digests every 60 s.
@@ -36,27 +36,28 @@ public final class RepeatedFaults {
   private static final int DOCUMENTS_MAX = 1_024;
 
   private final SessionContext context;
-  private final Map<SessionOutput.Cause, Integer> inARow = new EnumMap<>(SessionOutput.Cause.class);
-  private final Map<DocumentId, Integer> openings = new LatestMap<>(DOCUMENTS_MAX);
-  private boolean isHeardSince;
+  private final Map<SessionOutput.Cause, Integer> consecutive =
+      new EnumMap<>(SessionOutput.Cause.class);
+  private final Map<DocumentId, Integer> openCounts = new BoundedFifoMap<>(DOCUMENTS_MAX);
+  private boolean hasReceivedSinceFailure;
   private boolean isSuspected;
   private long silenceAt = Long.MAX_VALUE;
 
-  RepeatedFaults(SessionContext context) {
+  PeerFaultCounter(SessionContext context) {
     this.context = context;
   }
 
   // ---- silence
 
   /** Records that a frame has arrived or that the connection has just started. */
-  public void heard() {
-    isHeardSince = true;
+  public void recordActivity() {
+    hasReceivedSinceFailure = true;
     isSuspected = false;
     silenceAt = context.now() + SILENCE;
   }
 
-  /** Returns the time at which {@link #silent} must be called. */
-  public long silentAt() {
+  /** Returns the time at which {@link #onSilence} must be called. */
+  public long silenceDeadline() {
     return silenceAt;
   }
 
@@ -64,7 +65,7 @@ public final class RepeatedFaults {
    * Handles a long silence of the peer. A machine that wakes from sleep finds all peers silent, so
    * a fault is reported only after a second check.
    */
-  public void silent() {
+  public void onSilence() {
     if (isSuspected) {
       fault(SessionOutput.Cause.STALLING, "sends no messages");
       silenceAt = context.now() + SILENCE + SILENCE_CONFIRMED;
@@ -78,14 +79,14 @@ public final class RepeatedFaults {
   // ---- exchanges
 
   /** Resets the counts because a document is in sync or blocks were received. */
-  public void succeeded(DocumentId document) {
-    openings.remove(document);
-    inARow.clear();
+  public void recordSuccess(DocumentId document) {
+    openCounts.remove(document);
+    consecutive.clear();
   }
 
   /** Records that the peer opens a document that this side serves. */
-  public void opens(DocumentId document) {
-    int times = openings.merge(document, 1, Integer::sum);
+  public void recordOpen(DocumentId document) {
+    int times = openCounts.merge(document, 1, Integer::sum);
     if (isDue(times, OPENINGS_MAX)) {
       fault(
           SessionOutput.Cause.REPETITION,
@@ -97,42 +98,42 @@ public final class RepeatedFaults {
    * Records a message of an exchange. An ACK or DONE means that the peer may have stored the blocks
    * that it received, and resets the document's count of DOC_OPENs.
    */
-  public void goesOn(Message message, DocumentId document) {
+  public void recordMessage(Message message, DocumentId document) {
     if (message instanceof Message.Ack || message instanceof Message.Done) {
-      openings.remove(document);
+      openCounts.remove(document);
     }
   }
 
   /** Records a failed exchange. */
-  public void failed(ErrorCode code, boolean isPeersFault, String reason) {
+  public void recordFailure(ErrorCode code, boolean isPeersFault, String reason) {
     boolean isGrave = isPeersFault && code == ErrorCode.GARBAGE;
     if (isGrave) {
-      context.fault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.GARBAGE, reason);
+      context.reportFault(SessionOutput.Severity.GRAVE, SessionOutput.Cause.GARBAGE, reason);
     } else if (isPeersFault) {
       count(SessionOutput.Cause.FALSE_CLAIMS, CLAIMS_MAX, reason);
-    } else if (isHeardSince) {
-      isHeardSince = false;
+    } else if (hasReceivedSinceFailure) {
+      hasReceivedSinceFailure = false;
       count(SessionOutput.Cause.STALLING, FAILURES_MAX, "exchanges fail without a result");
     }
   }
 
   /** Records a message that belongs to no valid exchange. */
-  public void strange(String reason) {
-    count(SessionOutput.Cause.CONFUSION, STRANGE_MAX, reason);
+  public void recordUnexpected(String reason) {
+    count(SessionOutput.Cause.CONFUSION, UNEXPECTED_MAX, reason);
   }
 
-  private void count(SessionOutput.Cause cause, int most, String reason) {
-    int times = inARow.merge(cause, 1, Integer::sum);
-    if (isDue(times, most)) {
+  private void count(SessionOutput.Cause cause, int limit, String reason) {
+    int times = consecutive.merge(cause, 1, Integer::sum);
+    if (isDue(times, limit)) {
       fault(cause, times + " times in a row: " + reason);
     }
   }
 
-  private static boolean isDue(int times, int most) {
-    return times >= most && times % most == 0 && Integer.bitCount(times / most) == 1;
+  private static boolean isDue(int times, int limit) {
+    return times >= limit && times % limit == 0 && Integer.bitCount(times / limit) == 1;
   }
 
   private void fault(SessionOutput.Cause cause, String reason) {
-    context.fault(SessionOutput.Severity.MINOR, cause, reason);
+    context.reportFault(SessionOutput.Severity.MINOR, cause, reason);
   }
 }

@@ -7,14 +7,14 @@ import java.util.Optional;
  * The reference-counted flow-control credit that a received message has consumed. The credit is
  * returned to the peer once all effects of the message are durable.
  */
-public final class Charge {
+public final class CreditCharge {
   private final SessionContext context;
   private final long bytes;
   private Optional<ExchangeCredit> credit = Optional.empty();
   private long xid;
-  private int holders = 1;
+  private int references = 1;
 
-  public Charge(SessionContext context, long bytes) {
+  public CreditCharge(SessionContext context, long bytes) {
     this.context = context;
     this.bytes = bytes;
   }
@@ -26,29 +26,29 @@ public final class Charge {
   /**
    * Also charges the message to an exchange. Returns false if that exceeds the exchange's window.
    */
-  public boolean belongsTo(Exchange exchange) {
+  public boolean assignTo(Exchange exchange) {
     credit = Optional.of(exchange.credit());
     xid = exchange.xid();
-    return exchange.credit().window().arrived(bytes);
+    return exchange.credit().window().recordReceived(bytes);
   }
 
-  public void hold() {
-    holders++;
+  public void retain() {
+    references++;
   }
 
   public void release() {
-    holders--;
-    if (holders > 0 || bytes == 0) {
+    references--;
+    if (references > 0 || bytes == 0) {
       return;
     }
-    giveBack(context.connection().window(), 0);
-    credit.ifPresent(exchange -> giveBack(exchange.window(), xid));
+    returnCredit(context.connection().window(), 0);
+    credit.ifPresent(exchange -> returnCredit(exchange.window(), xid));
   }
 
-  private void giveBack(ReceiveWindow window, long ofXid) {
-    long grant = window.done(bytes, context.now(), context.rtt());
+  private void returnCredit(ReceiveWindow window, long ofXid) {
+    long grant = window.recordProcessed(bytes, context.now(), context.rtt());
     if (grant > 0) {
-      context.outbox().control(new Message.Credit(ofXid, grant));
+      context.outbox().sendControl(new Message.Credit(ofXid, grant));
     }
   }
 }

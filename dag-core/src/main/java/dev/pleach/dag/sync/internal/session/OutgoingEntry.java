@@ -7,39 +7,39 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** An entry in the outgoing queue: either one encoded message or a supplier of several messages. */
-final class Outgoing {
+final class OutgoingEntry {
   /** The memory overhead of a queued entry in bytes. */
   private static final int ENTRY_BYTES = 96;
 
   private final Optional<ExchangeCredit> credit;
-  private final Supplier<Optional<Message>> maker;
-  private final boolean isMade;
-  private final long madeOf;
-  private Optional<byte[]> whole;
+  private final Supplier<Optional<Message>> supplier;
+  private final boolean isLazy;
+  private final long supplierBytes;
+  private Optional<byte[]> encoded;
 
-  private Outgoing(
-      Optional<byte[]> whole,
-      Supplier<Optional<Message>> maker,
-      long madeOf,
+  private OutgoingEntry(
+      Optional<byte[]> encoded,
+      Supplier<Optional<Message>> supplier,
+      long supplierBytes,
       Optional<ExchangeCredit> credit) {
-    this.madeOf = madeOf;
-    this.whole = whole;
-    this.isMade = whole.isEmpty();
-    this.maker = maker;
+    this.supplierBytes = supplierBytes;
+    this.encoded = encoded;
+    this.isLazy = encoded.isEmpty();
+    this.supplier = supplier;
     this.credit = credit;
   }
 
-  static Outgoing whole(byte[] bytes, Optional<ExchangeCredit> credit) {
-    return new Outgoing(Optional.of(bytes), Optional::empty, 0, credit);
+  static OutgoingEntry ofEncoded(byte[] bytes, Optional<ExchangeCredit> credit) {
+    return new OutgoingEntry(Optional.of(bytes), Optional::empty, 0, credit);
   }
 
   /**
    * Returns an entry whose messages are created lazily until the supplier returns empty. The
    * supplier retains the given number of bytes.
    */
-  static Outgoing made(
-      Supplier<Optional<Message>> maker, long bytes, Optional<ExchangeCredit> credit) {
-    return new Outgoing(Optional.empty(), maker, bytes, credit);
+  static OutgoingEntry ofSupplier(
+      Supplier<Optional<Message>> supplier, long bytes, Optional<ExchangeCredit> credit) {
+    return new OutgoingEntry(Optional.empty(), supplier, bytes, credit);
   }
 
   /** Returns the credit of the exchange that the entry belongs to, if any. */
@@ -48,29 +48,29 @@ final class Outgoing {
   }
 
   /** Returns true if the exchange that the entry belongs to may send. */
-  boolean isOpen() {
-    return credit.isEmpty() || credit.get().isOpen();
+  boolean canSend() {
+    return credit.isEmpty() || credit.get().canSend();
   }
 
   /** Returns true if further messages may follow the first one. */
   boolean hasMore() {
-    return isMade;
+    return isLazy;
   }
 
   /** Returns the memory use of the queued entry in bytes. */
   long bytes() {
-    return ENTRY_BYTES + madeOf + whole.map(bytes -> bytes.length).orElse(0);
+    return ENTRY_BYTES + supplierBytes + encoded.map(bytes -> bytes.length).orElse(0);
   }
 
   /** Returns the next message, or empty if there is none left. */
   Optional<byte[]> next() {
-    if (whole.isPresent()) {
-      Optional<byte[]> bytes = whole;
-      whole = Optional.empty();
+    if (encoded.isPresent()) {
+      Optional<byte[]> bytes = encoded;
+      encoded = Optional.empty();
       return bytes;
     }
     try {
-      return maker.get().map(MessageCodec::encode);
+      return supplier.get().map(MessageCodec::encode);
     } catch (UnreadableDocumentException e) {
       return Optional.empty(); // the view that threw knows the document and the cause
     }

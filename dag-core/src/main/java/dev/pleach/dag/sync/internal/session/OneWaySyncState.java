@@ -22,7 +22,7 @@ import java.util.function.Supplier;
  * up. A receiver then reports the sender's digest as its own, so that a sender of any release
  * considers the scopes equal.
  */
-public final class Coverage {
+public final class OneWaySyncState {
   /**
    * The maximum number of documents that are recorded as differing without needing a transfer.
    * Further documents are opened in each comparison.
@@ -32,40 +32,40 @@ public final class Coverage {
   private static final int OFFSETS_MAX = 16;
 
   private final Supplier<Flow> flow;
-  private final BooleanSupplier isPeerHeeding;
+  private final BooleanSupplier peerSupportsFlows;
   private final ScopeMemory memory;
 
   /**
    * Maps doc8 to the sender's state8 if this side receives, and otherwise to the sender's block
    * count.
    */
-  private final Map<Long, Long> documents = new LatestMap<>(DOCUMENTS_MAX);
+  private final Map<Long, Long> documents = new BoundedFifoMap<>(DOCUMENTS_MAX);
 
   /**
    * The values of the sender's digest minus the receiver's digest at times when the receiver was
    * caught up. Digests are sums, so the same offset means that the same documents differ in the
    * same way, regardless of other changes.
    */
-  private final Map<Sum128, Boolean> offsets = new LatestMap<>(OFFSETS_MAX);
+  private final Map<Sum128, Boolean> offsets = new BoundedFifoMap<>(OFFSETS_MAX);
 
   /** The sender's digest at the last time when the receiver was caught up. */
-  private Optional<Sum128> covered = Optional.empty();
+  private Optional<Sum128> caughtUpDigest = Optional.empty();
 
   /** The receiver's document count at that time. A smaller count means that documents were lost. */
-  private long received;
+  private long receiverCount;
 
   /** False if the receiver omits some documents of the sender, such as documents that it erased. */
-  private boolean isWhole;
+  private boolean hasAllDocuments;
 
-  Coverage(Supplier<Flow> flow, BooleanSupplier isPeerHeeding, ScopeMemory memory) {
+  OneWaySyncState(Supplier<Flow> flow, BooleanSupplier peerSupportsFlows, ScopeMemory memory) {
     this.flow = flow;
-    this.isPeerHeeding = isPeerHeeding;
+    this.peerSupportsFlows = peerSupportsFlows;
     this.memory = memory;
   }
 
   /** Returns the state for a scope that syncs in both directions. */
-  public static Coverage twoWay() {
-    return new Coverage(() -> Flow.BOTH, () -> false, ScopeMemory.NONE);
+  public static OneWaySyncState twoWay() {
+    return new OneWaySyncState(() -> Flow.BOTH, () -> false, ScopeMemory.NONE);
   }
 
   public Flow flow() {
@@ -73,31 +73,31 @@ public final class Coverage {
   }
 
   /** Returns true if this side determines whether the receiver is caught up. */
-  public boolean leads() {
+  public boolean isLeader() {
     Flow now = flow();
-    return now == Flow.IN || now == Flow.OUT && !isPeerHeeding.getAsBoolean();
+    return now == Flow.IN || now == Flow.OUT && !peerSupportsFlows.getAsBoolean();
   }
 
   /**
    * Records that the peer has all blocks that the local document contained at the given block
    * count.
    */
-  public void peerHolds(DocumentId document, long blocks) {
+  public void recordPeerHas(DocumentId document, long blocks) {
     memory.holds(document, blocks);
-    if (leads() && flow().sends()) {
+    if (isLeader() && flow().sends()) {
       documents.put(document.prefix64(), blocks);
     }
   }
 
   /** Records that this side has all blocks that the peer had at the given heads. */
-  public void pulled(DocumentId document, Heads theirs) {
+  public void recordPulled(DocumentId document, Heads theirs) {
     if (flow() == Flow.IN) {
       documents.put(document.prefix64(), theirs.state().prefix64());
     }
   }
 
   /** Returns true if an exchange has shown that a differing document needs no transfer. */
-  public boolean covers(DocumentView ours, long theirState8) {
+  public boolean isDocumentCaughtUp(DocumentView ours, long theirState8) {
     Long known = documents.get(ours.id().prefix64());
     return known != null && known == (flow().sends() ? ours.blockCount() : theirState8);
   }
@@ -105,43 +105,45 @@ public final class Coverage {
   /**
    * Records that a comparison found nothing to transfer.
    *
-   * @param sent the sender's digest at the start of the comparison
+   * @param senderDigest the sender's digest at the start of the comparison
    */
-  void found(Sum128 sent, Sum128 receivers, long receiversDocuments, boolean isAll) {
-    if (isAll != isWhole) {
+  void markCaughtUp(
+      Sum128 senderDigest, Sum128 receiverDigest, long receiverDocuments, boolean isComplete) {
+    if (isComplete != hasAllDocuments) {
       offsets.clear();
     }
-    isWhole = isAll;
-    note(sent, receivers, receiversDocuments);
+    hasAllDocuments = isComplete;
+    recordDigests(senderDigest, receiverDigest, receiverDocuments);
   }
 
-  private void note(Sum128 sent, Sum128 receivers, long receiversDocuments) {
-    covered = Optional.of(sent);
-    received = receiversDocuments;
-    offsets.put(sent.minus(receivers), true);
+  private void recordDigests(Sum128 senderDigest, Sum128 receiverDigest, long receiverDocuments) {
+    caughtUpDigest = Optional.of(senderDigest);
+    receiverCount = receiverDocuments;
+    offsets.put(senderDigest.minus(receiverDigest), true);
   }
 
   /** Returns true if the receiver is caught up, given the current digests of both sides. */
-  boolean isCovered(Sum128 sent, Sum128 receivers, long receiversDocuments) {
-    if (receiversDocuments < received) {
-      covered = Optional.empty();
-      received = 0;
+  boolean isCaughtUp(Sum128 senderDigest, Sum128 receiverDigest, long receiverDocuments) {
+    if (receiverDocuments < receiverCount) {
+      caughtUpDigest = Optional.empty();
+      receiverCount = 0;
       offsets.clear();
       documents.clear();
     }
-    if (sent.equals(receivers)) {
-      found(sent, receivers, receiversDocuments, true);
+    if (senderDigest.equals(receiverDigest)) {
+      markCaughtUp(senderDigest, receiverDigest, receiverDocuments, true);
       return true;
     }
-    boolean isCovered =
-        covered.equals(Optional.of(sent)) || offsets.containsKey(sent.minus(receivers));
-    if (isCovered) {
-      note(sent, receivers, receiversDocuments);
+    boolean isCaughtUp =
+        caughtUpDigest.equals(Optional.of(senderDigest))
+            || offsets.containsKey(senderDigest.minus(receiverDigest));
+    if (isCaughtUp) {
+      recordDigests(senderDigest, receiverDigest, receiverDocuments);
     }
-    return isCovered;
+    return isCaughtUp;
   }
 
-  boolean isWhole() {
-    return isWhole;
+  boolean hasAllDocuments() {
+    return hasAllDocuments;
   }
 }
