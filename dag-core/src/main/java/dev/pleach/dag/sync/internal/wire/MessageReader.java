@@ -104,32 +104,32 @@ public final class MessageReader {
     return in.int64("xid", 0, UINT32_MAX);
   }
 
-  static long count(CborReader in, String what) {
-    return in.int64(what, 0, COUNT_MAX);
+  static long count(CborReader in, String field) {
+    return in.int64(field, 0, COUNT_MAX);
   }
 
-  static PackedItems items(CborReader in, String what, int width, int itemsMax) {
-    byte[] bytes = in.bytes(what, width * itemsMax);
+  static PackedItems items(CborReader in, String field, int width, int itemsMax) {
+    byte[] bytes = in.bytes(field, width * itemsMax);
     if (bytes.length % width != 0) {
-      throw new MalformedException(what + " has " + bytes.length + " bytes, not n x " + width);
+      throw new MalformedException(field + " has " + bytes.length + " bytes, not n x " + width);
     }
     return PackedItems.own(width, bytes);
   }
 
-  private static PackedItems names(CborReader in, String what) {
-    return items(in, what, PackedItems.NAME_BYTES, Message.BYTES_MAX / PackedItems.NAME_BYTES);
+  private static PackedItems prefixes(CborReader in, String field) {
+    return items(in, field, PackedItems.NAME_BYTES, Message.BYTES_MAX / PackedItems.NAME_BYTES);
   }
 
   private static PackedItems tips(CborReader in) {
     return items(in, "tip items", PackedItems.TIP_BYTES, Message.TIPS_MAX);
   }
 
-  private static PackedItems digestItems(CborReader in, String what, int itemsMax) {
-    return items(in, what, PackedItems.DIGEST_BYTES, itemsMax);
+  private static PackedItems digestItems(CborReader in, String field, int itemsMax) {
+    return items(in, field, PackedItems.DIGEST_BYTES, itemsMax);
   }
 
-  static Sum128 sum(CborReader in, String what) {
-    return Sum128.of(in.bytesOf(what, Sum128.BYTES));
+  static Sum128 sum(CborReader in, String field) {
+    return Sum128.of(in.bytesOf(field, Sum128.BYTES));
   }
 
   private static Message hello(CborReader in) {
@@ -139,7 +139,7 @@ public final class MessageReader {
     long credit = count(in, "credit");
     Sum128 nonce = sum(in, "nonce");
     long form = count(in, "form");
-    long plain = MessageWriter.plain(form);
+    long plain = MessageWriter.unmaskedForm(form);
     List<Message.ScopeClaim> claims = claims(in, plain);
     Optional<Message.ClaimSketch> sketch = ScopeMessages.readClaims(in, plain);
     PackedItems following =
@@ -183,7 +183,7 @@ public final class MessageReader {
   private static Message scopeDiff(CborReader in) {
     long xid = xid(in);
     boolean last = in.bool();
-    PackedItems unknown = names(in, "unknown");
+    PackedItems unknown = prefixes(in, "unknown");
     List<Message.DocOpen> opens = list(in, inside -> (Message.DocOpen) nested(inside, 16));
     List<Message.Pack> packs = list(in, inside -> (Message.Pack) nested(inside, 21));
     PackedItems behind =
@@ -232,7 +232,7 @@ public final class MessageReader {
     DocumentId document = document(in);
     Heads heads = heads(in);
     long blocks = count(in, "blocks");
-    PackedItems convicted = names(in, "convicted");
+    PackedItems convicted = prefixes(in, "convicted");
     return new Message.DocOpen(xid, document, heads, blocks, convicted, openBody(in));
   }
 
@@ -278,9 +278,9 @@ public final class MessageReader {
     long xid = xid(in);
     Heads heads = heads(in);
     long blocks = count(in, "blocks");
-    PackedItems convicted = names(in, "convicted");
+    PackedItems convicted = prefixes(in, "convicted");
     PackedItems wants = tips(in);
-    PackedItems forks = names(in, "forks");
+    PackedItems forks = prefixes(in, "forks");
     boolean packsComing = in.bool();
     boolean more = !in.atEnd() && in.bool();
     return new Message.DocDelta(xid, heads, blocks, convicted, wants, forks, packsComing, more);
@@ -317,7 +317,7 @@ public final class MessageReader {
     PackedItems digests = digestItems(in, "digests", Message.BYTES_MAX / PackedItems.DIGEST_BYTES);
     PackedItems tips = tips(in);
     List<Message.Forked> forked = list(in, MessageReader::forked);
-    return new Message.Need(xid, digests, tips, forked, names(in, "proofs"));
+    return new Message.Need(xid, digests, tips, forked, prefixes(in, "proofs"));
   }
 
   private static Message.Forked forked(CborReader in) {

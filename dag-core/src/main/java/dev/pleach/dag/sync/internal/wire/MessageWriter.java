@@ -63,23 +63,23 @@ public final class MessageWriter {
   }
 
   /** Returns the form of claims without the offset that indicates masking. */
-  static long plain(long form) {
+  static long unmaskedForm(long form) {
     boolean isMasked =
         form >= Message.FORMS_MASKED && form <= Message.FORMS_MASKED + Message.FORM_SKETCH;
     return isMasked ? form - Message.FORMS_MASKED : form;
   }
 
   private static void hello(CborWriter out, Message.Hello hello) {
-    boolean saysTime = hello.timeOfDay() > 0;
-    boolean saysFollowing = saysTime || !hello.following().isEmpty();
-    start(out, 0, saysTime ? 9 : saysFollowing ? 8 : 7);
+    boolean hasTime = hello.timeOfDay() > 0;
+    boolean hasFollowing = hasTime || !hello.following().isEmpty();
+    start(out, 0, hasTime ? 9 : hasFollowing ? 8 : 7);
     out.int64(hello.proto()).int64(hello.caps()).int64(hello.maxFrame()).int64(hello.credit());
     out.bytes(hello.nonce().bytes());
     claims(out, hello.form(), hello.scopes(), hello.sketch());
-    if (saysFollowing) {
+    if (hasFollowing) {
       out.bytes(hello.following().raw());
     }
-    if (saysTime) {
+    if (hasTime) {
       out.int64(hello.timeOfDay());
     }
     out.endList();
@@ -99,7 +99,7 @@ public final class MessageWriter {
       long form,
       List<Message.ScopeClaim> scopes,
       Optional<Message.ClaimSketch> sketch) {
-    if (plain(form) == Message.FORM_SKETCH) {
+    if (unmaskedForm(form) == Message.FORM_SKETCH) {
       ScopeMessages.writeClaims(out, form, sketch.orElseThrow());
       return;
     }
@@ -116,15 +116,15 @@ public final class MessageWriter {
   }
 
   private static void scopeDiff(CborWriter out, Message.ScopeDiff diff) {
-    boolean saysBehind = !diff.behind().isEmpty() || diff.found() > 0;
-    int fields = diff.found() > 0 ? 7 : saysBehind ? 6 : 5;
+    boolean hasBehind = !diff.behind().isEmpty() || diff.found() > 0;
+    int fields = diff.found() > 0 ? 7 : hasBehind ? 6 : 5;
     start(out, 10, fields).int64(diff.xid()).bool(diff.last()).bytes(diff.unknown().raw());
     out.startList(diff.opens().size());
     diff.opens().forEach(open -> docOpen(out, open));
     out.endList().startList(diff.packs().size());
     diff.packs().forEach(pack -> pack(out, pack));
     out.endList();
-    if (saysBehind) {
+    if (hasBehind) {
       out.bytes(diff.behind().raw());
     }
     if (diff.found() > 0) {
@@ -159,7 +159,7 @@ public final class MessageWriter {
     } else if (body instanceof OpenBody.Sketched sketched) {
       sketched(out, sketched);
     } else if (body instanceof OpenBody.Since since) {
-      out.startList(2).bytes(name(since.state8())).bytes(since.tips().raw()).endList();
+      out.startList(2).bytes(prefixBytes(since.state8())).bytes(since.tips().raw()).endList();
     } else {
       throw new IllegalArgumentException("this form can only be received: " + body);
     }
@@ -202,7 +202,7 @@ public final class MessageWriter {
       return;
     }
     Message.Intro given = intro.get();
-    out.startList(3).bytes(name(given.scopeTag8())).int64(given.rootType());
+    out.startList(3).bytes(prefixBytes(given.scopeTag8())).int64(given.rootType());
     out.bytes(given.idHash().raw()).endList();
   }
 
@@ -210,7 +210,7 @@ public final class MessageWriter {
     start(out, 22, 5).int64(need.xid()).bytes(need.digests().raw()).bytes(need.tips().raw());
     out.startList(need.forked().size());
     for (Message.Forked forked : need.forked()) {
-      out.startList(3).bytes(name(forked.author8())).int64(forked.form());
+      out.startList(3).bytes(prefixBytes(forked.author8())).int64(forked.form());
       if (forked.sketch().isPresent()) {
         sketched(out, forked.sketch().get());
       } else {
@@ -243,7 +243,7 @@ public final class MessageWriter {
     return bytes.isPresent() ? out.bytes(bytes.get()) : out.nil();
   }
 
-  private static byte[] name(long name) {
-    return ByteBuffer.allocate(PackedItems.NAME_BYTES).putLong(name).array();
+  private static byte[] prefixBytes(long prefix) {
+    return ByteBuffer.allocate(PackedItems.NAME_BYTES).putLong(prefix).array();
   }
 }
