@@ -50,7 +50,7 @@ public final class Walk {
       Consumer<? super N> visitor) {
     PriorityQueue<N> queue = new PriorityQueue<>(order.reversed());
     Map<N, Byte> colours = new HashMap<>();
-    Colouring<N> colouring = new Colouring<>(queue, colours);
+    ColouredQueue<N> colouring = new ColouredQueue<>(queue, colours);
     from.forEach(node -> colouring.colour(node, WANTED));
     without.forEach(node -> colouring.colour(node, UNWANTED));
     while (colouring.wantedQueued > 0) {
@@ -59,10 +59,10 @@ public final class Walk {
       if (colour == WANTED) {
         visitor.accept(node);
       }
-      byte handedDown = (colour & UNWANTED) != 0 ? UNWANTED : WANTED;
+      byte inherited = (colour & UNWANTED) != 0 ? UNWANTED : WANTED;
       for (N parent : parents.apply(node)) {
         checkOrder(order, parent, node);
-        colouring.colour(parent, handedDown);
+        colouring.colour(parent, inherited);
       }
     }
   }
@@ -121,12 +121,12 @@ public final class Walk {
    * A priority queue that stores, for each queued node, the union of the colours of its
    * descendants.
    */
-  private static final class Colouring<N> {
+  private static final class ColouredQueue<N> {
     private final PriorityQueue<N> queue;
     private final Map<N, Byte> colours;
     private int wantedQueued;
 
-    Colouring(PriorityQueue<N> queue, Map<N, Byte> colours) {
+    ColouredQueue(PriorityQueue<N> queue, Map<N, Byte> colours) {
       this.queue = queue;
       this.colours = colours;
     }

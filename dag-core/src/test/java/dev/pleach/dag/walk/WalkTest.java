@@ -28,7 +28,7 @@ class WalkTest {
   private static final Comparator<Integer> ORDER = Comparator.naturalOrder();
 
   @Example
-  void publicVectors_differencesOfDiamondTypes() {
+  void difference_matchesDiamondTypesVectors() {
     List<JsonNode> rows = Vectors.jsonLines("crdt/diamond-types/causal_graph/diff.json");
     assertThat(rows).hasSize(14);
     for (JsonNode row : rows) {
@@ -41,7 +41,7 @@ class WalkTest {
   }
 
   @Property(tries = 500)
-  void difference_isThatOfTheAncestorSetsGreatestFirst(@ForAll Random random) {
+  void difference_visitsDifferenceOfAncestorSetsInDescendingOrder(@ForAll Random random) {
     Map<Integer, List<Integer>> graph = randomGraph(random, 1 + random.nextInt(30));
     List<Integer> from = randomNodes(graph, random);
     List<Integer> without = randomNodes(graph, random);
@@ -68,50 +68,50 @@ class WalkTest {
   }
 
   @Property(tries = 200)
-  void nothingIsAskedTwice(@ForAll Random random) {
+  void parentsFunction_isCalledAtMostOncePerNode(@ForAll Random random) {
     Map<Integer, List<Integer>> graph = randomGraph(random, 30);
-    Set<Integer> asked = new TreeSet<>();
+    Set<Integer> parentLookups = new TreeSet<>();
     Function<Integer, List<Integer>> once =
         node -> {
-          assertThat(asked.add(node)).as("node %d once", node).isTrue();
+          assertThat(parentLookups.add(node)).as("node %d once", node).isTrue();
           return graph.get(node);
         };
     List<Integer> from = randomNodes(graph, random);
     Walk.missing(from, randomNodes(graph, random), ORDER, once);
-    asked.clear();
+    parentLookups.clear();
     Walk.isAncestorOrSelf(from.get(0), 29, ORDER, once);
   }
 
   @Example
-  void difference_costsTheGapAndNotTheHistory() {
-    AtomicInteger asked = new AtomicInteger();
+  void difference_costDependsOnTheGapAndNotOnTheHistory() {
+    AtomicInteger parentLookups = new AtomicInteger();
     Function<Integer, List<Integer>> chain =
         node -> {
-          asked.incrementAndGet();
+          parentLookups.incrementAndGet();
           return node == 0 ? List.of() : List.of(node - 1);
         };
     int length = 1_000_000;
     assertThat(Walk.missing(List.of(length), List.of(length - 10), ORDER, chain)).hasSize(10);
-    assertThat(asked.get()).isEqualTo(10);
-    asked.set(0);
+    assertThat(parentLookups.get()).isEqualTo(10);
+    parentLookups.set(0);
     assertThat(Walk.missing(List.of(length - 10), List.of(length), ORDER, chain)).isEmpty();
-    assertThat(asked.get()).isEqualTo(10);
-    asked.set(0);
+    assertThat(parentLookups.get()).isEqualTo(10);
+    parentLookups.set(0);
     assertThat(Walk.isAncestorOrSelf(length, length - 10, ORDER, chain)).isFalse();
-    assertThat(asked.get()).isZero();
+    assertThat(parentLookups.get()).isZero();
     assertThat(Walk.isAncestorOrSelf(length - 10, length, ORDER, chain)).isTrue();
-    assertThat(asked.get()).isEqualTo(10);
+    assertThat(parentLookups.get()).isEqualTo(10);
   }
 
   @Example
-  void difference_ofNothingIsNothing() {
+  void missing_emptyEqualOrDuplicateInputs_givesExpectedNodes() {
     assertThat(Walk.missing(List.<Integer>of(), List.of(1), ORDER, node -> List.of())).isEmpty();
     assertThat(Walk.missing(List.of(1), List.of(1), ORDER, node -> List.of())).isEmpty();
     assertThat(Walk.missing(List.of(1, 1), List.of(), ORDER, node -> List.of())).containsExactly(1);
   }
 
   @Example
-  void parentThatIsNotLess_isOurOwnFaultAndNoEndlessWalk() {
+  void parentNotLessThanChild_throwsInsteadOfLooping() {
     assertThatIllegalArgumentException()
         .isThrownBy(() -> Walk.missing(List.of(1), List.of(), ORDER, node -> List.of(node)));
     assertThatIllegalArgumentException()
@@ -130,11 +130,11 @@ class WalkTest {
   private static Set<Integer> ancestors(
       Map<Integer, List<Integer>> graph, Collection<Integer> nodes) {
     Set<Integer> found = new TreeSet<>();
-    List<Integer> left = new ArrayList<>(nodes);
-    while (!left.isEmpty()) {
-      int node = left.remove(left.size() - 1);
+    List<Integer> pending = new ArrayList<>(nodes);
+    while (!pending.isEmpty()) {
+      int node = pending.remove(pending.size() - 1);
       if (found.add(node)) {
-        left.addAll(graph.get(node));
+        pending.addAll(graph.get(node));
       }
     }
     return found;
@@ -142,11 +142,11 @@ class WalkTest {
 
   private static Map<Integer, List<Integer>> randomGraph(Random random, int count) {
     Map<Integer, List<Integer>> graph = new HashMap<>();
-    int reach = 1 + random.nextInt(8);
+    int maxParentDistance = 1 + random.nextInt(8);
     for (int node = 0; node < count; node++) {
       List<Integer> parents = new ArrayList<>();
       for (int i = random.nextInt(4); i > 0 && node > 0; i--) {
-        parents.add(Math.max(0, node - 1 - random.nextInt(reach)));
+        parents.add(Math.max(0, node - 1 - random.nextInt(maxParentDistance)));
       }
       graph.put(node, parents);
     }

@@ -19,7 +19,7 @@ import java.util.Optional;
  * Builds and traverses large block graphs in a separate JVM, so that a test can limit its heap and
  * stack size.
  */
-public final class ScaleProgram {
+public final class WalkScaleProgram {
   private static final DocumentId DOCUMENT = DocumentId.of(Digest.sha256(new byte[] {1}).bytes());
 
   /**
@@ -28,16 +28,16 @@ public final class ScaleProgram {
    */
   private final List<byte[]> bytes = new ArrayList<>();
 
-  private final Map<Long, Integer> places = new HashMap<>();
+  private final Map<Long, Integer> indexes = new HashMap<>();
 
-  private ScaleProgram() {}
+  private WalkScaleProgram() {}
 
   /**
    * Runs the scenario {@code chain} or {@code heads} with the given number of blocks, and prints
    * the result on one line.
    */
   public static void main(String[] arguments) {
-    ScaleProgram program = new ScaleProgram();
+    WalkScaleProgram program = new WalkScaleProgram();
     int count = Integer.parseInt(arguments[1]);
     String found = arguments[0].equals("chain") ? program.chain(count) : program.heads(count);
     System.out.println(found);
@@ -54,7 +54,7 @@ public final class ScaleProgram {
     for (int i = 0; i < count; i++) {
       tip =
           Optional.of(Block.append(author(1), DOCUMENT, tip, List.of(), 1, new byte[] {(byte) i}));
-      keep(tip.get());
+      store(tip.get());
     }
     Block first = read(0);
     Block last = tip.orElseThrow();
@@ -68,8 +68,8 @@ public final class ScaleProgram {
           walked[0]++;
           walked[1] += BlockStructure.check(block, this::read).isEmpty() ? 1 : 0;
         });
-    boolean isBelow = Walk.isAncestorOrSelf(first, last, Block.TOPOLOGICAL, this::parents);
-    return walked[0] + " walked, " + walked[1] + " right, first below last: " + isBelow;
+    boolean isAncestor = Walk.isAncestorOrSelf(first, last, Block.TOPOLOGICAL, this::parents);
+    return walked[0] + " walked, " + walked[1] + " right, first below last: " + isAncestor;
   }
 
   /**
@@ -82,7 +82,7 @@ public final class ScaleProgram {
     for (int i = 0; i < count; i++) {
       Block block =
           Block.append(author(i), DOCUMENT, Optional.empty(), List.of(), 1, new byte[] {1});
-      keep(block);
+      store(block);
       firsts.add(block);
       byOne = byOne.with(block);
     }
@@ -95,15 +95,15 @@ public final class ScaleProgram {
       List<Block> parents =
           heads.subList(0, Math.min(16, heads.size())).stream().map(this::read).toList();
       Block merge = Block.append(author(count), DOCUMENT, merger, parents, 0, new byte[0]);
-      keep(merge);
+      store(merge);
       merger = Optional.of(merge);
       frontier = frontier.with(merge);
       merges++;
     }
     Block top = merger.orElseThrow();
-    int below = Walk.missing(List.of(top), List.of(), Block.TOPOLOGICAL, this::parents).size();
+    int reachable = Walk.missing(List.of(top), List.of(), Block.TOPOLOGICAL, this::parents).size();
     int merged = Walk.missing(List.of(top), firsts, Block.TOPOLOGICAL, this::parents).size();
-    return below
+    return reachable
         - merges
         + " heads, equal frontiers: "
         + areEqual
@@ -111,8 +111,8 @@ public final class ScaleProgram {
         + (merged == merges);
   }
 
-  private void keep(Block block) {
-    places.put(place(block.cid()), bytes.size());
+  private void store(Block block) {
+    indexes.put(lookupKey(block.cid()), bytes.size());
     bytes.add(block.bytes());
   }
 
@@ -121,14 +121,14 @@ public final class ScaleProgram {
   }
 
   private Block read(Cid cid) {
-    return read(places.get(place(cid)));
+    return read(indexes.get(lookupKey(cid)));
   }
 
-  private Block read(int place) {
-    return Block.decode(bytes.get(place)).orThrow();
+  private Block read(int index) {
+    return Block.decode(bytes.get(index)).orThrow();
   }
 
-  private static long place(Cid cid) {
+  private static long lookupKey(Cid cid) {
     return cid.digest().prefix64();
   }
 

@@ -13,33 +13,33 @@ import org.junit.jupiter.api.Test;
  * stack, so that recursion over the depth of a graph would fail.
  */
 @Tag("long")
-class ScaleTest {
+class WalkScaleTest {
   @Test
-  void chain_ofFiftyThousandBlocks() throws Exception {
+  void chainOfFiftyThousandBlocks_isTraversed() throws Exception {
     assertThat(run("chain", 50_000)).isEqualTo("50000 walked, 50000 right, first below last: true");
   }
 
   @Test
-  void document_ofFiveThousandHeads() throws Exception {
+  void documentWithFiveThousandHeads_isMerged() throws Exception {
     assertThat(run("heads", 5_000))
         .isEqualTo("5000 heads, equal frontiers: true, merges equal: true");
   }
 
   @Test
   @Tag("soak")
-  void chain_ofAMillionBlocks() throws Exception {
+  void chainOfAMillionBlocks_isTraversed() throws Exception {
     assertThat(run("chain", 1_000_000))
         .isEqualTo("1000000 walked, 1000000 right, first below last: true");
   }
 
   @Test
   @Tag("soak")
-  void document_ofAHundredThousandHeads() throws Exception {
+  void documentWithAHundredThousandHeads_isMerged() throws Exception {
     assertThat(run("heads", 100_000))
         .isEqualTo("100000 heads, equal frontiers: true, merges equal: true");
   }
 
-  private static String run(String what, int count) throws IOException, InterruptedException {
+  private static String run(String scenario, int count) throws IOException, InterruptedException {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -47,8 +47,8 @@ class ScaleTest {
                 "-Xss512k",
                 "-cp",
                 System.getProperty("java.class.path"),
-                ScaleProgram.class.getName(),
-                what,
+                WalkScaleProgram.class.getName(),
+                scenario,
                 Integer.toString(count))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
