@@ -21,7 +21,7 @@ final class Archive {
 
   private Archive() {}
 
-  static Path write(Sources sources, Installation installation) throws IOException {
+  static Path write(SourceTree sources, Installation installation) throws IOException {
     String top = "pleach-" + sources.version();
     Platform platform = installation.platform();
     String name = top + "-" + platform.label() + (platform.isWindows() ? ".zip" : ".tar.gz");

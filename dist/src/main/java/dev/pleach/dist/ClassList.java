@@ -16,13 +16,13 @@ final class ClassList {
   private ClassList() {}
 
   /** Returns the file with the list. The first call briefly runs a node. */
-  static Path of(Sources sources) throws IOException {
+  static Path of(SourceTree sources) throws IOException {
     Path list = sources.work().resolve("classes.txt");
     if (Files.exists(list)) {
       return list;
     }
     List<String> command = new ArrayList<>();
-    command.add(Jdk.OWN.resolve("bin/java").toString());
+    command.add(Jdk.CURRENT_HOME.resolve("bin/java").toString());
     // The same option as in jvm.sh. Without it, the list would contain no class of a signed jar.
     try (DirectoryStream<Path> signed =
         Files.newDirectoryStream(sources.nodeTarget().resolve("lib"), "bcprov-*.jar")) {

@@ -54,7 +54,7 @@ final class DebianPackage {
    *
    * @param maintainer the contact for the package, as {@code Name <address>}
    */
-  static Path write(Sources sources, Installation installation, String maintainer)
+  static Path write(SourceTree sources, Installation installation, String maintainer)
       throws IOException, PackagingException {
     // The tilde makes a snapshot sort before its release.
     String version = sources.version().replace('-', '~');
@@ -87,9 +87,9 @@ final class DebianPackage {
     int minor = 0;
     for (Map.Entry<String, Path> file : installation.files().entrySet()) {
       if (file.getKey().endsWith(".so") || file.getKey().startsWith("runtime/bin/")) {
-        Matcher named = GLIBC.matcher(Files.readString(file.getValue(), ISO_8859_1));
-        while (named.find()) {
-          minor = Math.max(minor, Integer.parseInt(named.group(1)));
+        Matcher versions = GLIBC.matcher(Files.readString(file.getValue(), ISO_8859_1));
+        while (versions.find()) {
+          minor = Math.max(minor, Integer.parseInt(versions.group(1)));
         }
       }
     }
@@ -98,7 +98,7 @@ final class DebianPackage {
 
   /** Returns the documents that Debian's policy requires, by their names in the package. */
   private static SortedMap<String, Path> documents(
-      Sources sources, String version, String maintainer) throws IOException {
+      SourceTree sources, String version, String maintainer) throws IOException {
     String date = CHANGELOG_DATE.format(ZonedDateTime.now(ZoneOffset.UTC));
     Map<String, String> changelogs =
         Map.of(
@@ -107,9 +107,10 @@ final class DebianPackage {
     SortedMap<String, Path> documents = new TreeMap<>();
     for (Map.Entry<String, String> changelog : changelogs.entrySet()) {
       Path file = sources.work().resolve(changelog.getKey());
-      GzipParameters best = new GzipParameters();
-      best.setCompressionLevel(Deflater.BEST_COMPRESSION);
-      try (OutputStream out = new GzipCompressorOutputStream(Files.newOutputStream(file), best)) {
+      GzipParameters parameters = new GzipParameters();
+      parameters.setCompressionLevel(Deflater.BEST_COMPRESSION);
+      try (OutputStream out =
+          new GzipCompressorOutputStream(Files.newOutputStream(file), parameters)) {
         out.write(changelog.getValue().getBytes(StandardCharsets.UTF_8));
       }
       documents.put(DOCUMENTS + changelog.getKey(), file);
@@ -135,7 +136,11 @@ final class DebianPackage {
       Installation installation, Map<String, Path> documents, DataConsumer consumer)
       throws IOException {
     for (Map.Entry<String, Path> file : installation.files().entrySet()) {
-      addFile(consumer, place(file.getKey()), file.getValue(), Installation.mode(file.getKey()));
+      addFile(
+          consumer,
+          pathInPackage(file.getKey()),
+          file.getValue(),
+          Installation.mode(file.getKey()));
     }
     for (Map.Entry<String, Path> document : documents.entrySet()) {
       addFile(consumer, document.getKey(), document.getValue(), 0644);
@@ -147,7 +152,7 @@ final class DebianPackage {
     consumer.onEachLink(link);
   }
 
-  private static String place(String name) {
+  private static String pathInPackage(String name) {
     return switch (name) {
       case "etc/pleach.properties" -> "etc/pleach/pleach.properties";
       case "etc/pleach.service" -> "usr/lib/systemd/system/pleach.service";

@@ -38,34 +38,37 @@ final class ImageBase {
 
   private ImageBase() {}
 
-  static boolean canBeTaken() {
+  static boolean isAvailable() {
     return Dpkg.isAvailable();
   }
 
   /** Returns the files, by their paths in the image. */
-  static SortedMap<String, Path> files(Sources sources, Installation installation)
+  static SortedMap<String, Path> files(SourceTree sources, Installation installation)
       throws IOException {
-    Set<Path> taken = new TreeSet<>(linkedBy(programs(sources, installation)));
-    taken.removeIf(library -> library.startsWith(installation.folder()));
-    for (Path library : List.copyOf(taken)) {
+    Set<Path> required = new TreeSet<>(linkedBy(programs(sources, installation)));
+    required.removeIf(library -> library.startsWith(installation.folder()));
+    for (Path library : List.copyOf(required)) {
       if (library.endsWith("libc.so.6")) {
-        RESOLVERS.stream().map(library::resolveSibling).filter(Files::exists).forEach(taken::add);
+        RESOLVERS.stream()
+            .map(library::resolveSibling)
+            .filter(Files::exists)
+            .forEach(required::add);
       }
     }
-    taken.add(SHELL);
+    required.add(SHELL);
     try (Stream<Path> locales = Files.walk(LOCALES)) {
       locales
           .filter(file -> file.toString().matches(".*/C\\.(utf8|UTF-8)/.*"))
           .filter(Files::isRegularFile)
-          .forEach(taken::add);
+          .forEach(required::add);
     }
     SortedMap<String, Path> files = new TreeMap<>();
-    for (Path file : taken) {
+    for (Path file : required) {
       files.put(file.toString(), file.toRealPath());
     }
     addPackageRecords(sources, files);
-    putIfThere(files, "/etc/os-release");
-    putIfThere(files, "/etc/debian_version");
+    putIfExists(files, "/etc/os-release");
+    putIfExists(files, "/etc/debian_version");
     return files;
   }
 
@@ -73,7 +76,7 @@ final class ImageBase {
    * Adds the licence and the source version of each package that the files come from. The status
    * files are in the place where scanners look for them in an image without dpkg.
    */
-  private static void addPackageRecords(Sources sources, Map<String, Path> files)
+  private static void addPackageRecords(SourceTree sources, Map<String, Path> files)
       throws IOException {
     Path states = Files.createDirectories(sources.work().resolve("status.d"));
     Set<String> sourcePackages = new TreeSet<>();
@@ -94,13 +97,13 @@ final class ImageBase {
     }
   }
 
-  private static void putIfThere(Map<String, Path> files, String name) throws IOException {
+  private static void putIfExists(Map<String, Path> files, String name) throws IOException {
     if (Files.exists(Path.of(name))) {
       files.put(name, Path.of(name).toRealPath());
     }
   }
 
-  private static List<Path> programs(Sources sources, Installation installation)
+  private static List<Path> programs(SourceTree sources, Installation installation)
       throws IOException {
     List<Path> programs = new ArrayList<>(List.of(SHELL));
     installation.files().values().stream()

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * contain this folder.
  */
 record Installation(Platform platform, Path folder) {
-  static Installation make(Sources sources, Jdk jdk) throws IOException {
+  static Installation create(SourceTree sources, Jdk jdk) throws IOException {
     Platform platform = jdk.platform();
     Path folder = sources.work().resolve(platform.label());
     jdk.link(folder.resolve("runtime"));

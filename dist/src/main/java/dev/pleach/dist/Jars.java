@@ -40,7 +40,7 @@ final class Jars {
   private Jars() {}
 
   /** Writes the jars into {@code lib} of the folder, and RocksDB's library into {@code runtime}. */
-  static void copy(Sources sources, Platform platform, Path folder) throws IOException {
+  static void copy(SourceTree sources, Platform platform, Path folder) throws IOException {
     Path node = sources.nodeTarget().resolve(NODE);
     List<String> names = new ArrayList<>();
     for (Path jar : classPath(sources)) {
@@ -55,7 +55,7 @@ final class Jars {
         extract(jar, platform.rocksDbInJar(), library);
       }
     }
-    names.addAll(webRtcPlaces(sources, platform));
+    names.addAll(webRtcLocations(sources, platform));
     Manifest manifest = manifest(sources);
     manifest.getMainAttributes().put(Attributes.Name.CLASS_PATH, String.join(" ", names));
     ByteArrayOutputStream written = new ByteArrayOutputStream();
@@ -65,7 +65,7 @@ final class Jars {
   }
 
   /** Returns the native WebRTC jar of the system that built the node. */
-  static Path nativeWebRtc(Sources sources) throws IOException {
+  static Path nativeWebRtc(SourceTree sources) throws IOException {
     return classPath(sources).stream().filter(Jars::isNativeWebRtc).findFirst().orElseThrow();
   }
 
@@ -77,7 +77,8 @@ final class Jars {
    * Returns the class path entries for the native WebRTC jar. The file name has the version, so a
    * node never loads a library that does not match its classes.
    */
-  private static List<String> webRtcPlaces(Sources sources, Platform platform) throws IOException {
+  private static List<String> webRtcLocations(SourceTree sources, Platform platform)
+      throws IOException {
     String name =
         WEBRTC
             .matcher(nativeWebRtc(sources).getFileName().toString())
@@ -90,12 +91,12 @@ final class Jars {
    * Returns the node's jars. Reads the manifest, because the folder may still contain the jars of
    * earlier builds.
    */
-  private static List<Path> classPath(Sources sources) throws IOException {
+  private static List<Path> classPath(SourceTree sources) throws IOException {
     String entries = manifest(sources).getMainAttributes().getValue(Attributes.Name.CLASS_PATH);
     return Stream.of(entries.split(" ", -1)).map(sources.nodeTarget()::resolve).toList();
   }
 
-  private static Manifest manifest(Sources sources) throws IOException {
+  private static Manifest manifest(SourceTree sources) throws IOException {
     try (JarFile jar = new JarFile(sources.nodeTarget().resolve(NODE).toFile())) {
       return jar.getManifest();
     }
@@ -117,7 +118,7 @@ final class Jars {
             new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(to)))) {
       out.setMethod(ZipOutputStream.STORED);
       for (ZipEntry entry : Collections.list(in.entries())) {
-        if (platform.leavesOut(entry.getName())) {
+        if (platform.excludes(entry.getName())) {
           continue;
         }
         byte[] bytes = replaced.get(entry.getName());

@@ -38,10 +38,10 @@ record Jdk(Path home, Platform platform) {
    * The resources with the names of months, currencies and time zones in languages other than
    * English, which a node does not use.
    */
-  private static final String NAMES_BY_LANGUAGE =
+  private static final String LOCALIZED_NAMES =
       "regex:/jdk.localedata/sun/(text|util)/resources/cldr/ext/[A-Za-z]+_(?!en[_.]).*";
 
-  static final Path OWN = Path.of(System.getProperty("java.home"));
+  static final Path CURRENT_HOME = Path.of(System.getProperty("java.home"));
 
   /**
    * Reads the version and the platform of the JDK in a folder.
@@ -68,7 +68,7 @@ record Jdk(Path home, Platform platform) {
               + ", like the JDK that runs the build");
     }
     // Since Java 24, a JDK may have no jmods folder. Such a JDK can link only its own runtime.
-    if (!Files.isDirectory(home.resolve("jmods")) && !(home.equals(OWN) && needed >= 24)) {
+    if (!Files.isDirectory(home.resolve("jmods")) && !(home.equals(CURRENT_HOME) && needed >= 24)) {
       throw new IllegalArgumentException(
           folder + " has no folder 'jmods'; use a JDK that has this folder");
     }
@@ -77,11 +77,12 @@ record Jdk(Path home, Platform platform) {
       system += " with musl";
     }
     String processor = release.getProperty("OS_ARCH", "");
-    String refusal =
+    String unsupported =
         folder + " is for " + system + " on " + processor + ", which is not a supported platform";
     return new Jdk(
         home,
-        Platform.of(system, processor).orElseThrow(() -> new IllegalArgumentException(refusal)));
+        Platform.of(system, processor)
+            .orElseThrow(() -> new IllegalArgumentException(unsupported)));
   }
 
   /** Reads the file {@code release} of a JDK. */
@@ -97,11 +98,11 @@ record Jdk(Path home, Platform platform) {
    */
   void link(Path runtime) {
     List<String> arguments = new ArrayList<>();
-    if (!home.equals(OWN)) {
+    if (!home.equals(CURRENT_HOME)) {
       arguments.addAll(List.of("--module-path", home.resolve("jmods").toString()));
     }
     arguments.addAll(List.of("--add-modules", String.join(",", MODULES)));
-    arguments.addAll(List.of("--exclude-resources", NAMES_BY_LANGUAGE));
+    arguments.addAll(List.of("--exclude-resources", LOCALIZED_NAMES));
     arguments.addAll(
         List.of("--strip-java-debug-attributes", "--no-header-files", "--no-man-pages"));
     arguments.addAll(List.of("--output", runtime.toString()));

@@ -41,7 +41,7 @@ final class Licenses {
    *
    * @throws IllegalStateException if a third-party jar has no licence text
    */
-  static void collect(Sources sources, Path installation) throws IOException {
+  static void collect(SourceTree sources, Path installation) throws IOException {
     Path licenses = installation.resolve(FOLDER);
     Files.copy(sources.file(FOLDER).resolve(INDEX), installation.resolve(INDEX));
     copyCommittedTexts(sources.file(FOLDER), licenses);

@@ -23,11 +23,11 @@ import java.util.stream.Stream;
  * that it skipped.
  */
 public final class Packer {
-  private final Sources sources;
+  private final SourceTree sources;
   private final String maintainer;
-  private final StringBuilder sums = new StringBuilder();
+  private final StringBuilder checksums = new StringBuilder();
 
-  private Packer(Sources sources, String maintainer) {
+  private Packer(SourceTree sources, String maintainer) {
     this.sources = sources;
     this.maintainer = maintainer;
   }
@@ -38,10 +38,10 @@ public final class Packer {
    * JDKs for other platforms.
    */
   public static void main(String[] arguments) throws Exception {
-    Sources sources = new Sources(Path.of(arguments[0]).toRealPath(), arguments[1]);
+    SourceTree sources = new SourceTree(Path.of(arguments[0]).toRealPath(), arguments[1]);
     Map<Platform, Jdk> jdks = new EnumMap<>(Platform.class);
     try {
-      Jdk own = Jdk.at(Jdk.OWN);
+      Jdk own = Jdk.at(Jdk.CURRENT_HOME);
       jdks.put(own.platform(), own);
     } catch (IllegalArgumentException e) {
       System.out.println(
@@ -62,21 +62,21 @@ public final class Packer {
   }
 
   private void pack(Map<Platform, Jdk> jdks) throws Exception {
-    deleteEarlier();
+    deletePreviousOutput();
     Files.createDirectories(sources.work());
     boolean hasImage = false;
     for (Jdk jdk : jdks.values()) {
-      Installation installation = Installation.make(sources, jdk);
-      made(Archive.write(sources, installation));
+      Installation installation = Installation.create(sources, jdk);
+      recordArtifact(Archive.write(sources, installation));
       if (jdk.platform().isLinux()) {
-        made(DebianPackage.write(sources, installation, maintainer));
-        if (Platform.here().equals(Optional.of(jdk.platform())) && ImageBase.canBeTaken()) {
-          made(Image.write(sources, installation));
+        recordArtifact(DebianPackage.write(sources, installation, maintainer));
+        if (Platform.current().equals(Optional.of(jdk.platform())) && ImageBase.isAvailable()) {
+          recordArtifact(ContainerImage.write(sources, installation));
           hasImage = true;
         }
       }
     }
-    Files.writeString(sources.target().resolve("SHA256SUMS"), sums);
+    Files.writeString(sources.target().resolve("SHA256SUMS"), checksums);
     List<String> missing =
         Stream.of(Platform.values())
             .filter(platform -> !jdks.containsKey(platform))
@@ -93,12 +93,12 @@ public final class Packer {
     }
   }
 
-  private void made(Path file) throws IOException, NoSuchAlgorithmException {
+  private void recordArtifact(Path file) throws IOException, NoSuchAlgorithmException {
     MessageDigest digest = MessageDigest.getInstance("SHA-256");
     try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
       in.transferTo(OutputStream.nullOutputStream());
     }
-    sums.append(HexFormat.of().formatHex(digest.digest()) + "  " + file.getFileName() + "\n");
+    checksums.append(HexFormat.of().formatHex(digest.digest()) + "  " + file.getFileName() + "\n");
     System.out.printf(
         Locale.ROOT, "%s, %.1f MB%n", sources.root().relativize(file), Files.size(file) / 1e6);
   }
@@ -107,7 +107,7 @@ public final class Packer {
    * Deletes the output of earlier builds. An old archive for a platform that is now skipped would
    * be mistaken for a new one.
    */
-  private void deleteEarlier() throws IOException {
+  private void deletePreviousOutput() throws IOException {
     try (DirectoryStream<Path> earlier =
         Files.newDirectoryStream(sources.target(), "{work,SHA256SUMS,pleach[-_]*}")) {
       for (Path each : earlier) {

@@ -35,7 +35,7 @@ enum Platform {
   }
 
   /** Returns the platform of this machine. */
-  static Optional<Platform> here() {
+  static Optional<Platform> current() {
     return of(System.getProperty("os.name"), System.getProperty("os.arch"));
   }
 
@@ -73,7 +73,7 @@ enum Platform {
   }
 
   /** Returns true if this platform does not need the given jar entry. */
-  boolean leavesOut(String entry) {
+  boolean excludes(String entry) {
     String sqlite = "org/sqlite/native/";
     return entry.startsWith("librocksdbjni")
         || (entry.startsWith(sqlite) && !entry.startsWith(sqlite + sqliteFolder + "/"));

@@ -26,36 +26,38 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveTest {
   @TempDir private Path folder;
   private Path home;
-  private Node.Launcher pleach;
+  private NodeProcess.Launcher pleach;
 
   @BeforeEach
   void unpack() throws IOException {
-    Built.skipUnless(!Built.here().isWindows(), "the tests support only the launcher for sh");
-    Built.skipUnlessPackedHere();
-    Path archive = Built.one("pleach-*-" + Built.here().label() + ".tar.gz");
+    BuildOutput.skipUnless(
+        !BuildOutput.currentPlatform().isWindows(), "the tests support only the launcher for sh");
+    BuildOutput.skipUnlessPlatformIsBuilt();
+    Path archive =
+        BuildOutput.findOne("pleach-*-" + BuildOutput.currentPlatform().label() + ".tar.gz");
     home = Files.createDirectory(folder.resolve("my programs"));
-    Built.run("tar", "-xzf", archive, "-C", home, "--strip-components=1");
+    BuildOutput.run("tar", "-xzf", archive, "-C", home, "--strip-components=1");
     Path link = folder.resolve("pleach");
     Files.createSymbolicLink(link, Path.of("my programs/bin/pleach"));
-    pleach = Node.withoutJava(link, folder);
+    pleach = NodeProcess.withoutJava(link, folder);
   }
 
   @Test
-  void aNode_keepsWhatWasWritten_alsoWithKeptClasses() throws IOException {
-    try (Node node = start(pleach)) {
-      node.writesAndReads();
-      node.endsWellOnSigtermTo(node.handle());
+  void node_restartedWithClassArchive_retainsData() throws IOException {
+    try (NodeProcess node = start(pleach)) {
+      node.assertWritesAndReads();
+      node.assertExitsCleanlyOnSigterm(node.handle());
     }
-    Built.run(pleach.with(List.of("--keep-classes")));
+    BuildOutput.run(pleach.with(List.of("--keep-classes")));
     Path loaded = folder.resolve("loaded");
-    Node.Launcher telling =
+    NodeProcess.Launcher loggingLauncher =
         arguments -> {
           ProcessBuilder builder = pleach.with(arguments);
           builder.environment().put("PLEACH_OPTS", "-Xlog:class+load:file=" + loaded);
           return builder;
         };
-    try (Node node = start(telling)) {
-      node.hasWhatWasWritten();
+    try (NodeProcess node = start(loggingLauncher)) {
+      node.assertContainsWrittenDocument();
     }
     // If the folder's name contains a space, Java 17 archives only the classes on the boot class
     // path.
@@ -66,11 +68,11 @@ class ArchiveTest {
   }
 
   @Test
-  void sqlite_encodingsOfFiles_andTheOrderOfALanguage_areThere() throws IOException {
+  void runtime_supportsSqliteFileEncodingsAndCollations() throws IOException {
     Path plants = folder.resolve("plants.csv");
     Files.writeString(plants, "name\nÄpfel\nZucker\n", Charset.forName("x-MacRoman"));
-    try (Node node = start(pleach, "--store", "sqlite")) {
-      node.writesAndReads();
+    try (NodeProcess node = start(pleach, "--store", "sqlite")) {
+      node.assertWritesAndReads();
       node.client("doc", "import", "todos", plants.toString(), "--encoding", "x-MacRoman");
       assertThat(node.client("doc", "find", "todos", "--sort", "name", "--collation", "de"))
           .containsSubsequence("Äpfel", "Zucker");
@@ -86,12 +88,12 @@ class ArchiveTest {
 
   @Test
   void webRtc_withoutTheLibrary_failsAndNamesTheRemedy() throws IOException {
-    String jar = Built.webRtcJarName(Built.here());
-    Built.skipUnless(
+    String jar = BuildOutput.webRtcJarName(BuildOutput.currentPlatform());
+    BuildOutput.skipUnless(
         !Files.exists(Path.of(Jars.OPERATOR_FOLDER, jar)), "this machine has the WebRTC jar");
     List<String> arguments = new ArrayList<>(List.of("start", "--data", folder + "/my data"));
     arguments.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/0"));
-    arguments.addAll(Node.WEBRTC_OPTIONS);
+    arguments.addAll(NodeProcess.WEBRTC_OPTIONS);
     Process node = pleach.with(arguments).redirectErrorStream(true).start();
     try {
       assertThat(node.onExit()).succeedsWithin(Duration.ofMinutes(2));
@@ -105,20 +107,20 @@ class ArchiveTest {
   }
 
   @Test
-  void webRtc_libraryAddedAfterKeepingClasses_isFound() throws IOException {
-    Built.skipUnlessWebRtcLinks(folder);
-    Built.run(pleach.with(List.of("--keep-classes")));
-    Path jar = Jars.nativeWebRtc(Built.SOURCES);
+  void webRtc_libraryAddedAfterClassArchive_isFound() throws IOException {
+    BuildOutput.skipUnlessWebRtcLinks(folder);
+    BuildOutput.run(pleach.with(List.of("--keep-classes")));
+    Path jar = Jars.nativeWebRtc(BuildOutput.SOURCES);
     Files.copy(jar, home.resolve("lib").resolve(jar.getFileName()));
 
-    try (Node node = start(pleach, Node.WEBRTC_OPTIONS.toArray(String[]::new))) {
-      node.writesAndReads();
+    try (NodeProcess node = start(pleach, NodeProcess.WEBRTC_OPTIONS.toArray(String[]::new))) {
+      node.assertWritesAndReads();
     }
   }
 
-  private Node start(Node.Launcher launcher, String... more) throws IOException {
+  private NodeProcess start(NodeProcess.Launcher launcher, String... more) throws IOException {
     List<String> start = new ArrayList<>(List.of("start", "--data", folder + "/my data"));
     start.addAll(List.of(more));
-    return new Node(launcher, start, folder.resolve("log"));
+    return new NodeProcess(launcher, start, folder.resolve("log"));
   }
 }

@@ -26,11 +26,12 @@ class DebianPackageTest {
 
   @BeforeAll
   static void unpack() throws IOException {
-    boolean isDebian = Built.here().isLinux() && Built.program("dpkg-deb").isPresent();
-    Built.skipUnless(isDebian, "the Debian package needs Linux with dpkg-deb");
-    Built.skipUnlessPackedHere();
-    deb = Built.one("pleach_*_" + Built.here().architecture() + ".deb");
-    Built.run("dpkg-deb", "-x", deb, root);
+    boolean isDebian =
+        BuildOutput.currentPlatform().isLinux() && BuildOutput.program("dpkg-deb").isPresent();
+    BuildOutput.skipUnless(isDebian, "the Debian package needs Linux with dpkg-deb");
+    BuildOutput.skipUnlessPlatformIsBuilt();
+    deb = BuildOutput.findOne("pleach_*_" + BuildOutput.currentPlatform().architecture() + ".deb");
+    BuildOutput.run("dpkg-deb", "-x", deb, root);
     unit =
         Files.readAllLines(root.resolve("usr/lib/systemd/system/pleach.service")).stream()
             .map(
@@ -42,14 +43,15 @@ class DebianPackageTest {
   }
 
   @Test
-  void theCommandOfTheUnit_runsANode(@TempDir Path scratch) throws IOException {
+  void unit_execStartCommand_runsNode(@TempDir Path scratch) throws IOException {
     String line =
         unit.stream().filter(each -> each.startsWith("ExecStart=")).findAny().orElseThrow();
     List<String> words = List.of(line.substring("ExecStart=".length()).split(" ", -1));
-    Node.Launcher pleach = Node.withoutJava(Path.of(words.get(0)), scratch);
-    try (Node node = new Node(pleach, words.subList(1, words.size()), scratch.resolve("log"))) {
-      node.writesAndReads();
-      node.endsWellOnSigtermTo(node.handle());
+    NodeProcess.Launcher pleach = NodeProcess.withoutJava(Path.of(words.get(0)), scratch);
+    try (NodeProcess node =
+        new NodeProcess(pleach, words.subList(1, words.size()), scratch.resolve("log"))) {
+      node.assertWritesAndReads();
+      node.assertExitsCleanlyOnSigterm(node.handle());
     }
     assertThat(root.resolve("var/lib/pleach")).isNotEmptyDirectory();
   }
@@ -57,7 +59,8 @@ class DebianPackageTest {
   @Test
   void systemd_findsNoFaultInTheUnitOrTheDocumentedDropIn(@TempDir Path scratch)
       throws IOException {
-    Built.skipUnless(Built.program("systemd-analyze").isPresent(), "systemd-analyze is missing");
+    BuildOutput.skipUnless(
+        BuildOutput.program("systemd-analyze").isPresent(), "systemd-analyze is missing");
     Path file = Files.write(scratch.resolve("pleach.service"), unit);
     String guide = Files.readString(root.resolve("usr/share/doc/pleach/INSTALL.md"));
     String dropIn =
@@ -70,7 +73,8 @@ class DebianPackageTest {
     Files.writeString(
         Files.createDirectory(scratch.resolve("pleach.service.d")).resolve("via.conf"), dropIn);
     // systemd-analyze also reads the other units of this machine.
-    assertThat(Built.run("systemd-analyze", "verify", "--man=no", file)).doesNotContain("pleach");
+    assertThat(BuildOutput.run("systemd-analyze", "verify", "--man=no", file))
+        .doesNotContain("pleach");
   }
 
   @Test
@@ -78,7 +82,8 @@ class DebianPackageTest {
     Path settings = Files.writeString(scratch.resolve("pleach.properties"), "lisen = 4001\n");
     List<String> start =
         List.of("start", "--config", settings.toString(), "--data", scratch + "/data");
-    Process node = Node.withoutJava(root.resolve("usr/bin/pleach"), scratch).with(start).start();
+    Process node =
+        NodeProcess.withoutJava(root.resolve("usr/bin/pleach"), scratch).with(start).start();
 
     assertThat(unit).contains("RestartPreventExitStatus=" + node.onExit().join().exitValue());
   }
@@ -91,21 +96,21 @@ class DebianPackageTest {
 
   @Test
   void lintian_findsNoErrorInTheMetadata() throws IOException {
-    Built.skipUnless(Built.program("lintian").isPresent(), "lintian is missing");
+    BuildOutput.skipUnless(BuildOutput.program("lintian").isPresent(), "lintian is missing");
     // All checks together take more than twice as long.
     String checks =
         "fields/mail-address,fields/package-relations,debian/changelog,debian/copyright";
-    Built.run("lintian", "--fail-on", "error", "--check-part", checks, deb);
+    BuildOutput.run("lintian", "--fail-on", "error", "--check-part", checks, deb);
   }
 
   @Test
-  void theSettings_areTheOperators_andTheDataIsNoFileOfThePackage() throws IOException {
-    assertThat(Built.run("dpkg-deb", "-I", deb, "conffiles").lines())
+  void package_marksSettingsAsConffileAndContainsNoDataFiles() throws IOException {
+    assertThat(BuildOutput.run("dpkg-deb", "-I", deb, "conffiles").lines())
         .containsExactly("/etc/pleach/pleach.properties");
-    assertThat(Built.run("dpkg-deb", "-c", deb))
+    assertThat(BuildOutput.run("dpkg-deb", "-c", deb))
         .contains("/usr/bin/pleach")
         .doesNotContain("/var/", "/usr/local/");
-    assertThat(Built.run("dpkg-deb", "-f", deb, "Depends"))
+    assertThat(BuildOutput.run("dpkg-deb", "-f", deb, "Depends"))
         .containsPattern("libc6 \\(>= 2\\.\\d\\d\\)");
   }
 }

@@ -92,7 +92,7 @@ class LicensesTest {
   void collect_jarWithOnlyANotice_throwsAndNamesTheJar() throws IOException {
     writeJar("unknown-1.0.jar", "META-INF/NOTICE", "META-INF/versions/9/License.class");
 
-    assertThatThrownBy(() -> Licenses.collect(Built.SOURCES, folder))
+    assertThatThrownBy(() -> Licenses.collect(BuildOutput.SOURCES, folder))
         .hasMessageContaining("unknown-1.0.jar has no licence text");
   }
 
@@ -100,7 +100,7 @@ class LicensesTest {
   void collect_ownJarWithEmbeddedLibrary_copiesOnlyTheThirdPartyText() throws IOException {
     writeJar("pleach-docdb-0.1.0.jar", "META-INF/LICENSE", "META-INF/LICENSE-embedded.txt");
 
-    Licenses.collect(Built.SOURCES, folder);
+    Licenses.collect(BuildOutput.SOURCES, folder);
 
     assertThat(list(folder.resolve("licenses/pleach-docdb")))
         .singleElement()
@@ -110,8 +110,8 @@ class LicensesTest {
   @Test
   void collect_nativeLibraries_haveTheTextsOfTheirComponents() throws IOException {
     Platform platform = Platform.LINUX_X86_64;
-    Jars.copy(Built.SOURCES, platform, folder);
-    Licenses.collect(Built.SOURCES, folder);
+    Jars.copy(BuildOutput.SOURCES, platform, folder);
+    Licenses.collect(BuildOutput.SOURCES, folder);
 
     String index = Files.readString(folder.resolve("THIRD-PARTY.md"));
     String rocksDb =
@@ -152,11 +152,12 @@ class LicensesTest {
 
   @Test
   void runtimeSource_jdkFromDebian_namesTheSourcePackageAndItsVersion() throws IOException {
-    Built.skipUnless(
-        Dpkg.isAvailable() && Jdk.OWN.toString().matches("/usr/lib/jvm/java-\\d+-openjdk-.*"),
+    BuildOutput.skipUnless(
+        Dpkg.isAvailable()
+            && Jdk.CURRENT_HOME.toString().matches("/usr/lib/jvm/java-\\d+-openjdk-.*"),
         "the JDK is not Debian's");
 
-    RuntimeSource.write(new Jdk(Jdk.OWN, Built.here()), folder);
+    RuntimeSource.write(new Jdk(Jdk.CURRENT_HOME, BuildOutput.currentPlatform()), folder);
 
     assertThat(folder.resolve("SOURCE.txt"))
         .content(UTF_8)

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("dist")
 @Timeout(value = 600, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-class ImageTest {
+class ContainerImageTest {
   /** The script that enters the image. Its mounts disappear together with their namespace. */
   private static final String ENTER =
       """
@@ -43,13 +43,15 @@ class ImageTest {
 
   @BeforeEach
   void unpackImage() throws IOException {
-    Built.skipUnless(Built.here().isLinux() && ImageBase.canBeTaken(), "the image needs Debian");
-    Built.skipUnlessPackedHere();
+    BuildOutput.skipUnless(
+        BuildOutput.currentPlatform().isLinux() && ImageBase.isAvailable(),
+        "the image needs Debian");
+    BuildOutput.skipUnlessPlatformIsBuilt();
     root = Files.createDirectories(folder.resolve("root/proc")).getParent();
     for (String device : List.of("null", "random", "urandom")) {
       Files.createFile(Files.createDirectories(root.resolve("dev")).resolve(device));
     }
-    config = unpack(Built.one("pleach-*-image.tar"), root);
+    config = unpack(BuildOutput.findOne("pleach-*-image.tar"), root);
   }
 
   @Test
@@ -79,25 +81,26 @@ class ImageTest {
 
   @Test
   void webRtc_libraryInTheOperatorFolder_isFound() throws IOException {
-    Built.skipUnlessWebRtcLinks(folder);
-    Node.Launcher pleach = launcher();
-    Path jar = Jars.nativeWebRtc(Built.SOURCES);
-    Path place = Files.createDirectories(Path.of(root + Jars.OPERATOR_FOLDER));
-    Files.copy(jar, place.resolve(jar.getFileName()));
-    Built.run("chmod", "-R", "a+rX", root.resolve("usr/local"));
+    BuildOutput.skipUnlessWebRtcLinks(folder);
+    NodeProcess.Launcher pleach = launcher();
+    Path jar = Jars.nativeWebRtc(BuildOutput.SOURCES);
+    Path operatorFolder = Files.createDirectories(Path.of(root + Jars.OPERATOR_FOLDER));
+    Files.copy(jar, operatorFolder.resolve(jar.getFileName()));
+    BuildOutput.run("chmod", "-R", "a+rX", root.resolve("usr/local"));
     List<String> start = texts(config.required("Cmd"));
-    start.addAll(Node.WEBRTC_OPTIONS);
+    start.addAll(NodeProcess.WEBRTC_OPTIONS);
 
-    try (Node node = new Node(pleach, start, folder.resolve("log"))) {
-      node.writesAndReads();
+    try (NodeProcess node = new NodeProcess(pleach, start, folder.resolve("log"))) {
+      node.assertWritesAndReads();
     }
   }
 
-  private Node.Launcher launcher() throws IOException {
-    Built.skipUnless(canEnter(root), "the image needs root, unshare and chroot");
+  private NodeProcess.Launcher launcher() throws IOException {
+    BuildOutput.skipUnless(canEnter(root), "the image needs root, unshare and chroot");
     String user = config.required("User").asText();
     return arguments -> {
-      ProcessBuilder builder = entering(root, user, Built.program("chroot").orElseThrow());
+      ProcessBuilder builder =
+          enterCommand(root, user, BuildOutput.program("chroot").orElseThrow());
       builder.command().addAll(texts(config.required("Entrypoint")));
       builder.command().addAll(arguments);
       builder.environment().clear();
@@ -110,10 +113,11 @@ class ImageTest {
   }
 
   @Test
-  void aContainer_runsANode_notAsRoot_withItsDataInTheVolume() throws IOException {
-    try (Node node = new Node(launcher(), texts(config.required("Cmd")), folder.resolve("log"))) {
-      node.writesAndReads();
-      node.endsWellOnSigtermTo(node.handle().children().findFirst().orElseThrow());
+  void container_runsNodeAsNonRootWithDataInVolume() throws IOException {
+    try (NodeProcess node =
+        new NodeProcess(launcher(), texts(config.required("Cmd")), folder.resolve("log"))) {
+      node.assertWritesAndReads();
+      node.assertExitsCleanlyOnSigterm(node.handle().children().findFirst().orElseThrow());
     }
 
     Path volume = root.resolve(config.required("Volumes").fieldNames().next().substring(1));
@@ -124,25 +128,26 @@ class ImageTest {
   }
 
   private JsonNode unpack(Path image, Path root) throws IOException {
-    Built.run("tar", "-xf", image, "-C", folder);
+    BuildOutput.run("tar", "-xf", image, "-C", folder);
     ObjectMapper json = new ObjectMapper();
     JsonNode manifest = json.readTree(folder.resolve("manifest.json").toFile()).required(0);
     for (String layer : texts(manifest.required("Layers"))) {
-      Built.run("tar", "--numeric-owner", "-xpf", folder.resolve(layer), "-C", root);
+      BuildOutput.run("tar", "--numeric-owner", "-xpf", folder.resolve(layer), "-C", root);
     }
     Path config = folder.resolve(manifest.required("Config").asText());
     return json.readTree(config.toFile()).required("config");
   }
 
   private static boolean canEnter(Path root) throws IOException {
-    return Stream.of("unshare", "mount", "chroot").allMatch(name -> Built.program(name).isPresent())
+    return Stream.of("unshare", "mount", "chroot")
+            .allMatch(name -> BuildOutput.program(name).isPresent())
         && Files.getAttribute(root, "unix:uid").equals(0)
-        && entering(root, "0:0", Path.of("true")).start().onExit().join().exitValue() == 0;
+        && enterCommand(root, "0:0", Path.of("true")).start().onExit().join().exitValue() == 0;
   }
 
-  private static ProcessBuilder entering(Path root, String user, Path chroot) {
-    String unshare = Built.program("unshare").orElseThrow().toString();
-    String mount = Built.program("mount").orElseThrow().toString();
+  private static ProcessBuilder enterCommand(Path root, String user, Path chroot) {
+    String unshare = BuildOutput.program("unshare").orElseThrow().toString();
+    String mount = BuildOutput.program("mount").orElseThrow().toString();
     ProcessBuilder builder = new ProcessBuilder(unshare, "--mount", "--pid", "--fork");
     builder.command().addAll(List.of("/bin/sh", "-c", ENTER, "enter"));
     builder.command().addAll(List.of(root.toString(), user, chroot.toString(), mount));

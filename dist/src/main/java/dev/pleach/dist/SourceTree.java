@@ -3,7 +3,7 @@ package dev.pleach.dist;
 import java.nio.file.Path;
 
 /** The source tree after the node was built, and its version. */
-record Sources(Path root, String version) {
+record SourceTree(Path root, String version) {
   /** Returns a file below this module's {@code src}. */
   Path file(String name) {
     return root.resolve("dist/src").resolve(name);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Runs a node from a built distribution, for tests. */
-final class Node implements AutoCloseable {
+final class NodeProcess implements AutoCloseable {
   /** Creates the process for the {@code pleach} command of a distribution. */
   interface Launcher {
     ProcessBuilder with(List<String> arguments) throws IOException;
@@ -26,24 +26,24 @@ final class Node implements AutoCloseable {
   private final String http;
 
   /** Starts the node on the loopback interface, regardless of its settings. */
-  Node(Launcher launcher, List<String> start, Path log) throws IOException {
+  NodeProcess(Launcher launcher, List<String> start, Path log) throws IOException {
     this.launcher = launcher;
     List<String> arguments = new ArrayList<>(start);
     arguments.addAll(List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--http", "127.0.0.1:0"));
     process = launcher.with(arguments).redirectError(log.toFile()).start();
-    String greeting = process.inputReader(UTF_8).readLine();
-    if (greeting == null || !greeting.startsWith("{")) {
+    String startupLine = process.inputReader(UTF_8).readLine();
+    if (startupLine == null || !startupLine.startsWith("{")) {
       close();
-      throw new AssertionError("the node printed " + greeting + " and " + Files.readString(log));
+      throw new AssertionError("the node printed " + startupLine + " and " + Files.readString(log));
     }
-    http = new ObjectMapper().readTree(greeting).required("http").asText();
+    http = new ObjectMapper().readTree(startupLine).required("http").asText();
   }
 
   /** Returns a launcher whose environment has neither Java nor a locale. */
   static Launcher withoutJava(Path launcher, Path scratch) throws IOException {
     Path tools = Files.createDirectories(scratch.resolve("tools"));
     for (String name : List.of("readlink", "locale", "find", "rm", "mv", "sync")) {
-      Optional<Path> tool = Built.program(name);
+      Optional<Path> tool = BuildOutput.program(name);
       if (tool.isPresent()) {
         String script = "#!/bin/sh\nexec '" + tool.get() + "' \"$@\"\n";
         assertThat(Files.writeString(tools.resolve(name), script).toFile().setExecutable(true))
@@ -62,17 +62,17 @@ final class Node implements AutoCloseable {
   String client(String... arguments) throws IOException {
     List<String> all = new ArrayList<>(List.of("client", "--http", http));
     all.addAll(List.of(arguments));
-    return Built.run(launcher.with(all));
+    return BuildOutput.run(launcher.with(all));
   }
 
-  void writesAndReads() throws IOException {
+  void assertWritesAndReads() throws IOException {
     client("database", "create");
     client("collection", "create", "todos");
     client("doc", "insert", "todos", "{\"_id\": \"hedge\", \"title\": \"water the hedge\"}");
-    hasWhatWasWritten();
+    assertContainsWrittenDocument();
   }
 
-  void hasWhatWasWritten() throws IOException {
+  void assertContainsWrittenDocument() throws IOException {
     assertThat(client("doc", "find", "todos")).contains("water the hedge");
   }
 
@@ -81,7 +81,7 @@ final class Node implements AutoCloseable {
     return process.toHandle();
   }
 
-  void endsWellOnSigtermTo(ProcessHandle receiver) {
+  void assertExitsCleanlyOnSigterm(ProcessHandle receiver) {
     receiver.destroy();
     assertThat(process.onExit().join().exitValue()).isZero();
   }

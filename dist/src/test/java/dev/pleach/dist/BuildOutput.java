@@ -16,13 +16,13 @@ import org.opentest4j.TestAbortedException;
 /**
  * Finds the files that the packer has built, and runs the programs that tests need to unpack them.
  */
-final class Built {
+final class BuildOutput {
   static final Path TARGET = Path.of(System.getProperty("pleach.root"), "dist/target");
-  static final Sources SOURCES = new Sources(Path.of(System.getProperty("pleach.root")), "");
+  static final SourceTree SOURCES = new SourceTree(Path.of(System.getProperty("pleach.root")), "");
 
-  private Built() {}
+  private BuildOutput() {}
 
-  static List<Path> all(String glob) throws IOException {
+  static List<Path> findAll(String glob) throws IOException {
     List<Path> found = new ArrayList<>();
     try (DirectoryStream<Path> files = Files.newDirectoryStream(TARGET, glob)) {
       files.forEach(found::add);
@@ -31,38 +31,41 @@ final class Built {
   }
 
   /** Returns the only file that matches; the test fails if the build did not make the file. */
-  static Path one(String glob) throws IOException {
-    List<Path> found = all(glob);
+  static Path findOne(String glob) throws IOException {
+    List<Path> found = findAll(glob);
     assertThat(found).as("the files %s in %s", glob, TARGET).hasSize(1);
     return found.get(0);
   }
 
   /** Skips the test unless the build can make files for this system from one of its JDKs. */
-  static void skipUnlessPackedHere() throws IOException {
-    boolean isNamed = !all("pleach-*-" + here().label() + ".{tar.gz,zip}").isEmpty();
+  static void skipUnlessPlatformIsBuilt() throws IOException {
+    boolean isNamed = !findAll("pleach-*-" + currentPlatform().label() + ".{tar.gz,zip}").isEmpty();
     try {
-      Jdk.at(Jdk.OWN);
+      Jdk.at(Jdk.CURRENT_HOME);
     } catch (IllegalArgumentException e) {
       skipUnless(isNamed, String.valueOf(e.getMessage()));
     }
   }
 
-  static Platform here() {
-    skipUnless(Platform.here().isPresent(), "no distribution is built for this platform");
-    return Platform.here().orElseThrow();
+  static Platform currentPlatform() {
+    skipUnless(Platform.current().isPresent(), "no distribution is built for this platform");
+    return Platform.current().orElseThrow();
   }
 
   /** Returns the file name of the native WebRTC jar that a node on the platform needs. */
   static String webRtcJarName(Platform platform) throws IOException {
     String own = Jars.nativeWebRtc(SOURCES).getFileName().toString();
-    return own.replace(here().label(), platform.label());
+    return own.replace(currentPlatform().label(), platform.label());
   }
 
   /** Skips the test on a Linux machine without the system libraries that WebRTC needs. */
   static void skipUnlessWebRtcLinks(Path scratch) throws IOException {
-    if (here().isLinux()) {
+    if (currentPlatform().isLinux()) {
       Path library = scratch.resolve("libwebrtc.so");
-      Jars.extract(Jars.nativeWebRtc(SOURCES), "libwebrtc-java-" + here().label() + ".so", library);
+      Jars.extract(
+          Jars.nativeWebRtc(SOURCES),
+          "libwebrtc-java-" + currentPlatform().label() + ".so",
+          library);
       skipUnless(
           !Programs.output(List.of("ldd", library.toString())).contains("not found"),
           "the system libraries of WebRTC are missing");
@@ -77,10 +80,10 @@ final class Built {
   }
 
   /** Skips the test unless the condition is true, and prints one line with the reason. */
-  static void skipUnless(boolean isPossible, String why) {
+  static void skipUnless(boolean isPossible, String reason) {
     if (!isPossible) {
-      System.out.println("skipped: " + why);
-      throw new TestAbortedException(why);
+      System.out.println("skipped: " + reason);
+      throw new TestAbortedException(reason);
     }
   }
 

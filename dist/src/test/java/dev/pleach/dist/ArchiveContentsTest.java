@@ -31,16 +31,16 @@ import org.junit.jupiter.params.provider.EnumSource;
  * platforms.
  */
 @Tag("dist")
-class ContentsTest {
+class ArchiveContentsTest {
   private static final long ARCHIVE_BYTES_MAX = 60_000_000;
-  private static final Sources SOURCES = Built.SOURCES;
+  private static final SourceTree SOURCES = BuildOutput.SOURCES;
 
   @TempDir private Path folder;
 
   @Test
-  void noArchiveIsTooLarge() throws IOException {
-    Built.skipUnlessPackedHere();
-    List<Path> archives = Built.all("pleach[-_]*.{tar.gz,zip,deb}");
+  void archives_doNotExceedSizeLimit() throws IOException {
+    BuildOutput.skipUnlessPlatformIsBuilt();
+    List<Path> archives = BuildOutput.findAll("pleach[-_]*.{tar.gz,zip,deb}");
     assertThat(archives).isNotEmpty();
     for (Path archive : archives) {
       assertThat(Files.size(archive)).as("%s", archive).isLessThanOrEqualTo(ARCHIVE_BYTES_MAX);
@@ -69,9 +69,9 @@ class ContentsTest {
 
   @ParameterizedTest
   @EnumSource
-  void classPath_eachPlatform_namesThePlacesForItsWebRtcJar(Platform platform) throws IOException {
+  void classPath_eachPlatform_listsLocationsOfItsWebRtcJar(Platform platform) throws IOException {
     Jars.copy(SOURCES, platform, folder);
-    String name = Built.webRtcJarName(platform);
+    String name = BuildOutput.webRtcJarName(platform);
     try (JarFile node = new JarFile(folder.resolve("lib/pleach-node.jar").toFile())) {
       List<String> entries =
           List.of(node.getManifest().getMainAttributes().getValue("Class-Path").split(" ", -1));
@@ -85,11 +85,11 @@ class ContentsTest {
   void webRtcGuide_namesTheVersionThatTheNodeNeeds() throws IOException {
     assertThat(SOURCES.root().resolve("docs/WEBRTC.md"))
         .content(StandardCharsets.UTF_8)
-        .contains(Built.webRtcJarName(Platform.LINUX_X86_64), Jars.OPERATOR_FOLDER);
+        .contains(BuildOutput.webRtcJarName(Platform.LINUX_X86_64), Jars.OPERATOR_FOLDER);
   }
 
   @Test
-  void theRuntime_hasEachModuleThatOurClassesName() throws IOException {
+  void runtime_containsEveryModuleThatPleachUses() throws IOException {
     List<String> arguments = new ArrayList<>(List.of("-summary", "--ignore-missing-deps"));
     arguments.add(SOURCES.nodeTarget().resolve("classes").toString());
     try (DirectoryStream<Path> jars =
@@ -115,7 +115,7 @@ class ContentsTest {
   }
 
   @Test
-  void aJdk_isKnownByItsFileRelease_orRefusedWithTheRemedy() throws IOException {
+  void jdkAt_releaseFile_identifiesJdkOrThrowsWithRemedy() throws IOException {
     assertThatThrownBy(() -> Jdk.at(folder)).hasMessageContaining("not a JDK");
     Path home = Files.createDirectories(folder.resolve("Contents/Home"));
     String release = "JAVA_VERSION=\"%s.0.1\"\nOS_NAME=\"Darwin\"\nOS_ARCH=\"aarch64\"\n";

@@ -23,7 +23,7 @@ import java.util.concurrent.ExecutionException;
  * Writes a Linux installation as a container image file for {@code docker load} and Podman. The
  * image uses the system libraries of the build machine.
  */
-final class Image {
+final class ContainerImage {
   private static final String USER = "10001:10001";
   private static final String ROOT = "0:0";
   private static final String DATA = "/var/lib/pleach";
@@ -33,9 +33,9 @@ final class Image {
   private static final Map<String, String> ENVIRONMENT =
       Map.of("PATH", "/opt/pleach/bin:/bin", "LANG", "C.UTF-8", "XDG_DATA_HOME", "/var/lib");
 
-  private Image() {}
+  private ContainerImage() {}
 
-  static Path write(Sources sources, Installation installation)
+  static Path write(SourceTree sources, Installation installation)
       throws IOException,
           InvalidImageReferenceException,
           InterruptedException,
@@ -51,8 +51,8 @@ final class Image {
             Set.of(
                 new com.google.cloud.tools.jib.api.buildplan.Platform(
                     platform.architecture(), "linux")))
-        .addFileEntriesLayer(base(sources, installation))
-        .addFileEntriesLayer(node(installation))
+        .addFileEntriesLayer(baseLayer(sources, installation))
+        .addFileEntriesLayer(nodeLayer(installation))
         .setEntrypoint("/opt/pleach/bin/pleach")
         .setProgramArguments("start", "--config", SETTINGS)
         .setEnvironment(ENVIRONMENT)
@@ -71,12 +71,12 @@ final class Image {
     return image;
   }
 
-  private static FileEntriesLayer base(Sources sources, Installation installation)
+  private static FileEntriesLayer baseLayer(SourceTree sources, Installation installation)
       throws IOException {
     FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("base");
     ImageBase.files(sources, installation)
         .forEach((name, file) -> add(layer, file, name, Files.isExecutable(file) ? 0755 : 0644));
-    Path made = Files.createDirectories(sources.work().resolve("base"));
+    Path generated = Files.createDirectories(sources.work().resolve("base"));
     Map<String, String> texts =
         Map.of(
             "passwd",
@@ -86,16 +86,16 @@ final class Image {
             "nsswitch.conf",
             "passwd: files\ngroup: files\nhosts: files dns\n");
     for (Map.Entry<String, String> text : texts.entrySet()) {
-      Path file = Files.writeString(made.resolve(text.getKey()), text.getValue());
+      Path file = Files.writeString(generated.resolve(text.getKey()), text.getValue());
       add(layer, file, "/etc/" + text.getKey(), 0644);
     }
     // SQLite and WebRTC unpack their native libraries into /tmp.
-    add(layer, made, "/tmp", 0777);
-    add(layer, made, DATA, 0700, USER);
+    add(layer, generated, "/tmp", 0777);
+    add(layer, generated, DATA, 0700, USER);
     return layer.build();
   }
 
-  private static FileEntriesLayer node(Installation installation) throws IOException {
+  private static FileEntriesLayer nodeLayer(Installation installation) throws IOException {
     FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName("node");
     for (Map.Entry<String, Path> file : installation.files().entrySet()) {
       add(layer, file.getValue(), "/opt/pleach/" + file.getKey(), Installation.mode(file.getKey()));
