@@ -55,8 +55,8 @@ public final class Aggregation {
     List<Step> changed = new ArrayList<>(steps);
     changed.replaceAll(
         step ->
-            step instanceof Step.Sorting own
-                ? new Step.Sorting(own.sort().in(language), own.wanted())
+            step instanceof Step.Sorting sortStep
+                ? new Step.Sorting(sortStep.sort().in(language), sortStep.wanted())
                 : step);
     return new Aggregation(collection, collections, changed);
   }
@@ -91,12 +91,12 @@ public final class Aggregation {
     return stream(collections);
   }
 
-  private Stream<Document> stream(Function<String, Collection> others) {
+  private Stream<Document> stream(Function<String, Collection> collectionsByName) {
     Plan plan = plan();
     Stream<Document> documents =
         plan.isAnyOrder() ? plan.find().inAnyOrder() : plan.find().stream();
     for (Step step : plan.rest()) {
-      documents = step.run(documents, others);
+      documents = step.run(documents, collectionsByName);
     }
     return documents;
   }
@@ -117,11 +117,11 @@ public final class Aggregation {
   private record Plan(Find find, boolean isAnyOrder, List<Step> rest) {}
 
   private Plan plan() {
-    int at = 0;
+    int index = 0;
     List<Filter> filters = new ArrayList<>();
-    while (at < steps.size() && steps.get(at) instanceof Step.Match match) {
+    while (index < steps.size() && steps.get(index) instanceof Step.Match match) {
       filters.add(match.filter());
-      at++;
+      index++;
     }
     Find find =
         collection.find(filters.isEmpty() ? Filter.all() : Filter.join(filters, Condition::and));
@@ -131,32 +131,32 @@ public final class Aggregation {
             .filter(order -> order != Step.Order.PASSED)
             .findFirst()
             .equals(Optional.of(Step.Order.IGNORED));
-    if (at < steps.size() && steps.get(at) instanceof Step.Sorting sorting) {
+    if (index < steps.size() && steps.get(index) instanceof Step.Sorting sorting) {
       find = find.sort(sorting.sort());
-      at++;
+      index++;
     }
-    find = find.limit(wantedFrom(at));
+    find = find.limit(documentsNeededFrom(index));
     List<Step> rest = new ArrayList<>();
-    for (; at < steps.size(); at++) {
-      rest.add(prepared(at));
+    for (; index < steps.size(); index++) {
+      rest.add(prepareStep(index));
     }
     return new Plan(find, isAnyOrder, rest);
   }
 
-  private Step prepared(int at) {
-    Step step = steps.get(at);
+  private Step prepareStep(int index) {
+    Step step = steps.get(index);
     if (step instanceof Step.Match match) {
       return new Step.Match(collection.local().indexes().bound(match.filter()));
     }
-    return step instanceof Step.Sorting own
-        ? new Step.Sorting(own.sort(), wantedFrom(at + 1))
+    return step instanceof Step.Sorting sortStep
+        ? new Step.Sorting(sortStep.sort(), documentsNeededFrom(index + 1))
         : step;
   }
 
   /** Returns the maximum number of documents that the steps from the given index onward need. */
-  private long wantedFrom(int at) {
+  private long documentsNeededFrom(int index) {
     long skipped = 0;
-    for (Step step : steps.subList(at, steps.size())) {
+    for (Step step : steps.subList(index, steps.size())) {
       if (step instanceof Step.Limit limit) {
         return Counts.saturatedAdd(skipped, limit.count());
       }

@@ -44,7 +44,7 @@ public final class ApiBridge {
   // ---------------------------------------------------------------- documents
 
   public static Document mergedDocument(Value.MapValue value) {
-    return Document.merged(value);
+    return Document.ofMerged(value);
   }
 
   public static int end(TextChange change) {
@@ -52,7 +52,7 @@ public final class ApiBridge {
   }
 
   public static int growth(TextChange change) {
-    return change.growth();
+    return change.lengthDelta();
   }
 
   // ---------------------------------------------------------------- queries
@@ -70,7 +70,7 @@ public final class ApiBridge {
   }
 
   public static Filter searching(Filter filter, List<FieldPath> paths) {
-    return filter.searching(paths);
+    return filter.withSearchPaths(paths);
   }
 
   public static Filter filterAt(String path, Condition.OfField condition) {
@@ -127,7 +127,7 @@ public final class ApiBridge {
   }
 
   public static Set<String> positionNames(Update update) {
-    return update.positionNames();
+    return update.arrayFilterNames();
   }
 
   // ---------------------------------------------------------------- mappings
@@ -137,11 +137,11 @@ public final class ApiBridge {
   }
 
   public static boolean isOfDocuments(Mapping<?> mapping) {
-    return mapping.isOfDocuments();
+    return mapping.mapsPlainDocuments();
   }
 
   public static Optional<Document> known(Mapping<?> mapping, Document stored) {
-    return mapping.known(stored);
+    return mapping.roundTrip(stored);
   }
 
   public static List<String> trees(Mapping<?> mapping) {
@@ -149,11 +149,11 @@ public final class ApiBridge {
   }
 
   public static <T> Set<String> sets(Mapping<T> mapping, T object) {
-    return mapping.sets(object);
+    return mapping.setFieldNames(object);
   }
 
   public static <T> Document toWritten(Mapping<T> mapping, T object) {
-    return mapping.toWritten(object);
+    return mapping.toDocumentForWrite(object);
   }
 
   // ---------------------------------------------------------------- attachments
@@ -175,8 +175,8 @@ public final class ApiBridge {
   }
 
   public static void fetchAhead(
-      Attachments attachments, Attachment attachment, BooleanSupplier hasRoom) throws IOException {
-    attachments.fetchAhead(attachment, hasRoom);
+      Attachments attachments, Attachment attachment, BooleanSupplier hasSpace) throws IOException {
+    attachments.prefetch(attachment, hasSpace);
   }
 
   // ---------------------------------------------------------------- nodes

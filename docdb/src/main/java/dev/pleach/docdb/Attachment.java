@@ -51,14 +51,14 @@ public final class Attachment {
    * attachment.
    */
   public static Optional<Attachment> of(Value value) {
-    boolean isIt =
+    boolean isAttachment =
         TypedValue.is(value)
             && ((Value.MapValue) value).entries().containsKey(TypedValue.ATTACHMENT);
-    if (!isIt || !(TypedValue.content(value) instanceof Value.MapValue content)) {
+    if (!isAttachment || !(TypedValue.content(value) instanceof Value.MapValue content)) {
       return Optional.empty();
     }
     Map<String, Value> parts = content.entries();
-    boolean isWhole =
+    boolean isValid =
         parts.get(CHUNK) instanceof Value.ByteString chunk
             && chunk.length() == AttachmentLayout.NAME_BYTES
             && parts.get(KEY) instanceof Value.ByteString key
@@ -68,7 +68,7 @@ public final class Attachment {
             && length.int64() >= 0
             && length.int64() <= Attachments.LENGTH_MAX
             && parts.get(TYPE) instanceof Value.Text;
-    return isWhole ? Optional.of(of(parts)) : Optional.empty();
+    return isValid ? Optional.of(of(parts)) : Optional.empty();
   }
 
   private static Attachment of(Map<String, Value> parts) {

@@ -19,7 +19,7 @@ import java.util.Objects;
 public final class AttachmentOutput extends OutputStream {
   private final AttachmentWriter writer;
   private final String mediaType;
-  private final byte[] piece = new byte[AttachmentLayout.PIECE_BYTES];
+  private final byte[] buffer = new byte[AttachmentLayout.PIECE_BYTES];
   private int count;
   private boolean isFinished;
 
@@ -29,8 +29,8 @@ public final class AttachmentOutput extends OutputStream {
   }
 
   @Override
-  public void write(int one) throws IOException {
-    write(new byte[] {(byte) one}, 0, 1);
+  public void write(int value) throws IOException {
+    write(new byte[] {(byte) value}, 0, 1);
   }
 
   /**
@@ -43,16 +43,16 @@ public final class AttachmentOutput extends OutputStream {
   public void write(byte[] bytes, int from, int length) throws IOException {
     Objects.checkFromIndexSize(from, length, bytes.length);
     requireOpen();
-    int at = from;
-    while (at < from + length) {
-      if (count == piece.length) {
-        writer.add(piece.clone(), Attachments.LENGTH_MAX);
+    int position = from;
+    while (position < from + length) {
+      if (count == buffer.length) {
+        writer.add(buffer.clone(), Attachments.LENGTH_MAX);
         count = 0;
       }
-      int taken = Math.min(piece.length - count, from + length - at);
-      System.arraycopy(bytes, at, piece, count, taken);
-      count += taken;
-      at += taken;
+      int copied = Math.min(buffer.length - count, from + length - position);
+      System.arraycopy(bytes, position, buffer, count, copied);
+      count += copied;
+      position += copied;
     }
   }
 
@@ -69,7 +69,7 @@ public final class AttachmentOutput extends OutputStream {
   public Attachment finish() throws IOException {
     requireOpen();
     isFinished = true;
-    writer.add(Arrays.copyOf(piece, count), Attachments.LENGTH_MAX);
+    writer.add(Arrays.copyOf(buffer, count), Attachments.LENGTH_MAX);
     return new Attachment(writer.finish(), mediaType);
   }
 }

@@ -53,14 +53,14 @@ public final class Attachments {
   private static final int MEGABYTE = 1 << 20;
 
   private final Replica replica;
-  private final EngineLane lane;
-  private final ChunkSets sets;
+  private final EngineLane executor;
+  private final ChunkSets chunkSets;
   private final Entropy entropy;
 
-  Attachments(Replica replica, EngineLane lane, ChunkSets sets, Entropy entropy) {
+  Attachments(Replica replica, EngineLane executor, ChunkSets chunkSets, Entropy entropy) {
     this.replica = replica;
-    this.lane = lane;
-    this.sets = sets;
+    this.executor = executor;
+    this.chunkSets = chunkSets;
     this.entropy = entropy;
   }
 
@@ -76,9 +76,9 @@ public final class Attachments {
    *     returned in that case
    */
   public Attachment put(InputStream data, String mediaType) throws IOException {
-    lane.requireOutside();
+    executor.requireOutside();
     String type = Values.requireText(mediaType);
-    return new Attachment(writer().write(data, LENGTH_MAX), type);
+    return new Attachment(newWriter().write(data, LENGTH_MAX), type);
   }
 
   /**
@@ -87,13 +87,13 @@ public final class Attachments {
    * @param mediaType the media type, such as {@code image/jpeg}
    */
   public AttachmentOutput begin(String mediaType) {
-    return new AttachmentOutput(writer(), Values.requireText(mediaType));
+    return new AttachmentOutput(newWriter(), Values.requireText(mediaType));
   }
 
-  private AttachmentWriter writer() {
+  private AttachmentWriter newWriter() {
     byte[] key = new byte[32];
     entropy.fill(key);
-    return new AttachmentWriter(lane, sets.hold(StoredBytes.id(key), Purpose.PUT), key);
+    return new AttachmentWriter(executor, chunkSets.hold(StoredBytes.id(key), Purpose.PUT), key);
   }
 
   /**
@@ -124,26 +124,26 @@ public final class Attachments {
    * retained, so the next attempt resumes the download.
    */
   public InputStream open(Attachment attachment) {
-    lane.requireOutside();
+    executor.requireOutside();
     return isErased(attachment)
         ? new InputStream() {
           @Override
           public int read() throws IOException {
-            throw erased(attachment);
+            throw erasedException(attachment);
           }
         }
-        : stream(attachment, Purpose.READ, false);
+        : openStream(attachment, Purpose.READ, false);
   }
 
-  private ChunkHold hold(Attachment attachment, Purpose purpose) {
-    return sets.hold(StoredBytes.id(attachment.stored().key()), purpose);
+  private ChunkHold acquireChunks(Attachment attachment, Purpose purpose) {
+    return chunkSets.hold(StoredBytes.id(attachment.stored().key()), purpose);
   }
 
   boolean isErased(Attachment attachment) {
-    return sets.isErased(StoredBytes.id(attachment.stored().key()));
+    return chunkSets.isErased(StoredBytes.id(attachment.stored().key()));
   }
 
-  private static IOException erased(Attachment attachment) {
+  private static IOException erasedException(Attachment attachment) {
     return new IOException("the attachment (" + attachment + ") was erased on this device");
   }
 
@@ -158,7 +158,7 @@ public final class Attachments {
    *     deleted regardless, and another call resumes the deletion in the remote storage
    */
   public void erase(Attachment attachment) {
-    lane.await(() -> sets.erase(attachment.stored().set()));
+    executor.await(() -> chunkSets.erase(attachment.stored().set()));
   }
 
   /**
@@ -167,17 +167,17 @@ public final class Attachments {
    * store in another way. Other operations continue during the deletion.
    */
   public CompletionStage<Void> collectAsync() {
-    return sets.collect();
+    return chunkSets.collect();
   }
 
-  private InputStream stream(Attachment attachment, Purpose purpose, boolean isForKeeping) {
+  private InputStream openStream(Attachment attachment, Purpose purpose, boolean mustStore) {
     return new AttachmentStream(
-        lane,
+        executor,
         replica.chunks(),
-        hold(attachment, purpose),
+        acquireChunks(attachment, purpose),
         attachment.stored(),
         attachment.toString(),
-        isForKeeping);
+        mustStore);
   }
 
   /** Returns true if the complete content of an attachment is stored on this device. */
@@ -203,11 +203,11 @@ public final class Attachments {
    */
   public CompletionStage<Void> fetchAsync(Attachment attachment) {
     if (isErased(attachment)) {
-      return CompletableFuture.failedFuture(erased(attachment));
+      return CompletableFuture.failedFuture(erasedException(attachment));
     }
     return new AttachmentFetch(
             replica.chunks(),
-            hold(attachment, Purpose.READ),
+            acquireChunks(attachment, Purpose.READ),
             attachment.stored(),
             attachment.toString())
         .run();
@@ -217,27 +217,27 @@ public final class Attachments {
    * Prefetches an attachment that the application has not requested. Unlike {@link
    * #fetch(Attachment)}, prefetching never evicts another attachment.
    */
-  void fetchAhead(Attachment attachment, BooleanSupplier hasRoom) throws IOException {
-    boolean fits = lane.await(() -> sets.hasRoomFor(attachment.length()));
-    fetch(attachment, Purpose.AHEAD, () -> fits && hasRoom.getAsBoolean());
+  void prefetch(Attachment attachment, BooleanSupplier hasSpace) throws IOException {
+    boolean fits = executor.await(() -> chunkSets.hasRoomFor(attachment.length()));
+    fetch(attachment, Purpose.AHEAD, () -> fits && hasSpace.getAsBoolean());
   }
 
   /**
    * Downloads an attachment for as long as there is disk space. Content that was already downloaded
    * is retained.
    */
-  private void fetch(Attachment attachment, Purpose purpose, BooleanSupplier hasRoom)
+  private void fetch(Attachment attachment, Purpose purpose, BooleanSupplier hasSpace)
       throws IOException {
     if (isErased(attachment)) {
-      throw erased(attachment);
+      throw erasedException(attachment);
     }
     if (isHere(attachment)) {
       return;
     }
-    lane.requireOutside();
-    try (InputStream bytes = stream(attachment, purpose, true)) {
+    executor.requireOutside();
+    try (InputStream bytes = openStream(attachment, purpose, true)) {
       do {
-        if (!hasRoom.getAsBoolean()) {
+        if (!hasSpace.getAsBoolean()) {
           throw new IOException(
               "there is not enough disk space for the attachment (" + attachment + ")");
         }

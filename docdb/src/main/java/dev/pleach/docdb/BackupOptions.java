@@ -21,7 +21,7 @@ public record BackupOptions(boolean hasAttachments, TransferProgress progress) {
   }
 
   /** Returns a copy of these options that reports progress to the given listener. */
-  public BackupOptions withProgress(TransferProgress told) {
-    return new BackupOptions(hasAttachments, told);
+  public BackupOptions withProgress(TransferProgress listener) {
+    return new BackupOptions(hasAttachments, listener);
   }
 }

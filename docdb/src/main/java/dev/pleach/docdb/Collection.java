@@ -77,26 +77,26 @@ import java.util.stream.Stream;
 public final class Collection {
   private final LocalCollection local;
   private final CollectionScope scope;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final CollectionAccess access;
   private final Updates updates;
   private final Writer writer;
 
   /** Looks up the other collections of the database, or of the transaction, by name. */
-  private final Function<String, Collection> others;
+  private final Function<String, Collection> collectionsByName;
 
   Collection(
       LocalCollection local,
       CollectionAccess access,
-      EngineLane lane,
-      Function<String, Collection> others) {
+      EngineLane executor,
+      Function<String, Collection> collectionsByName) {
     this.local = local;
     this.scope = local.scope();
-    this.lane = lane;
+    this.executor = executor;
     this.access = access;
     this.writer = local.writer(access);
     this.updates = local.updates(writer);
-    this.others = others;
+    this.collectionsByName = collectionsByName;
   }
 
   /** Returns the name of this collection. */
@@ -286,7 +286,7 @@ public final class Collection {
     return write(
         () ->
             start(() -> updates.change(filter, sort, update, options))
-                .thenApply(touched -> returned(touched, returned)));
+                .thenApply(touched -> selectReturned(touched, returned)));
   }
 
   /**
@@ -317,7 +317,7 @@ public final class Collection {
     return write(
         () ->
             start(() -> updates.replace(filter, sort, document, options))
-                .thenApply(touched -> returned(touched, returned)));
+                .thenApply(touched -> selectReturned(touched, returned)));
   }
 
   /**
@@ -405,7 +405,7 @@ public final class Collection {
     return write(
         () ->
             start(() -> writer.changeOne(filter, sort, Writer.DELETION))
-                .thenApply(touched -> returned(touched, Returned.BEFORE)));
+                .thenApply(touched -> selectReturned(touched, Returned.BEFORE)));
   }
 
   /**
@@ -465,7 +465,7 @@ public final class Collection {
               ? BulkWrite.atomic(
                   local.access(),
                   within ->
-                      new Collection(local, within, lane, others)
+                      new Collection(local, within, executor, collectionsByName)
                           .run(operations, BulkWriteOptions.defaults()))
               : run(operations, options);
         });
@@ -571,7 +571,7 @@ public final class Collection {
    *     or operator
    */
   public Aggregation aggregate(List<? extends StageLike> stages) {
-    return Aggregation.of(this, others, stages);
+    return Aggregation.of(this, collectionsByName, stages);
   }
 
   /** Returns an aggregation pipeline with the given stages. See {@link #aggregate(List)}. */
@@ -768,7 +768,7 @@ public final class Collection {
    * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
   public byte[] save(Object id) {
-    return saved().save(Ids.require(Values.at(Document.ID, id)));
+    return savedDocuments().save(Ids.require(Values.at(Document.ID, id)));
   }
 
   /**
@@ -780,7 +780,7 @@ public final class Collection {
    *     database
    */
   public boolean merge(byte[] bytes) {
-    return saved().merge(bytes);
+    return savedDocuments().merge(bytes);
   }
 
   /**
@@ -816,7 +816,7 @@ public final class Collection {
    * an empty list if the document is unknown.
    */
   public List<Revision> history(Object id) {
-    return await(() -> start(() -> past(id).history()));
+    return await(() -> start(() -> openHistory(id).history()));
   }
 
   /**
@@ -825,7 +825,7 @@ public final class Collection {
    */
   public List<FieldRevision> history(Object id, String path) {
     FieldPath field = FieldPath.parse(path);
-    return await(() -> start(() -> past(id).read())).of(field);
+    return await(() -> start(() -> openHistory(id).read())).of(field);
   }
 
   /**
@@ -836,7 +836,8 @@ public final class Collection {
    * @throws IllegalArgumentException if a commit is not in the local history of the document
    */
   public List<FieldChange> diff(Object id, List<Cid> from, List<Cid> to) {
-    return await(() -> start(() -> past(id).read())).diff(Frontier.of(from), Frontier.of(to));
+    return await(() -> start(() -> openHistory(id).read()))
+        .diff(Frontier.of(from), Frontier.of(to));
   }
 
   /**
@@ -844,7 +845,7 @@ public final class Collection {
    * the heads to {@link #at} later to read the current version again.
    */
   public List<Cid> heads(Object id) {
-    return await(() -> start(() -> past(id).heads())).heads();
+    return await(() -> start(() -> openHistory(id).heads())).heads();
   }
 
   /**
@@ -854,7 +855,7 @@ public final class Collection {
    * @throws IllegalArgumentException if a commit is not in the local history of the document
    */
   public Optional<Document> at(Object id, List<Cid> heads) {
-    return await(() -> start(() -> past(id).at(Frontier.of(heads))));
+    return await(() -> start(() -> openHistory(id).at(Frontier.of(heads))));
   }
 
   /**
@@ -862,7 +863,7 @@ public final class Collection {
    * list has one element if there is no conflict, and is empty if the path has no value.
    */
   public List<Value> conflicts(Object id, String path) {
-    return await(() -> start(() -> past(id).conflicts(FieldPath.parse(path))));
+    return await(() -> start(() -> openHistory(id).conflicts(FieldPath.parse(path))));
   }
 
   /**
@@ -871,7 +872,7 @@ public final class Collection {
    */
   public Stream<Conflict> conflicts(FilterLike filter) {
     return find(Filter.of(filter)).only(Document.ID).stream()
-        .map(document -> past(document.id().orElseThrow()))
+        .map(document -> openHistory(document.id().orElseThrow()))
         .flatMap(document -> await(() -> start(document::conflicts)).stream());
   }
 
@@ -882,7 +883,7 @@ public final class Collection {
    * Update#editText(String, List)} to set marks.
    */
   public List<Document> spans(Object id, String path) {
-    return await(() -> start(() -> past(id).spans(FieldPath.parse(path))));
+    return await(() -> start(() -> openHistory(id).spans(FieldPath.parse(path))));
   }
 
   /**
@@ -891,11 +892,11 @@ public final class Collection {
    * Cursors can be shared with peers, for example through {@link MessageTopic#shareValues}. Use
    * {@link #indexOf} to convert a cursor back to a position.
    *
-   * @param at the position in UTF-16 code units, from 0 to the length of the text
+   * @param position the position in UTF-16 code units, from 0 to the length of the text
    * @throws InvalidQueryException if the position does not exist
    */
-  public String cursor(Object id, String path, int at) {
-    return await(() -> start(() -> cursors(id, path).at(at)));
+  public String cursor(Object id, String path, int position) {
+    return await(() -> start(() -> cursors(id, path).at(position)));
   }
 
   /**
@@ -919,7 +920,7 @@ public final class Collection {
     return local.erasing();
   }
 
-  private SavedDocuments saved() {
+  private SavedDocuments savedDocuments() {
     if (access.isTransactional()) {
       throw new IllegalStateException(
           "exporting and importing a document operate on commits: call them outside a"
@@ -933,7 +934,7 @@ public final class Collection {
     return local.cursors(Ids.require(Values.at(Document.ID, id)), FieldPath.parse(path));
   }
 
-  private DocumentHistory past(Object id) {
+  private DocumentHistory openHistory(Object id) {
     scope.requireOpen();
     return local.history(Ids.require(Values.at(Document.ID, id)));
   }
@@ -942,7 +943,7 @@ public final class Collection {
    * Returns the requested state of a changed document. The document is recorded as read, because a
    * transaction depends on every document that its function receives.
    */
-  private Optional<Document> returned(Writer.Touched touched, Returned returned) {
+  private Optional<Document> selectReturned(Writer.Touched touched, Returned returned) {
     Optional<Value> id = touched.before().or(touched::after).flatMap(Document::id);
     id.ifPresent(one -> access.recordRead(one, touched.before()));
     return touched.pick(returned);
@@ -950,7 +951,7 @@ public final class Collection {
 
   /** Returns a view of this collection that reads and writes through a transaction. */
   Collection within(OpenTransaction transaction, Function<String, Collection> collections) {
-    return new Collection(local, local.access().within(transaction), lane, collections);
+    return new Collection(local, local.access().within(transaction), executor, collections);
   }
 
   LocalCollection local() {
@@ -975,6 +976,6 @@ public final class Collection {
   }
 
   <T> T await(Supplier<CompletionStage<T>> work) {
-    return lane.await(work);
+    return executor.await(work);
   }
 }

@@ -61,7 +61,7 @@ import java.util.function.Function;
  */
 public final class Database {
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final DatabaseNames databaseNames;
   private final Transactions transactions;
   private final UndoManagers undoManagers;
@@ -74,11 +74,11 @@ public final class Database {
    * The lease that keeps the database in memory. Empty until the first call that needs the database
    * in memory, and after {@link #release}.
    */
-  private final AtomicReference<Optional<Databases.Hold>> hold;
+  private final AtomicReference<Optional<Databases.Hold>> lease;
 
   Database(
       Replica replica,
-      EngineLane lane,
+      EngineLane executor,
       DatabaseNames databaseNames,
       Transactions transactions,
       UndoManagers undoManagers,
@@ -86,9 +86,9 @@ public final class Database {
       Function<JoinedDatabase, Members> membersFactory,
       Databases databases,
       DatabaseId id,
-      Optional<Databases.Hold> hold) {
+      Optional<Databases.Hold> lease) {
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.databaseNames = databaseNames;
     this.transactions = transactions;
     this.undoManagers = undoManagers;
@@ -96,23 +96,23 @@ public final class Database {
     this.membersFactory = membersFactory;
     this.databases = databases;
     this.id = id;
-    this.hold = new AtomicReference<>(hold);
+    this.lease = new AtomicReference<>(lease);
   }
 
   private JoinedDatabase database() {
-    Optional<Databases.Hold> known = Objects.requireNonNull(hold.get());
-    if (known.isEmpty()) {
-      Databases.Hold taken = databases.hold(id);
-      if (!hold.compareAndSet(known, Optional.of(taken))) {
-        taken.release().run();
+    Optional<Databases.Hold> currentLease = Objects.requireNonNull(lease.get());
+    if (currentLease.isEmpty()) {
+      Databases.Hold acquired = databases.hold(id);
+      if (!lease.compareAndSet(currentLease, Optional.of(acquired))) {
+        acquired.release().run();
       }
       return database();
     }
-    CompletableFuture<JoinedDatabase> joined = known.get().joined().toCompletableFuture();
+    CompletableFuture<JoinedDatabase> joined = currentLease.get().joined().toCompletableFuture();
     try {
       return joined.isDone() && !joined.isCompletedExceptionally()
           ? joined.join()
-          : lane.await(() -> joined);
+          : executor.await(() -> joined);
     } catch (RuntimeException e) {
       release(); // Lets the next call try again.
       throw e;
@@ -137,7 +137,7 @@ public final class Database {
    */
   public HostedUser hostAt(String node, String token) {
     return HostRequest.send(
-        replica, lane, this, new PeerAddress(node), token, Duration.ofSeconds(30));
+        replica, executor, this, new PeerAddress(node), token, Duration.ofSeconds(30));
   }
 
   /** Loads the database into memory, and returns this object. */
@@ -154,7 +154,7 @@ public final class Database {
    * object loads the database again. This method is idempotent.
    */
   public void release() {
-    Objects.requireNonNull(hold.getAndSet(Optional.empty())).ifPresent(one -> one.release().run());
+    Objects.requireNonNull(lease.getAndSet(Optional.empty())).ifPresent(one -> one.release().run());
   }
 
   private Catalogue catalogue() {
@@ -230,9 +230,9 @@ public final class Database {
     database()
         .readable()
         .ifPresent(
-            all -> {
-              scopes.add(all.scope());
-              all.here().forEach(name -> scopes.add(scope(name).scopeId()));
+            readableCatalogue -> {
+              scopes.add(readableCatalogue.scope());
+              readableCatalogue.here().forEach(name -> scopes.add(scope(name).scopeId()));
             });
     if (isClosed()) {
       scopes.add(database().commonScope());
@@ -259,9 +259,9 @@ public final class Database {
    * device that has already been invited. Use {@link Members#invite} to add a member.
    */
   public Invite invite() {
-    ReplicaStatus status = lane.await(replica::status);
+    ReplicaStatus status = executor.await(replica::status);
     List<PeerAddress> peers = Reach.of(database().commonScope(), replica.listenAddresses(), status);
-    return new Invite(id, Reach.withHosts(peers, HostRequest.hosts(replica, lane, id), status));
+    return new Invite(id, Reach.withHosts(peers, HostRequest.hosts(replica, executor, id), status));
   }
 
   /**
@@ -319,13 +319,13 @@ public final class Database {
    *     valid name
    */
   public void keep(List<String> patterns) {
-    lane.await(() -> database().keep(new CollectionPatterns(patterns)));
+    executor.await(() -> database().keep(new CollectionPatterns(patterns)));
   }
 
   /** Returns the patterns that select the automatically synced collections. See {@link #keep}. */
   public List<String> kept() {
     String record = Records.kept(id());
-    return Records.kept(record, lane.await(() -> replica.state(record))).texts();
+    return Records.kept(record, executor.await(() -> replica.state(record))).texts();
   }
 
   /**
@@ -347,7 +347,7 @@ public final class Database {
    *     nothing is written in that case
    */
   public Collection createCollection(String name) {
-    return lane.await(() -> createCollectionAsync(name));
+    return executor.await(() -> createCollectionAsync(name));
   }
 
   /** Creates a collection without blocking. See {@link #createCollection}. */
@@ -355,7 +355,7 @@ public final class Database {
     Catalogue catalogue = catalogue();
     return catalogue
         .create(CollectionName.require(name))
-        .thenApply(local -> handle(catalogue, local));
+        .thenApply(local -> newCollection(catalogue, local));
   }
 
   /**
@@ -368,7 +368,7 @@ public final class Database {
    *     PleachOptions#collectionsMax}
    */
   public Collection collection(String name) {
-    return lane.await(() -> collectionAsync(name));
+    return executor.await(() -> collectionAsync(name));
   }
 
   /**
@@ -389,12 +389,12 @@ public final class Database {
   }
 
   private CompletionStage<Collection> open(Catalogue catalogue, String name) {
-    return catalogue.open(name).thenApply(local -> handle(catalogue, local));
+    return catalogue.open(name).thenApply(local -> newCollection(catalogue, local));
   }
 
-  private Collection handle(Catalogue catalogue, LocalCollection local) {
+  private Collection newCollection(Catalogue catalogue, LocalCollection local) {
     return new Collection(
-        local, local.access(), lane, name -> lane.await(() -> open(catalogue, name)));
+        local, local.access(), executor, name -> executor.await(() -> open(catalogue, name)));
   }
 
   /**
@@ -429,7 +429,8 @@ public final class Database {
   public UndoManager undoManager(String... collections) {
     Set<String> names = new TreeSet<>();
     List.of(collections).forEach(name -> names.add(CollectionName.require(name)));
-    return new UndoManager(replica, lane, transactions, undoManagers, catalogue().scope(), names)
+    return new UndoManager(
+            replica, executor, transactions, undoManagers, catalogue().scope(), names)
         .open();
   }
 
@@ -444,7 +445,7 @@ public final class Database {
    *     collection is evicted or dropped during the wait
    */
   public boolean awaitHere(String name, Duration timeout) {
-    return lane.await(() -> awaitHereAsync(name, timeout));
+    return executor.await(() -> awaitHereAsync(name, timeout));
   }
 
   /**
@@ -469,7 +470,7 @@ public final class Database {
    *     case, wait for the result of the transaction instead
    */
   public boolean awaitPeers(WriteResult write, int peers, Duration timeout) {
-    return lane.await(() -> awaitPeersAsync(write, peers, timeout));
+    return executor.await(() -> awaitPeersAsync(write, peers, timeout));
   }
 
   /**
@@ -479,7 +480,7 @@ public final class Database {
   public CompletionStage<Boolean> awaitPeersAsync(WriteResult write, int peers, Duration timeout) {
     return replica
         .awaitPeers(write.commits(), peers, timeout)
-        .thenApply(isSafe -> isSafe && !write.commits().isEmpty());
+        .thenApply(isReplicated -> isReplicated && !write.commits().isEmpty());
   }
 
   /**
@@ -489,7 +490,7 @@ public final class Database {
    * @throws UnknownCollectionException if the collection is not listed before the timeout expires
    */
   public Collection awaitCollection(String name, Duration timeout) {
-    return lane.await(() -> awaitCollectionAsync(name, timeout));
+    return executor.await(() -> awaitCollectionAsync(name, timeout));
   }
 
   /**
@@ -507,13 +508,17 @@ public final class Database {
     }
     return readable
         .exceptionally(
-            late -> {
-              throw unread(name);
+            timeoutFailure -> {
+              throw unknownCollection(name);
             })
-        .thenCompose(all -> all.awaitListed(name, timeout).thenCompose(nothing -> open(all, name)));
+        .thenCompose(
+            readableCatalogue ->
+                readableCatalogue
+                    .awaitListed(name, timeout)
+                    .thenCompose(nothing -> open(readableCatalogue, name)));
   }
 
-  private static UnknownCollectionException unread(String name) {
+  private static UnknownCollectionException unknownCollection(String name) {
     return new UnknownCollectionException(name);
   }
 
@@ -532,7 +537,7 @@ public final class Database {
    *     if a replicator for the address already replicates all data
    */
   public void addReplicator(PeerAddress peer, List<String> collections) {
-    lane.await(() -> catalogue().replicate(peer, collections, Optional.empty()));
+    executor.await(() -> catalogue().replicate(peer, collections, Optional.empty()));
   }
 
   /**
@@ -541,7 +546,7 @@ public final class Database {
    * calls without a direction leave the direction unchanged.
    */
   public void addReplicator(PeerAddress peer, List<String> collections, Direction direction) {
-    lane.await(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
+    executor.await(() -> catalogue().replicate(peer, collections, Optional.of(direction)));
   }
 
   /**
@@ -568,7 +573,7 @@ public final class Database {
 
   /** Writes a backup to a stream, with options. See {@link #backup(OutputStream)}. */
   public BackupResult backup(OutputStream out, BackupOptions options) throws IOException {
-    return new Backups(replica, lane).of(this, out, options);
+    return new Backups(replica, executor).of(this, out, options);
   }
 
   /**
@@ -584,7 +589,7 @@ public final class Database {
    *     evicted or dropped
    */
   public void dropCollection(String name) {
-    lane.await(() -> catalogue().drop(name));
+    executor.await(() -> catalogue().drop(name));
   }
 
   /**
@@ -595,7 +600,7 @@ public final class Database {
    * @throws UnknownCollectionException if the collection is unknown on this device
    */
   public void dropCollectionEverywhere(String name) {
-    lane.await(() -> catalogue().dropEverywhere(name));
+    executor.await(() -> catalogue().dropEverywhere(name));
   }
 
   /**
@@ -608,6 +613,6 @@ public final class Database {
    *     already erased
    */
   public void eraseCollection(String name) {
-    lane.await(() -> catalogue().erase(CollectionName.require(name)));
+    executor.await(() -> catalogue().erase(CollectionName.require(name)));
   }
 }

@@ -97,7 +97,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
     TreeMap<String, Value> values = new TreeMap<>(Value.KEY_ORDER);
     fields.forEach(
         (field, object) -> values.put(Values.requireText(field), Values.at(field, object)));
-    return merged((Value.MapValue) Value.of(values));
+    return ofMerged((Value.MapValue) Value.of(values));
   }
 
   /**
@@ -109,7 +109,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    */
   public static Document parse(String json) {
     if (Json.parse(json) instanceof Value.MapValue map) {
-      return merged(map);
+      return ofMerged(map);
     }
     throw new InvalidJsonException("a document is a JSON object: {...}");
   }
@@ -118,7 +118,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    * Wraps a value that the replica has merged, without validation. The value may contain data that
    * this release would not write.
    */
-  static Document merged(Value.MapValue value) {
+  static Document ofMerged(Value.MapValue value) {
     return new Document(value);
   }
 
@@ -154,14 +154,14 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   public Document with(String field, Object object) {
     Map<String, Value> fields = new LinkedHashMap<>(value.entries());
     fields.put(Values.requireText(field), Values.at(field, object));
-    return merged((Value.MapValue) Value.of(fields));
+    return ofMerged((Value.MapValue) Value.of(fields));
   }
 
   /** Returns a copy of this document without the given field. */
   public Document without(String field) {
     Map<String, Value> fields = new LinkedHashMap<>(value.entries());
     fields.remove(field);
-    return merged((Value.MapValue) Value.of(fields));
+    return ofMerged((Value.MapValue) Value.of(fields));
   }
 
   /** Returns the fields as an unmodifiable map in canonical key order. */
@@ -200,8 +200,8 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    */
   public OptionalLong int64(String path) {
     Optional<Value> found = get(path);
-    return found.isPresent() && found.get() instanceof Value.Int whole && whole.isInt64()
-        ? OptionalLong.of(whole.int64())
+    return found.isPresent() && found.get() instanceof Value.Int integer && integer.isInt64()
+        ? OptionalLong.of(integer.int64())
         : OptionalLong.empty();
   }
 
@@ -269,7 +269,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
 
   /** Returns the nested document at a path, or empty if the value is missing or is not a map. */
   public Optional<Document> document(String path) {
-    return get(path).filter(PathValues::isObject).map(v -> merged((Value.MapValue) v));
+    return get(path).filter(PathValues::isObject).map(v -> ofMerged((Value.MapValue) v));
   }
 
   /** Returns this document as a map value. */

@@ -43,62 +43,63 @@ public final class EphemeralValues implements AutoCloseable {
    */
   static final int PEERS_MAX = 1_024;
 
-  private static final Duration LIVE_MIN = Duration.ofSeconds(1);
-  private static final Duration LIVE_MAX = Duration.ofHours(1);
-  private static final Duration APART = Duration.ofMillis(100);
+  private static final Duration TTL_MIN = Duration.ofSeconds(1);
+  private static final Duration TTL_MAX = Duration.ofHours(1);
+  private static final Duration BROADCAST_DELAY = Duration.ofMillis(100);
   private static final int VERSION = 1;
 
   /**
    * The maximum number of messages queued for the engine thread. Additional messages are dropped.
    */
-  private static final int WAITING_MAX = 256;
+  private static final int QUEUED_MESSAGES_MAX = 256;
 
-  private static final Said NOTHING = new Said(-1, 0, Document.EMPTY, () -> {});
-  private static final int HEAD_BYTES_MAX = 64;
+  private static final PeerState NO_STATE = new PeerState(-1, 0, Document.EMPTY, () -> {});
+  private static final int HEADER_BYTES_MAX = 64;
 
   private final Scheduler scheduler;
-  private final Executor events;
+  private final Executor listenerExecutor;
 
   private final MessageTopic topic;
   private final Duration timeToLive;
   private final long session;
-  private final Watch ears;
+  private final Watch subscription;
   private final List<Consumer<Map<PeerId, Document>>> watchers = new CopyOnWriteArrayList<>();
 
   /** The latest state received from each other peer. Must be used only on the engine thread. */
-  private final Map<PeerId, Said> heard = new HashMap<>();
+  private final Map<PeerId, PeerState> peerStates = new HashMap<>();
 
-  private final AtomicInteger waiting = new AtomicInteger();
+  private final AtomicInteger queuedMessages = new AtomicInteger();
 
   private volatile Map<PeerId, Document> others = Map.of();
-  private Document own = Document.EMPTY;
-  private long count;
-  private Scheduler.@Nullable Cancellation next;
-  private boolean isHurried;
+  private Document localValues = Document.EMPTY;
+  private long sequenceNumber;
+  private Scheduler.@Nullable Cancellation nextBroadcast;
+  private boolean isBroadcastPending;
   private boolean closed;
 
-  private record Said(long session, long count, Document values, Scheduler.Cancellation end) {}
+  private record PeerState(
+      long session, long sequenceNumber, Document values, Scheduler.Cancellation expiryTimer) {}
 
   EphemeralValues(
       Scheduler scheduler,
-      Executor events,
+      Executor listenerExecutor,
       Entropy entropy,
       MessageTopic topic,
       Duration timeToLive) {
-    if (timeToLive.compareTo(LIVE_MIN) < 0 || timeToLive.compareTo(LIVE_MAX) > 0) {
+    if (timeToLive.compareTo(TTL_MIN) < 0 || timeToLive.compareTo(TTL_MAX) > 0) {
       throw new IllegalArgumentException(
           "the time to live must be between 1 s and 1 h, got " + timeToLive);
     }
     this.scheduler = scheduler;
-    this.events = events;
+    this.listenerExecutor = listenerExecutor;
 
     this.topic = topic;
     this.timeToLive = timeToLive;
     byte[] random = new byte[8];
     entropy.fill(random);
     this.session = ByteBuffer.wrap(random).getLong() >>> 1;
-    this.ears = topic.listen(this::message);
-    hurry(); // Prompts the other peers to send their values.
+    this.subscription = topic.subscribeRaw(this::enqueueMessage);
+    broadcastSoon(); // Prompts the other peers to send their values.
   }
 
   /**
@@ -118,15 +119,15 @@ public final class EphemeralValues implements AutoCloseable {
   }
 
   private synchronized void change(UnaryOperator<Document> change) {
-    Document values = change.apply(own);
+    Document values = change.apply(localValues);
     int bytes = DagCbor.encode(values.toValue()).length;
     if (bytes > VALUES_BYTES_MAX) {
       throw new IllegalArgumentException(
           "the values of a peer may have at most " + VALUES_BYTES_MAX + " bytes, got " + bytes);
     }
-    if (!values.equals(own) && !closed) {
-      own = values;
-      hurry();
+    if (!values.equals(localValues) && !closed) {
+      localValues = values;
+      broadcastSoon();
     }
   }
 
@@ -144,101 +145,103 @@ public final class EphemeralValues implements AutoCloseable {
     return () -> watchers.remove(watcher);
   }
 
-  private synchronized void hurry() {
-    if (!isHurried && !closed) {
-      isHurried = true;
-      if (next != null) {
-        next.cancel();
+  private synchronized void broadcastSoon() {
+    if (!isBroadcastPending && !closed) {
+      isBroadcastPending = true;
+      if (nextBroadcast != null) {
+        nextBroadcast.cancel();
       }
-      next = scheduler.runAfter(APART, this::say);
+      nextBroadcast = scheduler.runAfter(BROADCAST_DELAY, this::broadcast);
     }
   }
 
-  private synchronized void say() {
+  private synchronized void broadcast() {
     if (!closed) {
-      isHurried = false;
+      isBroadcastPending = false;
       publish();
-      next = scheduler.runAfter(Duration.ofMillis(timeToLive.toMillis() / 3), this::say);
+      nextBroadcast =
+          scheduler.runAfter(Duration.ofMillis(timeToLive.toMillis() / 3), this::broadcast);
     }
   }
 
   private void publish() {
-    count++;
+    sequenceNumber++;
     List<Value> message =
         List.of(
             Value.of(VERSION),
             Value.of(session),
-            Value.of(count),
+            Value.of(sequenceNumber),
             Value.of(timeToLive.toMillis()),
-            own.toValue());
+            localValues.toValue());
     topic.publish(DagCbor.encode(Value.of(message)));
   }
 
-  private void message(PeerId from, byte[] message, AtomicBoolean isOver) {
-    Optional<Value> said = DagCbor.decode(message, VALUES_BYTES_MAX + HEAD_BYTES_MAX).value();
-    if (said.isPresent() && waiting.incrementAndGet() <= WAITING_MAX) {
-      scheduler.run(() -> hear(from, said.get(), isOver));
-    } else if (said.isPresent()) {
-      waiting.decrementAndGet();
+  private void enqueueMessage(PeerId from, byte[] message, AtomicBoolean isUnsubscribed) {
+    Optional<Value> received = DagCbor.decode(message, VALUES_BYTES_MAX + HEADER_BYTES_MAX).value();
+    if (received.isPresent() && queuedMessages.incrementAndGet() <= QUEUED_MESSAGES_MAX) {
+      scheduler.run(() -> receive(from, received.get(), isUnsubscribed));
+    } else if (received.isPresent()) {
+      queuedMessages.decrementAndGet();
     }
   }
 
-  private void hear(PeerId from, Value message, AtomicBoolean isOver) {
-    waiting.decrementAndGet();
-    boolean isOurs =
+  private void receive(PeerId from, Value message, AtomicBoolean isUnsubscribed) {
+    queuedMessages.decrementAndGet();
+    boolean isSupported =
         message instanceof Value.ListValue list
             && list.values().size() >= 5
             && list.values().get(0).equals(Value.of(VERSION));
-    if (isOver.get() || !isOurs) {
+    if (isUnsubscribed.get() || !isSupported) {
       return;
     }
     List<Value> parts = ((Value.ListValue) message).values();
-    if (parts.get(1) instanceof Value.Int saidIn
+    if (parts.get(1) instanceof Value.Int sessionValue
         && parts.get(2) instanceof Value.Int number
         && parts.get(3) instanceof Value.Int millis
         && parts.get(4) instanceof Value.MapValue values) {
-      long live = Math.min(LIVE_MAX.toMillis(), Math.max(0, millis.big().longValue()));
-      long itsSession = saidIn.big().longValue();
-      hear(from, itsSession, number.big().longValue(), Document.merged(values), live);
+      long ttlMillis = Math.min(TTL_MAX.toMillis(), Math.max(0, millis.big().longValue()));
+      long senderSession = sessionValue.big().longValue();
+      receive(from, senderSession, number.big().longValue(), Document.ofMerged(values), ttlMillis);
     }
   }
 
-  private void hear(PeerId from, long itsSession, long number, Document values, long liveMillis) {
-    Said before = heard.getOrDefault(from, NOTHING);
-    boolean isNew = before.session != itsSession;
-    boolean isFull = !heard.containsKey(from) && heard.size() >= PEERS_MAX;
-    if (isFull || (!isNew && before.count >= number)) {
+  private void receive(
+      PeerId from, long senderSession, long number, Document values, long ttlMillis) {
+    PeerState before = peerStates.getOrDefault(from, NO_STATE);
+    boolean isNew = before.session != senderSession;
+    boolean isFull = !peerStates.containsKey(from) && peerStates.size() >= PEERS_MAX;
+    if (isFull || (!isNew && before.sequenceNumber >= number)) {
       return;
     }
-    before.end.cancel();
-    Scheduler.Cancellation end =
-        scheduler.runAfter(Duration.ofMillis(liveMillis), () -> expire(from, number));
-    heard.put(from, new Said(itsSession, number, values, end));
+    before.expiryTimer.cancel();
+    Scheduler.Cancellation expiryTimer =
+        scheduler.runAfter(Duration.ofMillis(ttlMillis), () -> expire(from, number));
+    peerStates.put(from, new PeerState(senderSession, number, values, expiryTimer));
     if (isNew) {
-      hurry(); // The new peer has not received our values yet.
+      broadcastSoon(); // The new peer has not received our values yet.
     }
-    settle();
+    notifyIfChanged();
   }
 
   private void expire(PeerId from, long number) {
-    if (heard.getOrDefault(from, NOTHING).count == number) {
-      heard.remove(from);
-      settle();
+    if (peerStates.getOrDefault(from, NO_STATE).sequenceNumber == number) {
+      peerStates.remove(from);
+      notifyIfChanged();
     }
   }
 
-  private void settle() {
-    Map<PeerId, Document> now = new LinkedHashMap<>();
-    heard.forEach(
-        (peer, said) -> {
-          if (!said.values.isEmpty()) {
-            now.put(peer, said.values);
+  private void notifyIfChanged() {
+    Map<PeerId, Document> current = new LinkedHashMap<>();
+    peerStates.forEach(
+        (peer, received) -> {
+          if (!received.values.isEmpty()) {
+            current.put(peer, received.values);
           }
         });
-    if (!now.equals(others)) {
-      Map<PeerId, Document> seen = Map.copyOf(now);
-      others = seen;
-      watchers.forEach(watcher -> events.execute(() -> watcher.accept(seen)));
+    if (!current.equals(others)) {
+      Map<PeerId, Document> snapshot = Map.copyOf(current);
+      others = snapshot;
+      watchers.forEach(watcher -> listenerExecutor.execute(() -> watcher.accept(snapshot)));
     }
   }
 
@@ -250,12 +253,12 @@ public final class EphemeralValues implements AutoCloseable {
   public synchronized void close() {
     if (!closed) {
       closed = true;
-      if (next != null) {
-        next.cancel();
+      if (nextBroadcast != null) {
+        nextBroadcast.cancel();
       }
-      ears.close();
+      subscription.close();
       watchers.clear();
-      own = Document.EMPTY;
+      localValues = Document.EMPTY;
       publish();
     }
   }

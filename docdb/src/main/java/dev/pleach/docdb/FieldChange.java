@@ -44,17 +44,20 @@ public record FieldChange(String path, Optional<Value> before, Optional<Value> a
   }
 
   private static void compare(
-      String prefix, Map<String, Value> before, Map<String, Value> after, List<FieldChange> found) {
+      String prefix,
+      Map<String, Value> before,
+      Map<String, Value> after,
+      List<FieldChange> changes) {
     Set<String> names = new TreeSet<>(before.keySet());
     names.addAll(after.keySet());
     for (String name : names) {
-      Optional<Value> old = Optional.ofNullable(before.get(name));
-      Optional<Value> now = Optional.ofNullable(after.get(name));
-      if (old.filter(PathValues::isObject).orElse(null) instanceof Value.MapValue left
-          && now.filter(PathValues::isObject).orElse(null) instanceof Value.MapValue right) {
-        compare(prefix + name + ".", left.entries(), right.entries(), found);
-      } else if (!old.equals(now)) {
-        found.add(new FieldChange(prefix + name, old, now));
+      Optional<Value> oldValue = Optional.ofNullable(before.get(name));
+      Optional<Value> newValue = Optional.ofNullable(after.get(name));
+      if (oldValue.filter(PathValues::isObject).orElse(null) instanceof Value.MapValue left
+          && newValue.filter(PathValues::isObject).orElse(null) instanceof Value.MapValue right) {
+        compare(prefix + name + ".", left.entries(), right.entries(), changes);
+      } else if (!oldValue.equals(newValue)) {
+        changes.add(new FieldChange(prefix + name, oldValue, newValue));
       }
     }
   }
@@ -64,9 +67,9 @@ public record FieldChange(String path, Optional<Value> before, Optional<Value> a
    * TextChange#between}. Returns an empty list unless both values are strings.
    */
   public List<TextChange> textChanges() {
-    return before.orElse(Value.NULL) instanceof Value.Text old
-            && after.orElse(Value.NULL) instanceof Value.Text now
-        ? TextChange.between(old.value(), now.value())
+    return before.orElse(Value.NULL) instanceof Value.Text oldValue
+            && after.orElse(Value.NULL) instanceof Value.Text newValue
+        ? TextChange.between(oldValue.value(), newValue.value())
         : List.of();
   }
 
@@ -75,26 +78,27 @@ public record FieldChange(String path, Optional<Value> before, Optional<Value> a
    * reported as deleted and inserted. Returns an empty list unless both values are lists.
    */
   public List<ListChange> listChanges() {
-    return before.orElse(Value.NULL) instanceof Value.ListValue old
-            && after.orElse(Value.NULL) instanceof Value.ListValue now
-        ? pieces(old.values(), now.values())
+    return before.orElse(Value.NULL) instanceof Value.ListValue oldValue
+            && after.orElse(Value.NULL) instanceof Value.ListValue newValue
+        ? diffLists(oldValue.values(), newValue.values())
         : List.of();
   }
 
-  private static List<ListChange> pieces(List<Value> old, List<Value> now) {
-    int[] partners = Alignment.partners(old, now);
+  private static List<ListChange> diffLists(List<Value> oldValue, List<Value> newValue) {
+    int[] matches = Alignment.partners(oldValue, newValue);
     List<ListChange> changes = new ArrayList<>();
-    int oldEnd = old.size();
-    int nowEnd = now.size();
-    for (int i = old.size() - 1; i >= -1; i--) {
-      if (i < 0 || partners[i] >= 0) {
-        int partner = i < 0 ? -1 : partners[i];
-        if (i + 1 < oldEnd || partner + 1 < nowEnd) {
+    int oldEnd = oldValue.size();
+    int newEnd = newValue.size();
+    for (int i = oldValue.size() - 1; i >= -1; i--) {
+      if (i < 0 || matches[i] >= 0) {
+        int match = i < 0 ? -1 : matches[i];
+        if (i + 1 < oldEnd || match + 1 < newEnd) {
           changes.add(
-              new ListChange(i + 1, old.subList(i + 1, oldEnd), now.subList(partner + 1, nowEnd)));
+              new ListChange(
+                  i + 1, oldValue.subList(i + 1, oldEnd), newValue.subList(match + 1, newEnd)));
         }
         oldEnd = i;
-        nowEnd = partner;
+        newEnd = match;
       }
     }
     return List.copyOf(changes);

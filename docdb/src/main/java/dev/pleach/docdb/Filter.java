@@ -97,7 +97,7 @@ public final class Filter implements FilterLike {
   }
 
   static Filter of(FilterLike filter) {
-    return filter instanceof Filter made ? made : parse((Document) filter);
+    return filter instanceof Filter parsed ? parsed : parse((Document) filter);
   }
 
   /**
@@ -235,7 +235,7 @@ public final class Filter implements FilterLike {
   }
 
   /** Returns a copy of this filter whose full-text searches cover the given paths. */
-  Filter searching(List<FieldPath> paths) {
+  Filter withSearchPaths(List<FieldPath> paths) {
     return this == ALL ? this : new Filter(condition.searching(paths), fields, nesting, conditions);
   }
 

@@ -84,8 +84,8 @@ public final class Find {
    * 0 means no limit.
    */
   public Find limit(long count) {
-    long most = requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
-    return new Find(collection, access, filter, sort, skip, most, projection);
+    long newLimit = requireCount("limit", count) == 0 ? Long.MAX_VALUE : count;
+    return new Find(collection, access, filter, sort, skip, newLimit, projection);
   }
 
   /**
@@ -116,9 +116,9 @@ public final class Find {
     return new Find(collection, access, filter, sort, skip, limit, parts);
   }
 
-  private static long requireCount(String what, long count) {
+  private static long requireCount(String parameterName, long count) {
     if (count < 0) {
-      throw new InvalidQueryException(what + " must be at least 0, got " + count);
+      throw new InvalidQueryException(parameterName + " must be at least 0, got " + count);
     }
     return count;
   }
@@ -130,8 +130,8 @@ public final class Find {
 
   /** Runs the query and returns the first document, or empty if there is none. */
   public Optional<Document> first() {
-    Find one = limit(Math.min(limit, 1));
-    return readConsistently(() -> one.stream().findFirst());
+    Find firstOnly = limit(Math.min(limit, 1));
+    return readConsistently(() -> firstOnly.stream().findFirst());
   }
 
   /** Returns the distinct values at a path. */
@@ -158,8 +158,8 @@ public final class Find {
   }
 
   private long countOnce() {
-    boolean isWhole = skip == 0 && limit == Long.MAX_VALUE && filter.requiredId().isEmpty();
-    return isWhole ? access.count(filter) : matching().count();
+    boolean isUnrestricted = skip == 0 && limit == Long.MAX_VALUE && filter.requiredId().isEmpty();
+    return isUnrestricted ? access.count(filter) : matching().count();
   }
 
   /**
@@ -210,14 +210,14 @@ public final class Find {
     Stream<Document> found =
         id.isPresent()
             ? access.read(id.get()).filter(filter::matches).stream()
-            : access.find(filter, sort, wanted());
+            : access.find(filter, sort, documentsNeeded());
     Stream<Document> rest = skip == 0 ? found : found.skip(skip);
     return limit == Long.MAX_VALUE
         ? rest
         : rest.limit(limit); // In a browser, streams count with an int.
   }
 
-  private long wanted() {
+  private long documentsNeeded() {
     return Counts.saturatedAdd(skip, limit);
   }
 
@@ -226,6 +226,7 @@ public final class Find {
    * sort.
    */
   public QueryPlan explain() {
-    return Query.in(collection.scope(), collection.indexes(), filter, sort, wanted()).plan();
+    return Query.in(collection.scope(), collection.indexes(), filter, sort, documentsNeeded())
+        .plan();
   }
 }

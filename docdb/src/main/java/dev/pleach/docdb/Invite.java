@@ -93,8 +93,8 @@ public record Invite(
    * Returns a copy of this invite with the secret that makes a device a member of a private
    * database.
    */
-  public Invite withSecret(InviteSecret other) {
-    return new Invite(database, peers, signals, topic, Optional.of(other));
+  public Invite withSecret(InviteSecret newSecret) {
+    return new Invite(database, peers, signals, topic, Optional.of(newSecret));
   }
 
   /**

@@ -41,23 +41,23 @@ public record InviteTerms(
   }
 
   /** Returns a copy of these terms with the given member name. */
-  public InviteTerms withName(String other) {
-    return new InviteTerms(role, other, expires, collections);
+  public InviteTerms withName(String value) {
+    return new InviteTerms(role, value, expires, collections);
   }
 
   /**
    * Returns a copy of these terms with the given validity period. Empty means that the invite never
    * expires.
    */
-  public InviteTerms withExpires(Optional<Duration> other) {
-    return new InviteTerms(role, name, other, collections);
+  public InviteTerms withExpires(Optional<Duration> value) {
+    return new InviteTerms(role, name, value, collections);
   }
 
   /**
    * Returns a copy of these terms that restricts a writer to writing, or a reader to reading, the
    * given collections.
    */
-  public InviteTerms withCollections(List<String> other) {
-    return new InviteTerms(role, name, expires, other);
+  public InviteTerms withCollections(List<String> value) {
+    return new InviteTerms(role, name, expires, value);
   }
 }

@@ -34,12 +34,12 @@ import java.util.stream.Stream;
 public final class Mapping<T> {
   private static final String ID = "id";
 
-  private record Lift(UnaryOperator<Document> up, UnaryOperator<Document> down) {}
+  private record Migration(UnaryOperator<Document> up, UnaryOperator<Document> down) {}
 
   private final Class<T> type;
   private final List<Converter<?, ?>> converters;
   private final List<String> trees;
-  private final List<Lift> lifts;
+  private final List<Migration> migrations;
 
   /** The fields of the mapped class, or empty if the class is {@link Document}. */
   private final Optional<ObjectType> fields;
@@ -47,11 +47,14 @@ public final class Mapping<T> {
   private final ObjectReader reader;
 
   private Mapping(
-      Class<T> type, List<Converter<?, ?>> converters, List<String> trees, List<Lift> lifts) {
+      Class<T> type,
+      List<Converter<?, ?>> converters,
+      List<String> trees,
+      List<Migration> migrations) {
     this.type = type;
     this.converters = converters;
     this.trees = trees;
-    this.lifts = lifts;
+    this.migrations = migrations;
     this.fields = type == Document.class ? Optional.empty() : Optional.of(ObjectType.of(type));
     this.reader = new ObjectReader(converters);
   }
@@ -73,7 +76,7 @@ public final class Mapping<T> {
    * fields, elements and ids of that type at any depth. If several converters match an object, the
    * converter that was added last is used. The functions never receive null.
    *
-   * @param own the custom type
+   * @param source the custom type
    * @param stored a type that can be stored without a converter, such as {@code Long.class};
    *     filters, sorts and indexes operate on the stored type
    * @param write converts from the custom type to the stored type
@@ -82,21 +85,21 @@ public final class Mapping<T> {
    * @throws IllegalArgumentException if either type is primitive
    */
   public <V, S> Mapping<T> withConverter(
-      Class<V> own,
+      Class<V> source,
       Class<S> stored,
       Function<? super V, ? extends S> write,
       Function<? super S, ? extends V> read) {
-    if (own.isPrimitive() || stored.isPrimitive()) {
+    if (source.isPrimitive() || stored.isPrimitive()) {
       throw new IllegalArgumentException(
           "cannot convert from "
-              + own
+              + source
               + " to "
               + stored
               + "; use the wrapper class of a primitive type, such as Long.class");
     }
     List<Converter<?, ?>> all = new ArrayList<>(converters);
-    all.add(0, new Converter<>(own, stored, write, read));
-    return new Mapping<>(type, List.copyOf(all), trees, lifts);
+    all.add(0, new Converter<>(source, stored, write, read));
+    return new Mapping<>(type, List.copyOf(all), trees, migrations);
   }
 
   /**
@@ -109,7 +112,7 @@ public final class Mapping<T> {
    * @throws IllegalArgumentException if the name is a dotted path
    */
   public Mapping<T> withTree(String field) {
-    return new Mapping<>(type, converters, with(trees, requireField(field)), lifts);
+    return new Mapping<>(type, converters, with(trees, requireField(field)), migrations);
   }
 
   /**
@@ -122,15 +125,16 @@ public final class Mapping<T> {
    * and write it. Filters, sorts, update operators, indexes and schemas must refer to that stored
    * field.
    *
-   * @param lift the upcast, which receives every document, regardless of the application version
+   * @param upcast the upcast, which receives every document, regardless of the application version
    *     that wrote it; a document for which the upcast throws is treated as a {@linkplain Misfit
    *     schema violation}
-   * @param lower the downcast, which reverses whatever the upcast has moved, split or converted,
+   * @param downcast the downcast, which reverses whatever the upcast has moved, split or converted,
    *     and passes new fields through. A write is rejected if the object would be read back with
    *     different values
    */
-  public Mapping<T> withLift(UnaryOperator<Document> lift, UnaryOperator<Document> lower) {
-    return new Mapping<>(type, converters, trees, with(lifts, new Lift(lift, lower)));
+  public Mapping<T> withLift(UnaryOperator<Document> upcast, UnaryOperator<Document> downcast) {
+    return new Mapping<>(
+        type, converters, trees, with(migrations, new Migration(upcast, downcast)));
   }
 
   /**
@@ -186,10 +190,10 @@ public final class Mapping<T> {
    * @throws InvalidDocumentException if the object cannot be stored
    */
   public Value toValue(Object value) {
-    return Values.ofObject(value, this::converted);
+    return Values.ofObject(value, this::applyConverter);
   }
 
-  private Object converted(Object object) {
+  private Object applyConverter(Object object) {
     for (Converter<?, ?> converter : converters) {
       if (converter.type().isInstance(object)) {
         return converter.write(object);
@@ -204,7 +208,7 @@ public final class Mapping<T> {
    * @throws InvalidDocumentException if the object cannot be stored
    */
   public Document toDocument(T object) {
-    return lower(fieldsOf(object));
+    return downcast(fieldsOf(object));
   }
 
   /**
@@ -215,12 +219,13 @@ public final class Mapping<T> {
    */
   public T toObject(Document document) {
     try {
-      Document lifted = lift(document);
+      Document upcasted = upcast(document);
       if (fields.isEmpty()) {
-        return type.cast(lifted);
+        return type.cast(upcasted);
       }
-      Document named = isIdRenamed() ? lifted.with(ID, lifted.id().orElse(Value.NULL)) : lifted;
-      return type.cast(fields.get().make(reader, named.fields(), ""));
+      Document withId =
+          isIdRenamed() ? upcasted.with(ID, upcasted.id().orElse(Value.NULL)) : upcasted;
+      return type.cast(fields.get().make(reader, withId.fields(), ""));
     } catch (InvalidDocumentException e) {
       throw new InvalidDocumentException(
           "document "
@@ -240,23 +245,23 @@ public final class Mapping<T> {
     if (object instanceof Document document) {
       return document;
     }
-    Document document = Document.merged(Values.ofFields(object, this::converted));
+    Document document = Document.ofMerged(Values.ofFields(object, this::applyConverter));
     Value id = document.fields().get(ID);
     return isIdRenamed() && id != null ? document.without(ID).with(Document.ID, id) : document;
   }
 
-  private Document lift(Document stored) {
+  private Document upcast(Document stored) {
     Document document = stored;
-    for (Lift lift : lifts) {
-      document = step(lift.up(), document);
+    for (Migration upcast : migrations) {
+      document = applyMigration(upcast.up(), document);
     }
     return document;
   }
 
-  private Document lower(Document lifted) {
-    Document document = lifted;
-    for (int i = lifts.size() - 1; i >= 0; i--) {
-      document = step(lifts.get(i).down(), document);
+  private Document downcast(Document upcasted) {
+    Document document = upcasted;
+    for (int i = migrations.size() - 1; i >= 0; i--) {
+      document = applyMigration(migrations.get(i).down(), document);
     }
     return document;
   }
@@ -265,10 +270,10 @@ public final class Mapping<T> {
    * Applies an upcast or a downcast and preserves the {@code _id}, even if the function builds a
    * new document.
    */
-  private static Document step(UnaryOperator<Document> step, Document document) {
+  private static Document applyMigration(UnaryOperator<Document> step, Document document) {
     try {
-      Document made = step.apply(document);
-      return document.id().map(id -> made.with(Document.ID, id)).orElse(made);
+      Document result = step.apply(document);
+      return document.id().map(id -> result.with(Document.ID, id)).orElse(result);
     } catch (RuntimeException e) {
       throw new InvalidDocumentException(
           "a function given to withLift rejected the document: " + e);
@@ -281,19 +286,19 @@ public final class Mapping<T> {
    * Converts an object that is about to be written, as {@link #toDocument} does. Also checks that
    * the upcasts would restore the fields of the object.
    */
-  Document toWritten(T object) {
-    Document own = fieldsOf(object);
-    Document stored = lower(own);
-    if (!lifts.isEmpty()) {
-      Map<String, Value> again = lift(stored).fields();
-      own.fields().forEach((name, value) -> requireKept(name, value, again));
+  Document toDocumentForWrite(T object) {
+    Document source = fieldsOf(object);
+    Document stored = downcast(source);
+    if (!migrations.isEmpty()) {
+      Map<String, Value> readBack = upcast(stored).fields();
+      source.fields().forEach((name, value) -> requirePreserved(name, value, readBack));
     }
     return stored;
   }
 
-  private static void requireKept(String name, Value value, Map<String, Value> again) {
-    Value read = again.getOrDefault(name, Value.NULL);
-    if (!isKept(value, read)) {
+  private static void requirePreserved(String name, Value value, Map<String, Value> readBack) {
+    Value read = readBack.getOrDefault(name, Value.NULL);
+    if (!isPreserved(value, read)) {
       throw new InvalidDocumentException(
           "at '"
               + name
@@ -309,17 +314,18 @@ public final class Mapping<T> {
    * Returns true if a written value is unchanged when it is read back. An upcast may add default
    * values at any depth.
    */
-  private static boolean isKept(Value written, Value read) {
+  private static boolean isPreserved(Value written, Value read) {
     if (PathValues.isObject(written) && PathValues.isObject(read)) {
       Map<String, Value> all = ((Value.MapValue) read).entries();
       return ((Value.MapValue) written)
           .entries().entrySet().stream()
-              .allMatch(one -> isKept(one.getValue(), all.getOrDefault(one.getKey(), Value.NULL)));
+              .allMatch(
+                  one -> isPreserved(one.getValue(), all.getOrDefault(one.getKey(), Value.NULL)));
     }
     if (written instanceof Value.ListValue one && read instanceof Value.ListValue other) {
       return one.values().size() == other.values().size()
           && IntStream.range(0, one.values().size())
-              .allMatch(i -> isKept(one.values().get(i), other.values().get(i)));
+              .allMatch(i -> isPreserved(one.values().get(i), other.values().get(i)));
     }
     return written.equals(read);
   }
@@ -328,10 +334,10 @@ public final class Mapping<T> {
    * Returns the document that this application would write after reading a stored document, or
    * empty if the stored document cannot be converted.
    */
-  Optional<Document> known(Document stored) {
+  Optional<Document> roundTrip(Document stored) {
     try {
       return Optional.of(toDocument(toObject(stored)));
-    } catch (InvalidDocumentException misfit) {
+    } catch (InvalidDocumentException notConvertible) {
       return Optional.empty();
     }
   }
@@ -340,7 +346,7 @@ public final class Mapping<T> {
     return fields.filter(all -> all.hasField(name)).isPresent();
   }
 
-  boolean isOfDocuments() {
+  boolean mapsPlainDocuments() {
     return fields.isEmpty();
   }
 
@@ -356,15 +362,15 @@ public final class Mapping<T> {
    * Returns the stored names of the set-typed fields of an object. A renamed field is recognized by
    * its value.
    */
-  Set<String> sets(T object) {
-    Set<String> own = fields.map(ObjectType::sets).orElse(Set.of());
-    if (own.isEmpty() || lifts.isEmpty()) {
-      return own;
+  Set<String> setFieldNames(T object) {
+    Set<String> source = fields.map(ObjectType::sets).orElse(Set.of());
+    if (source.isEmpty() || migrations.isEmpty()) {
+      return source;
     }
-    Document lifted = fieldsOf(object);
-    List<Value> values = own.stream().map(lifted.fields()::get).toList();
-    Set<String> stored = new HashSet<>(own);
-    lower(lifted)
+    Document upcasted = fieldsOf(object);
+    List<Value> values = source.stream().map(upcasted.fields()::get).toList();
+    Set<String> stored = new HashSet<>(source);
+    downcast(upcasted)
         .fields()
         .forEach(
             (name, value) -> {

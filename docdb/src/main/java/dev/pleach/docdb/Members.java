@@ -60,8 +60,8 @@ public final class Members {
   private static final int ID_CHARS_MIN = 4;
 
   private final Replica replica;
-  private final EngineLane lane;
-  private final Executor events;
+  private final EngineLane executor;
+  private final Executor listenerExecutor;
   private final Entropy entropy;
   private final WallClock clock;
   private final JoinedDatabase database;
@@ -69,14 +69,14 @@ public final class Members {
 
   Members(
       Replica replica,
-      EngineLane lane,
-      Executor events,
+      EngineLane executor,
+      Executor listenerExecutor,
       Entropy entropy,
       WallClock clock,
       JoinedDatabase database) {
     this.replica = replica;
-    this.lane = lane;
-    this.events = events;
+    this.executor = executor;
+    this.listenerExecutor = listenerExecutor;
     this.entropy = entropy;
     this.clock = clock;
     this.database = database;
@@ -84,21 +84,22 @@ public final class Members {
   }
 
   private <T> T await(Supplier<CompletionStage<T>> work) {
-    return lane.await(work);
+    return executor.await(work);
   }
 
   /** Returns the members and the pending invites, in the order in which they were added. */
   public List<Member> list() {
     MemberState state = await(members::state);
-    Map<ScopeId, String> collections = collections();
+    Map<ScopeId, String> collections = collectionNamesByScope();
     List<Member> found = new ArrayList<>();
     for (dev.pleach.dag.member.Member member : state.members()) {
-      found.add(shown(member, collections));
+      found.add(toApiMember(member, collections));
     }
     return found;
   }
 
-  private Member shown(dev.pleach.dag.member.Member member, Map<ScopeId, String> collections) {
+  private Member toApiMember(
+      dev.pleach.dag.member.Member member, Map<ScopeId, String> collections) {
     PeerId self = replica.peerId();
     List<Member.Device> devices = new ArrayList<>();
     for (Device device : member.devices()) {
@@ -131,7 +132,7 @@ public final class Members {
   }
 
   /** Returns the names of the collections that are known on this device, keyed by scope. */
-  private Map<ScopeId, String> collections() {
+  private Map<ScopeId, String> collectionNamesByScope() {
     Map<ScopeId, String> known = new TreeMap<>();
     database
         .readable()
@@ -171,16 +172,16 @@ public final class Members {
    */
   public Map<String, List<Value>> ownUncounted() {
     Map<ScopeId, List<DocumentId>> found = await(members::ownUncounted);
-    Map<String, List<Value>> named = new TreeMap<>();
-    collections()
+    Map<String, List<Value>> idsByCollection = new TreeMap<>();
+    collectionNamesByScope()
         .forEach(
             (scope, collection) -> {
               List<Value> ids = ids(collection, found.getOrDefault(scope, List.of()));
               if (!ids.isEmpty()) {
-                named.put(collection, ids);
+                idsByCollection.put(collection, ids);
               }
             });
-    return named;
+    return idsByCollection;
   }
 
   private List<Value> ids(String collection, List<DocumentId> documents) {
@@ -205,7 +206,7 @@ public final class Members {
    */
   public Invite invite(InviteTerms terms) {
     InviteSecret secret = newSecret();
-    Set<ScopeId> only = scopes(terms.collections());
+    Set<ScopeId> allowedScopes = scopes(terms.collections());
     OptionalLong expires = expires(terms.expires());
     await(
         () ->
@@ -213,16 +214,22 @@ public final class Members {
                 (entries, state) -> {
                   byte[] invite =
                       entries.invite(
-                          state, terms.role(), only, expires, terms.name(), secret.bytes());
-                  List<byte[]> all = labels(entries, state, terms.role(), terms.collections());
+                          state,
+                          terms.role(),
+                          allowedScopes,
+                          expires,
+                          terms.name(),
+                          secret.bytes());
+                  List<byte[]> all =
+                      labelEntries(entries, state, terms.role(), terms.collections());
                   all.add(invite);
                   return all;
                 }));
-    return link(secret, false);
+    return createInvite(secret, false);
   }
 
   /** Returns the member log entries that give a restricted reader the names of its collections. */
-  private List<byte[]> labels(
+  private List<byte[]> labelEntries(
       MemberEntries entries, MemberState state, Role role, List<String> collections) {
     Secrets secrets = database.require().secrets();
     List<byte[]> labels = new ArrayList<>();
@@ -244,7 +251,7 @@ public final class Members {
             members.write(
                 (entries, state) ->
                     List.of(entries.inviteOwnDevice(state, expires(expires), secret.bytes()))));
-    return link(secret, true);
+    return createInvite(secret, true);
   }
 
   /**
@@ -280,16 +287,16 @@ public final class Members {
         .orElse(OptionalLong.empty());
   }
 
-  private Invite link(InviteSecret secret, boolean isForLater) {
+  private Invite createInvite(InviteSecret secret, boolean isForOwnDevice) {
     ReplicaStatus status = await(() -> replica.status());
-    List<PeerAddress> own = replica.listenAddresses();
+    List<PeerAddress> listenAddresses = replica.listenAddresses();
     List<PeerAddress> peers =
-        isForLater
-            ? Reach.alsoWithoutUs(database.commonScope(), own, status)
-            : Reach.of(database.commonScope(), own, status);
+        isForOwnDevice
+            ? Reach.alsoWithoutUs(database.commonScope(), listenAddresses, status)
+            : Reach.of(database.commonScope(), listenAddresses, status);
     return new Invite(
         database.id(),
-        Reach.withHosts(peers, HostRequest.hosts(replica, lane, database.id()), status),
+        Reach.withHosts(peers, HostRequest.hosts(replica, executor, database.id()), status),
         List.of(),
         Optional.empty(),
         Optional.of(secret));
@@ -317,20 +324,21 @@ public final class Members {
    *     InviteTerms#collections}
    */
   public void grant(String member, Role role, List<String> collections) {
-    Cid id = find(member);
+    Cid id = findMemberId(member);
     dev.pleach.dag.member.Member found = await(members::state).member(id).orElseThrow();
-    if (!isReachable(found)) {
+    if (!hasDeviceOrInvite(found)) {
       throw new IllegalArgumentException(
           "member '"
               + member
               + "' has no remaining device and no pending invite: invite the member again; if a"
               + " removed device joins with the new invite, all of its writes take effect again");
     }
-    Set<ScopeId> only = scopes(collections);
-    if (role == Role.READ && !only.isEmpty()) {
-      await(() -> members.write((entries, state) -> labels(entries, state, role, collections)));
+    Set<ScopeId> allowedScopes = scopes(collections);
+    if (role == Role.READ && !allowedScopes.isEmpty()) {
+      await(
+          () -> members.write((entries, state) -> labelEntries(entries, state, role, collections)));
     }
-    await(() -> members.decide(id, Optional.of(role), only));
+    await(() -> members.decide(id, Optional.of(role), allowedScopes));
   }
 
   /**
@@ -342,15 +350,15 @@ public final class Members {
    *     devices of a member
    */
   public void revoke(String member) {
-    Optional<Cid> invite = deviceInvite(member.strip());
+    Optional<Cid> invite = findDeviceInvite(member.strip());
     if (invite.isPresent()) {
-      takeBack(invite.get());
+      revokeInvite(invite.get());
       return;
     }
-    Cid id = find(member);
+    Cid id = findMemberId(member);
     await(() -> members.decide(id, Optional.empty(), Set.of()));
     if (await(members::state).member(id).orElseThrow().invites().contains(id)) {
-      takeBack(id); // Otherwise the old link would work again after a later grant.
+      revokeInvite(id); // Otherwise the old link would work again after a later grant.
     }
   }
 
@@ -370,13 +378,13 @@ public final class Members {
     await(() -> members.removeDevice(key));
   }
 
-  private void takeBack(Cid invite) {
+  private void revokeInvite(Cid invite) {
     Set<ScopeId> scopes = Set.copyOf(scopes());
     await(
         () -> members.write((entries, state) -> List.of(entries.takeBack(state, invite, scopes))));
   }
 
-  private Optional<Cid> deviceInvite(String id) {
+  private Optional<Cid> findDeviceInvite(String id) {
     return await(members::state).members().stream()
         .flatMap(member -> member.invites().stream().filter(invite -> !invite.equals(member.id())))
         .filter(invite -> id(invite).equals(id))
@@ -387,28 +395,28 @@ public final class Members {
    * Returns true if the member has a device that was not removed, or an invite with which a device
    * can join.
    */
-  private static boolean isReachable(dev.pleach.dag.member.Member member) {
+  private static boolean hasDeviceOrInvite(dev.pleach.dag.member.Member member) {
     return !member.invites().isEmpty()
         || member.devices().stream().anyMatch(device -> !device.isOut());
   }
 
-  private Cid find(String text) {
+  private Cid findMemberId(String text) {
     MemberState state = await(members::state);
-    String wanted = text.strip();
+    String nameOrId = text.strip();
     List<dev.pleach.dag.member.Member> all = state.members();
     List<dev.pleach.dag.member.Member> found = new ArrayList<>();
     for (dev.pleach.dag.member.Member member : all) {
-      if (wanted.equalsIgnoreCase(name(member))) {
+      if (nameOrId.equalsIgnoreCase(name(member))) {
         found.add(member);
       }
     }
-    if (found.isEmpty() && wanted.length() >= ID_CHARS_MIN) {
-      String letters = wanted.toLowerCase(Locale.ROOT);
-      all.stream().filter(one -> one.id().digest().hex().startsWith(letters)).forEach(found::add);
+    if (found.isEmpty() && nameOrId.length() >= ID_CHARS_MIN) {
+      String idPrefix = nameOrId.toLowerCase(Locale.ROOT);
+      all.stream().filter(one -> one.id().digest().hex().startsWith(idPrefix)).forEach(found::add);
     }
-    if (found.stream().filter(Members::isReachable).count() == 1) {
+    if (found.stream().filter(Members::hasDeviceOrInvite).count() == 1) {
       found.removeIf(
-          member -> !isReachable(member)); // A member who lost all devices was re-invited.
+          member -> !hasDeviceOrInvite(member)); // A member who lost all devices was re-invited.
     }
     if (found.size() == 1) {
       return found.get(0).id();
@@ -433,7 +441,7 @@ public final class Members {
    */
   public Watch watch(Runnable listener) {
     dev.pleach.replica.Subscription subscription =
-        await(() -> members.watch(state -> events.execute(listener)));
+        await(() -> members.watch(state -> listenerExecutor.execute(listener)));
     return subscription::close;
   }
 

@@ -28,22 +28,22 @@ public final class MessageTopic {
   public static final int MESSAGE_BYTES_MAX = SealedBroadcaster.SEALED_BYTES_MAX;
 
   /** The maximum number of messages queued for one listener. Additional messages are dropped. */
-  private static final int WAITING_MAX = 1_024;
+  private static final int QUEUED_MESSAGES_MAX = 1_024;
 
   private final Scheduler scheduler;
-  private final Executor events;
+  private final Executor listenerExecutor;
   private final Entropy entropy;
   private final List<Broadcaster> broadcasters;
   private final Topic topic;
 
   MessageTopic(
       Scheduler scheduler,
-      Executor events,
+      Executor listenerExecutor,
       Entropy entropy,
       List<Broadcaster> broadcasters,
       String name) {
     this.scheduler = scheduler;
-    this.events = events;
+    this.listenerExecutor = listenerExecutor;
     this.entropy = entropy;
     this.broadcasters = broadcasters;
     this.topic = new Topic(name);
@@ -73,7 +73,7 @@ public final class MessageTopic {
       throw new IllegalArgumentException(
           "a message may have at most " + MESSAGE_BYTES_MAX + " bytes, got " + message.length);
     }
-    broadcasters.forEach(one -> one.publish(topic, message));
+    broadcasters.forEach(broadcaster -> broadcaster.publish(topic, message));
   }
 
   /** Sends a string, encoded as UTF-8. See {@link #publish(byte[])}. */
@@ -86,17 +86,17 @@ public final class MessageTopic {
    * subscription, which ends when the returned watch is closed.
    */
   public Watch subscribe(MessageListener listener) {
-    AtomicInteger waiting = new AtomicInteger();
-    return listen(
-        (from, message, isOver) -> {
-          if (waiting.incrementAndGet() > WAITING_MAX) {
-            waiting.decrementAndGet();
+    AtomicInteger queuedMessages = new AtomicInteger();
+    return subscribeRaw(
+        (from, message, isUnsubscribed) -> {
+          if (queuedMessages.incrementAndGet() > QUEUED_MESSAGES_MAX) {
+            queuedMessages.decrementAndGet();
             return;
           }
-          events.execute(
+          listenerExecutor.execute(
               () -> {
-                waiting.decrementAndGet();
-                if (!isOver.get()) {
+                queuedMessages.decrementAndGet();
+                if (!isUnsubscribed.get()) {
                   listener.message(from, message);
                 }
               });
@@ -104,18 +104,22 @@ public final class MessageTopic {
   }
 
   /** Receives messages directly from the transports. Calls may be concurrent, and on any thread. */
-  interface Ear {
-    void message(PeerId from, byte[] message, AtomicBoolean isOver);
+  interface RawListener {
+    void message(PeerId from, byte[] message, AtomicBoolean isUnsubscribed);
   }
 
-  Watch listen(Ear ear) {
-    AtomicBoolean isOver = new AtomicBoolean();
+  Watch subscribeRaw(RawListener rawListener) {
+    AtomicBoolean isUnsubscribed = new AtomicBoolean();
     List<Broadcaster.Subscription> subscriptions =
         broadcasters.stream()
-            .map(one -> one.subscribe(topic, (from, message) -> ear.message(from, message, isOver)))
+            .map(
+                broadcaster ->
+                    broadcaster.subscribe(
+                        topic,
+                        (from, message) -> rawListener.message(from, message, isUnsubscribed)))
             .toList();
     return () -> {
-      isOver.set(true);
+      isUnsubscribed.set(true);
       subscriptions.forEach(Broadcaster.Subscription::close);
     };
   }
@@ -130,9 +134,9 @@ public final class MessageTopic {
   public EphemeralValues shareValues(Duration timeToLive) {
     return new EphemeralValues(
         scheduler,
-        events,
+        listenerExecutor,
         entropy,
-        new MessageTopic(scheduler, events, entropy, broadcasters, name() + "/values"),
+        new MessageTopic(scheduler, listenerExecutor, entropy, broadcasters, name() + "/values"),
         timeToLive);
   }
 }

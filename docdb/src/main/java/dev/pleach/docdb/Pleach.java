@@ -68,18 +68,18 @@ public final class Pleach implements AutoCloseable {
   private final PleachOptions options;
   private final Runnable afterClose;
   private final Optional<EngineThread> thread;
-  private final Scheduler events;
-  private volatile boolean hasEnded;
+  private final Scheduler listenerExecutor;
+  private volatile boolean isShutDown;
   private final Replica replica;
-  private final EngineLane lane;
-  private final ChunkSets sets;
+  private final EngineLane executor;
+  private final ChunkSets chunkSets;
   private final Attachments attachments;
   private final DatabaseNames names;
   private final Transactions transactions;
   private final TopicFactory topics;
   private final UndoManagers undoManagers = new UndoManagers();
-  private final Neighbours neighbours;
-  private final Optional<AttachmentKeeper> keeper;
+  private final Neighbours peerDiscovery;
+  private final Optional<AttachmentKeeper> attachmentPrefetcher;
   private final Databases databases;
   private volatile Optional<Host> host = Optional.empty();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -91,41 +91,44 @@ public final class Pleach implements AutoCloseable {
     thread = options.scheduler().isPresent() ? Optional.empty() : Optional.of(new EngineThread());
     TrackingScheduler tracker =
         new TrackingScheduler(options.scheduler().orElseGet(thread::orElseThrow));
-    events = Tasks.newWorker(tracker, "pleach-events");
+    listenerExecutor = Tasks.newWorker(tracker, "pleach-events");
     try {
       replica = openReplica(tracker);
-      lane = new EngineLane(replica.scheduler(), tracker);
-      sets = openSets(replica, lane);
-      attachments = new Attachments(replica, lane, sets, options.entropy());
-      keeper =
+      executor = new EngineLane(replica.scheduler(), tracker);
+      chunkSets = openChunkSets(replica, executor);
+      attachments = new Attachments(replica, executor, chunkSets, options.entropy());
+      attachmentPrefetcher =
           options.keepsAttachments()
               ? Optional.of(
                   new AttachmentKeeper(
                       replica,
-                      lane,
+                      executor,
                       attachments,
                       Tasks.newWorker(tracker, "pleach-attachments"),
                       options.roomForAttachments()))
               : Optional.empty();
-      names = new DatabaseNames(replica, lane, options.store().states());
-      transactions = new Transactions(replica, lane, undoManagers);
+      names = new DatabaseNames(replica, executor, options.store().states());
+      transactions = new Transactions(replica, executor, undoManagers);
       topics =
           new TopicFactory(
-              options.transports(), replica.scheduler(), this::tell, options.entropy());
+              options.transports(),
+              replica.scheduler(),
+              this::dispatchToListener,
+              options.entropy());
       CollectionFactory collections =
           new CollectionFactory(
               replica,
-              lane,
-              this::tell,
+              executor,
+              this::dispatchToListener,
               options.entropy(),
               options.wallClock(),
               new WriteRules(options.rule(), options.entropy()),
               transactions,
               undoManagers);
-      databases = new Databases(replica, lane, collections, keeper, options);
-      neighbours = new Neighbours(replica);
+      databases = new Databases(replica, executor, collections, attachmentPrefetcher, options);
+      peerDiscovery = new Neighbours(replica);
     } catch (RuntimeException e) {
-      end();
+      shutDown();
       throw e;
     }
   }
@@ -143,9 +146,9 @@ public final class Pleach implements AutoCloseable {
     return Replica.open(ports, options.replica());
   }
 
-  private ChunkSets openSets(Replica replica, EngineLane lane) {
+  private ChunkSets openChunkSets(Replica replica, EngineLane executor) {
     try {
-      return lane.await(
+      return executor.await(
           () -> replica.chunks().openSets(new AttachmentFinder(), options.roomBytesMax()));
     } catch (RuntimeException e) {
       replica.close();
@@ -153,9 +156,9 @@ public final class Pleach implements AutoCloseable {
     }
   }
 
-  private void tell(Runnable event) {
-    if (!hasEnded) {
-      events.run(event);
+  private void dispatchToListener(Runnable event) {
+    if (!isShutDown) {
+      listenerExecutor.run(event);
     }
   }
 
@@ -184,14 +187,14 @@ public final class Pleach implements AutoCloseable {
    * that are set on the builder replace the defaults of {@link #open(Path)}. The caller remains
    * responsible for closing a store that it supplies.
    *
-   * @param choices a function that configures the options, such as {@code options ->
+   * @param configuration a function that configures the options, such as {@code options ->
    *     options.offline()}
    */
-  public static Pleach open(Path folder, Consumer<PleachOptions.Builder> choices) {
+  public static Pleach open(Path folder, Consumer<PleachOptions.Builder> configuration) {
     Defaults defaults = new Defaults(folder);
     try {
       PleachOptions.Builder options = defaults.builder();
-      choices.accept(options);
+      configuration.accept(options);
       return open(options.build(), defaults::close);
     } catch (RuntimeException e) {
       defaults.close();
@@ -246,7 +249,7 @@ public final class Pleach implements AutoCloseable {
    * @param name a case-sensitive name of 1 to 255 characters, without control characters
    */
   public Database database(String name) {
-    return joined(names.findOrGive(name, this::randomId));
+    return getOrJoin(names.findOrGive(name, this::randomId));
   }
 
   /**
@@ -271,14 +274,14 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalArgumentException if the secret is too short
    */
   public Database room(String secret) {
-    return joined(RoomSecret.database(secret));
+    return getOrJoin(RoomSecret.database(secret));
   }
 
   /**
    * Returns a database, joining it first if necessary. Nothing is written for a database that is
    * already joined, so that it can be opened even if the disk is full.
    */
-  private Database joined(DatabaseId database) {
+  private Database getOrJoin(DatabaseId database) {
     return databases.contains(database) ? database(database) : joinDatabase(database);
   }
 
@@ -289,7 +292,7 @@ public final class Pleach implements AutoCloseable {
    * @param owner the name of the owner, which is visible only to members with read access
    */
   public Database createClosedDatabase(String owner) {
-    DatabaseId database = lane.await(() -> replica.foundDatabase(owner)).database();
+    DatabaseId database = executor.await(() -> replica.foundDatabase(owner)).database();
     return joinDatabase(database);
   }
 
@@ -300,7 +303,7 @@ public final class Pleach implements AutoCloseable {
    * database. See {@link #createClosedDatabase}.
    */
   public Database createClosedDatabaseWithKeyPerCollection(String owner) {
-    return joinDatabase(lane.await(() -> replica.foundDatabase(owner, true)).database());
+    return joinDatabase(executor.await(() -> replica.foundDatabase(owner, true)).database());
   }
 
   /**
@@ -312,7 +315,7 @@ public final class Pleach implements AutoCloseable {
    *     address
    */
   public Database joinDatabase(DatabaseId database) {
-    return lane.await(() -> joinDatabaseAsync(database));
+    return executor.await(() -> joinDatabaseAsync(database));
   }
 
   /**
@@ -347,11 +350,11 @@ public final class Pleach implements AutoCloseable {
    */
   public Database join(Invite invite, String device) {
     Database database = joinDatabase(invite.database());
-    invite.secret().ifPresent(secret -> accept(invite.database(), secret, device));
+    invite.secret().ifPresent(secret -> acceptInvite(invite.database(), secret, device));
     String self = "/p2p/" + replica().peerId();
     for (PeerAddress peer : invite.peers()) {
       if (replica().canDial(peer) && !peer.text().endsWith(self)) {
-        lane.await(() -> replica().addReplicator(peer));
+        executor.await(() -> replica().addReplicator(peer));
       }
     }
     return database;
@@ -366,21 +369,22 @@ public final class Pleach implements AutoCloseable {
    */
   public Database join(Invite invite, String device, List<String> patterns) {
     if (databases.contains(invite.database())) {
-      Database known = database(invite.database());
-      known.keep(patterns);
-      known.release();
+      Database existing = database(invite.database());
+      existing.keep(patterns);
+      existing.release();
     } else {
-      lane.await(() -> noteKept(invite.database(), new CollectionPatterns(patterns)));
+      executor.await(() -> storeSyncPatterns(invite.database(), new CollectionPatterns(patterns)));
     }
     return join(invite, device);
   }
 
-  private CompletionStage<Void> noteKept(DatabaseId database, CollectionPatterns patterns) {
+  private CompletionStage<Void> storeSyncPatterns(
+      DatabaseId database, CollectionPatterns patterns) {
     return replica().putState(Records.kept(database, patterns));
   }
 
-  private void accept(DatabaseId database, InviteSecret secret, String device) {
-    lane.await(
+  private void acceptInvite(DatabaseId database, InviteSecret secret, String device) {
+    executor.await(
         () ->
             replica
                 .members(database)
@@ -392,15 +396,15 @@ public final class Pleach implements AutoCloseable {
     return databases
         .join(database)
         .thenApply(
-            hold -> {
+            lease -> {
               findPeers(database);
-              return handle(database, Optional.of(hold));
+              return newHandle(database, Optional.of(lease));
             });
   }
 
   private void findPeers(DatabaseId database) {
     if (options.findsPeers()) {
-      neighbours.join(database);
+      peerDiscovery.join(database);
     }
   }
 
@@ -410,18 +414,18 @@ public final class Pleach implements AutoCloseable {
    * @throws UnknownDatabaseException if this node has neither created nor joined the database
    */
   public Database database(DatabaseId database) {
-    lane.requireOutside();
-    return handle(database).load();
+    executor.requireOutside();
+    return newHandle(database).load();
   }
 
-  private Database handle(DatabaseId database) {
-    return handle(database, Optional.empty());
+  private Database newHandle(DatabaseId database) {
+    return newHandle(database, Optional.empty());
   }
 
-  private Database handle(DatabaseId database, Optional<Databases.Hold> hold) {
+  private Database newHandle(DatabaseId database, Optional<Databases.Hold> lease) {
     return new Database(
         replica,
-        lane,
+        executor,
         names,
         transactions,
         undoManagers,
@@ -429,11 +433,17 @@ public final class Pleach implements AutoCloseable {
         this::members,
         databases,
         database,
-        hold);
+        lease);
   }
 
   private Members members(JoinedDatabase database) {
-    return new Members(replica, lane, this::tell, options.entropy(), options.wallClock(), database);
+    return new Members(
+        replica,
+        executor,
+        this::dispatchToListener,
+        options.entropy(),
+        options.wallClock(),
+        database);
   }
 
   /**
@@ -450,8 +460,8 @@ public final class Pleach implements AutoCloseable {
    * or name. That call blocks.
    */
   public List<Database> databases() {
-    boolean areFew = databases.count() <= Databases.FEW;
-    return databases.ids().stream().map(id -> areFew ? database(id) : handle(id)).toList();
+    boolean loadAll = databases.count() <= Databases.FEW;
+    return databases.ids().stream().map(id -> loadAll ? database(id) : newHandle(id)).toList();
   }
 
   /**
@@ -459,7 +469,7 @@ public final class Pleach implements AutoCloseable {
    * with up to 64 databases, all databases are loaded.
    */
   public List<Database> loadedDatabases() {
-    return databases.loadedIds().stream().map(this::handle).toList();
+    return databases.loadedIds().stream().map(this::newHandle).toList();
   }
 
   /** Returns the number of {@linkplain #databases() databases}, without blocking. */
@@ -475,12 +485,12 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalStateException if this method has already been called
    */
   public synchronized void hostFor(HostTerms terms) {
-    Host made = new Host(replica, lane, options.store(), databases, terms);
+    Host newHost = new Host(replica, executor, options.store(), databases, terms);
     if (host.isPresent()) {
       throw new IllegalStateException("this node hosts databases already");
     }
-    host = Optional.of(made);
-    lane.await(() -> lane.call(made::start).thenCompose(started -> started));
+    host = Optional.of(newHost);
+    executor.await(() -> executor.call(newHost::start).thenCompose(started -> started));
   }
 
   /**
@@ -488,7 +498,7 @@ public final class Pleach implements AutoCloseable {
    * {@link #hostFor} has not been called.
    */
   public List<HostedUser> hostedUsers() {
-    return lane.await(() -> lane.call(() -> host.map(Host::users).orElse(List.of())));
+    return executor.await(() -> executor.call(() -> host.map(Host::users).orElse(List.of())));
   }
 
   /**
@@ -499,15 +509,15 @@ public final class Pleach implements AutoCloseable {
    */
   public void leaveDatabase(DatabaseId database) {
     CompletionStage<JoinedDatabase> open = databases.remove(database);
-    neighbours.leave(database);
+    peerDiscovery.leave(database);
     host.ifPresent(one -> replica.scheduler().run(() -> one.left(database)));
-    lane.await(
+    executor.await(
         () ->
             open.thenCompose(this::leave)
                 .thenCompose(left -> replica.putState(Records.noDatabase(database)))
                 .thenCompose(left -> replica.putState(LeftAs.removal(database)))
                 .thenCompose(left -> replica.putState(Host.removal(database)))
-                .thenCompose(left -> noteKept(database, CollectionPatterns.ALL)));
+                .thenCompose(left -> storeSyncPatterns(database, CollectionPatterns.ALL)));
   }
 
   private CompletionStage<Void> leave(JoinedDatabase joined) {
@@ -563,10 +573,10 @@ public final class Pleach implements AutoCloseable {
    * Writes a backup of all databases to a stream, which is flushed but not closed. See {@link
    * #backup(Path)}.
    */
-  public BackupResult backup(OutputStream out, BackupOptions choices) throws IOException {
+  public BackupResult backup(OutputStream out, BackupOptions configuration) throws IOException {
     List<Database> all = databases();
     try {
-      return new Backups(replica, lane).ofAll(all, out, choices);
+      return new Backups(replica, executor).ofAll(all, out, configuration);
     } finally {
       all.forEach(Database::release);
     }
@@ -602,7 +612,7 @@ public final class Pleach implements AutoCloseable {
    * #restore(InputStream)}.
    */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
-    return new Backups(replica, lane).restore(in, progress, this::joinRestored);
+    return new Backups(replica, executor).restore(in, progress, this::joinRestored);
   }
 
   /**
@@ -610,7 +620,7 @@ public final class Pleach implements AutoCloseable {
    * readable as soon as it is joined.
    */
   private Database joinRestored(DatabaseId database, Optional<InviteSecret> secret) {
-    secret.ifPresent(one -> accept(database, one, ""));
+    secret.ifPresent(one -> acceptInvite(database, one, ""));
     return joinDatabase(database);
   }
 
@@ -627,13 +637,13 @@ public final class Pleach implements AutoCloseable {
    *     in that case
    */
   public void compact() {
-    lane.await(sets::collect);
+    executor.await(chunkSets::collect);
     options.store().compact();
   }
 
   /** Returns the disk space used by documents and attachments, without reading any of them. */
   public RoomUsage usage() {
-    return lane.await(sets::usage);
+    return executor.await(chunkSets::usage);
   }
 
   /**
@@ -673,23 +683,23 @@ public final class Pleach implements AutoCloseable {
    */
   @Override
   public void close() {
-    lane.requireOutside();
+    executor.requireOutside();
     if (closed.compareAndSet(false, true)) {
       databases.close();
       host.ifPresent(one -> replica.scheduler().run(one::flush));
-      keeper.ifPresent(AttachmentKeeper::close);
+      attachmentPrefetcher.ifPresent(AttachmentKeeper::close);
       replica.close();
-      lane.close();
-      end();
+      executor.close();
+      shutDown();
       storages.forEach(storage -> Tasks.runAndLogFailure(storage::close));
       afterClose.run();
     }
   }
 
   /** Closes the transports and threads. A transport that fails to close does not stop the rest. */
-  private void end() {
+  private void shutDown() {
     options.transports().forEach(transport -> Tasks.runAndLogFailure(transport::close));
-    hasEnded = true;
+    isShutDown = true;
     thread.ifPresent(EngineThread::close);
   }
 }

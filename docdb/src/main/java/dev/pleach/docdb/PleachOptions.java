@@ -332,14 +332,14 @@ public record PleachOptions(
      * Sets the store for all data of the node. The caller remains responsible for closing the
      * store.
      */
-    public Builder store(Store given) {
-      store = () -> given;
+    public Builder store(Store value) {
+      store = () -> value;
       return this;
     }
 
     /** Sets the keys of this device. */
-    public Builder keys(KeyStore given) {
-      keys = () -> given;
+    public Builder keys(KeyStore value) {
+      keys = () -> value;
       return this;
     }
 
@@ -382,7 +382,7 @@ public record PleachOptions(
       admission =
           transport ->
               scheduler
-                  .map(given -> Tasks.newWorker(given, "pleach-admission"))
+                  .map(value -> Tasks.newWorker(value, "pleach-admission"))
                   .map(worker -> Admission.of(transport, check, Admission.TIMEOUT, worker))
                   .orElseGet(() -> Admission.of(transport, check));
       return this;
@@ -393,8 +393,8 @@ public record PleachOptions(
      * {@linkplain Scheduler#newWorker worker} of the scheduler. A blocking call throws {@link
      * IllegalStateException} if the scheduler runs no task for 30 seconds while the call waits.
      */
-    public Builder scheduler(Scheduler lane) {
-      scheduler = Optional.of(lane);
+    public Builder scheduler(Scheduler engineScheduler) {
+      scheduler = Optional.of(engineScheduler);
       return this;
     }
 
@@ -446,8 +446,8 @@ public record PleachOptions(
      * Sets whether the node discovers the peers of each database, and dials them again after a
      * restart. Peer discovery is enabled by default.
      */
-    public Builder findsPeers(boolean isWanted) {
-      findsPeers = isWanted;
+    public Builder findsPeers(boolean isEnabled) {
+      findsPeers = isEnabled;
       return this;
     }
 
@@ -456,8 +456,8 @@ public record PleachOptions(
      * roles. All applications that open a database must use the same rule. Give the rule a
      * {@linkplain WriteRule#withVersion version}, or views and indexes are rebuilt at every start.
      */
-    public Builder rule(WriteRule one) {
-      rule = Optional.of(one);
+    public Builder rule(WriteRule writeRule) {
+      rule = Optional.of(writeRule);
       return this;
     }
 
@@ -466,8 +466,8 @@ public record PleachOptions(
      * Enable this option on a device that should have a complete copy of the data. By default, an
      * attachment is downloaded when it is read.
      */
-    public Builder keepsAttachments(boolean isWanted) {
-      keepsAttachments = isWanted;
+    public Builder keepsAttachments(boolean isEnabled) {
+      keepsAttachments = isEnabled;
       return this;
     }
 
@@ -476,11 +476,11 @@ public record PleachOptions(
      * this device wait while the check returns false, so that they do not use up the space that
      * documents need.
      *
-     * @param hasRoom returns true if there is enough disk space; called about once per megabyte, on
-     *     a thread that may access the disk
+     * @param hasSpace returns true if there is enough disk space; called about once per megabyte,
+     *     on a thread that may access the disk
      */
-    public Builder roomForAttachments(BooleanSupplier hasRoom) {
-      roomForAttachments = hasRoom;
+    public Builder roomForAttachments(BooleanSupplier hasSpace) {
+      roomForAttachments = hasSpace;
       return this;
     }
 
@@ -507,11 +507,11 @@ public record PleachOptions(
     /** Returns the configured options. */
     public PleachOptions build() {
       Store opened = store.get(); // First, to reject a second process before it uses the keys.
-      KeyStore own = keys.get();
+      KeyStore keyStore = keys.get();
       return new PleachOptions(
           opened,
-          own,
-          transports(own),
+          keyStore,
+          transports(keyStore),
           scheduler,
           ticker,
           wallClock,
@@ -527,12 +527,13 @@ public record PleachOptions(
           storages);
     }
 
-    private List<Transport> transports(KeyStore own) {
+    private List<Transport> transports(KeyStore keyStore) {
       List<Transport> all = new ArrayList<>(transports);
       if (!isOffline && (listen.isPresent() || (starter.isPresent() && all.isEmpty()))) {
-        Starter maker = starter.orElseGet(Defaults::starter);
-        SigningKey key = own.peerKey();
-        all.add(maker.transport(key, listen.orElseGet(() -> maker.listen(key))));
+        Starter transportFactory = starter.orElseGet(Defaults::starter);
+        SigningKey key = keyStore.peerKey();
+        all.add(
+            transportFactory.transport(key, listen.orElseGet(() -> transportFactory.listen(key))));
       }
       return all.stream().map(admission).toList();
     }

@@ -19,7 +19,7 @@ public record QueryPlan(Optional<Index> index, boolean isNarrow, boolean isInOrd
   @Override
   public String toString() {
     return (isNarrow ? "reads part of " : "reads all of ")
-        + index.map(own -> "the index on " + own).orElse("the documents")
+        + index.map(usedIndex -> "the index on " + usedIndex).orElse("the documents")
         + (isInOrder ? ", in order" : ", then sorts");
   }
 }

@@ -147,7 +147,7 @@ public final class Stage implements StageLike {
 
   /** Returns a stage that skips the given number of documents. */
   public static Stage skip(long count) {
-    return new Stage(new Step.Skip(require("$skip", count, 0)));
+    return new Stage(new Step.Skip(requireAtLeast("$skip", count, 0)));
   }
 
   /**
@@ -155,12 +155,12 @@ public final class Stage implements StageLike {
    * least 1.
    */
   public static Stage limit(long count) {
-    return new Stage(new Step.Limit(require("$limit", count, 1)));
+    return new Stage(new Step.Limit(requireAtLeast("$limit", count, 1)));
   }
 
-  private static long require(String stage, long count, int least) {
-    if (count < least) {
-      throw new InvalidQueryException(stage + " must be at least " + least + ", got " + count);
+  private static long requireAtLeast(String stage, long count, int minimum) {
+    if (count < minimum) {
+      throw new InvalidQueryException(stage + " must be at least " + minimum + ", got " + count);
     }
     return count;
   }
@@ -183,6 +183,6 @@ public final class Stage implements StageLike {
   }
 
   static Step step(StageLike stage) {
-    return (stage instanceof Stage made ? made : parse((Document) stage)).step;
+    return (stage instanceof Stage parsed ? parsed : parse((Document) stage)).step;
   }
 }

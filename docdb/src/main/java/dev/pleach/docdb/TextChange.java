@@ -49,7 +49,7 @@ public record TextChange(int at, String deleted, String inserted) {
     if (cursor <= at) {
       return cursor;
     }
-    return Math.max(cursor, end()) + growth();
+    return Math.max(cursor, end()) + lengthDelta();
   }
 
   int end() {
@@ -57,7 +57,7 @@ public record TextChange(int at, String deleted, String inserted) {
   }
 
   /** Returns the amount by which this change increases the length of the string. */
-  int growth() {
+  int lengthDelta() {
     return inserted.length() - deleted.length();
   }
 }

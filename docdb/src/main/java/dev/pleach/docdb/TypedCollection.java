@@ -55,7 +55,7 @@ public final class TypedCollection<T> {
   private final Collection documents;
   private final Mapping<T> mapping;
   private final ObjectWrites<T> writes;
-  private final AtomicBoolean isMisfitSaid = new AtomicBoolean();
+  private final AtomicBoolean isViolationLogged = new AtomicBoolean();
 
   TypedCollection(Collection documents, Class<T> type) {
     this(documents, Mapping.of(type));
@@ -123,7 +123,7 @@ public final class TypedCollection<T> {
    * {@code _id}.
    */
   public TypedFind<T> find(Filter filter) {
-    return new TypedFind<>(documents.find(filter), this::toFitting);
+    return new TypedFind<>(documents.find(filter), this::tryConvert);
   }
 
   /**
@@ -131,10 +131,10 @@ public final class TypedCollection<T> {
    * converted to the class. The entries are in id order.
    */
   public Stream<Misfit> misfits() {
-    return documents.find().stream().flatMap(document -> misfit(document).stream());
+    return documents.find().stream().flatMap(document -> findViolation(document).stream());
   }
 
-  private Optional<Misfit> misfit(Document document) {
+  private Optional<Misfit> findViolation(Document document) {
     try {
       T unused = mapping.toObject(document);
       return Optional.empty();
@@ -144,11 +144,11 @@ public final class TypedCollection<T> {
     }
   }
 
-  private Optional<T> toFitting(Document document) {
+  private Optional<T> tryConvert(Document document) {
     try {
       return Optional.of(mapping.toObject(document));
     } catch (InvalidDocumentException e) {
-      if (!isMisfitSaid.getAndSet(true)) {
+      if (!isViolationLogged.getAndSet(true)) {
         LOG.warn(
             "{}: such documents are omitted from results; misfits() lists all of them",
             e.getMessage());
@@ -163,7 +163,7 @@ public final class TypedCollection<T> {
    * @throws InvalidDocumentException if the document cannot be converted to the class
    */
   public Optional<T> findById(Object id) {
-    return documents.findById(stored(id)).map(mapping::toObject);
+    return documents.findById(toStoredId(id)).map(mapping::toObject);
   }
 
   /** Returns the first matching object in id order, or empty if no object matches. */
@@ -171,7 +171,7 @@ public final class TypedCollection<T> {
     return find(filter).first();
   }
 
-  private Value stored(Object id) {
+  private Value toStoredId(Object id) {
     return mapping.toValue(id);
   }
 
@@ -182,19 +182,19 @@ public final class TypedCollection<T> {
    * field, lists element by element, and trees node by node. Changes that were written elsewhere
    * since the original version was read are preserved.
    *
-   * @param seen the object as it was read
+   * @param original the object as it was read
    * @param changed the modified object, with the same id
    */
-  public UpdateResult updateOne(T seen, T changed) {
-    return documents.write(() -> updateOneAsync(seen, changed));
+  public UpdateResult updateOne(T original, T changed) {
+    return documents.write(() -> updateOneAsync(original, changed));
   }
 
   /**
    * Writes the differences between two versions of an object without blocking. Both objects are
    * read before this method returns. See {@link #updateOne(Object, Object)}.
    */
-  public CompletionStage<UpdateResult> updateOneAsync(T seen, T changed) {
-    return Tasks.start(() -> writes.update(seen, changed));
+  public CompletionStage<UpdateResult> updateOneAsync(T original, T changed) {
+    return Tasks.start(() -> writes.update(original, changed));
   }
 
   /**
@@ -248,7 +248,7 @@ public final class TypedCollection<T> {
 
   /** Deletes the object with the given id without blocking. See {@link #deleteById}. */
   public CompletionStage<DeleteResult> deleteByIdAsync(Object id) {
-    return Tasks.start(() -> documents.deleteOneAsync(Filter.eq(Document.ID, stored(id))));
+    return Tasks.start(() -> documents.deleteOneAsync(Filter.eq(Document.ID, toStoredId(id))));
   }
 
   /**
@@ -268,7 +268,7 @@ public final class TypedCollection<T> {
 
   /** Returns the commits of an object. See {@link Collection#history(Object)}. */
   public List<Revision> history(Object id) {
-    return documents.history(stored(id));
+    return documents.history(toStoredId(id));
   }
 
   /**
@@ -280,7 +280,7 @@ public final class TypedCollection<T> {
    * @throws InvalidDocumentException if a value is not of the given type
    */
   public <V> List<TypedFieldRevision<V>> history(Object id, String path, Class<V> type) {
-    return documents.history(stored(id), path).stream()
+    return documents.history(toStoredId(id), path).stream()
         .map(
             one ->
                 new TypedFieldRevision<>(
@@ -299,7 +299,7 @@ public final class TypedCollection<T> {
    * Collection#heads}.
    */
   public List<Cid> heads(Object id) {
-    return documents.heads(stored(id));
+    return documents.heads(toStoredId(id));
   }
 
   /**
@@ -309,7 +309,7 @@ public final class TypedCollection<T> {
    *     class
    */
   public Optional<T> at(Object id, List<Cid> heads) {
-    return documents.at(stored(id), heads).map(mapping::toObject);
+    return documents.at(toStoredId(id), heads).map(mapping::toObject);
   }
 
   /**
@@ -322,7 +322,7 @@ public final class TypedCollection<T> {
    * @throws InvalidDocumentException if a value is not of the given type
    */
   public <V> List<V> conflicts(Object id, String path, Class<V> type) {
-    return documents.conflicts(stored(id), path).stream()
+    return documents.conflicts(toStoredId(id), path).stream()
         .flatMap(value -> read(value, path, type).stream())
         .toList();
   }
@@ -345,12 +345,12 @@ public final class TypedCollection<T> {
   /** Starts to watch the matching objects without blocking. See {@link #watch}. */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, Consumer<TypedChangeEvent<T>> listener) {
-    return documents.watchAsync(filter, start, event -> typed(event).ifPresent(listener));
+    return documents.watchAsync(filter, start, event -> toTypedEvent(event).ifPresent(listener));
   }
 
-  private Optional<TypedChangeEvent<T>> typed(ChangeEvent event) {
-    Optional<T> before = event.before().flatMap(this::toFitting);
-    Optional<T> after = event.after().flatMap(this::toFitting);
+  private Optional<TypedChangeEvent<T>> toTypedEvent(ChangeEvent event) {
+    Optional<T> before = event.before().flatMap(this::tryConvert);
+    Optional<T> after = event.after().flatMap(this::tryConvert);
     return before.isEmpty() && after.isEmpty()
         ? Optional.empty()
         : Optional.of(

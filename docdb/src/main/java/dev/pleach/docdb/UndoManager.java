@@ -49,7 +49,7 @@ public final class UndoManager implements AutoCloseable {
   public static final int DEPTH_DEFAULT = 100;
 
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final Transactions transactions;
   private final UndoManagers undoManagers;
   private final ScopeId catalogue;
@@ -57,29 +57,29 @@ public final class UndoManager implements AutoCloseable {
   private final UndoManagers.Listener listener = new WriteListener();
 
   /** Locked while a step is reverted. The engine thread never waits for this lock. */
-  private final Object turn = new Object();
+  private final Object revertLock = new Object();
 
   private final Map<DocumentName, Reversible.Copies> copies =
       new HashMap<>(); // Guarded by revertLock.
 
   // The remaining fields are guarded by this. In both stacks, the newest step is first.
-  private final Deque<UndoStep> done = new ArrayDeque<>();
-  private final Deque<UndoStep> undone = new ArrayDeque<>();
+  private final Deque<UndoStep> undoStack = new ArrayDeque<>();
+  private final Deque<UndoStep> redoStack = new ArrayDeque<>();
   private int depth = DEPTH_DEFAULT;
-  private @Nullable UndoStep growing;
-  private boolean isBegun;
-  private int calls;
+  private @Nullable UndoStep openStep;
+  private boolean isGrouping;
+  private int activeCalls;
   private boolean isClosed;
 
   UndoManager(
       Replica replica,
-      EngineLane lane,
+      EngineLane executor,
       Transactions transactions,
       UndoManagers undoManagers,
       ScopeId catalogue,
       Set<String> collections) {
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.transactions = transactions;
     this.undoManagers = undoManagers;
     this.catalogue = catalogue;
@@ -96,7 +96,7 @@ public final class UndoManager implements AutoCloseable {
    *     to continue with the earlier steps
    */
   public boolean undo() {
-    return takeBack(done, undone);
+    return revertNewest(undoStack, redoStack);
   }
 
   /**
@@ -106,7 +106,7 @@ public final class UndoManager implements AutoCloseable {
    * @return false if there was nothing to redo
    */
   public boolean redo() {
-    return takeBack(undone, done);
+    return revertNewest(redoStack, undoStack);
   }
 
   /**
@@ -115,7 +115,7 @@ public final class UndoManager implements AutoCloseable {
    * @return false if there was no such step
    */
   public boolean skipUndo() {
-    return skip(done);
+    return skip(undoStack);
   }
 
   /**
@@ -124,7 +124,7 @@ public final class UndoManager implements AutoCloseable {
    * @return false if there was no such step
    */
   public boolean skipRedo() {
-    return skip(undone);
+    return skip(redoStack);
   }
 
   /**
@@ -132,7 +132,7 @@ public final class UndoManager implements AutoCloseable {
    * devices have left nothing to revert.
    */
   public boolean canUndo() {
-    return has(done);
+    return hasStep(undoStack);
   }
 
   /**
@@ -140,7 +140,7 @@ public final class UndoManager implements AutoCloseable {
    * devices have left nothing to apply.
    */
   public boolean canRedo() {
-    return has(undone);
+    return hasStep(redoStack);
   }
 
   /**
@@ -149,8 +149,8 @@ public final class UndoManager implements AutoCloseable {
    * start of a word or after a pause. The writes are still committed individually.
    */
   public synchronized void beginStep() {
-    growing = null;
-    isBegun = true;
+    openStep = null;
+    isGrouping = true;
   }
 
   /**
@@ -158,8 +158,8 @@ public final class UndoManager implements AutoCloseable {
    * again.
    */
   public synchronized void endStep() {
-    growing = null;
-    isBegun = false;
+    openStep = null;
+    isGrouping = false;
   }
 
   /**
@@ -180,9 +180,9 @@ public final class UndoManager implements AutoCloseable {
 
   /** Discards all steps. Later writes are still recorded. */
   public synchronized void clear() {
-    done.clear();
-    undone.clear();
-    growing = null;
+    undoStack.clear();
+    redoStack.clear();
+    openStep = null;
   }
 
   /** Discards all steps and stops recording writes. This method is idempotent. */
@@ -199,15 +199,15 @@ public final class UndoManager implements AutoCloseable {
     if (isClosed || parts.stream().noneMatch(part -> listener.follows(part.scope()))) {
       return;
     }
-    UndoStep step = growing;
+    UndoStep step = openStep;
     if (step == null) {
       step = new UndoStep();
-      done.push(step);
+      undoStack.push(step);
       trim();
     }
     step.add(parts, isTransaction);
-    growing = isBegun || calls > 0 ? step : null;
-    undone.clear();
+    openStep = isGrouping || activeCalls > 0 ? step : null;
+    redoStack.clear();
   }
 
   /** Starts to record writes, and returns this manager. */
@@ -235,23 +235,23 @@ public final class UndoManager implements AutoCloseable {
     @Override
     public void callBegins() {
       synchronized (UndoManager.this) {
-        calls++;
+        activeCalls++;
       }
     }
 
     @Override
     public void callEnds() {
       synchronized (UndoManager.this) {
-        calls--;
-        if (!isBegun) {
-          growing = null;
+        activeCalls--;
+        if (!isGrouping) {
+          openStep = null;
         }
       }
     }
   }
 
   private void trim() {
-    for (Deque<UndoStep> steps : List.of(done, undone)) {
+    for (Deque<UndoStep> steps : List.of(undoStack, redoStack)) {
       while (steps.size() > depth) {
         steps.removeLast();
       }
@@ -260,21 +260,21 @@ public final class UndoManager implements AutoCloseable {
 
   // ---------------------------------------------------------------- reverting
 
-  private boolean has(Deque<UndoStep> steps) {
-    return newest(steps).isPresent();
+  private boolean hasStep(Deque<UndoStep> steps) {
+    return findNewestStep(steps).isPresent();
   }
 
   /** A step to revert, with those of its parts whose documents still exist. */
-  private record Next(UndoStep step, List<UndoStep.Part> parts, boolean isAllOrNone) {}
+  private record RevertibleStep(UndoStep step, List<UndoStep.Part> parts, boolean isAllOrNone) {}
 
   /** Aborts the undo of a transaction when one of its documents cannot be reverted. */
-  private static final class NotWhole extends RuntimeException {
+  private static final class PartialUndoException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
   private boolean skip(Deque<UndoStep> steps) {
-    Optional<Next> next = newest(steps);
-    next.ifPresent(one -> drop(steps, one.step()));
+    Optional<RevertibleStep> next = findNewestStep(steps);
+    next.ifPresent(one -> discard(steps, one.step()));
     return next.isPresent();
   }
 
@@ -283,7 +283,7 @@ public final class UndoManager implements AutoCloseable {
    * exist. That check reads the store, so it runs outside the monitor to avoid blocking other
    * threads.
    */
-  private Optional<Next> newest(Deque<UndoStep> steps) {
+  private Optional<RevertibleStep> findNewestStep(Deque<UndoStep> steps) {
     while (true) {
       UndoStep step;
       List<UndoStep.Part> parts;
@@ -296,40 +296,42 @@ public final class UndoManager implements AutoCloseable {
         parts = step.newestFirst();
         isAllOrNone = step.hasTransaction();
       }
-      List<UndoStep.Part> left = parts.stream().filter(part -> !part.isGone()).toList();
-      if (isAllOrNone ? left.size() == parts.size() : !left.isEmpty()) {
-        return Optional.of(new Next(step, left, isAllOrNone));
+      List<UndoStep.Part> remaining = parts.stream().filter(part -> !part.isGone()).toList();
+      if (isAllOrNone ? remaining.size() == parts.size() : !remaining.isEmpty()) {
+        return Optional.of(new RevertibleStep(step, remaining, isAllOrNone));
       }
-      drop(steps, step);
+      discard(steps, step);
     }
   }
 
-  private synchronized void drop(Deque<UndoStep> steps, UndoStep step) {
+  private synchronized void discard(Deque<UndoStep> steps, UndoStep step) {
     steps.remove(step);
-    if (step.equals(growing)) {
-      growing = null;
+    if (step.equals(openStep)) {
+      openStep = null;
     }
   }
 
-  private boolean takeBack(Deque<UndoStep> from, Deque<UndoStep> to) {
-    lane.requireOutside();
+  private boolean revertNewest(Deque<UndoStep> from, Deque<UndoStep> to) {
+    executor.requireOutside();
     transactions.requireOutside();
-    synchronized (turn) {
+    synchronized (revertLock) {
       endStep();
-      for (Optional<Next> next = newest(from); next.isPresent(); next = newest(from)) {
+      for (Optional<RevertibleStep> next = findNewestStep(from);
+          next.isPresent();
+          next = findNewestStep(from)) {
         List<UndoStep.Part> written;
         try {
           written = commit(next.get());
-        } catch (NotWhole e) {
+        } catch (PartialUndoException e) {
           written = List.of();
         } catch (InvalidDocumentException e) {
           throw new InvalidDocumentException(
               e.getMessage()
                   + "; the step is retained: try again later, or discard it with skipUndo() or skipRedo()");
         }
-        drop(from, next.get().step());
+        discard(from, next.get().step());
         if (!written.isEmpty()) {
-          keep(to, written, next.get().isAllOrNone());
+          pushInverseStep(to, written, next.get().isAllOrNone());
           return true;
         }
       }
@@ -337,39 +339,40 @@ public final class UndoManager implements AutoCloseable {
     }
   }
 
-  private synchronized void keep(
+  private synchronized void pushInverseStep(
       Deque<UndoStep> steps, List<UndoStep.Part> written, boolean isTransaction) {
-    UndoStep back = new UndoStep();
-    back.add(written, isTransaction);
+    UndoStep inverse = new UndoStep();
+    inverse.add(written, isTransaction);
     if (!isClosed) {
-      steps.push(back);
-      growing = null;
+      steps.push(inverse);
+      openStep = null;
       trim();
     }
     copies
         .keySet()
         .removeIf(
-            name -> Stream.concat(done.stream(), undone.stream()).noneMatch(s -> s.has(name)));
+            name ->
+                Stream.concat(undoStack.stream(), redoStack.stream()).noneMatch(s -> s.has(name)));
   }
 
   /**
    * Commits the edits that revert a step. The commit does not queue behind other transactions,
    * because it does not wait for application code.
    */
-  private List<UndoStep.Part> commit(Next next) {
+  private List<UndoStep.Part> commit(RevertibleStep next) {
     List<UndoStep.Part> parts = next.parts();
     CommitLimit.requireFewEnough(parts.size(), 2); // Each document is in memory twice.
-    for (int tries = 0; tries < Transactions.TRIES_MAX; tries++) {
+    for (int attempts = 0; attempts < Transactions.TRIES_MAX; attempts++) {
       Recording recording = new Recording();
       List<DocumentEdit> edits = edits(next, recording);
       if (parts.size() == 1) { // A transaction would copy the document and double the work.
-        lane.await(() -> replica.editMany(edits));
+        executor.await(() -> replica.editMany(edits));
         return recording.parts();
       }
       dev.pleach.replica.Transaction transaction = replica.transaction();
-      lane.await(() -> EditHooks.addTo(transaction, edits));
+      executor.await(() -> EditHooks.addTo(transaction, edits));
       recording.clear();
-      if (lane.await(() -> transaction.commit(() -> true)).isPresent()) {
+      if (executor.await(() -> transaction.commit(() -> true)).isPresent()) {
         return recording.parts();
       }
     }
@@ -377,30 +380,31 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /** Returns the edits that undo a step. The last edit validates the result of the whole step. */
-  private List<DocumentEdit> edits(Next next, Recording recording) {
+  private List<DocumentEdit> edits(RevertibleStep next, Recording recording) {
     List<UndoStep.Part> parts = next.parts();
     SchemaValidation validation = new SchemaValidation();
     List<DocumentEdit> edits = new ArrayList<>();
     for (UndoStep.Part part : parts) {
-      Reversible.Copies known = copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
-      edits.add(part.schema().track(validation, recording.undo(part, known)));
+      Reversible.Copies documentCopies =
+          copies.computeIfAbsent(part.name(), any -> new Reversible.Copies());
+      edits.add(part.schema().track(validation, recording.undo(part, documentCopies)));
     }
     return EditHooks.afterAll(
         edits,
         () -> {
           if (next.isAllOrNone() && parts.size() > 1) {
-            requireWhole(parts, recording);
+            requireAllReverted(parts, recording);
           }
           validation.validate();
         });
   }
 
-  private static void requireWhole(List<UndoStep.Part> parts, Recording recording) {
+  private static void requireAllReverted(List<UndoStep.Part> parts, Recording recording) {
     Set<DocumentName> written = new HashSet<>();
     recording.parts().forEach(part -> written.add(part.name()));
     if (parts.stream()
         .anyMatch(part -> !written.contains(part.name()) && part.change().changesValue())) {
-      throw new NotWhole();
+      throw new PartialUndoException();
     }
   }
 }

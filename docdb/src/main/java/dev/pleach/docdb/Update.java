@@ -56,7 +56,7 @@ public final class Update implements UpdateLike {
   /** The maximum number of paths in one update. */
   public static final int PATHS_MAX = 1_024;
 
-  private record Aimed(FieldPath path, UpdateAction action) {}
+  private record ResolvedAction(FieldPath path, UpdateAction action) {}
 
   private final List<UpdateStep> steps;
 
@@ -70,14 +70,14 @@ public final class Update implements UpdateLike {
               + PATHS_MAX
               + "; replace the document instead");
     }
-    requireApart(steps.stream().map(UpdateStep::path).toList());
+    requireDisjoint(steps.stream().map(UpdateStep::path).toList());
   }
 
-  private static void requireApart(List<FieldPath> paths) {
-    FieldPath.requireApart(paths, Update::touching);
+  private static void requireDisjoint(List<FieldPath> paths) {
+    FieldPath.requireApart(paths, Update::overlapException);
   }
 
-  private static InvalidQueryException touching(FieldPath path, FieldPath other) {
+  private static InvalidQueryException overlapException(FieldPath path, FieldPath other) {
     return new InvalidQueryException(
         "an update has the overlapping paths '"
             + path
@@ -220,14 +220,14 @@ public final class Update implements UpdateLike {
    * Returns an update that applies a user's edits to a text, as a three-way merge. Words that
    * others have added since the user's starting version are preserved.
    *
-   * @param seen the version of the text that the user started from
+   * @param original the version of the text that the user started from
    * @param newText the text after the user's edits
    */
-  public static Update text(String path, String seen, String newText) {
+  public static Update text(String path, String original, String newText) {
     return operator(
         "$editText",
         path,
-        Map.of("$seen", Values.at(path, seen), "$text", Values.at(path, newText)));
+        Map.of("$seen", Values.at(path, original), "$text", Values.at(path, newText)));
   }
 
   /**
@@ -282,21 +282,21 @@ public final class Update implements UpdateLike {
    * the path, the update replaces all of them with the result of a function. Otherwise the update
    * changes nothing, so it can safely be applied to every document and on several devices.
    *
-   * @param choice receives the distinct values, as {@link Collection#conflicts} returns them, and
+   * @param resolver receives the distinct values, as {@link Collection#conflicts} returns them, and
    *     returns one of the values or a merged value. Two devices may resolve the conflict
    *     concurrently, and their results are then merged in the same way. The result should
    *     therefore not depend on the order of the values or on duplicates: a maximum or a union is
    *     suitable, but a sum is not. The function is called on the engine thread, and must return
    *     quickly
    */
-  public static Update resolve(String path, Function<List<Value>, ?> choice) {
+  public static Update resolve(String path, Function<List<Value>, ?> resolver) {
     FieldPath at = UpdateParser.storedPath(path);
     return new Update(
-        List.of(new UpdateStep(at, place -> place.decide(choice.andThen(Values::of)), false)));
+        List.of(new UpdateStep(at, place -> place.decide(resolver.andThen(Values::of)), false)));
   }
 
   static Update of(UpdateLike update) {
-    return update instanceof Update made ? made : parse((Document) update);
+    return update instanceof Update parsed ? parsed : parse((Document) update);
   }
 
   private static Update operator(String operator, String path, Object operand) {
@@ -318,8 +318,12 @@ public final class Update implements UpdateLike {
    * Creates the ops of this update for an existing document. The update must not use positional
    * paths or the current date.
    */
-  void apply(DocumentEditor editor, DocumentSnapshot now, Document seen) {
-    apply(new UpdateTarget(editor, now, seen.toValue()), false, Positions.NONE, Instant.EPOCH);
+  void apply(DocumentEditor editor, DocumentSnapshot snapshot, Document original) {
+    apply(
+        new UpdateTarget(editor, snapshot, original.toValue()),
+        false,
+        Positions.NONE,
+        Instant.EPOCH);
   }
 
   /**
@@ -329,18 +333,18 @@ public final class Update implements UpdateLike {
    *     already been written
    */
   void apply(UpdateTarget document, boolean isInsert, Positions positions, Instant time) {
-    List<Aimed> aimed = new ArrayList<>();
+    List<ResolvedAction> resolvedActions = new ArrayList<>();
     for (UpdateStep step : steps) {
       if (isInsert || !step.isForInsertOnly()) {
         document
             .resolve(step.path(), positions)
-            .forEach(path -> aimed.add(new Aimed(path, step.action().at(time))));
+            .forEach(path -> resolvedActions.add(new ResolvedAction(path, step.action().at(time))));
       }
     }
     if (hasPositions()) {
-      requireApart(aimed.stream().map(Aimed::path).toList());
+      requireDisjoint(resolvedActions.stream().map(ResolvedAction::path).toList());
     }
-    aimed.forEach(one -> one.action().on(document.at(one.path())));
+    resolvedActions.forEach(one -> one.action().on(document.at(one.path())));
   }
 
   private boolean hasPositions() {
@@ -348,7 +352,7 @@ public final class Update implements UpdateLike {
   }
 
   /** Returns the array filter names that occur as {@code $[name]} in the paths of this update. */
-  Set<String> positionNames() {
+  Set<String> arrayFilterNames() {
     return steps.stream()
         .flatMap(step -> step.path().parts().stream())
         .flatMap(part -> Positions.name(part).stream())

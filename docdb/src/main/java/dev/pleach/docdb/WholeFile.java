@@ -47,24 +47,24 @@ public final class WholeFile {
     }
     String name =
         file.getFileName() + "." + Long.toHexString(new SecureRandom().nextLong()) + ".part";
-    Path part = file.resolveSibling(name);
-    part.toFile().deleteOnExit(); // Cleans up even if the process is interrupted.
+    Path tempFile = file.resolveSibling(name);
+    tempFile.toFile().deleteOnExit(); // Cleans up even if the process is interrupted.
     try {
-      T said;
-      try (OutputStream out = Files.newOutputStream(part, StandardOpenOption.CREATE_NEW)) {
-        said = content.writeTo(out);
+      T result;
+      try (OutputStream out = Files.newOutputStream(tempFile, StandardOpenOption.CREATE_NEW)) {
+        result = content.writeTo(out);
       }
-      try (FileChannel written = FileChannel.open(part, StandardOpenOption.WRITE)) {
+      try (FileChannel written = FileChannel.open(tempFile, StandardOpenOption.WRITE)) {
         written.force(true);
       }
       // A non-atomic replacement deletes the old file first, so a power failure could lose both.
       CopyOption[] options =
           isReplacing ? new CopyOption[] {StandardCopyOption.ATOMIC_MOVE} : new CopyOption[0];
-      Path unused = Files.move(part, file, options);
-      boolean unusedToo = forceName(file);
-      return said;
+      Path unused = Files.move(tempFile, file, options);
+      boolean unusedIsForced = forceDirectory(file);
+      return result;
     } finally {
-      boolean unused = Files.deleteIfExists(part);
+      boolean unused = Files.deleteIfExists(tempFile);
     }
   }
 
@@ -72,7 +72,7 @@ public final class WholeFile {
    * Forces the directory entry of a file to disk. Returns false on systems that cannot force a
    * folder to disk, such as Windows.
    */
-  private static boolean forceName(Path file) {
+  private static boolean forceDirectory(Path file) {
     Path parent = file.toAbsolutePath().resolveSibling(".");
     try (FileChannel folder = FileChannel.open(parent, StandardOpenOption.READ)) {
       folder.force(true);

@@ -16,15 +16,15 @@ public final class WriteModel {
   private final WriteOperation operation;
 
   private WriteModel(
-      WriteOperation.Step step, Optional<Document> inserted, Optional<WriteOperation.Named> named) {
-    this.operation = new WriteOperation(step, inserted, named);
+      WriteOperation.Step step, Optional<Document> inserted, Optional<WriteOperation.Named> byId) {
+    this.operation = new WriteOperation(step, inserted, byId);
   }
 
   /** Returns a write that inserts a document. See {@link Collection#insertOne}. */
   public static WriteModel insertOne(Document document) {
     return new WriteModel(
         (collection, outcome, index) ->
-            collection.insertOneAsync(document).thenAccept(done -> outcome.add(index, done)),
+            collection.insertOneAsync(document).thenAccept(result -> outcome.add(index, result)),
         Optional.of(document),
         Optional.empty());
   }
@@ -42,13 +42,14 @@ public final class WriteModel {
    * Collection#updateOne(Filter, Update, UpdateOptions)}.
    */
   public static WriteModel updateOne(FilterLike filter, UpdateLike update, UpdateOptions options) {
-    Filter which = Filter.of(filter);
-    Update what = Update.of(update);
+    Filter parsedFilter = Filter.of(filter);
+    Update parsedUpdate = Update.of(update);
     return update(
-        collection -> collection.updateOneAsync(which, what, options),
+        collection -> collection.updateOneAsync(parsedFilter, parsedUpdate, options),
         options.isUpsert()
             ? Optional.empty()
-            : named(which, updates -> updates.call(which, what, options), false));
+            : targetById(
+                parsedFilter, updates -> updates.call(parsedFilter, parsedUpdate, options), false));
   }
 
   /**
@@ -64,9 +65,11 @@ public final class WriteModel {
    * Collection#updateMany(FilterLike, UpdateLike, UpdateOptions)}.
    */
   public static WriteModel updateMany(FilterLike filter, UpdateLike update, UpdateOptions options) {
-    Filter which = Filter.of(filter);
-    Update what = Update.of(update);
-    return update(collection -> collection.updateManyAsync(which, what, options), Optional.empty());
+    Filter parsedFilter = Filter.of(filter);
+    Update parsedUpdate = Update.of(update);
+    return update(
+        collection -> collection.updateManyAsync(parsedFilter, parsedUpdate, options),
+        Optional.empty());
   }
 
   /**
@@ -82,12 +85,12 @@ public final class WriteModel {
    * Collection#replaceOne(Filter, Document, UpdateOptions)}.
    */
   public static WriteModel replaceOne(FilterLike filter, Document document, UpdateOptions options) {
-    Filter which = Filter.of(filter);
+    Filter parsedFilter = Filter.of(filter);
     return update(
-        collection -> collection.replaceOneAsync(which, document, options),
+        collection -> collection.replaceOneAsync(parsedFilter, document, options),
         options.isUpsert()
             ? Optional.empty()
-            : named(which, updates -> updates.replacement(document), false));
+            : targetById(parsedFilter, updates -> updates.replacement(document), false));
   }
 
   /**
@@ -95,21 +98,21 @@ public final class WriteModel {
    * Collection#deleteOne(Filter)}.
    */
   public static WriteModel deleteOne(FilterLike filter) {
-    Filter which = Filter.of(filter);
+    Filter parsedFilter = Filter.of(filter);
     return delete(
-        collection -> collection.deleteOneAsync(which),
-        named(which, updates -> Writer.DELETION, true));
+        collection -> collection.deleteOneAsync(parsedFilter),
+        targetById(parsedFilter, updates -> Writer.DELETION, true));
   }
 
   /**
    * Returns a write that deletes all matching documents. See {@link Collection#deleteMany(Filter)}.
    */
   public static WriteModel deleteMany(FilterLike filter) {
-    Filter which = Filter.of(filter);
-    return delete(collection -> collection.deleteManyAsync(which), Optional.empty());
+    Filter parsedFilter = Filter.of(filter);
+    return delete(collection -> collection.deleteManyAsync(parsedFilter), Optional.empty());
   }
 
-  private static Optional<WriteOperation.Named> named(
+  private static Optional<WriteOperation.Named> targetById(
       Filter filter, Function<Updates, Writer.Change> change, boolean isDeletion) {
     return filter
         .requiredId()
@@ -123,21 +126,21 @@ public final class WriteModel {
 
   private static WriteModel update(
       Function<Collection, CompletionStage<UpdateResult>> call,
-      Optional<WriteOperation.Named> named) {
+      Optional<WriteOperation.Named> byId) {
     return new WriteModel(
         (collection, outcome, index) ->
-            call.apply(collection).thenAccept(done -> outcome.add(index, done)),
+            call.apply(collection).thenAccept(result -> outcome.add(index, result)),
         Optional.empty(),
-        named);
+        byId);
   }
 
   private static WriteModel delete(
       Function<Collection, CompletionStage<DeleteResult>> call,
-      Optional<WriteOperation.Named> named) {
+      Optional<WriteOperation.Named> byId) {
     return new WriteModel(
         (collection, outcome, index) -> call.apply(collection).thenAccept(outcome::add),
         Optional.empty(),
-        named);
+        byId);
   }
 
   WriteOperation operation() {

@@ -31,12 +31,12 @@ class AggregationProperties {
   private static List<Document> documents;
 
   @BeforeContainer
-  static void fill() {
-    node = Node.alone();
+  static void insertDocuments() {
+    node = Node.isolated();
     collection = node.pleach().createDatabase().createCollection("all");
-    List<Document> some = Worlds.documents().list().ofSize(80).sample();
+    List<Document> samples = DocumentArbitraries.documents().list().ofSize(80).sample();
     collection.insertMany(
-        IntStream.range(0, 80).mapToObj(i -> some.get(i).with("_id", i)).toList());
+        IntStream.range(0, 80).mapToObj(i -> samples.get(i).with("_id", i)).toList());
     collection.createIndex(Index.ascending("a"));
     documents = collection.find().toList();
   }
@@ -50,7 +50,8 @@ class AggregationProperties {
   Arbitrary<Filter> filters() {
     return Arbitraries.oneOf(
         Arbitraries.of(Filter.all(), Filter.gte("a", 0)),
-        Worlds.filters(0).map(form -> Filter.parse(Document.merged((Value.MapValue) form))));
+        DocumentArbitraries.filters(0)
+            .map(form -> Filter.parse(Document.ofMerged((Value.MapValue) form))));
   }
 
   @Provide
@@ -58,12 +59,12 @@ class AggregationProperties {
     return Arbitraries.of("a", "b", "0", "_id");
   }
 
-  private static Value at(Document document, String field) {
+  private static Value valueOrNull(Document document, String field) {
     return document.get(field).orElse(Value.NULL);
   }
 
   @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
-  void group_anyKey_isAFoldOfEachGroup(
+  void group_anyKey_equalsAFoldOverEachGroup(
       @ForAll("filters") Filter filter,
       @ForAll("fields") String key,
       @ForAll("fields") String field,
@@ -87,53 +88,56 @@ class AggregationProperties {
         collection
             .aggregate(Stage.match(filter), Stage.group(key, fields.toArray(Accumulator[]::new)))
             .toList();
-    List<Document> left = new ArrayList<>(documents.stream().filter(filter::matches).toList());
+    List<Document> remaining = new ArrayList<>(documents.stream().filter(filter::matches).toList());
     for (Document group : groups) {
-      List<Document> own =
-          left.stream().filter(one -> DocumentOrder.equal(at(one, key), at(group, "_id"))).toList();
-      left.removeAll(own);
-      assertThat(group.int64("n")).hasValue(own.size());
-      List<Value> values = own.stream().flatMap(one -> one.get(field).stream()).toList();
-      checkNumbers(group, values);
-      checkEnds(group, values);
+      List<Document> groupMembers =
+          remaining.stream()
+              .filter(one -> DocumentOrder.equal(valueOrNull(one, key), valueOrNull(group, "_id")))
+              .toList();
+      remaining.removeAll(groupMembers);
+      assertThat(group.int64("n")).hasValue(groupMembers.size());
+      List<Value> values = groupMembers.stream().flatMap(one -> one.get(field).stream()).toList();
+      checkSumAndAverage(group, values);
+      checkMinAndMax(group, values);
       if (isOrdered) {
-        assertThat(group.get("first")).contains(at(own.get(0), field));
-        assertThat(group.get("last")).contains(at(own.get(own.size() - 1), field));
+        assertThat(group.get("first")).contains(valueOrNull(groupMembers.get(0), field));
+        assertThat(group.get("last"))
+            .contains(valueOrNull(groupMembers.get(groupMembers.size() - 1), field));
         assertThat(group.list("all")).contains(values);
       }
     }
-    assertThat(left).isEmpty();
+    assertThat(remaining).isEmpty();
   }
 
-  private static void checkNumbers(Document group, List<Value> values) {
+  private static void checkSumAndAverage(Document group, List<Value> values) {
     List<BigDecimal> numbers =
         values.stream().flatMap(one -> TypedValue.number(one).stream()).toList();
     double sum = numbers.stream().reduce(BigDecimal.ZERO, BigDecimal::add).doubleValue();
-    Offset<Double> close = Offset.offset(Math.abs(sum) * 1e-15);
-    assertThat(group.number("sum")).hasValueCloseTo(sum, close);
+    Offset<Double> tolerance = Offset.offset(Math.abs(sum) * 1e-15);
+    assertThat(group.number("sum")).hasValueCloseTo(sum, tolerance);
     if (numbers.isEmpty()) {
       assertThat(group.get("avg")).contains(Value.NULL);
     } else {
-      assertThat(group.number("avg")).hasValueCloseTo(sum / numbers.size(), close);
+      assertThat(group.number("avg")).hasValueCloseTo(sum / numbers.size(), tolerance);
     }
   }
 
-  private static void checkEnds(Document group, List<Value> values) {
-    List<Value> there = values.stream().filter(one -> !one.equals(Value.NULL)).toList();
-    assertThat(at(group, "min"))
+  private static void checkMinAndMax(Document group, List<Value> values) {
+    List<Value> nonNull = values.stream().filter(one -> !one.equals(Value.NULL)).toList();
+    assertThat(valueOrNull(group, "min"))
         .usingComparator(Sort.ofValues())
-        .isEqualTo(there.stream().min(Sort.ofValues()).orElse(Value.NULL));
-    assertThat(at(group, "max"))
+        .isEqualTo(nonNull.stream().min(Sort.ofValues()).orElse(Value.NULL));
+    assertThat(valueOrNull(group, "max"))
         .usingComparator(Sort.ofValues())
-        .isEqualTo(there.stream().max(Sort.ofValues()).orElse(Value.NULL));
+        .isEqualTo(nonNull.stream().max(Sort.ofValues()).orElse(Value.NULL));
   }
 
   private static List<Value> elements(Document document, String field) {
-    return document.list(field).orElse(List.of(at(document, field)));
+    return document.list(field).orElse(List.of(valueOrNull(document, field)));
   }
 
   @Property
-  void lookup_anyFields_isAQueryForEachDocument(
+  void lookup_anyFields_equalsOneQueryPerDocument(
       @ForAll("fields") String local, @ForAll("fields") String foreign) {
     List<Document> expected = new ArrayList<>();
     for (Document document : documents) {
@@ -146,22 +150,22 @@ class AggregationProperties {
   }
 
   @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
-  void sort_withOrWithoutUnwinding_isAPartOfTheSortedList(
+  void sort_withOrWithoutUnwind_returnsASliceOfTheSortedList(
       @ForAll("filters") Filter filter,
       @ForAll Optional<@From("fields") String> unwound,
-      @ForAll("fields") String by) {
+      @ForAll("fields") String sortField) {
     List<Document> rows = new ArrayList<>();
     List<Stage> stages = new ArrayList<>(List.of(Stage.match(filter)));
     unwound.map(Stage::unwind).ifPresent(stages::add);
     for (Document document : documents.stream().filter(filter::matches).toList()) {
       if (unwound.isEmpty()) {
         rows.add(document);
-      } else if (!at(document, unwound.get()).equals(Value.NULL)) {
+      } else if (!valueOrNull(document, unwound.get()).equals(Value.NULL)) {
         elements(document, unwound.get())
             .forEach(one -> rows.add(document.with(unwound.get(), one)));
       }
     }
-    Sort sort = Sort.descending(by);
+    Sort sort = Sort.descending(sortField);
     stages.addAll(List.of(Stage.sort(sort), Stage.skip(2), Stage.limit(5)));
     assertThat(collection.aggregate(stages).toList())
         .isEqualTo(rows.stream().sorted(sort.order().comparator()).skip(2).limit(5).toList());

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the edge cases of aggregation stages and the rejection of invalid stages. */
 class AggregationTest {
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
   private final Database database = node.pleach().createDatabase();
   private final Collection defects = database.createCollection("defects");
 
@@ -30,7 +30,7 @@ class AggregationTest {
 
   private static List<Document> documents(String text) {
     List<Value> all = ((Value.ListValue) Json.parse(json("[" + text + "]"))).values();
-    return all.stream().map(one -> Document.merged((Value.MapValue) one)).toList();
+    return all.stream().map(one -> Document.ofMerged((Value.MapValue) one)).toList();
   }
 
   @ParameterizedTest
@@ -64,8 +64,9 @@ class AggregationTest {
           {'a':1,'b':2} | {'$project':{'_id':'$b'}} | {'_id':2}
           {'a':1,'b':2},{'a':2,'b':1} | {'$sort':{'b':1,'a':1}},{'$limit':1} | {'_id':1,'a':2,'b':1}
           """)
-  void aggregate_example_givesWhatItsStagesMean(String given, String stages, String expected) {
-    List<Document> all = documents(given);
+  void aggregate_examplePipeline_returnsExpectedDocuments(
+      String input, String stages, String expected) {
+    List<Document> all = documents(input);
     defects.insertMany(
         IntStream.range(0, all.size()).mapToObj(i -> all.get(i).with("_id", i)).toList());
     assertThat(defects.aggregate(Stage.parseAll(json("[" + stages + "]"))).toList())
@@ -90,14 +91,14 @@ class AggregationTest {
           {'$project':{'a':0,'b':'$c'}} | cannot mix included and excluded fields
           {'$skip':1,'$limit':1} | a stage must have exactly one field
           """)
-  void aggregate_wrongStage_isRefusedByName(String stage, String message) {
+  void aggregate_invalidStage_throwsAndNamesTheProblem(String stage, String message) {
     assertThatThrownBy(() -> defects.aggregate(Document.parse(json(stage))))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void aggregate_tooManyStages_isRefused() {
+  void aggregate_tooManyStages_throws() {
     assertThatThrownBy(
             () -> defects.aggregate(Collections.nCopies(Stage.STAGES_MAX + 1, Stage.skip(0))))
         .hasMessageContaining("at most 100 stages");
@@ -116,7 +117,7 @@ class AggregationTest {
   }
 
   @Test
-  void aggregate_inATransaction_seesItsWritesOnBothSides() {
+  void aggregate_inATransaction_seesUncommittedWritesInBothCollections() {
     database.createCollection("flats");
     defects.insertOne(Document.of("flat", 1, "cost", 5, "done", false));
     List<Document> expected = documents("{'_id':1,'defects':2,'total':12,'flat':[{'_id':1}]}");
@@ -132,9 +133,9 @@ class AggregationTest {
   @Test
   void lookup_withoutAnIndex_readsTheOtherCollectionOnce() {
     defects.insertMany(IntStream.range(0, 200).mapToObj(i -> Document.of("n", i)).toList());
-    int before = node.scans();
+    int before = node.scanCount();
     assertThat(defects.aggregate(Stage.lookup("defects", "n", "n", "same")).toList()).hasSize(200);
-    assertThat(node.scans() - before).isLessThan(50);
+    assertThat(node.scanCount() - before).isLessThan(50);
     assertThatThrownBy(() -> defects.aggregate(Stage.lookup("none", "n", "n", "same")).toList())
         .isInstanceOf(UnknownCollectionException.class);
   }
@@ -142,15 +143,15 @@ class AggregationTest {
   @Test
   void explain_leadingMatch_usesAnIndexAndSortsOnlyIfOrderMatters() {
     defects.createIndex(Index.ascending("cost"));
-    Stage dear = Stage.match(Filter.gt("cost", 5));
-    assertThat(defects.aggregate(dear, Stage.group(List.of("a.b", "c"))).explain())
+    Stage expensive = Stage.match(Filter.gt("cost", 5));
+    assertThat(defects.aggregate(expensive, Stage.group(List.of("a.b", "c"))).explain())
         .hasToString("reads part of the index on cost, in order");
-    assertThat(defects.aggregate(dear, Stage.groupAll(Accumulator.first("a", "a"))).explain())
+    assertThat(defects.aggregate(expensive, Stage.groupAll(Accumulator.first("a", "a"))).explain())
         .hasToString("reads part of the index on cost, then sorts");
   }
 
   @Test
-  void sort_inALanguage_followsItsRulesBesideAnIndex() {
+  void sort_withLocale_usesTheLocaleCollationEvenIfAnIndexExists() {
     List.of("Zucker", "Äpfel", "birnen")
         .forEach(name -> defects.insertOne(Document.of("name", name)));
     defects.createIndex(Index.ascending("name"));

@@ -34,11 +34,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests storing and reading attachments, and fetching attachments from peers. */
 class AttachmentTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final int PIECE = AttachmentLayout.PIECE_BYTES;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int CHUNK_BYTES = AttachmentLayout.PIECE_BYTES;
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Node alice = new Node(network);
   private final Node bob = new Node(network);
 
@@ -48,7 +48,7 @@ class AttachmentTest {
   void close() {
     alice.close();
     bob.close();
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
   private static byte[] bytes(int length) {
@@ -68,8 +68,8 @@ class AttachmentTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, PIECE - 1, PIECE, PIECE + 1, 20 * PIECE + 7})
-  void whatWasPut_isRead_alsoAfterARestart(int length) throws IOException {
+  @ValueSource(ints = {0, 1, CHUNK_BYTES - 1, CHUNK_BYTES, CHUNK_BYTES + 1, 20 * CHUNK_BYTES + 7})
+  void put_anyLength_isReadableBeforeAndAfterARestart(int length) throws IOException {
     byte[] bytes = bytes(length);
     Attachment attachment = put(alice, bytes);
     assertThat(attachment.length()).isEqualTo(length);
@@ -78,8 +78,8 @@ class AttachmentTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 1, PIECE, PIECE + 1, 20 * PIECE + 7})
-  void whatComesBitByBit_isTheSame(int length) throws IOException {
+  @ValueSource(ints = {0, 1, CHUNK_BYTES, CHUNK_BYTES + 1, 20 * CHUNK_BYTES + 7})
+  void begin_writtenInParts_storesTheSameBytes(int length) throws IOException {
     byte[] bytes = bytes(length);
     AttachmentOutput out = alice.pleach().attachments().begin("image/jpeg");
     for (int at = 0; at < length; at += 10_007) {
@@ -94,18 +94,18 @@ class AttachmentTest {
   /** Above this length, the list of chunk hashes needs more than one chunk. */
   @Test
   @Tag("long")
-  void aLongOne_hasTwoLevelsOfNames() throws IOException {
-    byte[] bytes = bytes(AttachmentLayout.NAMES * PIECE + 1);
+  void put_largeAttachment_usesTwoLevelsOfChunkHashes() throws IOException {
+    byte[] bytes = bytes(AttachmentLayout.NAMES * CHUNK_BYTES + 1);
     assertThat(AttachmentLayout.levels(bytes.length)).isEqualTo(2);
     assertThat(read(alice, put(alice, bytes))).isEqualTo(bytes);
   }
 
   @Test
-  void levels_areAsManyAsNamesNeed() {
-    long full = (long) AttachmentLayout.NAMES * PIECE;
+  void levels_anyLength_returnsTheLevelsNeededForTheChunkHashes() {
+    long full = (long) AttachmentLayout.NAMES * CHUNK_BYTES;
     assertThat(AttachmentLayout.levels(0)).isZero();
-    assertThat(AttachmentLayout.levels(PIECE)).isZero();
-    assertThat(AttachmentLayout.levels(PIECE + 1)).isEqualTo(1);
+    assertThat(AttachmentLayout.levels(CHUNK_BYTES)).isZero();
+    assertThat(AttachmentLayout.levels(CHUNK_BYTES + 1)).isEqualTo(1);
     assertThat(AttachmentLayout.levels(full)).isEqualTo(1);
     assertThat(AttachmentLayout.levels(full + 1)).isEqualTo(2);
     assertThat(AttachmentLayout.levels(Attachments.LENGTH_MAX)).isEqualTo(2);
@@ -113,12 +113,12 @@ class AttachmentTest {
 
   private Collection share(Attachment attachment) {
     Database database = alice.pleach().createDatabase();
-    Collection hers = database.createCollection("todos");
-    hers.insertOne(Document.of("_id", "hedge", "photo", attachment));
-    bob.follow(alice);
-    Collection his = bob.join(database).awaitCollection("todos", PATIENCE);
-    await().until(() -> his.findById("hedge").isPresent());
-    return his;
+    Collection aliceTodos = database.createCollection("todos");
+    aliceTodos.insertOne(Document.of("_id", "hedge", "photo", attachment));
+    bob.replicateWith(alice);
+    Collection bobTodos = bob.join(database).awaitCollection("todos", TIMEOUT);
+    await().until(() -> bobTodos.findById("hedge").isPresent());
+    return bobTodos;
   }
 
   private static Attachment photo(Collection collection) {
@@ -126,22 +126,22 @@ class AttachmentTest {
   }
 
   @Test
-  void fileOfOneDevice_isReadOnTheOther_andStaysThere() throws IOException {
-    byte[] bytes = bytes(40 * PIECE + 5);
+  void open_attachmentOfAPeer_fetchesAndStoresTheBytes() throws IOException {
+    byte[] bytes = bytes(40 * CHUNK_BYTES + 5);
     Path file = Files.write(folder.resolve("hedge.jpg"), bytes);
     Attachment attachment = alice.pleach().attachments().put(file);
     assertThat(attachment.mediaType()).isEqualTo("image/jpeg");
-    Collection his = share(attachment);
-    assertThat(photo(his)).isEqualTo(attachment);
-    assertThat(bob.pleach().attachments().isHere(photo(his))).isFalse();
-    assertThat(read(bob, photo(his))).isEqualTo(bytes);
-    assertThat(bob.pleach().attachments().isHere(photo(his))).isTrue();
+    Collection bobTodos = share(attachment);
+    assertThat(photo(bobTodos)).isEqualTo(attachment);
+    assertThat(bob.pleach().attachments().isHere(photo(bobTodos))).isFalse();
+    assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
+    assertThat(bob.pleach().attachments().isHere(photo(bobTodos))).isTrue();
     network.cut(alice.peerId(), bob.peerId());
-    assertThat(read(bob, photo(his))).isEqualTo(bytes);
+    assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
   }
 
   @Test
-  void photoOfADocument_isSeenByWhoeverReadsIt() throws IOException {
+  void attachmentInADocument_canBeOpenedFromTheDocument() throws IOException {
     Pleach pleach = alice.pleach();
     Collection todos = pleach.createDatabase().createCollection("todos");
     Path file = Files.write(folder.resolve("hedge.jpg"), bytes(100_000));
@@ -158,49 +158,49 @@ class AttachmentTest {
   }
 
   @Test
-  void whatNoPeerHas_isSaidToBeMissing_andReadingGoesOnLater() throws IOException {
-    byte[] bytes = bytes(40 * PIECE);
-    Collection his = share(put(alice, bytes));
-    Attachments there = bob.pleach().attachments();
-    try (InputStream in = there.open(photo(his))) {
-      in.readNBytes(20 * PIECE);
+  void read_noPeerHasTheChunks_reportsThemMissingAndSucceedsLater() throws IOException {
+    byte[] bytes = bytes(40 * CHUNK_BYTES);
+    Collection bobTodos = share(put(alice, bytes));
+    Attachments bobAttachments = bob.pleach().attachments();
+    try (InputStream in = bobAttachments.open(photo(bobTodos))) {
+      in.readNBytes(20 * CHUNK_BYTES);
     }
     try (Node carol = new Node(network)) {
       carol.join(bob.pleach().databases().get(0));
-      bob.follow(carol);
+      bob.replicateWith(carol);
       network.cut(alice.peerId(), bob.peerId());
-      assertThatThrownBy(() -> read(bob, photo(his)))
+      assertThatThrownBy(() -> read(bob, photo(bobTodos)))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("image/jpeg, 2580480 bytes")
           .hasMessageContaining("none of the connected peers");
     }
-    assertThat(there.isHere(photo(his))).isFalse();
+    assertThat(bobAttachments.isHere(photo(bobTodos))).isFalse();
     network.mend(alice.peerId(), bob.peerId());
-    bob.follow(alice);
-    assertThat(read(bob, photo(his))).isEqualTo(bytes);
+    bob.replicateWith(alice);
+    assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
   }
 
   @Test
   @Tag("long")
-  void whileNobodyWaits_allOfItIsBrought_orWhatIsMissingIsSaid() throws IOException {
-    byte[] bytes = bytes(40 * PIECE + 5);
-    Collection his = share(put(alice, bytes));
-    Attachments there = bob.pleach().attachments();
+  void fetchAsync_fetchesAllChunksOrReportsTheMissingAttachment() throws IOException {
+    byte[] bytes = bytes(40 * CHUNK_BYTES + 5);
+    Collection bobTodos = share(put(alice, bytes));
+    Attachments bobAttachments = bob.pleach().attachments();
     network.cut(alice.peerId(), bob.peerId());
-    assertThat(there.fetchAsync(photo(his)).toCompletableFuture())
-        .failsWithin(PATIENCE)
+    assertThat(bobAttachments.fetchAsync(photo(bobTodos)).toCompletableFuture())
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(IOException.class)
         .withMessageContaining("image/jpeg, 2580485 bytes");
     network.mend(alice.peerId(), bob.peerId());
-    bob.follow(alice);
-    there.fetchAsync(photo(his)).toCompletableFuture().join();
-    assertThat(there.isHere(photo(his))).isTrue();
+    bob.replicateWith(alice);
+    bobAttachments.fetchAsync(photo(bobTodos)).toCompletableFuture().join();
+    assertThat(bobAttachments.isHere(photo(bobTodos))).isTrue();
     network.cut(alice.peerId(), bob.peerId());
-    assertThat(read(bob, photo(his))).isEqualTo(bytes);
+    assertThat(read(bob, photo(bobTodos))).isEqualTo(bytes);
   }
 
-  private static Store refusing(Store store, AtomicBoolean isFull) {
+  private static Store failingWhenFull(Store store, AtomicBoolean isFull) {
     return (Store)
         Proxy.newProxyInstance(
             Store.class.getClassLoader(),
@@ -214,13 +214,13 @@ class AttachmentTest {
   }
 
   @Test
-  void whereThereIsNoRoom_readingGoesOn_andFetchingSaysSo() throws IOException {
-    byte[] bytes = bytes(20 * PIECE);
+  void diskFull_readSucceedsAndFetchThrows() throws IOException {
+    byte[] bytes = bytes(20 * CHUNK_BYTES);
     Attachment photo = put(alice, bytes);
     AtomicBoolean isFull = new AtomicBoolean();
     KeyStore keys = InMemKeyStore.create();
     PleachOptions options =
-        PleachOptions.builder(refusing(InMemStore.create(), isFull), keys)
+        PleachOptions.builder(failingWhenFull(InMemStore.create(), isFull), keys)
             .transport(network.transport(new PeerId(keys.peerKey().publicKey())))
             .build();
     try (Pleach carol = Pleach.open(options)) {
@@ -244,40 +244,40 @@ class AttachmentTest {
   }
 
   @Test
-  void deviceThatIsToHaveEverything_bringsThemByItself() throws IOException {
-    Attachment first = put(alice, bytes(3 * PIECE));
+  void keepsAttachments_enabled_fetchesAttachmentsAutomatically() throws IOException {
+    Attachment first = put(alice, bytes(3 * CHUNK_BYTES));
     share(first);
-    Attachments there = bob.restartKeepingAttachments().pleach().attachments();
-    await().until(() -> there.isHere(first));
-    Attachment second = put(alice, bytes(PIECE));
+    Attachments bobAttachments = bob.restartStoringAttachments().pleach().attachments();
+    await().until(() -> bobAttachments.isHere(first));
+    Attachment second = put(alice, bytes(CHUNK_BYTES));
     alice
         .pleach()
         .databases()
         .get(0)
         .collection("todos")
         .updateOne(Filter.eq("_id", "hedge"), Update.push("more", Document.of("photo", second)));
-    await().until(() -> there.isHere(second));
+    await().until(() -> bobAttachments.isHere(second));
   }
 
   @Test
-  void thereIsNoRoomToSpare_attachmentsWait_andThoseThatAreReadCome() throws Exception {
-    Attachment photo = put(alice, bytes(40 * PIECE));
+  void lowDiskSpace_pausesPrefetchingButFetchesOnRead() throws Exception {
+    Attachment photo = put(alice, bytes(40 * CHUNK_BYTES));
     share(photo);
-    CountDownLatch isAsked = new CountDownLatch(2);
-    bob.restartKeepingAttachmentsWhile(
+    CountDownLatch spaceChecks = new CountDownLatch(2);
+    bob.restartStoringAttachmentsWhile(
         () -> {
-          isAsked.countDown();
-          return isAsked.getCount() > 0; // allows only part of the attachment
+          spaceChecks.countDown();
+          return spaceChecks.getCount() > 0; // allows only part of the attachment
         });
-    Attachments there = bob.pleach().attachments();
-    assertThat(isAsked.await(2, TimeUnit.MINUTES)).isTrue();
-    assertThat(there.isHere(photo)).isFalse();
-    assertThat(read(bob, photo)).isEqualTo(bytes(40 * PIECE));
-    assertThat(there.isHere(photo)).isTrue();
+    Attachments bobAttachments = bob.pleach().attachments();
+    assertThat(spaceChecks.await(2, TimeUnit.MINUTES)).isTrue();
+    assertThat(bobAttachments.isHere(photo)).isFalse();
+    assertThat(read(bob, photo)).isEqualTo(bytes(40 * CHUNK_BYTES));
+    assertThat(bobAttachments.isHere(photo)).isTrue();
   }
 
   @Test
-  void attachment_comesAsJson_andGoesBack() throws IOException {
+  void attachment_roundTripsThroughJson() throws IOException {
     Document document = Document.of("_id", 1, "photo", put(alice, bytes(9)));
     assertThat(Document.parse(document.toJson())).isEqualTo(document);
     assertThatThrownBy(() -> Document.parse("{\"photo\": {\"$attachment\": 1}}"))

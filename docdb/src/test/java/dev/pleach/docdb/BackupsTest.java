@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests backups and exported documents, using two nodes that never connect to each other. */
 class BackupsTest {
   @TempDir private Path folder;
-  private final Node one = Node.alone();
-  private final Node two = Node.alone();
+  private final Node one = Node.isolated();
+  private final Node two = Node.isolated();
   private final Pleach pleach = one.pleach();
   private final Pleach other = two.pleach();
 
@@ -37,13 +37,13 @@ class BackupsTest {
     two.close();
   }
 
-  private Database create(boolean isClosed) {
-    Database database = isClosed ? pleach.createClosedDatabase("Ann") : pleach.createDatabase();
+  private Database create(boolean isPrivate) {
+    Database database = isPrivate ? pleach.createClosedDatabase("Ann") : pleach.createDatabase();
     database.createCollection("todos").insertOne(Document.of("_id", "hedge").with("n", 0));
     return database;
   }
 
-  private Database restored(Database database) throws IOException {
+  private Database backUpAndRestore(Database database) throws IOException {
     Path file = folder.resolve("backup.car");
     database.backup(file);
     Database restored = other.restore(file).databases().get(0);
@@ -52,26 +52,28 @@ class BackupsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void backup_bringsAttachments_andMergesIntoWhatIsOpen(boolean isClosed) throws Exception {
-    Database database = create(isClosed);
+  void restore_includesAttachmentsAndMergesIntoAnExistingDatabase(boolean isPrivate)
+      throws Exception {
+    Database database = create(isPrivate);
     Collection todos = database.collection("todos");
     byte[] bytes = new byte[200_000];
     Attachment photo = pleach.attachments().put(new ByteArrayInputStream(bytes), "image/png");
-    Attachment foreign = pleach.attachments().put(new ByteArrayInputStream(bytes), "image/png");
+    Attachment unreferenced =
+        pleach.attachments().put(new ByteArrayInputStream(bytes), "image/png");
     todos.updateOne(Filter.all(), Update.set("photo", photo));
 
-    Collection theirs = restored(database).collection("todos");
+    Collection otherCollection = backUpAndRestore(database).collection("todos");
     assertThat(other.attachments().open(photo)).hasBinaryContent(bytes);
-    assertThat(other.attachments().isHere(foreign)).isFalse();
-    theirs.updateOne(Filter.all(), Update.inc("n", 1));
-    BlockingQueue<ChangeEvent> seen = new LinkedBlockingQueue<>();
-    theirs.watch(seen::add);
+    assertThat(other.attachments().isHere(unreferenced)).isFalse();
+    otherCollection.updateOne(Filter.all(), Update.inc("n", 1));
+    BlockingQueue<ChangeEvent> events = new LinkedBlockingQueue<>();
+    otherCollection.watch(events::add);
     todos.updateOne(Filter.all(), Update.inc("n", 2));
     database.createCollection("later").insertOne(Document.of("_id", "x"));
 
-    assertThat(restored(database).collection("later").countDocuments()).isEqualTo(1);
-    assertThat(theirs.countDocuments(Filter.eq("n", 3))).isEqualTo(1);
-    assertThat(seen.poll(30, TimeUnit.SECONDS)).isNotNull();
+    assertThat(backUpAndRestore(database).collection("later").countDocuments()).isEqualTo(1);
+    assertThat(otherCollection.countDocuments(Filter.eq("n", 3))).isEqualTo(1);
+    assertThat(events.poll(30, TimeUnit.SECONDS)).isNotNull();
     assertThat(other.restore(folder.resolve("backup.car")).added()).isZero();
     assertThat(folder.toFile().list()).containsExactly("backup.car");
   }
@@ -82,19 +84,19 @@ class BackupsTest {
    */
   @Test
   @Tag("long")
-  void backup_whileSomebodyWrites_isOfOneMoment() throws IOException {
+  void backup_duringWrites_isAConsistentSnapshot() throws IOException {
     Database database = pleach.createDatabase();
     Collection accounts = database.createCollection("accounts");
-    String filling = "x".repeat(24_000);
+    String padding = "x".repeat(24_000);
     accounts.insertMany(
         IntStream.range(0, 400)
-            .mapToObj(i -> Document.of("_id", i).with("n", 0).with("text", filling))
+            .mapToObj(i -> Document.of("_id", i).with("n", 0).with("text", padding))
             .toList());
-    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicBoolean isFinished = new AtomicBoolean();
     CompletableFuture<Void> writer =
         CompletableFuture.runAsync(
             () -> {
-              for (int i = 0; !isOver.get(); i++) {
+              for (int i = 0; !isFinished.get(); i++) {
                 int from = i % 399;
                 database.commit(
                     tx -> {
@@ -109,7 +111,7 @@ class BackupsTest {
     try {
       database.backup(out);
     } finally {
-      isOver.set(true);
+      isFinished.set(true);
       writer.join();
     }
     other.restore(new ByteArrayInputStream(out.toByteArray()));
@@ -127,7 +129,7 @@ class BackupsTest {
    * passed.
    */
   @Test
-  void backup_whileHistoriesAreForgotten_missesNoDocument_andHasALongOneWhole() throws IOException {
+  void backup_duringHistoryPurges_containsAllDocumentsAndACompleteLongHistory() throws IOException {
     Database database = create(true);
     Collection todos = database.collection("todos");
     IntStream.range(0, 700)
@@ -136,18 +138,18 @@ class BackupsTest {
         .toList()
         .forEach(done -> done.toCompletableFuture().join());
     todos.insertMany(IntStream.range(0, 200).mapToObj(i -> Document.of("_id", i)).toList());
-    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicBoolean isFinished = new AtomicBoolean();
     CompletableFuture<Void> writer =
         CompletableFuture.runAsync(
             () -> {
-              for (int i = 0; i < 200 && !isOver.get(); i++) {
+              for (int i = 0; i < 200 && !isFinished.get(); i++) {
                 todos.forgetHistory(Filter.eq("_id", i));
               }
             });
     try {
       database.backup(folder.resolve("backup.car"));
     } finally {
-      isOver.set(true);
+      isFinished.set(true);
       writer.join();
     }
     Database restored = other.restore(folder.resolve("backup.car")).databases().get(0);
@@ -155,7 +157,7 @@ class BackupsTest {
   }
 
   @Test
-  void restoring_bringsADroppedCollection_andNothingThatWasErased() throws IOException {
+  void restore_restoresAnEvictedCollectionButNoErasedDocument() throws IOException {
     Database database = create(false);
     database.collection("todos").insertOne(Document.of("_id", "secret"));
     Path file = folder.resolve("all.car");
@@ -169,51 +171,52 @@ class BackupsTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void savedDocuments_mergeInAnyOrder_andTwice(boolean isClosed) throws IOException {
-    Database database = create(isClosed);
+  void importDocument_inAnyOrderOrTwice_converges(boolean isPrivate) throws IOException {
+    Database database = create(isPrivate);
     Collection todos = database.collection("todos");
-    Collection theirTodos = restored(database).collection("todos");
-    byte[] early = todos.save("hedge");
+    Collection otherTodos = backUpAndRestore(database).collection("todos");
+    byte[] earlierExport = todos.save("hedge");
     todos.updateOne(Filter.all(), Update.inc("n", 1));
-    theirTodos.updateOne(Filter.all(), Update.inc("n", 2));
+    otherTodos.updateOne(Filter.all(), Update.inc("n", 2));
 
     byte[] bytes = todos.save("hedge");
-    theirTodos.merge(bytes);
+    otherTodos.merge(bytes);
 
-    assertThat(theirTodos.merge(early)).isFalse();
-    assertThat(theirTodos.merge(bytes)).isFalse();
-    assertThat(todos.merge(theirTodos.save("hedge"))).isTrue();
+    assertThat(otherTodos.merge(earlierExport)).isFalse();
+    assertThat(otherTodos.merge(bytes)).isFalse();
+    assertThat(todos.merge(otherTodos.save("hedge"))).isTrue();
     assertThat(todos.find(Filter.eq("n", 3)).toList())
         .hasSize(1)
-        .isEqualTo(theirTodos.find().toList());
+        .isEqualTo(otherTodos.find().toList());
 
     todos.forgetHistory(Filter.all());
     todos.updateOne(Filter.all(), Update.inc("n", 4));
-    theirTodos.merge(todos.save("hedge"));
-    assertThat(theirTodos.find().toList()).isEqualTo(todos.find().toList());
+    otherTodos.merge(todos.save("hedge"));
+    assertThat(otherTodos.find().toList()).isEqualTo(todos.find().toList());
   }
 
   @Test
-  void bytesThatAreForeignOrDamaged_areRefused() {
+  void importDocument_corruptOrFromAnotherCollection_throws() {
     Database database = create(false);
     byte[] bytes = database.collection("todos").save("hedge");
-    for (Collection wrong :
+    for (Collection wrongCollection :
         List.of(
             database.createCollection("notes"), other.createDatabase().createCollection("todos"))) {
-      assertThatThrownBy(() -> wrong.merge(bytes))
+      assertThatThrownBy(() -> wrongCollection.merge(bytes))
           .isInstanceOf(InvalidArchiveException.class)
           .hasMessageContaining("the collection that exported them");
     }
-    Collection theirs = other.joinDatabase(database.id()).createCollection("todos");
+    Collection otherCollection = other.joinDatabase(database.id()).createCollection("todos");
     for (int at = 0; at < bytes.length; at++) {
       byte[] changed = bytes.clone();
       changed[at] ^= 1;
-      for (byte[] damaged : List.of(changed, Arrays.copyOf(bytes, at))) {
-        assertThatThrownBy(() -> theirs.merge(damaged)).isInstanceOf(InvalidArchiveException.class);
+      for (byte[] corrupt : List.of(changed, Arrays.copyOf(bytes, at))) {
+        assertThatThrownBy(() -> otherCollection.merge(corrupt))
+            .isInstanceOf(InvalidArchiveException.class);
       }
     }
-    assertThat(theirs.countDocuments()).isZero();
-    assertThat(theirs.merge(bytes)).isTrue();
-    assertThatThrownBy(() -> theirs.save("none")).hasMessageContaining("no document");
+    assertThat(otherCollection.countDocuments()).isZero();
+    assertThat(otherCollection.merge(bytes)).isTrue();
+    assertThatThrownBy(() -> otherCollection.save("none")).hasMessageContaining("no document");
   }
 }

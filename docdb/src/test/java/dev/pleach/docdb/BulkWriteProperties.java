@@ -18,9 +18,9 @@ import net.jqwik.api.lifecycle.AfterContainer;
  * time, whichever write fails.
  */
 class BulkWriteProperties {
-  private static final Node NODE = Node.alone();
+  private static final Node NODE = Node.isolated();
   private static final Database DATABASE = NODE.pleach().createDatabase();
-  private static int collections;
+  private static int collectionCount;
 
   @AfterContainer
   static void close() {
@@ -52,10 +52,10 @@ class BulkWriteProperties {
    * The counts that result from a list of writes, and the index of the failed write, or -1 if no
    * write failed.
    */
-  private record Told(
+  private record Outcome(
       long inserted, long upserted, long matched, long modified, long deleted, int failed) {
-    Told and(Told next) {
-      return new Told(
+    Outcome plus(Outcome next) {
+      return new Outcome(
           inserted + next.inserted,
           upserted + next.upserted,
           matched + next.matched,
@@ -65,16 +65,16 @@ class BulkWriteProperties {
     }
   }
 
-  private static Told told(Collection collection, List<WriteModel> writes) {
+  private static Outcome outcomeOf(Collection collection, List<WriteModel> writes) {
     try {
-      return told(collection.bulkWrite(writes), -1);
+      return outcomeOf(collection.bulkWrite(writes), -1);
     } catch (BulkWriteException e) {
-      return told(e.result(), e.failures().firstKey());
+      return outcomeOf(e.result(), e.failures().firstKey());
     }
   }
 
-  private static Told told(BulkWriteResult result, int failed) {
-    return new Told(
+  private static Outcome outcomeOf(BulkWriteResult result, int failed) {
+    return new Outcome(
         result.insertedCount(),
         result.upsertedIds().size(),
         result.matchedCount(),
@@ -84,18 +84,18 @@ class BulkWriteProperties {
   }
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-  void bulkWrite_anyWrites_doWhatTheyDoOneByOne(@ForAll("writes") List<WriteModel> writes) {
-    Collection together = DATABASE.createCollection("together " + collections);
-    Collection single = DATABASE.createCollection("single " + collections++);
-    Told expected = new Told(0, 0, 0, 0, 0, -1);
+  void bulkWrite_anyWrites_equalsWritingOneAtATime(@ForAll("writes") List<WriteModel> writes) {
+    Collection batched = DATABASE.createCollection("together " + collectionCount);
+    Collection single = DATABASE.createCollection("single " + collectionCount++);
+    Outcome expected = new Outcome(0, 0, 0, 0, 0, -1);
     for (int i = 0; i < writes.size() && expected.failed() < 0; i++) {
-      Told one = told(single, writes.subList(i, i + 1));
-      expected = expected.and(one);
+      Outcome one = outcomeOf(single, writes.subList(i, i + 1));
+      expected = expected.plus(one);
       if (one.failed() == 0) {
-        expected = expected.and(new Told(0, 0, 0, 0, 0, i));
+        expected = expected.plus(new Outcome(0, 0, 0, 0, 0, i));
       }
     }
-    assertThat(told(together, writes)).isEqualTo(expected);
-    assertThat(together.find().toList()).isEqualTo(single.find().toList());
+    assertThat(outcomeOf(batched, writes)).isEqualTo(expected);
+    assertThat(batched.find().toList()).isEqualTo(single.find().toList());
   }
 }

@@ -17,81 +17,82 @@ import org.junit.jupiter.api.Test;
  * Tests that the collection limit rejects new collections and never hides an existing collection.
  */
 class CollectionLimitTest {
-  private static final List<String> MINE = List.of("m", "n");
+  private static final List<String> LOCAL_NAMES = List.of("m", "n");
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
-  private final Node alice = new Node(network).restartWithRoomFor(MINE.size());
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
+  private final Node alice = new Node(network).restartWithCollectionLimit(LOCAL_NAMES.size());
   private DatabaseId id;
 
   @BeforeEach
-  void fill() {
+  void createCollections() {
     id = alice.pleach().createDatabase().id();
-    MINE.forEach(name -> mine().createCollection(name).insertOne(Document.of("_id", name)));
+    LOCAL_NAMES.forEach(
+        name -> database().createCollection(name).insertOne(Document.of("_id", name)));
   }
 
   @AfterEach
   void close() {
     alice.close();
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
-  private Database mine() {
+  private Database database() {
     return alice.database(id);
   }
 
-  private void assertMineAreHere() {
-    assertThat(mine().collectionNames()).isEqualTo(MINE);
-    MINE.forEach(name -> assertThat(mine().collection(name).findById(name)).isPresent());
+  private void assertLocalCollectionsExist() {
+    assertThat(database().collectionNames()).isEqualTo(LOCAL_NAMES);
+    LOCAL_NAMES.forEach(name -> assertThat(database().collection(name).findById(name)).isPresent());
   }
 
-  private int scopes() {
+  private int scopeCount() {
     return alice.pleach().replica().scopes().toCompletableFuture().join().size();
   }
 
   @Test
-  void createCollection_withoutRoom_leavesNothingBehind() {
-    int scopes = scopes();
+  void createCollection_atTheLimit_throwsAndStoresNothing() {
+    int scopes = scopeCount();
     for (int i = 0; i < 8; i++) {
       String name = "new" + i;
-      assertThatThrownBy(() -> mine().createCollection(name))
+      assertThatThrownBy(() -> database().createCollection(name))
           .isInstanceOf(IllegalStateException.class)
           .hasMessageContaining("limit is 2")
           .hasMessageContaining(name);
     }
-    for (int starts = 0; starts < 2; starts++) {
-      assertMineAreHere();
-      assertThat(mine().collectionsLeftOut()).isEmpty();
-      assertThat(scopes()).isEqualTo(scopes);
+    for (int restarts = 0; restarts < 2; restarts++) {
+      assertLocalCollectionsExist();
+      assertThat(database().collectionsLeftOut()).isEmpty();
+      assertThat(scopeCount()).isEqualTo(scopes);
       alice.restart();
     }
   }
 
   @Test
-  void collectionsOfAPeer_withoutRoom_areNamedAndDisplaceNone() {
-    List<String> theirs = List.of("a", "b", "c", "d", "x", "y", "z");
+  void peerCollections_overTheLimit_areListedAndEvictNoCollection() {
+    List<String> peerNames = List.of("a", "b", "c", "d", "x", "y", "z");
     try (Node bob = new Node(network)) {
-      Database joined = bob.join(mine());
-      theirs.forEach(joined::createCollection);
-      alice.follow(bob);
-      await().until(() -> mine().collectionsLeftOut().size() == theirs.size());
+      Database joined = bob.join(database());
+      peerNames.forEach(joined::createCollection);
+      alice.replicateWith(bob);
+      await().until(() -> database().collectionsLeftOut().size() == peerNames.size());
     }
-    for (int starts = 0; starts < 2; starts++) {
-      assertMineAreHere();
-      assertThat(mine().collectionsLeftOut()).isEqualTo(theirs);
+    for (int restarts = 0; restarts < 2; restarts++) {
+      assertLocalCollectionsExist();
+      assertThat(database().collectionsLeftOut()).isEqualTo(peerNames);
       alice.restart();
     }
-    mine().dropCollection("m");
-    assertThat(mine().createCollection("x").find().toList()).isEmpty();
-    assertThat(mine().collectionNames()).containsExactly("n", "x");
-    assertThat(mine().collectionsLeftOut()).isEqualTo(List.of("a", "b", "c", "d", "y", "z"));
+    database().dropCollection("m");
+    assertThat(database().createCollection("x").find().toList()).isEmpty();
+    assertThat(database().collectionNames()).containsExactly("n", "x");
+    assertThat(database().collectionsLeftOut()).isEqualTo(List.of("a", "b", "c", "d", "y", "z"));
   }
 
   @Test
-  void restart_withLessRoom_keepsWhatWasJoined() {
-    alice.restartWithRoomFor(1);
-    assertMineAreHere();
-    assertThatThrownBy(() -> mine().createCollection("a")).hasMessageContaining("limit is 1");
-    assertThat(mine().createCollection("m").findById("m")).isPresent();
+  void restart_withALowerLimit_retainsExistingCollections() {
+    alice.restartWithCollectionLimit(1);
+    assertLocalCollectionsExist();
+    assertThatThrownBy(() -> database().createCollection("a")).hasMessageContaining("limit is 1");
+    assertThat(database().createCollection("m").findById("m")).isPresent();
   }
 }

@@ -39,17 +39,17 @@ class CollectionSchemaTest {
     return Document.of("_id", "anna", "name", "Anna", "age", 31);
   }
 
-  private static void refused(Runnable write, String message) {
+  private static void assertRejected(Runnable write, String message) {
     assertThatThrownBy(write::run)
         .isInstanceOf(InvalidDocumentException.class)
         .hasMessageContaining(message);
   }
 
   @Test
-  void setSchema_asTheDocumentsShowIt() {
-    try (Node node = Node.alone()) {
+  void setSchema_documentationExample_rejectsTheInsert() {
+    try (Node node = Node.isolated()) {
       Collection people = node.pleach().createDatabase().createCollection("people");
-      refused(() -> insertAfterSetSchema(people), "'age': expected at least 0, got -3");
+      assertRejected(() -> insertAfterSetSchema(people), "'age': expected at least 0, got -3");
     }
   }
 
@@ -71,25 +71,25 @@ class CollectionSchemaTest {
   }
 
   @Test
-  void write_thatDoesNotFit_isRefusedWhole() {
-    try (Node node = Node.alone()) {
+  void write_violatingTheSchema_isRejectedEntirely() {
+    try (Node node = Node.isolated()) {
       Collection people = node.pleach().createDatabase().createCollection("people");
       people.setSchema(PERSON);
       assertThat(people.schema()).isEqualTo(PERSON);
       people.insertOne(anna());
-      refused(
+      assertRejected(
           () -> people.insertOne(Document.of("_id", "bob", "age", -1)),
           "document \"bob\" would violate the schema of collection 'people': 'name': expected a"
               + " value, got nothing; 'age': expected at least 0, got -1");
-      refused(
+      assertRejected(
           () -> people.insertMany(List.of(Document.of("name", "C"), Document.of("nam", "D"))),
           "'nam'");
       Filter isAnna = Filter.eq("_id", "anna");
-      refused(() -> people.updateOne(isAnna, Update.inc("age", -40)), "got -9");
-      refused(() -> people.updateMany(Filter.all(), Update.unset("name")), "'name'");
-      refused(() -> people.replaceOne(isAnna, Document.of("age", 1)), "'name'");
-      refused(() -> people.findOneAndUpdate(isAnna, Update.set("email", "a@b")), "'email'");
-      refused(
+      assertRejected(() -> people.updateOne(isAnna, Update.inc("age", -40)), "got -9");
+      assertRejected(() -> people.updateMany(Filter.all(), Update.unset("name")), "'name'");
+      assertRejected(() -> people.replaceOne(isAnna, Document.of("age", 1)), "'name'");
+      assertRejected(() -> people.findOneAndUpdate(isAnna, Update.set("email", "a@b")), "'email'");
+      assertRejected(
           () ->
               people.updateOne(
                   Filter.eq("_id", "eve"), Update.set("age", 1), UpdateOptions.upsert()),
@@ -101,21 +101,21 @@ class CollectionSchemaTest {
   }
 
   @Test
-  void insertMany_ofSeveralCommits_isRefusedBeforeTheFirst() {
-    try (Node node = Node.alone()) {
+  void insertMany_spanningSeveralCommits_isValidatedBeforeTheFirstCommit() {
+    try (Node node = Node.isolated()) {
       Collection people = node.pleach().createDatabase().createCollection("people");
       people.setSchema(PERSON);
       List<Document> many =
           new ArrayList<>(Collections.nCopies(300, Document.of("name", "x".repeat(250_000))));
       many.add(Document.of("age", 1));
-      refused(() -> people.insertMany(many), "'name': expected a value, got nothing");
+      assertRejected(() -> people.insertMany(many), "'name': expected a value, got nothing");
       assertThat(people.countDocuments()).isZero();
     }
   }
 
   @Test
-  void bulkWrite_saysWhichDoesNotFit() {
-    try (Node node = Node.alone()) {
+  void bulkWrite_schemaViolation_reportsTheViolation() {
+    try (Node node = Node.isolated()) {
       Collection people = node.pleach().createDatabase().createCollection("people");
       people.setSchema(PERSON);
       assertThatThrownBy(
@@ -131,8 +131,8 @@ class CollectionSchemaTest {
   }
 
   @Test
-  void setSchema_listsWhatIsThereAlready_andLetsTheRestOfItChange() {
-    try (Node node = Node.alone()) {
+  void setSchema_existingViolations_areListedAndOtherFieldsStayEditable() {
+    try (Node node = Node.isolated()) {
       Collection people = node.pleach().createDatabase().createCollection("people");
       Document old =
           Document.of("_id", "old", "name", "O", "notes", List.of("a", "b")).with("age", -1);
@@ -146,15 +146,15 @@ class CollectionSchemaTest {
                   "'age': expected at least 0, got -1; 'notes': expected nothing, got [\"a\",\"b\"]"));
       Filter isOld = Filter.eq("_id", "old");
       people.updateOne(isOld, Update.set("name", "P"));
-      refused(() -> people.updateOne(isOld, Update.set("age", -2)), "got -2");
+      assertRejected(() -> people.updateOne(isOld, Update.set("age", -2)), "got -2");
       people.updateOne(isOld, Update.combine(Update.unset("notes"), Update.set("age", 2)));
       assertThat(people.misfits()).isEmpty();
     }
   }
 
   @Test
-  void setSchema_again_takesThePlaceOfTheFormer() {
-    try (Node node = Node.alone()) {
+  void setSchema_calledAgain_replacesThePreviousSchema() {
+    try (Node node = Node.isolated()) {
       Collection people = node.pleach().createDatabase().createCollection("people");
       people.insertOne(anna());
       people.setSchema(Document.parse("{\"required\": [\"email\"]}"));
@@ -163,7 +163,7 @@ class CollectionSchemaTest {
       assertThat(people.misfits()).extracting(Misfit::reason).first().asString().contains("phone");
       assertThatThrownBy(() -> people.setSchema(Document.of("typ", "object")))
           .isInstanceOf(InvalidQueryException.class);
-      refused(() -> people.insertOne(Document.of("a", 1)), "phone");
+      assertRejected(() -> people.insertOne(Document.of("a", 1)), "phone");
       people.setSchema(Document.EMPTY);
       assertThat(people.misfits()).isEmpty();
       assertThat(people.schema()).isEqualTo(Document.EMPTY);
@@ -172,8 +172,8 @@ class CollectionSchemaTest {
   }
 
   @Test
-  void schema_isThereAfterARestart_andGoesWithItsCollection() {
-    try (Node node = Node.alone()) {
+  void schema_survivesARestartAndIsRemovedWithItsCollection() {
+    try (Node node = Node.isolated()) {
       Database database = node.pleach().createDatabase();
       Collection people = database.createCollection("people");
       people.insertOne(Document.of("_id", 1));
@@ -184,7 +184,7 @@ class CollectionSchemaTest {
       assertThat(people.schema()).isEqualTo(PERSON);
       assertThat(people.misfits()).extracting(Misfit::id).containsExactly(Value.of(1L));
       Collection reopened = people;
-      refused(() -> reopened.insertOne(Document.of("a", 1)), "'a'");
+      assertRejected(() -> reopened.insertOne(Document.of("a", 1)), "'a'");
       database.dropCollection("people");
       people = database.createCollection("people");
       assertThat(people.schema()).isEqualTo(Document.EMPTY);
@@ -197,30 +197,32 @@ class CollectionSchemaTest {
    * results.
    */
   @Test
-  void peers_withoutTheSchema_loseNothing() {
-    try (Pair pair = new Pair()) {
-      pair.hers().setSchema(PERSON);
-      pair.hers().insertOne(anna());
-      pair.his().insertOne(Document.of("_id", "bob", "nick", "B"));
-      pair.meet(); // also asserts that both peers have equal data
-      assertThat(pair.hers().countDocuments()).isEqualTo(2);
-      assertThat(pair.his().schema()).isEqualTo(Document.EMPTY);
-      assertThat(pair.hers().misfits()).extracting(Misfit::id).containsExactly(Value.of("bob"));
-      pair.his()
+  void sync_withAPeerWithoutTheSchema_losesNoData() {
+    try (NodePair pair = new NodePair()) {
+      pair.aliceCollection().setSchema(PERSON);
+      pair.aliceCollection().insertOne(anna());
+      pair.bobCollection().insertOne(Document.of("_id", "bob", "nick", "B"));
+      pair.sync(); // also asserts that both peers have equal data
+      assertThat(pair.aliceCollection().countDocuments()).isEqualTo(2);
+      assertThat(pair.bobCollection().schema()).isEqualTo(Document.EMPTY);
+      assertThat(pair.aliceCollection().misfits())
+          .extracting(Misfit::id)
+          .containsExactly(Value.of("bob"));
+      pair.bobCollection()
           .updateOne(
               Filter.eq("_id", "bob"),
               Update.combine(Update.unset("nick"), Update.set("name", "B")));
-      pair.his().updateOne(Filter.eq("_id", "anna"), Update.set("age", "old"));
-      pair.hers().updateOne(Filter.eq("_id", "anna"), Update.set("born", "1995-01-31"));
-      pair.meet();
-      assertThat(pair.hers().misfits())
+      pair.bobCollection().updateOne(Filter.eq("_id", "anna"), Update.set("age", "old"));
+      pair.aliceCollection().updateOne(Filter.eq("_id", "anna"), Update.set("born", "1995-01-31"));
+      pair.sync();
+      assertThat(pair.aliceCollection().misfits())
           .containsExactly(
               new Misfit(Value.of("anna"), "'age': expected type integer, got \"old\""));
     }
   }
 
   @Test
-  void schema_overRocksDb_isThereAfterARestart(@TempDir Path directory) {
+  void schema_onRocksDb_survivesARestart(@TempDir Path directory) {
     KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
     try (Store store = RocksStores.open(RocksStoreOptions.of(directory));
         Pleach pleach = Pleach.open(PleachOptions.builder(store, keys).build())) {
@@ -232,7 +234,7 @@ class CollectionSchemaTest {
         Pleach pleach = Pleach.open(PleachOptions.builder(store, keys).build())) {
       Collection people = pleach.databases().get(0).collection("people");
       assertThat(people.misfits()).extracting(Misfit::id).containsExactly(Value.of(1L));
-      refused(() -> people.insertOne(Document.of("a", 1)), "'a'");
+      assertRejected(() -> people.insertOne(Document.of("a", 1)), "'a'");
     }
   }
 }

@@ -28,7 +28,7 @@ class CollectionTest {
 
   @BeforeEach
   void open() {
-    node = Node.alone();
+    node = Node.isolated();
     database = node.pleach().createDatabase();
     todos = database.createCollection("todos");
   }
@@ -39,7 +39,7 @@ class CollectionTest {
   }
 
   @Test
-  void insertOne_withoutId_makesOne() {
+  void insertOne_withoutId_generatesAnId() {
     InsertOneResult first = todos.insertOne(json("{'title':'milk'}"));
     InsertOneResult second = todos.insertOne(json("{'title':'milk'}"));
     assertThat(first.insertedId()).isNotEqualTo(second.insertedId());
@@ -50,7 +50,7 @@ class CollectionTest {
   }
 
   @Test
-  void insertOne_anyKindOfId_isFoundByIt() {
+  void insertOne_anyIdType_isFoundById() {
     byte[] bytes = {1, 2};
     List<Object> ids = List.of("x", 7, bytes, -1L);
     ids.forEach(id -> todos.insertOne(Document.of("_id", id)));
@@ -61,7 +61,7 @@ class CollectionTest {
   }
 
   @Test
-  void insertOne_idTaken_isATypedErrorAndWritesNothing() {
+  void insertOne_duplicateId_throwsAndWritesNothing() {
     todos.insertOne(json("{'_id':'a','n':1}"));
     assertThatThrownBy(() -> todos.insertOne(json("{'_id':'a','n':2}")))
         .isInstanceOfSatisfying(
@@ -88,15 +88,15 @@ class CollectionTest {
         "{'a.b':1} | a.b",
         "{'':1} | must not be empty",
       })
-  void insertOne_whatCannotBeStored_isRefusedByName(String document, String named) {
+  void insertOne_invalidDocument_throwsAndNamesTheProblem(String document, String expectedMessage) {
     assertThatThrownBy(() -> todos.insertOne(json(document)))
         .isInstanceOf(InvalidDocumentException.class)
-        .hasMessageContaining(named);
+        .hasMessageContaining(expectedMessage);
     assertThat(todos.countDocuments(Filter.all())).isZero();
   }
 
   @Test
-  void insertOne_tooLarge_namesSizeAndLimit() {
+  void insertOne_tooLarge_throwsAndReportsTheLimit() {
     Document large = Document.of("a", "x".repeat(Block.PAYLOAD_BYTES_MAX));
     assertThatThrownBy(() -> todos.insertOne(large))
         .isInstanceOf(InvalidDocumentException.class)
@@ -105,7 +105,7 @@ class CollectionTest {
   }
 
   @Test
-  void insertOne_justBelowTheLimit_isRefusedAsAWholeOrFound() {
+  void insertOne_nearTheSizeLimit_isStoredOrRejectedAtomically() {
     Document large = Document.of("_id", 1).with("a", "x".repeat(Block.PAYLOAD_BYTES_MAX - 100));
     todos.insertOne(large);
     assertThat(todos.findById(1)).hasValue(large);
@@ -116,7 +116,7 @@ class CollectionTest {
   }
 
   @Test
-  void insertMany_oneIdTaken_insertsNone() {
+  void insertMany_oneDuplicateId_insertsNothing() {
     todos.insertOne(json("{'_id':2}"));
     assertThatThrownBy(() -> todos.insertMany(List.of(json("{'_id':1}"), json("{'_id':2}"))))
         .isInstanceOf(DuplicateIdException.class);
@@ -134,7 +134,7 @@ class CollectionTest {
   }
 
   @Test
-  void find_sortSkipLimitOnly_applyInOneOrder() {
+  void find_sortSkipLimitAndProjection_areIndependentOfCallOrder() {
     for (int i = 0; i < 10; i++) {
       todos.insertOne(Document.of("_id", i).with("n", i % 3).with("m", Map.of("k", i)));
     }
@@ -189,7 +189,8 @@ class CollectionTest {
         "{'$rename':{'a':'b.c'}} | {'a':5} | {'b':{'c':5}}",
         "{'$set':{'a':1},'$inc':{'b':1},'$push':{'c':1}} | {} | {'a':1,'b':1,'c':[1]}",
       })
-  void updateOne_operators_doWhatTheySay(String update, String before, String after) {
+  void updateOne_eachOperator_producesTheExpectedDocument(
+      String update, String before, String after) {
     todos.insertOne(json(before).with("_id", 1));
     UpdateResult result = todos.updateOne(json("{'_id':1}"), json(update));
     assertThat(todos.findById(1)).hasValue(json(after).with("_id", 1));
@@ -258,11 +259,12 @@ class CollectionTest {
         "{'$pull':{'list':{'b':{'c':{'$gt':1}}}}} | b.c",
         "{'$pull':{'list':{'$in':[{'$regex':'x'}]}}} | $regex",
       })
-  void updateOne_whatCannotBeDone_isRefusedByNameAndWritesNothing(String update, String named) {
+  void updateOne_invalidUpdate_namesTheProblemAndWritesNothing(
+      String update, String expectedMessage) {
     todos.insertOne(json("{'_id':1,'text':'t','list':[1]}"));
     assertThatThrownBy(() -> todos.updateOne(json("{}"), json(update)))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(named);
+        .hasMessageContaining(expectedMessage);
     assertThat(todos.history(1)).hasSize(1);
     assertThat(todos.findById(1)).hasValue(json("{'_id':1,'text':'t','list':[1]}"));
   }
@@ -279,7 +281,7 @@ class CollectionTest {
   }
 
   @Test
-  void updateMany_oneCannotBeChanged_changesNone() {
+  void updateMany_oneDocumentFails_changesNoDocument() {
     todos.insertMany(List.of(json("{'_id':1,'n':1}"), json("{'_id':2,'n':'x'}")));
     assertThatThrownBy(() -> todos.updateMany(json("{}"), json("{'$inc':{'n':1}}")))
         .isInstanceOf(InvalidQueryException.class);
@@ -287,7 +289,7 @@ class CollectionTest {
   }
 
   @Test
-  void updateOne_upsert_insertsWhatTheFilterSaysWithTheUpdateOnTop() {
+  void updateOne_upsert_appliesTheUpdateToTheEqualityFieldsOfTheFilter() {
     Filter filter = Filter.parse(json("{'a.b':1,'c':{'$eq':2},'d':{'$gt':5}}"));
     Update update = Update.parse(json("{'$inc':{'c':1},'$setOnInsert':{'e':1},'$mul':{'a.b':4}}"));
     UpdateResult result = todos.updateOne(filter, update, UpdateOptions.upsert());
@@ -314,7 +316,7 @@ class CollectionTest {
   }
 
   @Test
-  void deleteOne_thenInsertOfTheSameId_beginsAnew() {
+  void deleteOne_thenInsertWithTheSameId_hasNoOldFields() {
     todos.insertOne(json("{'_id':1,'a':1}"));
     assertThat(todos.deleteOne(json("{'_id':1}")).deletedCount()).isEqualTo(1);
     assertThat(todos.findById(1)).isEmpty();
@@ -346,7 +348,7 @@ class CollectionTest {
   }
 
   @Test
-  void history_andAt_showEveryStateThatWas() {
+  void historyAndAt_returnEveryPastState() {
     todos.insertOne(json("{'_id':1,'n':1}"));
     List<dev.pleach.dag.Cid> first = todos.heads(1);
     todos.updateOne(json("{'_id':1}"), json("{'$inc':{'n':1}}"));
@@ -363,19 +365,19 @@ class CollectionTest {
   }
 
   @Test
-  void blockingCall_onTheEnginesThread_isRefusedAndAsyncIsNot() {
+  void engineThread_blockingCallThrowsAndAsyncCallSucceeds() {
     Thread caller = Thread.currentThread();
-    AtomicReference<Thread> ranOn = new AtomicReference<>(caller);
+    AtomicReference<Thread> continuationThread = new AtomicReference<>(caller);
     AtomicReference<Throwable> failure = new AtomicReference<>();
     // If the future is already complete, the continuation runs on the calling thread. Such an
     // attempt proves nothing, so the loop tries again.
-    for (int i = 0; ranOn.get() == caller && i < 10_000; i++) {
+    for (int i = 0; continuationThread.get() == caller && i < 10_000; i++) {
       failure.set(null);
       todos
           .insertOneAsync(json("{'first':1}"))
           .thenCompose(
               result -> {
-                ranOn.set(Thread.currentThread());
+                continuationThread.set(Thread.currentThread());
                 try {
                   todos.insertOne(json("{'second':1}"));
                 } catch (RuntimeException e) {
@@ -394,13 +396,13 @@ class CollectionTest {
   }
 
   @Test
-  void async_invalidDocument_failsTheResult() {
+  void insertOneAsync_invalidDocument_completesExceptionally() {
     assertThat(todos.insertOneAsync(json("{'$a':1}")).toCompletableFuture())
         .isCompletedExceptionally();
   }
 
   @Test
-  void close_thenAnyCall_failsClearly() {
+  void close_thenInsert_throwsReplicaClosedException() {
     node.pleach().close();
     assertThatThrownBy(() -> todos.insertOne(json("{}")))
         .isInstanceOf(dev.pleach.replica.ReplicaClosedException.class);

@@ -15,15 +15,15 @@ import net.jqwik.api.Provide;
  * concurrently.
  */
 class ConvergenceProperties {
-  private static final Value SORTED =
+  private static final Value SORTED_PUSH =
       Document.parse("{\"$each\":[2,1,\"x\"],\"$sort\":1}").toValue();
-  private static final Value SORTED_AND_CUT =
+  private static final Value SORTED_AND_SLICED_PUSH =
       Document.parse("{\"$each\":[3],\"$sort\":-1,\"$slice\":2}").toValue();
 
   /** One step of a history: either a write by one of the two nodes, or a sync of both nodes. */
   record Step(int who, String call, int id, Value operand) {
-    void run(Pair pair) {
-      Collection collection = who == 0 ? pair.hers() : pair.his();
+    void run(NodePair pair) {
+      Collection collection = who == 0 ? pair.aliceCollection() : pair.bobCollection();
       Filter filter = Filter.eq("_id", id);
       try {
         switch (call) {
@@ -31,7 +31,7 @@ class ConvergenceProperties {
           case "replace" ->
               collection.replaceOne(filter, fields().without("_id"), UpdateOptions.upsert());
           case "delete" -> collection.deleteOne(filter);
-          case "meet" -> pair.meet();
+          case "meet" -> pair.sync();
           default -> collection.updateOne(filter, Update.parse(Document.of(call, operand)));
         }
       } catch (DuplicateIdException | InvalidQueryException e) {
@@ -77,22 +77,24 @@ class ConvergenceProperties {
 
   private static Arbitrary<Value> operands(String call) {
     return switch (call) {
-      case "$inc", "$mul" -> one(Value.of(1L), Value.of(-2L), Value.of(0.5));
+      case "$inc", "$mul" -> singleFieldOperand(Value.of(1L), Value.of(-2L), Value.of(0.5));
       case "$editText" ->
-          one(
+          singleFieldOperand(
               Value.of("a text"),
               Document.of("$at", 1).with("$delete", 1).with("$insert", "xy").toValue(),
               Value.of(
                   List.of(
                       Document.of("insert", "w").toValue(),
                       Document.parse("{\"retain\":2,\"attributes\":{\"bold\":true}}").toValue())));
-      case "$currentDate" -> one(Value.of(true));
-      case "$push" -> Arbitraries.oneOf(Worlds.maps(2), one(SORTED, SORTED_AND_CUT));
-      default -> Worlds.maps(2);
+      case "$currentDate" -> singleFieldOperand(Value.of(true));
+      case "$push" ->
+          Arbitraries.oneOf(
+              DocumentArbitraries.maps(2), singleFieldOperand(SORTED_PUSH, SORTED_AND_SLICED_PUSH));
+      default -> DocumentArbitraries.maps(2);
     };
   }
 
-  private static Arbitrary<Value> one(Value... values) {
+  private static Arbitrary<Value> singleFieldOperand(Value... values) {
     return Arbitraries.maps(Arbitraries.of("a", "b", "b.a", "a.$[]"), Arbitraries.of(values))
         .ofMinSize(1)
         .ofMaxSize(1)
@@ -100,10 +102,10 @@ class ConvergenceProperties {
   }
 
   @Property(tries = 40, edgeCases = EdgeCasesMode.NONE)
-  void anyHistory_endsEqual(@ForAll("histories") List<Step> steps) {
-    try (Pair pair = new Pair()) {
+  void anyHistory_converges(@ForAll("histories") List<Step> steps) {
+    try (NodePair pair = new NodePair()) {
       steps.forEach(step -> step.run(pair));
-      pair.meet();
+      pair.sync();
     }
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
  * same on all devices.
  */
 class DatabaseNamesTest {
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
 
   @AfterEach
   void close() {
@@ -40,19 +40,19 @@ class DatabaseNamesTest {
   }
 
   @Test
-  void closedDatabase_isNamedAndRenamed() {
-    Database closed = node.pleach().createClosedDatabase("ann");
-    assertThat(closed.name()).isEmpty();
+  void privateDatabase_canBeNamedAndRenamed() {
+    Database privateDatabase = node.pleach().createClosedDatabase("ann");
+    assertThat(privateDatabase.name()).isEmpty();
 
-    closed.setName("flats").setName("houses").setName("houses");
+    privateDatabase.setName("flats").setName("houses").setName("houses");
 
-    assertThat(node.restart().pleach().database("houses").id()).isEqualTo(closed.id());
-    assertThat(node.database(closed.id()).name()).contains("houses");
-    assertThat(node.pleach().database("flats").id()).isNotEqualTo(closed.id());
+    assertThat(node.restart().pleach().database("houses").id()).isEqualTo(privateDatabase.id());
+    assertThat(node.database(privateDatabase.id()).name()).contains("houses");
+    assertThat(node.pleach().database("flats").id()).isNotEqualTo(privateDatabase.id());
   }
 
   @Test
-  void nameOfAnother_isRefusedUntilThatOneIsLeft() {
+  void setName_nameOfAnotherDatabase_throwsUntilThatDatabaseIsLeft() {
     Database first = node.pleach().database("garden");
     Database second = node.pleach().createDatabase();
 
@@ -63,7 +63,7 @@ class DatabaseNamesTest {
   }
 
   @Test
-  void databaseThatWasLeft_comesBackByItsName() {
+  void databaseThatWasLeft_isReopenedByItsName() {
     Database garden = node.pleach().database("garden");
     garden.createCollection("todos").insertOne(Document.of("_id", 1));
     node.pleach().leaveDatabase(garden.id());
@@ -74,7 +74,7 @@ class DatabaseNamesTest {
   }
 
   @Test
-  void linkOrAddress_isNoName() {
+  void database_linkOrAddressAsName_throws() {
     Database garden = node.pleach().database("pleach1");
 
     for (String text : List.of(garden.address(), garden.invite().link())) {
@@ -85,7 +85,7 @@ class DatabaseNamesTest {
   }
 
   @Test
-  void room_isTheSameHoweverItsSecretWasTyped() {
+  void sharedSecret_differentUnicodeFormOrWhitespace_opensTheSameDatabase() {
     Database room = node.pleach().room("caf\u00e9 under the old hedge");
 
     assertThat(HexFormat.of().formatHex(room.id().bytes()))
@@ -95,7 +95,7 @@ class DatabaseNamesTest {
   }
 
   @Test
-  void folder_withoutTheStarter_namesTheDependency(@TempDir Path folder) {
+  void openFolder_withoutTheStarterModule_reportsTheMissingDependency(@TempDir Path folder) {
     assertThatThrownBy(() -> Pleach.open(folder)).hasMessageContaining("dev.pleach:pleach");
   }
 }

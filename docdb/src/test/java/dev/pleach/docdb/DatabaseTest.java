@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests creating, reopening and removing databases and their collections on a single node. */
 class DatabaseTest {
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
 
   @AfterEach
   void close() {
@@ -30,16 +30,16 @@ class DatabaseTest {
     assertThat(node.pleach().databases())
         .extracting(Database::id)
         .containsExactlyInAnyOrder(first.id(), second.id());
-    Database again = node.database(first.id());
-    assertThat(again.collectionNames()).containsExactly("a", "b");
-    assertThat(again.collection("a").find().toList()).containsExactly(json("{'_id':1}"));
-    assertThat(again.collection("b").find().toList()).isEmpty();
+    Database reopened = node.database(first.id());
+    assertThat(reopened.collectionNames()).containsExactly("a", "b");
+    assertThat(reopened.collection("a").find().toList()).containsExactly(json("{'_id':1}"));
+    assertThat(reopened.collection("b").find().toList()).isEmpty();
     assertThat(node.database(second.id()).collection("a").findById(2)).isPresent();
-    assertThat(again.collection("a").insertOne(json("{'_id':3}")).commits()).hasSize(1);
+    assertThat(reopened.collection("a").insertOne(json("{'_id':3}")).commits()).hasSize(1);
   }
 
   @Test
-  void createCollection_again_isTheSameOne() {
+  void createCollection_calledTwice_returnsTheSameCollection() {
     Database database = node.pleach().createDatabase();
     database.createCollection("a").insertOne(json("{'_id':1}"));
     assertThat(database.createCollection("a").findById(1)).isPresent();
@@ -47,7 +47,7 @@ class DatabaseTest {
   }
 
   @Test
-  void collection_unknown_isATypedError() {
+  void unknownCollectionOrDatabase_throwsASpecificException() {
     Database database = node.pleach().createDatabase();
     assertThatThrownBy(() -> database.collection("a"))
         .isInstanceOf(UnknownCollectionException.class);
@@ -60,9 +60,9 @@ class DatabaseTest {
   }
 
   @Test
-  void createCollection_oddNames_areEncodedOrRefused() {
+  void createCollection_unusualNames_areEncodedOrRejected() {
     Database database = node.pleach().createDatabase();
-    List<String> odd =
+    List<String> unusualNames =
         List.of(
             "../../etc",
             "a/b",
@@ -74,8 +74,9 @@ class DatabaseTest {
             "x y",
             "\u00e4\ud83d\ude00",
             "n".repeat(255));
-    odd.forEach(name -> database.createCollection(name).insertOne(json("{'_id':'" + 1 + "'}")));
-    assertThat(database.collectionNames()).containsExactlyInAnyOrderElementsOf(odd);
+    unusualNames.forEach(
+        name -> database.createCollection(name).insertOne(json("{'_id':'" + 1 + "'}")));
+    assertThat(database.collectionNames()).containsExactlyInAnyOrderElementsOf(unusualNames);
     assertThat(database.collection("a").countDocuments(Filter.all())).isEqualTo(1);
     for (String name : List.of("", "a\0b", "a\nb", "n".repeat(256), "n".repeat(10_000), "\ud800")) {
       assertThatThrownBy(() -> database.createCollection(name))
@@ -84,7 +85,7 @@ class DatabaseTest {
   }
 
   @Test
-  void dropCollection_deletesItHere_andItStaysAwayUntilCreatedAgain() {
+  void evictCollection_removesTheCollectionLocallyUntilItIsCreatedAgain() {
     Database database = node.pleach().createDatabase();
     Collection dropped = database.createCollection("a");
     dropped.insertOne(json("{'_id':1}"));
@@ -94,15 +95,15 @@ class DatabaseTest {
     assertThatThrownBy(() -> dropped.insertOne(json("{}")))
         .isInstanceOf(UnknownCollectionException.class);
     node.restart();
-    Database again = node.database(database.id());
-    assertThat(again.collectionNames()).isEmpty();
-    assertThat(again.createCollection("a").findById(1)).isEmpty();
+    Database reopened = node.database(database.id());
+    assertThat(reopened.collectionNames()).isEmpty();
+    assertThat(reopened.createCollection("a").findById(1)).isEmpty();
     node.restart();
     assertThat(node.database(database.id()).collectionNames()).containsExactly("a");
   }
 
   @Test
-  void dropCollectionEverywhere_takesItOutOfTheCatalogue() {
+  void dropCollectionEverywhere_removesTheNameFromTheCatalogue() {
     Database database = node.pleach().createDatabase();
     database.createCollection("a").insertOne(json("{'_id':1}"));
     database.dropCollectionEverywhere("a");
@@ -113,7 +114,7 @@ class DatabaseTest {
   }
 
   @Test
-  void leaveDatabase_isForgotten() {
+  void leaveDatabase_removesTheDatabaseFromTheListButRetainsItsData() {
     Database database = node.pleach().createDatabase();
     database.createCollection("a").insertOne(json("{'_id':1}"));
     node.pleach().leaveDatabase(database.id());
@@ -124,7 +125,7 @@ class DatabaseTest {
   }
 
   @Test
-  void address_namesTheDatabase() {
+  void address_identifiesTheDatabase() {
     Database database = node.pleach().createDatabase();
     assertThat(DatabaseId.parse(database.address())).isEqualTo(database.id());
     assertThat(node.pleach().joinDatabase(DatabaseId.parse(database.address())).id())

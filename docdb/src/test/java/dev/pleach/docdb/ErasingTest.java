@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
  * collection.
  */
 class ErasingTest {
-  private final Pair pair = new Pair();
-  private final Collection hers = pair.hers();
-  private final Collection his = pair.his();
+  private final NodePair pair = new NodePair();
+  private final Collection aliceCollection = pair.aliceCollection();
+  private final Collection bobCollection = pair.bobCollection();
 
   @AfterEach
   void close() {
@@ -38,29 +38,30 @@ class ErasingTest {
     collection.updateOne(Filter.eq("_id", id), json(update));
   }
 
-  private static List<LostEdits> lost(Node node) {
+  private static List<LostEdits> lostEdits(Node node) {
     return node.pleach().replica().erasures().lostEdits().toCompletableFuture().join();
   }
 
   @Test
-  void erased_isGoneOnBothDevices_withItsHistoryAndItsRowsInIndexes() {
-    his.createIndex(Index.ascending("name"));
-    hers.insertMany(List.of(json("{'_id':'a','name':'Meier'}"), json("{'_id':'b','name':'Lund'}")));
-    pair.meet();
+  void erase_removesTheDocumentItsHistoryAndItsIndexRowsOnBothDevices() {
+    bobCollection.createIndex(Index.ascending("name"));
+    aliceCollection.insertMany(
+        List.of(json("{'_id':'a','name':'Meier'}"), json("{'_id':'b','name':'Lund'}")));
+    pair.sync();
 
-    assertThat(hers.erase(Filter.eq("name", "Meier"))).isEqualTo(1);
-    assertThat(hers.findById("a")).isEmpty();
-    pair.meet();
+    assertThat(aliceCollection.erase(Filter.eq("name", "Meier"))).isEqualTo(1);
+    assertThat(aliceCollection.findById("a")).isEmpty();
+    pair.sync();
 
-    assertThat(his.find().toList()).containsExactly(json("{'_id':'b','name':'Lund'}"));
-    assertThat(his.find(Filter.eq("name", "Meier")).toList()).isEmpty();
-    assertThat(his.history("a")).isEmpty();
-    assertThat(lost(pair.bob())).isEmpty();
+    assertThat(bobCollection.find().toList()).containsExactly(json("{'_id':'b','name':'Lund'}"));
+    assertThat(bobCollection.find(Filter.eq("name", "Meier")).toList()).isEmpty();
+    assertThat(bobCollection.history("a")).isEmpty();
+    assertThat(lostEdits(pair.bob())).isEmpty();
   }
 
   @Test
-  void person_isErasedAsTheManualSays() {
-    Collection people = hers;
+  void erase_documentationExample_removesAllTracesOfAPerson() {
+    Collection people = aliceCollection;
     people.insertOne(json("{'_id':'meier'}"));
     people.insertOne(json("{'_id':'guest','invitedBy':'meier'}"));
     people.insertOne(json("{'_id':'lund','friends':['meier','berg']}"));
@@ -75,141 +76,143 @@ class ErasingTest {
   }
 
   @Test
-  void editMadeApart_goesWithTheDocument_andItsDeviceIsTold() {
-    hers.insertOne(json("{'_id':'a','n':1}"));
-    pair.meet();
-    DocumentId document = his.documentId("a");
-    update(his, "a", "{'$inc':{'n':1}}");
-    hers.eraseById("a");
-    pair.meet();
+  void erase_concurrentEdit_isDiscardedAndReportedOnTheEditingDevice() {
+    aliceCollection.insertOne(json("{'_id':'a','n':1}"));
+    pair.sync();
+    DocumentId document = bobCollection.documentId("a");
+    update(bobCollection, "a", "{'$inc':{'n':1}}");
+    aliceCollection.eraseById("a");
+    pair.sync();
 
-    assertThat(his.findById("a")).isEmpty();
-    assertThat(lost(pair.alice())).isEmpty();
-    assertThat(lost(pair.bob().restart()))
+    assertThat(bobCollection.findById("a")).isEmpty();
+    assertThat(lostEdits(pair.alice())).isEmpty();
+    assertThat(lostEdits(pair.bob().restart()))
         .singleElement()
         .satisfies(one -> assertThat(one.document()).isEqualTo(document))
         .satisfies(one -> assertThat(one.commits()).isEqualTo(1));
   }
 
   @Test
-  void id_isUsedAgain_andErasedAgain() {
-    for (int life = 0; life < 3; life++) {
-      hers.insertOne(Document.of("_id", "a").with("life" + life, true));
-      pair.meet();
-      assertThat(his.findById("a")).contains(Document.of("_id", "a").with("life" + life, true));
-      assertThat(his.history("a")).hasSize(1);
-      assertThat(hers.eraseById("a")).isTrue();
+  void erasedId_canBeReusedAndErasedAgain() {
+    for (int incarnation = 0; incarnation < 3; incarnation++) {
+      aliceCollection.insertOne(Document.of("_id", "a").with("life" + incarnation, true));
+      pair.sync();
+      assertThat(bobCollection.findById("a"))
+          .contains(Document.of("_id", "a").with("life" + incarnation, true));
+      assertThat(bobCollection.history("a")).hasSize(1);
+      assertThat(aliceCollection.eraseById("a")).isTrue();
     }
-    pair.meet();
-    assertThat(his.countDocuments()).isZero();
+    pair.sync();
+    assertThat(bobCollection.countDocuments()).isZero();
   }
 
   @Test
-  void erasingTwice_leavesWhoeverHasComeUnderTheIdElsewhere() {
-    hers.insertOne(json("{'_id':'a'}"));
-    hers.eraseById("a");
-    pair.meet();
-    his.insertOne(json("{'_id':'a','new':true}"));
+  void eraseById_calledTwice_keepsANewDocumentWithTheSameIdOnAPeer() {
+    aliceCollection.insertOne(json("{'_id':'a'}"));
+    aliceCollection.eraseById("a");
+    pair.sync();
+    bobCollection.insertOne(json("{'_id':'a','new':true}"));
 
-    assertThat(hers.eraseById("a")).isFalse();
-    pair.meet();
+    assertThat(aliceCollection.eraseById("a")).isFalse();
+    pair.sync();
 
-    assertThat(hers.findById("a")).contains(json("{'_id':'a','new':true}"));
+    assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','new':true}"));
   }
 
   @Test
-  void documentThatHasNotComeYet_isErasedWhereItIs() {
-    his.insertOne(json("{'_id':'a'}"));
-    assertThat(hers.eraseById("a")).isFalse();
-    pair.meet();
-    assertThat(his.findById("a")).isEmpty();
+  void eraseById_documentNotYetReceived_isErasedOnThePeer() {
+    bobCollection.insertOne(json("{'_id':'a'}"));
+    assertThat(aliceCollection.eraseById("a")).isFalse();
+    pair.sync();
+    assertThat(bobCollection.findById("a")).isEmpty();
   }
 
   @Test
-  void deletedDocuments_areErasedByWhatTheyShowedLast_orAllAtOnce() {
+  void deletedDocuments_areErasedByTheirLastContentOrAllAtOnce() {
     for (String id : List.of("a", "b", "c", "d")) {
-      hers.insertOne(Document.of("_id", id).with("of", id.equals("a") ? "Meier" : "Lund"));
+      aliceCollection.insertOne(
+          Document.of("_id", id).with("of", id.equals("a") ? "Meier" : "Lund"));
     }
-    hers.deleteMany(Filter.ne("_id", "d"));
+    aliceCollection.deleteMany(Filter.ne("_id", "d"));
 
-    assertThat(hers.erase(Filter.eq("of", "Meier"))).isEqualTo(1);
-    assertThat(hers.history("a")).isEmpty();
-    assertThat(hers.erase(Filter.eq("_id", "b"))).isEqualTo(1);
-    assertThat(hers.history("c")).hasSize(2);
-    assertThat(hers.eraseByIds(hers.deletedIds(Filter.all()))).isEqualTo(1);
-    assertThat(hers.history("c")).isEmpty();
-    assertThat(hers.countDocuments()).isEqualTo(1);
+    assertThat(aliceCollection.erase(Filter.eq("of", "Meier"))).isEqualTo(1);
+    assertThat(aliceCollection.history("a")).isEmpty();
+    assertThat(aliceCollection.erase(Filter.eq("_id", "b"))).isEqualTo(1);
+    assertThat(aliceCollection.history("c")).hasSize(2);
+    assertThat(aliceCollection.eraseByIds(aliceCollection.deletedIds(Filter.all()))).isEqualTo(1);
+    assertThat(aliceCollection.history("c")).isEmpty();
+    assertThat(aliceCollection.countDocuments()).isEqualTo(1);
   }
 
   @Test
   @Tag("long")
-  void moreDocumentsThanOneCommitTakes_areErasedAndForgotten() {
-    hers.insertMany(
+  void eraseAndPurgeHistory_moreDocumentsThanFitInOneCommit_processAll() {
+    aliceCollection.insertMany(
         IntStream.range(0, 300).mapToObj(i -> Document.of("_id", i).with("n", i)).toList());
-    hers.updateMany(Filter.all(), Update.inc("n", 1));
-    pair.meet();
+    aliceCollection.updateMany(Filter.all(), Update.inc("n", 1));
+    pair.sync();
 
-    assertThat(hers.erase(Filter.lt("_id", 140))).isEqualTo(140);
-    assertThat(hers.forgetHistory(Filter.all())).isEqualTo(160);
-    pair.meet();
+    assertThat(aliceCollection.erase(Filter.lt("_id", 140))).isEqualTo(140);
+    assertThat(aliceCollection.forgetHistory(Filter.all())).isEqualTo(160);
+    pair.sync();
 
-    assertThat(his.countDocuments()).isEqualTo(160);
-    assertThat(his.history(299)).hasSize(1);
+    assertThat(bobCollection.countDocuments()).isEqualTo(160);
+    assertThat(bobCollection.history(299)).hasSize(1);
   }
 
   @Test
-  void forgotten_staysAsItIs_andEditsMadeApartAreKept() {
-    hers.insertOne(
+  void purgeHistory_preservesTheContentAndConcurrentEdits() {
+    aliceCollection.insertOne(
         json("{'_id':'a','secret':'old','n':1,'list':[1],'at':{'$date':'2026-01-01T00:00:00Z'}}"));
-    update(hers, "a", "{'$set':{'secret':'new'}}");
-    pair.meet();
-    update(his, "a", "{'$inc':{'n':2},'$push':{'list':2},'$set':{'his':true}}");
+    update(aliceCollection, "a", "{'$set':{'secret':'new'}}");
+    pair.sync();
+    update(bobCollection, "a", "{'$inc':{'n':2},'$push':{'list':2},'$set':{'his':true}}");
 
-    assertThat(hers.forgetHistory(Filter.all())).isEqualTo(1);
-    assertThat(hers.history("a")).hasSize(1);
-    update(hers, "a", "{'$inc':{'n':10}}");
-    pair.meet();
+    assertThat(aliceCollection.forgetHistory(Filter.all())).isEqualTo(1);
+    assertThat(aliceCollection.history("a")).hasSize(1);
+    update(aliceCollection, "a", "{'$inc':{'n':10}}");
+    pair.sync();
 
-    assertThat(hers.findById("a"))
+    assertThat(aliceCollection.findById("a"))
         .contains(
             json(
                 "{'_id':'a','secret':'new','n':13,'list':[1,2],'his':true,"
                     + "'at':{'$date':'2026-01-01T00:00:00Z'}}"));
-    assertThat(his.history("a")).hasSize(3);
-    assertThat(lost(pair.bob())).isEmpty();
+    assertThat(bobCollection.history("a")).hasSize(3);
+    assertThat(lostEdits(pair.bob())).isEmpty();
   }
 
   @Test
-  void deviceThatWasAwayForSeveralEditions_bringsItsEditsIntoTheLast() {
-    hers.insertOne(json("{'_id':'a','n':0}"));
-    pair.meet();
-    update(his, "a", "{'$inc':{'n':100}}");
+  void deviceOfflineForSeveralPurges_rebasesItsEditsOntoTheLastGeneration() {
+    aliceCollection.insertOne(json("{'_id':'a','n':0}"));
+    pair.sync();
+    update(bobCollection, "a", "{'$inc':{'n':100}}");
     for (int i = 0; i < 3; i++) {
-      update(hers, "a", "{'$inc':{'n':1}}");
-      hers.forgetHistory(Filter.all());
+      update(aliceCollection, "a", "{'$inc':{'n':1}}");
+      aliceCollection.forgetHistory(Filter.all());
     }
-    pair.meet();
-    assertThat(hers.findById("a")).contains(json("{'_id':'a','n':103}"));
+    pair.sync();
+    assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','n':103}"));
   }
 
   @Test
-  void erasedWhileAnotherForgetsItsHistory_isGoneInThatEditionToo() {
-    hers.insertOne(json("{'_id':'a','name':'Meier'}"));
-    pair.meet();
-    his.forgetHistory(Filter.all());
-    DocumentId edition = his.documentId("a");
-    hers.eraseById("a");
-    hers.insertOne(json("{'_id':'a','name':'Lund'}"));
-    pair.meet();
+  void erase_concurrentWithPurgeHistory_alsoErasesTheNewGeneration() {
+    aliceCollection.insertOne(json("{'_id':'a','name':'Meier'}"));
+    pair.sync();
+    bobCollection.forgetHistory(Filter.all());
+    DocumentId newGeneration = bobCollection.documentId("a");
+    aliceCollection.eraseById("a");
+    aliceCollection.insertOne(json("{'_id':'a','name':'Lund'}"));
+    pair.sync();
 
-    assertThat(his.findById("a")).contains(json("{'_id':'a','name':'Lund'}"));
-    assertThat(pair.alice().pleach().replica().history(edition).toCompletableFuture().join())
+    assertThat(bobCollection.findById("a")).contains(json("{'_id':'a','name':'Lund'}"));
+    assertThat(pair.alice().pleach().replica().history(newGeneration).toCompletableFuture().join())
         .isEmpty();
   }
 
   @Test
-  void documentWhoseIdStandsInItsHistoryAlone_keepsIt() {
-    hers.insertOne(json("{'_id':'a'}"));
+  void purgeHistory_idExistsOnlyInTheHistory_preservesTheId() {
+    aliceCollection.insertOne(json("{'_id':'a'}"));
     DocumentName name = pair.alice().pleach().databases().get(0).scope("c").document("a");
     pair.alice()
         .pleach()
@@ -218,66 +221,66 @@ class ErasingTest {
         .toCompletableFuture()
         .join();
 
-    hers.forgetHistory(Filter.all());
+    aliceCollection.forgetHistory(Filter.all());
 
-    assertThat(hers.findById("a")).contains(json("{'_id':'a','n':1}"));
+    assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','n':1}"));
   }
 
   @Test
-  void watcher_isToldOfAnErasure_andOfNothingWhenAHistoryIsForgotten() {
-    hers.insertOne(json("{'_id':'a'}"));
-    pair.meet();
-    Eventually.Heard heard = new Eventually.Heard();
-    try (Watch watch = his.watch(heard)) {
-      hers.forgetHistory(Filter.all());
-      pair.meet();
-      hers.eraseById("a");
-      pair.meet();
+  void watcher_isNotifiedOfAnErasureButNotOfAHistoryPurge() {
+    aliceCollection.insertOne(json("{'_id':'a'}"));
+    pair.sync();
+    Eventually.RecordingListener listener = new Eventually.RecordingListener();
+    try (Watch watch = bobCollection.watch(listener)) {
+      aliceCollection.forgetHistory(Filter.all());
+      pair.sync();
+      aliceCollection.eraseById("a");
+      pair.sync();
 
-      ChangeEvent event = heard.next();
+      ChangeEvent event = listener.next();
       assertThat(event.before()).contains(json("{'_id':'a'}"));
       assertThat(event.after()).isEmpty();
     }
   }
 
   @Test
-  void schema_isAskedOfTheNextEditionToo() {
-    hers.setSchema(json("{'properties':{'n':{'type':'integer'}}}"));
-    hers.insertOne(json("{'_id':'a','n':1}"));
-    hers.forgetHistory(Filter.all());
+  void schema_afterPurgeHistory_isStillEnforced() {
+    aliceCollection.setSchema(json("{'properties':{'n':{'type':'integer'}}}"));
+    aliceCollection.insertOne(json("{'_id':'a','n':1}"));
+    aliceCollection.forgetHistory(Filter.all());
 
-    assertThatThrownBy(() -> update(hers, "a", "{'$set':{'n':'x'}}"))
+    assertThatThrownBy(() -> update(aliceCollection, "a", "{'$set':{'n':'x'}}"))
         .isInstanceOf(InvalidDocumentException.class);
-    assertThat(hers.findById("a")).contains(json("{'_id':'a','n':1}"));
+    assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','n':1}"));
   }
 
   @Test
-  void collection_isErasedOnBothDevices_withWhatWasWrittenApart_andBeginsEmptyAgain() {
-    Database herDatabase = pair.alice().pleach().databases().get(0);
-    Database hisDatabase = pair.bob().pleach().databases().get(0);
-    hers.insertOne(json("{'_id':'a'}"));
-    pair.meet();
-    his.insertOne(json("{'_id':'apart'}"));
-    DocumentId apart = his.documentId("apart");
+  void eraseCollection_erasesConcurrentWritesOnBothDevices_andIsRecreatedEmpty() {
+    Database aliceDatabase = pair.alice().pleach().databases().get(0);
+    Database bobDatabase = pair.bob().pleach().databases().get(0);
+    aliceCollection.insertOne(json("{'_id':'a'}"));
+    pair.sync();
+    bobCollection.insertOne(json("{'_id':'apart'}"));
+    DocumentId concurrentInsert = bobCollection.documentId("apart");
 
-    herDatabase.eraseCollection("c");
-    assertThat(herDatabase.collectionNames()).isEmpty();
-    assertThatThrownBy(() -> hers.insertOne(json("{}")))
+    aliceDatabase.eraseCollection("c");
+    assertThat(aliceDatabase.collectionNames()).isEmpty();
+    assertThatThrownBy(() -> aliceCollection.insertOne(json("{}")))
         .isInstanceOf(UnknownCollectionException.class);
-    assertThatThrownBy(() -> herDatabase.eraseCollection("c"))
+    assertThatThrownBy(() -> aliceDatabase.eraseCollection("c"))
         .isInstanceOf(UnknownCollectionException.class);
-    herDatabase.createCollection("c").insertOne(json("{'_id':'new'}"));
-    pair.connectForGood();
+    aliceDatabase.createCollection("c").insertOne(json("{'_id':'new'}"));
+    pair.connectPermanently();
 
-    await().until(() -> isGone(pair.bob(), apart));
-    Collection again = hisDatabase.awaitCollection("c", Duration.ofSeconds(60));
-    Eventually.shows(again, json("{'_id':'new'}"));
-    assertThat(again.countDocuments()).isEqualTo(1);
-    assertThat(pair.bob().restart().database(hisDatabase.id()).collection("c").countDocuments())
+    await().until(() -> isErased(pair.bob(), concurrentInsert));
+    Collection recreated = bobDatabase.awaitCollection("c", Duration.ofSeconds(60));
+    Eventually.contains(recreated, json("{'_id':'new'}"));
+    assertThat(recreated.countDocuments()).isEqualTo(1);
+    assertThat(pair.bob().restart().database(bobDatabase.id()).collection("c").countDocuments())
         .isEqualTo(1);
   }
 
-  private static boolean isGone(Node node, DocumentId document) {
+  private static boolean isErased(Node node, DocumentId document) {
     return node.pleach().replica().heads(document).toCompletableFuture().join().isEmpty();
   }
 }

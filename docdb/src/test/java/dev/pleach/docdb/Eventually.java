@@ -11,12 +11,12 @@ import java.util.concurrent.TimeUnit;
 
 /** Waits for the documents and change events that the commits of another peer produce. */
 final class Eventually {
-  private static final int PATIENCE_SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private Eventually() {}
 
   /** A listener that records the change events that it receives. */
-  static final class Heard implements ChangeListener {
+  static final class RecordingListener implements ChangeListener {
     private final BlockingQueue<ChangeEvent> events = new LinkedBlockingQueue<>();
 
     @Override
@@ -26,7 +26,7 @@ final class Eventually {
 
     ChangeEvent next() {
       try {
-        ChangeEvent event = events.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        ChangeEvent event = events.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(event).as("an event before the timeout").isNotNull();
         return event;
       } catch (InterruptedException e) {
@@ -40,13 +40,13 @@ final class Eventually {
   }
 
   /** Waits until the collection contains the given document. */
-  static void shows(Collection collection, Document document) {
+  static void contains(Collection collection, Document document) {
     Value id = document.id().orElseThrow();
     await().untilAsserted(() -> assertThat(collection.findById(id)).contains(document));
   }
 
   /** Waits until the collection contains no document with the given id. */
-  static void showsNo(Collection collection, Object id) {
+  static void doesNotContain(Collection collection, Object id) {
     await().untilAsserted(() -> assertThat(collection.findById(id)).isEmpty());
   }
 }

@@ -67,13 +67,14 @@ class ExtendedJsonTest {
         "9223372036854775807.0 | 9223372036854775807",
         "922337203685477580.7e1 | 9223372036854775807",
       })
-  void whatIsRead_isWrittenRelaxed_storedAndReadAgain(String read, String written) {
-    Document document = json("{'_id':1,'x':" + read + "}");
+  void parse_validValue_isWrittenInRelaxedFormAndRoundTripsThroughTheStore(
+      String input, String expected) {
+    Document document = json("{'_id':1,'x':" + input + "}");
     assertThat(document)
-        .hasToString("{'_id':1,'x':".concat(written).concat("}").replace('\'', '"'));
+        .hasToString("{'_id':1,'x':".concat(expected).concat("}").replace('\'', '"'));
     assertThat(Document.parse(document.toJson())).isEqualTo(document);
     assertThat(Document.of(document.fields())).isEqualTo(document);
-    try (Node node = Node.alone()) {
+    try (Node node = Node.isolated()) {
       Collection collection = node.pleach().createDatabase().createCollection("c");
       collection.insertOne(document);
       assertThat(collection.findById(1)).hasValue(document);
@@ -103,14 +104,14 @@ class ExtendedJsonTest {
         "{'$decimal':[1,2]}",
         "92233720368547758080",
       })
-  void whatIsWrong_isRefusedWithItsPlace(String json) {
+  void parse_invalidValue_throwsWithThePosition(String json) {
     assertThatThrownBy(() -> json("{'x':" + json + "}"))
         .isInstanceOf(InvalidJsonException.class)
         .hasMessageContaining("line 1");
   }
 
   @Test
-  void javaObjects_areTheirTypes() {
+  void javaObjects_areConvertedToTypedValues() {
     Instant at = Instant.parse("2026-01-31T12:00:00.123Z");
     UUID uuid = new UUID(1, -2);
     Document document =
@@ -130,7 +131,7 @@ class ExtendedJsonTest {
   }
 
   @Test
-  void type_hasMongosNames() {
+  void typeOperator_acceptsMongoDbTypeNames() {
     Document document =
         json(
             "{'date':{'$date':'2026-01-31T12:00:00Z'},'decimal':{'$numberDecimal':'1'},"
@@ -140,8 +141,8 @@ class ExtendedJsonTest {
         .fields()
         .forEach(
             (name, value) -> {
-              Value.MapValue asked = Document.of("$type", name).toValue();
-              Filter filter = Filter.parse(Document.of(name, asked));
+              Value.MapValue typeCondition = Document.of("$type", name).toValue();
+              Filter filter = Filter.parse(Document.of(name, typeCondition));
               assertThat(filter.matches(document)).as(name).isTrue();
               assertThat(filter.matches(Document.of(name, Map.of("b", 1))))
                   .isEqualTo(name.equals("object"));

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * traversed once for each path and operator, and nothing is compiled or cached.
  */
 final class FilterOracle {
-  private static final Map<Value.Kind, Value> TYPES =
+  private static final Map<Value.Kind, Value> TYPE_CODES =
       Map.of(
           Value.Kind.FLOAT, Value.of(1L),
           Value.Kind.TEXT, Value.of(2L),
@@ -30,14 +30,14 @@ final class FilterOracle {
 
   static boolean matches(Value filter, Value document) {
     for (Map.Entry<String, Value> entry : ((Value.MapValue) filter).entries().entrySet()) {
-      if (!part(entry.getKey(), entry.getValue(), document)) {
+      if (!matchesClause(entry.getKey(), entry.getValue(), document)) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean part(String key, Value operand, Value document) {
+  private static boolean matchesClause(String key, Value operand, Value document) {
     switch (key) {
       case "$and":
         return list(operand).stream().allMatch(f -> matches(f, document));
@@ -46,58 +46,59 @@ final class FilterOracle {
       case "$nor":
         return list(operand).stream().noneMatch(f -> matches(f, document));
       default:
-        return field(key.split("\\."), operand, document);
+        return matchesField(key.split("\\."), operand, document);
     }
   }
 
-  private static boolean field(String[] path, Value operand, Value document) {
+  private static boolean matchesField(String[] path, Value operand, Value document) {
     if (operand instanceof Value.MapValue map
         && rank(operand) == 3
         && !map.entries().isEmpty()
         && map.entries().keySet().iterator().next().startsWith("$")) {
       return map.entries().entrySet().stream()
-          .allMatch(e -> operator(e.getKey(), path, e.getValue(), document));
+          .allMatch(e -> matchesOperator(e.getKey(), path, e.getValue(), document));
     }
-    return operator("$eq", path, operand, document);
+    return matchesOperator("$eq", path, operand, document);
   }
 
-  private static boolean operator(String name, String[] path, Value operand, Value document) {
-    List<Value> ends = new ArrayList<>();
-    boolean lacking = walk(path, 0, document, ends);
+  private static boolean matchesOperator(
+      String name, String[] path, Value operand, Value document) {
+    List<Value> reached = new ArrayList<>();
+    boolean isMissing = walk(path, 0, document, reached);
     List<Value> candidates = new ArrayList<>();
-    for (Value end : ends) {
+    for (Value end : reached) {
       candidates.add(end);
       if (end instanceof Value.ListValue l) {
         candidates.addAll(l.values());
       }
     }
-    if (lacking) {
+    if (isMissing) {
       candidates.add(Value.NULL);
     }
     switch (name) {
       case "$eq":
-        return candidates.stream().anyMatch(c -> order(c, operand) == 0);
+        return candidates.stream().anyMatch(c -> compare(c, operand) == 0);
       case "$ne":
-        return !operator("$eq", path, operand, document);
+        return !matchesOperator("$eq", path, operand, document);
       case "$gt":
-        return candidates.stream().anyMatch(c -> same(c, operand) && order(c, operand) > 0);
+        return candidates.stream().anyMatch(c -> sameRank(c, operand) && compare(c, operand) > 0);
       case "$gte":
-        return candidates.stream().anyMatch(c -> same(c, operand) && order(c, operand) >= 0);
+        return candidates.stream().anyMatch(c -> sameRank(c, operand) && compare(c, operand) >= 0);
       case "$lt":
-        return candidates.stream().anyMatch(c -> same(c, operand) && order(c, operand) < 0);
+        return candidates.stream().anyMatch(c -> sameRank(c, operand) && compare(c, operand) < 0);
       case "$lte":
-        return candidates.stream().anyMatch(c -> same(c, operand) && order(c, operand) <= 0);
+        return candidates.stream().anyMatch(c -> sameRank(c, operand) && compare(c, operand) <= 0);
       case "$in":
-        return list(operand).stream().anyMatch(v -> operator("$eq", path, v, document));
+        return list(operand).stream().anyMatch(v -> matchesOperator("$eq", path, v, document));
       case "$nin":
-        return !operator("$in", path, operand, document);
+        return !matchesOperator("$in", path, operand, document);
       case "$all":
         return !list(operand).isEmpty()
-            && list(operand).stream().allMatch(v -> operator("$eq", path, v, document));
+            && list(operand).stream().allMatch(v -> matchesOperator("$eq", path, v, document));
       case "$exists":
-        return !ends.isEmpty() == ((Value.Bool) operand).value();
+        return !reached.isEmpty() == ((Value.Bool) operand).value();
       case "$mod":
-        return candidates.stream().anyMatch(c -> leaves(c, list(operand)));
+        return candidates.stream().anyMatch(c -> hasRemainder(c, list(operand)));
       case "$regex":
         return candidates.stream()
             .anyMatch(
@@ -108,15 +109,15 @@ final class FilterOracle {
                             .find());
       case "$type":
         return candidates.stream()
-            .anyMatch(c -> c != Value.NULL && TYPES.get(c.kind()).equals(operand));
+            .anyMatch(c -> c != Value.NULL && TYPE_CODES.get(c.kind()).equals(operand));
       case "$not":
-        return !field(path, operand, document);
+        return !matchesField(path, operand, document);
       default:
         throw new AssertionError(name);
     }
   }
 
-  private static boolean leaves(Value value, List<Value> operands) {
+  private static boolean hasRemainder(Value value, List<Value> operands) {
     return Document.of("x", value).decimal("x").isPresent()
         && decimal(value)
                 .setScale(0, RoundingMode.DOWN)
@@ -129,31 +130,31 @@ final class FilterOracle {
    * Collects the values at the end of the path. Returns true if the path could not be followed at a
    * value that is not a list.
    */
-  private static boolean walk(String[] path, int at, Value value, List<Value> ends) {
-    if (at == path.length) {
-      if (ends.stream().noneMatch(end -> end == value)) {
-        ends.add(value);
+  private static boolean walk(String[] path, int depth, Value value, List<Value> reached) {
+    if (depth == path.length) {
+      if (reached.stream().noneMatch(end -> end == value)) {
+        reached.add(value);
       }
       return false;
     }
     if (!(value instanceof Value.ListValue list)) {
-      return walkMap(path, at, value, ends);
+      return walkMap(path, depth, value, reached);
     }
-    boolean lacking = false;
-    if (path[at].matches("[0-9]+") && Integer.parseInt(path[at]) < list.values().size()) {
-      lacking |= walk(path, at + 1, list.values().get(Integer.parseInt(path[at])), ends);
+    boolean isMissing = false;
+    if (path[depth].matches("[0-9]+") && Integer.parseInt(path[depth]) < list.values().size()) {
+      isMissing |= walk(path, depth + 1, list.values().get(Integer.parseInt(path[depth])), reached);
     }
     for (Value item : list.values()) {
       if (rank(item) == 3) {
-        lacking |= walkMap(path, at, item, ends);
+        isMissing |= walkMap(path, depth, item, reached);
       }
     }
-    return lacking;
+    return isMissing;
   }
 
-  private static boolean walkMap(String[] path, int at, Value value, List<Value> ends) {
-    Value next = value instanceof Value.MapValue map ? map.entries().get(path[at]) : null;
-    return next == null || walk(path, at + 1, next, ends);
+  private static boolean walkMap(String[] path, int depth, Value value, List<Value> reached) {
+    Value next = value instanceof Value.MapValue map ? map.entries().get(path[depth]) : null;
+    return next == null || walk(path, depth + 1, next, reached);
   }
 
   private static List<Value> list(Value value) {
@@ -183,12 +184,12 @@ final class FilterOracle {
             : "m";
   }
 
-  private static boolean same(Value left, Value right) {
+  private static boolean sameRank(Value left, Value right) {
     return rank(left) == rank(right);
   }
 
-  static int order(Value left, Value right) {
-    if (!same(left, right)) {
+  static int compare(Value left, Value right) {
+    if (!sameRank(left, right)) {
       return rank(left) - rank(right);
     }
     switch (rank(left)) {
@@ -197,15 +198,15 @@ final class FilterOracle {
       case 2:
         return Arrays.compareUnsigned(utf8(left), utf8(right));
       case 3:
-        return orderAll(flat((Value.MapValue) left), flat((Value.MapValue) right));
+        return compareLists(flatten((Value.MapValue) left), flatten((Value.MapValue) right));
       case 4:
-        return orderAll(list(left), list(right));
+        return compareLists(list(left), list(right));
       case 5:
         return Arrays.compareUnsigned(
             ((Value.ByteString) left).bytes(), ((Value.ByteString) right).bytes());
       case 8:
       case 9:
-        return order(content(left), content(right));
+        return compare(content(left), content(right));
       case 7:
         return Boolean.compare(((Value.Bool) left).value(), ((Value.Bool) right).value());
       default:
@@ -213,10 +214,10 @@ final class FilterOracle {
     }
   }
 
-  private static int orderAll(List<Value> left, List<Value> right) {
+  private static int compareLists(List<Value> left, List<Value> right) {
     for (int i = 0; i < Math.min(left.size(), right.size()); i++) {
-      if (order(left.get(i), right.get(i)) != 0) {
-        return order(left.get(i), right.get(i));
+      if (compare(left.get(i), right.get(i)) != 0) {
+        return compare(left.get(i), right.get(i));
       }
     }
     return left.size() - right.size();
@@ -226,7 +227,7 @@ final class FilterOracle {
    * Returns the keys and values of the map in alternation. The generated keys all have the same
    * length, so string order equals canonical order.
    */
-  private static List<Value> flat(Value.MapValue map) {
+  private static List<Value> flatten(Value.MapValue map) {
     List<Value> all = new ArrayList<>();
     map.entries()
         .forEach(

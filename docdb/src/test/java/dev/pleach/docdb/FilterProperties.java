@@ -17,35 +17,36 @@ import net.jqwik.api.Provide;
 class FilterProperties {
   @Provide
   Arbitrary<Value> filters() {
-    return Worlds.filters(2);
+    return DocumentArbitraries.filters(2);
   }
 
   @Provide
   Arbitrary<Document> documents() {
-    return Worlds.documents();
+    return DocumentArbitraries.documents();
   }
 
   @Provide
   Arbitrary<Value> values() {
-    return Worlds.values(2);
+    return DocumentArbitraries.values(2);
   }
 
   @Property(tries = 5_000, edgeCases = EdgeCasesMode.NONE)
-  void matches_anyFilter_asTheOracle(
+  void matches_anyFilter_agreesWithTheOracle(
       @ForAll("filters") Value filter, @ForAll("documents") Document document) {
-    Document asked = Document.of(((Value.MapValue) filter).entries());
-    assertThat(Filter.parse(asked).matches(document))
-        .isEqualTo(FilterOracle.matches(asked.toValue(), document.toValue()));
+    Document filterDocument = Document.of(((Value.MapValue) filter).entries());
+    assertThat(Filter.parse(filterDocument).matches(document))
+        .isEqualTo(FilterOracle.matches(filterDocument.toValue(), document.toValue()));
   }
 
   @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
-  void compare_anyValues_asTheOracle(@ForAll("values") Value left, @ForAll("values") Value right) {
+  void compare_anyValues_agreesWithTheOracle(
+      @ForAll("values") Value left, @ForAll("values") Value right) {
     assertThat(Integer.signum(DocumentOrder.INSTANCE.compare(left, right)))
-        .isEqualTo(Integer.signum(FilterOracle.order(left, right)));
+        .isEqualTo(Integer.signum(FilterOracle.compare(left, right)));
   }
 
   @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
-  void json_anyDocument_comesBack(@ForAll("documents") Document document) {
+  void json_anyDocument_roundTrips(@ForAll("documents") Document document) {
     assertThat(Document.parse(document.toJson())).isEqualTo(document);
   }
 }

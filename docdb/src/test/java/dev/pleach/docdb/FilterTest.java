@@ -133,7 +133,7 @@ public class FilterTest {
         "{'a':1,'$comment':'for the list'} | {'a':1} | true",
         "{'$comment':{'$any':1}} | {} | true",
       })
-  void matches_patternsRemaindersAndNumbersOfTypes(
+  void matches_regexModAndNumericTypeCodes_returnsTheExpectedResult(
       String filter, String document, boolean expected) {
     matches(filter, document, expected);
   }
@@ -163,12 +163,12 @@ public class FilterTest {
         "{'':1}",
         "{'a.$b':1}",
       })
-  void parse_whatItDoesNotKnow_isRefused(String filter) {
+  void parse_invalidOrUnsupportedFilter_throws(String filter) {
     assertThatThrownBy(() -> Filter.parse(json(filter))).isInstanceOf(InvalidQueryException.class);
   }
 
   @Test
-  void parse_unknownOperator_namesItAndThoseThereAre() {
+  void parse_unknownOperator_reportsItAndListsTheSupportedOperators() {
     assertThatThrownBy(() -> Filter.parse(json("{'a':{'$near':'x'}}")))
         .hasMessageContaining("$near")
         .hasMessageContaining("$elemMatch");
@@ -176,12 +176,13 @@ public class FilterTest {
 
   @ParameterizedTest
   @CsvSource({"(?=a)b, lookahead", "(a)\\1, back", "a++b, possessive", "(a, missing"})
-  void regex_whatRe2HasNot_isRefusedWithWhatItIs(String pattern, String named) {
+  void regex_syntaxUnsupportedByRe2_throwsAndNamesTheConstruct(
+      String pattern, String expectedMessage) {
     assertThatThrownBy(() -> Filter.regex("name", pattern))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining("'name'")
         .hasMessageContaining(pattern)
-        .hasMessageContaining(named);
+        .hasMessageContaining(expectedMessage);
   }
 
   /**
@@ -189,14 +190,14 @@ public class FilterTest {
    * would not finish.
    */
   @Test
-  void regex_patternMadeToBranch_endsSoon() {
+  void regex_catastrophicBacktrackingPattern_finishesQuickly() {
     Document document = Document.of("a", "x".repeat(100_000));
     assertThat(Filter.regex("a", "(x+x+)+y").matches(document)).isFalse();
     assertThat(Filter.regex("a", "^(x|x|xx)*$").matches(document)).isTrue();
   }
 
   @Test
-  void regex_tooLong_isRefusedAndTheLongestIsNot() {
+  void regex_length_isAcceptedAtTheLimitAndRejectedAboveIt() {
     assertThat(Filter.regex("a", "x".repeat(TextPattern.CHARS_MAX)).matches(json("{}"))).isFalse();
     assertThatThrownBy(() -> Filter.regex("a", "x".repeat(TextPattern.CHARS_MAX + 1)))
         .isInstanceOf(InvalidQueryException.class)
@@ -204,7 +205,7 @@ public class FilterTest {
   }
 
   @Test
-  void parse_nestedTooDeep_isRefused() {
+  void parse_nestedTooDeeply_throws() {
     String deep = "{'$or':[".repeat(28) + "{'a':1}" + "]}".repeat(28);
     assertThat(Filter.parse(json(deep)).matches(json("{'a':1}"))).isTrue();
     String deeper = "{'$or':[".repeat(29) + "{'a':{'$not':".repeat(5);
@@ -214,7 +215,7 @@ public class FilterTest {
   }
 
   @Test
-  void parse_tooManyConditions_isRefused() {
+  void parse_tooManyConditions_throws() {
     List<Filter> many = Collections.nCopies(Filter.CONDITIONS_MAX, Filter.eq("a", 1));
     assertThat(Filter.or(many.toArray(Filter[]::new)).matches(json("{'a':1}"))).isTrue();
     List<Filter> more = Collections.nCopies(Filter.CONDITIONS_MAX + 1, Filter.eq("a", 1));
@@ -224,7 +225,7 @@ public class FilterTest {
   }
 
   @Test
-  void in_tooManyValues_isRefused() {
+  void in_tooManyValues_throws() {
     List<Value> values = new ArrayList<>();
     for (long i = 0; i <= Filter.VALUES_MAX; i++) {
       values.add(Value.of(i));
@@ -236,7 +237,7 @@ public class FilterTest {
   }
 
   @Test
-  void parse_pathOfTooManyParts_isRefused() {
+  void parse_pathTooLongOrWithTooManyParts_throws() {
     assertThatThrownBy(() -> Filter.eq("a.".repeat(500) + "a", 1))
         .isInstanceOf(InvalidQueryException.class);
     assertThatThrownBy(() -> Filter.eq("a".repeat(1_025), 1))
@@ -268,14 +269,14 @@ public class FilterTest {
         "{'a':{'b.c':1}} | {'a.b.c': ...}",
         "{'a':{'$ne':{'b.c':1}}} | {'a.b.c': ...}",
       })
-  void parse_operatorOrPathWithinAValue_saysWhereItBelongs(String filter, String remedy) {
+  void parse_operatorOrPathInsideAValue_suggestsTheCorrectForm(String filter, String remedy) {
     assertThatThrownBy(() -> Filter.parse(json(filter)))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining(remedy.replace('\'', '"'));
   }
 
   @Test
-  void methods_mapWithOperators_areRefusedAsInTheDocumentForm() {
+  void factoryMethods_mapWithOperatorsAsValue_throwLikeTheDocumentForm() {
     Map<String, Object> operators = Map.of("$ne", Value.NULL);
     for (ThrowingCallable call :
         List.<ThrowingCallable>of(
@@ -292,11 +293,11 @@ public class FilterTest {
 
   /** A peer or an earlier release may have stored field names that this release would reject. */
   @Test
-  void eq_valueOfADocument_isComparedWhateverItsNames() {
-    Value odd = Value.of(Map.of("$old", Value.of(1L)));
-    Document stored = Document.merged((Value.MapValue) Value.of(Map.of("a", odd)));
+  void eq_storedValueWithReservedFieldNames_isCompared() {
+    Value reservedName = Value.of(Map.of("$old", Value.of(1L)));
+    Document stored = Document.ofMerged((Value.MapValue) Value.of(Map.of("a", reservedName)));
     assertThat(Filter.eq("a", stored.get("a").orElseThrow()).matches(stored)).isTrue();
-    assertThat(Filter.in("a", 1, odd).matches(stored)).isTrue();
+    assertThat(Filter.in("a", 1, reservedName).matches(stored)).isTrue();
     assertThat(stored.toJson()).isEqualTo("{\"a\":{\"$old\":1}}");
   }
 
@@ -305,7 +306,7 @@ public class FilterTest {
    * this document, the two alternatives repeatedly lead to the same values.
    */
   @Test
-  void matches_documentMadeToBranch_endsSoon() {
+  void matches_documentWithExponentiallyManyPaths_finishesQuickly() {
     Value inner = Value.of(1L);
     for (int i = 0; i < 30; i++) {
       inner = Value.of(List.of(Value.of(Map.of("0", inner))));

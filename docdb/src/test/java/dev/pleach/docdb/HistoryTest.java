@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 /** Tests field histories and diffs, using {@link Collection#at} as the oracle. */
 class HistoryTest {
   @Test
-  void revisions_sayWhoHasWrittenWhat() {
-    try (Node node = Node.alone()) {
+  void history_reportsTheAuthorAndValueOfEachRevision() {
+    try (Node node = Node.isolated()) {
       Collection defects = node.pleach().createClosedDatabase("Alice").createCollection("defects");
       defects.insertOne(Document.of("_id", "door", "state", "open"));
       List<Cid> seen = defects.heads("door");
@@ -44,17 +44,17 @@ class HistoryTest {
   }
 
   @Property(tries = 6, shrinking = ShrinkingMode.OFF)
-  void historyOfAFieldAndDiff_agreeWithTheStates(@ForAll long seed) {
-    try (Pair pair = new Pair()) {
+  void fieldHistoryAndDiff_randomEdits_agreeWithThePastStates(@ForAll long seed) {
+    try (NodePair pair = new NodePair()) {
       Random random = new Random(seed);
-      Scribbles scribbles = new Scribbles(seed);
+      RandomWriter randomEdits = new RandomWriter(seed);
       for (int i = 1; i <= 60; i++) {
-        scribbles.write(random.nextBoolean() ? pair.hers() : pair.his());
+        randomEdits.write(random.nextBoolean() ? pair.aliceCollection() : pair.bobCollection());
         if (i % 15 == 0) {
-          pair.meet();
+          pair.sync();
         }
       }
-      Collection all = pair.hers();
+      Collection all = pair.aliceCollection();
       List<Revision> history = all.history("a");
       assertThat(history).allMatch(one -> one.member().isEmpty());
       List<Cid> heads = new ArrayList<>();
@@ -65,7 +65,7 @@ class HistoryTest {
         heads.add(one.commit());
         Document last = states.isEmpty() ? Document.EMPTY : states.get(states.size() - 1);
         states.add(all.at("a", heads).orElse(Document.EMPTY));
-        assertLeads(all.diff("a", before, heads), last, states.get(states.size() - 1));
+        assertChangesTransform(all.diff("a", before, heads), last, states.get(states.size() - 1));
       }
       for (String path : List.of("_id", "n", "t", "l", "l.0", "l.0.n", "o", "o.s", "tree")) {
         List<FieldRevision> expected = new ArrayList<>();
@@ -82,31 +82,34 @@ class HistoryTest {
     }
   }
 
-  private static void assertLeads(List<FieldChange> changes, Document from, Document to) {
-    Value made = from.toValue();
+  private static void assertChangesTransform(
+      List<FieldChange> changes, Document from, Document to) {
+    Value patched = from.toValue();
     for (FieldChange change : changes) {
       FieldPath path = FieldPath.parse(change.path());
-      assertThat(change.before()).isEqualTo(path.in(made)).isNotEqualTo(change.after());
-      made = with(made, path.parts(), change.after());
+      assertThat(change.before()).isEqualTo(path.in(patched)).isNotEqualTo(change.after());
+      patched = withValueAt(patched, path.parts(), change.after());
       if (!change.listChanges().isEmpty()) {
         List<Value> list =
             new ArrayList<>(((Value.ListValue) change.before().orElseThrow()).values());
-        for (FieldChange.ListChange piece : change.listChanges()) {
-          list.subList(piece.at(), piece.at() + piece.deleted().size()).clear();
-          list.addAll(piece.at(), piece.inserted());
+        for (FieldChange.ListChange listChange : change.listChanges()) {
+          list.subList(listChange.at(), listChange.at() + listChange.deleted().size()).clear();
+          list.addAll(listChange.at(), listChange.inserted());
         }
         assertThat(change.after()).contains(Value.of(list));
       }
     }
-    assertThat(made).isEqualTo(to.toValue());
+    assertThat(patched).isEqualTo(to.toValue());
   }
 
-  private static Value with(Value object, List<String> path, Optional<Value> value) {
+  private static Value withValueAt(Value object, List<String> path, Optional<Value> value) {
     Map<String, Value> fields = new HashMap<>(((Value.MapValue) object).entries());
     fields.compute(
         path.get(0),
         (name, old) ->
-            path.size() == 1 ? value.orElse(null) : with(old, path.subList(1, path.size()), value));
+            path.size() == 1
+                ? value.orElse(null)
+                : withValueAt(old, path.subList(1, path.size()), value));
     return Value.of(fields);
   }
 }

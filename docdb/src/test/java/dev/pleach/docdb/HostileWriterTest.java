@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
  * database API.
  */
 class HostileWriterTest {
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
   private final Database database = node.pleach().createDatabase();
   private final Collection collection = database.createCollection("c");
 
@@ -30,18 +30,18 @@ class HostileWriterTest {
     node.close();
   }
 
-  private void write(String scope, int rootType, Value nameOf, DocumentEdit.Edit edit) {
+  private void write(String scope, int rootType, Value documentKey, DocumentEdit.Edit edit) {
     ScopeSecret secret = database.id().scopeSecret(scope);
     DocumentName name =
         new DocumentName(
             ScopeMembership.open(secret).scopeId(),
             rootType,
-            secret.idHash(DagCbor.encode(nameOf)));
+            secret.idHash(DagCbor.encode(documentKey)));
     node.pleach().replica().edit(name, edit).toCompletableFuture().join();
   }
 
-  private void write(String scope, Value nameOf, DocumentEdit.Edit edit) {
-    write(scope, ContainerType.MAP.number(), nameOf, edit);
+  private void write(String scope, Value documentKey, DocumentEdit.Edit edit) {
+    write(scope, ContainerType.MAP.number(), documentKey, edit);
   }
 
   private static DocumentEdit.Edit set(String key, Value value) {
@@ -49,35 +49,35 @@ class HostileWriterTest {
   }
 
   @Test
-  void otherIdInTheField_doesNotRenameTheDocument() {
+  void idFieldOverwritten_doesNotChangeTheDocumentId() {
     collection.insertOne(json("{'_id':'a','n':1}"));
     collection.insertOne(json("{'_id':'b','n':2}"));
     write("c", Value.of("a"), set("_id", Value.of("b")));
     assertThat(collection.find().toList())
         .containsExactly(json("{'_id':'a','n':1}"), json("{'_id':'b','n':2}"));
     node.restart();
-    Collection again = node.database(database.id()).collection("c");
-    assertThat(again.find().toList())
+    Collection reopened = node.database(database.id()).collection("c");
+    assertThat(reopened.find().toList())
         .containsExactly(json("{'_id':'a','n':1}"), json("{'_id':'b','n':2}"));
-    again.updateOne(json("{'_id':'a'}"), json("{'$inc':{'n':1}}"));
-    assertThat(again.findById("a")).hasValue(json("{'_id':'a','n':2}"));
+    reopened.updateOne(json("{'_id':'a'}"), json("{'$inc':{'n':1}}"));
+    assertThat(reopened.findById("a")).hasValue(json("{'_id':'a','n':2}"));
   }
 
   @Test
-  void documentWhoseIdNobodyWrote_staysOutOfSightUntilSomebodyDoes() {
+  void documentWithoutAMatchingIdField_isHiddenUntilTheIdIsWritten() {
     write("c", Value.of("x"), set("n", Value.of(1L)));
     write("c", Value.of("x"), set("_id", Value.of("y")));
     write("c", Value.of("list"), set("_id", Value.of(List.of())));
     assertThat(collection.find().toList()).isEmpty();
     node.restart();
-    Collection again = node.database(database.id()).collection("c");
-    assertThat(again.find().toList()).isEmpty();
+    Collection reopened = node.database(database.id()).collection("c");
+    assertThat(reopened.find().toList()).isEmpty();
     write("c", Value.of("x"), set("_id", Value.of("x")));
-    assertThat(again.find().toList()).containsExactly(json("{'_id':'x','n':1}"));
+    assertThat(reopened.find().toList()).containsExactly(json("{'_id':'x','n':1}"));
   }
 
   @Test
-  void otherRootTypes_areNotShown() {
+  void documentWithANonMapRoot_isHidden() {
     write(
         "c",
         ContainerType.LIST.number(),
@@ -89,7 +89,7 @@ class HostileWriterTest {
   }
 
   @Test
-  void catalogueNames_thatAreNone_areIgnored() {
+  void catalogue_invalidCollectionNames_areIgnored() {
     for (Object name : List.of("", "a\nb", "n".repeat(256), 7, new byte[] {1})) {
       Value id = Values.of(name);
       write("", id, set("_id", id));
@@ -100,12 +100,12 @@ class HostileWriterTest {
   }
 
   @Test
-  void fieldsThatNobodyMayStore_areShownAndHarmless() {
+  void reservedFieldNames_areReturnedAndDoNotBreakQueriesOrUpdates() {
     collection.insertOne(json("{'_id':'a'}"));
     write("c", Value.of("a"), set("$where", Value.of("1")));
     write("c", Value.of("a"), set("a.b", Value.of(1L)));
-    Document shown = collection.findById("a").orElseThrow();
-    assertThat(shown.fields()).containsKeys("$where", "a.b");
+    Document found = collection.findById("a").orElseThrow();
+    assertThat(found.fields()).containsKeys("$where", "a.b");
     assertThat(collection.find(json("{'a.b':1}")).toList()).isEmpty();
     assertThat(collection.updateOne(json("{'_id':'a'}"), json("{'$set':{'n':1}}")).modifiedCount())
         .isEqualTo(1);

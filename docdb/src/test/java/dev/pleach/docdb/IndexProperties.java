@@ -29,17 +29,17 @@ class IndexProperties {
   private static Node node;
   private static Collection collection;
   private static List<Document> documents;
-  private static final Set<Index> USED = new HashSet<>();
+  private static final Set<Index> USED_INDEXES = new HashSet<>();
 
   @BeforeContainer
-  static void fill() {
-    node = Node.alone();
+  static void insertDocuments() {
+    node = Node.isolated();
     collection = node.pleach().createDatabase().createCollection("all");
-    Arbitrary<Document> any = Worlds.documents();
-    List<Document> some = any.list().ofSize(300).sample();
+    Arbitrary<Document> anyDocument = DocumentArbitraries.documents();
+    List<Document> samples = anyDocument.list().ofSize(300).sample();
     documents =
-        IntStream.range(0, some.size())
-            .mapToObj(i -> some.get(i).with(Document.ID, i % 2 == 0 ? i : "t" + i))
+        IntStream.range(0, samples.size())
+            .mapToObj(i -> samples.get(i).with(Document.ID, i % 2 == 0 ? i : "t" + i))
             .sorted(Sort.BY_ID.order().comparator())
             .toList();
     collection.insertMany(documents.subList(0, 150));
@@ -49,25 +49,25 @@ class IndexProperties {
 
   @AfterContainer
   static void close() {
-    assertThat(USED).containsAll(INDEXES);
+    assertThat(USED_INDEXES).containsAll(INDEXES);
     node.close();
   }
 
   @Provide
   Arbitrary<Value> filters() {
-    return Worlds.filters(1);
+    return DocumentArbitraries.filters(1);
   }
 
   @Provide
   Arbitrary<Sort> sorts() {
-    Arbitrary<Sort> up =
+    Arbitrary<Sort> ascending =
         paths().map(all -> all.stream().reduce(Sort.BY_ID, Sort::thenAscending, (l, r) -> l));
-    Arbitrary<Sort> down =
+    Arbitrary<Sort> descending =
         paths().map(all -> all.stream().reduce(Sort.BY_ID, Sort::thenDescending, (l, r) -> l));
     Arbitrary<Sort> mixed =
         Combinators.combine(Arbitraries.of("a", "b"), Arbitraries.of("a", "c", "_id"))
             .as((first, then) -> Sort.ascending(first).thenDescending(then));
-    return Arbitraries.oneOf(up, down, mixed);
+    return Arbitraries.oneOf(ascending, descending, mixed);
   }
 
   private static Arbitrary<List<String>> paths() {
@@ -75,16 +75,16 @@ class IndexProperties {
   }
 
   @Property(tries = 3_000, edgeCases = EdgeCasesMode.NONE)
-  void find_anyQuery_isWhatTheDocumentsSay(
+  void find_anyQuery_equalsFilteringAndSortingInMemory(
       @ForAll("filters") Value filter, @ForAll("sorts") Sort sort, @ForAll("limits") long limit) {
-    Filter asked = Filter.parse(Document.of(((Value.MapValue) filter).entries()));
-    Find find = collection.find(asked).sort(sort).skip(limit % 3).limit(limit);
-    find.explain().index().ifPresent(USED::add);
+    Filter parsed = Filter.parse(Document.of(((Value.MapValue) filter).entries()));
+    Find find = collection.find(parsed).sort(sort).skip(limit % 3).limit(limit);
+    find.explain().index().ifPresent(USED_INDEXES::add);
     assertThat(find.toList())
         .as("%s, sort %s, limit %s: %s", filter, sort, limit, find.explain())
         .isEqualTo(
             documents.stream()
-                .filter(asked::matches)
+                .filter(parsed::matches)
                 .sorted(sort.order().comparator())
                 .skip(limit % 3)
                 .limit(limit == 0 ? Long.MAX_VALUE : limit)

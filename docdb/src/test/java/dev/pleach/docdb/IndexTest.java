@@ -29,7 +29,7 @@ class IndexTest {
 
   @BeforeEach
   void open() {
-    node = Node.alone();
+    node = Node.isolated();
     people = node.pleach().createDatabase().createCollection("people");
     List<Document> all = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
@@ -50,7 +50,7 @@ class IndexTest {
   }
 
   @Test
-  void explain_says_whatIsRead() {
+  void explain_describesTheQueryPlan() {
     people.createIndex(Index.ascending("city").then("age"));
     Find find = people.find(Filter.eq("city", "Wien")).sort(Sort.descending("age")).limit(10);
     System.out.println(find.explain()); // reads part of the index on city, age, in order
@@ -63,20 +63,20 @@ class IndexTest {
   }
 
   @Test
-  void createIndex_mergesOnlyDocumentsThatAreTooLongForARow() {
+  void createIndex_readsBlocksOnlyForDocumentsTooLargeForARow() {
     people.insertOne(
         Document.of("_id", "long").with("city", "Wien").with("cv", "x".repeat(70_000)));
     reopen();
-    int before = node.blockReads();
+    int before = node.blockReadCount();
 
     people.createIndex(Index.ascending("city"));
 
-    assertThat(node.blockReads() - before).isLessThan(30);
+    assertThat(node.blockReadCount() - before).isLessThan(30);
     assertThat(people.find(Filter.eq("city", "Wien")).toList()).hasSize(101);
   }
 
   @Test
-  void createIndex_isThereAfterARestart_andGoesWhenDropped() {
+  void createIndex_survivesARestartUntilTheIndexIsDropped() {
     Index byAge = Index.ascending("age");
     people.createIndex(byAge);
     people.createIndex(byAge);
@@ -96,7 +96,7 @@ class IndexTest {
     assertThat(people.indexes()).isEmpty();
   }
 
-  private static int rowsOfViews(Store store) {
+  private static int countViewRows(Store store) {
     AtomicInteger rows = new AtomicInteger();
     store
         .indexes()
@@ -109,7 +109,7 @@ class IndexTest {
       implements ForwardingStore {
     @Override
     public CommitResult commit(Batch batch) {
-      if (rowsOfViews(snapshot) <= rowsMax) {
+      if (countViewRows(snapshot) <= rowsMax) {
         var unused = snapshot.commit(batch);
       }
       return inner.commit(batch);
@@ -121,12 +121,12 @@ class IndexTest {
    * of the index or earlier, so the snapshot always contains an unfinished build.
    */
   @Test
-  void indexThatWasBegun_isMadeAfterAStart_alsoWhileNobodyAsks() {
+  void unfinishedIndexBuild_resumesAfterARestartWithoutAnyQuery() {
     int documents = 3_000;
     KeyStore keys = InMemKeyStore.create();
     SnapshottingStore store =
         new SnapshottingStore(InMemStore.create(), InMemStore.create(), documents + documents / 2);
-    try (Hurried scheduler = new Hurried();
+    try (FastForwardScheduler scheduler = new FastForwardScheduler();
         Pleach before =
             Pleach.open(PleachOptions.builder(store, keys).scheduler(scheduler).build())) {
       Collection many = before.createDatabase().createCollection("many");
@@ -139,17 +139,17 @@ class IndexTest {
                   () -> many.createIndexAsync(Index.ascending("n")), scheduler::run)
               .join();
     }
-    assertThat(rowsOfViews(store.snapshot())).isLessThan(2 * documents);
+    assertThat(countViewRows(store.snapshot())).isLessThan(2 * documents);
 
     for (Store reopened : List.of(store.snapshot(), store.inner())) {
       try (Pleach after = Pleach.open(PleachOptions.builder(reopened, keys).build())) {
-        await("the index is complete").until(() -> rowsOfViews(reopened) >= 2 * documents);
+        await("the index is complete").until(() -> countViewRows(reopened) >= 2 * documents);
       }
     }
   }
 
   @Test
-  void index_followsEachChange() {
+  void index_reflectsUpdatesAndDeletes() {
     people.createIndex(Index.ascending("age"));
     people.updateOne(Filter.eq("_id", 7), Update.set("age", 1_000));
     people.deleteOne(Filter.eq("_id", 8));
@@ -161,18 +161,18 @@ class IndexTest {
   }
 
   @Test
-  void dropCollection_deletesItsIndexes() {
+  void evictCollection_deletesItsIndexes() {
     people.createIndex(Index.ascending("age"));
     Database database = node.pleach().databases().get(0);
     database.dropCollection("people");
-    Collection again = database.createCollection("people");
-    assertThat(again.indexes()).isEmpty();
-    again.createIndex(Index.ascending("age"));
-    assertThat(again.find(Filter.gte("age", 0)).count()).isZero();
+    Collection recreated = database.createCollection("people");
+    assertThat(recreated.indexes()).isEmpty();
+    recreated.createIndex(Index.ascending("age"));
+    assertThat(recreated.find(Filter.gte("age", 0)).count()).isZero();
   }
 
   @Test
-  void wrongIndex_isRefused() {
+  void indexDefinition_invalidFields_throws() {
     assertThatThrownBy(() -> Index.ascending("_id")).hasMessageContaining("leave it out");
     assertThatThrownBy(() -> Index.ascending("a").then("a")).hasMessageContaining("once");
     assertThatThrownBy(() -> Index.of(List.of())).hasMessageContaining("city");

@@ -60,31 +60,31 @@ class InviteTest {
   }
 
   @Property
-  void invite_isReadFromItsLink_inCapitalsToo(@ForAll("invites") Invite invite) {
+  void link_anyInvite_roundTripsInLowerAndUpperCase(@ForAll("invites") Invite invite) {
     assertThat(Invite.parse(invite.link())).isEqualTo(invite);
     assertThat(Invite.parse(invite.link().toUpperCase(Locale.ROOT))).isEqualTo(invite);
     assertThat(invite.link()).matches("pleach:[a-z2-7]+");
   }
 
   @Example
-  void letterThatIsChangedOrMissing_isRefusedWithTheRemedy() {
+  void parse_changedOrMissingCharacter_throwsWithTheRemedy() {
     String link = INVITE.link();
     for (int i = "pleach:".length(); i < link.length(); i++) {
       String before = link.substring(0, i);
       String after = link.substring(i + 1);
       for (char other : "abcdefghijklmnopqrstuvwxyz234567".toCharArray()) {
         if (other != link.charAt(i)) {
-          assertRefused(before + other + after);
+          assertRejected(before + other + after);
         }
       }
-      assertRefused(before + after);
+      assertRejected(before + after);
       if (!after.isEmpty() && after.charAt(0) != link.charAt(i)) {
-        assertRefused(before + after.charAt(0) + link.charAt(i) + after.substring(1));
+        assertRejected(before + after.charAt(0) + link.charAt(i) + after.substring(1));
       }
     }
   }
 
-  private static void assertRefused(String text) {
+  private static void assertRejected(String text) {
     assertThatThrownBy(() -> Invite.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("Copy the link again")
@@ -92,11 +92,11 @@ class InviteTest {
   }
 
   @Example
-  void link_asPeopleHandItOn_isRead() {
+  void parse_linkAlteredByMailOrChat_succeeds() {
     String link = INVITE.link();
     String half = link.substring(0, 60);
     String rest = link.substring(60);
-    for (String given :
+    for (String input :
         List.of(
             " " + link + "\r\n",
             "<" + link + ">",
@@ -111,24 +111,24 @@ class InviteTest {
             "Pleach:" + link.substring(7),
             "pleach://" + link.substring(7),
             link.substring(7))) {
-      assertThat(Invite.parse(given)).as(given).isEqualTo(INVITE);
+      assertThat(Invite.parse(input)).as(input).isEqualTo(INVITE);
     }
-    for (String none : List.of("", "pleach:", "http://example.org", "x".repeat(4_097))) {
-      assertThatThrownBy(() -> Invite.parse(none)).isInstanceOf(IllegalArgumentException.class);
+    for (String invalid : List.of("", "pleach:", "http://example.org", "x".repeat(4_097))) {
+      assertThatThrownBy(() -> Invite.parse(invalid)).isInstanceOf(IllegalArgumentException.class);
     }
   }
 
   @Example
   void databaseAddress_isAnInviteWithoutPeers() {
-    Invite bare = new Invite(DATABASE, List.of());
-    assertThat(Invite.parse(DATABASE.address())).isEqualTo(bare);
+    Invite withoutPeers = new Invite(DATABASE, List.of());
+    assertThat(Invite.parse(DATABASE.address())).isEqualTo(withoutPeers);
     assertThat(Invite.parse(" " + DATABASE.address().toUpperCase(Locale.ROOT) + ".\n"))
-        .isEqualTo(bare);
+        .isEqualTo(withoutPeers);
     assertThatThrownBy(() -> Invite.parse("pleach1nonsense")).hasMessageContaining("60 characters");
   }
 
   @Example
-  void linksOfEarlierVersions_areRead() {
+  void parse_linkOfAnEarlierVersion_succeeds() {
     String link =
         "pleach://join?database="
             + DATABASE.address()
@@ -153,39 +153,42 @@ class InviteTest {
   }
 
   @Example
-  void addresses_haveAMost() {
-    List<PeerAddress> most = Collections.nCopies(Invite.PEERS_MAX, new PeerAddress("/ip4/1.1.1.1"));
-    assertThat(Invite.parse(new Invite(DATABASE, most).link()).peers()).isEqualTo(most);
-    List<PeerAddress> more = Stream.concat(most.stream(), Stream.of(new PeerAddress("x"))).toList();
-    assertThatThrownBy(() -> new Invite(DATABASE, more)).hasMessageContaining("at most 16");
+  void peerAddresses_areLimitedInNumberAndLength() {
+    List<PeerAddress> atLimit =
+        Collections.nCopies(Invite.PEERS_MAX, new PeerAddress("/ip4/1.1.1.1"));
+    assertThat(Invite.parse(new Invite(DATABASE, atLimit).link()).peers()).isEqualTo(atLimit);
+    List<PeerAddress> overLimit =
+        Stream.concat(atLimit.stream(), Stream.of(new PeerAddress("x"))).toList();
+    assertThatThrownBy(() -> new Invite(DATABASE, overLimit)).hasMessageContaining("at most 16");
     List<PeerAddress> longest = List.of(new PeerAddress("x".repeat(PeerAddress.CHARS_MAX)));
     assertThatThrownBy(() -> new Invite(DATABASE, longest).link()).hasMessageContaining("too long");
   }
 
   @Example
-  void inviteOfANode_bringsTheOtherThereForGood() {
-    ExecutorService wires = Executors.newSingleThreadExecutor();
-    InMemNetwork network = InMemNetwork.on(wires);
+  void join_withAnInvite_addsAPersistentReplicator() {
+    ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+    InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (Node alice = new Node(network);
         Node bob = new Node(network);
         Node carol = new Node(network)) {
-      Database hers = alice.pleach().createDatabase();
-      Collection todos = hers.createCollection("todos");
+      Database aliceDatabase = alice.pleach().createDatabase();
+      Collection todos = aliceDatabase.createCollection("todos");
       todos.insertOne(Document.of("_id", "hedge"));
-      String link = hers.invite().link();
-      Database his = bob.pleach().join(Invite.parse(link));
-      his.awaitCollection("todos", Duration.ofMinutes(1));
+      String link = aliceDatabase.invite().link();
+      Database bobDatabase = bob.pleach().join(Invite.parse(link));
+      bobDatabase.awaitCollection("todos", Duration.ofMinutes(1));
       bob.restart();
       assertThat(bob.pleach().replica().status().toCompletableFuture().join().replicators())
           .hasSize(1);
       alice.pleach().join(Invite.parse(link)); // her own invite, which adds no peer
       assertThat(alice.pleach().replica().status().toCompletableFuture().join().replicators())
           .isEmpty();
-      Database third = carol.pleach().join(bob.database(his.id()).invite());
-      Eventually.shows(
-          third.awaitCollection("todos", Duration.ofMinutes(1)), Document.of("_id", "hedge"));
+      Database carolDatabase = carol.pleach().join(bob.database(bobDatabase.id()).invite());
+      Eventually.contains(
+          carolDatabase.awaitCollection("todos", Duration.ofMinutes(1)),
+          Document.of("_id", "hedge"));
     } finally {
-      wires.shutdown();
+      networkExecutor.shutdown();
     }
   }
 }

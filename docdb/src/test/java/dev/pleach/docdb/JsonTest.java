@@ -13,14 +13,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests parsing and writing documents and sort specifications as JSON. */
 class JsonTest {
   @Test
-  void write_bytesAndLinks_comeBack() {
+  void write_bytesAndLinks_roundTrip() {
     Cid cid = Cid.ofDagCbor(new byte[] {1});
     Document document = Document.of("bytes", new byte[] {1, 2, -1}).with("link", cid);
     assertThat(document.toJson())
         .isEqualTo("{\"link\":{\"$link\":\"" + cid + "\"},\"bytes\":{\"$bytes\":\"AQL/\"}}");
-    Document read = Document.parse(document.toJson());
-    assertThat(read.bytes("bytes")).hasValue(new byte[] {1, 2, -1});
-    assertThat(read.link("link")).hasValue(cid);
+    Document parsed = Document.parse(document.toJson());
+    assertThat(parsed.bytes("bytes")).hasValue(new byte[] {1, 2, -1});
+    assertThat(parsed.link("link")).hasValue(cid);
   }
 
   @Test
@@ -32,11 +32,11 @@ class JsonTest {
 
   @Test
   void parse_numbers_keepTheirKind() {
-    Document read = Document.parse("{\"a\":9223372036854775807,\"b\":2.5,\"c\":3.0,\"d\":-0.0}");
-    assertThat(read.get("a")).hasValue(Value.of(Long.MAX_VALUE));
-    assertThat(read.get("b")).hasValue(Value.of(2.5));
-    assertThat(read.get("c")).hasValue(Value.of(3L));
-    assertThat(read.get("d")).hasValue(Value.of(0L));
+    Document parsed = Document.parse("{\"a\":9223372036854775807,\"b\":2.5,\"c\":3.0,\"d\":-0.0}");
+    assertThat(parsed.get("a")).hasValue(Value.of(Long.MAX_VALUE));
+    assertThat(parsed.get("b")).hasValue(Value.of(2.5));
+    assertThat(parsed.get("c")).hasValue(Value.of(3L));
+    assertThat(parsed.get("d")).hasValue(Value.of(0L));
   }
 
   @ParameterizedTest
@@ -60,7 +60,7 @@ class JsonTest {
         "null",
         "// no\n{}"
       })
-  void parse_whatIsNoDocument_isRefused(String json) {
+  void parse_invalidDocument_throws(String json) {
     assertThatThrownBy(() -> Document.parse(json)).isInstanceOf(InvalidJsonException.class);
   }
 
@@ -88,12 +88,12 @@ class JsonTest {
   }
 
   @Test
-  void parse_textOfAFileWithAByteOrderMark_isRead() {
+  void parse_leadingByteOrderMark_isIgnored() {
     assertThat(Document.parse("\ufeff{\"a\":1}")).isEqualTo(Document.of("a", 1));
   }
 
   @Test
-  void sort_parse_keepsTheOrderWritten() {
+  void sortParse_preservesTheFieldOrder() {
     Sort sort = Sort.parse("{\"bb\":-1,\"a\":1}");
     Document first = Document.of("a", 1).with("bb", 1);
     Document second = Document.of("a", 2).with("bb", 2);

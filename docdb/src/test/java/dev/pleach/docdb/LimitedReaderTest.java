@@ -23,27 +23,28 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests members that may read only some collections of a private database. */
 class LimitedReaderTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final List<Node> nodes = new ArrayList<>();
-  private final Node alice = node();
-  private final Node eve = node().restartWithoutRule();
-  private final Database firm = alice.pleach().createClosedDatabaseWithKeyPerCollection("Alice");
-  private final Collection jobs = filled("jobs");
-  private final Collection pay = filled("pay");
+  private final Node alice = newNode();
+  private final Node eve = newNode().restartWithoutRule();
+  private final Database ownerDatabase =
+      alice.pleach().createClosedDatabaseWithKeyPerCollection("Alice");
+  private final Collection jobs = createCollectionWithDocument("jobs");
+  private final Collection pay = createCollectionWithDocument("pay");
 
-  private Node node() {
-    Node made = new Node(network);
-    nodes.add(made);
-    return made;
+  private Node newNode() {
+    Node created = new Node(network);
+    nodes.add(created);
+    return created;
   }
 
-  private Collection filled(String name) {
-    Collection made = firm.createCollection(name);
-    made.insertOne(document("first"));
-    return made;
+  private Collection createCollectionWithDocument(String name) {
+    Collection created = ownerDatabase.createCollection(name);
+    created.insertOne(document("first"));
+    return created;
   }
 
   private static Document document(String id) {
@@ -53,37 +54,38 @@ class LimitedReaderTest {
   @AfterEach
   void close() {
     nodes.forEach(Node::close);
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
   private Invite invite(Role role, String name, String... collections) {
-    return firm.members()
+    return ownerDatabase
+        .members()
         .invite(InviteTerms.of(role).withName(name).withCollections(List.of(collections)));
   }
 
-  private Database eveReadsJobs() {
-    Database hers = eve.pleach().join(invite(Role.READ, "Eve", "jobs"));
-    shows(hers, "jobs", "first");
-    return hers;
+  private Database joinEveAsJobsReader() {
+    Database eveDatabase = eve.pleach().join(invite(Role.READ, "Eve", "jobs"));
+    awaitDocument(eveDatabase, "jobs", "first");
+    return eveDatabase;
   }
 
-  private static void shows(Database database, String collection, String id) {
-    await().until(() -> database.awaitCollection(collection, PATIENCE).findById(id).isPresent());
+  private static void awaitDocument(Database database, String collection, String id) {
+    await().until(() -> database.awaitCollection(collection, TIMEOUT).findById(id).isPresent());
   }
 
-  private long jobsAt(Node node) {
+  private long countJobsAt(Node node) {
     return node.pleach()
         .replica()
-        .documentCount(firm.scope("jobs").scopeId())
+        .documentCount(ownerDatabase.scope("jobs").scopeId())
         .toCompletableFuture()
         .join();
   }
 
-  private static void sync(Node node) {
+  private static void awaitInSync(Node node) {
     node.pleach().replica().awaitInSync().toCompletableFuture().join();
   }
 
-  private void meet(Node one, Node other) {
+  private void reconnect(Node one, Node other) {
     network.mend(one.peerId(), other.peerId());
     one.pleach()
         .replica()
@@ -93,183 +95,202 @@ class LimitedReaderTest {
   }
 
   @Test
-  void reader_readsItsCollectionWithAttachments_alsoAfterARestart() throws IOException {
-    eveReadsJobs();
-    Database hers = eve.restart().database(firm.id());
-    assertThat(hers.collection("jobs").findById("first")).isPresent();
+  void reader_afterRestart_readsGrantedCollectionAndAttachments() throws IOException {
+    joinEveAsJobsReader();
+    Database eveDatabase = eve.restart().database(ownerDatabase.id());
+    assertThat(eveDatabase.collection("jobs").findById("first")).isPresent();
     Attachment plan =
         alice.pleach().attachments().put(new ByteArrayInputStream(new byte[] {7}), "image/png");
     jobs.insertOne(document("roof").with("plan", plan));
-    shows(hers, "jobs", "roof");
+    awaitDocument(eveDatabase, "jobs", "roof");
 
     assertThat(eve.pleach().attachments().open(plan).readAllBytes()).containsExactly(7);
-    assertThat(hers.collectionNames()).containsExactly("jobs");
-    assertThat(hers.members().self().orElseThrow().collections()).containsExactly("jobs");
+    assertThat(eveDatabase.collectionNames()).containsExactly("jobs");
+    assertThat(eveDatabase.members().self().orElseThrow().collections()).containsExactly("jobs");
   }
 
   @Test
-  void reader_isToldWhatItMayNot() {
-    Database hers = eveReadsJobs();
-    assertThatThrownBy(() -> hers.collection("pay")).isInstanceOf(UnknownCollectionException.class);
+  void reader_operationWithoutPermission_throws() {
+    Database eveDatabase = joinEveAsJobsReader();
+    assertThatThrownBy(() -> eveDatabase.collection("pay"))
+        .isInstanceOf(UnknownCollectionException.class);
     for (Runnable call :
         List.<Runnable>of(
-            () -> hers.collection("jobs").insertOne(document("mine")),
-            () -> hers.createCollection("pay"),
-            () -> hers.dropCollectionEverywhere("jobs"),
+            () -> eveDatabase.collection("jobs").insertOne(document("mine")),
+            () -> eveDatabase.createCollection("pay"),
+            () -> eveDatabase.dropCollectionEverywhere("jobs"),
             () ->
-                hers.members()
+                eveDatabase
+                    .members()
                     .invite(InviteTerms.of(Role.READ).withCollections(List.of("jobs"))))) {
       assertThatThrownBy(call::run).isInstanceOf(NotAllowedException.class);
     }
-    assertThat(eve.restart().database(firm.id()).collectionNames()).containsExactly("jobs");
+    assertThat(eve.restart().database(ownerDatabase.id()).collectionNames())
+        .containsExactly("jobs");
   }
 
   @Test
-  void databaseWithOneKey_refusesTheInvite_andNamesTheRemedy() {
-    Database plain = alice.pleach().createClosedDatabase("Alice");
-    plain.createCollection("jobs");
+  void invite_databaseWithSingleKey_throwsAndNamesRemedy() {
+    Database singleKeyDatabase = alice.pleach().createClosedDatabase("Alice");
+    singleKeyDatabase.createCollection("jobs");
     InviteTerms terms = InviteTerms.of(Role.READ).withCollections(List.of("jobs"));
-    assertThatThrownBy(() -> plain.members().invite(terms))
+    assertThatThrownBy(() -> singleKeyDatabase.members().invite(terms))
         .isInstanceOf(NotAllowedException.class)
         .hasMessageContaining("--key-per-collection");
-    assertThat(plain.members().list()).hasSize(1);
+    assertThat(singleKeyDatabase.members().list()).hasSize(1);
   }
 
   @Test
-  void otherCollections_openTheseFromTheBeginning_andCloseTheFormer() {
-    Database hers = eveReadsJobs();
-    firm.members().grant("Eve", Role.READ, List.of("pay"));
+  void grant_otherCollection_syncsAllOfItAndStopsUpdatesOfThePreviousOne() {
+    Database eveDatabase = joinEveAsJobsReader();
+    ownerDatabase.members().grant("Eve", Role.READ, List.of("pay"));
     jobs.insertOne(document("later"));
     pay.insertOne(document("later"));
-    shows(hers, "pay", "first");
-    shows(hers, "pay", "later");
-    sync(eve);
-    assertThat(hers.collection("jobs").find().toList()).containsExactly(document("first"));
+    awaitDocument(eveDatabase, "pay", "first");
+    awaitDocument(eveDatabase, "pay", "later");
+    awaitInSync(eve);
+    assertThat(eveDatabase.collection("jobs").find().toList()).containsExactly(document("first"));
   }
 
   @Test
-  void reader_becomesAWriterOfAll_andAReaderOfANewCollection_andOfAllAgain() {
-    Database hers = eveReadsJobs();
-    firm.members().grant("Eve", Role.WRITE, List.of());
-    shows(hers, "pay", "first");
-    hers.createCollection("ideas").insertOne(document("hers"));
-    shows(firm, "ideas", "hers");
+  void grant_repeatedRoleAndCollectionChanges_accessFollowsEachGrant() {
+    Database eveDatabase = joinEveAsJobsReader();
+    ownerDatabase.members().grant("Eve", Role.WRITE, List.of());
+    awaitDocument(eveDatabase, "pay", "first");
+    eveDatabase.createCollection("ideas").insertOne(document("hers"));
+    awaitDocument(ownerDatabase, "ideas", "hers");
 
-    firm.members().grant("Eve", Role.READ, List.of("jobs"));
-    filled("secret");
-    filled("tools");
-    firm.members().grant("Eve", Role.READ, List.of("tools"));
-    shows(hers, "tools", "first");
-    sync(eve);
-    assertThat(hers.collectionNames()).containsExactly("ideas", "jobs", "pay", "tools");
+    ownerDatabase.members().grant("Eve", Role.READ, List.of("jobs"));
+    createCollectionWithDocument("secret");
+    createCollectionWithDocument("tools");
+    ownerDatabase.members().grant("Eve", Role.READ, List.of("tools"));
+    awaitDocument(eveDatabase, "tools", "first");
+    awaitInSync(eve);
+    assertThat(eveDatabase.collectionNames()).containsExactly("ideas", "jobs", "pay", "tools");
 
-    Database again = eve.restart().database(firm.id());
-    firm.members().grant("Eve", Role.READ, List.of());
-    shows(again, "secret", "first");
+    Database reopened = eve.restart().database(ownerDatabase.id());
+    ownerDatabase.members().grant("Eve", Role.READ, List.of());
+    awaitDocument(reopened, "secret", "first");
   }
 
   @Test
-  void readerAndItsNextDevice_joinThroughARelay_whileAllOthersAreAway() {
-    Node relay = node();
+  void join_onlyRelayIsOnline_readerAndSecondDeviceReceiveCollection() {
+    Node relay = newNode();
     relay.pleach().join(invite(Role.RELAY, "relay"));
     final Invite link = invite(Role.READ, "Eve", "jobs");
     jobs.insertOne(document("last"));
-    await().until(() -> jobsAt(relay) == 2);
-    sync(relay);
+    await().until(() -> countJobsAt(relay) == 2);
+    awaitInSync(relay);
     alice.pleach().close();
 
-    Database hers = eve.pleach().join(link);
-    eve.follow(relay);
-    shows(hers, "jobs", "last");
-    Invite own = hers.members().inviteOwnDevice(Optional.empty());
-    shows(node().pleach().join(own), "jobs", "last");
+    Database eveDatabase = eve.pleach().join(link);
+    eve.replicateWith(relay);
+    awaitDocument(eveDatabase, "jobs", "last");
+    Invite deviceInvite = eveDatabase.members().inviteOwnDevice(Optional.empty());
+    awaitDocument(newNode().pleach().join(deviceInvite), "jobs", "last");
   }
 
   @Test
   @Tag("long")
-  void whatIsWrittenUnderAKeyMadeApart_isShownOnceThatComes_alsoAfterARestart() {
-    Node bob = node();
-    Node relay = node();
-    Database his = bob.pleach().join(invite(Role.ADMIN, "Bob"));
+  void write_withConcurrentlyCreatedKey_isVisibleOnceKeyArrivesAfterRestart() {
+    Node bob = newNode();
+    Node relay = newNode();
+    Database bobDatabase = bob.pleach().join(invite(Role.ADMIN, "Bob"));
     relay.pleach().join(invite(Role.RELAY, "relay"));
     invite(Role.READ, "Carol");
-    await().until(() -> firm.members().list().stream().filter(Member::isInvited).count() == 1);
+    await()
+        .until(
+            () -> ownerDatabase.members().list().stream().filter(Member::isInvited).count() == 1);
     await()
         .until(
             () ->
-                his.members().list().stream().filter(one -> !one.isInvited()).count() == 3
-                    && his.members().list().size() == 4);
-    shows(his, "jobs", "first");
-    await().until(() -> jobsAt(relay) == 1);
+                bobDatabase.members().list().stream().filter(one -> !one.isInvited()).count() == 3
+                    && bobDatabase.members().list().size() == 4);
+    awaitDocument(bobDatabase, "jobs", "first");
+    await().until(() -> countJobsAt(relay) == 1);
     network.cut(alice.peerId(), bob.peerId());
     network.cut(alice.peerId(), relay.peerId());
     network.cut(eve.peerId(), bob.peerId());
     network.cut(eve.peerId(), relay.peerId());
-    eveReadsJobs();
+    joinEveAsJobsReader();
     network.cut(alice.peerId(), eve.peerId());
-    his.members().revoke("Carol");
-    his.collection("jobs").insertOne(document("apart"));
-    meet(bob, relay);
-    await().until(() -> jobsAt(relay) == 2);
+    bobDatabase.members().revoke("Carol");
+    bobDatabase.collection("jobs").insertOne(document("apart"));
+    reconnect(bob, relay);
+    await().until(() -> countJobsAt(relay) == 2);
     bob.pleach().close();
-    meet(eve, relay);
-    await().until(() -> jobsAt(eve) == 2);
-    Database hers = eve.restart().database(firm.id());
-    assertThat(hers.collection("jobs").find().toList()).containsExactly(document("first"));
+    reconnect(eve, relay);
+    await().until(() -> countJobsAt(eve) == 2);
+    Database eveDatabase = eve.restart().database(ownerDatabase.id());
+    assertThat(eveDatabase.collection("jobs").find().toList()).containsExactly(document("first"));
 
-    meet(eve, alice);
-    shows(hers, "jobs", "apart");
+    reconnect(eve, alice);
+    awaitDocument(eveDatabase, "jobs", "apart");
   }
 
   @Test
-  void erasures_reachTheReader() {
-    Database hers = eveReadsJobs();
+  void erasures_reachLimitedReader() {
+    Database eveDatabase = joinEveAsJobsReader();
     jobs.insertOne(document("second").with("n", 1));
-    shows(hers, "jobs", "second");
+    awaitDocument(eveDatabase, "jobs", "second");
     jobs.eraseById("first");
     jobs.forgetHistory(Filter.eq("_id", "second"));
     jobs.insertOne(document("first").with("again", true));
-    Eventually.shows(hers.collection("jobs"), document("first").with("again", true));
-    Eventually.shows(hers.collection("jobs"), document("second").with("n", 1));
+    Eventually.contains(eveDatabase.collection("jobs"), document("first").with("again", true));
+    Eventually.contains(eveDatabase.collection("jobs"), document("second").with("n", 1));
 
-    firm.eraseCollection("jobs");
-    await().until(() -> hers.collectionNames().isEmpty() && hers.collectionsHere().isEmpty());
+    ownerDatabase.eraseCollection("jobs");
+    await()
+        .until(
+            () ->
+                eveDatabase.collectionNames().isEmpty() && eveDatabase.collectionsHere().isEmpty());
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void collectionMadeAgainAfterItsErasure_isAnother_andIsGrantedAnew(boolean hasReadAll) {
-    Database hers =
-        eve.pleach().join(hasReadAll ? invite(Role.READ, "Eve") : invite(Role.READ, "Eve", "jobs"));
-    shows(hers, "jobs", "first");
-    firm.members().grant("Eve", Role.READ, List.of("jobs"));
-    firm.eraseCollection("jobs");
-    firm.createCollection("jobs").insertOne(document("anew"));
+  void collection_recreatedAfterErasure_needsNewGrant(boolean couldReadAllCollections) {
+    Database eveDatabase =
+        eve.pleach()
+            .join(
+                couldReadAllCollections
+                    ? invite(Role.READ, "Eve")
+                    : invite(Role.READ, "Eve", "jobs"));
+    awaitDocument(eveDatabase, "jobs", "first");
+    ownerDatabase.members().grant("Eve", Role.READ, List.of("jobs"));
+    ownerDatabase.eraseCollection("jobs");
+    ownerDatabase.createCollection("jobs").insertOne(document("anew"));
     await()
         .until(
             () ->
-                !hers.collectionNames().contains("jobs")
-                    && !hers.collectionsHere().contains("jobs"));
+                !eveDatabase.collectionNames().contains("jobs")
+                    && !eveDatabase.collectionsHere().contains("jobs"));
 
-    firm.members().grant("Eve", Role.READ, List.of("jobs"));
-    shows(hers, "jobs", "anew");
-    assertThat(hers.collection("jobs").find().toList()).containsExactly(document("anew"));
-    firm.members().grant("Eve", Role.WRITE, List.of());
-    await().until(() -> hers.members().self().orElseThrow().role().equals(Optional.of(Role.WRITE)));
-    eve.restart().database(firm.id()).awaitCollection("jobs", PATIENCE).insertOne(document("hers"));
-    shows(firm, "jobs", "hers");
+    ownerDatabase.members().grant("Eve", Role.READ, List.of("jobs"));
+    awaitDocument(eveDatabase, "jobs", "anew");
+    assertThat(eveDatabase.collection("jobs").find().toList()).containsExactly(document("anew"));
+    ownerDatabase.members().grant("Eve", Role.WRITE, List.of());
+    await()
+        .until(
+            () ->
+                eveDatabase.members().self().orElseThrow().role().equals(Optional.of(Role.WRITE)));
+    eve.restart()
+        .database(ownerDatabase.id())
+        .awaitCollection("jobs", TIMEOUT)
+        .insertOne(document("hers"));
+    awaitDocument(ownerDatabase, "jobs", "hers");
   }
 
   @Test
-  void reader_choosesAndDropsAndLeaves_likeAnyOther() {
-    Database hers = eve.pleach().join(invite(Role.READ, "Eve", "jobs", "pay"), "", List.of("jobs"));
-    shows(hers, "jobs", "first");
-    await().until(() -> hers.collectionNames().size() == 2);
-    assertThat(hers.collectionsHere()).containsExactly("jobs");
-    shows(hers, "pay", "first");
-    hers.dropCollection("jobs");
-    assertThat(eve.restart().database(firm.id()).collectionsHere()).containsExactly("pay");
-    eve.pleach().leaveDatabase(firm.id());
+  void reader_canSelectAndEvictCollectionsAndLeaveDatabase() {
+    Database eveDatabase =
+        eve.pleach().join(invite(Role.READ, "Eve", "jobs", "pay"), "", List.of("jobs"));
+    awaitDocument(eveDatabase, "jobs", "first");
+    await().until(() -> eveDatabase.collectionNames().size() == 2);
+    assertThat(eveDatabase.collectionsHere()).containsExactly("jobs");
+    awaitDocument(eveDatabase, "pay", "first");
+    eveDatabase.dropCollection("jobs");
+    assertThat(eve.restart().database(ownerDatabase.id()).collectionsHere()).containsExactly("pay");
+    eve.pleach().leaveDatabase(ownerDatabase.id());
     assertThat(eve.pleach().replica().scopes().toCompletableFuture().join()).isEmpty();
   }
 }

@@ -25,11 +25,11 @@ import net.jqwik.api.ShrinkingMode;
 class LiveResultProperties {
   private static final int IDS = 120;
 
-  private static Document drawn(Random random, int id) {
+  private static Document randomDocument(Random random, int id) {
     return Document.of("_id", id, "n", random.nextInt(30), "k", random.nextInt(4));
   }
 
-  private static Find query(Random random, Collection collection) {
+  private static Find randomQuery(Random random, Collection collection) {
     Find find =
         collection
             .find(random.nextBoolean() ? Filter.all() : Filter.gt("k", 0))
@@ -41,35 +41,38 @@ class LiveResultProperties {
     return List.of(find, find.only("k"), find.without("_id")).get(random.nextInt(3));
   }
 
-  private static void write(Random random, Collection collection) {
+  private static void writeRandomly(Random random, Collection collection) {
     int id = random.nextInt(IDS);
     switch (random.nextInt(8)) {
       case 0 -> collection.deleteMany(Filter.lt("n", random.nextInt(20)));
       case 1 -> collection.updateMany(Filter.eq("k", random.nextInt(4)), Update.inc("n", 7));
       case 2 -> collection.eraseById(id);
       default ->
-          collection.replaceOne(Filter.eq("_id", id), drawn(random, id), UpdateOptions.upsert());
+          collection.replaceOne(
+              Filter.eq("_id", id), randomDocument(random, id), UpdateOptions.upsert());
     }
   }
 
   @Property(tries = 6, shrinking = ShrinkingMode.OFF)
-  void watch_anyWritesHereAndThere_endsAsTheQuery(@ForAll long seed) {
+  void watch_randomLocalAndRemoteWrites_convergesToQueryResult(@ForAll long seed) {
     Random random = new Random(seed);
-    try (Pair pair = new Pair()) {
-      pair.hers().insertMany(IntStream.range(0, IDS).mapToObj(id -> drawn(random, id)).toList());
+    try (NodePair pair = new NodePair()) {
+      pair.aliceCollection()
+          .insertMany(IntStream.range(0, IDS).mapToObj(id -> randomDocument(random, id)).toList());
       if (random.nextBoolean()) {
-        pair.hers().createIndex(Index.ascending("n"));
+        pair.aliceCollection().createIndex(Index.ascending("n"));
       }
-      pair.meet();
-      Map<Find, Screen> screens = new HashMap<>();
+      pair.sync();
+      Map<Find, RecordingResultListener> listeners = new HashMap<>();
       for (int round = 0; round < 3; round++) {
         for (int i = 0; i < 10; i++) {
-          Find find = query(random, pair.hers());
-          find.watch(screens.computeIfAbsent(find, any -> new Screen()));
-          write(random, random.nextBoolean() ? pair.hers() : pair.his());
+          Find find = randomQuery(random, pair.aliceCollection());
+          find.watch(listeners.computeIfAbsent(find, any -> new RecordingResultListener()));
+          writeRandomly(
+              random, random.nextBoolean() ? pair.aliceCollection() : pair.bobCollection());
         }
-        pair.meet();
-        screens.forEach((find, screen) -> screen.await(find.toList()));
+        pair.sync();
+        listeners.forEach((find, listener) -> listener.awaitResult(find.toList()));
       }
     }
   }
@@ -79,40 +82,40 @@ class LiveResultProperties {
    * document at a different moment, read the document twice, or miss the document.
    */
   @Property(tries = 300)
-  void fill_queryBesideCommits_showsTheResultOrAsksAgain(@ForAll long seed) {
+  void fill_queryConcurrentWithCommits_isCorrectOrNeedsRefill(@ForAll long seed) {
     Random random = new Random(seed);
     Sort sort = Sort.ascending("n");
-    List<Document> now = new ArrayList<>();
-    List<Document> seen = new ArrayList<>();
+    List<Document> current = new ArrayList<>();
+    List<Document> readByQuery = new ArrayList<>();
     Map<Value, Optional<Document>> changes = new HashMap<>();
     for (int id = 0; id < 20; id++) {
-      Document last = drawn(random, id);
+      Document last = randomDocument(random, id);
       if (random.nextInt(3) == 0) {
         Optional<Document> after = Optional.of(last).filter(any -> random.nextBoolean());
         changes.put(Value.of((long) id), after);
-        after.ifPresent(now::add);
+        after.ifPresent(current::add);
         for (int times = random.nextInt(3); times > 0; times--) {
-          seen.add(drawn(random, id));
+          readByQuery.add(randomDocument(random, id));
         }
       } else {
-        now.add(last);
-        seen.add(last);
+        current.add(last);
+        readByQuery.add(last);
       }
     }
-    List<Document> found = seen.stream().sorted(sort.order().comparator()).limit(6).toList();
+    List<Document> found = readByQuery.stream().sorted(sort.order().comparator()).limit(6).toList();
     ResultWindow window = new ResultWindow(sort, 1, 3, Projection.ALL);
     window.fill(found, found.size() < 6, changes);
     if (!window.isShort()) {
       assertThat(window.shown().stream().map(ResultWindow.Row::shown))
-          .isEqualTo(now.stream().sorted(sort.order().comparator()).skip(1).limit(3).toList());
+          .isEqualTo(current.stream().sorted(sort.order().comparator()).skip(1).limit(3).toList());
     }
   }
 
   @Property(tries = 500)
-  void between_anyTwoLists_leadsFromOneToTheOther(@ForAll long seed) {
+  void between_anyTwoLists_changesTransformFirstIntoSecond(@ForAll long seed) {
     Random random = new Random(seed);
-    List<ResultWindow.Row> before = rows(random);
-    List<ResultWindow.Row> after = rows(random);
+    List<ResultWindow.Row> before = randomRows(random);
+    List<ResultWindow.Row> after = randomRows(random);
     List<Document> list = new ArrayList<>(before.stream().map(ResultWindow.Row::shown).toList());
     for (ResultChange change : ResultDifference.between(before, after)) {
       if (change.from() >= 0) {
@@ -123,7 +126,7 @@ class LiveResultProperties {
     assertThat(list).isEqualTo(after.stream().map(ResultWindow.Row::shown).toList());
   }
 
-  private static List<ResultWindow.Row> rows(Random random) {
+  private static List<ResultWindow.Row> randomRows(Random random) {
     List<ResultWindow.Row> rows = new ArrayList<>();
     for (long id = 0; id < 12; id++) {
       Document document = Document.of("_id", id, "n", random.nextInt(2));

@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(120)
 class LiveResultTest {
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
   private final Database database = node.pleach().createDatabase();
   private final Collection defects = database.createCollection("defects");
-  private final Screen screen = new Screen();
+  private final RecordingResultListener screen = new RecordingResultListener();
 
   @AfterEach
   void close() {
@@ -39,32 +39,32 @@ class LiveResultTest {
         IntStream.range(0, count).mapToObj(i -> Document.of("_id", i, "cost", i)).toList());
   }
 
-  private static List<String> steps(Screen.Call call) {
+  private static List<String> describeChanges(RecordingResultListener.Call call) {
     return call.changes().stream()
         .map(one -> one.kind() + " " + one.from() + " " + one.to())
         .toList();
   }
 
   @Test
-  void watch_emptyAtFirst_isToldSoAndThenEachStep() {
+  void watch_emptyResult_reportsEmptyListThenEachChange() {
     Find dearest = defects.find().sort(Sort.descending("cost")).limit(20);
     Watch watch = dearest.watch((documents, changes) -> screen.changed(documents, changes));
-    assertThat(screen.next().documents()).isEmpty();
+    assertThat(screen.nextCall().documents()).isEmpty();
     insert(3);
-    assertThat(steps(screen.next()))
+    assertThat(describeChanges(screen.nextCall()))
         .containsExactly("INSERTED -1 0", "INSERTED -1 1", "INSERTED -1 2");
     defects.updateOne(Filter.eq("_id", 2), Update.set("cost", -1));
-    assertThat(steps(screen.next())).containsExactly("MOVED 0 2", "UPDATED 2 2");
+    assertThat(describeChanges(screen.nextCall())).containsExactly("MOVED 0 2", "UPDATED 2 2");
     defects.deleteOne(Filter.eq("_id", 0));
-    assertThat(steps(screen.next())).containsExactly("REMOVED 1 -1");
+    assertThat(describeChanges(screen.nextCall())).containsExactly("REMOVED 1 -1");
     watch.close();
   }
 
   @Test
-  void watch_transaction_comesInOneCall() {
+  void watch_transaction_isReportedInOneCall() {
     insert(50);
     defects.find().watch(screen);
-    screen.next();
+    screen.nextCall();
     database.commit(
         tx -> {
           for (int i = 0; i < 50; i++) {
@@ -73,30 +73,30 @@ class LiveResultTest {
           assertThatThrownBy(() -> tx.collection("defects").find().watch(screen))
               .isInstanceOf(IllegalStateException.class);
         });
-    assertThat(screen.next().changes()).hasSize(50);
+    assertThat(screen.nextCall().changes()).hasSize(50);
   }
 
   @Test
-  void watch_listenerBusyAndThenFailing_getsTheCommitsJoined() {
-    CompletableFuture<Boolean> free = new CompletableFuture<>();
+  void watch_listenerBlocksThenThrows_receivesCommitsInOneCall() {
+    CompletableFuture<Boolean> listenerReleased = new CompletableFuture<>();
     defects
         .find()
         .watch(
             (documents, changes) -> {
               screen.changed(documents, changes);
-              free.join();
+              listenerReleased.join();
               if (documents.isEmpty()) {
                 throw new IllegalStateException("simulated listener failure");
               }
             });
-    screen.next();
+    screen.nextCall();
     IntStream.range(0, 20).forEach(i -> defects.insertOne(Document.of("_id", i)));
-    free.complete(true);
-    assertThat(screen.next().documents()).hasSize(20);
+    listenerReleased.complete(true);
+    assertThat(screen.nextCall().documents()).hasSize(20);
   }
 
   @Test
-  void window_documentsLeave_isShortOnlyOnceTheSpareOnesAreUsed() {
+  void window_documentsRemoved_needsRefillOnlyAfterSpareRowsAreUsed() {
     insert(100);
     ResultWindow window = new ResultWindow(Sort.BY_ID, 0, 5, Projection.ALL);
     List<Document> found = defects.find().limit(window.room()).toList();
@@ -109,54 +109,54 @@ class LiveResultTest {
   }
 
   @Test
-  void watch_moreLeaveThanAreSpare_isRefilled() {
+  void watch_moreRemovalsThanSpareRows_refillsResult() {
     insert(100);
     Find first = defects.find().limit(5);
     first.watch(screen);
-    screen.next();
+    screen.nextCall();
     defects.deleteMany(Filter.lt("cost", 80));
-    assertThat(screen.next().documents()).hasSize(5).isEqualTo(first.toList());
+    assertThat(screen.nextCall().documents()).hasSize(5).isEqualTo(first.toList());
   }
 
   @Test
   void watch_closed_isNotCalled() {
-    List<Document> told = new CopyOnWriteArrayList<>();
-    defects.find().watch((documents, changes) -> told.addAll(documents)).close();
+    List<Document> received = new CopyOnWriteArrayList<>();
+    defects.find().watch((documents, changes) -> received.addAll(documents)).close();
     defects.find().watch(screen);
     insert(1);
-    screen.await(defects.find().toList());
-    assertThat(told).isEmpty();
+    screen.awaitResult(defects.find().toList());
+    assertThat(received).isEmpty();
   }
 
   @Test
-  void erasedCollection_leavesTheScreen() {
+  void watch_collectionErased_reportsEmptyResultThenFailure() {
     defects.insertOne(Document.of("_id", 1));
-    BlockingQueue<Object> heard = new LinkedBlockingQueue<>();
+    BlockingQueue<Object> callbacks = new LinkedBlockingQueue<>();
     defects
         .find()
         .watch(
             new ResultListener() {
               @Override
               public void changed(List<Document> documents, List<ResultChange> changes) {
-                heard.add(documents.size());
+                callbacks.add(documents.size());
               }
 
               @Override
               public void failed(RuntimeException failure) {
-                heard.add(failure.getClass());
+                callbacks.add(failure.getClass());
               }
             });
-    assertThat(next(heard)).isEqualTo(1);
+    assertThat(next(callbacks)).isEqualTo(1);
 
     database.eraseCollection("defects");
 
-    assertThat(List.of(next(heard), next(heard)))
+    assertThat(List.of(next(callbacks), next(callbacks)))
         .containsExactly(0, UnknownCollectionException.class);
   }
 
-  private static Object next(BlockingQueue<Object> heard) {
+  private static Object next(BlockingQueue<Object> callbacks) {
     try {
-      return heard.poll(1, TimeUnit.MINUTES);
+      return callbacks.poll(1, TimeUnit.MINUTES);
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }

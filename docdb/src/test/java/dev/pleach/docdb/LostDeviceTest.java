@@ -20,77 +20,79 @@ import org.junit.jupiter.api.Timeout;
 /** Tests recovery after a member of a private database loses the member's only device. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LostDeviceTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final List<Node> nodes = new ArrayList<>();
-  private final Node alice = node();
-  private final Node bob = node();
-  private final Database hers = alice.pleach().createClosedDatabase("Alice");
-  private final Collection todos = hers.createCollection("todos");
-  private final Database his =
-      bob.pleach().join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")));
-  private final Collection hisTodos = his.awaitCollection("todos", PATIENCE);
+  private final Node alice = newNode();
+  private final Node bob = newNode();
+  private final Database aliceDatabase = alice.pleach().createClosedDatabase("Alice");
+  private final Collection todos = aliceDatabase.createCollection("todos");
+  private final Database bobDatabase =
+      bob.pleach().join(aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")));
+  private final Collection bobTodos = bobDatabase.awaitCollection("todos", TIMEOUT);
 
-  private Node node() {
-    Node made = new Node(network);
-    nodes.add(made);
-    return made;
+  private Node newNode() {
+    Node created = new Node(network);
+    nodes.add(created);
+    return created;
   }
 
   @AfterEach
   void close() {
     nodes.forEach(Node::close);
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
   @Test
-  void onlyDeviceOfTheOnlyOwner_isTakenOutByOneThatJoinsByALinkOnPaper() {
-    Invite paper = hers.members().inviteOwnDevice(Optional.empty());
+  void onlyDeviceOfOnlyOwner_isRemovedByDeviceThatJoinsWithSavedInvite() {
+    Invite recoveryInvite = aliceDatabase.members().inviteOwnDevice(Optional.empty());
     todos.insertOne(json("{'_id':'before'}"));
-    Eventually.shows(hisTodos, json("{'_id':'before'}"));
+    Eventually.contains(bobTodos, json("{'_id':'before'}"));
     network.cut(alice.peerId(), bob.peerId());
-    Node phone = node();
+    Node phone = newNode();
     network.cut(alice.peerId(), phone.peerId());
-    Database again = phone.pleach().join(paper);
-    phone.follow(bob);
-    Collection there = again.awaitCollection("todos", PATIENCE);
-    assertThat(again.members().self())
+    Database phoneDatabase = phone.pleach().join(recoveryInvite);
+    phone.replicateWith(bob);
+    Collection phoneTodos = phoneDatabase.awaitCollection("todos", TIMEOUT);
+    assertThat(phoneDatabase.members().self())
         .hasValueSatisfying(self -> assertThat(self.name()).isEqualTo("Alice"));
-    again.members().removeDevice(alice.peerId());
-    there.insertOne(json("{'_id':'after'}"));
-    Eventually.shows(hisTodos, json("{'_id':'after'}"));
+    phoneDatabase.members().removeDevice(alice.peerId());
+    phoneTodos.insertOne(json("{'_id':'after'}"));
+    Eventually.contains(bobTodos, json("{'_id':'after'}"));
     network.mend(alice.peerId(), bob.peerId());
-    alice.follow(bob);
+    alice.replicateWith(bob);
     await("the lost device learns of its removal")
-        .until(() -> hers.members().self().flatMap(Member::role).isEmpty() || isOut(alice));
-    hisTodos.insertOne(json("{'_id':'later'}"));
-    Eventually.shows(there, json("{'_id':'later'}"));
+        .until(
+            () ->
+                aliceDatabase.members().self().flatMap(Member::role).isEmpty() || isRemoved(alice));
+    bobTodos.insertOne(json("{'_id':'later'}"));
+    Eventually.contains(phoneTodos, json("{'_id':'later'}"));
     assertThat(todos.findById("later")).isEmpty();
   }
 
-  private boolean isOut(Node node) {
-    return hers.members().list().stream()
+  private boolean isRemoved(Node node) {
+    return aliceDatabase.members().list().stream()
         .flatMap(member -> member.devices().stream())
         .anyMatch(device -> device.isOut() && device.peer().equals(node.peerId()));
   }
 
   @Test
-  void deviceThatWasTakenOut_comesBackByANewInvite_withAllItWrote() {
+  void removedDevice_newInvite_rejoinsWithAllItsWrites() {
     network.cut(alice.peerId(), bob.peerId());
-    hisTodos.insertOne(json("{'_id':'apart'}"));
-    hers.members().removeDevice(bob.peerId());
-    assertThatThrownBy(() -> hers.members().grant("Bob", Role.WRITE, List.of()))
+    bobTodos.insertOne(json("{'_id':'apart'}"));
+    aliceDatabase.members().removeDevice(bob.peerId());
+    assertThatThrownBy(() -> aliceDatabase.members().grant("Bob", Role.WRITE, List.of()))
         .hasMessageContaining("invite");
-    Invite anew = hers.members().invite(InviteTerms.of(Role.WRITE).withName("Bob"));
+    Invite newInvite = aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob"));
     network.mend(alice.peerId(), bob.peerId());
-    bob.pleach().join(anew);
-    Eventually.shows(todos, json("{'_id':'apart'}"));
-    hisTodos.insertOne(json("{'_id':'more'}"));
-    Eventually.shows(todos, json("{'_id':'more'}"));
-    hers.members().grant("Bob", Role.READ, List.of());
-    assertThat(hers.members().list())
+    bob.pleach().join(newInvite);
+    Eventually.contains(todos, json("{'_id':'apart'}"));
+    bobTodos.insertOne(json("{'_id':'more'}"));
+    Eventually.contains(todos, json("{'_id':'more'}"));
+    aliceDatabase.members().grant("Bob", Role.READ, List.of());
+    assertThat(aliceDatabase.members().list())
         .filteredOn(member -> member.role().equals(Optional.of(Role.READ)))
         .hasSize(1);
   }

@@ -26,17 +26,17 @@ import org.junit.jupiter.api.Test;
  * Tests a node that has more databases than it keeps in memory, and that hosts databases for users.
  */
 class ManyDatabasesTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final long ROOM = 100_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final long QUOTA_BYTES = 100_000;
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
-  private final Hurried lane = new Hurried();
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
+  private final FastForwardScheduler scheduler = new FastForwardScheduler();
   private final List<Node> nodes = new ArrayList<>();
-  private final Node host = node().restartAsHostOn(lane);
-  private final Node alice = node();
+  private final Node host = newNode().restartAsHostOn(scheduler);
+  private final Node alice = newNode();
 
-  private Node node() {
+  private Node newNode() {
     nodes.add(new Node(network));
     return nodes.get(nodes.size() - 1);
   }
@@ -44,22 +44,22 @@ class ManyDatabasesTest {
   @AfterEach
   void close() {
     nodes.forEach(Node::close);
-    lane.close();
-    wires.shutdown();
+    scheduler.close();
+    networkExecutor.shutdown();
   }
 
   private void addIdleDatabases() {
     IntStream.rangeClosed(0, Databases.FEW).forEach(i -> host.pleach().createDatabase().release());
   }
 
-  private void hostForUsers() {
+  private void enableHosting() {
     host.pleach()
         .hostFor(
             new HostTerms(
                 (peer, token) ->
                     CompletableFuture.completedFuture(
                         Optional.of(token).filter(name -> !name.equals("wrong"))),
-                ROOM,
+                QUOTA_BYTES,
                 2));
   }
 
@@ -67,35 +67,35 @@ class ManyDatabasesTest {
     return database.hostAt(host.pleach().replica().listenAddresses().get(0).text(), user);
   }
 
-  private List<DatabaseId> loaded() {
+  private List<DatabaseId> loadedDatabaseIds() {
     return host.pleach().loadedDatabases().stream().map(Database::id).toList();
   }
 
-  private void passUntilLoadedAre(DatabaseId... left) {
+  private void advanceTimeUntilLoadedAre(DatabaseId... expected) {
     await("the other databases are unloaded")
         .until(
             () -> {
-              List<DatabaseId> current = loaded();
-              if (!current.equals(List.of(left))) {
-                lane.passMinutes();
+              List<DatabaseId> current = loadedDatabaseIds();
+              if (!current.equals(List.of(expected))) {
+                scheduler.runDelayedTasks();
               }
               return current;
             },
-            List.of(left)::equals);
+            List.of(expected)::equals);
   }
 
-  private static void insertSafely(Collection collection, Document document) {
+  private static void insertAndAwaitReplication(Collection collection, Document document) {
     collection.insertOne(document);
-    assertThat(collection.awaitPeers(document.id().orElseThrow(), 1, PATIENCE)).isTrue();
+    assertThat(collection.awaitPeers(document.id().orElseThrow(), 1, TIMEOUT)).isTrue();
   }
 
-  private static Document filler(String id, int length) {
+  private static Document documentWithText(String id, int length) {
     return Document.of("_id", id, "text", "x".repeat(length));
   }
 
   @Test
-  void databasesThatNobodyHolds_leaveMemory_andAStartLoadsNone() {
-    Database kept = host.pleach().database("kept");
+  void releasedDatabases_areUnloaded_andRestartLoadsNone() {
+    Database retained = host.pleach().database("kept");
     Database released = host.pleach().database("released");
     Collection todos = released.createCollection("todos");
     todos.createIndex(Index.of(List.of("n")));
@@ -103,45 +103,47 @@ class ManyDatabasesTest {
     released.release();
     addIdleDatabases();
 
-    passUntilLoadedAre(kept.id());
+    advanceTimeUntilLoadedAre(retained.id());
     assertThatThrownBy(() -> todos.findById("a")).isInstanceOf(UnknownCollectionException.class);
     assertThat(released.collection("todos").countDocuments(Filter.eq("n", 1))).isOne();
 
-    Pleach again = host.restart().pleach();
-    assertThat(again.databases()).hasSize(again.databaseCount()).hasSize(Databases.FEW + 3);
-    assertThat(again.databases().stream().flatMap(one -> one.name().stream()))
+    Pleach restarted = host.restart().pleach();
+    assertThat(restarted.databases()).hasSize(restarted.databaseCount()).hasSize(Databases.FEW + 3);
+    assertThat(restarted.databases().stream().flatMap(one -> one.name().stream()))
         .containsExactlyInAnyOrder("kept", "released");
-    assertThat(loaded()).isEmpty();
-    assertThat(again.findDatabase("released").orElseThrow().collection("todos").findById("a"))
+    assertThat(loadedDatabaseIds()).isEmpty();
+    assertThat(restarted.findDatabase("released").orElseThrow().collection("todos").findById("a"))
         .isPresent();
   }
 
   @Test
-  void unloadedDatabase_takesNewCollectionsAndAttachments() throws IOException {
-    Database hers = alice.pleach().createDatabase();
-    host.join(hers).release();
+  void unloadedDatabase_receivesNewCollectionsAndAttachments() throws IOException {
+    Database aliceData = alice.pleach().createDatabase();
+    host.join(aliceData).release();
     addIdleDatabases();
     host.restart();
-    assertThat(loaded()).isEmpty();
+    assertThat(loadedDatabaseIds()).isEmpty();
     Attachment photo =
         alice.pleach().attachments().put(new ByteArrayInputStream(new byte[50_000]), "image/png");
 
-    alice.follow(host);
-    insertSafely(hers.createCollection("photos"), Document.of("_id", "a", "photo", photo));
+    alice.replicateWith(host);
+    insertAndAwaitReplication(
+        aliceData.createCollection("photos"), Document.of("_id", "a", "photo", photo));
 
-    passUntilLoadedAre(); // The database is not unloaded before the attachment is stored locally.
+    advanceTimeUntilLoadedAre(); // The database is not unloaded before the attachment is stored
+                                 // locally.
     assertThat(host.pleach().attachments().isHere(photo)).isTrue();
-    assertThat(host.database(hers.id()).collection("photos").findById("a")).isPresent();
+    assertThat(host.database(aliceData.id()).collection("photos").findById("a")).isPresent();
   }
 
   @Test
-  void databaseThatMovedAfterItWasLeft_isLoadedAtTheStart() {
-    Database hers = alice.pleach().createDatabase();
-    host.join(hers).release();
+  void database_changedSinceUnloadCheckpoint_isLoadedAtStartup() {
+    Database aliceData = alice.pleach().createDatabase();
+    host.join(aliceData).release();
     addIdleDatabases();
-    passUntilLoadedAre();
-    alice.follow(host);
-    insertSafely(hers.createCollection("todos"), filler("a", 1));
+    advanceTimeUntilLoadedAre();
+    alice.replicateWith(host);
+    insertAndAwaitReplication(aliceData.createCollection("todos"), documentWithText("a", 1));
     host.beforeEachCommit( // Simulates a crash: no checkpoint is written at shutdown.
         batch -> {
           if (batch.states().stream().anyMatch(one -> one.name().startsWith("docdb/left/"))) {
@@ -151,60 +153,62 @@ class ManyDatabasesTest {
 
     host.restart();
 
-    assertThat(loaded()).containsExactly(hers.id());
+    assertThat(loadedDatabaseIds()).containsExactly(aliceData.id());
   }
 
   @Test
-  void hostedDatabases_openAndClosed_reachADeviceThatNeverMeetsTheWriter() {
+  void hostedDatabases_publicAndPrivate_syncDevicesThatNeverConnectDirectly() {
     addIdleDatabases();
-    hostForUsers();
-    Node bob = node();
+    enableHosting();
+    Node bob = newNode();
     network.cut(alice.peerId(), bob.peerId());
-    for (Database hers :
+    for (Database aliceData :
         List.of(alice.pleach().createDatabase(), alice.pleach().createClosedDatabase("Alice"))) {
-      assertThat(hostAs("alice", hers).name()).isEqualTo("alice");
-      Collection todos = hers.createCollection("todos");
-      insertSafely(todos, filler("a", 1));
+      assertThat(hostAs("alice", aliceData).name()).isEqualTo("alice");
+      Collection todos = aliceData.createCollection("todos");
+      insertAndAwaitReplication(todos, documentWithText("a", 1));
       Invite invite =
-          hers.isClosed() ? hers.members().invite(InviteTerms.of(Role.WRITE)) : hers.invite();
-      passUntilLoadedAre();
+          aliceData.isClosed()
+              ? aliceData.members().invite(InviteTerms.of(Role.WRITE))
+              : aliceData.invite();
+      advanceTimeUntilLoadedAre();
 
-      Collection his = bob.pleach().join(invite).awaitCollection("todos", PATIENCE);
-      Eventually.shows(his, filler("a", 1));
-      his.insertOne(filler("b", 1));
+      Collection bobTodos = bob.pleach().join(invite).awaitCollection("todos", TIMEOUT);
+      Eventually.contains(bobTodos, documentWithText("a", 1));
+      bobTodos.insertOne(documentWithText("b", 1));
 
-      Eventually.shows(todos, filler("b", 1));
-      Database there = host.database(hers.id());
-      assertThat(there.collectionNames()).hasSize(hers.isClosed() ? 0 : 1);
-      there.release();
+      Eventually.contains(todos, documentWithText("b", 1));
+      Database hostedDatabase = host.database(aliceData.id());
+      assertThat(hostedDatabase.collectionNames()).hasSize(aliceData.isClosed() ? 0 : 1);
+      hostedDatabase.release();
     }
     assertThat(host.pleach().hostedUsers()).extracting(HostedUser::databases).containsExactly(2);
   }
 
   @Test
-  void memberLogs_thatHaveLeftMemory_stillSayWhoMayWrite() {
+  void memberLog_unloaded_stillAuthorizesWrites() {
     IntStream.rangeClosed(0, Databases.FEW)
         .forEach(i -> host.pleach().createClosedDatabase("Host").release());
-    Database own = host.pleach().createClosedDatabase("Host");
-    Collection todos = own.createCollection("todos");
-    todos.insertOne(filler("a", 1));
-    Invite invite = own.members().invite(InviteTerms.of(Role.WRITE));
-    IntStream.range(0, 3).forEach(i -> lane.passMinutes());
+    Database hostDatabase = host.pleach().createClosedDatabase("Host");
+    Collection todos = hostDatabase.createCollection("todos");
+    todos.insertOne(documentWithText("a", 1));
+    Invite invite = hostDatabase.members().invite(InviteTerms.of(Role.WRITE));
+    IntStream.range(0, 3).forEach(i -> scheduler.runDelayedTasks());
 
-    Collection hers = alice.pleach().join(invite).awaitCollection("todos", PATIENCE);
-    Eventually.shows(hers, filler("a", 1));
-    IntStream.range(0, 3).forEach(i -> lane.passMinutes());
-    insertSafely(hers, filler("b", 1));
-    IntStream.range(0, 3).forEach(i -> lane.passMinutes());
+    Collection aliceData = alice.pleach().join(invite).awaitCollection("todos", TIMEOUT);
+    Eventually.contains(aliceData, documentWithText("a", 1));
+    IntStream.range(0, 3).forEach(i -> scheduler.runDelayedTasks());
+    insertAndAwaitReplication(aliceData, documentWithText("b", 1));
+    IntStream.range(0, 3).forEach(i -> scheduler.runDelayedTasks());
     todos.updateOne(Filter.eq("_id", "a"), Update.set("text", "xx"));
 
-    Eventually.shows(todos, filler("b", 1));
-    Eventually.shows(hers, filler("a", 2));
+    Eventually.contains(todos, documentWithText("b", 1));
+    Eventually.contains(aliceData, documentWithText("a", 2));
   }
 
   @Test
-  void wrongToken_orOneDatabaseTooMany_isRefusedWithTheReason() {
-    hostForUsers();
+  void hostAt_wrongTokenOrTooManyDatabases_throwsWithReason() {
+    enableHosting();
     Database first = alice.pleach().createDatabase();
     assertThatThrownBy(() -> hostAs("wrong", first))
         .isInstanceOf(NotHostedException.class)
@@ -222,36 +226,36 @@ class ManyDatabasesTest {
   }
 
   @Test
-  void databaseThatIsThereWithoutAUser_countsForWhoAsksFirst() {
-    Database hers = alice.pleach().createDatabase();
-    host.join(hers);
-    hostForUsers();
+  void hostAt_existingDatabaseWithoutUser_isAssignedToFirstRequester() {
+    Database aliceData = alice.pleach().createDatabase();
+    host.join(aliceData);
+    enableHosting();
 
-    hostAs("alice", hers);
+    hostAs("alice", aliceData);
 
-    assertThat(hostAs("bob", hers))
+    assertThat(hostAs("bob", aliceData))
         .matches(one -> one.name().equals("alice") && one.databases() == 1);
   }
 
   @Test
-  void editsBeyondTheLimit_stayOnTheDevice_untilErasingMakesRoom() {
-    hostForUsers();
-    Database hers = alice.pleach().createDatabase();
-    hostAs("alice", hers);
-    Collection notes = hers.createCollection("notes");
-    insertSafely(notes, filler("a", 60_000));
+  void edits_overQuota_stayLocalUntilErasureFreesSpace() {
+    enableHosting();
+    Database aliceData = alice.pleach().createDatabase();
+    hostAs("alice", aliceData);
+    Collection notes = aliceData.createCollection("notes");
+    insertAndAwaitReplication(notes, documentWithText("a", 60_000));
     host.restart();
-    hostForUsers();
-    assertThat(hostAs("alice", hers).bytes()).isBetween(60_000L, 61_000L);
+    enableHosting();
+    assertThat(hostAs("alice", aliceData).bytes()).isBetween(60_000L, 61_000L);
 
-    notes.insertOne(filler("b", 60_000));
+    notes.insertOne(documentWithText("b", 60_000));
     await("the quota of the user is exhausted")
         .until(() -> host.pleach().hostedUsers().get(0).isFull());
     assertThat(notes.awaitPeers("b", 1, Duration.ZERO)).isFalse();
 
     notes.eraseById("a");
-    assertThat(notes.awaitPeers("b", 1, PATIENCE)).isTrue();
-    assertThat(hostAs("alice", hers)).matches(user -> !user.isFull() && user.bytes() < 62_000);
+    assertThat(notes.awaitPeers("b", 1, TIMEOUT)).isTrue();
+    assertThat(hostAs("alice", aliceData)).matches(user -> !user.isFull() && user.bytes() < 62_000);
     assertThat(host.pleach().replica().status().toCompletableFuture().join().offenders()).isEmpty();
   }
 }

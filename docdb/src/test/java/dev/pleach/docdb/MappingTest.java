@@ -27,7 +27,7 @@ class MappingTest {
 
   record Bill(BillId id, Money sum, List<Money> parts) {}
 
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
   private final Database database = node.pleach().createDatabase();
   private final Collection documents = database.createCollection("bills");
   private final Bill rent = new Bill(new BillId("r1"), new Money(900), List.of(new Money(1)));
@@ -46,7 +46,7 @@ class MappingTest {
   }
 
   @Test
-  void converters_storeFieldsElementsAndIds_forTheirMappingAlone() {
+  void converters_applyToFieldsElementsAndIds_onlyInTheirMapping() {
     Mapping<Bill> mapping = mapping();
     TypedCollection<Bill> bills = database.collection("bills").as(mapping);
     bills.insertOne(rent);
@@ -60,7 +60,7 @@ class MappingTest {
   }
 
   @Test
-  void converterThatThrows_makesAMisfit() {
+  void converter_throws_documentIsReportedAsSchemaViolation() {
     documents.insertOne(json("{'_id':'r1','sum':'much'}"));
     Mapping<Bill> parsing =
         mapping()
@@ -73,7 +73,7 @@ class MappingTest {
   }
 
   @Test
-  void updatesAndThePast_areTyped() {
+  void updatesAndHistory_useTypedObjects() {
     TypedCollection<Bill> bills = documents.as(mapping());
     bills.insertOneAsync(rent).toCompletableFuture().join();
     List<Cid> first = bills.heads(rent.id());
@@ -89,16 +89,16 @@ class MappingTest {
   }
 
   @Test
-  void liveResultAndHistoryOfAField_areTyped() throws InterruptedException {
+  void watchedQueryAndFieldHistory_useTypedObjects() throws InterruptedException {
     TypedCollection<Bill> bills = documents.as(mapping());
     bills.insertOne(rent);
     documents.insertOne(json("{'_id':'misfit','sum':'much'}"));
-    BlockingQueue<List<Bill>> told = new LinkedBlockingQueue<>();
+    BlockingQueue<List<Bill>> results = new LinkedBlockingQueue<>();
     Bill paid = new Bill(rent.id(), new Money(0), rent.parts());
-    try (Watch watch = bills.find().watch(told::add)) {
-      assertThat(told.poll(60, TimeUnit.SECONDS)).containsExactly(rent);
+    try (Watch watch = bills.find().watch(results::add)) {
+      assertThat(results.poll(60, TimeUnit.SECONDS)).containsExactly(rent);
       bills.updateOne(rent, paid);
-      assertThat(told.poll(60, TimeUnit.SECONDS)).containsExactly(paid);
+      assertThat(results.poll(60, TimeUnit.SECONDS)).containsExactly(paid);
     }
     assertThat(bills.history(rent.id(), "sum", Money.class))
         .map(one -> one.value().orElseThrow())
@@ -107,13 +107,15 @@ class MappingTest {
 
   @Test
   void conflicts_areConverted() {
-    try (Pair pair = new Pair()) {
-      TypedCollection<Bill> hers = pair.hers().as(mapping());
+    try (NodePair pair = new NodePair()) {
+      TypedCollection<Bill> hers = pair.aliceCollection().as(mapping());
       hers.insertOne(rent);
-      pair.meet();
+      pair.sync();
       hers.updateOne(rent, new Bill(rent.id(), new Money(1), rent.parts()));
-      pair.his().as(mapping()).updateOne(rent, new Bill(rent.id(), new Money(2), rent.parts()));
-      pair.meet();
+      pair.bobCollection()
+          .as(mapping())
+          .updateOne(rent, new Bill(rent.id(), new Money(2), rent.parts()));
+      pair.sync();
       assertThat(hers.conflicts(rent.id(), "sum", Money.class))
           .containsExactlyInAnyOrder(new Money(1), new Money(2));
       assertThat(hers.conflicts(Filter.all()).map(Conflict::path)).containsExactly("sum");
@@ -121,7 +123,7 @@ class MappingTest {
   }
 
   @Test
-  void transaction_hasAllTypedWritesOrNone() {
+  void transaction_typedWrites_areAtomic() {
     Bill paid = new Bill(rent.id(), new Money(0), List.of());
     assertThatThrownBy(
             () ->
@@ -152,7 +154,7 @@ class MappingTest {
   }
 
   @Test
-  void localTimes_comeBack_sortAndCompare() {
+  void localDatesAndTimes_roundTripSortAndCompare() {
     TypedCollection<Visit> visits = database.collection("bills", Visit.class);
     Visit early = Visit.at(3, "1969-12-31T09:05");
     Visit middle = Visit.at(1, "2026-05-01T09:05:00.007");
@@ -190,7 +192,7 @@ class MappingTest {
   }
 
   @Test
-  void kotlinsDataClass_takesItsDefaultsWhereFieldsAreMissing_andKeepsItsNulls() {
+  void kotlinDataClass_usesDefaultsForMissingFields_andPreservesNulls() {
     Mapping<Defect> mapping = Mapping.of(Defect.class);
     assertThat(mapping.toObject(json("{'title':'tap'}")).note).isEqualTo("-");
     for (String stored : List.of("{'title':'tap','note':'wet'}", "{'title':'tap','note':null}")) {
@@ -202,11 +204,11 @@ class MappingTest {
   }
 
   @SuppressWarnings("UnusedVariable") // The fields are read by reflection.
-  static final class Turned {
+  static final class ReorderedParameters {
     private final String first;
     private final String last;
 
-    Turned(String last, String first) {
+    ReorderedParameters(String last, String first) {
       this.first = first;
       this.last = last;
     }
@@ -217,12 +219,12 @@ class MappingTest {
    * at run time.
    */
   @Test
-  void parametersInAnotherOrder_areNeverSwapped() {
+  void constructorParameters_orderDiffersFromFields_areNeverSwapped() {
     Document stored = json("{'first':'a','last':'z'}");
-    if (Turned.class.getDeclaredConstructors()[0].getParameters()[0].isNamePresent()) {
-      assertThat(Mapping.of(Turned.class).toObject(stored).first).isEqualTo("a");
+    if (ReorderedParameters.class.getDeclaredConstructors()[0].getParameters()[0].isNamePresent()) {
+      assertThat(Mapping.of(ReorderedParameters.class).toObject(stored).first).isEqualTo("a");
     } else {
-      assertThatThrownBy(() -> Mapping.of(Turned.class).toObject(stored))
+      assertThatThrownBy(() -> Mapping.of(ReorderedParameters.class).toObject(stored))
           .hasMessageContaining("-parameters");
     }
   }

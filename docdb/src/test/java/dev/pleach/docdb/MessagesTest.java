@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Tests topic messages and ephemeral values, which are never stored, between two connected nodes.
  */
 class MessagesTest {
-  private static final Duration LONG = Duration.ofMinutes(10);
+  private static final Duration LONG_LIFETIME = Duration.ofMinutes(10);
 
   private final InMemNetwork network = InMemNetwork.create();
   private final Node alice = new Node(network);
@@ -46,11 +46,11 @@ class MessagesTest {
     return next;
   }
 
-  private static BlockingQueue<String> hear(MessageTopic topic) {
-    BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+  private static BlockingQueue<String> subscribe(MessageTopic topic) {
+    BlockingQueue<String> received = new LinkedBlockingQueue<>();
     topic.subscribe(
-        (from, message) -> heard.add(from + ": " + new String(message, StandardCharsets.UTF_8)));
-    return heard;
+        (from, message) -> received.add(from + ": " + new String(message, StandardCharsets.UTF_8)));
+    return received;
   }
 
   /** Waits until the values of the other peers equal the expected values. */
@@ -58,85 +58,85 @@ class MessagesTest {
       throws InterruptedException {
     BlockingQueue<Map<PeerId, Document>> changes = new LinkedBlockingQueue<>();
     try (Watch watch = values.watch(changes::add)) {
-      Map<PeerId, Document> now = values.others();
-      while (!now.equals(expected)) {
-        now = next(changes);
+      Map<PeerId, Document> current = values.others();
+      while (!current.equals(expected)) {
+        current = next(changes);
       }
     }
   }
 
   @Test
-  void message_reachesWhoListens_andNotOurselves() throws InterruptedException {
-    BlockingQueue<String> his = hear(bob.pleach().topic("typing"));
-    BlockingQueue<String> hers = hear(alice.pleach().topic("typing"));
+  void publish_reachesSubscribersButNotThePublisher() throws InterruptedException {
+    BlockingQueue<String> atBob = subscribe(bob.pleach().topic("typing"));
+    BlockingQueue<String> atAlice = subscribe(alice.pleach().topic("typing"));
     alice.pleach().topic("typing").publish("hedge");
-    assertThat(next(his)).isEqualTo(alice.peerId() + ": hedge");
+    assertThat(next(atBob)).isEqualTo(alice.peerId() + ": hedge");
     bob.pleach().topic("typing").publish("tree");
-    assertThat(next(hers)).isEqualTo(bob.peerId() + ": tree");
+    assertThat(next(atAlice)).isEqualTo(bob.peerId() + ": tree");
   }
 
   @Test
-  void messagesOfADatabase_areForItsMembers() throws InterruptedException {
-    Database ours = alice.pleach().createDatabase();
-    Database another = bob.pleach().createDatabase();
-    BlockingQueue<String> outside = hear(another.topic("typing"));
-    BlockingQueue<String> open = hear(bob.pleach().topic("typing"));
-    BlockingQueue<String> member = hear(bob.join(ours).topic("typing"));
-    ours.topic("typing").publish("hedge");
-    assertThat(next(member)).endsWith(": hedge");
-    assertThat(outside).isEmpty();
-    assertThat(open).isEmpty();
+  void publish_databaseTopic_reachesOnlyPeersOfThatDatabase() throws InterruptedException {
+    Database sharedDatabase = alice.pleach().createDatabase();
+    Database otherDatabase = bob.pleach().createDatabase();
+    BlockingQueue<String> receivedInOtherDatabase = subscribe(otherDatabase.topic("typing"));
+    BlockingQueue<String> receivedOnPublicTopic = subscribe(bob.pleach().topic("typing"));
+    BlockingQueue<String> receivedByMember = subscribe(bob.join(sharedDatabase).topic("typing"));
+    sharedDatabase.topic("typing").publish("hedge");
+    assertThat(next(receivedByMember)).endsWith(": hedge");
+    assertThat(receivedInOtherDatabase).isEmpty();
+    assertThat(receivedOnPublicTopic).isEmpty();
   }
 
   @Test
-  void nobodyToCarryThem_isSaid_andDoesNoHarm() {
-    MessageTopic longest = alice.pleach().topic("typing");
-    assertThat(longest.isCarried()).isTrue();
-    longest.publish(new byte[MessageTopic.MESSAGE_BYTES_MAX]);
-    assertThatThrownBy(() -> longest.publish(new byte[MessageTopic.MESSAGE_BYTES_MAX + 1]))
+  void publish_acceptsMaximumSizeAndRejectsLargerMessage() {
+    MessageTopic typingTopic = alice.pleach().topic("typing");
+    assertThat(typingTopic.isCarried()).isTrue();
+    typingTopic.publish(new byte[MessageTopic.MESSAGE_BYTES_MAX]);
+    assertThatThrownBy(() -> typingTopic.publish(new byte[MessageTopic.MESSAGE_BYTES_MAX + 1]))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("65509");
   }
 
   @Test
-  void values_areSeenByOthers_changeAndGoWithTheirOwner() throws InterruptedException {
+  void ephemeralValues_setRemoveAndClose_areVisibleToOtherPeers() throws InterruptedException {
     Database database = alice.pleach().createDatabase();
-    Database his = bob.join(database);
+    Database atBob = bob.join(database);
     // Example: presence
     EphemeralValues here = database.topic("here").shareValues(Duration.ofSeconds(30));
     here.set("name", "Alice");
     here.set("cursor", 17);
     here.watch(others -> System.out.println(others.values())); // as soon as they change
     // Example ends
-    EphemeralValues there = his.topic("here").shareValues(LONG);
+    EphemeralValues bobValues = atBob.topic("here").shareValues(LONG_LIFETIME);
     Document values = Document.of("name", "Alice").with("cursor", 17);
-    awaitOthers(there, Map.of(alice.peerId(), values));
-    there.set("name", "Bob");
+    awaitOthers(bobValues, Map.of(alice.peerId(), values));
+    bobValues.set("name", "Bob");
     awaitOthers(here, Map.of(bob.peerId(), Document.of("name", "Bob")));
     here.remove("cursor");
-    awaitOthers(there, Map.of(alice.peerId(), Document.of("name", "Alice")));
+    awaitOthers(bobValues, Map.of(alice.peerId(), Document.of("name", "Alice")));
     here.close();
-    awaitOthers(there, Map.of());
+    awaitOthers(bobValues, Map.of());
   }
 
   @Test
-  void valueOfWhoIsCutOff_goesAfterItsTime() throws InterruptedException {
-    EphemeralValues his = bob.pleach().topic("here").shareValues(LONG);
-    EphemeralValues hers = alice.pleach().topic("here").shareValues(Duration.ofSeconds(1));
-    hers.set("cursor", 1);
-    awaitOthers(his, Map.of(alice.peerId(), Document.of("cursor", 1)));
+  void ephemeralValues_peerDisconnected_expireAfterTheirLifetime() throws InterruptedException {
+    EphemeralValues atBob = bob.pleach().topic("here").shareValues(LONG_LIFETIME);
+    EphemeralValues atAlice = alice.pleach().topic("here").shareValues(Duration.ofSeconds(1));
+    atAlice.set("cursor", 1);
+    awaitOthers(atBob, Map.of(alice.peerId(), Document.of("cursor", 1)));
     network.cut(alice.peerId(), bob.peerId());
-    awaitOthers(his, Map.of());
+    awaitOthers(atBob, Map.of());
   }
 
   @Test
-  void valuesThatAreTooLong_areRefused_andTheOthersStay() throws InterruptedException {
-    EphemeralValues his = bob.pleach().topic("here").shareValues(LONG);
-    EphemeralValues hers = alice.pleach().topic("here").shareValues(LONG);
-    hers.set("cursor", 1);
-    assertThatThrownBy(() -> hers.set("text", "x".repeat(EphemeralValues.VALUES_BYTES_MAX)))
+  void ephemeralValues_tooLarge_areRejectedAndExistingValuesRemain() throws InterruptedException {
+    EphemeralValues atBob = bob.pleach().topic("here").shareValues(LONG_LIFETIME);
+    EphemeralValues atAlice = alice.pleach().topic("here").shareValues(LONG_LIFETIME);
+    atAlice.set("cursor", 1);
+    assertThatThrownBy(() -> atAlice.set("text", "x".repeat(EphemeralValues.VALUES_BYTES_MAX)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("8192");
-    awaitOthers(his, Map.of(alice.peerId(), Document.of("cursor", 1)));
+    awaitOthers(atBob, Map.of(alice.peerId(), Document.of("cursor", 1)));
   }
 }

@@ -22,18 +22,19 @@ import java.util.function.Predicate;
 /** A test node with an in-memory store that can be closed and restarted. Not thread-safe. */
 final class Node implements AutoCloseable {
   private volatile Runnable beforeScan = () -> {};
-  private final CountedStore store = new CountedStore(InMemStore.create(), () -> beforeScan.run());
+  private final CountingStore store =
+      new CountingStore(InMemStore.create(), () -> beforeScan.run());
   private volatile Consumer<Batch> beforeCommit = batch -> {};
   private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
   private final InMemNetwork network;
   private Optional<WriteRule> rule;
   private int collectionsMax = 4_096;
-  private Predicate<String> keeps = name -> true;
-  private boolean keepsAttachments;
-  private BooleanSupplier roomForAttachments = () -> true;
+  private Predicate<String> syncedCollections = name -> true;
+  private boolean storesAllAttachments;
+  private BooleanSupplier hasSpaceForAttachments = () -> true;
   private volatile Duration clockAhead = Duration.ZERO;
   private Pleach pleach;
-  private Optional<Scheduler> lane = Optional.empty();
+  private Optional<Scheduler> scheduler = Optional.empty();
 
   Node(InMemNetwork network) {
     this(network, write -> true);
@@ -46,22 +47,22 @@ final class Node implements AutoCloseable {
   }
 
   /** Creates a node that no peer can reach. */
-  static Node alone() {
+  static Node isolated() {
     return new Node(InMemNetwork.on(Runnable::run));
   }
 
   private Pleach open() {
-    PleachOptions.Builder options = PleachOptions.builder(new Watched(), keys);
+    PleachOptions.Builder options = PleachOptions.builder(new InterceptingStore(), keys);
     rule.ifPresent(options::rule);
-    lane.ifPresent(options::scheduler);
+    scheduler.ifPresent(options::scheduler);
     return Pleach.open(
         options
             .transport(network.transport(peerId()))
             .collectionsMax(collectionsMax)
-            .keeps(keeps)
+            .keeps(syncedCollections)
             .clocks(Ticker.system(), () -> SystemPorts.wallClock().millis() + clockAhead.toMillis())
-            .keepsAttachments(keepsAttachments)
-            .roomForAttachments(roomForAttachments)
+            .keepsAttachments(storesAllAttachments)
+            .roomForAttachments(hasSpaceForAttachments)
             .build());
   }
 
@@ -69,8 +70,8 @@ final class Node implements AutoCloseable {
    * Sets a callback that receives each batch before the store commits the batch. The callback may
    * throw to fail the commit.
    */
-  void beforeEachCommit(Consumer<Batch> watcher) {
-    beforeCommit = watcher;
+  void beforeEachCommit(Consumer<Batch> callback) {
+    beforeCommit = callback;
   }
 
   /** Sets a task that runs before each row scan, on the scanning thread. */
@@ -78,7 +79,7 @@ final class Node implements AutoCloseable {
     beforeScan = task;
   }
 
-  private final class Watched implements ForwardingStore {
+  private final class InterceptingStore implements ForwardingStore {
     @Override
     public Store inner() {
       return store;
@@ -107,14 +108,14 @@ final class Node implements AutoCloseable {
    * Restarts the node as a host for other peers, on the given scheduler. The host has no write rule
    * and stores all attachments.
    */
-  Node restartAsHostOn(Scheduler given) {
-    lane = Optional.of(given);
+  Node restartAsHostOn(Scheduler hostScheduler) {
+    scheduler = Optional.of(hostScheduler);
     rule = Optional.empty();
-    return restartKeepingAttachments();
+    return restartStoringAttachments();
   }
 
   /** Restarts the node with the given maximum number of collections. */
-  Node restartWithRoomFor(int collections) {
+  Node restartWithCollectionLimit(int collections) {
     collectionsMax = collections;
     return restart();
   }
@@ -123,8 +124,8 @@ final class Node implements AutoCloseable {
    * Restarts the node so that only the collections whose names match the predicate are synced
    * automatically.
    */
-  Node restartKeeping(Predicate<String> byName) {
-    keeps = byName;
+  Node restartSyncingOnly(Predicate<String> byName) {
+    syncedCollections = byName;
     return restart();
   }
 
@@ -132,28 +133,28 @@ final class Node implements AutoCloseable {
    * Restarts the node with a wall clock that is ahead by the given duration, or behind if the
    * duration is negative.
    */
-  Node restartWithClockAheadBy(Duration time) {
-    clockAhead = time;
+  Node restartWithClockAheadBy(Duration offset) {
+    clockAhead = offset;
     return restart();
   }
 
   /** Sets the offset of the wall clock, to simulate a wrong clock or elapsed time. */
-  void setClockAheadBy(Duration time) {
-    clockAhead = time;
+  void setClockAheadBy(Duration offset) {
+    clockAhead = offset;
   }
 
   /** Restarts the node so that it downloads and stores all attachments. */
-  Node restartKeepingAttachments() {
-    return restartKeepingAttachmentsWhile(() -> true);
+  Node restartStoringAttachments() {
+    return restartStoringAttachmentsWhile(() -> true);
   }
 
   /**
    * Restarts the node so that it downloads and stores all attachments while the supplier reports
    * free disk space.
    */
-  Node restartKeepingAttachmentsWhile(BooleanSupplier hasRoom) {
-    keepsAttachments = true;
-    roomForAttachments = hasRoom;
+  Node restartStoringAttachmentsWhile(BooleanSupplier hasSpace) {
+    storesAllAttachments = true;
+    hasSpaceForAttachments = hasSpace;
     return restart();
   }
 
@@ -166,7 +167,7 @@ final class Node implements AutoCloseable {
   }
 
   /** Returns the number of row scans in the store. */
-  int scans() {
+  int scanCount() {
     return store.scans().get();
   }
 
@@ -189,7 +190,7 @@ final class Node implements AutoCloseable {
   }
 
   /** Adds a replicator that keeps the other node up to date from now on. */
-  void follow(Node other) {
+  void replicateWith(Node other) {
     pleach
         .replica()
         .addReplicator(other.pleach.replica().listenAddresses().get(0))
@@ -204,7 +205,7 @@ final class Node implements AutoCloseable {
   }
 
   /** Returns the number of block reads from the store. */
-  int blockReads() {
+  int blockReadCount() {
     return store.blockReads().get();
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class NullTest {
   @Test
   void valueNull_isStoredAndFound() {
-    try (Node node = Node.alone()) {
+    try (Node node = Node.isolated()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");
       notes.insertOne(Document.of("_id", 1).with("x", Value.NULL));
       assertThat(notes.find(Filter.eq("x", Value.NULL)).toList())
@@ -28,8 +28,8 @@ class NullTest {
   }
 
   @Test
-  void javaNull_whereverAValueIsTaken_isRefusedWithTheRemedy() {
-    try (Node node = Node.alone()) {
+  void javaNull_passedAsAnyValue_throwsAndNamesRemedy() {
+    try (Node node = Node.isolated()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");
       List<ThrowingCallable> calls =
           List.of(

@@ -14,11 +14,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests observing all documents of a collection while a concurrent commit adds a document. */
 class ObservationTest {
-  private static CompletionStage<?> after(
-      Scheduler lane, int tasks, Supplier<CompletionStage<?>> work) {
+  private static CompletionStage<?> runAfterTasks(
+      Scheduler scheduler, int tasks, Supplier<CompletionStage<?>> work) {
     return tasks == 0
         ? work.get()
-        : CompletableFuture.supplyAsync(() -> after(lane, tasks - 1, work), lane::run)
+        : CompletableFuture.supplyAsync(
+                () -> runAfterTasks(scheduler, tasks - 1, work), scheduler::run)
             .thenCompose(stage -> stage);
   }
 
@@ -28,26 +29,30 @@ class ObservationTest {
    */
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6})
-  void documentThatComesWhileThoseThereAreAreShown_isShownOnce(int tasksBefore) {
-    try (Node node = Node.alone()) {
+  void observeAll_documentInsertedDuringInitialScan_isReportedOnce(int tasksBefore) {
+    try (Node node = Node.isolated()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");
       notes.insertOne(Document.of("_id", "a"));
-      Scheduler lane = node.pleach().replica().scheduler();
-      List<Value> shown = new CopyOnWriteArrayList<>();
+      Scheduler scheduler = node.pleach().replica().scheduler();
+      List<Value> reportedIds = new CopyOnWriteArrayList<>();
       Supplier<CompletionStage<?>> observe =
-          () -> notes.local().observers().observeAll((id, before, after, isLocal) -> shown.add(id));
+          () ->
+              notes
+                  .local()
+                  .observers()
+                  .observeAll((id, before, after, isLocal) -> reportedIds.add(id));
 
-      after(
-              lane,
+      runAfterTasks(
+              scheduler,
               1,
               () ->
                   CompletableFuture.allOf(
                       notes.insertOneAsync(Document.of("_id", "b")).toCompletableFuture(),
-                      after(lane, tasksBefore, observe).toCompletableFuture()))
+                      runAfterTasks(scheduler, tasksBefore, observe).toCompletableFuture()))
           .toCompletableFuture()
           .join();
 
-      assertThat(shown).containsExactly(Value.of("a"), Value.of("b"));
+      assertThat(reportedIds).containsExactly(Value.of("a"), Value.of("b"));
     }
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * operators to one field.
  */
 class OperatorPairsTest {
-  private static final List<String> BASES =
+  private static final List<String> INITIAL_DOCUMENTS =
       List.of(
           "{}", "{'f':5}", "{'f':'t'}", "{'f':''}", "{'f':[1,2]}", "{'f':{'x':1}}", "{'f':null}");
   private static final List<String> OPERATORS =
@@ -52,7 +52,7 @@ class OperatorPairsTest {
           "{'$pull':{'f':{'$gte':2}}}",
           "{'$pullAll':{'f':[1]}}");
 
-  private final Pair pair = new Pair();
+  private final NodePair pair = new NodePair();
 
   @AfterEach
   void close() {
@@ -66,7 +66,7 @@ class OperatorPairsTest {
             : UpdateOptions.defaults();
     return collection
         .updateOneAsync(Filter.eq("_id", id), Update.parse(json(update)), options)
-        .<Void>handle(OperatorPairsTest::unlessRefused)
+        .<Void>handle(OperatorPairsTest::ignoreRejection)
         .toCompletableFuture();
   }
 
@@ -74,7 +74,7 @@ class OperatorPairsTest {
    * Ignores an update that was rejected for this type of field, because such an update leaves
    * nothing to converge.
    */
-  private static Void unlessRefused(UpdateResult result, Throwable failure) {
+  private static Void ignoreRejection(UpdateResult result, Throwable failure) {
     if (failure != null) {
       assertThat(Tasks.unwrapped(failure))
           .isInstanceOf(InvalidQueryException.class)
@@ -85,29 +85,29 @@ class OperatorPairsTest {
 
   @Tag("long")
   @Test
-  void everyPair_onEveryKindOfField_endsEqual() {
+  void everyOperatorPair_onEveryFieldType_converges() {
     List<Document> documents = new ArrayList<>();
     forEveryPair((base, i, j) -> documents.add(json(base).with("_id", base + i + "-" + j)));
-    pair.hers().insertMany(documents);
-    pair.meet();
-    assertThat(pair.his().countDocuments(Filter.all())).isEqualTo(documents.size());
+    pair.aliceCollection().insertMany(documents);
+    pair.sync();
+    assertThat(pair.bobCollection().countDocuments(Filter.all())).isEqualTo(documents.size());
     List<CompletableFuture<Void>> updates = new ArrayList<>();
     forEveryPair(
         (base, i, j) -> {
           String id = base + i + "-" + j;
-          updates.add(apply(pair.hers(), id, OPERATORS.get(i)));
-          updates.add(apply(pair.his(), id, OPERATORS.get(j)));
+          updates.add(apply(pair.aliceCollection(), id, OPERATORS.get(i)));
+          updates.add(apply(pair.bobCollection(), id, OPERATORS.get(j)));
         });
     updates.forEach(CompletableFuture::join);
-    pair.meet();
+    pair.sync();
   }
 
-  private interface Visitor {
+  private interface OperatorPairVisitor {
     void visit(String base, int first, int second);
   }
 
-  private static void forEveryPair(Visitor visitor) {
-    for (String base : BASES) {
+  private static void forEveryPair(OperatorPairVisitor visitor) {
+    for (String base : INITIAL_DOCUMENTS) {
       for (int i = 0; i < OPERATORS.size(); i++) {
         for (int j = 0; j < OPERATORS.size(); j++) {
           visitor.visit(base, i, j);

@@ -9,40 +9,41 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that generated ids sort in the order in which the documents were written. */
 class OrderedIdsTest {
-  private static void say(Collection chat, String text) {
+  private static void postMessage(Collection chat, String text) {
     chat.insertOne(Document.of("_id", chat.nextId(), "text", text));
   }
 
-  private static List<String> said(Collection chat) {
+  private static List<String> messageTexts(Collection chat) {
     return chat.find().stream().flatMap(one -> one.text("text").stream()).toList();
   }
 
   @Test
-  void nextId_clockOfTheAnswerIsBehind_sortsBehindTheQuestion() {
-    try (Pair pair = new Pair()) {
+  void nextId_clockIsBehindPeer_sortsAfterReceivedIds() {
+    try (NodePair pair = new NodePair()) {
       pair.bob().setClockAheadBy(Duration.ofHours(-1));
-      say(pair.hers(), "question");
-      pair.meet();
-      say(pair.his(), "answer");
-      say(pair.his(), "and more");
-      pair.meet();
-      assertThat(said(pair.hers())).containsExactly("question", "answer", "and more");
+      postMessage(pair.aliceCollection(), "question");
+      pair.sync();
+      postMessage(pair.bobCollection(), "answer");
+      postMessage(pair.bobCollection(), "and more");
+      pair.sync();
+      assertThat(messageTexts(pair.aliceCollection()))
+          .containsExactly("question", "answer", "and more");
     }
   }
 
   @Test
-  void nextId_clockSetBackAndOtherIdsAround_keepsTheOrder() {
-    try (Node node = Node.alone()) {
+  void nextId_clockSetBackAndUnrelatedIdsPresent_preservesOrder() {
+    try (Node node = Node.isolated()) {
       Database database = node.pleach().createDatabase();
       Collection chat = database.createCollection("chat");
       Stream.of("t-0z", "t-ffffffffffffffff-ffffffffffffffff", "zebra", 7)
           .forEach(id -> chat.insertOne(Document.of("_id", id)));
-      say(chat, "first");
+      postMessage(chat, "first");
       node.restartWithClockAheadBy(Duration.ofDays(-400));
-      Collection again = node.database(database.id()).collection("chat");
-      say(again, "second");
-      assertThat(said(again)).containsExactly("first", "second");
-      assertThat(Stream.generate(again::nextId).limit(100).toList())
+      Collection reopened = node.database(database.id()).collection("chat");
+      postMessage(reopened, "second");
+      assertThat(messageTexts(reopened)).containsExactly("first", "second");
+      assertThat(Stream.generate(reopened::nextId).limit(100).toList())
           .isSorted()
           .doesNotHaveDuplicates();
     }

@@ -21,13 +21,13 @@ class QueryIsolationTest {
   /** The number of documents, which is large enough that a query reads more than one page. */
   private static final int COUNT = 100;
 
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
   private final Database database = node.pleach().createDatabase();
   private final Collection accounts = database.createCollection("accounts");
   private final AtomicLong commits = new AtomicLong();
 
   @BeforeEach
-  void interruptEveryQuery() {
+  void commitDuringEveryQuery() {
     accounts.insertMany(
         IntStream.range(0, COUNT).mapToObj(i -> Document.of("_id", id(i), "balance", 0)).toList());
     database.createCollection("owners").insertOne(Document.of("_id", id(0)));
@@ -97,9 +97,9 @@ class QueryIsolationTest {
 
   @Test
   void first_seesTheLastCommit() {
-    Document poorest = accounts.find().sort(Sort.ascending("balance")).first().orElseThrow();
+    Document lowestBalance = accounts.find().sort(Sort.ascending("balance")).first().orElseThrow();
 
-    assertThat(total(List.of(poorest))).isEqualTo(-commits.get());
+    assertThat(total(List.of(lowestBalance))).isEqualTo(-commits.get());
   }
 
   @Test

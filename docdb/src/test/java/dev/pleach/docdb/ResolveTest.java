@@ -17,17 +17,18 @@ import org.junit.jupiter.api.Test;
 
 /** Tests resolving conflicts with {@link Update#resolve}. */
 class ResolveTest {
-  private static final Update GREATEST =
+  private static final Update RESOLVE_TO_MAX =
       Update.resolve("v", values -> Collections.max(values, Sort.ofValues()));
 
-  private final Pair pair = new Pair();
-  private final Collection hers = pair.hers();
-  private final Collection his = pair.his();
+  private final NodePair pair = new NodePair();
+  private final Collection aliceCollection = pair.aliceCollection();
+  private final Collection bobCollection = pair.bobCollection();
 
   @BeforeEach
-  void insert() {
-    hers.insertMany(List.of(Document.of("_id", 1, "v", 0), Document.of("_id", 2, "v", 0)));
-    pair.meet();
+  void insertDocuments() {
+    aliceCollection.insertMany(
+        List.of(Document.of("_id", 1, "v", 0), Document.of("_id", 2, "v", 0)));
+    pair.sync();
   }
 
   @AfterEach
@@ -41,55 +42,55 @@ class ResolveTest {
     return all;
   }
 
-  private static void joinTags(Collection tasks) {
+  private static void resolveTagsOnEveryChange(Collection tasks) {
     Update join = Update.resolve("tags", ResolveTest::union);
     tasks.watch(event -> tasks.updateOne(Filter.eq("_id", event.id()), join));
     tasks.updateMany(Filter.all(), join); // what came while this program was away
   }
 
-  private void writeApart(Object herValue, Object hisValue) {
-    hers.updateOne(Filter.eq("_id", 1), Update.set("v", herValue));
-    his.updateOne(Filter.eq("_id", 1), Update.set("v", hisValue));
-    pair.meet();
-    assertThat(hers.conflicts(1, "v")).hasSize(2);
+  private void writeConcurrently(Object aliceValue, Object bobValue) {
+    aliceCollection.updateOne(Filter.eq("_id", 1), Update.set("v", aliceValue));
+    bobCollection.updateOne(Filter.eq("_id", 1), Update.set("v", bobValue));
+    pair.sync();
+    assertThat(aliceCollection.conflicts(1, "v")).hasSize(2);
   }
 
   @Test
-  void resolve_writesWhatTheFunctionMakesOfAllValues() {
-    writeApart(List.of("a", "b"), List.of("b", "c"));
+  void resolve_conflictingValues_writesResultOfFunction() {
+    writeConcurrently(List.of("a", "b"), List.of("b", "c"));
     Update union = Update.resolve("v", ResolveTest::union);
-    assertThat(hers.updateMany(Filter.all(), union).modifiedCount()).isEqualTo(1);
-    assertThat(hers.conflicts(1, "v"))
+    assertThat(aliceCollection.updateMany(Filter.all(), union).modifiedCount()).isEqualTo(1);
+    assertThat(aliceCollection.conflicts(1, "v"))
         .containsExactly(Value.of(List.of(Value.of("a"), Value.of("b"), Value.of("c"))));
-    assertThat(hers.updateMany(Filter.all(), union).commits()).isEmpty();
-    pair.meet();
-    assertThat(his.conflicts(1, "v")).isEqualTo(hers.conflicts(1, "v"));
+    assertThat(aliceCollection.updateMany(Filter.all(), union).commits()).isEmpty();
+    pair.sync();
+    assertThat(bobCollection.conflicts(1, "v")).isEqualTo(aliceCollection.conflicts(1, "v"));
   }
 
   @Test
-  void resolve_byTheValueThatShows_endsTheConflictToo() {
-    writeApart(3, "three");
-    Value shown = hers.findById(1).flatMap(one -> one.get("v")).orElseThrow();
-    hers.updateOne(Filter.eq("_id", 1), Update.resolve("v", values -> values.get(0)));
-    assertThat(hers.conflicts(1, "v")).containsExactly(shown);
+  void resolve_toVisibleValue_endsConflict() {
+    writeConcurrently(3, "three");
+    Value visible = aliceCollection.findById(1).flatMap(one -> one.get("v")).orElseThrow();
+    aliceCollection.updateOne(Filter.eq("_id", 1), Update.resolve("v", values -> values.get(0)));
+    assertThat(aliceCollection.conflicts(1, "v")).containsExactly(visible);
   }
 
   @Test
-  void resolve_onBothApart_comesToOneValueAndRests() {
-    writeApart(3, 5);
-    hers.updateMany(Filter.all(), GREATEST);
-    his.updateMany(Filter.all(), GREATEST);
-    pair.meet();
-    for (Collection each : List.of(hers, his)) {
-      assertThat(each.findById(1)).contains(Document.of("_id", 1, "v", 5));
-      assertThat(each.updateMany(Filter.all(), GREATEST).commits()).isEmpty();
+  void resolve_concurrentlyOnBothNodes_convergesWithoutFurtherWrites() {
+    writeConcurrently(3, 5);
+    aliceCollection.updateMany(Filter.all(), RESOLVE_TO_MAX);
+    bobCollection.updateMany(Filter.all(), RESOLVE_TO_MAX);
+    pair.sync();
+    for (Collection collection : List.of(aliceCollection, bobCollection)) {
+      assertThat(collection.findById(1)).contains(Document.of("_id", 1, "v", 5));
+      assertThat(collection.updateMany(Filter.all(), RESOLVE_TO_MAX).commits()).isEmpty();
     }
   }
 
   @Test
-  void resolve_onEachChange_joinsWhatWasWrittenApart() {
-    ExecutorService wires = Executors.newSingleThreadExecutor();
-    InMemNetwork network = InMemNetwork.on(wires);
+  void resolve_onEveryChange_mergesConcurrentWrites() {
+    ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+    InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (Node alice = new Node(network);
         Node bob = new Node(network)) {
       Database database = alice.pleach().createDatabase();
@@ -97,19 +98,19 @@ class ResolveTest {
       Collection other = bob.join(database).createCollection("tasks");
       one.insertOne(Document.of("_id", 1, "tags", List.of("a")));
       other.insertOne(Document.of("_id", 1, "tags", List.of("b")));
-      joinTags(one);
-      joinTags(other);
-      alice.follow(bob);
-      Document joined = Document.of("_id", 1, "tags", List.of("a", "b"));
-      Eventually.shows(one, joined);
-      Eventually.shows(other, joined);
+      resolveTagsOnEveryChange(one);
+      resolveTagsOnEveryChange(other);
+      alice.replicateWith(bob);
+      Document merged = Document.of("_id", 1, "tags", List.of("a", "b"));
+      Eventually.contains(one, merged);
+      Eventually.contains(other, merged);
     } finally {
-      wires.shutdown();
+      networkExecutor.shutdown();
     }
   }
 
   @Test
-  void resolve_ofAnId_isRefused() {
+  void resolve_idField_throws() {
     assertThatThrownBy(() -> Update.resolve("_id", values -> values.get(0)))
         .isInstanceOf(InvalidQueryException.class);
   }

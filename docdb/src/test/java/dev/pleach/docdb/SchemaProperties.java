@@ -30,7 +30,7 @@ class SchemaProperties {
   }
 
   private static Arbitrary<Value> schemas(int depth) {
-    Arbitrary<Value> plain =
+    Arbitrary<Value> leaves =
         Arbitraries.of(
                 "{'type':'number'}",
                 "{'type':['string','array']}",
@@ -43,47 +43,47 @@ class SchemaProperties {
                 "{'pattern':'^x'}")
             .map(json -> Json.parse(json.replace('\'', '"')));
     if (depth == 0) {
-      return plain;
+      return leaves;
     }
-    Arbitrary<Value> within = schemas(depth - 1);
+    Arbitrary<Value> nested = schemas(depth - 1);
     return Arbitraries.oneOf(
-        plain,
-        within.map(inner -> Value.of(Map.of("items", inner))),
-        within.map(inner -> Value.of(Map.of("additionalProperties", inner))),
-        within.map(inner -> Value.of(Map.of("properties", Value.of(Map.of("a", inner))))),
-        Combinators.combine(Arbitraries.of("allOf", "anyOf", "oneOf"), within.list().ofSize(2))
+        leaves,
+        nested.map(inner -> Value.of(Map.of("items", inner))),
+        nested.map(inner -> Value.of(Map.of("additionalProperties", inner))),
+        nested.map(inner -> Value.of(Map.of("properties", Value.of(Map.of("a", inner))))),
+        Combinators.combine(Arbitraries.of("allOf", "anyOf", "oneOf"), nested.list().ofSize(2))
             .as((name, inner) -> Value.of(Map.of(name, Value.of(inner)))));
   }
 
   @Provide
   Arbitrary<Value> values() {
-    return Worlds.values(2);
+    return DocumentArbitraries.values(2);
   }
 
   @Provide
   Arbitrary<List<Document>> documents() {
-    return Worlds.documents().list().ofMinSize(1).ofMaxSize(8);
+    return DocumentArbitraries.documents().list().ofMinSize(1).ofMaxSize(8);
   }
 
-  private static boolean fits(String keyword, Object operand, Value value) {
+  private static boolean isValid(String keyword, Object operand, Value value) {
     Schema schema = SchemaReader.read(Document.of(keyword, operand).toValue());
-    boolean fits = schema.allows(value, new Schema.Look());
-    assertThat(schema.faults(value, new Schema.Look()).isEmpty()).isEqualTo(fits);
-    return fits;
+    boolean isValid = schema.allows(value, new Schema.Look());
+    assertThat(schema.faults(value, new Schema.Look()).isEmpty()).isEqualTo(isValid);
+    return isValid;
   }
 
   @Property
-  void joinedSchemas_fitAsTruthValuesSay(
+  void combinedSchemas_followBooleanLogic(
       @ForAll("schemas") Value one, @ForAll("schemas") Value other, @ForAll("values") Value value) {
-    boolean first = fits("allOf", List.of(one), value);
-    boolean second = fits("allOf", List.of(other), value);
+    boolean first = isValid("allOf", List.of(one), value);
+    boolean second = isValid("allOf", List.of(other), value);
     List<Value> both = List.of(one, other);
-    assertThat(fits("not", one, value)).isEqualTo(!first);
-    assertThat(fits("allOf", both, value)).isEqualTo(first && second);
-    assertThat(fits("anyOf", both, value)).isEqualTo(first || second);
-    assertThat(fits("oneOf", both, value)).isEqualTo(first != second);
-    Document named = Document.of("$ref", "#/$defs/one", "$defs", Map.of("one", one));
-    assertThat(SchemaReader.read(named.toValue()).allows(value, new Schema.Look()))
+    assertThat(isValid("not", one, value)).isEqualTo(!first);
+    assertThat(isValid("allOf", both, value)).isEqualTo(first && second);
+    assertThat(isValid("anyOf", both, value)).isEqualTo(first || second);
+    assertThat(isValid("oneOf", both, value)).isEqualTo(first != second);
+    Document withReference = Document.of("$ref", "#/$defs/one", "$defs", Map.of("one", one));
+    assertThat(SchemaReader.read(withReference.toValue()).allows(value, new Schema.Look()))
         .isEqualTo(first);
   }
 
@@ -92,26 +92,26 @@ class SchemaProperties {
    * are valid. The list of schema violations is exact.
    */
   @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
-  void collection_takesWhatFits_andListsTheRest(
-      @ForAll("schemas") Value asked,
+  void collection_acceptsOnlyValidDocuments_andListsExistingViolations(
+      @ForAll("schemas") Value schemaValue,
       @ForAll("documents") List<Document> early,
       @ForAll("documents") List<Document> late) {
-    try (Node node = Node.alone()) {
+    try (Node node = Node.isolated()) {
       Collection collection = node.pleach().createDatabase().createCollection("c");
       insert(collection, "early", early);
-      Document source = Document.of(((Value.MapValue) asked).entries());
+      Document source = Document.of(((Value.MapValue) schemaValue).entries());
       collection.setSchema(source);
       insert(collection, "late", late);
       DocumentSchema schema = new DocumentSchema(source.toValue());
-      Set<Value> misfits = new HashSet<>();
+      Set<Value> violatingIds = new HashSet<>();
       for (int i = 0; i < early.size(); i++) {
         if (!schema.faults(early.get(i).toValue()).isEmpty()) {
-          misfits.add(Value.of("early" + i));
+          violatingIds.add(Value.of("early" + i));
         }
       }
-      long fitting = late.stream().filter(one -> schema.faults(one.toValue()).isEmpty()).count();
-      assertThat(collection.misfits()).extracting(Misfit::id).hasSameElementsAs(misfits);
-      assertThat(collection.countDocuments()).isEqualTo(early.size() + fitting);
+      long validCount = late.stream().filter(one -> schema.faults(one.toValue()).isEmpty()).count();
+      assertThat(collection.misfits()).extracting(Misfit::id).hasSameElementsAs(violatingIds);
+      assertThat(collection.countDocuments()).isEqualTo(early.size() + validCount);
     }
   }
 

@@ -21,28 +21,28 @@ import org.junit.jupiter.api.Test;
  * affects replacements.
  */
 class SchemaVersionTest {
-  private final BlockingQueue<Integer> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<Integer> reportedVersions = new LinkedBlockingQueue<>();
 
   private void askToUpdate(int version) {
-    told.add(version);
+    reportedVersions.add(version);
   }
 
   @Test
-  void greatestVersion_travels_isToldToOlderPrograms_andIsNoDocument() throws Exception {
-    try (Pair pair = new Pair()) {
-      Collection jobs = pair.hers();
-      pair.his().setSchema(json("{'version':3}"));
+  void newestVersion_isSyncedAndReportedToOlderApplications_butIsNotADocument() throws Exception {
+    try (NodePair pair = new NodePair()) {
+      Collection jobs = pair.aliceCollection();
+      pair.bobCollection().setSchema(json("{'version':3}"));
       jobs.setSchema(Document.of("version", 2));
       Watch watch = jobs.watchNewerSchema(version -> askToUpdate(version));
       assertThat(jobs.newestSchemaVersion()).isEqualTo(2);
-      pair.meet();
-      assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo(3);
+      pair.sync();
+      assertThat(reportedVersions.poll(60, TimeUnit.SECONDS)).isEqualTo(3);
       watch.close();
 
       jobs.setSchema(json("{'version':1}"));
       assertThat(jobs.newestSchemaVersion()).isEqualTo(3);
-      jobs.watchNewerSchema(told::add);
-      assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo(3);
+      jobs.watchNewerSchema(reportedVersions::add);
+      assertThat(reportedVersions.poll(60, TimeUnit.SECONDS)).isEqualTo(3);
       assertThat(jobs.find().toList()).isEmpty();
       assertThat(jobs.countDocuments()).isZero();
       assertThat(jobs.deletedIds(Filter.all())).isEmpty();
@@ -52,14 +52,14 @@ class SchemaVersionTest {
   }
 
   @Test
-  void version_outlastsARestart_andIsAWholeNumber() {
-    try (Node node = Node.alone()) {
+  void version_survivesRestart_andMustBePositiveInteger() {
+    try (Node node = Node.isolated()) {
       Database database = node.pleach().createDatabase();
       Document schema = json("{'version':2,'required':['name']}");
       database.createCollection("jobs").setSchema(schema);
       Collection jobs = node.restart().database(database.id()).collection("jobs");
-      for (Object wrong : List.of(0, "2", 1.5, 1L << 31)) {
-        assertThatThrownBy(() -> jobs.setSchema(Document.of("version", wrong)))
+      for (Object invalidVersion : List.of(0, "2", 1.5, 1L << 31)) {
+        assertThatThrownBy(() -> jobs.setSchema(Document.of("version", invalidVersion)))
             .isInstanceOf(InvalidQueryException.class);
       }
       assertThat(jobs.schema()).isEqualTo(schema);
@@ -69,35 +69,35 @@ class SchemaVersionTest {
   }
 
   @Test
-  void readerOfOneCollection_setsItsVersionForItself_andIsTold() throws Exception {
-    ExecutorService wires = Executors.newSingleThreadExecutor();
-    InMemNetwork network = InMemNetwork.on(wires);
+  void limitedReader_setsVersionOnlyLocally_andIsNotifiedOfNewerVersion() throws Exception {
+    ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+    InMemNetwork network = InMemNetwork.on(networkExecutor);
     try (Node alice = new Node(network);
         Node eve = new Node(network)) {
-      Database firm = alice.pleach().createClosedDatabaseWithKeyPerCollection("Alice");
-      Collection jobs = firm.createCollection("jobs");
+      Database ownerDatabase = alice.pleach().createClosedDatabaseWithKeyPerCollection("Alice");
+      Collection jobs = ownerDatabase.createCollection("jobs");
       jobs.insertOne(json("{'_id':1,'name':'tap'}"));
       InviteTerms terms = InviteTerms.of(Role.READ).withCollections(List.of("jobs"));
-      Collection hers =
+      Collection eveJobs =
           eve.pleach()
-              .join(firm.members().invite(terms))
+              .join(ownerDatabase.members().invite(terms))
               .awaitCollection("jobs", Duration.ofSeconds(60));
-      hers.setSchema(json("{'version':5}"));
-      hers.watchNewerSchema(told::add);
-      await().until(() -> hers.findById(1).isPresent());
-      assertThat(hers.as(Mapping.of(Document.class).withRenamed("name", "title")).findById(1))
+      eveJobs.setSchema(json("{'version':5}"));
+      eveJobs.watchNewerSchema(reportedVersions::add);
+      await().until(() -> eveJobs.findById(1).isPresent());
+      assertThat(eveJobs.as(Mapping.of(Document.class).withRenamed("name", "title")).findById(1))
           .hasValue(json("{'_id':1,'title':'tap'}"));
       assertThat(jobs.newestSchemaVersion()).isZero();
       jobs.setSchema(json("{'version':6}"));
-      assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo(6);
+      assertThat(reportedVersions.poll(60, TimeUnit.SECONDS)).isEqualTo(6);
     } finally {
-      wires.shutdown();
+      networkExecutor.shutdown();
     }
   }
 
   @Test
-  void replacement_keepsWhatASchemaWithAVersionDoesNotName() {
-    try (Node node = Node.alone()) {
+  void replaceOne_versionedSchema_preservesFieldsNotInSchema() {
+    try (Node node = Node.isolated()) {
       Collection jobs = node.pleach().createDatabase().createCollection("jobs");
       Document schema =
           json(
@@ -109,17 +109,18 @@ class SchemaVersionTest {
           json(
               "{'_id':1,'gone':1,'x':1,'free':{'x':1},'at':{'n':1,'x':2},"
                   + "'all':[{'n':1,'x':3},{'id':7,'x':4},{'n':2,'x':5}]}"));
-      Document given = json("{'free':{},'at':{'n':2},'all':[{'id':7,'n':9},{'n':1},{'n':3}]}");
-      jobs.bulkWrite(List.of(WriteModel.replaceOne(Filter.eq("_id", 1), given)));
-      jobs.replaceOne(Filter.all(), given);
+      Document replacement =
+          json("{'free':{},'at':{'n':2},'all':[{'id':7,'n':9},{'n':1},{'n':3}]}");
+      jobs.bulkWrite(List.of(WriteModel.replaceOne(Filter.eq("_id", 1), replacement)));
+      jobs.replaceOne(Filter.all(), replacement);
       assertThat(jobs.findById(1))
           .hasValue(
               json(
                   "{'_id':1,'x':1,'free':{},'at':{'n':2,'x':2},"
                       + "'all':[{'id':7,'n':9,'x':4},{'n':1,'x':3},{'n':3,'x':5}]}"));
       jobs.setSchema(schema);
-      jobs.replaceOne(Filter.all(), given);
-      assertThat(jobs.findById(1)).hasValue(given.with("_id", 1));
+      jobs.replaceOne(Filter.all(), replacement);
+      assertThat(jobs.findById(1)).hasValue(replacement.with("_id", 1));
     }
   }
 }

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.Test;
 
 /** Tests replicators that sync only selected collections of a database. */
 class SelectedCollectionsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Node alice = new Node(network);
   private final Node bob = new Node(network);
 
@@ -26,33 +26,33 @@ class SelectedCollectionsTest {
   void close() {
     alice.close();
     bob.close();
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
   @Test
-  void collectionThatIsNotNamed_staysWhereItIs() {
-    Database hers = alice.pleach().createDatabase();
-    hers.createCollection("photos").insertOne(json("{'_id':'p'}"));
-    hers.createCollection("todos").insertOne(json("{'_id':'t'}"));
-    Database his = bob.join(hers);
-    PeerAddress there = bob.pleach().replica().listenAddresses().get(0);
-    hers.addReplicator(there, List.of("todos"));
-    Eventually.shows(his.awaitCollection("todos", PATIENCE), json("{'_id':'t'}"));
-    Collection photos = his.awaitCollection("photos", PATIENCE); // Only the name was synced.
+  void addReplicator_collectionNotSelected_isNotSynced() {
+    Database aliceDatabase = alice.pleach().createDatabase();
+    aliceDatabase.createCollection("photos").insertOne(json("{'_id':'p'}"));
+    aliceDatabase.createCollection("todos").insertOne(json("{'_id':'t'}"));
+    Database bobDatabase = bob.join(aliceDatabase);
+    PeerAddress bobAddress = bob.pleach().replica().listenAddresses().get(0);
+    aliceDatabase.addReplicator(bobAddress, List.of("todos"));
+    Eventually.contains(bobDatabase.awaitCollection("todos", TIMEOUT), json("{'_id':'t'}"));
+    Collection photos = bobDatabase.awaitCollection("photos", TIMEOUT); // Only the name was synced.
     alice.pleach().replica().awaitInSync().toCompletableFuture().join();
     assertThat(photos.countDocuments(Filter.all())).isZero();
-    hers.addReplicator(there, List.of("photos"));
-    Eventually.shows(photos, json("{'_id':'p'}"));
+    aliceDatabase.addReplicator(bobAddress, List.of("photos"));
+    Eventually.contains(photos, json("{'_id':'p'}"));
   }
 
   @Test
-  void collectionThatIsNotThere_isNamed() {
-    Database hers = alice.pleach().createDatabase();
-    PeerAddress there = bob.pleach().replica().listenAddresses().get(0);
-    assertThatThrownBy(() -> hers.addReplicator(there, List.of("todoz")))
+  void addReplicator_unknownCollectionOrEmptySelection_throws() {
+    Database aliceDatabase = alice.pleach().createDatabase();
+    PeerAddress bobAddress = bob.pleach().replica().listenAddresses().get(0);
+    assertThatThrownBy(() -> aliceDatabase.addReplicator(bobAddress, List.of("todoz")))
         .isInstanceOf(UnknownCollectionException.class)
         .hasMessageContaining("todoz");
-    assertThatThrownBy(() -> hers.addReplicator(there, List.of()))
+    assertThatThrownBy(() -> aliceDatabase.addReplicator(bobAddress, List.of()))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

@@ -25,15 +25,15 @@ class SortedPushProperties {
     return Arbitraries.integers().between(0, 9).list().ofMaxSize(9);
   }
 
-  private static Value push(List<Integer> added, int direction, int position, int slice) {
+  private static Value pushOperand(List<Integer> added, int direction, int position, int slice) {
     return Values.of(
         Map.of("$each", added, "$sort", direction, "$position", position, "$slice", slice));
   }
 
   private static List<Value> expected(
-      List<Integer> there, List<Integer> added, int direction, int slice) {
+      List<Integer> existing, List<Integer> added, int direction, int slice) {
     List<Value> all = new ArrayList<>();
-    there.forEach(number -> all.add(Value.of((long) number)));
+    existing.forEach(number -> all.add(Value.of((long) number)));
     added.forEach(number -> all.add(Value.of((long) number)));
     Comparator<Value> order = ValueOrder.INSTANCE;
     all.sort(direction > 0 ? order : order.reversed());
@@ -44,18 +44,19 @@ class SortedPushProperties {
   }
 
   @Property(tries = 1_000, edgeCases = EdgeCasesMode.NONE)
-  void push_anyListAndValues_isTheSortedWhole(
-      @ForAll("numbers") List<Integer> there,
+  void push_anyListAndValues_equalsSortingEntireList(
+      @ForAll("numbers") List<Integer> existing,
       @ForAll("numbers") List<Integer> added,
       @ForAll boolean isAscending,
       @ForAll @IntRange(min = -9, max = 9) int position,
       @ForAll @IntRange(min = -12, max = 12) int slice) {
     int direction = isAscending ? 1 : -1;
-    Copy copy = new Copy(1);
-    copy.write(Document.of("list", there), Writer.DELETION);
-    Document update = Document.of("$push", Map.of("list", push(added, direction, position, slice)));
+    SimulatedReplica copy = new SimulatedReplica(1);
+    copy.write(Document.of("list", existing), Writer.DELETION);
+    Document update =
+        Document.of("$push", Map.of("list", pushOperand(added, direction, position, slice)));
     copy.write(Document.EMPTY, Update.parse(update)::apply);
-    assertThat(copy.shown().list("list")).hasValue(expected(there, added, direction, slice));
+    assertThat(copy.document().list("list")).hasValue(expected(existing, added, direction, slice));
   }
 
   /**
@@ -63,11 +64,11 @@ class SortedPushProperties {
    * concurrent edits.
    */
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
-  void push_listInOrder_writesWhatIsAddedAlone(@ForAll("numbers") List<Integer> there) {
-    Copy copy = new Copy(1);
-    copy.write(Document.of("list", there.stream().sorted().toList()), Writer.DELETION);
+  void push_nothingAddedToSortedList_writesNoBlock(@ForAll("numbers") List<Integer> existing) {
+    SimulatedReplica copy = new SimulatedReplica(1);
+    copy.write(Document.of("list", existing.stream().sorted().toList()), Writer.DELETION);
     int blocks = copy.blocks().size();
-    Document update = Document.of("$push", Map.of("list", push(List.of(), 1, 0, 99)));
+    Document update = Document.of("$push", Map.of("list", pushOperand(List.of(), 1, 0, 99)));
     copy.write(Document.EMPTY, Update.parse(update)::apply);
     assertThat(copy.blocks()).hasSize(blocks);
   }

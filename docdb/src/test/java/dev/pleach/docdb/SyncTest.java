@@ -33,10 +33,10 @@ import org.junit.jupiter.api.Timeout;
 /** Tests the sync API that docs/SYNC.md describes. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SyncTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Node alice = new Node(network);
   private final Node bob = new Node(network);
 
@@ -44,7 +44,7 @@ class SyncTest {
   void close() {
     alice.close();
     bob.close();
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
   private static PeerAddress address(Node node) {
@@ -52,13 +52,13 @@ class SyncTest {
   }
 
   @Test
-  void write_isAwaitedByItsResult_andAfterARestartByItsId() {
+  void awaitPeers_worksByWriteResult_andByIdAfterRestart() {
     Database database = alice.pleach().createDatabase();
     Collection messages = database.createCollection("messages");
-    Database his = bob.join(database);
+    Database atBob = bob.join(database);
     assertThat(database.awaitPeers(messages.insertOne(Document.of("_id", "m0")), 1, Duration.ZERO))
         .isFalse();
-    alice.follow(bob);
+    alice.replicateWith(bob);
 
     WriteResult write = messages.insertOne(Document.of("_id", "m1"));
     boolean isSafe = database.awaitPeers(write, 1, Duration.ofSeconds(60));
@@ -66,54 +66,56 @@ class SyncTest {
     assertThat(isSafe).isTrue();
     assertThat(bob.store().heads().heads(messages.documentId("m1")).heads())
         .isEqualTo(write.commits());
-    his.awaitCollection("messages", PATIENCE);
-    WriteResult both =
+    atBob.awaitCollection("messages", TIMEOUT);
+    WriteResult transactionResult =
         database.commit(
             tx -> {
               tx.collection("messages").insertOne(Document.of("_id", "m2"));
               tx.collection("messages").deleteOne(Filter.eq("_id", "m0"));
             });
-    assertThat(database.awaitPeers(both, 1, PATIENCE)).isTrue();
-    assertThat(database.awaitPeers(both, 2, Duration.ZERO)).isFalse();
+    assertThat(database.awaitPeers(transactionResult, 1, TIMEOUT)).isTrue();
+    assertThat(database.awaitPeers(transactionResult, 2, Duration.ZERO)).isFalse();
     alice.pleach().replica().awaitInSync().toCompletableFuture().join();
     network.cut(alice.peerId(), bob.peerId());
-    Collection again = alice.restart().database(database.id()).collection("messages");
-    assertThat(again.awaitPeers("m0", 1, Duration.ZERO)).isTrue();
+    Collection reopened = alice.restart().database(database.id()).collection("messages");
+    assertThat(reopened.awaitPeers("m0", 1, Duration.ZERO)).isTrue();
   }
 
   @Test
-  void pullOnly_letsTheMemberLogOut_andNoDocument() {
-    Database hers = alice.pleach().createClosedDatabase("Alice");
-    Collection todos = hers.createCollection("todos");
+  void pullOnlyReplicator_sendsMemberLogButNoDocuments() {
+    Database aliceDatabase = alice.pleach().createClosedDatabase("Alice");
+    Collection todos = aliceDatabase.createCollection("todos");
     todos.insertOne(Document.of("_id", "hers"));
     Pleach pleach = bob.pleach();
     PeerAddress office = address(alice);
 
     pleach.replica().addReplicator(office, Direction.PULL);
 
-    Database there = pleach.join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")));
-    Collection his = there.awaitCollection("todos", PATIENCE);
-    his.insertOne(Document.of("_id", "his"));
-    assertThat(hers.awaitPeers(todos.insertOne(Document.of("_id", "later")), 1, PATIENCE)).isTrue();
+    Database bobDatabase =
+        pleach.join(aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")));
+    Collection atBob = bobDatabase.awaitCollection("todos", TIMEOUT);
+    atBob.insertOne(Document.of("_id", "his"));
+    assertThat(aliceDatabase.awaitPeers(todos.insertOne(Document.of("_id", "later")), 1, TIMEOUT))
+        .isTrue();
     pleach.replica().awaitInSync().toCompletableFuture().join();
-    assertThat(his.countDocuments()).isEqualTo(3);
+    assertThat(atBob.countDocuments()).isEqualTo(3);
     assertThat(todos.findById("his")).isEmpty();
   }
 
   @Test
-  void writeThatDoesNotCount_isAProblem() throws InterruptedException {
-    Database hers = alice.pleach().createClosedDatabase("Alice");
-    hers.createCollection("todos");
+  void watchProblems_writeOfRevokedMember_isReported() throws InterruptedException {
+    Database aliceDatabase = alice.pleach().createClosedDatabase("Alice");
+    aliceDatabase.createCollection("todos");
     Pleach pleach = bob.pleach();
-    Collection his =
+    Collection atBob =
         pleach
-            .join(hers.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")))
-            .awaitCollection("todos", PATIENCE);
-    his.insertOne(Document.of("_id", "seen"));
-    assertThat(his.awaitPeers("seen", 1, PATIENCE)).isTrue();
+            .join(aliceDatabase.members().invite(InviteTerms.of(Role.WRITE).withName("Bob")))
+            .awaitCollection("todos", TIMEOUT);
+    atBob.insertOne(Document.of("_id", "seen"));
+    assertThat(atBob.awaitPeers("seen", 1, TIMEOUT)).isTrue();
     network.cut(alice.peerId(), bob.peerId());
-    his.insertOne(Document.of("_id", "late"));
-    hers.members().revoke("Bob");
+    atBob.insertOne(Document.of("_id", "late"));
+    aliceDatabase.members().revoke("Bob");
     BlockingQueue<Problem> toShow = new LinkedBlockingQueue<>();
 
     pleach.watchProblems(
@@ -124,38 +126,38 @@ class SyncTest {
         });
 
     network.mend(alice.peerId(), bob.peerId());
-    alice.follow(bob);
-    assertThat(toShow.take().document()).contains(his.documentId("late"));
+    alice.replicateWith(bob);
+    assertThat(toShow.take().document()).contains(atBob.documentId("late"));
   }
 
   @Test
-  void storageThatFails_isAProblem() throws InterruptedException {
+  void watchProblems_remoteStorageFails_isReported() throws InterruptedException {
     alice.pleach().createDatabase();
     BlockingQueue<Problem> problems = new LinkedBlockingQueue<>();
     alice.pleach().watchProblems(problems::add);
-    StorageException planted = new StorageException("simulated removal of the USB stick");
-    ContentStore contents = failing(ContentStore.class, planted);
-    NameSystem names = failing(NameSystem.class, planted);
+    StorageException injectedFailure = new StorageException("simulated removal of the USB stick");
+    ContentStore contents = failingProxy(ContentStore.class, injectedFailure);
+    NameSystem names = failingProxy(NameSystem.class, injectedFailure);
 
     alice.pleach().replica().via(new RemoteStorage("stick", contents, names));
 
     Problem problem = problems.take();
     assertThat(problem.kind()).isEqualTo(Problem.Kind.STORAGE_FAILED);
-    assertThat(problem.cause()).containsSame(planted);
+    assertThat(problem.cause()).containsSame(injectedFailure);
   }
 
-  private static <T> T failing(Class<T> port, RuntimeException failure) {
+  private static <T> T failingProxy(Class<T> port, RuntimeException failure) {
     return port.cast(
         Proxy.newProxyInstance(
             port.getClassLoader(),
             new Class<?>[] {port},
-            (self, method, given) -> {
+            (self, method, arguments) -> {
               throw failure;
             }));
   }
 
   @Test
-  void onlyThoseWhoAreAdmitted_areConnected() {
+  void connect_succeedsOnlyForAdmittedPeers() {
     KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
     PleachOptions.Builder options =
         PleachOptions.builder(InMemStore.create(), keys)
@@ -173,7 +175,7 @@ class SyncTest {
   }
 
   @Test
-  void furtherCollections_doNotTurnTheDirectionOfTheFirst() {
+  void addReplicator_otherDirection_throwsUnlessAllCollectionsAreListed() {
     Database database = alice.pleach().createDatabase();
     database.createCollection("out");
     database.createCollection("in");

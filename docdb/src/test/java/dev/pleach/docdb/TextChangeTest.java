@@ -27,7 +27,8 @@ class TextChangeTest {
   }
 
   @Property
-  void between_turnsOneIntoTheOther(@ForAll("texts") String before, @ForAll("texts") String after) {
+  void between_anyTwoStrings_changesTransformFirstIntoSecond(
+      @ForAll("texts") String before, @ForAll("texts") String after) {
     List<TextChange> changes = TextChange.between(before, after);
     assertThat(TextChange.apply(before, changes)).isEqualTo(after);
     int end = before.length();
@@ -42,7 +43,7 @@ class TextChangeTest {
   }
 
   /** Returns distinct characters in words of three characters. */
-  private static String letters(int from, int count) {
+  private static String distinctCharacters(int from, int count) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < count; i++) {
       text.append((char) (from + i)).append(i % 3 == 2 ? " " : "");
@@ -51,35 +52,36 @@ class TextChangeTest {
   }
 
   /** Deletes some characters and inserts new characters at random positions. */
-  private static String changed(String text, int from, Random random) {
+  private static String editRandomly(String text, int from, Random random) {
     StringBuilder changed = new StringBuilder(text);
     for (int i = 0; i < 3; i++) {
       int at = random.nextInt(changed.length() + 1);
       changed.delete(at, Math.min(changed.length(), at + random.nextInt(4)));
-      changed.insert(Math.min(at, changed.length()), letters(from + 8 * i, random.nextInt(4)));
+      changed.insert(
+          Math.min(at, changed.length()), distinctCharacters(from + 8 * i, random.nextInt(4)));
     }
     return changed.toString();
   }
 
   @Property
-  void beside_keepsWhatEitherInserted_andWhatNeitherDeleted(@ForAll Random random) {
-    String seen = letters('a', 12);
-    String hers = changed(seen, 0x400, random);
-    String his = changed(seen, 0x4e0, random);
-    List<TextChange> others = TextChange.between(seen, hers);
-    List<TextChange> changes = TextChange.between(seen, his);
+  void concurrentChanges_keepAllInsertionsAndAllUndeletedCharacters(@ForAll Random random) {
+    String original = distinctCharacters('a', 12);
+    String aliceText = editRandomly(original, 0x400, random);
+    String bobText = editRandomly(original, 0x4e0, random);
+    List<TextChange> others = TextChange.between(original, aliceText);
+    List<TextChange> changes = TextChange.between(original, bobText);
     List<TextChange> all = new ArrayList<>(others);
     changes.stream().filter(change -> !others.contains(change)).forEach(all::add);
-    StringBuilder left = new StringBuilder(seen);
+    StringBuilder expectedCharacters = new StringBuilder(original);
     for (TextChange change : all) {
-      left.append(change.inserted());
+      expectedCharacters.append(change.inserted());
       for (int i = change.at(); i < change.end(); i++) {
-        left.setCharAt(i, '-');
+        expectedCharacters.setCharAt(i, '-');
       }
     }
-    String joined = TextChange.apply(hers, TextDifference.beside(others, changes));
-    assertThat(joined.toCharArray())
-        .containsExactlyInAnyOrder(left.toString().replace("-", "").toCharArray());
+    String merged = TextChange.apply(aliceText, TextDifference.beside(others, changes));
+    assertThat(merged.toCharArray())
+        .containsExactlyInAnyOrder(expectedCharacters.toString().replace("-", "").toCharArray());
   }
 
   @Test
@@ -91,7 +93,7 @@ class TextChangeTest {
   }
 
   @Test
-  void follow_cursorStaysAtItsLetter() {
+  void follow_cursorStaysAtItsCharacter() {
     List<TextChange> changes = TextChange.between("the cat sat", "well, the dog sat down");
     assertThat(TextChange.follow("the cat".length(), changes)).isEqualTo("well, the dog".length());
     assertThat(TextChange.follow("the cat s".length(), changes))

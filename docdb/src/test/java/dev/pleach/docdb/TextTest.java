@@ -20,79 +20,80 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TextTest {
   private static final Filter NOTE = Filter.eq("_id", "note");
 
-  private final Pair pair = new Pair();
-  private final Collection hers = pair.hers();
-  private final Collection his = pair.his();
+  private final NodePair pair = new NodePair();
+  private final Collection aliceCollection = pair.aliceCollection();
+  private final Collection bobCollection = pair.bobCollection();
 
   @AfterEach
   void close() {
     pair.close();
   }
 
-  private String text() {
-    return hers.findById("note").orElseThrow().text("text").orElseThrow();
+  private String noteText() {
+    return aliceCollection.findById("note").orElseThrow().text("text").orElseThrow();
   }
 
-  private void begin(String text) {
-    hers.insertOne(Document.of("_id", "note").with("text", text));
-    pair.meet();
+  private void insertAndSyncNote(String text) {
+    aliceCollection.insertOne(Document.of("_id", "note").with("text", text));
+    pair.sync();
   }
 
   @Test
-  void editsApart_join_andReadAsAString() {
-    begin("buy milk");
-    hers.updateOne(NOTE, Update.editText("text", 8, 0, " and eggs"));
-    his.updateOne(NOTE, Update.editText("text", 0, 3, "get"));
-    pair.meet();
-    assertThat(text()).isEqualTo("get milk and eggs");
-    assertThat(his.find(Filter.eq("text", "get milk and eggs")).count()).isEqualTo(1);
-    assertThat(his.findById("note").orElseThrow().toJson())
+  void editText_concurrentEdits_mergeAndReadAsString() {
+    insertAndSyncNote("buy milk");
+    aliceCollection.updateOne(NOTE, Update.editText("text", 8, 0, " and eggs"));
+    bobCollection.updateOne(NOTE, Update.editText("text", 0, 3, "get"));
+    pair.sync();
+    assertThat(noteText()).isEqualTo("get milk and eggs");
+    assertThat(bobCollection.find(Filter.eq("text", "get milk and eggs")).count()).isEqualTo(1);
+    assertThat(bobCollection.findById("note").orElseThrow().toJson())
         .isEqualTo("{\"_id\":\"note\",\"text\":\"get milk and eggs\"}");
-    assertThat(hers.conflicts("note", "text")).hasSize(1);
+    assertThat(aliceCollection.conflicts("note", "text")).hasSize(1);
   }
 
   @Test
-  void wholeTextsApart_keepTheWordsOfBoth() {
-    begin("Monday: tea. Tuesday: milk.");
-    hers.updateOne(NOTE, Update.text("text", "Monday: green tea. Tuesday: milk."));
-    his.updateOne(NOTE, Update.text("text", "Monday: tea. Tuesday: oat milk. Friday: eggs."));
-    pair.meet();
-    assertThat(text()).isEqualTo("Monday: green tea. Tuesday: oat milk. Friday: eggs.");
+  void text_concurrentFullTexts_keepWordsOfBoth() {
+    insertAndSyncNote("Monday: tea. Tuesday: milk.");
+    aliceCollection.updateOne(NOTE, Update.text("text", "Monday: green tea. Tuesday: milk."));
+    bobCollection.updateOne(
+        NOTE, Update.text("text", "Monday: tea. Tuesday: oat milk. Friday: eggs."));
+    pair.sync();
+    assertThat(noteText()).isEqualTo("Monday: green tea. Tuesday: oat milk. Friday: eggs.");
   }
 
   @Test
-  void whatCameInSinceItWasSeen_stays() {
-    begin("milk");
-    his.updateOne(NOTE, Update.text("text", "oat milk"));
-    hers.updateOne(NOTE, Update.text("text", "milk", "milk, eggs"));
-    pair.meet();
-    hers.updateOne(NOTE, Update.text("text", "milk, eggs", "milk, 6 eggs"));
+  void text_remoteEditsSinceBaseText_arePreserved() {
+    insertAndSyncNote("milk");
+    bobCollection.updateOne(NOTE, Update.text("text", "oat milk"));
+    aliceCollection.updateOne(NOTE, Update.text("text", "milk", "milk, eggs"));
+    pair.sync();
+    aliceCollection.updateOne(NOTE, Update.text("text", "milk, eggs", "milk, 6 eggs"));
     // The same edit is repeated.
-    hers.updateOne(NOTE, Update.text("text", "milk, eggs", "milk, 6 eggs"));
-    assertThat(text()).isEqualTo("oat milk, 6 eggs");
+    aliceCollection.updateOne(NOTE, Update.text("text", "milk, eggs", "milk, 6 eggs"));
+    assertThat(noteText()).isEqualTo("oat milk, 6 eggs");
   }
 
   @Test
-  void documentInsertedApart_joinsWhatIsTyped() {
-    hers.insertOne(json("{'_id':'note','text':''}"));
-    his.insertOne(json("{'_id':'note','text':''}"));
-    hers.updateOne(NOTE, Update.text("text", "milk\n"));
-    his.updateOne(NOTE, Update.text("text", "eggs\n"));
-    pair.meet();
-    assertThat(text()).isIn("milk\neggs\n", "eggs\nmilk\n");
-    assertThat(hers.conflicts("note", "text")).hasSize(1);
+  void text_documentInsertedConcurrently_mergesBothEdits() {
+    aliceCollection.insertOne(json("{'_id':'note','text':''}"));
+    bobCollection.insertOne(json("{'_id':'note','text':''}"));
+    aliceCollection.updateOne(NOTE, Update.text("text", "milk\n"));
+    bobCollection.updateOne(NOTE, Update.text("text", "eggs\n"));
+    pair.sync();
+    assertThat(noteText()).isIn("milk\neggs\n", "eggs\nmilk\n");
+    assertThat(aliceCollection.conflicts("note", "text")).hasSize(1);
   }
 
   /** Simulates a text area that submits its entire content while another user is typing. */
   @Test
-  void editorWithTheWholeText_keepsWhatOthersType() {
-    begin("milk");
-    Collection notes = hers;
+  void text_editorSubmitsFullText_preservesRemoteEdits() {
+    insertAndSyncNote("milk");
+    Collection notes = aliceCollection;
     String seen = "milk"; // The content that was last set in the text area.
     String typed = "milk, eggs"; // The current content of the text area.
     int cursor = typed.length();
-    his.updateOne(NOTE, Update.text("text", "oat milk"));
-    pair.meet();
+    bobCollection.updateOne(NOTE, Update.text("text", "oat milk"));
+    pair.sync();
 
     String now =
         notes
@@ -107,33 +108,34 @@ class TextTest {
   }
 
   @Test
-  void renamedText_keepsItsMarks() {
-    hers.insertOne(json("{'_id':'note','a':{'t':['plain','a 😀 word']}}"));
+  void rename_textWithMarks_preservesMarks() {
+    aliceCollection.insertOne(json("{'_id':'note','a':{'t':['plain','a 😀 word']}}"));
     Document bold = Document.of("retain", 4).with("attributes", Map.of("bold", true));
-    hers.updateOne(NOTE, Update.editText("a.t.1", List.of(Document.of("retain", 5), bold)));
-    List<Document> marked = hers.spans("note", "a.t.1");
+    aliceCollection.updateOne(
+        NOTE, Update.editText("a.t.1", List.of(Document.of("retain", 5), bold)));
+    List<Document> marked = aliceCollection.spans("note", "a.t.1");
     assertThat(marked).hasSize(2);
-    hers.updateOne(NOTE, Update.parse(json("{'$rename':{'a':'b'}}")));
-    assertThat(hers.spans("note", "b.t.1")).isEqualTo(marked);
+    aliceCollection.updateOne(NOTE, Update.parse(json("{'$rename':{'a':'b'}}")));
+    assertThat(aliceCollection.spans("note", "b.t.1")).isEqualTo(marked);
   }
 
   @Test
-  void renamedBook_isWhole() {
-    hers.insertOne(json("{'_id':'note'}"));
+  void rename_veryLongText_preservesEntireText() {
+    aliceCollection.insertOne(json("{'_id':'note'}"));
     String book = "It was the best of times 😀. ".repeat(20_000);
-    hers.updateOne(NOTE, Update.text("text", book));
-    hers.updateOne(NOTE, Update.parse(json("{'$rename':{'text':'body'}}")));
-    assertThat(hers.findById("note").orElseThrow().text("body")).contains(book);
-    assertThat(hers.findById("note").orElseThrow().get("text")).isEmpty();
+    aliceCollection.updateOne(NOTE, Update.text("text", book));
+    aliceCollection.updateOne(NOTE, Update.parse(json("{'$rename':{'text':'body'}}")));
+    assertThat(aliceCollection.findById("note").orElseThrow().text("body")).contains(book);
+    assertThat(aliceCollection.findById("note").orElseThrow().get("text")).isEmpty();
   }
 
   @Test
-  void setBesideAnEdit_showsOneAndKeepsTheOther() {
-    begin("milk");
-    hers.updateOne(NOTE, Update.set("text", "tea"));
-    his.updateOne(NOTE, Update.editText("text", 4, 0, " and eggs"));
-    pair.meet();
-    assertThat(hers.conflicts("note", "text"))
+  void set_concurrentWithTextEdit_keepsBothAsConflict() {
+    insertAndSyncNote("milk");
+    aliceCollection.updateOne(NOTE, Update.set("text", "tea"));
+    bobCollection.updateOne(NOTE, Update.editText("text", 4, 0, " and eggs"));
+    pair.sync();
+    assertThat(aliceCollection.conflicts("note", "text"))
         .containsExactlyInAnyOrder(Value.of("tea"), Value.of("milk and eggs"));
   }
 
@@ -150,10 +152,11 @@ class TextTest {
         "'a😁d'                              | a😁d",
         "{'$seen':'ac','$text':'abc'}        | ab😀c"
       })
-  void theDocumentForm_edits(String operand, String expected) {
-    begin("a😀c");
-    hers.updateOne(json("{'_id':'note'}"), json("{'$editText':{'text':" + operand + "}}"));
-    assertThat(text()).isEqualTo(expected);
+  void editText_operatorDocument_appliesEdit(String operand, String expected) {
+    insertAndSyncNote("a😀c");
+    aliceCollection.updateOne(
+        json("{'_id':'note'}"), json("{'$editText':{'text':" + operand + "}}"));
+    assertThat(noteText()).isEqualTo(expected);
   }
 
   @ParameterizedTest
@@ -169,61 +172,64 @@ class TextTest {
         "{'$at':2,'$insert':'x'}",
         "{'$seen':'x'}"
       })
-  void whatIsNoEdit_isRefusedWithWhatWouldBe(String operand) {
-    begin("a😀c");
+  void editText_invalidOperand_throwsAndDescribesValidForm(String operand) {
+    insertAndSyncNote("a😀c");
     Document update = json("{'$editText':{'text':" + operand + "}}");
-    assertThatThrownBy(() -> hers.updateOne(json("{'_id':'note'}"), update))
+    assertThatThrownBy(() -> aliceCollection.updateOne(json("{'_id':'note'}"), update))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageFindingMatch("takes|deletes forwards|would split");
-    assertThatThrownBy(() -> hers.updateOne(NOTE, Update.editText("_x.y.0", 0, 0, "\ud83d")))
+    assertThatThrownBy(
+            () -> aliceCollection.updateOne(NOTE, Update.editText("_x.y.0", 0, 0, "\ud83d")))
         .isInstanceOf(InvalidDocumentException.class);
   }
 
   @Test
-  void whereThereIsNone_aTextBegins_andElsewhereTheMessageSaysWhatIsThere() {
-    begin("milk");
-    hers.updateOne(NOTE, Update.text("more", ""));
-    his.updateOne(NOTE, Update.editText("more", 0, 0, "x"));
-    pair.meet();
-    assertThat(hers.findById("note").orElseThrow().text("more")).hasValue("x");
-    hers.updateOne(NOTE, Update.set("more", List.of("a", 1)));
-    hers.updateOne(NOTE, Update.editText("more.0", 1, 0, "b"));
-    assertThat(hers.findById("note").orElseThrow().text("more.0")).hasValue("ab");
-    assertThatThrownBy(() -> hers.updateOne(NOTE, Update.text("more.1", "b")))
+  void editText_createsMissingText_andReportsValueOfWrongType() {
+    insertAndSyncNote("milk");
+    aliceCollection.updateOne(NOTE, Update.text("more", ""));
+    bobCollection.updateOne(NOTE, Update.editText("more", 0, 0, "x"));
+    pair.sync();
+    assertThat(aliceCollection.findById("note").orElseThrow().text("more")).hasValue("x");
+    aliceCollection.updateOne(NOTE, Update.set("more", List.of("a", 1)));
+    aliceCollection.updateOne(NOTE, Update.editText("more.0", 1, 0, "b"));
+    assertThat(aliceCollection.findById("note").orElseThrow().text("more.0")).hasValue("ab");
+    assertThatThrownBy(() -> aliceCollection.updateOne(NOTE, Update.text("more.1", "b")))
         .hasMessageContaining("at 'more.1': $editText needs a string, found 1");
   }
 
   @Test
-  void editThatChangesNothing_writesNothing() {
-    begin("");
-    assertThat(hers.updateOne(NOTE, Update.editText("text", 0, 3, "")).commits()).isEmpty();
-    assertThat(hers.updateOne(NOTE, Update.text("text", "")).commits()).isEmpty();
+  void editText_noChange_writesNothing() {
+    insertAndSyncNote("");
+    assertThat(aliceCollection.updateOne(NOTE, Update.editText("text", 0, 3, "")).commits())
+        .isEmpty();
+    assertThat(aliceCollection.updateOne(NOTE, Update.text("text", "")).commits()).isEmpty();
   }
 
   @Test
-  void cursor_isAtOnePlaceForAll() {
-    begin("milk 😀 eggs");
-    String cursor = hers.cursor("note", "text", 7);
-    his.updateOne(NOTE, Update.editText("text", 0, 0, "oat "));
-    his.updateOne(NOTE, Update.editText("text", 99, 0, "!"));
-    pair.meet();
-    assertThat(text()).isEqualTo("oat milk 😀 eggs!");
-    assertThat(hers.indexOf("note", "text", cursor)).hasValue(11);
-    assertThat(his.indexOf("note", "text", cursor)).hasValue(11);
-    assertThat(his.indexOf("note", "more", cursor)).isEmpty();
-    assertThat(hers.history("note")).hasSize(3); // Cursor calls write nothing.
-    assertThatThrownBy(() -> hers.cursor("note", "text", 99))
+  void cursor_afterRemoteEdits_hasSameIndexOnAllNodes() {
+    insertAndSyncNote("milk 😀 eggs");
+    String cursor = aliceCollection.cursor("note", "text", 7);
+    bobCollection.updateOne(NOTE, Update.editText("text", 0, 0, "oat "));
+    bobCollection.updateOne(NOTE, Update.editText("text", 99, 0, "!"));
+    pair.sync();
+    assertThat(noteText()).isEqualTo("oat milk 😀 eggs!");
+    assertThat(aliceCollection.indexOf("note", "text", cursor)).hasValue(11);
+    assertThat(bobCollection.indexOf("note", "text", cursor)).hasValue(11);
+    assertThat(bobCollection.indexOf("note", "more", cursor)).isEmpty();
+    assertThat(aliceCollection.history("note")).hasSize(3); // Cursor calls write nothing.
+    assertThatThrownBy(() -> aliceCollection.cursor("note", "text", 99))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining("at index 99 of 'text', whose length is 17");
-    assertThatThrownBy(() -> hers.cursor("note", "more", 0)).hasMessageContaining("no text");
-    assertThatThrownBy(() -> hers.indexOf("note", "text", "x"))
+    assertThatThrownBy(() -> aliceCollection.cursor("note", "more", 0))
+        .hasMessageContaining("no text");
+    assertThatThrownBy(() -> aliceCollection.indexOf("note", "text", "x"))
         .isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void marksApart_lieOverEachOther() {
-    begin("see the hedge");
-    Collection notes = hers;
+  void marks_setConcurrently_overlap() {
+    insertAndSyncNote("see the hedge");
+    Collection notes = aliceCollection;
     notes.updateOne(
         NOTE,
         Update.editText(
@@ -231,9 +237,9 @@ class TextTest {
             List.of(
                 Document.of("retain", 8),
                 Document.of("retain", 5).with("attributes", Map.of("bold", true)))));
-    his.updateOne(
+    bobCollection.updateOne(
         NOTE, Update.editText("text", List.of(json("{'retain':13,'attributes':{'italic':true}}"))));
-    pair.meet();
+    pair.sync();
     List<Document> spans = notes.spans("note", "text");
     assertThat(spans)
         .containsExactly(
@@ -242,30 +248,32 @@ class TextTest {
   }
 
   @Test
-  void marks_areSetInTheFormOfEditors_andReadInIt() {
-    begin("the 😀 fox jumped");
-    hers.updateOne(
+  void marks_areWrittenAndReadInEditorDeltaFormat() {
+    insertAndSyncNote("the 😀 fox jumped");
+    aliceCollection.updateOne(
         json("{'_id':'note'}"),
         json(
             "{'$editText':{'text':[{'retain':4},{'delete':3},"
                 + "{'insert':'red ','attributes':{'bold':true}},"
                 + "{'retain':3,'attributes':{'bold':true,'link':'https://example.org'}}]}}"));
-    his.updateOne(NOTE, Update.editText("text", 7, 3, "wolf"));
-    pair.meet();
-    assertThat(text()).isEqualTo("the red wolf jumped");
-    assertThat(his.spans("note", "text"))
+    bobCollection.updateOne(NOTE, Update.editText("text", 7, 3, "wolf"));
+    pair.sync();
+    assertThat(noteText()).isEqualTo("the red wolf jumped");
+    assertThat(bobCollection.spans("note", "text"))
         .containsExactly(
             json("{'insert':'the '}"),
             json("{'insert':'red wolf','attributes':{'bold':true}}"),
             json("{'insert':' jumped'}"));
-    assertThat(his.findById("note")).hasValue(json("{'_id':'note','text':'the red wolf jumped'}"));
-    hers.updateOne(
+    assertThat(bobCollection.findById("note"))
+        .hasValue(json("{'_id':'note','text':'the red wolf jumped'}"));
+    aliceCollection.updateOne(
         NOTE,
         Update.editText(
             "text",
             List.of(json("{'retain':12,'attributes':{'bold':null}}"), json("{'delete':9}"))));
-    assertThat(hers.spans("note", "text")).containsExactly(json("{'insert':'the red wolf'}"));
-    assertThat(hers.spans("note", "more")).isEmpty();
+    assertThat(aliceCollection.spans("note", "text"))
+        .containsExactly(json("{'insert':'the red wolf'}"));
+    assertThat(aliceCollection.spans("note", "more")).isEmpty();
   }
 
   @ParameterizedTest
@@ -280,20 +288,21 @@ class TextTest {
         "{'keep':1}",
         "5"
       })
-  void whatIsNoEditOfSpans_isRefusedWithWhatWouldBe(String edit) {
+  void editText_invalidSpanEdit_throwsAndDescribesValidForm(String edit) {
     assertThatThrownBy(() -> Update.parse(json("{'$editText':{'text':[" + edit + "]}}")))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining("{\"retain\": count}");
   }
 
   @Test
-  void watch_tellsWhatChangedInAText() throws InterruptedException {
-    begin("the fox");
-    BlockingQueue<List<TextChange>> told = new LinkedBlockingQueue<>();
-    try (Watch watch = his.watch(event -> told.add(event.textChanges("text")))) {
-      hers.updateOne(NOTE, Update.text("text", "the red fox!"));
-      pair.meet();
-      List<TextChange> changes = told.poll(60, TimeUnit.SECONDS);
+  void watch_textEdited_reportsTextChanges() throws InterruptedException {
+    insertAndSyncNote("the fox");
+    BlockingQueue<List<TextChange>> reportedChanges = new LinkedBlockingQueue<>();
+    try (Watch watch =
+        bobCollection.watch(event -> reportedChanges.add(event.textChanges("text")))) {
+      aliceCollection.updateOne(NOTE, Update.text("text", "the red fox!"));
+      pair.sync();
+      List<TextChange> changes = reportedChanges.poll(60, TimeUnit.SECONDS);
       assertThat(changes)
           .containsExactly(new TextChange(7, "", "!"), new TextChange(3, "", " red"));
       assertThat(TextChange.follow("the f".length(), changes)).isEqualTo("the red f".length());
@@ -301,14 +310,14 @@ class TextTest {
   }
 
   @Test
-  void wholeBook_isPastedAndCutAgain() {
-    begin("a z");
+  void editText_veryLongText_canBeInsertedAndDeleted() {
+    insertAndSyncNote("a z");
     String book = "word ".repeat(60_000);
-    hers.updateOne(NOTE, Update.editText("text", 2, 0, book));
-    his.updateOne(NOTE, Update.text("text", "a to z"));
-    pair.meet();
-    assertThat(text()).hasSize(book.length() + 6).startsWith("a ").endsWith(" z");
-    hers.updateOne(NOTE, Update.text("text", "a"));
-    assertThat(text()).isEqualTo("a");
+    aliceCollection.updateOne(NOTE, Update.editText("text", 2, 0, book));
+    bobCollection.updateOne(NOTE, Update.text("text", "a to z"));
+    pair.sync();
+    assertThat(noteText()).hasSize(book.length() + 6).startsWith("a ").endsWith(" z");
+    aliceCollection.updateOne(NOTE, Update.text("text", "a"));
+    assertThat(noteText()).isEqualTo("a");
   }
 }

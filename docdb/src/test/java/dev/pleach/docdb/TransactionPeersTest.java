@@ -29,7 +29,7 @@ class TransactionPeersTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final Node alice = new Node(network);
   private final Node bob = new Node(network);
-  private Database hers;
+  private Database aliceDatabase;
 
   @AfterEach
   void close() {
@@ -37,24 +37,28 @@ class TransactionPeersTest {
     bob.close();
   }
 
-  private Collection his(String name) {
-    return bob.database(hers.id()).collection(name);
+  private Collection bobCollection(String name) {
+    return bob.database(aliceDatabase.id()).collection(name);
   }
 
-  private void begin(boolean isClosed) {
-    hers =
-        isClosed ? alice.pleach().createClosedDatabase("alice") : alice.pleach().createDatabase();
-    hers.createCollection("old")
+  private void commitWhileDisconnected(boolean isPrivate) {
+    aliceDatabase =
+        isPrivate ? alice.pleach().createClosedDatabase("alice") : alice.pleach().createDatabase();
+    aliceDatabase
+        .createCollection("old")
         .insertMany(IntStream.range(0, COUNT).mapToObj(i -> Document.of("_id", i)).toList());
-    hers.createCollection("new").insertOne(Document.of("_id", "moved").with("count", 0));
+    aliceDatabase.createCollection("new").insertOne(Document.of("_id", "moved").with("count", 0));
     Database joined =
         bob.pleach()
-            .join(isClosed ? hers.members().invite(InviteTerms.of(Role.WRITE)) : hers.invite());
-    Duration patience = Duration.ofMinutes(1);
-    await().until(() -> joined.awaitCollection("old", patience).countDocuments() == COUNT);
-    await().until(() -> joined.awaitCollection("new", patience).countDocuments() == 1);
+            .join(
+                isPrivate
+                    ? aliceDatabase.members().invite(InviteTerms.of(Role.WRITE))
+                    : aliceDatabase.invite());
+    Duration timeout = Duration.ofMinutes(1);
+    await().until(() -> joined.awaitCollection("old", timeout).countDocuments() == COUNT);
+    await().until(() -> joined.awaitCollection("new", timeout).countDocuments() == 1);
     network.cut(alice.peerId(), bob.peerId());
-    hers.commit(
+    aliceDatabase.commit(
         tx -> {
           tx.collection("old").deleteMany(Filter.all());
           for (int i = 0; i < COUNT; i++) {
@@ -69,37 +73,37 @@ class TransactionPeersTest {
    * Delivers part of the transaction. Bob's store fails after the first batch, as in a power
    * failure, and Bob restarts without a network connection.
    */
-  private void bringAPart() {
-    CompletableFuture<Boolean> isCut = new CompletableFuture<>();
+  private void deliverPartOfTransaction() {
+    CompletableFuture<Boolean> firstBatchStored = new CompletableFuture<>();
     bob.beforeEachCommit(
         batch -> {
-          if (isCut.isDone()) {
+          if (firstBatchStored.isDone()) {
             throw new StoreException("simulated power failure");
           }
           if (!batch.headMoves().isEmpty() && batch.headMoves().size() < 2 * COUNT) {
-            isCut.complete(true);
+            firstBatchStored.complete(true);
           }
         });
-    meet();
-    isCut.join();
+    reconnect();
+    firstBatchStored.join();
     network.cut(alice.peerId(), bob.peerId());
-    assertThat(counts()).containsExactly((long) COUNT, 1L);
+    assertThat(documentCountsAtBob()).containsExactly((long) COUNT, 1L);
     bob.pleach().close();
     bob.beforeEachCommit(batch -> {});
     bob.restart();
-    assertThat(held()).isPositive();
+    assertThat(countDocumentsAwaitingTransaction()).isPositive();
   }
 
-  private void meet() {
+  private void reconnect() {
     network.mend(alice.peerId(), bob.peerId());
     bob.pleach().replica().connect(alice.pleach().replica().listenAddresses().get(0));
   }
 
-  private List<Long> counts() {
-    return List.of(his("old").countDocuments(), his("new").countDocuments());
+  private List<Long> documentCountsAtBob() {
+    return List.of(bobCollection("old").countDocuments(), bobCollection("new").countDocuments());
   }
 
-  private int held() {
+  private int countDocumentsAwaitingTransaction() {
     AtomicInteger count = new AtomicInteger();
     bob.store().states().forEach("held/", (name, value) -> count.incrementAndGet());
     return count.get();
@@ -107,82 +111,91 @@ class TransactionPeersTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void part_showsNowhereUntilTheRestHasCome(boolean isClosed) {
-    begin(isClosed);
-    bringAPart();
-    his("new").createIndex(Index.of(List.of("count")));
-    assertThat(counts()).containsExactly((long) COUNT, 1L);
-    assertThat(his("new").countDocuments(Filter.eq("count", Value.NULL))).isZero();
-    Eventually.Heard deleted = new Eventually.Heard();
-    Eventually.Heard added = new Eventually.Heard();
+  void partialTransaction_isInvisibleUntilComplete(boolean isPrivate) {
+    commitWhileDisconnected(isPrivate);
+    deliverPartOfTransaction();
+    bobCollection("new").createIndex(Index.of(List.of("count")));
+    assertThat(documentCountsAtBob()).containsExactly((long) COUNT, 1L);
+    assertThat(bobCollection("new").countDocuments(Filter.eq("count", Value.NULL))).isZero();
+    Eventually.RecordingListener deleted = new Eventually.RecordingListener();
+    Eventually.RecordingListener added = new Eventually.RecordingListener();
     CompletableFuture<List<Long>> atFirstEvent = new CompletableFuture<>();
     for (String name : List.of("old", "new")) {
-      his(name).watch(event -> atFirstEvent.complete(counts()));
+      bobCollection(name).watch(event -> atFirstEvent.complete(documentCountsAtBob()));
     }
-    his("old").watch(deleted);
-    his("new").watch(Filter.eq("count", 2), WatchStart.NOW, added);
+    bobCollection("old").watch(deleted);
+    bobCollection("new").watch(Filter.eq("count", 2), WatchStart.NOW, added);
 
-    meet();
+    reconnect();
 
     assertThat(atFirstEvent.join()).containsExactly(0L, COUNT + 1L);
     assertThat(Stream.generate(deleted::next).limit(COUNT).map(ChangeEvent::id))
         .doesNotHaveDuplicates();
     assertThat(added.next().id()).isEqualTo(Value.of("moved"));
-    assertThat(his("new").countDocuments(Filter.eq("count", Value.NULL))).isEqualTo(COUNT);
-    assertThat(held()).isZero();
+    assertThat(bobCollection("new").countDocuments(Filter.eq("count", Value.NULL)))
+        .isEqualTo(COUNT);
+    assertThat(countDocumentsAwaitingTransaction()).isZero();
   }
 
   @Test
-  void partWhoseRestNeverComes_showsAfterADay() {
-    begin(false);
-    bringAPart();
+  void partialTransaction_neverCompleted_becomesVisibleAfterOneDay() {
+    commitWhileDisconnected(false);
+    deliverPartOfTransaction();
 
     bob.restartWithClockAheadBy(Duration.ofHours(23));
-    assertThat(counts()).containsExactly((long) COUNT, 1L);
+    assertThat(documentCountsAtBob()).containsExactly((long) COUNT, 1L);
     bob.restartWithClockAheadBy(Duration.ofHours(25));
 
-    assertThat(counts()).isNotEqualTo(List.of((long) COUNT, 1L));
-    assertThat(held()).isZero();
+    assertThat(documentCountsAtBob()).isNotEqualTo(List.of((long) COUNT, 1L));
+    assertThat(countDocumentsAwaitingTransaction()).isZero();
   }
 
   @Test
   @Tag("long")
-  void documentsThatAreWrittenHere_showAllTheyHave() {
-    begin(false);
-    bringAPart();
+  void partialTransaction_documentsWrittenLocally_exposeAllReceivedChanges() {
+    commitWhileDisconnected(false);
+    deliverPartOfTransaction();
 
-    his("old").updateMany(Filter.all(), Update.set("seen", true));
+    bobCollection("old").updateMany(Filter.all(), Update.set("seen", true));
     for (int i = 0; i < COUNT; i++) {
-      his("new").updateOne(Filter.eq("_id", i), Update.set("seen", true), UpdateOptions.upsert());
+      bobCollection("new")
+          .updateOne(Filter.eq("_id", i), Update.set("seen", true), UpdateOptions.upsert());
     }
-    meet();
+    reconnect();
 
-    Eventually.shows(his("new"), Document.of("_id", "moved").with("count", 2));
+    Eventually.contains(bobCollection("new"), Document.of("_id", "moved").with("count", 2));
     for (String name : List.of("old", "new")) {
-      await().until(() -> hers.collection(name).find().toList().equals(his(name).find().toList()));
+      await()
+          .until(
+              () ->
+                  aliceDatabase
+                      .collection(name)
+                      .find()
+                      .toList()
+                      .equals(bobCollection(name).find().toList()));
     }
-    assertThat(his("new").countDocuments(Filter.eq("seen", true))).isEqualTo(COUNT);
+    assertThat(bobCollection("new").countDocuments(Filter.eq("seen", true))).isEqualTo(COUNT);
   }
 
   @Test
-  void deviceWithOneOfTheCollections_waitsForNoOther() {
-    begin(false);
-    bob.database(hers.id()).dropCollection("old");
+  void transaction_deviceSyncsOneCollection_doesNotWaitForOtherCollection() {
+    commitWhileDisconnected(false);
+    bob.database(aliceDatabase.id()).dropCollection("old");
 
-    meet();
+    reconnect();
 
-    await().until(() -> his("new").countDocuments() == COUNT + 1);
+    await().until(() -> bobCollection("new").countDocuments() == COUNT + 1);
   }
 
   @Test
   @Tag("long")
-  void partThatIsErased_isNotWaitedFor() {
-    begin(false);
-    hers.collection("new").eraseByIds(List.of(0, COUNT / 2));
+  void transaction_someDocumentsErased_doesNotWaitForErasedDocuments() {
+    commitWhileDisconnected(false);
+    aliceDatabase.collection("new").eraseByIds(List.of(0, COUNT / 2));
 
-    meet();
+    reconnect();
 
-    await().until(() -> his("new").countDocuments() == COUNT - 1);
-    await().until(() -> his("old").countDocuments() == 0);
+    await().until(() -> bobCollection("new").countDocuments() == COUNT - 1);
+    await().until(() -> bobCollection("old").countDocuments() == 0);
   }
 }

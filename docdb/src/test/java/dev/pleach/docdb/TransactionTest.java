@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 /** Tests transactions on a single device. */
 @Timeout(120)
 class TransactionTest {
-  private final Node node = Node.alone();
+  private final Node node = Node.isolated();
   private final Database database = node.pleach().createDatabase();
   private final Collection stock = database.createCollection("stock");
   private final Collection orders = database.createCollection("orders");
@@ -36,7 +36,7 @@ class TransactionTest {
     return Filter.eq("_id", id);
   }
 
-  private void order() {
+  private void placeOrder() {
     database.commit(
         tx -> {
           Filter enough = Filter.and(Filter.eq("_id", "spade"), Filter.gte("count", 1));
@@ -49,11 +49,11 @@ class TransactionTest {
   }
 
   @Test
-  void writesInTwoCollections_areAllThereOrNone() {
+  void transaction_writesInTwoCollections_isAtomic() {
     stock.insertOne(Document.of("_id", "spade").with("count", 1));
 
-    order();
-    assertThatThrownBy(this::order).hasMessage("sold out");
+    placeOrder();
+    assertThatThrownBy(this::placeOrder).hasMessage("sold out");
     assertThatThrownBy(
             () ->
                 database.commit(
@@ -66,61 +66,69 @@ class TransactionTest {
                     }))
         .isInstanceOf(DuplicateIdException.class);
 
-    Database again = node.restart().database(database.id());
-    assertThat(again.collection("orders").countDocuments()).isOne();
-    assertThat(again.collection("stock").countDocuments(Filter.eq("count", 0))).isOne();
+    Database reopened = node.restart().database(database.id());
+    assertThat(reopened.collection("orders").countDocuments()).isOne();
+    assertThat(reopened.collection("stock").countDocuments(Filter.eq("count", 0))).isOne();
   }
 
   /** Uses the same calls, made without a transaction in another collection, as the test oracle. */
   @Property(tries = 60)
-  void calls_seeAndLeaveWhatTheyWouldOneByOne(@ForAll long seed) {
-    try (Node own = Node.alone()) {
-      Database both = own.pleach().createDatabase();
-      Collection plain = both.createCollection("plain");
-      Collection other = both.createCollection("other");
+  void transaction_randomCalls_matchSameCallsWithoutTransaction(@ForAll long seed) {
+    try (Node local = Node.isolated()) {
+      Database testDatabase = local.pleach().createDatabase();
+      Collection plain = testDatabase.createCollection("plain");
+      Collection other = testDatabase.createCollection("other");
       other.createIndex(Index.of(List.of("n")));
-      assertThat(calls(other, seed + 1)).isEqualTo(calls(plain, seed + 1));
-      List<Object> expected = calls(plain, seed);
+      assertThat(runRandomCalls(other, seed + 1)).isEqualTo(runRandomCalls(plain, seed + 1));
+      List<Object> expected = runRandomCalls(plain, seed);
 
-      both.commit(tx -> assertThat(calls(tx.collection("other"), seed)).isEqualTo(expected));
+      testDatabase.commit(
+          tx -> assertThat(runRandomCalls(tx.collection("other"), seed)).isEqualTo(expected));
 
       assertThat(other.find().toList()).isEqualTo(plain.find().toList());
     }
   }
 
-  private static List<Object> calls(Collection on, long seed) {
+  private static List<Object> runRandomCalls(Collection collection, long seed) {
     Random random = new Random(seed);
-    List<Object> answers = new ArrayList<>();
+    List<Object> results = new ArrayList<>();
     for (int i = 0; i < 25; i++) {
       try {
-        answers.add(call(on, random.nextInt(11), random.nextInt(5), random.nextInt(5)));
+        results.add(runCall(collection, random.nextInt(11), random.nextInt(5), random.nextInt(5)));
       } catch (DuplicateIdException | InvalidQueryException e) {
-        answers.add(e.getClass());
+        results.add(e.getClass());
       }
     }
-    return answers;
+    return results;
   }
 
-  private static Object call(Collection on, int kind, int id, int n) {
+  private static Object runCall(Collection collection, int kind, int id, int n) {
     Document fresh = Document.of("_id", id).with("n", n).with("text", "hedge");
     return switch (kind) {
-      case 0 -> on.insertOne(fresh).insertedId();
-      case 1 -> on.insertMany(List.of(Document.of("_id", 5 + n), fresh)).insertedIds();
-      case 2 -> on.updateOne(id(id), Update.inc("n", 1), UpdateOptions.upsert()).modifiedCount();
-      case 3 -> on.updateMany(Filter.lt("n", n), Update.push("list", id)).matchedCount();
-      case 4 -> on.updateMany(Filter.gte("_id", id), Update.inc("text", 1)).matchedCount();
-      case 5 -> on.updateOne(id(id), Update.text("text", "hedge", "ledge" + n)).modifiedCount();
-      case 6 -> on.findOneAndDelete(Filter.gte("n", n), Sort.descending("n"));
-      case 7 -> on.replaceOne(id(id), fresh).modifiedCount();
+      case 0 -> collection.insertOne(fresh).insertedId();
+      case 1 -> collection.insertMany(List.of(Document.of("_id", 5 + n), fresh)).insertedIds();
+      case 2 ->
+          collection.updateOne(id(id), Update.inc("n", 1), UpdateOptions.upsert()).modifiedCount();
+      case 3 -> collection.updateMany(Filter.lt("n", n), Update.push("list", id)).matchedCount();
+      case 4 -> collection.updateMany(Filter.gte("_id", id), Update.inc("text", 1)).matchedCount();
+      case 5 ->
+          collection.updateOne(id(id), Update.text("text", "hedge", "ledge" + n)).modifiedCount();
+      case 6 -> collection.findOneAndDelete(Filter.gte("n", n), Sort.descending("n"));
+      case 7 -> collection.replaceOne(id(id), fresh).modifiedCount();
       case 8 ->
-          on.find(Filter.gte("n", 1)).sort(Sort.descending("n")).skip(n % 2).limit(2).toList();
-      case 9 -> on.countDocuments();
-      default -> on.findById(id);
+          collection
+              .find(Filter.gte("n", 1))
+              .sort(Sort.descending("n"))
+              .skip(n % 2)
+              .limit(2)
+              .toList();
+      case 9 -> collection.countDocuments();
+      default -> collection.findById(id);
     };
   }
 
   @Test
-  void readingAndWriting_losesNoWriteOfOtherThreads() {
+  void readModifyWrite_concurrentThreads_losesNoUpdate() {
     stock.insertOne(Document.of("_id", 1).with("n", 0));
 
     IntStream.range(0, 60)
@@ -138,19 +146,19 @@ class TransactionTest {
   }
 
   private static void readAndAddOne(Transaction tx) {
-    Collection own = tx.collection("stock");
-    long n = ((Value.Int) own.findById(1).orElseThrow().fields().get("n")).big().longValue();
-    own.updateOne(id(1), Update.set("n", n + 1));
+    Collection local = tx.collection("stock");
+    long n = ((Value.Int) local.findById(1).orElseThrow().fields().get("n")).big().longValue();
+    local.updateOne(id(1), Update.set("n", n + 1));
   }
 
   @Test
-  void queries_seeNoTransactionInPart() throws InterruptedException {
+  void queries_neverSeePartialTransaction() throws InterruptedException {
     stock.insertMany(IntStream.range(0, 600).mapToObj(i -> Document.of("_id", i, "n", 0)).toList());
-    AtomicBoolean isOver = new AtomicBoolean();
+    AtomicBoolean shouldStop = new AtomicBoolean();
     Thread writer =
         new Thread(
             () -> {
-              while (!isOver.get()) {
+              while (!shouldStop.get()) {
                 database.commit(
                     tx -> {
                       tx.collection("stock").updateOne(id(0), Update.inc("n", 1));
@@ -169,20 +177,20 @@ class TransactionTest {
         assertThat(sum.first().orElseThrow().int64("n")).hasValue(0);
       }
     } finally {
-      isOver.set(true);
+      shouldStop.set(true);
       writer.join();
     }
   }
 
   @Test
-  void resultOfACallWithin_isNeverSaidToBeSafe() {
+  void awaitPeers_resultOfWriteInsideTransaction_returnsFalse() {
     List<WriteResult> results = new ArrayList<>();
     database.commit(tx -> results.add(tx.collection("stock").insertOne(Document.EMPTY)));
 
     assertThat(database.awaitPeers(results.get(0), 1, Duration.ZERO)).isFalse();
   }
 
-  private void beside(Update update) {
+  private void updateOutsideTransaction(Update update) {
     stock.updateOneAsync(id(1), update, UpdateOptions.defaults()).toCompletableFuture().join();
   }
 
@@ -190,36 +198,36 @@ class TransactionTest {
    * Returns how often a transaction function runs if the document changes once, after the function
    * has run and before the commit.
    */
-  private int runs(Consumer<Collection> function, Update meanwhile) {
+  private int countRuns(Consumer<Collection> function, Update concurrentUpdate) {
     stock.replaceOne(id(1), Document.of("n", 0), UpdateOptions.upsert());
     AtomicInteger runs = new AtomicInteger();
     database.commit(
         tx -> {
           function.accept(tx.collection("stock"));
           if (runs.incrementAndGet() == 1) {
-            beside(meanwhile);
+            updateOutsideTransaction(concurrentUpdate);
           }
         });
     return runs.get();
   }
 
   @Test
-  void function_runsAgainIfWhatItReliedOnHasChanged() {
-    Update more = Update.inc("n", 10);
+  void transaction_dataItReadHasChanged_isRetried() {
+    Update addTen = Update.inc("n", 10);
     Update one = Update.inc("n", 1);
 
-    assertThat(runs(own -> own.updateOne(id(1), one), more)).isOne();
+    assertThat(countRuns(local -> local.updateOne(id(1), one), addTen)).isOne();
     assertThat(stock.findById(1)).contains(Document.of("_id", 1).with("n", 11));
-    assertThat(runs(own -> own.findById(1), more)).isEqualTo(2);
-    assertThat(runs(own -> own.find().toList(), more)).isEqualTo(2);
-    assertThat(runs(own -> own.findOneAndUpdate(id(1), one), more)).isEqualTo(2);
-    assertThat(runs(own -> own.updateOne(Filter.eq("n", 0), one), more)).isEqualTo(2);
-    assertThat(runs(own -> own.updateOne(id(1), Update.set("n", 0)), more)).isEqualTo(2);
+    assertThat(countRuns(local -> local.findById(1), addTen)).isEqualTo(2);
+    assertThat(countRuns(local -> local.find().toList(), addTen)).isEqualTo(2);
+    assertThat(countRuns(local -> local.findOneAndUpdate(id(1), one), addTen)).isEqualTo(2);
+    assertThat(countRuns(local -> local.updateOne(Filter.eq("n", 0), one), addTen)).isEqualTo(2);
+    assertThat(countRuns(local -> local.updateOne(id(1), Update.set("n", 0)), addTen)).isEqualTo(2);
     assertThat(stock.findById(1)).contains(Document.of("_id", 1).with("n", 0));
   }
 
   @Test
-  void functionThatAlwaysLoses_endsAndWritesNothing() {
+  void transaction_conflictsOnEveryAttempt_throwsAndWritesNothing() {
     stock.insertOne(Document.of("_id", 1).with("n", 0));
 
     assertThatThrownBy(
@@ -228,7 +236,7 @@ class TransactionTest {
                     tx -> {
                       tx.collection("orders")
                           .insertOne(tx.collection("stock").findById(1).orElseThrow());
-                      beside(Update.inc("n", 1));
+                      updateOutsideTransaction(Update.inc("n", 1));
                     }))
         .isInstanceOf(TransactionConflictException.class);
 
@@ -236,24 +244,26 @@ class TransactionTest {
   }
 
   @Test
-  void whatCouldNotBeTakenBack_isRefused() {
-    List<Collection> kept = new ArrayList<>();
+  void transaction_operationThatCannotBeRolledBack_throws() {
+    List<Collection> escapedCollections = new ArrayList<>();
     database.commit(
         tx -> {
-          kept.add(tx.collection("stock"));
+          escapedCollections.add(tx.collection("stock"));
           assertThatThrownBy(() -> stock.insertOne(Document.EMPTY))
               .hasMessageContaining("transaction.collection");
           assertThatThrownBy(() -> database.commit(inner -> {}))
               .hasMessageContaining("do not start another");
-          assertThatThrownBy(() -> kept.get(0).eraseById(1)).hasMessageContaining("erasing");
+          assertThatThrownBy(() -> escapedCollections.get(0).eraseById(1))
+              .hasMessageContaining("erasing");
         });
 
-    assertThatThrownBy(() -> kept.get(0).insertOne(Document.EMPTY)).hasMessageContaining("ended");
+    assertThatThrownBy(() -> escapedCollections.get(0).insertOne(Document.EMPTY))
+        .hasMessageContaining("ended");
     assertThat(stock.countDocuments()).isZero();
   }
 
   @Test
-  void schema_holdsWithin() {
+  void schema_isEnforcedInsideTransaction() {
     stock.setSchema(Document.parse("{\"required\": [\"count\"]}"));
 
     assertThatThrownBy(
@@ -265,7 +275,7 @@ class TransactionTest {
   }
 
   @Test
-  void atomicBulkWrite_makesAllOrNone() {
+  void atomicBulkWrite_appliesAllWritesOrNone() {
     WriteModel insert = WriteModel.insertOne(Document.of("_id", 1));
     WriteModel update = WriteModel.updateOne(id(1), Update.inc("n", 1));
 
@@ -278,14 +288,15 @@ class TransactionTest {
               assertThat(e.result().insertedCount()).isZero();
             });
     assertThat(stock.countDocuments()).isZero();
-    BulkWriteResult done = stock.bulkWrite(List.of(insert, update), BulkWriteOptions.atomic());
+    BulkWriteResult result = stock.bulkWrite(List.of(insert, update), BulkWriteOptions.atomic());
 
-    assertThat(done.commits()).isEqualTo(stock.history(1).stream().map(Revision::commit).toList());
+    assertThat(result.commits())
+        .isEqualTo(stock.history(1).stream().map(Revision::commit).toList());
     assertThat(stock.findById(1)).contains(Document.of("_id", 1).with("n", 1));
   }
 
   @Test
-  void bulkWriteAsync_ofANull_failsItsStageAndThrowsNothing() {
+  void bulkWriteAsync_nullWrite_failsStageWithoutThrowing() {
     List<WriteModel> writes = Collections.singletonList(null);
 
     assertThat(stock.bulkWriteAsync(writes, BulkWriteOptions.atomic())).isCompletedExceptionally();

@@ -14,9 +14,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests trees in documents, including concurrent edits of one tree by two peers. */
 class TreeTest {
-  private final Pair pair = new Pair();
-  private final Collection boards = pair.hers();
-  private final Collection his = pair.his();
+  private final NodePair pair = new NodePair();
+  private final Collection boards = pair.aliceCollection();
+  private final Collection bobBoards = pair.bobCollection();
 
   @AfterEach
   void close() {
@@ -32,18 +32,18 @@ class TreeTest {
     return collection.findById("home").orElseThrow().get("cards").orElseThrow();
   }
 
-  private static Value list(String nodes) {
+  private static Value parseNodes(String nodes) {
     return json("{'cards':" + nodes + "}").get("cards").orElseThrow();
   }
 
   @Test
-  void nodeThatIsAddedBesideOrIntoItself_isRefused() {
-    try (Node alone = Node.alone()) {
-      Collection own = alone.pleach().createDatabase().createCollection("own");
-      own.insertOne(Document.of("_id", "a"));
+  void addNode_positionRefersToNewNodeItself_throws() {
+    try (Node isolatedNode = Node.isolated()) {
+      Collection localCollection = isolatedNode.pleach().createDatabase().createCollection("own");
+      localCollection.insertOne(Document.of("_id", "a"));
       for (TreePlace place : List.of(TreePlace.before("x"), TreePlace.into("x"))) {
         Update update = Update.addNode("tree", Document.of("_id", "x"), place);
-        assertThatThrownBy(() -> own.updateOne(Filter.all(), update))
+        assertThatThrownBy(() -> localCollection.updateOne(Filter.all(), update))
             .isInstanceOf(InvalidQueryException.class)
             .hasMessageContaining("no node 'x'");
       }
@@ -51,7 +51,7 @@ class TreeTest {
   }
 
   @Test
-  void board_asInTheManual() {
+  void boardExampleFromDocs_producesExpectedTree() {
     boards.insertOne(Document.of("_id", "home"));
     Filter home = Filter.eq("_id", "home");
 
@@ -65,29 +65,29 @@ class TreeTest {
     boards.updateOne(home, Update.unset("cards.schedule")); // with all that is in it
 
     assertThat(cards(boards))
-        .isEqualTo(list("[{'_id':'hedge','title':'Cut the hedge','hours':2,'children':[]}]"));
+        .isEqualTo(parseNodes("[{'_id':'hedge','title':'Cut the hedge','hours':2,'children':[]}]"));
   }
 
   @Test
-  void movesApart_doubleNothingAndCloseNoCycle() {
+  void moveNode_concurrentMoves_createNoDuplicatesOrCycles() {
     boards.insertOne(json("{'_id':'home'}"));
     update(
         boards,
         "{'$addNode':{'cards':{'$node':{'_id':'a','children':["
             + "{'_id':'b','n':1,'children':[{'_id':'c'}]},{'_id':'d'}]}}}}");
-    pair.meet();
+    pair.sync();
     update(boards, "{'$moveNode':{'cards':{'$node':'b','$into':'d'}}}");
-    update(his, "{'$moveNode':{'cards':{'$node':'d','$into':'c'}}}");
-    update(his, "{'$inc':{'cards.b.n':1}}");
+    update(bobBoards, "{'$moveNode':{'cards':{'$node':'d','$into':'c'}}}");
+    update(bobBoards, "{'$inc':{'cards.b.n':1}}");
     update(boards, "{'$max':{'cards.b.n':7},'$set':{'cards.d.title':'D'}}");
-    pair.meet();
+    pair.sync();
     String one = "{'_id':'c','children':[{'_id':'d','title':'D','children':[]}]}";
     String c = "{'_id':'c','children':[]}";
-    assertThat(cards(his))
+    assertThat(cards(bobBoards))
         .isEqualTo(cards(boards))
         .isIn(
-            list("[{'_id':'a','children':[{'_id':'b','n':8,'children':[" + one + "]}]}]"),
-            list(
+            parseNodes("[{'_id':'a','children':[{'_id':'b','n':8,'children':[" + one + "]}]}]"),
+            parseNodes(
                 "[{'_id':'a','children':[{'_id':'d','title':'D','children':["
                     + "{'_id':'b','n':8,'children':["
                     + c
@@ -95,7 +95,7 @@ class TreeTest {
   }
 
   @Test
-  void rename_takesNoTreeAlong_andSaysWhatToDo() {
+  void rename_fieldContainsTree_throwsAndNamesRemedy() {
     boards.insertOne(json("{'_id':'home'}"));
     update(boards, "{'$addNode':{'of.cards':{'$node':{'_id':'a'}}}}");
     assertThatThrownBy(() -> update(boards, "{'$rename':{'of':'mine'}}"))
@@ -105,21 +105,22 @@ class TreeTest {
   }
 
   @Test
-  void deleteBesideAnEdit_keepsWhatWasEdited() {
+  void deleteNode_concurrentEditOfChild_keepsEditedChildAndItsParent() {
     boards.insertOne(json("{'_id':'home'}"));
     update(
         boards,
         "{'$addNode':{'cards':{'$node':{'_id':'a','x':1,'children':[{'_id':'b'},{'_id':'c'}]}}}}");
-    pair.meet();
+    pair.sync();
     update(boards, "{'$unset':{'cards.a':''}}");
-    update(his, "{'$set':{'cards.b.done':true}}");
-    pair.meet();
-    assertThat(cards(his))
-        .isEqualTo(list("[{'_id':'a','x':1,'children':[{'_id':'b','done':true,'children':[]}]}]"));
+    update(bobBoards, "{'$set':{'cards.b.done':true}}");
+    pair.sync();
+    assertThat(cards(bobBoards))
+        .isEqualTo(
+            parseNodes("[{'_id':'a','x':1,'children':[{'_id':'b','done':true,'children':[]}]}]"));
   }
 
   @Test
-  void boundOfANode_looksAtTheNode() {
+  void max_numericNodeId_comparesWithNodeOfThatId() {
     boards.insertOne(json("{'_id':'home'}"));
     update(boards, "{'$addNode':{'cards':{'$node':{'_id':'1','best':9}}}}");
     update(boards, "{'$addNode':{'cards':{'$node':{'_id':'0','best':1}}}}");
@@ -130,7 +131,8 @@ class TreeTest {
         .isZero();
     update(boards, "{'$max':{'cards.0.best':5}}");
     assertThat(cards(boards))
-        .isEqualTo(list("[{'_id':'1','best':9,'children':[]},{'_id':'0','best':5,'children':[]}]"));
+        .isEqualTo(
+            parseNodes("[{'_id':'1','best':9,'children':[]},{'_id':'0','best':5,'children':[]}]"));
   }
 
   @ParameterizedTest
@@ -148,7 +150,7 @@ class TreeTest {
         "{'$set':{'cards.a.children':[]}}",
         "{'$push':{'cards':{'_id':'x'}}}"
       })
-  void whatCannotBe_isRefusedInWords(String update) {
+  void invalidTreeUpdate_throwsWithReason(String update) {
     boards.insertOne(json("{'_id':'home','title':'Home'}"));
     update(boards, "{'$addNode':{'cards':{'$node':{'_id':'a'}}}}");
     assertThatThrownBy(() -> boards.updateOne(json("{'_id':'home'}"), json(update)))
@@ -156,6 +158,6 @@ class TreeTest {
         .message()
         .matches(
             message -> message.matches(".*(node|TREE|REGISTER|_id|itself).*"), "states the reason");
-    assertThat(cards(boards)).isEqualTo(list("[{'_id':'a','children':[]}]"));
+    assertThat(cards(boards)).isEqualTo(parseNodes("[{'_id':'a','children':[]}]"));
   }
 }

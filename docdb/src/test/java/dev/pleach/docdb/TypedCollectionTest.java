@@ -66,7 +66,7 @@ class TypedCollectionTest {
     }
   }
 
-  record Everything(
+  record AllFieldTypes(
       UUID id,
       byte small,
       Long large,
@@ -81,7 +81,7 @@ class TypedCollectionTest {
       Map<String, Person> people,
       Value any) {}
 
-  private final Pair pair = new Pair();
+  private final NodePair pair = new NodePair();
   private final Todo hedge =
       new Todo(
           "hedge",
@@ -108,8 +108,8 @@ class TypedCollectionTest {
 
   /** Runs the example from docs/TYPES.md. */
   @Test
-  void todoList() {
-    try (Node node = Node.alone()) {
+  void todoListExampleFromDocs_insertsUpdatesAndQueries() {
+    try (Node node = Node.isolated()) {
       Database database = node.pleach().createDatabase();
       database.createCollection("tasks");
       // Example: tasks
@@ -130,11 +130,11 @@ class TypedCollectionTest {
   }
 
   @Test
-  void records_goInAndComeOut() {
-    TypedCollection<Todo> todos = todos(pair.hers());
+  void records_roundTrip() {
+    TypedCollection<Todo> todos = todos(pair.aliceCollection());
     Todo later = new Todo(null, "rest", false, null, null, null, null);
     todos.insertMany(List.of(hedge, later));
-    assertThat(pair.hers().findById("hedge"))
+    assertThat(pair.aliceCollection().findById("hedge"))
         .hasValue(
             Document.parse(
                 "{\"_id\":\"hedge\",\"title\":\"water the hedge\",\"done\":false,"
@@ -151,68 +151,74 @@ class TypedCollectionTest {
   }
 
   @Test
-  void updatesApart_join() {
-    todos(pair.hers()).insertOne(hedge);
-    pair.meet();
-    todos(pair.hers()).updateOne(hedge, hedge.withTitle("water all"));
-    todos(pair.his()).updateOne(hedge, hedge.withDone());
-    pair.meet();
-    assertThat(todos(pair.his()).findById("hedge"))
+  void updateOne_concurrentChangesOfDifferentFields_areMerged() {
+    todos(pair.aliceCollection()).insertOne(hedge);
+    pair.sync();
+    todos(pair.aliceCollection()).updateOne(hedge, hedge.withTitle("water all"));
+    todos(pair.bobCollection()).updateOne(hedge, hedge.withDone());
+    pair.sync();
+    assertThat(todos(pair.bobCollection()).findById("hedge"))
         .hasValue(hedge.withTitle("water all").withDone());
     assertThatThrownBy(
             () ->
-                todos(pair.his()).updateOne(hedge, new Todo("x", "", true, null, null, null, null)))
+                todos(pair.bobCollection())
+                    .updateOne(hedge, new Todo("x", "", true, null, null, null, null)))
         .isInstanceOf(InvalidDocumentException.class);
   }
 
   record Note(int id, Set<String> tags, List<Person> readers) {}
 
   @Test
-  void listsAndSets_changedApart_join() {
-    TypedCollection<Note> hers = new TypedCollection<>(pair.hers(), Note.class);
-    TypedCollection<Note> his = new TypedCollection<>(pair.his(), Note.class);
+  void listsAndSets_changedConcurrently_areMerged() {
+    TypedCollection<Note> aliceNotes = new TypedCollection<>(pair.aliceCollection(), Note.class);
+    TypedCollection<Note> bobNotes = new TypedCollection<>(pair.bobCollection(), Note.class);
     Person alice = new Person("alice", Optional.empty());
     Person bob = new Person("bob", Optional.empty());
     Person reachable = new Person("bob", Optional.of("bob@example.org"));
     Note seen = new Note(1, Set.of("old"), List.of(bob));
-    hers.insertOne(seen);
-    pair.meet();
-    hers.updateOne(seen, new Note(1, Set.of("old", "x", "y"), List.of(alice, bob)));
-    his.updateOne(seen, new Note(1, Set.of("x"), List.of(reachable)));
-    pair.meet();
-    assertThat(his.findById(1)).hasValue(new Note(1, Set.of("x", "y"), List.of(alice, reachable)));
+    aliceNotes.insertOne(seen);
+    pair.sync();
+    aliceNotes.updateOne(seen, new Note(1, Set.of("old", "x", "y"), List.of(alice, bob)));
+    bobNotes.updateOne(seen, new Note(1, Set.of("x"), List.of(reachable)));
+    pair.sync();
+    assertThat(bobNotes.findById(1))
+        .hasValue(new Note(1, Set.of("x", "y"), List.of(alice, reachable)));
   }
 
   @Test
-  void replaceOne_leavesWhatTheClassDoesNotKnow() {
-    pair.hers().insertOne(Document.of("_id", "hedge", "colour", "green", "title", "old"));
-    assertThat(todos(pair.hers()).replaceOne(hedge.withDone()).modifiedCount()).isEqualTo(1);
-    assertThat(todos(pair.hers()).findById("hedge")).hasValue(hedge.withDone());
-    assertThat(pair.hers().findById("hedge").orElseThrow().text("colour")).hasValue("green");
+  void replaceOne_preservesFieldsUnknownToClass() {
+    pair.aliceCollection()
+        .insertOne(Document.of("_id", "hedge", "colour", "green", "title", "old"));
+    assertThat(todos(pair.aliceCollection()).replaceOne(hedge.withDone()).modifiedCount())
+        .isEqualTo(1);
+    assertThat(todos(pair.aliceCollection()).findById("hedge")).hasValue(hedge.withDone());
+    assertThat(pair.aliceCollection().findById("hedge").orElseThrow().text("colour"))
+        .hasValue("green");
     assertThat(
-            todos(pair.hers())
+            todos(pair.aliceCollection())
                 .replaceOne(new Todo("x", "", true, null, null, null, null))
                 .matchedCount())
         .isZero();
   }
 
   @Test
-  void plainClasses_areTheirFields() {
-    TypedCollection<Item> items = new TypedCollection<>(pair.hers(), Item.class);
+  void plainClass_isMappedByItsFields() {
+    TypedCollection<Item> items = new TypedCollection<>(pair.aliceCollection(), Item.class);
     Value id = items.insertOne(new Item("cart", 1, new Item("wheel", 4))).insertedId();
     Item cart = items.findById(id).orElseThrow();
     assertThat(cart.name).isEqualTo("cart");
     assertThat(cart.parts).singleElement().satisfies(wheel -> assertThat(wheel.count).isEqualTo(4));
     assertThat(cart.shown).isEmpty();
-    pair.hers().insertOne(Document.of("_id", 1));
+    pair.aliceCollection().insertOne(Document.of("_id", 1));
     assertThat(items.findById(1).orElseThrow().count).isEqualTo(7);
   }
 
   @Test
-  void everyType_comesBack() {
-    TypedCollection<Everything> all = new TypedCollection<>(pair.hers(), Everything.class);
-    Everything written =
-        new Everything(
+  void allSupportedTypes_roundTrip() {
+    TypedCollection<AllFieldTypes> all =
+        new TypedCollection<>(pair.aliceCollection(), AllFieldTypes.class);
+    AllFieldTypes written =
+        new AllFieldTypes(
             new UUID(1, 2),
             (byte) 3,
             4L,
@@ -232,11 +238,12 @@ class TypedCollectionTest {
 
   /** A newer version of the application may have more enum constants than this version. */
   @Test
-  void documentThatIsNoObject_isLeftOutAndNamed_andCanBeReplaced() throws InterruptedException {
-    TypedCollection<Todo> todos = todos(pair.hers());
+  void unmappableDocument_isSkippedAndReported_andCanBeReplaced() throws InterruptedException {
+    TypedCollection<Todo> todos = todos(pair.aliceCollection());
     BlockingQueue<TypedChangeEvent<Todo>> events = new LinkedBlockingQueue<>();
     try (Watch watch = todos.watch(Filter.all(), WatchStart.NOW, events::add)) {
-      pair.hers().insertOne(Document.of("_id", "a", "priority", "URGENT", "colour", "red"));
+      pair.aliceCollection()
+          .insertOne(Document.of("_id", "a", "priority", "URGENT", "colour", "red"));
       todos.insertOne(hedge);
       assertThat(todos.find().toList()).containsExactly(hedge);
       assertThat(todos.find().first()).hasValue(hedge);
@@ -245,7 +252,7 @@ class TypedCollectionTest {
       Todo known = new Todo("a", "known", false, null, Priority.LOW, List.of(), null);
       assertThat(todos.replaceOne(known).modifiedCount()).isEqualTo(1);
       assertThat(todos.find().toList()).containsExactly(known, hedge);
-      assertThat(pair.hers().findById("a").orElseThrow().text("colour")).hasValue("red");
+      assertThat(pair.aliceCollection().findById("a").orElseThrow().text("colour")).hasValue("red");
       for (Todo seen : List.of(hedge, known)) {
         TypedChangeEvent<Todo> event = events.poll(30, TimeUnit.SECONDS);
         assertThat(event).isNotNull();
@@ -258,30 +265,32 @@ class TypedCollectionTest {
   record Unreadable(String id, Iterable<String> words) {}
 
   @Test
-  void objectThatCouldNotBeReadAgain_isNotInserted() {
-    TypedCollection<Unreadable> all = new TypedCollection<>(pair.hers(), Unreadable.class);
+  void insertOne_objectCannotBeReadBack_throws() {
+    TypedCollection<Unreadable> all =
+        new TypedCollection<>(pair.aliceCollection(), Unreadable.class);
     assertThatThrownBy(() -> all.insertOne(new Unreadable("a", new ArrayDeque<>(List.of("b")))))
         .isInstanceOf(InvalidDocumentException.class)
         .hasMessageContaining("words");
-    assertThat(pair.hers().countDocuments(Filter.all())).isZero();
+    assertThat(pair.aliceCollection().countDocuments(Filter.all())).isZero();
   }
 
   @Test
-  void fieldOfAnotherType_isNamed() {
-    pair.hers().insertOne(Document.of("_id", "x", "done", "perhaps"));
-    assertThatThrownBy(() -> todos(pair.hers()).findById("x"))
+  void findById_fieldHasWrongType_throwsAndNamesField() {
+    pair.aliceCollection().insertOne(Document.of("_id", "x", "done", "perhaps"));
+    assertThatThrownBy(() -> todos(pair.aliceCollection()).findById("x"))
         .isInstanceOf(InvalidDocumentException.class)
         .hasMessageContaining(
             "document \"x\" is not a valid Todo: at 'done': \"perhaps\" cannot be read as boolean");
-    assertThatThrownBy(() -> new TypedCollection<>(pair.hers(), Priority.class))
+    assertThatThrownBy(() -> new TypedCollection<>(pair.aliceCollection(), Priority.class))
         .isInstanceOf(InvalidDocumentException.class);
   }
 
   @Test
-  void watch_tellsObjects() throws InterruptedException {
+  void watch_reportsTypedObjects() throws InterruptedException {
     BlockingQueue<TypedChangeEvent<Todo>> events = new LinkedBlockingQueue<>();
-    try (Watch watch = todos(pair.hers()).watch(Filter.all(), WatchStart.NOW, events::add)) {
-      todos(pair.hers()).insertOne(hedge);
+    try (Watch watch =
+        todos(pair.aliceCollection()).watch(Filter.all(), WatchStart.NOW, events::add)) {
+      todos(pair.aliceCollection()).insertOne(hedge);
       TypedChangeEvent<Todo> event = events.poll(30, TimeUnit.SECONDS);
       assertThat(event).isNotNull();
       assertThat(event.after()).hasValue(hedge);

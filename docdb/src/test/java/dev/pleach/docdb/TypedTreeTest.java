@@ -18,10 +18,11 @@ class TypedTreeTest {
 
   record Checklist(String id, List<Step> steps) {}
 
-  private final Pair pair = new Pair();
+  private final NodePair pair = new NodePair();
   private final Mapping<Checklist> mapping = Mapping.of(Checklist.class).withTree("steps");
-  private final TypedCollection<Checklist> hers = pair.hers().as(mapping);
-  private final TypedCollection<Checklist> his = new TypedCollection<>(pair.his(), Checklist.class);
+  private final TypedCollection<Checklist> aliceLists = pair.aliceCollection().as(mapping);
+  private final TypedCollection<Checklist> bobLists =
+      new TypedCollection<>(pair.bobCollection(), Checklist.class);
 
   @AfterEach
   void close() {
@@ -36,74 +37,77 @@ class TypedTreeTest {
     return new Step(id, true, List.of(children));
   }
 
-  private static Checklist list(Step... steps) {
+  private static Checklist checklist(Step... steps) {
     return new Checklist("flat", List.of(steps));
   }
 
-  private Checklist now() {
-    return hers.findById("flat").orElseThrow();
+  private Checklist currentChecklist() {
+    return aliceLists.findById("flat").orElseThrow();
   }
 
   @Test
-  void nodeMovedHereAndTickedThere_isBoth_withFieldsThatTheClassLacks() {
-    Checklist seen = list(open("bath", open("tap")), open("kitchen"));
-    hers.insertOne(seen);
-    hers.updateOne(Filter.all(), Update.set("steps.tap.by", "Bob"));
-    pair.meet();
-    hers.updateOne(seen, list(open("kitchen", open("tap"))));
-    his.updateOne(seen, list(open("bath", done("tap")), open("kitchen"), open("hall")));
-    pair.meet();
-    assertThat(now().steps()).contains(open("kitchen", done("tap")), open("hall"));
-    assertThat(pair.hers().findById("flat").orElseThrow().toJson()).containsOnlyOnce("Bob");
-    hers.updateOne(Filter.all(), Update.moveNode("steps", "tap", TreePlace.top()));
-    assertThat(now().steps()).contains(done("tap"));
+  void concurrentMoveAndEdit_bothApply_andUnknownFieldsArePreserved() {
+    Checklist original = checklist(open("bath", open("tap")), open("kitchen"));
+    aliceLists.insertOne(original);
+    aliceLists.updateOne(Filter.all(), Update.set("steps.tap.by", "Bob"));
+    pair.sync();
+    aliceLists.updateOne(original, checklist(open("kitchen", open("tap"))));
+    bobLists.updateOne(
+        original, checklist(open("bath", done("tap")), open("kitchen"), open("hall")));
+    pair.sync();
+    assertThat(currentChecklist().steps()).contains(open("kitchen", done("tap")), open("hall"));
+    assertThat(pair.aliceCollection().findById("flat").orElseThrow().toJson())
+        .containsOnlyOnce("Bob");
+    aliceLists.updateOne(Filter.all(), Update.moveNode("steps", "tap", TreePlace.top()));
+    assertThat(currentChecklist().steps()).contains(done("tap"));
   }
 
   @Test
-  void firstNodes_addedApart_join() {
-    hers.insertOne(list());
-    pair.meet();
-    hers.updateOne(list(), list(open("a")));
-    pair.his().as(mapping).updateOne(list(), list(open("b")));
-    pair.meet();
-    assertThat(now().steps()).containsExactlyInAnyOrder(open("a"), open("b"));
+  void firstNodes_addedConcurrently_areMerged() {
+    aliceLists.insertOne(checklist());
+    pair.sync();
+    aliceLists.updateOne(checklist(), checklist(open("a")));
+    pair.bobCollection().as(mapping).updateOne(checklist(), checklist(open("b")));
+    pair.sync();
+    assertThat(currentChecklist().steps()).containsExactlyInAnyOrder(open("a"), open("b"));
   }
 
   @Test
-  void oldCopy_deletesNothingThatOthersChanged_andBringsBackWhatItChanges() {
-    Checklist seen = list(open("a", open("b"), open("c")), open("d", open("e")), open("f"));
-    hers.insertOne(seen);
-    hers.updateOne(seen, list(open("a", done("b"), open("c"))));
-    hers.updateOne(seen, list(open("d", done("e")), open("f")));
-    assertThat(now()).isEqualTo(list(open("d", done("e")), open("a", done("b"))));
+  void updateFromStaleCopy_keepsNodesChangedSince_andRestoresNodesItEdits() {
+    Checklist original =
+        checklist(open("a", open("b"), open("c")), open("d", open("e")), open("f"));
+    aliceLists.insertOne(original);
+    aliceLists.updateOne(original, checklist(open("a", done("b"), open("c"))));
+    aliceLists.updateOne(original, checklist(open("d", done("e")), open("f")));
+    assertThat(currentChecklist()).isEqualTo(checklist(open("d", done("e")), open("a", done("b"))));
   }
 
   @Test
-  void treeThatIsADefault_isWrittenWholeAtItsFirstChange() {
-    hers.insertOne(list());
-    pair.hers()
+  void defaultTree_firstChange_writesEntireTree() {
+    aliceLists.insertOne(checklist());
+    pair.aliceCollection()
         .as(mapping.withDefault("steps", List.of(open("a"), open("b"))))
-        .updateOne(list(open("a"), open("b")), list(open("a"), done("b")));
-    assertThat(now()).isEqualTo(list(open("a"), done("b")));
+        .updateOne(checklist(open("a"), open("b")), checklist(open("a"), done("b")));
+    assertThat(currentChecklist()).isEqualTo(checklist(open("a"), done("b")));
   }
 
   @Test
-  void nodesWithOneId_areRefused() {
-    assertThatThrownBy(() -> hers.insertOne(list(open("a", open("a")))))
+  void insertOne_duplicateNodeIds_throws() {
+    assertThatThrownBy(() -> aliceLists.insertOne(checklist(open("a", open("a")))))
         .hasMessageContaining("two nodes have the id 'a'");
-    assertThat(pair.hers().countDocuments()).isZero();
+    assertThat(pair.aliceCollection().countDocuments()).isZero();
   }
 
-  private static Checklist drawn(Random random) {
+  private static Checklist randomChecklist(Random random) {
     List<String> ids = new ArrayList<>(List.of("a", "b", "c", "d", "e", "f", "g"));
     Collections.shuffle(ids, random);
-    List<List<Step>> places = new ArrayList<>(List.of(new ArrayList<>()));
+    List<List<Step>> childLists = new ArrayList<>(List.of(new ArrayList<>()));
     for (String id : ids.subList(0, random.nextInt(ids.size() + 1))) {
       Step step = new Step(id, random.nextBoolean(), new ArrayList<>());
-      places.get(random.nextInt(places.size())).add(step);
-      places.add(step.children());
+      childLists.get(random.nextInt(childLists.size())).add(step);
+      childLists.add(step.children());
     }
-    return new Checklist("flat", places.get(0));
+    return new Checklist("flat", childLists.get(0));
   }
 
   private static List<String> ids(List<Step> steps) {
@@ -113,20 +117,20 @@ class TypedTreeTest {
   }
 
   @Test
-  void anyTree_becomesAnyOther_andOldCopiesKeepWhatTheyAdd() {
+  void updateOne_randomTrees_reachesTarget_andKeepsNodesAddedFromStaleCopy() {
     Random random = new Random(1);
-    hers.insertOne(drawn(random));
+    aliceLists.insertOne(randomChecklist(random));
     for (int i = 0; i < 100; i++) {
-      Checklist seen = now();
-      Checklist next = drawn(random);
-      hers.updateOne(seen, next);
-      assertThat(now()).isEqualTo(next);
-      Checklist late = drawn(random);
-      hers.updateOne(seen, late);
+      Checklist original = currentChecklist();
+      Checklist next = randomChecklist(random);
+      aliceLists.updateOne(original, next);
+      assertThat(currentChecklist()).isEqualTo(next);
+      Checklist fromStaleCopy = randomChecklist(random);
+      aliceLists.updateOne(original, fromStaleCopy);
       List<String> added = new ArrayList<>(ids(next.steps()));
-      added.addAll(ids(late.steps()));
-      added.removeAll(ids(seen.steps()));
-      assertThat(ids(now().steps())).doesNotHaveDuplicates().containsAll(added);
+      added.addAll(ids(fromStaleCopy.steps()));
+      added.removeAll(ids(original.steps()));
+      assertThat(ids(currentChecklist().steps())).doesNotHaveDuplicates().containsAll(added);
     }
   }
 }

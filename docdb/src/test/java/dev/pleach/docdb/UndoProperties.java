@@ -12,53 +12,53 @@ import net.jqwik.api.ShrinkingMode;
 
 /** Tests the properties of undo and redo with random writes. */
 class UndoProperties {
-  private static final Filter A = Filter.eq("_id", "a");
+  private static final Filter DOCUMENT_A = Filter.eq("_id", "a");
 
-  private static List<Object> shown(Collection collection) {
+  private static List<Object> visibleState(Collection collection) {
     return List.of(
         collection.find().toList(), collection.spans("a", "t"), collection.spans("a", "s"));
   }
 
   @Property(tries = 12, shrinking = ShrinkingMode.OFF)
-  void alone_undoRestoresWhatWasBefore_andRedoWhatWasAfter(@ForAll long seed) {
-    try (Node node = Node.alone()) {
+  void singleWriter_undoRestoresPreviousState_andRedoRestoresNextState(@ForAll long seed) {
+    try (Node node = Node.isolated()) {
       Database database = node.pleach().createDatabase();
       Collection all = database.createCollection("c");
       UndoManager undo = database.undoManager().setDepth(1_000);
       Random random = new Random(seed);
-      Scribbles scribbles = new Scribbles(seed);
-      List<List<Object>> states = new ArrayList<>(List.of(shown(all)));
-      List<String> story = new ArrayList<>();
-      int at = 0;
+      RandomWriter writer = new RandomWriter(seed);
+      List<List<Object>> states = new ArrayList<>(List.of(visibleState(all)));
+      List<String> scenario = new ArrayList<>();
+      int position = 0;
       for (int round = 0; round < 4; round++) {
         for (int i = random.nextInt(25); i > 0; i--) {
           // Adds writes to the step until the visible state changes, because undo may skip a step
           // that has no visible effect.
           undo.beginStep();
           do {
-            story.add(scribbles.write(all));
+            scenario.add(writer.write(all));
             if (random.nextInt(6) == 0) {
-              database.commit(tx -> story.add("tx " + scribbles.write(tx.collection("c"))));
+              database.commit(tx -> scenario.add("tx " + writer.write(tx.collection("c"))));
             }
-          } while (shown(all).equals(states.get(at)));
-          states.subList(++at, states.size()).clear();
-          states.add(shown(all));
-          story.add("\n");
-          assertThat(all.conflicts(Filter.all())).as("%s", story).isEmpty();
+          } while (visibleState(all).equals(states.get(position)));
+          states.subList(++position, states.size()).clear();
+          states.add(visibleState(all));
+          scenario.add("\n");
+          assertThat(all.conflicts(Filter.all())).as("%s", scenario).isEmpty();
         }
-        for (int i = round == 3 ? at : random.nextInt(at + 1); i > 0; i--) {
-          story.add("undo");
-          assertThat(undo.undo()).as("%s", story).isTrue();
-          assertThat(shown(all)).as("%s", story).isEqualTo(states.get(--at));
+        for (int i = round == 3 ? position : random.nextInt(position + 1); i > 0; i--) {
+          scenario.add("undo");
+          assertThat(undo.undo()).as("%s", scenario).isTrue();
+          assertThat(visibleState(all)).as("%s", scenario).isEqualTo(states.get(--position));
         }
-        assertThat(undo.canUndo()).isEqualTo(at > 0);
-        for (int i = random.nextInt(states.size() - at); i > 0; i--) {
-          story.add("redo");
-          assertThat(undo.redo()).as("%s", story).isTrue();
-          assertThat(shown(all)).as("%s", story).isEqualTo(states.get(++at));
+        assertThat(undo.canUndo()).isEqualTo(position > 0);
+        for (int i = random.nextInt(states.size() - position); i > 0; i--) {
+          scenario.add("redo");
+          assertThat(undo.redo()).as("%s", scenario).isTrue();
+          assertThat(visibleState(all)).as("%s", scenario).isEqualTo(states.get(++position));
         }
-        assertThat(undo.canRedo()).isEqualTo(at < states.size() - 1);
-        assertThat(all.conflicts(Filter.all())).as("%s", story).isEmpty();
+        assertThat(undo.canRedo()).isEqualTo(position < states.size() - 1);
+        assertThat(all.conflicts(Filter.all())).as("%s", scenario).isEmpty();
       }
     }
   }
@@ -69,80 +69,88 @@ class UndoProperties {
    * remain.
    */
   @Property(tries = 6, shrinking = ShrinkingMode.OFF)
-  void withAnother_allOfTheirsStays_andNothingOfOnesOwn(@ForAll long seed) {
-    try (Pair pair = new Pair()) {
+  void twoWriters_undoAll_keepsAllRemoteEditsAndNoLocalEdits(@ForAll long seed) {
+    try (NodePair pair = new NodePair()) {
       Random random = new Random(seed);
-      pair.hers().insertOne(Document.of("_id", "a", "t", "", "l", List.of()).with("n", 0));
-      pair.meet();
+      pair.aliceCollection()
+          .insertOne(Document.of("_id", "a", "t", "", "l", List.of()).with("n", 0));
+      pair.sync();
       UndoManager undo = pair.alice().pleach().databases().get(0).undoManager().setDepth(1_000);
       List<Value> pushed = new ArrayList<>();
       long sum = 0;
       for (int i = 0; i < 60; i++) {
         switch (random.nextInt(12)) {
-          case 0 -> pair.meet();
+          case 0 -> pair.sync();
           case 1, 2 -> undo.undo();
           case 3 -> undo.redo();
           case 4, 5, 6 -> {
             pushed.add(Value.of(i));
             sum += i;
-            pair.his().updateOne(A, adding(pair.his(), random, i, "x"));
+            pair.bobCollection()
+                .updateOne(DOCUMENT_A, randomAddition(pair.bobCollection(), random, i, "x"));
           }
-          case 7 -> pair.hers().updateOne(A, deleting(pair.hers(), random));
-          default -> pair.hers().updateOne(A, adding(pair.hers(), random, -1, "xx"));
+          case 7 ->
+              pair.aliceCollection()
+                  .updateOne(DOCUMENT_A, randomDeletion(pair.aliceCollection(), random));
+          default ->
+              pair.aliceCollection()
+                  .updateOne(DOCUMENT_A, randomAddition(pair.aliceCollection(), random, -1, "xx"));
         }
       }
-      pair.meet();
+      pair.sync();
       while (undo.undo()) {
         assertThat(undo.canRedo()).isTrue();
       }
-      pair.meet();
-      Document left = pair.his().findById("a").orElseThrow();
-      assertThat(left.text("t")).contains("x".repeat(pushed.size()));
-      assertThat(left.fields().get("n")).isEqualTo(Value.of(sum));
-      assertThat(((Value.ListValue) left.fields().get("l")).values())
+      pair.sync();
+      Document remaining = pair.bobCollection().findById("a").orElseThrow();
+      assertThat(remaining.text("t")).contains("x".repeat(pushed.size()));
+      assertThat(remaining.fields().get("n")).isEqualTo(Value.of(sum));
+      assertThat(((Value.ListValue) remaining.fields().get("l")).values())
           .containsExactlyInAnyOrderElementsOf(pushed);
     }
   }
 
-  private static int length(Collection collection) {
+  private static int textLength(Collection collection) {
     return collection.findById("a").orElseThrow().text("t").orElseThrow().length();
   }
 
-  private static Update adding(Collection collection, Random random, int number, String letters) {
+  private static Update randomAddition(
+      Collection collection, Random random, int number, String characters) {
     return Update.combine(
-        Update.editText("t", random.nextInt(length(collection) + 1), 0, letters),
+        Update.editText("t", random.nextInt(textLength(collection) + 1), 0, characters),
         Update.push("l", number),
         Update.inc("n", number));
   }
 
-  private static Update deleting(Collection collection, Random random) {
-    int length = length(collection);
-    int at = random.nextInt(length + 1);
+  private static Update randomDeletion(Collection collection, Random random) {
+    int length = textLength(collection);
+    int position = random.nextInt(length + 1);
     return Update.combine(
-        Update.editText("t", at, Math.min(2, length - at), ""),
+        Update.editText("t", position, Math.min(2, length - position), ""),
         Update.parse(Document.of("$pop", Document.of("l", random.nextBoolean() ? 1 : -1))));
   }
 
   @Property(tries = 4, shrinking = ShrinkingMode.OFF)
-  void twoWhoWriteAndUndoAnything_converge(@ForAll long seed) {
-    try (Pair pair = new Pair()) {
+  void twoWriters_randomWritesUndoAndRedo_converge(@ForAll long seed) {
+    try (NodePair pair = new NodePair()) {
       Random random = new Random(seed);
-      Scribbles scribbles = new Scribbles(seed);
-      List<UndoManager> undos =
+      RandomWriter writer = new RandomWriter(seed);
+      List<UndoManager> undoManagers =
           List.of(
               pair.alice().pleach().databases().get(0).undoManager(),
               pair.bob().pleach().databases().get(0).undoManager());
       for (int i = 0; i < 150; i++) {
-        int who = random.nextInt(2);
+        int nodeIndex = random.nextInt(2);
         switch (random.nextInt(16)) {
-          case 0 -> pair.meet();
-          case 1, 2, 3, 4 -> undos.get(who).undo();
-          case 5, 6 -> undos.get(who).redo();
-          default -> scribbles.write(who == 0 ? pair.hers() : pair.his());
+          case 0 -> pair.sync();
+          case 1, 2, 3, 4 -> undoManagers.get(nodeIndex).undo();
+          case 5, 6 -> undoManagers.get(nodeIndex).redo();
+          default -> writer.write(nodeIndex == 0 ? pair.aliceCollection() : pair.bobCollection());
         }
       }
-      pair.meet();
-      assertThat(shown(pair.his())).isEqualTo(shown(pair.hers()));
+      pair.sync();
+      assertThat(visibleState(pair.bobCollection()))
+          .isEqualTo(visibleState(pair.aliceCollection()));
     }
   }
 }

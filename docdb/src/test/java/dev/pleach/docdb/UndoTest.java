@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Timeout;
 /** Tests which writes form one undo step, and which changes remain after a step is undone. */
 @Timeout(120)
 class UndoTest {
-  private static final Filter A = Filter.eq("_id", "a");
+  private static final Filter DOCUMENT_A = Filter.eq("_id", "a");
 
-  private final Pair pair = new Pair();
+  private final NodePair pair = new NodePair();
   private final Database database = pair.alice().pleach().databases().get(0);
-  private final Collection hers = pair.hers();
-  private final Collection his = pair.his();
+  private final Collection aliceCollection = pair.aliceCollection();
+  private final Collection bobCollection = pair.bobCollection();
 
   @AfterEach
   void close() {
@@ -30,22 +30,22 @@ class UndoTest {
     return Document.parse(text.replace('\'', '"'));
   }
 
-  private UndoManager beginWith(String fields) {
-    hers.insertOne(json("{'_id':'a'," + fields + "}"));
-    pair.meet();
+  private UndoManager insertAndCreateUndoManager(String fields) {
+    aliceCollection.insertOne(json("{'_id':'a'," + fields + "}"));
+    pair.sync();
     return database.undoManager();
   }
 
-  private void assertBothShow(String fields) {
-    pair.meet();
-    assertThat(his.findById("a")).contains(json("{'_id':'a'," + fields + "}"));
+  private void syncAndAssertFields(String fields) {
+    pair.sync();
+    assertThat(bobCollection.findById("a")).contains(json("{'_id':'a'," + fields + "}"));
   }
 
   @Test
   void keystrokes_areOneStep() {
-    Collection notes = hers;
+    Collection notes = aliceCollection;
     notes.insertOne(Document.of("_id", "a", "text", "Dear "));
-    Filter note = A;
+    Filter note = DOCUMENT_A;
     try (UndoManager undo = database.undoManager()) {
       undo.beginStep();
       notes.updateOne(note, Update.editText("text", 5, 0, "A"));
@@ -54,133 +54,139 @@ class UndoTest {
       undo.undo(); // "Dear ", and whatever others have typed
       undo.redo(); // "Dear Al"
 
-      assertBothShow("'text':'Dear Al'");
+      syncAndAssertFields("'text':'Dear Al'");
       assertThat(undo.undo()).isTrue();
-      assertBothShow("'text':'Dear '");
+      syncAndAssertFields("'text':'Dear '");
       assertThat(undo.canUndo()).isFalse();
     }
   }
 
   @Test
-  void fieldsThatOthersWroteSince_stay() {
-    UndoManager undo = beginWith("'x':'old','y':'old','n':5,'m':5,'k':5,'gone':'old'");
-    hers.updateOne(
-        A, json("{'$set':{'x':'me','y':'me','m':7,'gone':'me','o.p':1},'$inc':{'n':1,'k':1}}"));
-    pair.meet();
-    his.updateOne(
-        A, json("{'$set':{'y':'he','k':100,'o.q':2},'$inc':{'n':10,'m':10},'$unset':{'gone':''}}"));
-    pair.meet();
-    hers.updateOne(A, Update.set("k", 0));
+  void undo_fieldsWrittenLaterByPeer_arePreserved() {
+    UndoManager undo =
+        insertAndCreateUndoManager("'x':'old','y':'old','n':5,'m':5,'k':5,'gone':'old'");
+    aliceCollection.updateOne(
+        DOCUMENT_A,
+        json("{'$set':{'x':'me','y':'me','m':7,'gone':'me','o.p':1},'$inc':{'n':1,'k':1}}"));
+    pair.sync();
+    bobCollection.updateOne(
+        DOCUMENT_A,
+        json("{'$set':{'y':'he','k':100,'o.q':2},'$inc':{'n':10,'m':10},'$unset':{'gone':''}}"));
+    pair.sync();
+    aliceCollection.updateOne(DOCUMENT_A, Update.set("k", 0));
     undo.undo();
     undo.undo();
-    assertBothShow("'x':'old','y':'he','n':15,'m':15,'k':100,'o':{'q':2}");
+    syncAndAssertFields("'x':'old','y':'he','n':15,'m':15,'k':100,'o':{'q':2}");
   }
 
   @Test
-  void concurrentWrites_showOnceOnesOwnAreUndone_whicheverHadWon() {
-    UndoManager undo = beginWith("'s':'old','n':0,'l':[0]");
-    his.updateOne(A, json("{'$set':{'s':'he','n':2,'l':[2],'fresh':'he'}}"));
-    hers.updateOne(A, Update.set("other", 1));
-    hers.updateOne(A, json("{'$set':{'s':'me','n':1,'l':[1],'fresh':'me'}}"));
-    pair.meet();
+  void undo_concurrentRemoteWrites_becomeVisibleWhicheverWriteHadWon() {
+    UndoManager undo = insertAndCreateUndoManager("'s':'old','n':0,'l':[0]");
+    bobCollection.updateOne(DOCUMENT_A, json("{'$set':{'s':'he','n':2,'l':[2],'fresh':'he'}}"));
+    aliceCollection.updateOne(DOCUMENT_A, Update.set("other", 1));
+    aliceCollection.updateOne(DOCUMENT_A, json("{'$set':{'s':'me','n':1,'l':[1],'fresh':'me'}}"));
+    pair.sync();
     undo.undo();
     undo.undo();
-    assertBothShow("'s':'he','n':2,'l':[2],'fresh':'he'");
+    syncAndAssertFields("'s':'he','n':2,'l':[2],'fresh':'he'");
   }
 
   @Test
-  void equalLettersOfOthers_areNotTakenForOwn() {
-    UndoManager undo = beginWith("'t':'a '");
-    hers.updateOne(A, Update.editText("t", 2, 0, "cat dog"));
-    pair.meet();
-    his.updateOne(A, Update.editText("t", 2, 3, "cow"));
-    pair.meet();
+  void undo_equalCharactersTypedByPeer_arePreserved() {
+    UndoManager undo = insertAndCreateUndoManager("'t':'a '");
+    aliceCollection.updateOne(DOCUMENT_A, Update.editText("t", 2, 0, "cat dog"));
+    pair.sync();
+    bobCollection.updateOne(DOCUMENT_A, Update.editText("t", 2, 3, "cow"));
+    pair.sync();
     undo.undo();
-    assertBothShow("'t':'a cow'");
+    syncAndAssertFields("'t':'a cow'");
   }
 
   @Test
-  void whatOthersWroteInto_staysWhole_andWhatTheyDeletedStaysDeleted() {
-    UndoManager undo = beginWith("'l':[{'n':1},'b']");
-    hers.insertOne(json("{'_id':'b','by':'me'}"));
-    hers.updateOne(A, Update.set("l.0.n", 2));
-    hers.updateOne(A, Update.pull("l", "b"));
-    hers.updateOne(A, Update.push("l", json("{'by':'me'}")));
-    hers.updateOne(A, Update.addNode("tree", json("{'_id':'p'}"), TreePlace.top()));
-    hers.updateOne(A, Update.addNode("tree", json("{'_id':'q'}"), TreePlace.top()));
-    pair.meet();
-    his.updateOne(Filter.eq("_id", "b"), Update.set("and", "he"));
-    his.updateOne(A, Update.set("l.1.and", "he"));
-    his.updateOne(A, json("{'$pop':{'l':-1}}"));
-    his.updateOne(A, Update.addNode("tree", json("{'_id':'r'}"), TreePlace.into("p")));
-    pair.meet();
+  void undo_keepsValuesEditedByPeerIntact_andDoesNotRevertPeerDeletes() {
+    UndoManager undo = insertAndCreateUndoManager("'l':[{'n':1},'b']");
+    aliceCollection.insertOne(json("{'_id':'b','by':'me'}"));
+    aliceCollection.updateOne(DOCUMENT_A, Update.set("l.0.n", 2));
+    aliceCollection.updateOne(DOCUMENT_A, Update.pull("l", "b"));
+    aliceCollection.updateOne(DOCUMENT_A, Update.push("l", json("{'by':'me'}")));
+    aliceCollection.updateOne(
+        DOCUMENT_A, Update.addNode("tree", json("{'_id':'p'}"), TreePlace.top()));
+    aliceCollection.updateOne(
+        DOCUMENT_A, Update.addNode("tree", json("{'_id':'q'}"), TreePlace.top()));
+    pair.sync();
+    bobCollection.updateOne(Filter.eq("_id", "b"), Update.set("and", "he"));
+    bobCollection.updateOne(DOCUMENT_A, Update.set("l.1.and", "he"));
+    bobCollection.updateOne(DOCUMENT_A, json("{'$pop':{'l':-1}}"));
+    bobCollection.updateOne(
+        DOCUMENT_A, Update.addNode("tree", json("{'_id':'r'}"), TreePlace.into("p")));
+    pair.sync();
     while (undo.undo()) {
-      assertThat(hers.findById("b")).contains(json("{'_id':'b','by':'me','and':'he'}"));
+      assertThat(aliceCollection.findById("b")).contains(json("{'_id':'b','by':'me','and':'he'}"));
     }
-    assertBothShow(
+    syncAndAssertFields(
         "'l':['b',{'by':'me','and':'he'}],"
             + "'tree':[{'_id':'p','children':[{'_id':'r','children':[]}]}]");
   }
 
   @Test
-  void transactionsAndBulks_areOneStep_ofTheCollectionsThatAreFollowed() {
-    UndoManager all = beginWith("'n':1");
+  void transactionsAndBulkWrites_areOneStep_limitedToTrackedCollections() {
+    UndoManager all = insertAndCreateUndoManager("'n':1");
     Collection other = database.createCollection("other");
     assertThat(all.canUndo()).as("a new collection").isFalse();
     UndoManager one = database.undoManager("other");
     database.commit(
         tx -> {
-          tx.collection("c").deleteOne(A);
+          tx.collection("c").deleteOne(DOCUMENT_A);
           tx.collection("other").insertOne(json("{'_id':'a'}"));
           assertThatThrownBy(all::undo).isInstanceOf(IllegalStateException.class);
         });
-    hers.bulkWrite(
+    aliceCollection.bulkWrite(
         List.of(
             WriteModel.insertOne(json("{'_id':'x'}")),
             WriteModel.updateMany(Filter.all(), Update.inc("n", 1))));
 
     all.undo();
-    assertThat(hers.countDocuments()).isZero();
+    assertThat(aliceCollection.countDocuments()).isZero();
     all.undo();
-    assertThat(hers.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
+    assertThat(aliceCollection.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
     assertThat(other.countDocuments()).isZero();
     all.redo();
     one.undo();
-    assertThat(hers.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
+    assertThat(aliceCollection.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
     assertThat(other.countDocuments()).isZero();
     assertThat(one.canUndo()).isFalse();
   }
 
-  private void book(String entry) {
+  private void commitEntry(String entry) {
     database.commit(
         tx -> {
           tx.collection("c").insertOne(Document.of("_id", entry));
-          tx.collection("c").updateOne(A, Update.inc("n", 500));
+          tx.collection("c").updateOne(DOCUMENT_A, Update.inc("n", 500));
           tx.collection("c").insertOne(json("{'_id':'draft'}"));
           tx.collection("c").deleteOne(Filter.eq("_id", "draft"));
         });
   }
 
   @Test
-  void transaction_isTakenBackInAllItsDocumentsOrInNone() {
-    UndoManager undo = beginWith("'n':0");
-    List.of("first", "ticked", "erased").forEach(this::book);
-    pair.meet();
-    his.updateOne(Filter.eq("_id", "ticked"), Update.set("ok", true));
-    pair.meet();
-    hers.eraseById("erased");
+  void undo_transaction_revertsAllDocumentsOrNone() {
+    UndoManager undo = insertAndCreateUndoManager("'n':0");
+    List.of("first", "ticked", "erased").forEach(this::commitEntry);
+    pair.sync();
+    bobCollection.updateOne(Filter.eq("_id", "ticked"), Update.set("ok", true));
+    pair.sync();
+    aliceCollection.eraseById("erased");
 
     assertThat(undo.undo()).isTrue();
-    assertThat(hers.find().toList())
+    assertThat(aliceCollection.find().toList())
         .containsExactlyInAnyOrder(
             json("{'_id':'a','n':1000}"), json("{'_id':'ticked','ok':true}"));
     assertThat(undo.canUndo()).isFalse();
 
-    pair.meet();
-    his.insertOne(json("{'_id':'first','by':'he'}"));
-    pair.meet();
+    pair.sync();
+    bobCollection.insertOne(json("{'_id':'first','by':'he'}"));
+    pair.sync();
     assertThat(undo.redo()).isFalse();
-    assertBothShow("'n':1000");
+    syncAndAssertFields("'n':1000");
   }
 
   @Test
@@ -191,164 +197,168 @@ class UndoTest {
       database.commit(
           tx -> {
             tx.collection("c").insertOne(json("{'_id':'a','l':[1,0]}"));
-            tx.collection("c").updateOne(A, json(update));
+            tx.collection("c").updateOne(DOCUMENT_A, json(update));
           });
       assertThat(undo.undo()).as(update).isTrue();
-      assertThat(hers.findById("a")).as(update).isEmpty();
+      assertThat(aliceCollection.findById("a")).as(update).isEmpty();
     }
   }
 
   @Test
-  void upsertThatCreated_countsAsAnInsert() {
+  void undo_upsertThatCreatedDocument_isTreatedAsInsert() {
     UndoManager undo = database.undoManager();
-    hers.updateOne(A, Update.inc("n", 5), UpdateOptions.upsert());
-    pair.meet();
-    his.updateOne(A, Update.inc("n", 7));
-    pair.meet();
+    aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 5), UpdateOptions.upsert());
+    pair.sync();
+    bobCollection.updateOne(DOCUMENT_A, Update.inc("n", 7));
+    pair.sync();
     assertThat(undo.undo()).isFalse();
-    assertBothShow("'n':12");
+    syncAndAssertFields("'n':12");
   }
 
   /**
    * Creates and returns a document with texts that started empty, at every kind of path, and with
    * every other kind of container that is merged element by element.
    */
-  private Document typedEverywhere() {
-    hers.insertOne(json("{'_id':'a','blank':'','l':[{},0,0]}"));
-    hers.updateOne(A, Update.addNode("tree", json("{'_id':'p'}"), TreePlace.top()));
+  private Document insertDocumentWithAllContainers() {
+    aliceCollection.insertOne(json("{'_id':'a','blank':'','l':[{},0,0]}"));
+    aliceCollection.updateOne(
+        DOCUMENT_A, Update.addNode("tree", json("{'_id':'p'}"), TreePlace.top()));
     for (String path : List.of("t", "blank", "o.t", "l.0.t", "tree.p.t")) {
-      hers.updateOne(A, Update.text(path, "beer"));
+      aliceCollection.updateOne(DOCUMENT_A, Update.text(path, "beer"));
     }
-    hers.updateOne(
-        A, Update.editText("t", List.of(json("{'retain':2,'attributes':{'bold':true}}"))));
-    hers.updateOne(A, json("{'$addToSet':{'set':1},'$push':{'o.l':1,'l':{'k':1}},'$inc':{'n':5}}"));
-    pair.meet();
-    return hers.findById("a").orElseThrow();
+    aliceCollection.updateOne(
+        DOCUMENT_A, Update.editText("t", List.of(json("{'retain':2,'attributes':{'bold':true}}"))));
+    aliceCollection.updateOne(
+        DOCUMENT_A, json("{'$addToSet':{'set':1},'$push':{'o.l':1,'l':{'k':1}},'$inc':{'n':5}}"));
+    pair.sync();
+    return aliceCollection.findById("a").orElseThrow();
   }
 
   @Test
-  void undoneDelete_thatAnotherOverrules_doublesNothing() {
-    Document whole = typedEverywhere();
-    var marks = hers.spans("a", "t");
+  void undoneDelete_overriddenByConcurrentEdit_createsNoDuplicates() {
+    Document original = insertDocumentWithAllContainers();
+    var marks = aliceCollection.spans("a", "t");
     UndoManager undo = database.undoManager();
-    his.updateOne(A, Update.set("seen", true));
-    hers.deleteOne(A);
+    bobCollection.updateOne(DOCUMENT_A, Update.set("seen", true));
+    aliceCollection.deleteOne(DOCUMENT_A);
     undo.undo();
-    pair.meet();
-    assertThat(his.findById("a")).contains(whole.with("seen", true));
-    assertThat(his.spans("a", "t")).isEqualTo(marks);
+    pair.sync();
+    assertThat(bobCollection.findById("a")).contains(original.with("seen", true));
+    assertThat(bobCollection.spans("a", "t")).isEqualTo(marks);
 
-    hers.updateOne(A, json("{'$push':{'o.l':2,'l':3}}"));
-    hers.updateOne(A, Update.editText("t", 4, 0, "s"));
-    Document next = hers.findById("a").orElseThrow();
+    aliceCollection.updateOne(DOCUMENT_A, json("{'$push':{'o.l':2,'l':3}}"));
+    aliceCollection.updateOne(DOCUMENT_A, Update.editText("t", 4, 0, "s"));
+    Document next = aliceCollection.findById("a").orElseThrow();
     assertThat(next.text("t")).contains("beers");
-    pair.meet();
-    his.updateOne(A, Update.set("again", true));
-    hers.deleteOne(A);
+    pair.sync();
+    bobCollection.updateOne(DOCUMENT_A, Update.set("again", true));
+    aliceCollection.deleteOne(DOCUMENT_A);
     undo.undo();
-    pair.meet();
-    assertThat(his.findById("a")).contains(next.with("again", true));
+    pair.sync();
+    assertThat(bobCollection.findById("a")).contains(next.with("again", true));
   }
 
   @Test
-  void undoneDelete_besideTyping_isAConflictOfWholeTexts() {
-    typedEverywhere();
+  void undoneDelete_concurrentTextEdit_keepsBothTextsAsConflict() {
+    insertDocumentWithAllContainers();
     UndoManager undo = database.undoManager();
-    his.updateOne(A, Update.text("t", "beer!"));
-    hers.deleteOne(A);
+    bobCollection.updateOne(DOCUMENT_A, Update.text("t", "beer!"));
+    aliceCollection.deleteOne(DOCUMENT_A);
     undo.undo();
-    pair.meet();
-    assertThat(his.conflicts("a", "t"))
+    pair.sync();
+    assertThat(bobCollection.conflicts("a", "t"))
         .containsExactlyInAnyOrder(Value.of("beer"), Value.of("beer!"));
   }
 
   @Test
-  void whatBothRemoveAndBothUndo_isThereOnce() {
+  void undo_sameRemovalUndoneOnBothNodes_restoresValueOnce() {
     List<Consumer<Collection>> removals =
         List.of(
-            all -> all.deleteOne(A),
-            all -> all.updateOne(A, json("{'$unset':{'t':1,'o':1,'l':1,'set':1,'n':1,'tree':1}}")),
-            all -> all.updateOne(A, json("{'$unset':{'tree.p':1},'$set':{'t':0,'o':0}}")));
+            all -> all.deleteOne(DOCUMENT_A),
+            all ->
+                all.updateOne(
+                    DOCUMENT_A, json("{'$unset':{'t':1,'o':1,'l':1,'set':1,'n':1,'tree':1}}")),
+            all -> all.updateOne(DOCUMENT_A, json("{'$unset':{'tree.p':1},'$set':{'t':0,'o':0}}")));
     UndoManager undo = database.undoManager();
-    UndoManager hisUndo = pair.bob().pleach().databases().get(0).undoManager();
+    UndoManager bobUndo = pair.bob().pleach().databases().get(0).undoManager();
     for (Consumer<Collection> removal : removals) {
-      for (boolean isApart : List.of(true, false)) {
-        hers.deleteOne(A);
-        Document whole = typedEverywhere();
-        removal.accept(hers);
-        removal.accept(his);
-        hisUndo.undo();
-        if (!isApart) {
-          pair.meet();
+      for (boolean isConcurrent : List.of(true, false)) {
+        aliceCollection.deleteOne(DOCUMENT_A);
+        Document original = insertDocumentWithAllContainers();
+        removal.accept(aliceCollection);
+        removal.accept(bobCollection);
+        bobUndo.undo();
+        if (!isConcurrent) {
+          pair.sync();
         }
         undo.setDepth(1).undo();
-        pair.meet();
-        assertThat(his.findById("a")).contains(whole);
+        pair.sync();
+        assertThat(bobCollection.findById("a")).contains(original);
       }
     }
   }
 
   @Test
-  void whatIsErasedOrForgotten_neverComesBack() {
-    hers.insertOne(json("{'_id':'b','secret':1}"));
+  void undo_erasedOrPurgedData_isNeverRestored() {
+    aliceCollection.insertOne(json("{'_id':'b','secret':1}"));
     Collection other = database.createCollection("other");
     other.insertOne(json("{'_id':'c','secret':1}"));
-    UndoManager undo = beginWith("'secret':1,'n':1");
-    hers.updateOne(A, Update.unset("secret"));
-    hers.deleteOne(Filter.eq("_id", "b"));
+    UndoManager undo = insertAndCreateUndoManager("'secret':1,'n':1");
+    aliceCollection.updateOne(DOCUMENT_A, Update.unset("secret"));
+    aliceCollection.deleteOne(Filter.eq("_id", "b"));
     other.deleteMany(Filter.all());
-    hers.forgetHistory(A);
-    hers.eraseById("b");
+    aliceCollection.forgetHistory(DOCUMENT_A);
+    aliceCollection.eraseById("b");
     database.eraseCollection("other");
-    Collection again = database.createCollection("other");
+    Collection recreated = database.createCollection("other");
 
     assertThat(undo.canUndo()).isFalse();
     assertThat(undo.undo()).isFalse();
-    assertThat(hers.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
-    assertThat(again.countDocuments()).isZero();
+    assertThat(aliceCollection.find().toList()).containsExactly(json("{'_id':'a','n':1}"));
+    assertThat(recreated.countDocuments()).isZero();
   }
 
   @Test
-  void steps_areBounded_andEndWithANewOneOrTheManager() {
-    UndoManager undo = beginWith("'n':0").setDepth(2);
+  void steps_areLimitedByDepth_andDiscardedByNewWriteOrClose() {
+    UndoManager undo = insertAndCreateUndoManager("'n':0").setDepth(2);
     for (int i = 0; i < 3; i++) {
-      hers.updateOne(A, Update.inc("n", 1));
+      aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 1));
     }
     assertThat(List.of(undo.undo(), undo.undo(), undo.undo())).containsExactly(true, true, false);
-    hers.updateOne(A, Update.inc("n", 10));
+    aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 10));
     assertThat(undo.redo()).isFalse();
     undo.close();
-    hers.updateOne(A, Update.inc("n", 100));
+    aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 100));
     assertThat(undo.undo()).isFalse();
-    assertBothShow("'n':111");
+    syncAndAssertFields("'n':111");
     assertThatThrownBy(() -> undo.setDepth(0)).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
-  void stepThatASchemaRefuses_staysUntilItIsSkipped() {
-    UndoManager undo = beginWith("'n':0");
-    hers.updateOne(A, Update.inc("n", 1));
-    hers.updateOne(A, Update.set("title", "x"));
-    hers.setSchema(json("{'required':['title']}"));
+  void undo_stepViolatesSchema_remainsUntilSkipped() {
+    UndoManager undo = insertAndCreateUndoManager("'n':0");
+    aliceCollection.updateOne(DOCUMENT_A, Update.inc("n", 1));
+    aliceCollection.updateOne(DOCUMENT_A, Update.set("title", "x"));
+    aliceCollection.setSchema(json("{'required':['title']}"));
     assertThatThrownBy(undo::undo).isInstanceOf(InvalidDocumentException.class);
     assertThatThrownBy(undo::undo).hasMessageContaining("title").hasMessageContaining("skipUndo()");
-    assertBothShow("'n':1,'title':'x'");
+    syncAndAssertFields("'n':1,'title':'x'");
     assertThat(undo.skipUndo()).isTrue();
     assertThat(undo.undo()).isTrue();
     assertThat(List.of(undo.skipUndo(), undo.skipRedo(), undo.redo()))
         .containsExactly(false, true, false);
-    assertBothShow("'n':0,'title':'x'");
+    syncAndAssertFields("'n':0,'title':'x'");
   }
 
   @Test
-  void textOfSeveralBlocks_comesBackAndGoesAgain() {
-    UndoManager undo = beginWith("'t':'<>'");
+  void undo_textSpanningSeveralBlocks_isRestoredAndRemoved() {
+    UndoManager undo = insertAndCreateUndoManager("'t':'<>'");
     String book = "word 😀 ".repeat(15_000);
-    hers.updateOne(A, Update.editText("t", 1, 0, book));
-    hers.updateOne(A, Update.editText("t", 1, book.length(), ""));
+    aliceCollection.updateOne(DOCUMENT_A, Update.editText("t", 1, 0, book));
+    aliceCollection.updateOne(DOCUMENT_A, Update.editText("t", 1, book.length(), ""));
     undo.undo();
-    assertThat(hers.findById("a").orElseThrow().text("t")).contains("<" + book + ">");
+    assertThat(aliceCollection.findById("a").orElseThrow().text("t")).contains("<" + book + ">");
     undo.undo();
-    assertThat(hers.findById("a")).contains(json("{'_id':'a','t':'<>'}"));
+    assertThat(aliceCollection.findById("a")).contains(json("{'_id':'a','t':'<>'}"));
   }
 }

@@ -21,10 +21,10 @@ import org.junit.jupiter.api.io.TempDir;
 class WholeFileTest {
   @TempDir private Path folder;
 
-  private static int write(Path file, boolean isReplacing) throws IOException {
+  private static int write(Path file, boolean replaceExisting) throws IOException {
     return WholeFile.write(
         file,
-        isReplacing,
+        replaceExisting,
         out -> {
           out.write(new byte[] {1, 2});
           return 2;
@@ -32,7 +32,7 @@ class WholeFileTest {
   }
 
   @Test
-  void failure_leavesEverythingAsItWas() throws IOException {
+  void write_fails_leavesExistingFileUnchanged() throws IOException {
     Path file = Files.writeString(folder.resolve("a"), "mine");
     assertThatThrownBy(() -> write(file, false)).isInstanceOf(FileAlreadyExistsException.class);
     assertThatThrownBy(
@@ -53,16 +53,17 @@ class WholeFileTest {
 
   @Test
   @DisabledOnOs(OS.WINDOWS)
-  void pipe_takesTheContent_andStaysOne() throws IOException, InterruptedException {
+  void write_namedPipe_writesContentWithoutReplacingPipe()
+      throws IOException, InterruptedException {
     Path pipe = folder.resolve("pipe");
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
-    CompletableFuture<byte[]> read = CompletableFuture.supplyAsync(() -> bytes(pipe));
+    CompletableFuture<byte[]> read = CompletableFuture.supplyAsync(() -> readAllBytes(pipe));
     write(pipe, false);
     assertThat(read.join()).containsExactly(1, 2);
     assertThat(Files.isRegularFile(pipe)).isFalse();
   }
 
-  private static byte[] bytes(Path file) {
+  private static byte[] readAllBytes(Path file) {
     try {
       return Files.newInputStream(file).readAllBytes();
     } catch (IOException e) {

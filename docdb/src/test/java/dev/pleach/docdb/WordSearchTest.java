@@ -55,58 +55,61 @@ class WordSearchTest {
         .isEqualTo(isFound);
   }
 
-  private static List<String> drawn(Random random, int most) {
+  private static List<String> randomWords(Random random, int max) {
     return Stream.generate(() -> WORDS.get(random.nextInt(WORDS.size())))
-        .limit(1 + random.nextInt(most))
+        .limit(1 + random.nextInt(max))
         .toList();
   }
 
-  private static Document note(Random random, int id) {
+  private static Document randomNote(Random random, int id) {
     return Document.of(
-        "_id", id, "title", String.join(" ", drawn(random, 6)), "n", id % 5, "other", "wall");
+        "_id", id, "title", String.join(" ", randomWords(random, 6)), "n", id % 5, "other", "wall");
   }
 
   @Test
-  void find_drawnNotesAndSearches_isWhatLookingAtEachFinds() {
+  void find_randomNotesAndSearches_equalsFullScan() {
     Random random = new Random(1);
-    try (Node node = Node.alone()) {
+    try (Node node = Node.isolated()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");
-      notes.insertMany(IntStream.range(0, 100).mapToObj(i -> note(random, i)).toList());
+      notes.insertMany(IntStream.range(0, 100).mapToObj(i -> randomNote(random, i)).toList());
       notes.createIndex(Index.text("title"));
       notes.createIndex(Index.ascending("n"));
       IntStream.range(80, 120)
           .forEach(
-              i -> notes.replaceOne(Filter.eq("_id", i), note(random, i), UpdateOptions.upsert()));
+              i ->
+                  notes.replaceOne(
+                      Filter.eq("_id", i), randomNote(random, i), UpdateOptions.upsert()));
       notes.deleteMany(Filter.lt("_id", 10));
       List<Document> all = notes.find().toList();
       for (int i = 0; i < 400; i++) {
-        String phrase = String.join(" ", drawn(random, 3));
-        String word = drawn(random, 1).get(0);
+        String phrase = String.join(" ", randomWords(random, 3));
+        String word = randomWords(random, 1).get(0);
         boolean isPrefix = random.nextBoolean();
-        boolean isWanted = random.nextBoolean();
-        int most = random.nextInt(6);
-        String search = '"' + phrase + (isPrefix ? "*\" " : "\" ") + (isWanted ? "" : "-") + word;
-        Find find = notes.find(Filter.and(Filter.text(search), Filter.lte("n", most)));
+        boolean isWordRequired = random.nextBoolean();
+        int max = random.nextInt(6);
+        String search =
+            '"' + phrase + (isPrefix ? "*\" " : "\" ") + (isWordRequired ? "" : "-") + word;
+        Find find = notes.find(Filter.and(Filter.text(search), Filter.lte("n", max)));
         assertThat(find.explain().index()).contains(Index.text("title"));
         assertThat(find.toList())
             .as(search)
             .isEqualTo(
                 all.stream()
-                    .filter(one -> one.int64("n").orElseThrow() <= most)
-                    .filter(one -> title(one).contains(" " + phrase + (isPrefix ? "" : " ")))
-                    .filter(one -> title(one).contains(" " + word + " ") == isWanted)
+                    .filter(one -> one.int64("n").orElseThrow() <= max)
+                    .filter(one -> paddedTitle(one).contains(" " + phrase + (isPrefix ? "" : " ")))
+                    .filter(one -> paddedTitle(one).contains(" " + word + " ") == isWordRequired)
                     .toList());
       }
     }
   }
 
-  private static String title(Document note) {
+  private static String paddedTitle(Document note) {
     return " " + note.text("title").orElseThrow() + " ";
   }
 
   @Test
-  void index_afterARestart_isThereAndSaysWhereAllFiltersLook() {
-    try (Node node = Node.alone()) {
+  void textIndex_survivesRestart_andDefinesSearchedFieldsForAllFilters() {
+    try (Node node = Node.isolated()) {
       Database database = node.pleach().createDatabase();
       Collection defects = database.createCollection("defects");
       defects.insertOne(Document.of("_id", 1, "title", "Damp wall"));
@@ -116,44 +119,45 @@ class WordSearchTest {
       defects.createIndex(Index.text("title", "notes"));
       List<Document> found = defects.find(Filter.text("damp wal*")).limit(20).toList();
       assertThat(found).hasSize(1);
-      String plain = Records.indexes(defects.local().scope().id());
+      String indexesKey = Records.indexes(defects.local().scope().id());
       byte[] record =
-          node.pleach().replica().state(plain).toCompletableFuture().join().orElseThrow();
-      assertThat(Records.indexes(plain, record)).containsExactly(Index.ascending("title"));
+          node.pleach().replica().state(indexesKey).toCompletableFuture().join().orElseThrow();
+      assertThat(Records.indexes(indexesKey, record)).containsExactly(Index.ascending("title"));
 
-      Collection again = node.restart().database(database.id()).collection("defects");
-      assertThat(again.indexes().stream().map(IndexStatus::index))
+      Collection reopened = node.restart().database(database.id()).collection("defects");
+      assertThat(reopened.indexes().stream().map(IndexStatus::index))
           .containsExactlyInAnyOrder(Index.ascending("title"), Index.text("title", "notes"));
-      assertThatThrownBy(() -> again.createIndex(Index.text("room")))
+      assertThatThrownBy(() -> reopened.createIndex(Index.text("room")))
           .hasMessageContaining("one text index");
-      assertThat(again.dropIndex(Index.text("room"))).isFalse();
-      Filter dry =
+      assertThat(reopened.dropIndex(Index.text("room"))).isFalse();
+      Filter withoutDamp =
           Filter.parse(Document.parse("{\"$nor\": [{\"$text\": {\"$search\": \"damp\"}}]}"));
-      assertThat(again.deleteMany(dry).deletedCount()).isEqualTo(1);
-      assertThat(again.deletedIds(dry)).containsExactly(Value.of(2L));
-      assertThat(again.dropIndex(Index.text("title", "notes"))).isTrue();
+      assertThat(reopened.deleteMany(withoutDamp).deletedCount()).isEqualTo(1);
+      assertThat(reopened.deletedIds(withoutDamp)).containsExactly(Value.of(2L));
+      assertThat(reopened.dropIndex(Index.text("title", "notes"))).isTrue();
       assertThat(node.restart().database(database.id()).collection("defects").indexes()).hasSize(1);
     }
   }
 
   @Test
-  void find_commonWordsAndADocumentOfTooMany_findsAll() {
-    try (Node node = Node.alone()) {
+  void find_broadPrefixesAndDocumentOverWordLimit_findsAllMatches() {
+    try (Node node = Node.isolated()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");
       notes.createIndex(Index.text("title"));
-      notes.insertOne(Document.of("title", words("w", WordIndex.WORDS_MAX + 1)));
-      notes.insertOne(Document.of("title", words("w", 3_000) + " " + words("v", 3_000)));
+      notes.insertOne(Document.of("title", numberedWords("w", WordIndex.WORDS_MAX + 1)));
+      notes.insertOne(
+          Document.of("title", numberedWords("w", 3_000) + " " + numberedWords("v", 3_000)));
       assertThat(notes.countDocuments(Filter.text("w7"))).isEqualTo(2);
       assertThat(notes.countDocuments(Filter.text("w* v*"))).isEqualTo(1);
     }
   }
 
-  private static String words(String letter, int count) {
-    return IntStream.range(0, count).mapToObj(i -> letter + i).collect(Collectors.joining(" "));
+  private static String numberedWords(String prefix, int count) {
+    return IntStream.range(0, count).mapToObj(i -> prefix + i).collect(Collectors.joining(" "));
   }
 
   @Test
-  void text_tooLongOrWithOptions_isRefused() {
+  void text_tooLongOrWithOptions_throws() {
     assertThatThrownBy(() -> Filter.text("a".repeat(WordSearch.CHARS_MAX + 1)))
         .hasMessageContaining("at most 1024");
     assertThatThrownBy(

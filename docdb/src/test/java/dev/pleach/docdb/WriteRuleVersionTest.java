@@ -38,14 +38,14 @@ class WriteRuleVersionTest {
     try (Node owner = new Node(network)) {
       Database database = owner.pleach().createClosedDatabase("Owner");
       id = database.id();
-      Collection theirs = database.createCollection("goods");
-      theirs.insertOne(Document.of("_id", "rose"));
-      theirs.updateOne(Filter.eq("_id", "rose"), Update.set("price", 3));
+      Collection ownerGoods = database.createCollection("goods");
+      ownerGoods.insertOne(Document.of("_id", "rose"));
+      ownerGoods.updateOne(Filter.eq("_id", "rose"), Update.set("price", 3));
       Collection goods =
           node.pleach()
               .join(database.members().invite(InviteTerms.of(Role.READ)))
               .awaitCollection("goods", Duration.ofMinutes(1));
-      Eventually.shows(goods, Document.of("_id", "rose", "price", 3));
+      Eventually.contains(goods, Document.of("_id", "rose", "price", 3));
       goods.createIndex(BY_PRICE);
     }
   }

@@ -4,9 +4,9 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.Copy;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Worlds;
+import dev.pleach.docdb.DocumentArbitraries;
+import dev.pleach.docdb.SimulatedReplica;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import java.util.List;
 import java.util.Random;
@@ -24,18 +24,18 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 class DifferenceTest {
   private final Random random = new Random(1);
-  private final Copy alice = new Copy(1);
-  private final Copy bob = new Copy(2);
+  private final SimulatedReplica alice = new SimulatedReplica(1);
+  private final SimulatedReplica bob = new SimulatedReplica(2);
 
-  private static void change(Copy who, Document seen, Document changed) {
+  private static void change(SimulatedReplica who, Document seen, Document changed) {
     Difference difference = new Difference(seen, changed, Set.of("set"), List.of());
     who.write(json("{}"), (editor, now, stored) -> difference.write(editor, now, stored, stored));
   }
 
   private void meet() {
-    alice.takeAll(bob.blocks(), random);
-    bob.takeAll(alice.blocks(), random);
-    assertThat(alice.shown()).isEqualTo(bob.shown());
+    alice.receiveAll(bob.blocks(), random);
+    bob.receiveAll(alice.blocks(), random);
+    assertThat(alice.document()).isEqualTo(bob.document());
   }
 
   private static final String CASES =
@@ -62,7 +62,7 @@ class DifferenceTest {
     change(alice, seen, json("{'_id':1,'f':" + one + "}"));
     change(bob, seen, json("{'_id':1,'f':" + other + "}"));
     meet();
-    assertThat(sorted(alice.shown())).isEqualTo(sorted(expected));
+    assertThat(sorted(alice.document())).isEqualTo(sorted(expected));
   }
 
   /**
@@ -91,7 +91,7 @@ class DifferenceTest {
       String seen, String now, String changed, String after) {
     alice.write(json("{'f':" + now + "}"), (editor, state, unused) -> {});
     change(alice, json("{'f':" + seen + "}"), json("{'f':" + changed + "}"));
-    assertThat(alice.shown()).isEqualTo(json("{'_id':1,'f':" + after + "}"));
+    assertThat(alice.document()).isEqualTo(json("{'_id':1,'f':" + after + "}"));
   }
 
   @ParameterizedTest
@@ -110,21 +110,21 @@ class DifferenceTest {
     change(alice, seen, json("{'set':" + one + "}"));
     change(bob, seen, json("{'set':" + other + "}"));
     meet();
-    assertThat(alice.shown().list("set").orElseThrow())
+    assertThat(alice.document().list("set").orElseThrow())
         .containsExactlyInAnyOrderElementsOf(json("{'f':" + after + "}").list("f").orElseThrow());
   }
 
   @Provide
   Arbitrary<Document> documents() {
-    return Worlds.documents();
+    return DocumentArbitraries.documents();
   }
 
   @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
   void changeOfWhatIsThere_makesItWhatItIsToBe(
       @ForAll("documents") Document before, @ForAll("documents") Document after) {
-    Copy copy = new Copy(1);
+    SimulatedReplica copy = new SimulatedReplica(1);
     copy.write(before, (editor, now, seen) -> {});
     change(copy, before, after);
-    assertThat(copy.shown()).isEqualTo(after.with("_id", Value.of(1L)));
+    assertThat(copy.document()).isEqualTo(after.with("_id", Value.of(1L)));
   }
 }

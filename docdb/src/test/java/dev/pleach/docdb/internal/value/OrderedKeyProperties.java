@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.Worlds;
+import dev.pleach.docdb.DocumentArbitraries;
 import java.math.BigInteger;
 import java.util.Arrays;
 import net.jqwik.api.Arbitraries;
@@ -48,7 +48,14 @@ class OrderedKeyProperties {
         Arbitraries.of("", "\0", "a", "\uFFFD").map(end -> Value.of("x".repeat(199) + end + end));
     Arbitrary<Value> bytes = Arbitraries.bytes().array(byte[].class).ofMaxSize(3).map(Value::of);
     return Arbitraries.oneOf(
-        whole, nearPowers, floats, nearFloats, texts, longTexts, bytes, Worlds.values(2));
+        whole,
+        nearPowers,
+        floats,
+        nearFloats,
+        texts,
+        longTexts,
+        bytes,
+        DocumentArbitraries.values(2));
   }
 
   private static int sign(byte[] left, byte[] right) {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.Worlds;
+import dev.pleach.docdb.DocumentArbitraries;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import net.jqwik.api.Arbitraries;
@@ -38,7 +38,7 @@ class TypedValueProperties {
 
   @Provide
   Arbitrary<Value> values() {
-    return Worlds.values(2);
+    return DocumentArbitraries.values(2);
   }
 
   @Property

@@ -46,19 +46,19 @@ import org.junit.jupiter.api.io.TempDir;
  * is stored next to other markers, so compression cannot hide the marker.
  */
 @Tag("integration")
-class ErasedWordsTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+class ErasureOnDiskTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path folder;
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final List<Device> devices = new ArrayList<>();
-  private final Planted planted = new Planted();
+  private final PlaintextMarkers markers = new PlaintextMarkers();
 
   private final class Device {
-    private final Path home = folder.resolve("device" + devices.size());
+    private final Path directory = folder.resolve("device" + devices.size());
     private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
-    private Store store = RocksStores.open(RocksStoreOptions.of(home));
+    private Store store = RocksStores.open(RocksStoreOptions.of(directory));
     private Pleach pleach = open();
 
     Device() {
@@ -79,7 +79,7 @@ class ErasedWordsTest {
     }
 
     void start() {
-      store = RocksStores.open(RocksStoreOptions.of(home));
+      store = RocksStores.open(RocksStoreOptions.of(directory));
       pleach = open();
     }
 
@@ -108,83 +108,83 @@ class ErasedWordsTest {
   @AfterEach
   void close() {
     devices.forEach(Device::stop);
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
-  private Set<String> inFiles(Path place) throws IOException {
+  private Set<String> markersInFiles(Path directory) throws IOException {
     Set<String> found = new TreeSet<>();
-    try (Stream<Path> files = Files.walk(place)) {
+    try (Stream<Path> files = Files.walk(directory)) {
       for (Path file : files.filter(Files::isRegularFile).toList()) {
-        found.addAll(planted.in(Files.readAllBytes(file)));
+        found.addAll(markers.findIn(Files.readAllBytes(file)));
       }
     }
     return found;
   }
 
-  private Collection plant(Device device, Database database) throws IOException {
+  private Collection insertMarkers(Device device, Database database) throws IOException {
     Collection people = database.createCollection("people");
     people.createIndex(Index.ascending("name"));
     Attachment photo =
         device.pleach.attachments().put(new ByteArrayInputStream(new byte[100_000]), "image/png");
     people.insertOne(
-        Document.of("_id", planted.word("_id"))
-            .with("name", planted.word("name"))
+        Document.of("_id", markers.word("_id"))
+            .with("name", markers.word("name"))
             .with("photo", photo));
-    people.insertOne(Document.of("_id", "stays").with("name", planted.word("former value")));
+    people.insertOne(Document.of("_id", "stays").with("name", markers.word("former value")));
     people.updateOne(Filter.eq("_id", "stays"), Update.set("name", "Lund"));
     database
-        .createCollection(planted.word("collection"))
-        .insertOne(Document.of("text", planted.word("text")));
+        .createCollection(markers.word("collection"))
+        .insertOne(Document.of("text", markers.word("text")));
     return people;
   }
 
   @Test
-  void erasedWords_areInNoFile_andNoArchiveBringsThemBack() throws IOException {
+  void erasedData_isInNoFileAndIsNotRestoredByAnOldArchive() throws IOException {
     Device alice = new Device();
     Device bob = new Device();
-    Device away = new Device();
+    Device offline = new Device();
     Database database = alice.pleach.createDatabase();
-    Collection people = plant(alice, database);
+    Collection people = insertMarkers(alice, database);
     RemoteStorage shared = RemoteStorageProvider.openAny("folder:" + folder.resolve("shared"));
     StorageSync sync = alice.pleach.replica().viaPublic(shared);
     sync.sync().toCompletableFuture().join();
-    for (Device other : List.of(bob, away)) {
-      other.pleach.join(database.invite()).awaitCollection("people", PATIENCE);
+    for (Device other : List.of(bob, offline)) {
+      other.pleach.join(database.invite()).awaitCollection("people", TIMEOUT);
       other.catchUp(alice);
     }
-    byte[] before = away.export(database.id());
-    away.stop();
-    assertThat(planted.in(before)).containsAll(planted.all());
-    assertThat(inFiles(away.home)).isNotEmpty();
-    assertThat(inFiles(folder.resolve("shared"))).isNotEmpty();
+    byte[] oldArchive = offline.export(database.id());
+    offline.stop();
+    assertThat(markers.findIn(oldArchive)).containsAll(markers.labels());
+    assertThat(markersInFiles(offline.directory)).isNotEmpty();
+    assertThat(markersInFiles(folder.resolve("shared"))).isNotEmpty();
 
-    people.eraseById(planted.word("_id"));
+    people.eraseById(markers.word("_id"));
     people.forgetHistory(Filter.all());
-    database.eraseCollection(planted.word("collection"));
+    database.eraseCollection(markers.word("collection"));
     sync.sync().toCompletableFuture().join();
-    away.start(); // does not open its collection
+    offline.start(); // does not open its collection
     bob.catchUp(alice);
-    away.catchUp(alice);
+    offline.catchUp(alice);
     bob.pleach.close();
     PeerId self = new PeerId(bob.keys.peerKey().publicKey());
     var unused =
-        StoreImport.run(bob.store, new ByteArrayInputStream(before), self, (at, of) -> {})
+        StoreImport.run(bob.store, new ByteArrayInputStream(oldArchive), self, (at, of) -> {})
             .orThrow();
     bob.pleach = bob.open();
 
     for (Device device : devices) {
       assertThat(device.pleach.database(database.id()).collection("people").find().toList())
           .containsExactly(Document.of("_id", "stays").with("name", "Lund"));
-      assertThat(planted.in(device.export(database.id()))).isEmpty();
+      assertThat(markers.findIn(device.export(database.id()))).isEmpty();
       device.pleach.compact();
       device.stop();
     }
     shared.close();
-    assertThat(inFiles(folder)).isEmpty();
+    assertThat(markersInFiles(folder)).isEmpty();
   }
 
   @Test
-  void closedDatabase_isErasedByAdminsAlone_andItsRelayObeys() {
+  void privateDatabase_onlyAdminsCanErase_andTheRelayAppliesErasures() {
     Device alice = new Device();
     Device writer = new Device();
     Device relay = new Device();
@@ -195,22 +195,24 @@ class ErasedWordsTest {
     List<DocumentId> documents =
         List.of(people.documentId("meier"), database.collection("whole").documentId("any"));
     relay.pleach.join(database.members().invite(InviteTerms.of(Role.RELAY)));
-    Database his = writer.pleach.join(database.members().invite(InviteTerms.of(Role.WRITE)));
-    Collection written = his.awaitCollection("people", PATIENCE);
-    Eventually.shows(written, Document.of("_id", "meier"));
-    await().until(() -> held(relay, documents) == 2);
+    Database writerDatabase =
+        writer.pleach.join(database.members().invite(InviteTerms.of(Role.WRITE)));
+    Collection writerPeople = writerDatabase.awaitCollection("people", TIMEOUT);
+    Eventually.contains(writerPeople, Document.of("_id", "meier"));
+    await().until(() -> countStored(relay, documents) == 2);
 
-    assertThatThrownBy(() -> written.eraseById("meier")).isInstanceOf(NotAllowedException.class);
-    assertThatThrownBy(() -> written.forgetHistory(Filter.all()))
+    assertThatThrownBy(() -> writerPeople.eraseById("meier"))
         .isInstanceOf(NotAllowedException.class);
-    assertThat(written.history("meier")).hasSize(1);
+    assertThatThrownBy(() -> writerPeople.forgetHistory(Filter.all()))
+        .isInstanceOf(NotAllowedException.class);
+    assertThat(writerPeople.history("meier")).hasSize(1);
     people.eraseById("meier");
     database.eraseCollection("whole");
 
-    await().until(() -> held(relay, documents) + held(writer, documents) == 0);
+    await().until(() -> countStored(relay, documents) + countStored(writer, documents) == 0);
   }
 
-  private static long held(Device device, List<DocumentId> documents) {
+  private static long countStored(Device device, List<DocumentId> documents) {
     return documents.stream()
         .filter(one -> !device.pleach.replica().heads(one).toCompletableFuture().join().isEmpty())
         .count();

@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
  * Schedules the tasks of an engine on one thread, and runs tasks with a delay of two minutes or
  * more only when the test requests it.
  */
-final class Hurried implements Scheduler, AutoCloseable {
-  private static final Duration LONG = Duration.ofMinutes(2);
+final class FastForwardScheduler implements Scheduler, AutoCloseable {
+  private static final Duration LONG_DELAY = Duration.ofMinutes(2);
 
-  private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor();
-  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+  private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
+  private final Queue<Runnable> delayedTasks = new ConcurrentLinkedQueue<>();
 
   @Override
   public void run(Runnable task) {
@@ -27,23 +27,23 @@ final class Hurried implements Scheduler, AutoCloseable {
 
   @Override
   public Cancellation runAfter(Duration delay, Runnable task) {
-    if (delay.compareTo(LONG) >= 0 || thread.isShutdown()) {
-      waiting.add(task);
-      return () -> waiting.remove(task);
+    if (delay.compareTo(LONG_DELAY) >= 0 || executor.isShutdown()) {
+      delayedTasks.add(task);
+      return () -> delayedTasks.remove(task);
     }
-    var timer = thread.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    var timer = executor.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     return () -> timer.cancel(false);
   }
 
   /** Runs all tasks that were scheduled with a long delay, and waits until they have finished. */
-  void passMinutes() {
-    List<Runnable> due = List.copyOf(waiting);
-    waiting.removeAll(due);
-    CompletableFuture.runAsync(() -> due.forEach(Runnable::run), thread).join();
+  void runDelayedTasks() {
+    List<Runnable> due = List.copyOf(delayedTasks);
+    delayedTasks.removeAll(due);
+    CompletableFuture.runAsync(() -> due.forEach(Runnable::run), executor).join();
   }
 
   @Override
   public void close() {
-    thread.shutdownNow();
+    executor.shutdownNow();
   }
 }

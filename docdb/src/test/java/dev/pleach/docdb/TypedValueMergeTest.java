@@ -15,31 +15,31 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests that a typed value, such as a date or a decimal, stays atomic under all updates, including
  * concurrent updates.
  */
-class TypedValuesApartTest {
+class TypedValueMergeTest {
   private static final String JANUARY = "{'$date':'2026-01-01T00:00:00Z'}";
   private static final String MARCH = "{'$date':'2026-03-01T00:00:00Z'}";
   private static final String MAY = "{'$date':'2026-05-01T00:00:00Z'}";
 
   private final Random random = new Random(1);
-  private final Copy alice = new Copy(1);
-  private final Copy bob = new Copy(2);
+  private final SimulatedReplica alice = new SimulatedReplica(1);
+  private final SimulatedReplica bob = new SimulatedReplica(2);
 
-  private static void update(Copy who, String update) {
-    who.write(json("{}"), Update.parse(json(update))::apply);
+  private static void update(SimulatedReplica replica, String update) {
+    replica.write(json("{}"), Update.parse(json(update))::apply);
   }
 
-  private void meet() {
-    alice.takeAll(bob.blocks(), random);
-    bob.takeAll(alice.blocks(), random);
-    assertThat(alice.shown()).isEqualTo(bob.shown());
-    assertThat(alice.replayed().canonicalBytes()).isEqualTo(bob.now().canonicalBytes());
+  private void exchangeBlocks() {
+    alice.receiveAll(bob.blocks(), random);
+    bob.receiveAll(alice.blocks(), random);
+    assertThat(alice.document()).isEqualTo(bob.document());
+    assertThat(alice.replay().canonicalBytes()).isEqualTo(bob.snapshot().canonicalBytes());
   }
 
-  private static Value value(String json) {
+  private static Value parseValue(String json) {
     return json("{'x':" + json + "}").get("x").orElseThrow();
   }
 
-  private static String dates(String text) {
+  private static String expandDates(String text) {
     return text.replace("JAN", JANUARY).replace("MAR", MARCH).replace("MAY", MAY);
   }
 
@@ -66,13 +66,14 @@ class TypedValuesApartTest {
         "{} | {'$addNode':{'f':{'$node':{'_id':'n','x':JAN}}}} | {'$set':{'h':1}}"
             + " | [{'_id':'n','x':JAN,'children':[]}]",
       })
-  void twoApart(String before, String one, String other, String after) {
-    alice.write(json(dates(before)), (editor, now, seen) -> {});
-    meet();
-    update(alice, dates(one));
-    update(bob, dates(other));
-    meet();
-    assertThat(alice.shown().get("f")).hasValue(value(dates(after)));
+  void twoConcurrentUpdates_mergeToExpectedValue(
+      String before, String one, String other, String after) {
+    alice.write(json(expandDates(before)), (editor, now, seen) -> {});
+    exchangeBlocks();
+    update(alice, expandDates(one));
+    update(bob, expandDates(other));
+    exchangeBlocks();
+    assertThat(alice.document().get("f")).hasValue(parseValue(expandDates(after)));
   }
 
   @ParameterizedTest
@@ -88,32 +89,32 @@ class TypedValuesApartTest {
         "$min | {'$numberDecimal':'4.5'} | 4 | 4",
         "$max | {'$numberDecimal':'4.5'} | 4 | {'$numberDecimal':'4.5'}",
       })
-  void boundOfAnotherType_showsWhatTheOrderOfFiltersSays(
+  void minAndMax_operandOfAnotherType_useComparisonOrderOfFilters(
       String operator, String before, String bound, String after) {
-    alice.write(json("{'f':" + dates(before) + "}"), (editor, now, seen) -> {});
-    update(alice, "{'" + operator + "':{'f':" + dates(bound) + "}}");
-    assertThat(alice.shown().get("f")).hasValue(value(dates(after)));
+    alice.write(json("{'f':" + expandDates(before) + "}"), (editor, now, seen) -> {});
+    update(alice, "{'" + operator + "':{'f':" + expandDates(bound) + "}}");
+    assertThat(alice.document().get("f")).hasValue(parseValue(expandDates(after)));
   }
 
   @Test
-  void twoSetApart_oneShowsWhole_andTheOtherIsAConflict() {
-    try (Pair pair = new Pair()) {
-      pair.hers().insertOne(json("{'_id':1,'f':" + JANUARY + "}"));
-      pair.meet();
-      pair.hers().updateOne(json("{'_id':1}"), json("{'$set':{'f':" + MARCH + "}}"));
-      pair.his()
+  void concurrentSet_oneDateWinsIntactAndOtherIsConflict() {
+    try (NodePair pair = new NodePair()) {
+      pair.aliceCollection().insertOne(json("{'_id':1,'f':" + JANUARY + "}"));
+      pair.sync();
+      pair.aliceCollection().updateOne(json("{'_id':1}"), json("{'$set':{'f':" + MARCH + "}}"));
+      pair.bobCollection()
           .replaceOne(Filter.eq("_id", 1), json("{'f':" + MAY + "}"), UpdateOptions.defaults());
-      pair.meet();
-      assertThat(pair.hers().conflicts(1, "f"))
-          .containsExactlyInAnyOrder(value(MARCH), value(MAY))
+      pair.sync();
+      assertThat(pair.aliceCollection().conflicts(1, "f"))
+          .containsExactlyInAnyOrder(parseValue(MARCH), parseValue(MAY))
           .first()
-          .isEqualTo(pair.his().findById(1).flatMap(one -> one.get("f")).orElseThrow());
+          .isEqualTo(pair.bobCollection().findById(1).flatMap(one -> one.get("f")).orElseThrow());
     }
   }
 
   @Test
-  void reopenedNode_hasAndFindsThem_byTypedIdsToo() {
-    try (Node node = Node.alone()) {
+  void typedValuesAndIds_afterRestart_areFoundByFilters() {
+    try (Node node = Node.isolated()) {
       Database database = node.pleach().createDatabase();
       Document document =
           json(
@@ -121,21 +122,21 @@ class TypedValuesApartTest {
                   + MARCH
                   + ",'sum':{'$numberDecimal':'12.50'}}");
       database.createCollection("c").insertOne(document);
-      Collection again = node.restart().database(database.id()).collection("c");
-      assertThat(again.findOne(json("{'_id':{'$oid':'5d505646cf6d4fe581014ab2'}}")))
+      Collection reopened = node.restart().database(database.id()).collection("c");
+      assertThat(reopened.findOne(json("{'_id':{'$oid':'5d505646cf6d4fe581014ab2'}}")))
           .hasValue(document);
-      assertThat(again.findOne(json("{'at':{'$gte':" + JANUARY + ",'$lt':" + MAY + "}}")))
+      assertThat(reopened.findOne(json("{'at':{'$gte':" + JANUARY + ",'$lt':" + MAY + "}}")))
           .hasValue(document);
-      assertThat(again.findOne(json("{'at':" + MARCH + "}"))).hasValue(document);
-      assertThat(again.findOne(json("{'at':{'$gt':0}}"))).isEqualTo(Optional.empty());
-      assertThat(again.findOne(json("{'sum':12.5}"))).hasValue(document);
-      assertThat(again.findOne(json("{'sum':{'$gt':12,'$lt':{'$numberDecimal':'12.51'}}}")))
+      assertThat(reopened.findOne(json("{'at':" + MARCH + "}"))).hasValue(document);
+      assertThat(reopened.findOne(json("{'at':{'$gt':0}}"))).isEqualTo(Optional.empty());
+      assertThat(reopened.findOne(json("{'sum':12.5}"))).hasValue(document);
+      assertThat(reopened.findOne(json("{'sum':{'$gt':12,'$lt':{'$numberDecimal':'12.51'}}}")))
           .hasValue(document);
     }
   }
 
   @Test
-  void incrementOfADecimal_isRefusedWithTheRemedy() {
+  void incAndMul_decimal_throwAndNameRemedy() {
     alice.write(json("{'f':{'$numberDecimal':'1.5'}}"), (editor, now, seen) -> {});
     assertThatThrownBy(() -> update(alice, "{'$inc':{'f':1}}"))
         .isInstanceOf(InvalidQueryException.class)

@@ -26,57 +26,58 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
 
 /** Records every byte that a node writes to its store, sends or receives. Thread-safe. */
-final class Wiretap {
+final class ByteRecorder {
   /**
    * The maximum nesting depth of deflated data. Deflated data may contain deflated data, such as
    * pack rows in a response.
    */
-  private static final int DEPTH_MAX = 2;
+  private static final int MAX_DEFLATE_DEPTH = 2;
 
   private final List<byte[]> stored = Collections.synchronizedList(new ArrayList<>());
-  private final List<byte[]> heard = Collections.synchronizedList(new ArrayList<>());
+  private final List<byte[]> transmitted = Collections.synchronizedList(new ArrayList<>());
 
-  Store on(Store store) {
-    return on(
+  Store wrap(Store store) {
+    return wrap(
         Store.class,
         store,
-        call -> {
-          if (call instanceof Batch batch) {
-            keep(batch);
+        value -> {
+          if (value instanceof Batch batch) {
+            recordBatch(batch);
           }
-          return call;
+          return value;
         });
   }
 
-  Transport on(Transport transport) {
-    return on(
+  Transport wrap(Transport transport) {
+    return wrap(
         Transport.class,
         transport,
-        call -> call instanceof TransportListener listener ? on(listener) : call);
+        value -> value instanceof TransportListener listener ? wrap(listener) : value);
   }
 
-  private TransportListener on(TransportListener listener) {
+  private TransportListener wrap(TransportListener listener) {
     return connection ->
-        on(
+        wrap(
             ConnectionListener.class,
-            listener.connected(on(Connection.class, connection, this::frame)),
-            this::frame);
+            listener.connected(wrap(Connection.class, connection, this::recordFrame)),
+            this::recordFrame);
   }
 
-  private Object frame(Object call) {
-    if (call instanceof byte[] frame) {
-      heard.add(frame.clone());
+  private Object recordFrame(Object value) {
+    if (value instanceof byte[] frame) {
+      transmitted.add(frame.clone());
     }
-    return call;
+    return value;
   }
 
   /**
    * Wraps a returned broadcaster, because messages that are not stored use the broadcaster instead
    * of a connection.
    */
-  private Object carried(Object result) {
-    return result instanceof Optional<?> found && found.orElse(null) instanceof Broadcaster carrier
-        ? Optional.of(on(Broadcaster.class, carrier, this::frame))
+  private Object wrapBroadcaster(Object result) {
+    return result instanceof Optional<?> found
+            && found.orElse(null) instanceof Broadcaster broadcaster
+        ? Optional.of(wrap(Broadcaster.class, broadcaster, this::recordFrame))
         : result;
   }
 
@@ -84,23 +85,23 @@ final class Wiretap {
    * Returns a proxy that forwards all calls, after replacing each argument with the result of the
    * given function.
    */
-  private <T> T on(Class<T> port, T inner, UnaryOperator<Object> argument) {
-    InvocationHandler passing =
+  private <T> T wrap(Class<T> port, T delegate, UnaryOperator<Object> argumentMapper) {
+    InvocationHandler handler =
         (self, method, arguments) -> {
-          Object[] passed = arguments == null ? new Object[0] : arguments.clone();
-          for (int i = 0; i < passed.length; i++) {
-            passed[i] = argument.apply(passed[i]);
+          Object[] mappedArguments = arguments == null ? new Object[0] : arguments.clone();
+          for (int i = 0; i < mappedArguments.length; i++) {
+            mappedArguments[i] = argumentMapper.apply(mappedArguments[i]);
           }
           try {
-            return carried(method.invoke(inner, passed));
+            return wrapBroadcaster(method.invoke(delegate, mappedArguments));
           } catch (InvocationTargetException e) {
             throw e.getCause();
           }
         };
-    return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, passing));
+    return port.cast(Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, handler));
   }
 
-  private void keep(Batch batch) {
+  private void recordBatch(Batch batch) {
     batch.blocks().forEach(signed -> stored.add(signed.block().bytes()));
     batch
         .indexRows()
@@ -119,35 +120,37 @@ final class Wiretap {
   }
 
   /** Returns the labels of the markers that the node has stored, in plain or deflated form. */
-  Set<String> stored(Planted planted) {
-    return found(stored, planted);
+  Set<String> storedMarkers(PlaintextMarkers markers) {
+    return findMarkers(stored, markers);
   }
 
   /**
    * Returns the labels of the markers that the node has sent or received, in plain or deflated
    * form.
    */
-  Set<String> heard(Planted planted) {
-    return found(heard, planted);
+  Set<String> transmittedMarkers(PlaintextMarkers markers) {
+    return findMarkers(transmitted, markers);
   }
 
-  private static Set<String> found(List<byte[]> all, Planted planted) {
-    Map<ByteBuffer, byte[]> different = new HashMap<>();
-    List.copyOf(all).forEach(bytes -> different.put(ByteBuffer.wrap(bytes), bytes));
+  private static Set<String> findMarkers(List<byte[]> recordings, PlaintextMarkers markers) {
+    Map<ByteBuffer, byte[]> distinct = new HashMap<>();
+    List.copyOf(recordings).forEach(bytes -> distinct.put(ByteBuffer.wrap(bytes), bytes));
     Set<String> found = new TreeSet<>();
     Inflater inflater = new Inflater(true);
-    different.values().forEach(bytes -> look(bytes, planted, 0, inflater, found));
+    distinct.values().forEach(bytes -> searchRecursively(bytes, markers, 0, inflater, found));
     inflater.end();
     return found;
   }
 
-  private static void look(
-      byte[] bytes, Planted planted, int depth, Inflater inflater, Set<String> found) {
-    found.addAll(planted.in(bytes));
-    for (int from = 0; depth < DEPTH_MAX && from + Planted.BYTES_MIN / 2 < bytes.length; from++) {
-      byte[] inflated = inflated(bytes, from, inflater);
-      if (inflated.length >= Planted.BYTES_MIN) {
-        look(inflated, planted, depth + 1, inflater, found);
+  private static void searchRecursively(
+      byte[] bytes, PlaintextMarkers markers, int depth, Inflater inflater, Set<String> found) {
+    found.addAll(markers.findIn(bytes));
+    for (int from = 0;
+        depth < MAX_DEFLATE_DEPTH && from + PlaintextMarkers.MIN_PATTERN_BYTES / 2 < bytes.length;
+        from++) {
+      byte[] inflated = tryInflate(bytes, from, inflater);
+      if (inflated.length >= PlaintextMarkers.MIN_PATTERN_BYTES) {
+        searchRecursively(inflated, markers, depth + 1, inflater, found);
       }
     }
   }
@@ -156,17 +159,17 @@ final class Wiretap {
    * Inflates the data that starts at the given offset. Returns an empty array if no complete
    * deflate stream starts at the offset.
    */
-  private static byte[] inflated(byte[] bytes, int from, Inflater inflater) {
+  private static byte[] tryInflate(byte[] bytes, int from, Inflater inflater) {
     inflater.reset();
     inflater.setInput(bytes, from, bytes.length - from);
     byte[] out = new byte[64];
     int length = 0;
     try {
-      int more = inflater.inflate(out);
-      while (more > 0) {
-        length += more;
+      int inflatedBytes = inflater.inflate(out);
+      while (inflatedBytes > 0) {
+        length += inflatedBytes;
         out = length == out.length ? Arrays.copyOf(out, 2 * length) : out;
-        more = inflater.inflate(out, length, out.length - length);
+        inflatedBytes = inflater.inflate(out, length, out.length - length);
       }
     } catch (DataFormatException e) {
       return new byte[0];

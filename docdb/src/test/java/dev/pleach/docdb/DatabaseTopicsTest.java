@@ -20,15 +20,18 @@ import org.junit.jupiter.api.Test;
  * Tests that a node subscribes to one topic per database, regardless of the contents of the
  * database, up to a limit.
  */
-class TopicsOfDatabasesTest {
+class DatabaseTopicsTest {
   private final Set<Topic> topics = ConcurrentHashMap.newKeySet();
   private final KeyStore keys = InMemKeyStore.create();
-  private final Transport real = InMemNetwork.create().transport(keys.peerKey());
+  private final Transport delegate = InMemNetwork.create().transport(keys.peerKey());
   private final Pleach pleach =
-      Pleach.open(PleachOptions.builder(InMemStore.create(), keys).transport(counted()).build());
+      Pleach.open(
+          PleachOptions.builder(InMemStore.create(), keys)
+              .transport(topicRecordingTransport())
+              .build());
 
-  private Transport counted() {
-    Broadcaster messages =
+  private Transport topicRecordingTransport() {
+    Broadcaster recordingBroadcaster =
         new Broadcaster() {
           @Override
           public Subscription subscribe(Topic topic, Listener listener) {
@@ -45,8 +48,8 @@ class TopicsOfDatabasesTest {
             new Class<?>[] {Transport.class},
             (proxy, method, arguments) ->
                 method.getName().equals("broadcaster")
-                    ? Optional.of(messages)
-                    : method.invoke(real, arguments));
+                    ? Optional.of(recordingBroadcaster)
+                    : method.invoke(delegate, arguments));
   }
 
   @AfterEach
@@ -58,7 +61,7 @@ class TopicsOfDatabasesTest {
    * Returns the number of subscribed topics. First waits for a call on the engine thread, so that
    * all earlier tasks have finished.
    */
-  private int topics() {
+  private int topicCount() {
     pleach.replica().status().toCompletableFuture().join();
     return topics.size();
   }
@@ -69,9 +72,9 @@ class TopicsOfDatabasesTest {
     for (int i = 0; i < 70; i++) {
       database.createCollection("c" + i).insertOne(Document.of("_id", i));
     }
-    assertThat(topics()).isEqualTo(1);
+    assertThat(topicCount()).isEqualTo(1);
     pleach.leaveDatabase(database.id());
-    assertThat(topics()).isZero();
+    assertThat(topicCount()).isZero();
   }
 
   @Test
@@ -79,6 +82,6 @@ class TopicsOfDatabasesTest {
     for (int i = 0; i < 70; i++) {
       pleach.createDatabase();
     }
-    assertThat(topics()).isEqualTo(64);
+    assertThat(topicCount()).isEqualTo(64);
   }
 }

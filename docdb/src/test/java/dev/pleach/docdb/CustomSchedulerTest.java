@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
  * Tests blocking calls on a caller-supplied scheduler that has no thread. Timeouts elapse
  * immediately on this scheduler.
  */
-class GivenSchedulerTest {
+class CustomSchedulerTest {
   private final Queue<Runnable> tasks = new ArrayDeque<>();
   private boolean runsTasks;
   private int timeouts;

@@ -12,13 +12,14 @@ import java.util.function.BiPredicate;
  * Forwards all calls to another store, and counts the index scans and the accesses to the block
  * store. Thread-safe.
  */
-record CountedStore(Store inner, AtomicInteger scans, AtomicInteger blockReads, Runnable beforeScan)
+record CountingStore(
+    Store inner, AtomicInteger scans, AtomicInteger blockReads, Runnable beforeScan)
     implements ForwardingStore {
-  CountedStore(Store inner) {
+  CountingStore(Store inner) {
     this(inner, () -> {});
   }
 
-  CountedStore(Store inner, Runnable beforeScan) {
+  CountingStore(Store inner, Runnable beforeScan) {
     this(inner, new AtomicInteger(), new AtomicInteger(), beforeScan);
   }
 

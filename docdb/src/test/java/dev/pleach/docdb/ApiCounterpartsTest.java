@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
  * specific to Pleach. A new operator, or a new method of a collection, a database or a query,
  * therefore needs a line in {@code calls.txt}.
  */
-class CounterpartsTest {
-  private static final Set<Class<?>> COMPARED =
+class ApiCounterpartsTest {
+  private static final Set<Class<?>> COMPARED_TYPES =
       Set.of(Collection.class, Database.class, Find.class);
 
   /**
@@ -40,13 +40,13 @@ class CounterpartsTest {
     }
   }
 
-  private static final List<Row> ROWS = rows();
+  private static final List<Row> ROWS = readRows();
 
-  private static List<Row> rows() {
+  private static List<Row> readRows() {
     try (BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(
-                Objects.requireNonNull(CounterpartsTest.class.getResourceAsStream("calls.txt")),
+                Objects.requireNonNull(ApiCounterpartsTest.class.getResourceAsStream("calls.txt")),
                 StandardCharsets.UTF_8))) {
       return reader.lines().filter(line -> !line.startsWith("#")).map(Row::parse).toList();
     } catch (IOException e) {
@@ -54,7 +54,7 @@ class CounterpartsTest {
     }
   }
 
-  private static Stream<String> calls(Class<?> type) {
+  private static Stream<String> methodNames(Class<?> type) {
     return Arrays.stream(type.getMethods())
         .filter(method -> method.getDeclaringClass() != Object.class)
         .map(Method::getName)
@@ -71,12 +71,12 @@ class CounterpartsTest {
   }
 
   @Test
-  void theirCalls_haveACounterpartOrAReason() {
-    Set<String> here =
+  void mongoDbAndAvionDbCalls_haveACounterpartOrAReason() {
+    Set<String> pleachCalls =
         Stream.of(Collection.class, Database.class, Find.class, Pleach.class)
-            .flatMap(CounterpartsTest::calls)
+            .flatMap(ApiCounterpartsTest::methodNames)
             .collect(Collectors.toSet());
-    operators().forEach(here::add);
+    operators().forEach(pleachCalls::add);
     assertThat(ROWS).hasSizeGreaterThan(100);
     assertThat(ROWS)
         .allSatisfy(
@@ -86,7 +86,9 @@ class CounterpartsTest {
                     .as("the reason why there is no %s", row.theirs())
                     .isNotEmpty();
               } else {
-                assertThat(here).as("the counterpart of %s", row.theirs()).contains(row.ours());
+                assertThat(pleachCalls)
+                    .as("the counterpart of %s", row.theirs())
+                    .contains(row.ours());
               }
             });
     assertThat(ROWS.stream().map(Row::theirs).filter(call -> !call.equals("-")))
@@ -95,11 +97,11 @@ class CounterpartsTest {
 
   /** An {@code Async} method is covered by the line of the corresponding blocking method. */
   @Test
-  void ourCalls_standBesideTheirsOrAlone() {
+  void pleachCalls_areAllListedInTheComparison() {
     Set<String> listed = ROWS.stream().map(Row::ours).collect(Collectors.toSet());
     Set<String> ours =
-        COMPARED.stream()
-            .flatMap(CounterpartsTest::calls)
+        COMPARED_TYPES.stream()
+            .flatMap(ApiCounterpartsTest::methodNames)
             .map(name -> name.replaceFirst("Async$", ""))
             .collect(Collectors.toCollection(TreeSet::new));
     operators().forEach(ours::add);

@@ -25,20 +25,20 @@ import net.jqwik.api.Provide;
  * Tests that concurrent edits of one document by four devices converge to the same state, and that
  * the state preserves the invariants of the document.
  */
-class ApartProperties {
-  private static final int PEOPLE = 4;
+class ConcurrentEditProperties {
+  private static final int DEVICE_COUNT = 4;
   private static final Document INSERTED =
       json(
           "{'title':'milk','lists':['Home','Work'],"
               + "'steps':[{'n':0},{'n':1},{'n':2},{'n':3}]}");
 
-  private static final List<String> SORTED =
+  private static final List<String> SORT_UPDATES =
       List.of(
           "{'$push':{'steps':{'$each':[],'$sort':{'n':1}}}}",
           "{'$push':{'steps':{'$each':[],'$sort':{'n':-1}}}}");
 
   private static final List<Value> PLACES =
-      IntStream.rangeClosed(0, 9).mapToObj(ApartProperties::place).toList();
+      IntStream.rangeClosed(0, 9).mapToObj(ConcurrentEditProperties::place).toList();
 
   private static Value place(int number) {
     return Values.of(List.of(number, number + 0.5));
@@ -50,41 +50,42 @@ class ApartProperties {
 
   /** An action that one device performs. */
   enum Call {
-    HEAR,
-    HEAR_SOME,
+    RECEIVE_ALL,
+    RECEIVE_SOME,
     DELETE,
     REPLACE,
-    TICK,
-    PLACE,
+    SET_DONE,
+    SET_PLACE,
     PUSH,
     PULL,
-    COLOUR,
-    FADE,
+    ADD_COLOUR,
+    REMOVE_COLOUR,
     MOVE,
-    MARK,
+    MARK_STEP,
     SORT,
-    MARK_SOME,
-    SCORE;
+    MARK_MATCHING_STEPS,
+    PUSH_SCORE;
 
     Writer.Change change(int number) {
       return switch (this) {
         case DELETE -> Writer.DELETION;
         case REPLACE -> Writer.replacement(INSERTED.with("title", "tea"));
-        case PLACE -> Update.set("place", place(number))::apply;
+        case SET_PLACE -> Update.set("place", place(number))::apply;
         case PUSH -> Update.push("log", "entry " + number)::apply;
         case PULL -> Update.parse(json("{'$pull':{'log':'entry " + number + "'}}"))::apply;
-        case COLOUR -> Update.parse(json("{'$addToSet':{'colours':" + number % 4 + "}}"))::apply;
-        case FADE -> Update.parse(json("{'$pull':{'colours':" + number % 4 + "}}"))::apply;
+        case ADD_COLOUR ->
+            Update.parse(json("{'$addToSet':{'colours':" + number % 4 + "}}"))::apply;
+        case REMOVE_COLOUR -> Update.parse(json("{'$pull':{'colours':" + number % 4 + "}}"))::apply;
         case MOVE -> Update.move("steps", number % 4, number % 3)::apply;
-        case MARK -> Update.set("steps." + number % 4 + ".done", number)::apply;
-        case SORT -> Update.parse(json(SORTED.get(number % 2)))::apply;
-        case MARK_SOME ->
+        case MARK_STEP -> Update.set("steps." + number % 4 + ".done", number)::apply;
+        case SORT -> Update.parse(json(SORT_UPDATES.get(number % 2)))::apply;
+        case MARK_MATCHING_STEPS ->
             new UpdateCall(
                 Update.set("steps.$[step].seen", number),
                 Filter.all(),
                 UpdateOptions.defaults().withArrayFilters(Filter.gte("step.n", number % 4)),
                 () -> 0);
-        case SCORE ->
+        case PUSH_SCORE ->
             Update.parse(
                     json("{'$push':{'best':{'$each':[" + number + "],'$sort':-1,'$slice':3}}}"))
                 ::apply;
@@ -98,7 +99,7 @@ class ApartProperties {
   @Provide
   Arbitrary<List<Step>> histories() {
     return Combinators.combine(
-            Arbitraries.integers().between(0, PEOPLE - 1),
+            Arbitraries.integers().between(0, DEVICE_COUNT - 1),
             Arbitraries.of(Call.class),
             Arbitraries.integers().between(0, 9))
         .as(Step::new)
@@ -106,25 +107,28 @@ class ApartProperties {
         .ofMaxSize(50);
   }
 
-  private static List<Copy> play(List<Step> steps, Random random) {
-    List<Copy> people = IntStream.rangeClosed(1, PEOPLE).mapToObj(Copy::new).toList();
+  private static List<SimulatedReplica> runSteps(List<Step> steps, Random random) {
+    List<SimulatedReplica> devices =
+        IntStream.rangeClosed(1, DEVICE_COUNT).mapToObj(SimulatedReplica::new).toList();
     for (Step step : steps) {
-      Copy who = people.get(step.who());
-      List<Block> told = people.get(step.number() % PEOPLE).blocks();
+      SimulatedReplica who = devices.get(step.who());
+      List<Block> remoteBlocks = devices.get(step.number() % DEVICE_COUNT).blocks();
       switch (step.call()) {
-        case HEAR -> who.takeAll(told, random);
-        case HEAR_SOME -> who.takeAll(told.subList(0, random.nextInt(told.size() + 1)), random);
+        case RECEIVE_ALL -> who.receiveAll(remoteBlocks, random);
+        case RECEIVE_SOME ->
+            who.receiveAll(
+                remoteBlocks.subList(0, random.nextInt(remoteBlocks.size() + 1)), random);
         default -> {
-          Document before = who.shown();
+          Document before = who.document();
           who.write(INSERTED, step.call().change(step.number()));
           if (before.get("steps").isPresent()) {
-            checkIntention(step.call(), step.number(), before, who.shown());
+            checkIntention(step.call(), step.number(), before, who.document());
           }
         }
       }
-      checkSense(who);
+      checkInvariants(who);
     }
-    return people;
+    return devices;
   }
 
   /**
@@ -136,16 +140,17 @@ class ApartProperties {
     List<Value> log = new ArrayList<>(before.list("log").orElse(List.of()));
     switch (call) {
       case MOVE -> steps.add(number % 3, steps.remove(number % 4));
-      case MARK -> {
-        steps.set(number % 4, marked(steps.get(number % 4), "done", number));
+      case MARK_STEP -> {
+        steps.set(number % 4, withField(steps.get(number % 4), "done", number));
       }
       case PUSH -> log.add(Value.of("entry " + number));
       case SORT -> {
-        Comparator<Value> order = Comparator.comparing(ApartProperties::number);
+        Comparator<Value> order = Comparator.comparing(ConcurrentEditProperties::number);
         steps.sort(number % 2 == 0 ? order : order.reversed());
       }
-      case MARK_SOME ->
-          steps.replaceAll(step -> number(step) < number % 4 ? step : marked(step, "seen", number));
+      case MARK_MATCHING_STEPS ->
+          steps.replaceAll(
+              step -> number(step) < number % 4 ? step : withField(step, "seen", number));
       default -> {
         return;
       }
@@ -154,36 +159,37 @@ class ApartProperties {
     assertThat(after.list("log").orElse(List.of())).isEqualTo(log);
   }
 
-  private static Value marked(Value step, String field, int number) {
+  private static Value withField(Value step, String field, int number) {
     return Document.of(((Value.MapValue) step).entries()).with(field, number).toValue();
   }
 
   @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
-  void anyHistory_endsEqualAndWhole(@ForAll("histories") List<Step> steps, @ForAll long seed) {
+  void anyHistory_convergesAndPreservesInvariants(
+      @ForAll("histories") List<Step> steps, @ForAll long seed) {
     Random random = new Random(seed);
-    List<Copy> people = play(steps, random);
-    for (Copy other : people) {
-      people.get(0).takeAll(other.blocks(), random);
+    List<SimulatedReplica> devices = runSteps(steps, random);
+    for (SimulatedReplica other : devices) {
+      devices.get(0).receiveAll(other.blocks(), random);
     }
-    Copy first = people.get(0);
-    byte[] state = first.now().canonicalBytes();
-    assertThat(first.replayed().canonicalBytes()).isEqualTo(state);
-    checkSense(first);
-    for (Copy other : people.subList(1, PEOPLE)) {
-      other.takeAll(first.blocks(), random);
-      assertThat(other.now().canonicalBytes()).isEqualTo(state);
+    SimulatedReplica first = devices.get(0);
+    byte[] state = first.snapshot().canonicalBytes();
+    assertThat(first.replay().canonicalBytes()).isEqualTo(state);
+    checkInvariants(first);
+    for (SimulatedReplica other : devices.subList(1, DEVICE_COUNT)) {
+      other.receiveAll(first.blocks(), random);
+      assertThat(other.snapshot().canonicalBytes()).isEqualTo(state);
     }
   }
 
-  private static void checkSense(Copy copy) {
-    if (copy.now().exists()) {
-      Document shown = copy.shown();
-      assertThat(copy.now().toValue()).isEqualTo(shown.toValue());
-      assertThat(shown.text("title").orElse("lost")).isIn("milk", "tea");
-      assertThat(shown.get("lists")).isEqualTo(INSERTED.get("lists"));
-      shown.get("place").ifPresent(place -> assertThat(place).isIn(PLACES));
-      assertThat(shown.list("colours").orElse(List.of())).doesNotHaveDuplicates();
-      assertThat(shown.list("steps").orElseThrow().stream().map(ApartProperties::number))
+  private static void checkInvariants(SimulatedReplica copy) {
+    if (copy.snapshot().exists()) {
+      Document visible = copy.document();
+      assertThat(copy.snapshot().toValue()).isEqualTo(visible.toValue());
+      assertThat(visible.text("title").orElse("lost")).isIn("milk", "tea");
+      assertThat(visible.get("lists")).isEqualTo(INSERTED.get("lists"));
+      visible.get("place").ifPresent(place -> assertThat(place).isIn(PLACES));
+      assertThat(visible.list("colours").orElse(List.of())).doesNotHaveDuplicates();
+      assertThat(visible.list("steps").orElseThrow().stream().map(ConcurrentEditProperties::number))
           .containsExactlyInAnyOrder(0L, 1L, 2L, 3L);
     }
   }

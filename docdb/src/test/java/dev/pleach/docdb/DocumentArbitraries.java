@@ -15,22 +15,23 @@ import net.jqwik.api.Tuple;
  * Provides jqwik generators of values, documents and filters. The generators use small sets of keys
  * and values, so that random values often match each other.
  */
-public final class Worlds {
+public final class DocumentArbitraries {
   private static final List<String> KEYS = List.of("a", "b", "0");
 
-  private Worlds() {}
+  private DocumentArbitraries() {}
 
   static Arbitrary<Value> scalars() {
-    Arbitrary<Value> few = Arbitraries.of(0L, 1L, 2L).map(Value::of);
+    Arbitrary<Value> smallIntegers = Arbitraries.of(0L, 1L, 2L).map(Value::of);
     return Arbitraries.oneOf(
-        few,
-        few,
-        few,
+        smallIntegers,
+        smallIntegers,
+        smallIntegers,
         Arbitraries.of(0.5, -1.5, 2.0, 1e300).map(Value::of),
         Arbitraries.of("", "x", "xy", "\uffee", "\ud83d\ude00").map(Value::of),
         Arbitraries.of(true, false).map(Value::of),
         Arbitraries.of(0L, 1L, -1L).map(TypedValue::date),
-        Arbitraries.of("1", "1.0", "0.5", "-1.50", "1E+300", "0.0").map(Worlds::decimal),
+        Arbitraries.of("1", "1.0", "0.5", "-1.50", "1E+300", "0.0")
+            .map(DocumentArbitraries::decimal),
         Arbitraries.of(new UUID(0, 1), new UUID(-1, 0)).map(TypedValue::uuid),
         Arbitraries.of(Value.NULL, Value.of(new byte[] {1}), Value.of(new byte[] {-1, 0})));
   }

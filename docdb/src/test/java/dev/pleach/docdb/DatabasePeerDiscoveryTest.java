@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests peer discovery among nodes that share a database and initially know only one of its peers.
  */
-class FindingPeersTest {
+class DatabasePeerDiscoveryTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final Node alice = new Node(network);
   private final Node bob = new Node(network);
@@ -34,26 +34,26 @@ class FindingPeersTest {
   }
 
   @Test
-  void peersOfOneDatabase_findEachOther_andGoOnWithoutTheOneTheyKnew() {
+  void peersOfOneDatabase_discoverEachOtherAndSyncWithoutTheInitialPeer() {
     Database database = alice.pleach().createDatabase();
-    Database his = bob.join(database);
-    Database hers = carol.join(database);
-    bob.follow(alice);
-    carol.follow(alice);
+    Database bobDatabase = bob.join(database);
+    Database carolDatabase = carol.join(database);
+    bob.replicateWith(alice);
+    carol.replicateWith(alice);
     awaitPeers(bob, 2);
     awaitPeers(carol, 2);
     alice.pleach().close();
-    his.createCollection("todos").insertOne(Document.of("_id", 1));
-    Collection todos = hers.awaitCollection("todos", Duration.ofMinutes(1));
-    Eventually.shows(todos, Document.of("_id", 1));
+    bobDatabase.createCollection("todos").insertOne(Document.of("_id", 1));
+    Collection todos = carolDatabase.awaitCollection("todos", Duration.ofMinutes(1));
+    Eventually.contains(todos, Document.of("_id", 1));
   }
 
   @Test
-  void peersWhoShareNoDatabase_areLeftAlone() {
+  void peersWithoutASharedDatabase_doNotConnect() {
     bob.join(alice.pleach().createDatabase());
     carol.pleach().createDatabase();
-    bob.follow(alice);
-    carol.follow(alice);
+    bob.replicateWith(alice);
+    carol.replicateWith(alice);
     awaitPeers(alice, 2);
     awaitPeers(bob, 1);
     awaitPeers(carol, 1); // one side may register a connection before the other

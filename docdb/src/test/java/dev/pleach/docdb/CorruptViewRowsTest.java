@@ -25,11 +25,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that view rows that are corrupt on disk are rebuilt from the documents. */
-class DamagedRowsTest {
-  private static final int DOCUMENTS = 300;
-  private static final byte[] ANY = {};
+class CorruptViewRowsTest {
+  private static final int DOCUMENT_COUNT = 300;
+  private static final byte[] EMPTY_KEY = {};
 
-  private final RottenStore store = new RottenStore(InMemStore.create());
+  private final CorruptibleStore store = new CorruptibleStore(InMemStore.create());
   private final KeyStore keys = InMemKeyStore.create();
   private Pleach pleach = open();
   private Collection people;
@@ -38,33 +38,33 @@ class DamagedRowsTest {
    * A store that simulates permanent disk corruption. A corrupt row can no longer be read or
    * deleted.
    */
-  private static final class RottenStore implements ForwardingStore {
+  private static final class CorruptibleStore implements ForwardingStore {
     private final Store store;
-    private final Set<String> rotten = ConcurrentHashMap.newKeySet();
+    private final Set<String> corruptRows = ConcurrentHashMap.newKeySet();
     private volatile boolean isFull;
 
-    RottenStore(Store store) {
+    CorruptibleStore(Store store) {
       this.store = store;
     }
 
     /** Corrupts every n-th row that the table currently contains, where n is {@code interval}. */
-    void rot(String table, int every) {
+    void corrupt(String table, int interval) {
       int[] count = {0};
       store
           .indexes()
           .scan(
               table,
-              ANY,
-              ANY,
-              (key, value) -> count[0]++ % every != 0 || rotten.add(name(table, key)));
+              EMPTY_KEY,
+              EMPTY_KEY,
+              (key, value) -> count[0]++ % interval != 0 || corruptRows.add(rowId(table, key)));
     }
 
-    private static String name(String table, byte[] key) {
+    private static String rowId(String table, byte[] key) {
       return table + HexFormat.of().formatHex(key);
     }
 
-    private boolean require(String table, byte[] key) {
-      if (rotten.contains(name(table, key))) {
+    private boolean requireIntact(String table, byte[] key) {
+      if (corruptRows.contains(rowId(table, key))) {
         throw new CorruptDataException("a row of " + table + " is corrupt (injected by the test)");
       }
       return true;
@@ -76,7 +76,7 @@ class DamagedRowsTest {
       return new IndexStore() {
         @Override
         public Optional<byte[]> get(String index, byte[] key) {
-          require(index, key);
+          requireIntact(index, key);
           return rows.get(index, key);
         }
 
@@ -87,14 +87,17 @@ class DamagedRowsTest {
             byte[] from,
             BiPredicate<? super byte[], ? super byte[]> visitor) {
           rows.scan(
-              index, prefix, from, (key, value) -> require(index, key) && visitor.test(key, value));
+              index,
+              prefix,
+              from,
+              (key, value) -> requireIntact(index, key) && visitor.test(key, value));
         }
 
         @Override
         public void scanDown(
             String index, byte[] before, BiPredicate<? super byte[], ? super byte[]> visitor) {
           rows.scanDown(
-              index, before, (key, value) -> require(index, key) && visitor.test(key, value));
+              index, before, (key, value) -> requireIntact(index, key) && visitor.test(key, value));
         }
       };
     }
@@ -121,15 +124,15 @@ class DamagedRowsTest {
     return Document.of("_id", number, "city", "city " + number % 10, "age", number % 100);
   }
 
-  private static List<Document> all() {
-    return IntStream.range(0, DOCUMENTS).mapToObj(DamagedRowsTest::person).toList();
+  private static List<Document> allPeople() {
+    return IntStream.range(0, DOCUMENT_COUNT).mapToObj(CorruptViewRowsTest::person).toList();
   }
 
   @BeforeEach
-  void fill() {
+  void insertPeople() {
     people = pleach.createDatabase().createCollection("people");
     people.createIndex(Index.ascending("city").then("age"));
-    people.insertMany(all());
+    people.insertMany(allPeople());
   }
 
   @AfterEach
@@ -138,24 +141,24 @@ class DamagedRowsTest {
     store.close();
   }
 
-  private void assertWhole(Collection collection) {
-    assertThat(collection.find().toList()).isEqualTo(all());
+  private void assertComplete(Collection collection) {
+    assertThat(collection.find().toList()).isEqualTo(allPeople());
     assertThat(collection.find().sort(Sort.descending("_id")).limit(5).toList())
-        .isEqualTo(IntStream.range(0, 5).mapToObj(i -> person(DOCUMENTS - 1 - i)).toList());
-    assertThat(collection.find(Filter.eq("city", "city 3")).toList()).hasSize(DOCUMENTS / 10);
+        .isEqualTo(IntStream.range(0, 5).mapToObj(i -> person(DOCUMENT_COUNT - 1 - i)).toList());
+    assertThat(collection.find(Filter.eq("city", "city 3")).toList()).hasSize(DOCUMENT_COUNT / 10);
     assertThat(collection.findById(77)).hasValue(person(77));
   }
 
   @Test
-  void readersWait_andFindEverything() {
-    store.rot("view", 50);
-    assertWhole(people);
-    assertWhole(people);
+  void find_corruptRows_waitsForTheRebuildAndReturnsAllDocuments() {
+    store.corrupt("view", 50);
+    assertComplete(people);
+    assertComplete(people);
   }
 
   @Test
-  void whereNothingCanBeMadeAnew_readersHearOfIt_andMissNothing() {
-    store.rot("view", 50);
+  void find_rebuildFails_throwsInsteadOfReturningPartialResults() {
+    store.corrupt("view", 50);
     store.isFull = true;
     for (int i = 0; i < 3; i++) {
       assertThatThrownBy(() -> people.find().toList()).isInstanceOf(StoreException.class);
@@ -163,12 +166,12 @@ class DamagedRowsTest {
     store.isFull = false;
     pleach.close();
     pleach = open();
-    assertWhole(pleach.databases().get(0).collection("people"));
+    assertComplete(pleach.databases().get(0).collection("people"));
   }
 
   @Test
-  void writesGoOn() {
-    store.rot("viewed", 3);
+  void update_corruptRows_succeeds() {
+    store.corrupt("viewed", 3);
     for (int i = 0; i < 30; i++) {
       people.updateOne(Filter.eq("_id", i), Update.set("age", 1_000));
     }
@@ -179,40 +182,40 @@ class DamagedRowsTest {
 
   /** The previously written rows cannot be read when the views are opened. */
   @Test
-  void whatMovedWhileAViewWasNotOpen_isTakenIn() {
+  void view_documentsChangedWhileNotOpen_areIndexed() {
     pleach.close();
-    store.rot("viewed", 2);
-    try (Pleach replicaAlone = open()) {
-      replicaAlone.databases().get(0).collection("people").insertOne(Document.of("_id", "fresh"));
+    store.corrupt("viewed", 2);
+    try (Pleach reopened = open()) {
+      reopened.databases().get(0).collection("people").insertOne(Document.of("_id", "fresh"));
     }
     pleach = open();
     Collection after = pleach.databases().get(0).collection("people");
     after.updateOne(Filter.eq("_id", 9), Update.set("city", "Wien"));
     assertThat(after.find(Filter.eq("city", "Wien")).toList()).hasSize(1);
-    assertThat(after.find().toList()).hasSize(DOCUMENTS + 1);
+    assertThat(after.find().toList()).hasSize(DOCUMENT_COUNT + 1);
   }
 
   @Test
-  void databaseOpens() {
-    store.rot("view", 1);
-    store.rot("viewed", 1);
+  void open_allViewRowsCorrupt_succeeds() {
+    store.corrupt("view", 1);
+    store.corrupt("viewed", 1);
     pleach.close();
     pleach = open();
     Collection after = pleach.databases().get(0).collection("people");
-    assertWhole(after);
+    assertComplete(after);
     after.insertOne(Document.of("_id", "fresh"));
-    assertThat(after.countDocuments()).isEqualTo(DOCUMENTS + 1);
+    assertThat(after.countDocuments()).isEqualTo(DOCUMENT_COUNT + 1);
   }
 
   @Test
-  void indexThatIsDropped_isMadeAnew() {
-    store.rot("view", 20);
-    store.rot("viewed", 20);
+  void createIndex_afterDroppingACorruptIndex_rebuildsTheIndex() {
+    store.corrupt("view", 20);
+    store.corrupt("viewed", 20);
     Index index = Index.ascending("city").then("age");
     people.dropIndex(index);
     people.createIndex(index);
     people.updateOne(Filter.eq("_id", 3), Update.set("city", "Wien"));
     assertThat(people.find(Filter.eq("city", "Wien")).toList()).hasSize(1);
-    assertThat(people.find(Filter.eq("city", "city 3")).toList()).hasSize(DOCUMENTS / 10 - 1);
+    assertThat(people.find(Filter.eq("city", "city 3")).toList()).hasSize(DOCUMENT_COUNT / 10 - 1);
   }
 }

@@ -12,32 +12,32 @@ import java.util.concurrent.TimeUnit;
  * Records the calls of a watched query. Like a list view, the listener applies the changes of each
  * call to its own list, and asserts that this list equals the reported result.
  */
-final class Screen implements ResultListener {
+final class RecordingResultListener implements ResultListener {
   record Call(List<Document> documents, List<ResultChange> changes) {}
 
   private final BlockingQueue<Call> calls = new LinkedBlockingQueue<>();
-  private final List<Document> shown = new ArrayList<>();
+  private final List<Document> currentResult = new ArrayList<>();
 
   @Override
   public void changed(List<Document> documents, List<ResultChange> changes) {
     calls.add(new Call(documents, changes));
   }
 
-  Call next() {
+  Call nextCall() {
     try {
       Call call = calls.poll(60, TimeUnit.SECONDS);
-      assertThat(call).as("a call after %s", shown).isNotNull();
-      call.changes().forEach(change -> change.applyTo(shown));
-      assertThat(shown).isEqualTo(call.documents());
+      assertThat(call).as("a call after %s", currentResult).isNotNull();
+      call.changes().forEach(change -> change.applyTo(currentResult));
+      assertThat(currentResult).isEqualTo(call.documents());
       return call;
     } catch (InterruptedException e) {
       throw new AssertionError(e);
     }
   }
 
-  void await(List<Document> expected) {
-    while (!shown.equals(expected)) {
-      next();
+  void awaitResult(List<Document> expected) {
+    while (!currentResult.equals(expected)) {
+      nextCall();
     }
   }
 }

@@ -15,30 +15,30 @@ import java.util.concurrent.Executors;
  * Two test nodes, Alice and Bob, that share one collection and sync only on request. Not
  * thread-safe.
  */
-final class Pair implements AutoCloseable {
-  private static final long SENT_AWAY_NANOS = 1_200_000_000L;
+final class NodePair implements AutoCloseable {
+  private static final long REDIAL_DELAY_NANOS = 1_200_000_000L;
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Node alice = new Node(network);
   private final Node bob = new Node(network);
-  private final Collection hers;
-  private final Collection his;
-  private long dialledNanos;
+  private final Collection aliceCollection;
+  private final Collection bobCollection;
+  private long lastDialNanos;
 
-  Pair() {
+  NodePair() {
     Database database = alice.pleach().createDatabase();
-    hers = database.createCollection("c");
-    his = bob.join(database).createCollection("c");
-    part();
+    aliceCollection = database.createCollection("c");
+    bobCollection = bob.join(database).createCollection("c");
+    disconnect();
   }
 
-  Collection hers() {
-    return hers;
+  Collection aliceCollection() {
+    return aliceCollection;
   }
 
-  Collection his() {
-    return his;
+  Collection bobCollection() {
+    return bobCollection;
   }
 
   Node alice() {
@@ -49,7 +49,7 @@ final class Pair implements AutoCloseable {
     return bob;
   }
 
-  private void part() {
+  private void disconnect() {
     network.cut(alice.peerId(), bob.peerId());
   }
 
@@ -57,23 +57,23 @@ final class Pair implements AutoCloseable {
    * Connects the nodes until their histories are equal, disconnects the nodes, and asserts that
    * their contents are equal.
    */
-  void meet() {
+  void sync() {
     network.mend(alice.peerId(), bob.peerId());
     connect();
     awaitEqualHistories();
-    part();
+    disconnect();
     assertThat(roots(alice).contentHash()).isEqualTo(roots(bob).contentHash());
-    assertThat(his.find().toList()).isEqualTo(hers.find().toList());
+    assertThat(bobCollection.find().toList()).isEqualTo(aliceCollection.find().toList());
   }
 
   /** Connects the nodes, and reconnects the nodes whenever the connection ends. */
-  void connectForGood() {
+  void connectPermanently() {
     network.mend(alice.peerId(), bob.peerId());
-    alice.follow(bob);
+    alice.replicateWith(bob);
   }
 
   private void connect() {
-    dialledNanos = System.nanoTime();
+    lastDialNanos = System.nanoTime();
     alice
         .pleach()
         .replica()
@@ -88,8 +88,8 @@ final class Pair implements AutoCloseable {
    * reconnects immediately is rejected for one second. On a busy machine this can happen to any
    * peer.
    */
-  private void connectAgainIfApart() {
-    if (status(alice).peers().isEmpty() && System.nanoTime() - dialledNanos > SENT_AWAY_NANOS) {
+  private void reconnectIfDisconnected() {
+    if (status(alice).peers().isEmpty() && System.nanoTime() - lastDialNanos > REDIAL_DELAY_NANOS) {
       connect();
     }
   }
@@ -102,7 +102,7 @@ final class Pair implements AutoCloseable {
             () -> {
               boolean areInSync = isInSync(alice) && isInSync(bob);
               if (!areInSync) {
-                connectAgainIfApart();
+                reconnectIfDisconnected();
               }
               assertThat(areInSync).as(() -> status(alice) + "; " + status(bob)).isTrue();
             });
@@ -127,6 +127,6 @@ final class Pair implements AutoCloseable {
   public void close() {
     alice.close();
     bob.close();
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 }

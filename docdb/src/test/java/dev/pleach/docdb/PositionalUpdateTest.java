@@ -16,16 +16,16 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the positional update operators, which select the list element that the filter matched, all
  * elements, or the elements that match an array filter.
  */
-class PositionsTest {
-  private static final Node NODE = Node.alone();
+class PositionalUpdateTest {
+  private static final Node NODE = Node.isolated();
   private static final Database DATABASE = NODE.pleach().createDatabase();
-  private static int collections;
+  private static int collectionCount;
 
   private Collection todos;
 
   @BeforeEach
-  void create() {
-    todos = DATABASE.createCollection("todos " + collections++);
+  void createCollection() {
+    todos = DATABASE.createCollection("todos " + collectionCount++);
   }
 
   @AfterAll
@@ -67,7 +67,8 @@ class PositionsTest {
         "{'a.n':2} | {'$inc':{'a.$.b.$[]':1}} | {'a':[{'b':[1]},{'n':2,'b':[2,3]}]}"
             + " | {'a':[{'b':[1]},{'n':2,'b':[3,4]}]}",
       })
-  void updateOne_elementFoundOrEvery(String filter, String update, String before, String after) {
+  void updateOne_positionalOperator_updatesMatchedElementOrAllElements(
+      String filter, String update, String before, String after) {
     todos.insertOne(json(before).with("_id", 1));
     assertThat(update(filter, update, null).modifiedCount()).isEqualTo(1);
     assertThat(todos.findById(1)).hasValue(json(after).with("_id", 1));
@@ -86,7 +87,7 @@ class PositionsTest {
         "{'$set':{'a.$[e].x':1,'a.$[f].x':2}} | {'e.n':1};{'$or':[{'f.n':2},{'f.n':3}]}"
             + " | {'a':[{'n':1},{'n':3}]} | {'a':[{'n':1,'x':1},{'n':3,'x':2}]}",
       })
-  void updateOne_elementsOfArrayFilters(
+  void updateOne_arrayFilters_updatesMatchingElements(
       String update, String arrayFilters, String before, String after) {
     todos.insertOne(json(before).with("_id", 1));
     assertThat(update("{}", update, arrayFilters).modifiedCount()).isEqualTo(1);
@@ -110,7 +111,7 @@ class PositionsTest {
         "{} | {'$set':{'a.$[e]':1}} | {'e':1,'f':2} | one name",
         "{} | {'$set':{'a.$[]':1,'a.0':2}} | - | two updates",
       })
-  void updateOne_elementsThatCannotBeTold_areRefused(
+  void updateOne_elementsCannotBeDetermined_throws(
       String filter, String update, String arrayFilters, String named) {
     todos.insertOne(json("{'_id':1,'a':[0,2],'s':5}"));
     assertThatThrownBy(() -> update(filter, update, arrayFilters))
@@ -120,7 +121,7 @@ class PositionsTest {
   }
 
   @Test
-  void updateMany_eachDocumentHasItsOwnElement() {
+  void updateMany_positionalOperator_isResolvedPerDocument() {
     todos.insertOne(json("{'_id':1,'a':[1,2]}"));
     todos.insertOne(json("{'_id':2,'a':[2,1]}"));
     assertThat(todos.updateMany(json("{'a':2}"), json("{'$set':{'a.$':9}}")).modifiedCount())
@@ -130,7 +131,7 @@ class PositionsTest {
   }
 
   @Test
-  void upsert_elementsOfTheListThatTheFilterFixes() {
+  void upsert_listFromEqualityFilter_updatesMatchingElements() {
     todos.updateOne(
         Filter.eq("a", java.util.List.of(0, 1)),
         json("{'$set':{'a.$[e]':2}}"),
@@ -141,7 +142,7 @@ class PositionsTest {
 
   /** A tree is read as a list, but its nodes are addressed by their ids. */
   @Test
-  void updateOne_everyNodeOfATree_isRefused() {
+  void updateOne_allElementsOperatorOnTree_throws() {
     todos.insertOne(json("{'_id':1}"));
     todos.updateOne(json("{}"), json("{'$addNode':{'t':{'$node':{'_id':'n'}}}}"));
     assertThatThrownBy(() -> update("{}", "{'$set':{'t.$[].x':1}}", null))

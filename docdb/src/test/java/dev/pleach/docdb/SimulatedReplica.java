@@ -27,7 +27,7 @@ import java.util.Random;
  * the methods of a collection, and blocks are merged one at a time, so tests can run thousands of
  * histories per second.
  */
-public final class Copy {
+public final class SimulatedReplica {
   private static final DocumentId DOCUMENT = DocumentId.of(new byte[32]);
   private static final Value ID = Value.of(1L);
 
@@ -36,9 +36,9 @@ public final class Copy {
   private final Map<Cid, Block> blocks = new LinkedHashMap<>();
   private final Map<Cid, Block> heads = new LinkedHashMap<>();
   private DocumentState state = DocumentCrdt.MAP.empty();
-  private Optional<Block> newest = Optional.empty();
+  private Optional<Block> lastOwnBlock = Optional.empty();
 
-  public Copy(int number) {
+  public SimulatedReplica(int number) {
     byte[] key = new byte[32];
     key[0] = (byte) number;
     author = AuthorId.of(key);
@@ -48,12 +48,12 @@ public final class Copy {
     return List.copyOf(blocks.values());
   }
 
-  DocumentSnapshot now() {
+  DocumentSnapshot snapshot() {
     return state.snapshot();
   }
 
-  public Document shown() {
-    return Naming.shown(ID, now());
+  public Document document() {
+    return Naming.shown(ID, snapshot());
   }
 
   /**
@@ -62,8 +62,8 @@ public final class Copy {
    */
   public void write(Document inserted, Writer.Change change) {
     DocumentEditor editor = DocumentEditor.on(state).treatAsScalar(TypedValue::is);
-    if (now().exists()) {
-      change.apply(editor, now(), shown());
+    if (snapshot().exists()) {
+      change.apply(editor, snapshot(), document());
     } else {
       editor.set(Path.of(Document.ID), ID);
       inserted.fields().forEach((field, value) -> editor.set(Path.of(field), value));
@@ -72,14 +72,14 @@ public final class Copy {
       Payload payload = editor.finish();
       List<Block> parents = List.copyOf(heads.values());
       Block block =
-          Block.append(author, DOCUMENT, newest, parents, payload.opCount(), payload.bytes());
-      newest = Optional.of(block);
-      take(block);
+          Block.append(author, DOCUMENT, lastOwnBlock, parents, payload.opCount(), payload.bytes());
+      lastOwnBlock = Optional.of(block);
+      receive(block);
     }
   }
 
   /** Merges a block whose parents are already present. */
-  void take(Block block) {
+  void receive(Block block) {
     if (blocks.putIfAbsent(block.cid(), block) == null) {
       int from = graph.size();
       graph.append(block, Payload.of(block));
@@ -90,19 +90,19 @@ public final class Copy {
   }
 
   /** Merges the blocks in a random order in which each block follows its parents. */
-  public void takeAll(List<Block> some, Random random) {
-    List<Block> waiting = new ArrayList<>(some);
-    while (!waiting.isEmpty()) {
-      Block next = waiting.get(random.nextInt(waiting.size()));
+  public void receiveAll(List<Block> received, Random random) {
+    List<Block> pending = new ArrayList<>(received);
+    while (!pending.isEmpty()) {
+      Block next = pending.get(random.nextInt(pending.size()));
       if (blocks.keySet().containsAll(next.links())) {
-        take(next);
-        waiting.remove(next);
+        receive(next);
+        pending.remove(next);
       }
     }
   }
 
   /** Returns the state that results from replaying all blocks in one pass. */
-  DocumentSnapshot replayed() {
+  DocumentSnapshot replay() {
     return DocumentCrdt.MAP.replay(graph).snapshot();
   }
 }

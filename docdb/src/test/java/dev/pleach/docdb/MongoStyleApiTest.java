@@ -23,13 +23,13 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests the collection methods that mirror the MongoDB driver, including their short overloads and
  * the arguments that they reject.
  */
-class CallsTest {
+class MongoStyleApiTest {
   private Node node;
   private Collection todos;
 
   @BeforeEach
   void open() {
-    node = Node.alone();
+    node = Node.isolated();
     todos = node.pleach().createDatabase().createCollection("todos");
   }
 
@@ -43,7 +43,7 @@ class CallsTest {
   }
 
   @Test
-  void updatesByName_areThoseOfTheirOperators() {
+  void updateFactoryMethods_matchTheirOperators() {
     List<Update> updates =
         List.of(
             Update.mul("n", 3),
@@ -73,7 +73,7 @@ class CallsTest {
   }
 
   @Test
-  void findOneAnd_shortForms_returnTheDocumentAsItWas() {
+  void findOneAnd_shortOverloads_returnTheDocumentBeforeTheChange() {
     insert("{'_id':1,'n':1}", "{'_id':2,'n':1}");
     assertThat(todos.findOneAndUpdate(json("{'n':1}"), Update.inc("n", 1)))
         .hasValue(json("{'_id':1,'n':1}"));
@@ -87,10 +87,10 @@ class CallsTest {
   }
 
   @Test
-  void documentsAndMethods_standInEveryMix() {
+  void overloads_acceptAnyMixOfDocumentsAndBuilders() {
     insert("{'_id':1,'a':[1,2]}");
-    UpdateOptions two = UpdateOptions.defaults().withArrayFilters(json("{'e':2}"));
-    todos.updateOne(Filter.eq("_id", 1), json("{'$set':{'a.$[e]':3}}"), two);
+    UpdateOptions matchingTwo = UpdateOptions.defaults().withArrayFilters(json("{'e':2}"));
+    todos.updateOne(Filter.eq("_id", 1), json("{'$set':{'a.$[e]':3}}"), matchingTwo);
     todos.updateMany(json("{'_id':1}"), Update.push("a", 4));
     assertThat(todos.distinct("a", json("{'_id':1}"))).hasSize(3).isEqualTo(todos.distinct("a"));
     Sort sort = Sort.ascending("a");
@@ -105,7 +105,7 @@ class CallsTest {
   }
 
   @Test
-  void counts_seeWhatIsThere() {
+  void countMethods_excludeDeletedDocuments() {
     insert("{'_id':1}", "{'_id':2}", "{'_id':3}");
     todos.deleteOne(json("{'_id':2}"));
     assertThat(todos.countDocuments()).isEqualTo(2);
@@ -126,13 +126,13 @@ class CallsTest {
         "{'_id':0} | {'a':1,'b':{'c':2,'d':3},'l':[{'x':1,'y':2},5]}",
         "{'_id':1} | {'_id':1}",
       })
-  void projection_documentForm(String projection, String expected) {
+  void projection_documentForm_returnsTheSelectedFields(String projection, String expected) {
     insert("{'_id':1,'a':1,'b':{'c':2,'d':3},'l':[{'x':1,'y':2},5]}");
     assertThat(todos.find().projection(json(projection)).toList()).containsExactly(json(expected));
   }
 
   @Test
-  void projection_ofBothKinds_isRefused() {
+  void projection_mixingInclusionAndExclusion_throws() {
     assertThatThrownBy(() -> todos.find().projection(json("{'a':1,'b':0}")))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining("[a]")
@@ -143,7 +143,7 @@ class CallsTest {
   }
 
   @Test
-  void without_leavesOutPathsAndJoinsWithOnly() {
+  void without_omitsPathsAndCanBeCombinedWithOnly() {
     insert("{'_id':1,'a':1,'b':{'c':2,'d':3}}");
     assertThat(todos.find().without("a", "b.c").first()).hasValue(json("{'_id':1,'b':{'d':3}}"));
     assertThat(todos.find().only("a", "b").without("_id", "b.d").first())
@@ -151,7 +151,7 @@ class CallsTest {
   }
 
   @Test
-  void sort_documentForm_takesOnePath() {
+  void sort_documentForm_acceptsOnlyOnePath() {
     insert("{'_id':1,'n':1}", "{'_id':2,'n':2}");
     assertThat(todos.find().sort(Sort.parse(json("{'n':-1}"))).first())
         .hasValue(json("{'_id':2,'n':2}"));
@@ -168,7 +168,7 @@ class CallsTest {
   }
 
   @Test
-  void currentDate_overAnything_isThatOfTheNodesClock() {
+  void currentDate_anyPreviousValue_writesTheTimeOfTheNodeClock() {
     insert("{'_id':1,'a':5,'c':[1],'d':{'x':1}}");
     Instant before = Instant.now().minusMillis(1);
     todos.updateOne(json("{'_id':1}"), Update.currentDate("a"));
@@ -183,7 +183,7 @@ class CallsTest {
   }
 
   @Test
-  void replaceOne_withAnotherId_isRefused() {
+  void replaceOne_withAnotherId_throws() {
     insert("{'_id':1,'a':1}");
     assertThat(todos.replaceOne(json("{'a':1}"), json("{'_id':1,'b':1}")).modifiedCount())
         .isEqualTo(1);
@@ -194,7 +194,7 @@ class CallsTest {
   }
 
   @Test
-  void replaceOne_upsert_insertsTheReplacementAlone() {
+  void replaceOne_upsert_insertsOnlyTheReplacement() {
     UpdateOptions upsert = UpdateOptions.upsert();
     todos.replaceOne(json("{'a':1,'_id':1}"), json("{'b':1}"), upsert);
     todos.replaceOne(json("{'a':1}"), json("{'_id':2,'b':2}"), upsert);
@@ -221,7 +221,7 @@ class CallsTest {
         "{'a':[5]} | {'$set':{'a.b':1}} | at 'a.b'",
         "{'a':5} | {'$push':{'a':1}} | at 'a'",
       })
-  void upsert_whatCannotBeWritten_isRefused(String filter, String update, String named) {
+  void upsert_invalidFilterOrUpdate_throws(String filter, String update, String expectedMessage) {
     for (boolean isMany : List.of(true, false)) {
       assertThatThrownBy(
               () -> {
@@ -232,7 +232,7 @@ class CallsTest {
                 }
               })
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining(named);
+          .hasMessageContaining(expectedMessage);
     }
     assertThat(todos.countDocuments()).isZero();
   }
@@ -242,7 +242,7 @@ class CallsTest {
    * the same time, or when the document arrives from a peer.
    */
   @Test
-  void upserts_ofOneIdAtOneTime_insertOnceAndThenChange() {
+  void upsert_sameIdConcurrently_insertsOnceAndThenUpdates() {
     Document room = json("{'_id':'room'}");
     UpdateOptions upsert = UpdateOptions.upsert();
     List<CompletionStage<UpdateResult>> all = new ArrayList<>();
@@ -261,7 +261,7 @@ class CallsTest {
   }
 
   @Test
-  void upsert_whereTheIdIsTakenByWhatDoesNotMatch_isRefused() {
+  void upsert_idUsedByANonMatchingDocument_throws() {
     todos.insertOne(json("{'_id':'room','open':false}"));
     assertThatThrownBy(
             () ->
@@ -295,7 +295,7 @@ class CallsTest {
           WriteModel.deleteMany(json("{'x':1}")));
 
   @Test
-  void bulkWrite_everyWrite_inOrder() {
+  void bulkWrite_everyKindOfWrite_executesInOrder() {
     BulkWriteResult result = todos.bulkWrite(WRITES);
     assertThat(todos.find().toList()).containsExactly(json("{'_id':1}"), json("{'_id':3,'n':9}"));
     assertThat(result.insertedIds())
@@ -309,7 +309,7 @@ class CallsTest {
   }
 
   @Test
-  void bulkWrite_oneFails_endsThereOrGoesOn() {
+  void bulkWrite_oneWriteFails_stopsIfOrderedAndContinuesIfUnordered() {
     List<WriteModel> writes =
         List.of(
             WriteModel.insertOne(json("{'_id':1}")),
@@ -341,7 +341,7 @@ class CallsTest {
    * the stack grew with each write.
    */
   @Test
-  void bulkWrite_veryManyWrites_areAllMade() {
+  void bulkWrite_veryManyWrites_executesAllWrites() {
     insert("{'_id':1,'n':0}");
     List<WriteModel> writes =
         IntStream.range(0, 20_000)
@@ -360,7 +360,7 @@ class CallsTest {
   /** The documents total 80 MB, which exceeds the size limit of one commit. */
   @Test
   @Tag("long")
-  void insertMany_ofAnyLength_insertsAllOrRefusesAtTheBeginning() {
+  void insertMany_largerThanOneCommit_insertsAllOrThrowsBeforeWriting() {
     String text = "x".repeat(200_000);
     List<Document> many =
         IntStream.range(0, 400).mapToObj(i -> Document.of("_id", i).with("text", text)).toList();

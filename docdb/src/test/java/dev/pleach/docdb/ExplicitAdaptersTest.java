@@ -28,11 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
  * explicitly.
  */
 @Tag("integration")
-class OwnAdaptersTest {
-  private static final long SECONDS_MAX = 60;
+class ExplicitAdaptersTest {
+  private static final long TIMEOUT_SECONDS = 60;
 
   @Test
-  void rocksDbAndMemory_meetOverLibp2p(@TempDir Path folder) throws Exception {
+  void rocksDbAndInMemoryNodes_syncOverLibp2p(@TempDir Path folder) throws Exception {
     Path home = folder.resolve("alice");
     KeyStore keys = FileKeyStore.in(home); // home: a folder of this device's own
     Libp2pOptions options =
@@ -57,11 +57,11 @@ class OwnAdaptersTest {
       PeerAddress peer = pleach.replica().listenAddresses().get(0);
       assertThat(done).hasSize(1);
       assertThat(history).hasSize(2);
-      assertThat(bob(address, peer)).isEqualTo(done.get(0));
+      assertThat(receiveOnSecondNode(address, peer)).isEqualTo(done.get(0));
     }
   }
 
-  private static Document bob(String address, PeerAddress peer) throws Exception {
+  private static Document receiveOnSecondNode(String address, PeerAddress peer) throws Exception {
     KeyStore keys = InMemKeyStore.create();
     Transport transport = Libp2pTransports.create(keys.peerKey(), Libp2pOptions.defaults());
 
@@ -77,7 +77,7 @@ class OwnAdaptersTest {
           Filter.gt("times", 0),
           WatchStart.EXISTING,
           event -> event.after().ifPresent(arrived::complete));
-      return arrived.get(SECONDS_MAX, TimeUnit.SECONDS);
+      return arrived.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
   }
 }

@@ -38,34 +38,34 @@ import org.junit.jupiter.api.Test;
  * Tests when garbage collection deletes the bytes of attachments, and when the bytes must be
  * retained.
  */
-class AttachmentRoomTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+class AttachmentGcTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration DAY = Duration.ofDays(1);
   private static final int LENGTH = 2 * AttachmentLayout.PIECE_BYTES + 5;
   private static final Filter HEDGE = Filter.eq("_id", "hedge");
 
-  private final ExecutorService wires = Executors.newSingleThreadExecutor();
-  private final InMemNetwork network = InMemNetwork.on(wires);
+  private final ExecutorService networkExecutor = Executors.newSingleThreadExecutor();
+  private final InMemNetwork network = InMemNetwork.on(networkExecutor);
   private final Store store = InMemStore.create();
   private final KeyStore keys = InMemKeyStore.create();
-  private final AtomicLong runNanos = new AtomicLong();
-  private final AtomicLong aheadMillis = new AtomicLong();
+  private final AtomicLong uptimeOffsetNanos = new AtomicLong();
+  private final AtomicLong clockOffsetMillis = new AtomicLong();
   private Pleach pleach = open(UnaryOperator.identity());
 
-  private Pleach open(UnaryOperator<PleachOptions.Builder> choices) {
+  private Pleach open(UnaryOperator<PleachOptions.Builder> customizer) {
     return Pleach.open(
-        choices
+        customizer
             .apply(PleachOptions.builder(store, keys))
             .transport(network.transport(new PeerId(keys.peerKey().publicKey())))
             .clocks(
-                () -> System.nanoTime() + runNanos.get(),
-                () -> System.currentTimeMillis() + aheadMillis.get())
+                () -> System.nanoTime() + uptimeOffsetNanos.get(),
+                () -> System.currentTimeMillis() + clockOffsetMillis.get())
             .build());
   }
 
-  private void restart(UnaryOperator<PleachOptions.Builder> choices) {
+  private void restart(UnaryOperator<PleachOptions.Builder> customizer) {
     pleach.close();
-    pleach = open(choices);
+    pleach = open(customizer);
   }
 
   private void restart() {
@@ -75,7 +75,7 @@ class AttachmentRoomTest {
   @AfterEach
   void close() {
     pleach.close();
-    wires.shutdown();
+    networkExecutor.shutdown();
   }
 
   private static Attachment put(Pleach device) throws IOException {
@@ -94,13 +94,13 @@ class AttachmentRoomTest {
   }
 
   /** Advances the uptime of the device by the given duration, then runs garbage collection. */
-  private void run(Duration time) {
+  private void advanceAndCollect(Duration time) {
     pleach.compact();
-    runNanos.addAndGet(time.toNanos());
+    uptimeOffsetNanos.addAndGet(time.toNanos());
     pleach.compact();
   }
 
-  private boolean isHere(Attachment attachment) {
+  private boolean isLocal(Attachment attachment) {
     return pleach.attachments().isHere(attachment);
   }
 
@@ -121,7 +121,7 @@ class AttachmentRoomTest {
    * Restarts with a store that looks as if it was written by a build without chunk reference
    * tracking.
    */
-  private void restartAsFromBefore() {
+  private void restartWithLegacyStore() {
     pleach.close();
     deleteAll("chunk-set", "chunk-of", "chunk-named");
     store.commit(
@@ -131,94 +131,95 @@ class AttachmentRoomTest {
   }
 
   @Test
-  void replaced_goesAfterADayOfRunning_whateverTheClockSays() throws IOException {
+  void replacedAttachment_isDeletedAfterADayOfUptimeRegardlessOfTheWallClock() throws IOException {
     Attachment first = attach();
     Attachment second = put(pleach);
     todos().updateOne(HEDGE, Update.set("photo", second));
-    run(Duration.ofHours(23));
+    advanceAndCollect(Duration.ofHours(23));
     assertThat(pleach.usage().unnamed()).isGreaterThan(LENGTH);
     assertThat(pleach.usage().attachments()).isEqualTo(2 * pleach.usage().unnamed());
-    aheadMillis.set(Duration.ofDays(4_000).toMillis());
+    clockOffsetMillis.set(Duration.ofDays(4_000).toMillis());
     restart();
-    run(Duration.ZERO);
-    assertThat(isHere(first)).isTrue();
-    run(Duration.ofHours(1));
-    assertThat(isHere(first)).isFalse();
-    assertThat(isHere(second)).isTrue();
+    advanceAndCollect(Duration.ZERO);
+    assertThat(isLocal(first)).isTrue();
+    advanceAndCollect(Duration.ofHours(1));
+    assertThat(isLocal(first)).isFalse();
+    assertThat(isLocal(second)).isTrue();
     assertThat(keysOf("chunk")).hasSize(4);
     assertThat(pleach.usage().unnamed()).isZero();
   }
 
   @Test
-  void namedAgain_hasAnotherDay() throws IOException {
+  void attachmentReferencedAgain_isRetainedForAnotherDay() throws IOException {
     Attachment photo = attach();
     todos().deleteOne(HEDGE);
-    run(Duration.ofHours(23));
+    advanceAndCollect(Duration.ofHours(23));
     todos().insertOne(Document.of("_id", "hedge", "all", List.of(Document.of("one", photo))));
     todos().deleteOne(HEDGE);
-    run(Duration.ofHours(23));
-    assertThat(isHere(photo)).isTrue();
-    run(Duration.ofHours(1));
-    assertThat(isHere(photo)).isFalse();
+    advanceAndCollect(Duration.ofHours(23));
+    assertThat(isLocal(photo)).isTrue();
+    advanceAndCollect(Duration.ofHours(1));
+    assertThat(isLocal(photo)).isFalse();
   }
 
   @Test
-  void putAndNeverNamed_stays() throws IOException {
+  void attachmentNeverReferenced_isRetained() throws IOException {
     Attachment photo = put(pleach);
-    run(DAY);
-    assertThat(isHere(photo)).isTrue();
+    advanceAndCollect(DAY);
+    assertThat(isLocal(photo)).isTrue();
     assertThat(pleach.usage().unnamed()).isGreaterThan(LENGTH);
   }
 
   @Test
-  void chunkOfAProgram_stays_alsoIfADocumentCallsItAnAttachment() {
+  void applicationChunk_referencedAsAnAttachment_isRetained() {
     List<byte[]> own = List.of(new byte[100]);
     Digest name = pleach.replica().chunks().put(own).toCompletableFuture().join().get(0);
-    Attachment wrong = new Attachment(new StoredBytes(name, new byte[32], 84), "image/jpeg");
-    todos().insertOne(Document.of("_id", "hedge", "photo", wrong));
+    Attachment fakeAttachment =
+        new Attachment(new StoredBytes(name, new byte[32], 84), "image/jpeg");
+    todos().insertOne(Document.of("_id", "hedge", "photo", fakeAttachment));
     todos().deleteOne(HEDGE);
-    run(DAY);
-    pleach.attachments().erase(wrong);
+    advanceAndCollect(DAY);
+    pleach.attachments().erase(fakeAttachment);
     assertThat(pleach.replica().chunks().find(name)).isPresent();
   }
 
   @Test
-  void namedInAClosedDatabaseThatWasLeft_stays_alsoInAStoreFromBefore() throws IOException {
+  void attachment_inAPrivateDatabaseThatWasLeft_isRetainedEvenInALegacyStore() throws IOException {
     Attachment photo = attach();
-    Database closed = pleach.createClosedDatabase("Ann");
-    closed.createCollection("album").insertOne(Document.of("photo", photo));
-    pleach.leaveDatabase(closed.id());
+    Database privateDatabase = pleach.createClosedDatabase("Ann");
+    privateDatabase.createCollection("album").insertOne(Document.of("photo", photo));
+    pleach.leaveDatabase(privateDatabase.id());
     todos().deleteOne(HEDGE);
-    run(DAY);
-    assertThat(isHere(photo)).isTrue();
-    restartAsFromBefore();
-    run(DAY);
-    assertThat(isHere(photo)).isTrue();
-    Collection album = pleach.joinDatabase(closed.id()).awaitCollection("album", PATIENCE);
-    run(DAY);
-    assertThat(isHere(photo)).isTrue();
+    advanceAndCollect(DAY);
+    assertThat(isLocal(photo)).isTrue();
+    restartWithLegacyStore();
+    advanceAndCollect(DAY);
+    assertThat(isLocal(photo)).isTrue();
+    Collection album = pleach.joinDatabase(privateDatabase.id()).awaitCollection("album", TIMEOUT);
+    advanceAndCollect(DAY);
+    assertThat(isLocal(photo)).isTrue();
     album.deleteMany(Filter.all());
-    run(DAY);
-    assertThat(isHere(photo)).isFalse();
+    advanceAndCollect(DAY);
+    assertThat(isLocal(photo)).isFalse();
   }
 
   @Test
-  void storeFromBefore_losesWhatOnlyItsHistoryNames() throws IOException {
+  void legacyStore_attachmentReferencedOnlyByHistory_isDeleted() throws IOException {
     Attachment first = attach();
     Attachment second = put(pleach);
-    Attachment unnamed = put(pleach);
+    Attachment unreferenced = put(pleach);
     todos().updateOne(HEDGE, Update.set("photo", second));
-    restartAsFromBefore();
-    run(Duration.ofHours(23));
-    assertThat(isHere(first)).isTrue();
-    run(Duration.ofHours(1));
-    assertThat(List.of(isHere(first), isHere(second), isHere(unnamed)))
+    restartWithLegacyStore();
+    advanceAndCollect(Duration.ofHours(23));
+    assertThat(isLocal(first)).isTrue();
+    advanceAndCollect(Duration.ofHours(1));
+    assertThat(List.of(isLocal(first), isLocal(second), isLocal(unreferenced)))
         .containsExactly(false, true, true);
     assertThat(keysOf("chunk")).hasSize(8);
   }
 
   @Test
-  void documentIsErased_allThatItEverNamedGoesAtCompact_andNoRowHasItsKey() throws IOException {
+  void erase_thenCompact_deletesAllAttachmentsOfTheDocumentAndTheirKeys() throws IOException {
     restart(options -> options.keepsAttachments(true));
     Attachment first = attach();
     Attachment second = put(pleach);
@@ -239,44 +240,44 @@ class AttachmentRoomTest {
               assertThat(new AttachmentFinder().in(value)).isEmpty();
               return true;
             });
-    assertThat(isHere(first)).isFalse();
+    assertThat(isLocal(first)).isFalse();
   }
 
   @Test
-  void documentIsErased_whatAnotherNamesStays() throws IOException {
+  void erase_attachmentReferencedByAnotherDocument_isRetained() throws IOException {
     Attachment photo = attach();
     pleach.databases().get(0).createCollection("album").insertOne(Document.of("photo", photo));
     restart();
     todos().eraseById("hedge");
-    run(DAY);
-    assertThat(isHere(photo)).isTrue();
+    advanceAndCollect(DAY);
+    assertThat(isLocal(photo)).isTrue();
   }
 
   @Test
-  void documentOfAStoreFromBefore_isErasedAtOnce_andItsAttachmentGoes() throws IOException {
+  void erase_immediatelyAfterOpeningALegacyStore_deletesTheAttachment() throws IOException {
     attach();
-    restartAsFromBefore();
+    restartWithLegacyStore();
     todos().eraseById("hedge");
     pleach.compact();
     assertThat(keysOf("chunk")).isEmpty();
   }
 
   @Test
-  void historyIsForgotten_formerOnesGo_andThePresentOneStays() throws IOException {
+  void purgeHistory_deletesFormerAttachmentsAndRetainsTheCurrentOne() throws IOException {
     Attachment first = attach();
     Attachment second = put(pleach);
     todos().updateOne(HEDGE, Update.set("photo", second));
     todos().forgetHistory(HEDGE);
     pleach.compact();
-    assertThat(isHere(first)).isFalse();
-    run(DAY);
-    assertThat(isHere(second)).isTrue();
+    assertThat(isLocal(first)).isFalse();
+    advanceAndCollect(DAY);
+    assertThat(isLocal(second)).isTrue();
   }
 
   @Test
-  void setsAreOpenedTwice_isRefused() {
+  void openSets_calledTwice_fails() {
     assertThat(pleach.replica().chunks().openSets(bytes -> List.of(), OptionalLong.empty()))
-        .failsWithin(PATIENCE)
+        .failsWithin(TIMEOUT)
         .withThrowableThat()
         .withCauseInstanceOf(IllegalStateException.class);
   }
@@ -284,57 +285,57 @@ class AttachmentRoomTest {
   private Collection shareWith(Node other) {
     todos();
     other.pleach().replica().addReplicator(pleach.replica().listenAddresses().get(0));
-    return other.join(pleach.databases().get(0)).awaitCollection("todos", PATIENCE);
+    return other.join(pleach.databases().get(0)).awaitCollection("todos", TIMEOUT);
   }
 
   @Test
-  void loserOfAConflict_stays() throws IOException {
+  void attachmentThatLostAConflict_isRetained() throws IOException {
     try (Node bob = new Node(network)) {
-      Attachment mine = attach();
-      Attachment his = put(bob.pleach());
+      Attachment localPhoto = attach();
+      Attachment fromBob = put(bob.pleach());
       bob.setClockAheadBy(Duration.ofSeconds(10));
-      Collection there = bob.join(pleach.databases().get(0)).createCollection("todos");
-      there.insertOne(Document.of("_id", "hedge", "photo", Document.of("front", his)));
+      Collection bobTodos = bob.join(pleach.databases().get(0)).createCollection("todos");
+      bobTodos.insertOne(Document.of("_id", "hedge", "photo", Document.of("front", fromBob)));
       shareWith(bob);
       await().until(() -> todos().findById("hedge").orElseThrow().get("photo.front").isPresent());
-      run(DAY);
-      assertThat(isHere(mine)).isTrue();
+      advanceAndCollect(DAY);
+      assertThat(isLocal(localPhoto)).isTrue();
       todos().updateOne(HEDGE, Update.unset("photo"));
-      run(DAY);
-      assertThat(isHere(mine)).isFalse();
+      advanceAndCollect(DAY);
+      assertThat(isLocal(localPhoto)).isFalse();
     }
   }
 
   @Test
-  void aboveTheLimit_whatCameFromOthersGoes_theLeastRecentlyReadFirst() throws IOException {
+  void storageLimitExceeded_evictsFetchedAttachmentsLeastRecentlyReadFirst() throws IOException {
     restart(options -> options.roomBytesMax(LENGTH * 7L / 2));
     try (Node bob = new Node(network)) {
       Attachment own = attach();
-      Collection there = shareWith(bob);
-      List<Attachment> his = List.of(put(bob.pleach()), put(bob.pleach()), put(bob.pleach()));
-      there.insertOne(Document.of("_id", "more", "photos", his));
+      Collection bobTodos = shareWith(bob);
+      List<Attachment> fromBob = List.of(put(bob.pleach()), put(bob.pleach()), put(bob.pleach()));
+      bobTodos.insertOne(Document.of("_id", "more", "photos", fromBob));
       await().until(() -> todos().findById("more").isPresent());
       for (int i : new int[] {0, 1, 0, 2}) {
-        try (InputStream in = pleach.attachments().open(his.get(i))) {
+        try (InputStream in = pleach.attachments().open(fromBob.get(i))) {
           assertThat(in.readAllBytes()).hasSize(LENGTH);
         }
       }
       pleach.compact();
-      assertThat(his.stream().map(this::isHere)).containsExactly(true, false, true);
+      assertThat(fromBob.stream().map(this::isLocal)).containsExactly(true, false, true);
       assertThat(pleach.usage().isOverLimit()).isFalse();
-      assertThatThrownBy(() -> pleach.attachments().fetchAhead(his.get(1), () -> true))
+      assertThatThrownBy(() -> pleach.attachments().prefetch(fromBob.get(1), () -> true))
           .hasMessageContaining("not enough disk space");
 
       restart(options -> options.roomBytesMax(1));
       pleach.compact();
-      assertThat(his).noneMatch(this::isHere);
-      assertThat(isHere(own)).isTrue();
+      assertThat(fromBob).noneMatch(this::isLocal);
+      assertThat(isLocal(own)).isTrue();
       assertThat(pleach.usage().isOverLimit()).isTrue();
     }
   }
 
   @Test
-  void erased_isGoneHereAndInStorages_andLaterOnesStillGetThere() throws IOException {
+  void eraseAttachment_deletesLocalAndRemoteChunks_andLaterUploadsWork() throws IOException {
     InMemStorage folder = new InMemStorage();
     StorageSync sync = pleach.replica().via(folder.open());
     ContentStore contents = folder.open().contents();
