@@ -951,7 +951,7 @@ public final class Collection {
 
   /** Returns a view of this collection that reads and writes through a transaction. */
   Collection within(OpenTransaction transaction, Function<String, Collection> collections) {
-    return new Collection(local, local.access().within(transaction), executor, collections);
+    return new Collection(local, local.access().inTransaction(transaction), executor, collections);
   }
 
   LocalCollection local() {

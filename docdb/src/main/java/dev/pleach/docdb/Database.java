@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
-import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.Databases;
@@ -63,7 +63,7 @@ public final class Database {
   private final Replica replica;
   private final EngineLane executor;
   private final DatabaseNames databaseNames;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
   private final TopicFactory topics;
   private final Function<JoinedDatabase, Members> membersFactory;
@@ -80,7 +80,7 @@ public final class Database {
       Replica replica,
       EngineLane executor,
       DatabaseNames databaseNames,
-      Transactions transactions,
+      TransactionRunner transactions,
       UndoManagers undoManagers,
       TopicFactory topics,
       Function<JoinedDatabase, Members> membersFactory,

@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
-import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
 import dev.pleach.docdb.internal.catalog.Catalogue;
@@ -75,7 +75,7 @@ public final class Pleach implements AutoCloseable {
   private final ChunkSets chunkSets;
   private final Attachments attachments;
   private final DatabaseNames names;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
   private final TopicFactory topics;
   private final UndoManagers undoManagers = new UndoManagers();
   private final Neighbours peerDiscovery;
@@ -108,7 +108,7 @@ public final class Pleach implements AutoCloseable {
                       options.roomForAttachments()))
               : Optional.empty();
       names = new DatabaseNames(replica, executor, options.store().states());
-      transactions = new Transactions(replica, executor, undoManagers);
+      transactions = new TransactionRunner(replica, executor, undoManagers);
       topics =
           new TopicFactory(
               options.transports(),

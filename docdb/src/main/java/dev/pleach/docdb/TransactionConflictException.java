@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.access.TransactionRunner;
 
 /**
  * Thrown when a transaction cannot commit because its documents were changed concurrently during
@@ -12,7 +12,7 @@ public final class TransactionConflictException extends RuntimeException {
   TransactionConflictException() {
     super(
         "nothing is committed: the transaction ran "
-            + Transactions.TRIES_MAX
+            + TransactionRunner.ATTEMPTS_MAX
             + " times, and each time a document that it had read was changed meanwhile; make it"
             + " shorter, or use operators such as $inc instead of reading");
   }

@@ -4,7 +4,7 @@ import dev.pleach.crdt.Reversible;
 import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.access.CommitLimit;
-import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.schema.SchemaValidation;
 import dev.pleach.docdb.internal.store.CollectionScope;
@@ -50,7 +50,7 @@ public final class UndoManager implements AutoCloseable {
 
   private final Replica replica;
   private final EngineLane executor;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
   private final ScopeId catalogue;
   private final Set<String> collections;
@@ -74,7 +74,7 @@ public final class UndoManager implements AutoCloseable {
   UndoManager(
       Replica replica,
       EngineLane executor,
-      Transactions transactions,
+      TransactionRunner transactions,
       UndoManagers undoManagers,
       ScopeId catalogue,
       Set<String> collections) {
@@ -313,7 +313,7 @@ public final class UndoManager implements AutoCloseable {
 
   private boolean revertNewest(Deque<UndoStep> from, Deque<UndoStep> to) {
     executor.requireOutside();
-    transactions.requireOutside();
+    transactions.requireNoTransaction();
     synchronized (revertLock) {
       endStep();
       for (Optional<RevertibleStep> next = findNewestStep(from);
@@ -361,8 +361,8 @@ public final class UndoManager implements AutoCloseable {
    */
   private List<UndoStep.Part> commit(RevertibleStep next) {
     List<UndoStep.Part> parts = next.parts();
-    CommitLimit.requireFewEnough(parts.size(), 2); // Each document is in memory twice.
-    for (int attempts = 0; attempts < Transactions.TRIES_MAX; attempts++) {
+    CommitLimit.requireWithinLimit(parts.size(), 2); // Each document is in memory twice.
+    for (int attempts = 0; attempts < TransactionRunner.ATTEMPTS_MAX; attempts++) {
       Recording recording = new Recording();
       List<DocumentEdit> edits = edits(next, recording);
       if (parts.size() == 1) { // A transaction would copy the document and double the work.

@@ -32,7 +32,7 @@ public interface CollectionAccess {
    * Returns the matching documents in sort order: either all of them, or at least {@code limit}
    * documents.
    */
-  Stream<Document> find(Filter filter, Sort sort, long wanted);
+  Stream<Document> find(Filter filter, Sort sort, long limit);
 
   /** Returns all matching documents, in the order that needs the least memory. */
   Stream<Document> findUnordered(Filter filter);
@@ -76,12 +76,12 @@ public interface CollectionAccess {
 
   /** Returns the id of the first matching document, without recording a read. */
   default Optional<Value> firstId(Filter filter, Sort sort) {
-    return matching(filter, sort, 1).findFirst().flatMap(Document::id);
+    return findMatching(filter, sort, 1).findFirst().flatMap(Document::id);
   }
 
   /** Returns the ids of all matching documents, without recording a read. */
   default List<Value> ids(Filter filter) {
-    return matching(filter, Sort.BY_ID, Long.MAX_VALUE)
+    return findMatching(filter, Sort.BY_ID, Long.MAX_VALUE)
         .flatMap(document -> document.id().stream())
         .toList();
   }
@@ -90,10 +90,10 @@ public interface CollectionAccess {
    * Returns the same documents as {@link #find}, but reads the document directly if the filter
    * specifies an id.
    */
-  default Stream<Document> matching(Filter filter, Sort sort, long wanted) {
+  default Stream<Document> findMatching(Filter filter, Sort sort, long limit) {
     Optional<Value> id = ApiBridge.requiredId(filter);
     return id.isPresent()
         ? get(id.get()).filter(filter::matches).stream()
-        : find(filter, sort, wanted);
+        : find(filter, sort, limit);
   }
 }

@@ -7,18 +7,18 @@ public final class CommitLimit {
    * until all are written, in addition to the memory that the rest of the process needs. A process
    * that runs out of memory terminates.
    */
-  private static final long CHANGED_MAX =
+  private static final long DOCUMENTS_MAX =
       Math.max(1_000, (Runtime.getRuntime().maxMemory() - (36 << 20)) / 7_168);
 
   private CommitLimit() {}
 
-  public static void requireFewEnough(long count, int copies) {
-    if (count * copies > CHANGED_MAX) {
+  public static void requireWithinLimit(long count, int copies) {
+    if (count * copies > DOCUMENTS_MAX) {
       throw new IllegalStateException(
           "this would change "
               + count
               + " documents in one commit, but this process has memory for only "
-              + CHANGED_MAX / copies
+              + DOCUMENTS_MAX / copies
               + ": change them in batches, for example by ranges of _id, or give the JVM more"
               + " memory (-Xmx)");
     }

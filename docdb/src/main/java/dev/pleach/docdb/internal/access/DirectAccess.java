@@ -28,7 +28,7 @@ public final class DirectAccess implements CollectionAccess {
   private final CollectionSchema schema;
   private final Indexes indexes;
   private final Replica replica;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
 
   public DirectAccess(
@@ -36,7 +36,7 @@ public final class DirectAccess implements CollectionAccess {
       CollectionSchema schema,
       Indexes indexes,
       Replica replica,
-      Transactions transactions,
+      TransactionRunner transactions,
       UndoManagers undoManagers) {
     this.scope = scope;
     this.schema = schema;
@@ -47,7 +47,7 @@ public final class DirectAccess implements CollectionAccess {
   }
 
   /** Returns the access to this collection within a transaction. */
-  public CollectionAccess within(OpenTransaction transaction) {
+  public CollectionAccess inTransaction(OpenTransaction transaction) {
     return transaction.access(
         scope.id(), () -> new TransactionalAccess(transaction, this, scope, schema, undoManagers));
   }
@@ -57,10 +57,12 @@ public final class DirectAccess implements CollectionAccess {
    *
    * @param result combines the result of the call with the commits of the transaction
    */
-  public <T> CompletionStage<T> atomically(
+  public <T> CompletionStage<T> runAtomically(
       Function<CollectionAccess, CompletionStage<T>> call, BiFunction<T, List<Cid>, T> result) {
     return transactions.commitAsync(
-        transaction -> call.apply(within(transaction)), result, Transactions.TRIES_MAX);
+        transaction -> call.apply(inTransaction(transaction)),
+        result,
+        TransactionRunner.ATTEMPTS_MAX);
   }
 
   @Override
@@ -79,8 +81,8 @@ public final class DirectAccess implements CollectionAccess {
   }
 
   @Override
-  public Stream<Document> find(Filter filter, Sort sort, long wanted) {
-    return Query.in(scope, indexes, filter, sort, wanted).run();
+  public Stream<Document> find(Filter filter, Sort sort, long limit) {
+    return Query.in(scope, indexes, filter, sort, limit).run();
   }
 
   @Override
@@ -95,7 +97,7 @@ public final class DirectAccess implements CollectionAccess {
 
   @Override
   public <T> T readConsistently(Supplier<T> query) {
-    return transactions.whole(query);
+    return transactions.readConsistently(query);
   }
 
   @Override
@@ -108,7 +110,7 @@ public final class DirectAccess implements CollectionAccess {
 
   @Override
   public void requireWritable() {
-    transactions.requireOutside();
+    transactions.requireNoTransaction();
   }
 
   @Override

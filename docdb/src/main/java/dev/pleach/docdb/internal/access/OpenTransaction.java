@@ -20,16 +20,16 @@ import java.util.function.Supplier;
 
 /** The state of one run of a transaction, across all its collections. Thread-safe. */
 public final class OpenTransaction {
-  private final dev.pleach.replica.Transaction edits;
+  private final dev.pleach.replica.Transaction replicaTransaction;
   private final UndoManagers undoManagers;
   private final Map<ScopeId, TransactionalAccess> collections = new ConcurrentHashMap<>();
-  private final AtomicInteger underWay = new AtomicInteger();
+  private final AtomicInteger pendingWrites = new AtomicInteger();
   private final AtomicLong documentCount = new AtomicLong();
   private final Recording recording = new Recording();
-  private volatile boolean isOver;
+  private volatile boolean hasEnded;
 
   OpenTransaction(Replica replica, UndoManagers undoManagers) {
-    this.edits = replica.transaction();
+    this.replicaTransaction = replica.transaction();
     this.undoManagers = undoManagers;
   }
 
@@ -40,7 +40,7 @@ public final class OpenTransaction {
   }
 
   void requireOpen() {
-    if (isOver) {
+    if (hasEnded) {
       throw new IllegalStateException(
           "the transaction has ended: outside the transaction function, get collections"
               + " from the database");
@@ -50,22 +50,22 @@ public final class OpenTransaction {
   /**
    * Applies edits within the transaction, without committing them.
    *
-   * @param firsts the number of documents that the transaction writes for the first time
-   * @param tried receives the results if the edits succeed
+   * @param newDocumentCount the number of documents that the transaction writes for the first time
+   * @param onApplied receives the results if the edits succeed
    */
   CompletionStage<List<EditResult>> edit(
-      List<DocumentEdit> some, int firsts, Consumer<List<EditResult>> tried) {
+      List<DocumentEdit> newEdits, int newDocumentCount, Consumer<List<EditResult>> onApplied) {
     requireOpen();
-    CommitLimit.requireFewEnough(
-        documentCount.addAndGet(firsts), 2); // Each document is in memory twice.
-    underWay.incrementAndGet();
-    return EditHooks.addTo(edits, some)
+    CommitLimit.requireWithinLimit(
+        documentCount.addAndGet(newDocumentCount), 2); // Each document is in memory twice.
+    pendingWrites.incrementAndGet();
+    return EditHooks.addTo(replicaTransaction, newEdits)
         .whenComplete(
             (results, failure) -> {
               try {
-                Optional.ofNullable(results).ifPresent(tried);
+                Optional.ofNullable(results).ifPresent(onApplied);
               } finally {
-                underWay.decrementAndGet();
+                pendingWrites.decrementAndGet();
               }
             });
   }
@@ -75,7 +75,7 @@ public final class OpenTransaction {
   }
 
   void end() {
-    isOver = true;
+    hasEnded = true;
   }
 
   /**
@@ -84,12 +84,12 @@ public final class OpenTransaction {
    */
   CompletionStage<Optional<List<Cid>>> commit() {
     end();
-    if (underWay.get() > 0) {
+    if (pendingWrites.get() > 0) {
       throw new IllegalStateException(
           "nothing was committed, because a write of the transaction is still running:"
               + " wait for each Async call before the transaction function returns");
     }
-    return edits
+    return replicaTransaction
         .commit(
             () -> {
               recording.clear();

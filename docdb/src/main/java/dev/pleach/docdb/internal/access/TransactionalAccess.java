@@ -39,15 +39,15 @@ final class TransactionalAccess implements CollectionAccess {
   private final Map<Value, Optional<Document>> written = new ConcurrentHashMap<>();
 
   /** The state of each written document before the transaction first wrote the document. */
-  private final Map<Value, Optional<Document>> before = new ConcurrentHashMap<>();
+  private final Map<Value, Optional<Document>> originals = new ConcurrentHashMap<>();
 
   /**
    * The documents that the transaction function has read, in the state that they must still have at
    * the commit.
    */
-  private final Map<Value, Optional<Document>> relied = new ConcurrentHashMap<>();
+  private final Map<Value, Optional<Document>> readSet = new ConcurrentHashMap<>();
 
-  private volatile boolean hasSeenTwo;
+  private volatile boolean hasInconsistentReads;
 
   TransactionalAccess(
       OpenTransaction transaction,
@@ -70,24 +70,25 @@ final class TransactionalAccess implements CollectionAccess {
   @Override
   public Optional<Document> get(Value id) {
     transaction.requireOpen();
-    Optional<Document> own = written.get(id);
-    return own != null ? own : committed.get(id);
+    Optional<Document> uncommitted = written.get(id);
+    return uncommitted != null ? uncommitted : committed.get(id);
   }
 
   @Override
-  public Stream<Document> find(Filter filter, Sort sort, long wanted) {
+  public Stream<Document> find(Filter filter, Sort sort, long resultLimit) {
     transaction.requireOpen();
-    Map<Value, Optional<Document>> own = new HashMap<>(written);
+    Map<Value, Optional<Document>> uncommitted = new HashMap<>(written);
     // Each written document may replace one of the committed documents.
-    long limit = Counts.saturatedAdd(wanted, own.size());
+    long limit = Counts.saturatedAdd(resultLimit, uncommitted.size());
     Stream<Document> found = committed.find(filter, sort, limit);
     Stream<Document> others =
         (limit > Integer.MAX_VALUE ? found : found.limit(limit))
-            .filter(one -> !own.containsKey(one.id().orElseThrow()));
-    return own.isEmpty()
+            .filter(item -> !uncommitted.containsKey(item.id().orElseThrow()));
+    return uncommitted.isEmpty()
         ? others
         : Stream.concat(
-                others, own.values().stream().flatMap(Optional::stream).filter(filter::matches))
+                others,
+                uncommitted.values().stream().flatMap(Optional::stream).filter(filter::matches))
             .sorted(ApiBridge.order(sort).comparator());
   }
 
@@ -113,15 +114,16 @@ final class TransactionalAccess implements CollectionAccess {
   }
 
   @Override
-  public void recordRead(Value id, Optional<Document> shown) {
-    Optional<Document> stored = written.containsKey(id) ? before.getOrDefault(id, shown) : shown;
-    Optional<Document> first = relied.putIfAbsent(id, stored);
-    hasSeenTwo = hasSeenTwo || (first != null && !first.equals(stored));
+  public void recordRead(Value id, Optional<Document> document) {
+    Optional<Document> stored =
+        written.containsKey(id) ? originals.getOrDefault(id, document) : document;
+    Optional<Document> first = readSet.putIfAbsent(id, stored);
+    hasInconsistentReads = hasInconsistentReads || (first != null && !first.equals(stored));
   }
 
   @Override
   public Stream<Document> recordReads(Stream<Document> documents) {
-    return documents.peek(one -> recordRead(one.id().orElseThrow(), Optional.of(one)));
+    return documents.peek(item -> recordRead(item.id().orElseThrow(), Optional.of(item)));
   }
 
   @Override
@@ -129,9 +131,9 @@ final class TransactionalAccess implements CollectionAccess {
 
   @Override
   public DocumentEdit newEdit(Value id, DocumentEdit.Edit edit) {
-    DocumentEdit named = committed.newEdit(id, edit);
-    ids.put(named.name(), id);
-    return named;
+    DocumentEdit documentEdit = committed.newEdit(id, edit);
+    ids.put(documentEdit.name(), id);
+    return documentEdit;
   }
 
   @Override
@@ -147,18 +149,18 @@ final class TransactionalAccess implements CollectionAccess {
   @Override
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
     List<Value> edited =
-        edits.stream().map(one -> Objects.requireNonNull(ids.get(one.name()))).toList();
-    int known = before.size();
+        edits.stream().map(item -> Objects.requireNonNull(ids.get(item.name()))).toList();
+    int countBefore = originals.size();
     for (Value id : edited) {
       if (!written.containsKey(id)) {
-        before.put(id, scope.get(id));
+        originals.put(id, scope.get(id));
       }
     }
     return transaction.edit(
         undoManagers.follow(scope, true)
             ? transaction.recording().track(scope, schema, edits)
             : edits,
-        before.size() - known,
+        originals.size() - countBefore,
         results -> {
           for (int i = 0; i < edited.size(); i++) {
             Value id = edited.get(i);
@@ -178,8 +180,8 @@ final class TransactionalAccess implements CollectionAccess {
    */
   boolean isValid() {
     scope.requireOpen();
-    return !hasSeenTwo
-        && relied.entrySet().stream()
-            .allMatch(one -> scope.get(one.getKey()).equals(one.getValue()));
+    return !hasInconsistentReads
+        && readSet.entrySet().stream()
+            .allMatch(item -> scope.get(item.getKey()).equals(item.getValue()));
   }
 }

@@ -1,6 +1,6 @@
 package dev.pleach.docdb.internal.catalog;
 
-import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.Holdings;
@@ -20,7 +20,7 @@ public final class CollectionFactory {
   private final Entropy entropy;
   private final WallClock clock;
   private final WriteRules rules;
-  private final Transactions transactions;
+  private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
 
   public CollectionFactory(
@@ -30,7 +30,7 @@ public final class CollectionFactory {
       Entropy entropy,
       WallClock clock,
       WriteRules rules,
-      Transactions transactions,
+      TransactionRunner transactions,
       UndoManagers undoManagers) {
     this.replica = replica;
     this.lane = lane;

@@ -4,7 +4,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.DirectAccess;
-import dev.pleach.docdb.internal.access.Transactions;
+import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
 import dev.pleach.docdb.internal.history.Cursors;
 import dev.pleach.docdb.internal.history.DocumentHistory;
@@ -56,7 +56,7 @@ public final class LocalCollection {
       Entropy entropy,
       WallClock clock,
       Executor events,
-      Transactions transactions,
+      TransactionRunner transactions,
       UndoManagers undoManagers) {
     this.scope = scope;
     this.holdings = holdings;

@@ -126,7 +126,7 @@ public final class BulkWrite {
   public static CompletionStage<BulkWriteResult> atomic(
       DirectAccess access, Function<CollectionAccess, CompletionStage<BulkWriteResult>> writes) {
     return access
-        .atomically(writes, BulkWrite::withCommits)
+        .runAtomically(writes, BulkWrite::withCommits)
         .exceptionally(
             failure -> {
               RuntimeException cause = Tasks.unwrapped(failure);

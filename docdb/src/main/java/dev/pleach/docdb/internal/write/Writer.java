@@ -234,7 +234,7 @@ public final class Writer {
     List<DocumentEdit> edits = new ArrayList<>();
     List<Outcome> outcomes = new ArrayList<>();
     List<Value> ids = access.ids(indexes.bound(filter));
-    CommitLimit.requireFewEnough(ids.size(), 1);
+    CommitLimit.requireWithinLimit(ids.size(), 1);
     for (Value id : ids) {
       Outcome outcome = new Outcome(false);
       outcomes.add(outcome);

@@ -22,63 +22,63 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the transactions of a node, and retries a transaction if its documents change concurrently.
  */
-public final class Transactions {
-  private static final Logger LOG = LoggerFactory.getLogger(Transactions.class);
+public final class TransactionRunner {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionRunner.class);
 
-  public static final int TRIES_MAX = 100;
+  public static final int ATTEMPTS_MAX = 100;
 
   /**
    * The number of times a query is retried on the caller's thread before the query runs on the
    * engine thread.
    */
-  private static final int QUERY_REPEATS_MAX = 3;
+  private static final int QUERY_RETRIES_MAX = 3;
 
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final UndoManagers undoManagers;
 
-  private volatile @Nullable Thread runner;
+  private volatile @Nullable Thread transactionThread;
 
   /**
    * One future for each query that is being retried because a transaction committed during the
    * query. The future completes when the query ends.
    */
-  private final List<CompletableFuture<Void>> repeated = new CopyOnWriteArrayList<>();
+  private final List<CompletableFuture<Void>> retriedQueries = new CopyOnWriteArrayList<>();
 
-  public Transactions(Replica replica, EngineLane lane, UndoManagers undoManagers) {
+  public TransactionRunner(Replica replica, EngineLane executor, UndoManagers undoManagers) {
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.undoManagers = undoManagers;
   }
 
   public List<Cid> commit(Consumer<OpenTransaction> function) {
-    lane.requireOutside();
-    requireOutside();
-    return inTurn(function);
+    executor.requireOutside();
+    requireNoTransaction();
+    return runSerialized(function);
   }
 
   /**
    * Runs one transaction at a time, so that retries cannot starve one of many transactions that
    * write the same document.
    */
-  private synchronized List<Cid> inTurn(Consumer<OpenTransaction> function) {
-    runner = Thread.currentThread();
+  private synchronized List<Cid> runSerialized(Consumer<OpenTransaction> function) {
+    transactionThread = Thread.currentThread();
     try {
-      for (int tries = 0; tries < TRIES_MAX; tries++) {
+      for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
         OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
         try {
           function.accept(transaction);
         } finally {
           transaction.end();
         }
-        Optional<List<Cid>> commits = lane.await(() -> afterQueries(transaction));
+        Optional<List<Cid>> commits = executor.await(() -> commitAfterQueries(transaction));
         if (commits.isPresent()) {
           return commits.orElseThrow();
         }
       }
       throw ApiBridge.newTransactionConflictException();
     } finally {
-      runner = null;
+      transactionThread = null;
     }
   }
 
@@ -89,30 +89,30 @@ public final class Transactions {
   <T, R> CompletionStage<R> commitAsync(
       Function<OpenTransaction, CompletionStage<T>> call,
       BiFunction<T, List<Cid>, R> result,
-      int triesLeft) {
+      int attemptsLeft) {
     OpenTransaction transaction = new OpenTransaction(replica, undoManagers);
     return call.apply(transaction)
         .thenCompose(
-            done ->
-                afterQueries(transaction)
+            callResult ->
+                commitAfterQueries(transaction)
                     .thenCompose(
                         commits -> {
-                          if (commits.isEmpty() && triesLeft == 1) {
+                          if (commits.isEmpty() && attemptsLeft == 1) {
                             throw ApiBridge.newTransactionConflictException();
                           }
                           return commits.isEmpty()
-                              ? commitAsync(call, result, triesLeft - 1)
+                              ? commitAsync(call, result, attemptsLeft - 1)
                               : CompletableFuture.completedFuture(
-                                  result.apply(done, commits.orElseThrow()));
+                                  result.apply(callResult, commits.orElseThrow()));
                         }));
   }
 
-  private CompletionStage<Optional<List<Cid>>> afterQueries(OpenTransaction transaction) {
-    CompletionStage<Void> quiet = CompletableFuture.completedFuture(null);
-    for (CompletableFuture<Void> query : repeated) {
-      quiet = quiet.thenCompose(before -> query);
+  private CompletionStage<Optional<List<Cid>>> commitAfterQueries(OpenTransaction transaction) {
+    CompletionStage<Void> queriesFinished = CompletableFuture.completedFuture(null);
+    for (CompletableFuture<Void> query : retriedQueries) {
+      queriesFinished = queriesFinished.thenCompose(before -> query);
     }
-    return quiet.thenCompose(nothing -> transaction.commit());
+    return queriesFinished.thenCompose(nothing -> transaction.commit());
   }
 
   /**
@@ -124,33 +124,33 @@ public final class Transactions {
    *
    * @param query must not block, except in its first run
    */
-  <T> T whole(Supplier<T> query) {
+  <T> T readConsistently(Supplier<T> query) {
     long before = replica.transactionStamp();
     T result = query.get();
-    if (isSame(before) || lane.isCurrent()) {
+    if (isStampUnchanged(before) || executor.isCurrent()) {
       return result;
     }
     CompletableFuture<Void> end = new CompletableFuture<>();
-    repeated.add(end);
+    retriedQueries.add(end);
     try {
-      return repeat(query);
+      return retryQuery(query);
     } finally {
-      repeated.remove(end);
+      retriedQueries.remove(end);
       end.complete(null);
     }
   }
 
-  private <T> T repeat(Supplier<T> query) {
+  private <T> T retryQuery(Supplier<T> query) {
     while (true) {
-      for (int i = 0; i < QUERY_REPEATS_MAX; i++) {
-        long before = lane.await(() -> lane.call(replica::transactionStamp));
+      for (int i = 0; i < QUERY_RETRIES_MAX; i++) {
+        long before = executor.await(() -> executor.call(replica::transactionStamp));
         T result = query.get();
-        if (isSame(before)) {
+        if (isStampUnchanged(before)) {
           return result;
         }
       }
       try {
-        return lane.await(() -> lane.call(query));
+        return executor.await(() -> executor.call(query));
       } catch (CorruptDataException e) {
         // The engine thread cannot wait for the repair of a view, but the caller's thread can.
         LOG.debug("a query has read a corrupt view and is retried", e);
@@ -158,7 +158,7 @@ public final class Transactions {
     }
   }
 
-  private boolean isSame(long stamp) {
+  private boolean isStampUnchanged(long stamp) {
     return stamp >= 0 && stamp == replica.transactionStamp();
   }
 
@@ -168,8 +168,8 @@ public final class Transactions {
    * would be repeated if the transaction is retried.
    */
   @SuppressWarnings("ReferenceEquality")
-  public void requireOutside() {
-    if (runner == Thread.currentThread()) {
+  public void requireNoTransaction() {
+    if (transactionThread == Thread.currentThread()) {
       throw new IllegalStateException(
           "inside a transaction, write only through transaction.collection(name), and do"
               + " not start another transaction");
