@@ -1,8 +1,8 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.aggregate.AccumulatorState;
 import dev.pleach.docdb.internal.aggregate.Expression;
-import dev.pleach.docdb.internal.aggregate.Fold;
 import java.util.Optional;
 
 /**
@@ -17,10 +17,10 @@ import java.util.Optional;
  */
 public final class Accumulator {
   private final String field;
-  private final Fold.Kind kind;
+  private final AccumulatorState.Kind kind;
   private final Expression expression;
 
-  Accumulator(String field, Fold.Kind kind, Expression expression) {
+  Accumulator(String field, AccumulatorState.Kind kind, Expression expression) {
     this.field = Expression.requireName(field);
     this.kind = kind;
     this.expression = expression;
@@ -29,7 +29,7 @@ public final class Accumulator {
   /** Returns an accumulator that counts the documents of the group. */
   public static Accumulator count(String field) {
     Optional<Value> one = Optional.of(Value.of(1L));
-    return new Accumulator(field, Fold.Kind.SUM, document -> one);
+    return new Accumulator(field, AccumulatorState.Kind.SUM, document -> one);
   }
 
   /**
@@ -40,7 +40,7 @@ public final class Accumulator {
    * exactly and rounded once, so the result does not depend on their order.
    */
   public static Accumulator sum(String field, String path) {
-    return new Accumulator(field, Fold.Kind.SUM, Expression.path(path));
+    return new Accumulator(field, AccumulatorState.Kind.SUM, Expression.path(path));
   }
 
   /**
@@ -48,7 +48,7 @@ public final class Accumulator {
    * a decimal if any of the numbers is a decimal, and null if there are no numbers.
    */
   public static Accumulator avg(String field, String path) {
-    return new Accumulator(field, Fold.Kind.AVG, Expression.path(path));
+    return new Accumulator(field, AccumulatorState.Kind.AVG, Expression.path(path));
   }
 
   /**
@@ -56,7 +56,7 @@ public final class Accumulator {
    * {@link Sort#ofValues}. The result is null if there is no such value.
    */
   public static Accumulator min(String field, String path) {
-    return new Accumulator(field, Fold.Kind.MIN, Expression.path(path));
+    return new Accumulator(field, AccumulatorState.Kind.MIN, Expression.path(path));
   }
 
   /**
@@ -64,7 +64,7 @@ public final class Accumulator {
    * {@link Sort#ofValues}. The result is null if there is no such value.
    */
   public static Accumulator max(String field, String path) {
-    return new Accumulator(field, Fold.Kind.MAX, Expression.path(path));
+    return new Accumulator(field, AccumulatorState.Kind.MAX, Expression.path(path));
   }
 
   /**
@@ -72,7 +72,7 @@ public final class Accumulator {
    * result is null if that document has no value at the path.
    */
   public static Accumulator first(String field, String path) {
-    return new Accumulator(field, Fold.Kind.FIRST, Expression.path(path));
+    return new Accumulator(field, AccumulatorState.Kind.FIRST, Expression.path(path));
   }
 
   /**
@@ -80,7 +80,7 @@ public final class Accumulator {
    * result is null if that document has no value at the path.
    */
   public static Accumulator last(String field, String path) {
-    return new Accumulator(field, Fold.Kind.LAST, Expression.path(path));
+    return new Accumulator(field, AccumulatorState.Kind.LAST, Expression.path(path));
   }
 
   /**
@@ -88,14 +88,14 @@ public final class Accumulator {
    * documents. Missing values are omitted.
    */
   public static Accumulator push(String field, String path) {
-    return new Accumulator(field, Fold.Kind.PUSH, Expression.path(path));
+    return new Accumulator(field, AccumulatorState.Kind.PUSH, Expression.path(path));
   }
 
   String field() {
     return field;
   }
 
-  Fold.Kind kind() {
+  AccumulatorState.Kind kind() {
     return kind;
   }
 

@@ -1,6 +1,6 @@
 package dev.pleach.docdb;
 
-import dev.pleach.docdb.internal.aggregate.Step;
+import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.value.Counts;
 import java.util.ArrayList;
@@ -27,10 +27,10 @@ import java.util.stream.Stream;
 public final class Aggregation {
   private final Collection collection;
   private final Function<String, Collection> collections;
-  private final List<Step> steps;
+  private final List<StageExecutor> steps;
 
   private Aggregation(
-      Collection collection, Function<String, Collection> collections, List<Step> steps) {
+      Collection collection, Function<String, Collection> collections, List<StageExecutor> steps) {
     this.collection = collection;
     this.collections = collections;
     this.steps = steps;
@@ -52,11 +52,11 @@ public final class Aggregation {
    * Sort#in by the rules of a language}.
    */
   public Aggregation sortingIn(Locale language) {
-    List<Step> changed = new ArrayList<>(steps);
+    List<StageExecutor> changed = new ArrayList<>(steps);
     changed.replaceAll(
         step ->
-            step instanceof Step.Sorting sortStep
-                ? new Step.Sorting(sortStep.sort().in(language), sortStep.wanted())
+            step instanceof StageExecutor.Sorting sortStep
+                ? new StageExecutor.Sorting(sortStep.sort().in(language), sortStep.limit())
                 : step);
     return new Aggregation(collection, collections, changed);
   }
@@ -95,7 +95,7 @@ public final class Aggregation {
     Plan plan = plan();
     Stream<Document> documents =
         plan.isAnyOrder() ? plan.find().inAnyOrder() : plan.find().stream();
-    for (Step step : plan.rest()) {
+    for (StageExecutor step : plan.rest()) {
       documents = step.run(documents, collectionsByName);
     }
     return documents;
@@ -114,12 +114,12 @@ public final class Aggregation {
    * @param isAnyOrder whether the query may skip sorting, which would buffer every document that an
    *     index finds
    */
-  private record Plan(Find find, boolean isAnyOrder, List<Step> rest) {}
+  private record Plan(Find find, boolean isAnyOrder, List<StageExecutor> rest) {}
 
   private Plan plan() {
     int index = 0;
     List<Filter> filters = new ArrayList<>();
-    while (index < steps.size() && steps.get(index) instanceof Step.Match match) {
+    while (index < steps.size() && steps.get(index) instanceof StageExecutor.Match match) {
       filters.add(match.filter());
       index++;
     }
@@ -127,40 +127,40 @@ public final class Aggregation {
         collection.find(filters.isEmpty() ? Filter.all() : Filter.join(filters, Condition::and));
     boolean isAnyOrder =
         steps.stream()
-            .map(Step::order)
-            .filter(order -> order != Step.Order.PASSED)
+            .map(StageExecutor::orderDependence)
+            .filter(order -> order != StageExecutor.OrderDependence.PRESERVED)
             .findFirst()
-            .equals(Optional.of(Step.Order.IGNORED));
-    if (index < steps.size() && steps.get(index) instanceof Step.Sorting sorting) {
+            .equals(Optional.of(StageExecutor.OrderDependence.IGNORED));
+    if (index < steps.size() && steps.get(index) instanceof StageExecutor.Sorting sorting) {
       find = find.sort(sorting.sort());
       index++;
     }
     find = find.limit(documentsNeededFrom(index));
-    List<Step> rest = new ArrayList<>();
+    List<StageExecutor> rest = new ArrayList<>();
     for (; index < steps.size(); index++) {
       rest.add(prepareStep(index));
     }
     return new Plan(find, isAnyOrder, rest);
   }
 
-  private Step prepareStep(int index) {
-    Step step = steps.get(index);
-    if (step instanceof Step.Match match) {
-      return new Step.Match(collection.local().indexes().bound(match.filter()));
+  private StageExecutor prepareStep(int index) {
+    StageExecutor step = steps.get(index);
+    if (step instanceof StageExecutor.Match match) {
+      return new StageExecutor.Match(collection.local().indexes().bound(match.filter()));
     }
-    return step instanceof Step.Sorting sortStep
-        ? new Step.Sorting(sortStep.sort(), documentsNeededFrom(index + 1))
+    return step instanceof StageExecutor.Sorting sortStep
+        ? new StageExecutor.Sorting(sortStep.sort(), documentsNeededFrom(index + 1))
         : step;
   }
 
   /** Returns the maximum number of documents that the steps from the given index onward need. */
   private long documentsNeededFrom(int index) {
     long skipped = 0;
-    for (Step step : steps.subList(index, steps.size())) {
-      if (step instanceof Step.Limit limit) {
+    for (StageExecutor step : steps.subList(index, steps.size())) {
+      if (step instanceof StageExecutor.Limit limit) {
         return Counts.saturatedAdd(skipped, limit.count());
       }
-      if (!(step instanceof Step.Skip skip)) {
+      if (!(step instanceof StageExecutor.Skip skip)) {
         break;
       }
       skipped = Counts.saturatedAdd(skipped, skip.count());

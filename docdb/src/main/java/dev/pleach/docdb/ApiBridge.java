@@ -4,9 +4,9 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.InternalApi;
 import dev.pleach.dag.Value;
+import dev.pleach.docdb.internal.aggregate.AccumulatorState;
 import dev.pleach.docdb.internal.aggregate.Expression;
-import dev.pleach.docdb.internal.aggregate.Fold;
-import dev.pleach.docdb.internal.aggregate.Step;
+import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.attachment.StoredBytes;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.SortOrder;
@@ -95,11 +95,12 @@ public final class ApiBridge {
 
   // ---------------------------------------------------------------- aggregations
 
-  public static Stage newStage(Step step) {
+  public static Stage newStage(StageExecutor step) {
     return new Stage(step);
   }
 
-  public static Accumulator newAccumulator(String field, Fold.Kind kind, Expression expression) {
+  public static Accumulator newAccumulator(
+      String field, AccumulatorState.Kind kind, Expression expression) {
     return new Accumulator(field, kind, expression);
   }
 
@@ -107,7 +108,7 @@ public final class ApiBridge {
     return accumulator.field();
   }
 
-  public static Fold.Kind kind(Accumulator accumulator) {
+  public static AccumulatorState.Kind kind(Accumulator accumulator) {
     return accumulator.kind();
   }
 

@@ -1,12 +1,12 @@
 package dev.pleach.docdb;
 
 import dev.pleach.docdb.internal.aggregate.Expression;
-import dev.pleach.docdb.internal.aggregate.Grouping;
-import dev.pleach.docdb.internal.aggregate.Lookup;
-import dev.pleach.docdb.internal.aggregate.Reshaping;
+import dev.pleach.docdb.internal.aggregate.GroupStage;
+import dev.pleach.docdb.internal.aggregate.LookupStage;
+import dev.pleach.docdb.internal.aggregate.ProjectStage;
+import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.aggregate.StageParser;
-import dev.pleach.docdb.internal.aggregate.Step;
-import dev.pleach.docdb.internal.aggregate.Unwinding;
+import dev.pleach.docdb.internal.aggregate.UnwindStage;
 import dev.pleach.docdb.internal.mapping.JsonReader;
 import dev.pleach.docdb.internal.value.FieldPath;
 import java.util.LinkedHashMap;
@@ -28,9 +28,9 @@ public final class Stage implements StageLike {
   /** The maximum number of stages in one aggregation. */
   public static final int STAGES_MAX = 100;
 
-  private final Step step;
+  private final StageExecutor step;
 
-  Stage(Step step) {
+  Stage(StageExecutor step) {
     this.step = step;
   }
 
@@ -62,7 +62,7 @@ public final class Stage implements StageLike {
    * pipeline, the stage uses indexes as a query does.
    */
   public static Stage match(FilterLike filter) {
-    return new Stage(new Step.Match(Filter.of(filter)));
+    return new Stage(new StageExecutor.Match(Filter.of(filter)));
   }
 
   /**
@@ -73,7 +73,7 @@ public final class Stage implements StageLike {
    * @param fields the accumulators that compute the other fields of each output document
    */
   public static Stage group(String path, Accumulator... fields) {
-    return new Stage(new Grouping(Expression.path(path), List.of(fields)));
+    return new Stage(new GroupStage(Expression.path(path), List.of(fields)));
   }
 
   /**
@@ -89,7 +89,7 @@ public final class Stage implements StageLike {
             "two paths of a group map to the same field name: " + paths);
       }
     }
-    return new Stage(new Grouping(Expression.map(key), List.of(fields)));
+    return new Stage(new GroupStage(Expression.map(key), List.of(fields)));
   }
 
   /**
@@ -97,7 +97,7 @@ public final class Stage implements StageLike {
    * The stage outputs nothing if there are no input documents.
    */
   public static Stage groupAll(Accumulator... fields) {
-    return new Stage(new Grouping(document -> Optional.empty(), List.of(fields)));
+    return new Stage(new GroupStage(document -> Optional.empty(), List.of(fields)));
   }
 
   /**
@@ -113,7 +113,7 @@ public final class Stage implements StageLike {
    */
   public static Stage lookup(String collection, String localPath, String foreignPath, String as) {
     return new Stage(
-        new Lookup(
+        new LookupStage(
             collection,
             FieldPath.parse(localPath),
             FieldPath.parse(foreignPath),
@@ -126,7 +126,7 @@ public final class Stage implements StageLike {
    * Any other value is treated as a list with one element.
    */
   public static Stage unwind(String path) {
-    return new Stage(new Unwinding(FieldPath.parse(path), false, Optional.empty()));
+    return new Stage(new UnwindStage(FieldPath.parse(path), false, Optional.empty()));
   }
 
   /**
@@ -134,7 +134,7 @@ public final class Stage implements StageLike {
    * is null, missing or an empty list.
    */
   public static Stage unwindKeepingEmpty(String path) {
-    return new Stage(new Unwinding(FieldPath.parse(path), true, Optional.empty()));
+    return new Stage(new UnwindStage(FieldPath.parse(path), true, Optional.empty()));
   }
 
   /**
@@ -142,12 +142,12 @@ public final class Stage implements StageLike {
    * slightly more documents than pass the limit.
    */
   public static Stage sort(Sort order) {
-    return new Stage(new Step.Sorting(order, Long.MAX_VALUE));
+    return new Stage(new StageExecutor.Sorting(order, Long.MAX_VALUE));
   }
 
   /** Returns a stage that skips the given number of documents. */
   public static Stage skip(long count) {
-    return new Stage(new Step.Skip(requireAtLeast("$skip", count, 0)));
+    return new Stage(new StageExecutor.Skip(requireAtLeast("$skip", count, 0)));
   }
 
   /**
@@ -155,7 +155,7 @@ public final class Stage implements StageLike {
    * least 1.
    */
   public static Stage limit(long count) {
-    return new Stage(new Step.Limit(requireAtLeast("$limit", count, 1)));
+    return new Stage(new StageExecutor.Limit(requireAtLeast("$limit", count, 1)));
   }
 
   private static long requireAtLeast(String stage, long count, int minimum) {
@@ -171,7 +171,7 @@ public final class Stage implements StageLike {
    * value of the expression: {@code {"flat": "$_id", "total": 1, "_id": 0}}.
    */
   public static Stage project(Document paths) {
-    return new Stage(Reshaping.parse(paths.toValue()));
+    return new Stage(ProjectStage.parse(paths.toValue()));
   }
 
   /**
@@ -179,10 +179,10 @@ public final class Stage implements StageLike {
    * field. The stage outputs nothing if there are no input documents.
    */
   public static Stage count(String field) {
-    return new Stage(new Step.Count(Expression.requireName(field)));
+    return new Stage(new StageExecutor.Count(Expression.requireName(field)));
   }
 
-  static Step step(StageLike stage) {
+  static StageExecutor step(StageLike stage) {
     return (stage instanceof Stage parsed ? parsed : parse((Document) stage)).step;
   }
 }

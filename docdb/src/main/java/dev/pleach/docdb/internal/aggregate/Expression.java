@@ -12,26 +12,27 @@ import java.util.Optional;
 /** An aggregation expression, which computes a value from a document. Immutable. */
 public interface Expression {
   /** Evaluates this expression on a document. Returns empty if the value is missing. */
-  Optional<Value> of(Value document);
+  Optional<Value> evaluate(Value document);
 
   /**
    * Parses {@code "$path"}, {@code "$$ROOT"}, <code>{"$literal": value}</code>, a map or list of
    * expressions, or a constant.
    */
-  static Expression parse(Value form) {
-    if (form instanceof Value.Text text && text.value().startsWith("$")) {
+  static Expression parse(Value source) {
+    if (source instanceof Value.Text text && text.value().startsWith("$")) {
       return reference(text.value());
     }
-    if (form instanceof Value.ListValue list) {
+    if (source instanceof Value.ListValue list) {
       List<Expression> items = list.values().stream().map(Expression::parse).toList();
       return document ->
           Optional.of(
-              Value.of(items.stream().map(one -> one.of(document).orElse(Value.NULL)).toList()));
+              Value.of(
+                  items.stream().map(one -> one.evaluate(document).orElse(Value.NULL)).toList()));
     }
-    if (!PathValues.isObject(form)) {
-      return document -> Optional.of(form);
+    if (!PathValues.isObject(source)) {
+      return document -> Optional.of(source);
     }
-    Map<String, Value> entries = ((Value.MapValue) form).entries();
+    Map<String, Value> entries = ((Value.MapValue) source).entries();
     Value literal = entries.get("$literal");
     if (literal != null && entries.size() == 1) {
       return document -> Optional.of(literal);
@@ -40,7 +41,7 @@ public interface Expression {
     entries.forEach(
         (name, part) -> {
           if (name.startsWith("$")) {
-            throw unknown("operator " + name);
+            throw unknownError("operator " + name);
           }
           fields.put(requireName(name), parse(part));
         });
@@ -52,12 +53,12 @@ public interface Expression {
       return Optional::of;
     }
     if (text.startsWith("$$")) {
-      throw unknown("variable " + text);
+      throw unknownError("variable " + text);
     }
     return path(text.substring(1));
   }
 
-  private static InvalidQueryException unknown(String what) {
+  private static InvalidQueryException unknownError(String what) {
     return new InvalidQueryException(
         "unknown "
             + what
@@ -81,7 +82,8 @@ public interface Expression {
   static Expression map(Map<String, Expression> fields) {
     return document -> {
       Map<String, Value> values = new LinkedHashMap<>();
-      fields.forEach((name, part) -> part.of(document).ifPresent(one -> values.put(name, one)));
+      fields.forEach(
+          (name, part) -> part.evaluate(document).ifPresent(one -> values.put(name, one)));
       return Optional.of(Value.of(values));
     };
   }
@@ -93,10 +95,10 @@ public interface Expression {
    */
   static Expression path(String path) {
     List<String> parts = FieldPath.parse(path).parts();
-    return document -> below(document, parts, 0);
+    return document -> valueAt(document, parts, 0);
   }
 
-  private static Optional<Value> below(Value value, List<String> parts, int depth) {
+  private static Optional<Value> valueAt(Value value, List<String> parts, int depth) {
     if (depth == parts.size()) {
       return Optional.of(value);
     }
@@ -105,9 +107,9 @@ public interface Expression {
           Value.of(
               list.values().stream()
                   .filter(PathValues::isObject)
-                  .flatMap(item -> below(item, parts, depth).stream())
+                  .flatMap(item -> valueAt(item, parts, depth).stream())
                   .toList()));
     }
-    return FieldPath.step(value, parts.get(depth)).flatMap(next -> below(next, parts, depth + 1));
+    return FieldPath.step(value, parts.get(depth)).flatMap(next -> valueAt(next, parts, depth + 1));
   }
 }

@@ -25,15 +25,15 @@ public final class StageParser {
       "$match $group $lookup $unwind $sort $skip $limit $project $count";
   private static final String ACCUMULATORS = "$sum $count $avg $min $max $first $last $push";
 
-  private static final Map<String, Fold.Kind> KINDS =
+  private static final Map<String, AccumulatorState.Kind> KINDS =
       Map.of(
-          "$sum", Fold.Kind.SUM,
-          "$avg", Fold.Kind.AVG,
-          "$min", Fold.Kind.MIN,
-          "$max", Fold.Kind.MAX,
-          "$first", Fold.Kind.FIRST,
-          "$last", Fold.Kind.LAST,
-          "$push", Fold.Kind.PUSH);
+          "$sum", AccumulatorState.Kind.SUM,
+          "$avg", AccumulatorState.Kind.AVG,
+          "$min", AccumulatorState.Kind.MIN,
+          "$max", AccumulatorState.Kind.MAX,
+          "$first", AccumulatorState.Kind.FIRST,
+          "$last", AccumulatorState.Kind.LAST,
+          "$push", AccumulatorState.Kind.PUSH);
 
   private StageParser() {}
 
@@ -54,8 +54,8 @@ public final class StageParser {
     return List.copyOf(stages);
   }
 
-  private static void require(boolean isRight) {
-    if (!isRight) {
+  private static void require(boolean isValid) {
+    if (!isValid) {
       throw new InvalidJsonException(
           "stages must be a JSON array of objects with one field each, such as"
               + " [{\"$count\": \"all\"}]");
@@ -107,29 +107,29 @@ public final class StageParser {
             .filter(field -> !field.getKey().equals(Document.ID))
             .map(field -> accumulator(field.getKey(), field.getValue()))
             .toList();
-    return ApiBridge.newStage(new Grouping(Expression.parse(key), accumulators));
+    return ApiBridge.newStage(new GroupStage(Expression.parse(key), accumulators));
   }
 
-  private static Accumulator accumulator(String field, Value form) {
-    if (!(form instanceof Value.MapValue map) || map.entries().size() != 1) {
-      throw wrong(
-          "'" + field + "' of a $group", "one operator, such as {\"$sum\": \"$cost\"}", form);
+  private static Accumulator accumulator(String field, Value source) {
+    if (!(source instanceof Value.MapValue map) || map.entries().size() != 1) {
+      throw invalidOperand(
+          "'" + field + "' of a $group", "one operator, such as {\"$sum\": \"$cost\"}", source);
     }
     Map.Entry<String, Value> only = map.entries().entrySet().iterator().next();
     String name = only.getKey();
     if (name.equals("$count")) {
       if (!only.getValue().equals(Document.EMPTY.toValue())) {
-        throw wrong("$count in a $group", "{}", only.getValue());
+        throw invalidOperand("$count in a $group", "{}", only.getValue());
       }
       return Accumulator.count(field);
     }
-    Fold.Kind kind = KINDS.get(name);
+    AccumulatorState.Kind kind = KINDS.get(name);
     if (kind == null) {
       throw new InvalidQueryException(
           "at '" + field + "': unknown operator " + name + "; expected one of " + ACCUMULATORS);
     }
     if (only.getValue().kind() == Value.Kind.LIST) {
-      throw wrong(name, "one expression", only.getValue());
+      throw invalidOperand(name, "one expression", only.getValue());
     }
     return ApiBridge.newAccumulator(field, kind, Expression.parse(only.getValue()));
   }
@@ -149,17 +149,17 @@ public final class StageParser {
             : Map.of("path", operand);
     String path = text("$unwind", options, "path");
     if (!path.startsWith("$")) {
-      throw wrong("$unwind", "a path that begins with $", Value.of(path));
+      throw invalidOperand("$unwind", "a path that begins with $", Value.of(path));
     }
-    Value keeps = options.getOrDefault("preserveNullAndEmptyArrays", Value.of(false));
-    if (!(keeps instanceof Value.Bool keepsEmpty)) {
-      throw wrong("preserveNullAndEmptyArrays", "true or false", keeps);
+    Value preserveOption = options.getOrDefault("preserveNullAndEmptyArrays", Value.of(false));
+    if (!(preserveOption instanceof Value.Bool preservesEmpty)) {
+      throw invalidOperand("preserveNullAndEmptyArrays", "true or false", preserveOption);
     }
     Optional<FieldPath> index =
         Optional.ofNullable(options.get("includeArrayIndex"))
             .map(name -> FieldPath.parse(text("includeArrayIndex", name)));
     return ApiBridge.newStage(
-        new Unwinding(FieldPath.parse(path.substring(1)), keepsEmpty.value(), index));
+        new UnwindStage(FieldPath.parse(path.substring(1)), preservesEmpty.value(), index));
   }
 
   private static Map<String, Value> options(String stage, Value operand, String known) {
@@ -177,29 +177,30 @@ public final class StageParser {
     return text("'" + name + "' of " + stage, options.getOrDefault(name, Value.NULL));
   }
 
-  private static String text(String what, Value operand) {
+  private static String text(String subject, Value operand) {
     if (operand instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong(what, "a string", operand);
+    throw invalidOperand(subject, "a string", operand);
   }
 
   private static long count(String stage, Value operand) {
     if (operand instanceof Value.Int count && count.isInt64()) {
       return count.int64();
     }
-    throw wrong(stage, "an integer", operand);
+    throw invalidOperand(stage, "an integer", operand);
   }
 
   private static Value.MapValue map(String stage, Value operand) {
     if (operand instanceof Value.MapValue map) {
       return map;
     }
-    throw wrong(stage, "a map", operand);
+    throw invalidOperand(stage, "a map", operand);
   }
 
-  private static InvalidQueryException wrong(String what, String expected, Value operand) {
+  private static InvalidQueryException invalidOperand(
+      String subject, String expected, Value operand) {
     return new InvalidQueryException(
-        what + " takes " + expected + ", got " + JsonText.shown(operand));
+        subject + " takes " + expected + ", got " + JsonText.shown(operand));
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** Executes one {@link Stage} of an aggregation on a stream of documents. Immutable. */
-public interface Step {
+public interface StageExecutor {
   /**
    * Applies the stage to the documents, and returns the output of the stage.
    *
@@ -21,27 +21,28 @@ public interface Step {
   Stream<Document> run(Stream<Document> documents, Function<String, Collection> collections);
 
   /** Describes how a stage depends on the order of its input documents. */
-  enum Order {
+  enum OrderDependence {
     /** The stage processes each document independently, so the output preserves the input order. */
-    PASSED,
+    PRESERVED,
     /** The output of the stage is the same for every input order. */
     IGNORED,
-    NEEDED
+    REQUIRED
   }
 
-  default Order order() {
-    return Order.NEEDED;
+  default OrderDependence orderDependence() {
+    return OrderDependence.REQUIRED;
   }
 
-  record Match(Filter filter) implements Step {
+  record Match(Filter filter) implements StageExecutor {
     @Override
-    public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+    public Stream<Document> run(
+        Stream<Document> documents, Function<String, Collection> collections) {
       return documents.filter(filter::matches);
     }
 
     @Override
-    public Order order() {
-      return Order.PASSED;
+    public OrderDependence orderDependence() {
+      return OrderDependence.PRESERVED;
     }
   }
 
@@ -49,51 +50,55 @@ public interface Step {
    * Sorts the documents and returns at most {@code limit} of them. The sort is stable: documents
    * that compare as equal stay in their input order.
    */
-  record Sorting(Sort sort, long wanted) implements Step {
+  record Sorting(Sort sort, long limit) implements StageExecutor {
     @Override
-    public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
-      List<Document> first = new ArrayList<>();
+    public Stream<Document> run(
+        Stream<Document> documents, Function<String, Collection> collections) {
+      List<Document> buffer = new ArrayList<>();
       documents.forEachOrdered(
           document -> {
-            first.add(document);
-            if (first.size() / 2 > wanted) {
-              cut(first);
+            buffer.add(document);
+            if (buffer.size() / 2 > limit) {
+              sortAndTruncate(buffer);
             }
           });
-      cut(first);
-      return first.stream();
+      sortAndTruncate(buffer);
+      return buffer.stream();
     }
 
-    private void cut(List<Document> documents) {
+    private void sortAndTruncate(List<Document> documents) {
       documents.sort(ApiBridge.order(sort).comparator());
-      documents.subList((int) Math.min(wanted, documents.size()), documents.size()).clear();
+      documents.subList((int) Math.min(limit, documents.size()), documents.size()).clear();
     }
   }
 
-  record Skip(long count) implements Step {
+  record Skip(long count) implements StageExecutor {
     @Override
-    public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+    public Stream<Document> run(
+        Stream<Document> documents, Function<String, Collection> collections) {
       return documents.skip(count);
     }
   }
 
-  record Limit(long count) implements Step {
+  record Limit(long count) implements StageExecutor {
     @Override
-    public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+    public Stream<Document> run(
+        Stream<Document> documents, Function<String, Collection> collections) {
       return documents.limit(count);
     }
   }
 
-  record Count(String field) implements Step {
+  record Count(String field) implements StageExecutor {
     @Override
-    public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+    public Stream<Document> run(
+        Stream<Document> documents, Function<String, Collection> collections) {
       long count = documents.count();
       return count == 0 ? Stream.empty() : Stream.of(Document.of(field, count));
     }
 
     @Override
-    public Order order() {
-      return Order.IGNORED;
+    public OrderDependence orderDependence() {
+      return OrderDependence.IGNORED;
     }
   }
 }

@@ -28,22 +28,23 @@ import org.jspecify.annotations.Nullable;
  * Executes the {@code $lookup} stage, which joins each document with the matching documents of
  * another collection.
  */
-public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath as)
-    implements Step {
+public record LookupStage(String from, FieldPath local, FieldPath foreign, FieldPath as)
+    implements StageExecutor {
   @Override
-  public Order order() {
-    return Order.PASSED;
+  public OrderDependence orderDependence() {
+    return OrderDependence.PRESERVED;
   }
 
   @Override
-  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> all) {
-    Others others = new Others(all.apply(from), foreign);
+  public Stream<Document> run(
+      Stream<Document> documents, Function<String, Collection> collections) {
+    ForeignCollection foreignCollection = new ForeignCollection(collections.apply(from), foreign);
     return documents.map(
         document -> {
           Set<Document> found = new TreeSet<>(ApiBridge.order(Sort.BY_ID).comparator());
-          keys(document).forEach(key -> found.addAll(others.equalTo(key)));
+          keys(document).forEach(key -> found.addAll(foreignCollection.findMatching(key)));
           Value list = Value.of(found.stream().<Value>map(Document::toValue).toList());
-          return Reshaping.with(document, as, Optional.of(list));
+          return ProjectStage.withValue(document, as, Optional.of(list));
         });
   }
 
@@ -55,14 +56,14 @@ public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath 
   /**
    * Finds documents in the foreign collection during one execution of the stage. Not thread-safe.
    */
-  private static final class Others {
+  private static final class ForeignCollection {
     private final Collection collection;
     private final FieldPath path;
     private final boolean isById;
     private final boolean isIndexed;
     private @Nullable Map<Value, List<Document>> table;
 
-    Others(Collection collection, FieldPath path) {
+    ForeignCollection(Collection collection, FieldPath path) {
       this.collection = collection;
       this.path = path;
       this.isById = path.toString().equals(Document.ID);
@@ -73,7 +74,7 @@ public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath 
               && collection.find(Filter.eq(path.toString(), 0)).explain().isNarrow();
     }
 
-    List<Document> equalTo(Value key) {
+    List<Document> findMatching(Value key) {
       if (isById && Ids.isValid(key)) {
         return collection.findById(key).stream().toList();
       }
@@ -88,15 +89,15 @@ public record Lookup(String from, FieldPath local, FieldPath foreign, FieldPath 
 
     private Map<Value, List<Document>> table() {
       if (table == null) {
-        Map<Value, List<Document>> made = new TreeMap<>(DocumentOrder.INSTANCE);
+        Map<Value, List<Document>> byKey = new TreeMap<>(DocumentOrder.INSTANCE);
         collection.find().stream()
             .forEach(
                 document -> {
                   for (Value key : Condition.elements(PathValues.of(path, document.toValue()))) {
-                    made.computeIfAbsent(key, first -> new ArrayList<>()).add(document);
+                    byKey.computeIfAbsent(key, first -> new ArrayList<>()).add(document);
                   }
                 });
-        table = made;
+        table = byKey;
       }
       return table;
     }

@@ -17,11 +17,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Executes the {@code $group} stage. The stage stores one {@link Fold} for each group and field,
- * and does not retain documents.
+ * Executes the {@code $group} stage. The stage stores one {@link AccumulatorState} for each group
+ * and field, and does not retain documents.
  */
-public record Grouping(Expression key, List<Accumulator> fields) implements Step {
-  public Grouping {
+public record GroupStage(Expression key, List<Accumulator> fields) implements StageExecutor {
+  public GroupStage {
     Set<String> names = new HashSet<>(Set.of(Document.ID));
     for (Accumulator field : fields) {
       if (!names.add(ApiBridge.field(field))) {
@@ -32,18 +32,19 @@ public record Grouping(Expression key, List<Accumulator> fields) implements Step
   }
 
   @Override
-  public Order order() {
+  public OrderDependence orderDependence() {
     return fields.stream().anyMatch(one -> ApiBridge.kind(one).needsOrder())
-        ? Order.NEEDED
-        : Order.IGNORED;
+        ? OrderDependence.REQUIRED
+        : OrderDependence.IGNORED;
   }
 
   @Override
-  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
+  public Stream<Document> run(
+      Stream<Document> documents, Function<String, Collection> collections) {
     Map<Value, Group> groups = new TreeMap<>(DocumentOrder.INSTANCE);
     documents.forEachOrdered(
         document -> {
-          Value id = key.of(document.toValue()).orElse(Value.NULL);
+          Value id = key.evaluate(document.toValue()).orElse(Value.NULL);
           groups.computeIfAbsent(id, first -> new Group(first, fields)).add(id, document);
         });
     return groups.values().stream().map(Group::result);
@@ -51,28 +52,28 @@ public record Grouping(Expression key, List<Accumulator> fields) implements Step
 
   private static final class Group {
     private final List<Accumulator> fields;
-    private final List<Fold> folds;
+    private final List<AccumulatorState> states;
     private Value id;
 
     Group(Value id, List<Accumulator> fields) {
       this.id = id;
       this.fields = fields;
-      this.folds = fields.stream().map(field -> ApiBridge.kind(field).begin()).toList();
+      this.states = fields.stream().map(field -> ApiBridge.kind(field).newState()).toList();
     }
 
     void add(Value key, Document document) {
-      if (!key.equals(id) && Fold.STRICT.compare(key, id) < 0) {
+      if (!key.equals(id) && AccumulatorState.STRICT_ORDER.compare(key, id) < 0) {
         id = key;
       }
-      for (int i = 0; i < folds.size(); i++) {
-        folds.get(i).add(ApiBridge.expression(fields.get(i)).of(document.toValue()));
+      for (int i = 0; i < states.size(); i++) {
+        states.get(i).add(ApiBridge.expression(fields.get(i)).evaluate(document.toValue()));
       }
     }
 
     Document result() {
       Map<String, Value> values = new HashMap<>(Map.of(Document.ID, id));
-      for (int i = 0; i < folds.size(); i++) {
-        values.put(ApiBridge.field(fields.get(i)), folds.get(i).result());
+      for (int i = 0; i < states.size(); i++) {
+        values.put(ApiBridge.field(fields.get(i)), states.get(i).result());
       }
       return ApiBridge.mergedDocument((Value.MapValue) Value.of(values));
     }

@@ -13,12 +13,12 @@ import java.util.Optional;
  * Accumulates the result of one {@link Accumulator} over the documents of one group. Not
  * thread-safe.
  */
-public interface Fold {
+public interface AccumulatorState {
   /**
    * A total order that also distinguishes numerically equal values, such as 1 and the decimal 1.0.
    * With this order, a result does not depend on which of those values is seen first.
    */
-  Comparator<Value> STRICT = DocumentOrder.INSTANCE.thenComparing(ValueOrder.INSTANCE);
+  Comparator<Value> STRICT_ORDER = DocumentOrder.INSTANCE.thenComparing(ValueOrder.INSTANCE);
 
   /** Adds the value of the next document. The argument is empty if the value is missing. */
   void add(Optional<Value> value);
@@ -39,22 +39,22 @@ public interface Fold {
       return this == FIRST || this == LAST || this == PUSH;
     }
 
-    Fold begin() {
+    AccumulatorState newState() {
       return switch (this) {
-        case SUM, AVG -> new Sum(this == AVG);
-        case MIN -> new Least(STRICT);
-        case MAX -> new Least(STRICT.reversed());
-        case FIRST, LAST -> new End(this == LAST);
-        case PUSH -> new All();
+        case SUM, AVG -> new SumState(this == AVG);
+        case MIN -> new Minimum(STRICT_ORDER);
+        case MAX -> new Minimum(STRICT_ORDER.reversed());
+        case FIRST, LAST -> new FirstOrLast(this == LAST);
+        case PUSH -> new ValueList();
       };
     }
   }
 
-  final class Least implements Fold {
+  final class Minimum implements AccumulatorState {
     private final Comparator<Value> order;
-    private Value least = Value.NULL;
+    private Value minimum = Value.NULL;
 
-    Least(Comparator<Value> order) {
+    Minimum(Comparator<Value> order) {
       this.order = order;
     }
 
@@ -62,39 +62,39 @@ public interface Fold {
     public void add(Optional<Value> value) {
       Value next = value.orElse(Value.NULL);
       if (next.kind() != Value.Kind.NULL
-          && (least.kind() == Value.Kind.NULL || order.compare(next, least) < 0)) {
-        least = next;
+          && (minimum.kind() == Value.Kind.NULL || order.compare(next, minimum) < 0)) {
+        minimum = next;
       }
     }
 
     @Override
     public Value result() {
-      return least;
+      return minimum;
     }
   }
 
-  final class End implements Fold {
+  final class FirstOrLast implements AccumulatorState {
     private final boolean isLast;
-    private Optional<Value> kept = Optional.empty();
+    private Optional<Value> selected = Optional.empty();
 
-    End(boolean isLast) {
+    FirstOrLast(boolean isLast) {
       this.isLast = isLast;
     }
 
     @Override
     public void add(Optional<Value> value) {
-      if (isLast || kept.isEmpty()) {
-        kept = Optional.of(value.orElse(Value.NULL));
+      if (isLast || selected.isEmpty()) {
+        selected = Optional.of(value.orElse(Value.NULL));
       }
     }
 
     @Override
     public Value result() {
-      return kept.orElse(Value.NULL);
+      return selected.orElse(Value.NULL);
     }
   }
 
-  final class All implements Fold {
+  final class ValueList implements AccumulatorState {
     private final List<Value> values = new ArrayList<>();
 
     @Override

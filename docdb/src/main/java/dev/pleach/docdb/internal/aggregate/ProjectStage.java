@@ -20,12 +20,12 @@ import java.util.stream.Stream;
  * Executes the {@code $project} stage, which applies a projection and then sets computed fields in
  * the result.
  */
-public record Reshaping(Projection projection, Map<FieldPath, Expression> computed)
-    implements Step {
-  public static Reshaping parse(Value.MapValue form) {
+public record ProjectStage(Projection projection, Map<FieldPath, Expression> computed)
+    implements StageExecutor {
+  public static ProjectStage parse(Value.MapValue source) {
     Map<String, Value> flags = new HashMap<>();
     Map<FieldPath, Expression> computed = new LinkedHashMap<>();
-    List<Map.Entry<String, Value>> leaves = leaves("", form).toList();
+    List<Map.Entry<String, Value>> leaves = flatten("", source).toList();
     FieldPath.requireApart(
         leaves.stream().map(leaf -> FieldPath.parse(leaf.getKey())).toList(),
         (one, other) ->
@@ -42,40 +42,42 @@ public record Reshaping(Projection projection, Map<FieldPath, Expression> comput
     }
     Projection projection =
         Projection.parse(ApiBridge.mergedDocument((Value.MapValue) Value.of(flags)));
-    return new Reshaping(projection, computed);
+    return new ProjectStage(projection, computed);
   }
 
   /**
    * Flattens nested maps to dotted paths, so that <code>{"a": {"b": 1}}</code> is read as <code>
    * {"a.b": 1}</code>.
    */
-  private static Stream<Map.Entry<String, Value>> leaves(String above, Value.MapValue form) {
-    if (form.entries().isEmpty()) {
+  private static Stream<Map.Entry<String, Value>> flatten(String prefix, Value.MapValue source) {
+    if (source.entries().isEmpty()) {
       throw new InvalidQueryException("$project takes at least one path, such as {\"title\": 1}");
     }
-    return form.entries().entrySet().stream()
+    return source.entries().entrySet().stream()
         .flatMap(
             entry ->
                 entry.getValue() instanceof Value.MapValue map
                         && map.entries().keySet().stream().noneMatch(key -> key.startsWith("$"))
-                    ? leaves(above + entry.getKey() + ".", map)
-                    : Stream.of(Map.entry(above + entry.getKey(), entry.getValue())));
+                    ? flatten(prefix + entry.getKey() + ".", map)
+                    : Stream.of(Map.entry(prefix + entry.getKey(), entry.getValue())));
   }
 
   @Override
-  public Order order() {
-    return Order.PASSED;
+  public OrderDependence orderDependence() {
+    return OrderDependence.PRESERVED;
   }
 
   @Override
-  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
-    return documents.map(this::of);
+  public Stream<Document> run(
+      Stream<Document> documents, Function<String, Collection> collections) {
+    return documents.map(this::project);
   }
 
-  private Document of(Document document) {
+  private Document project(Document document) {
     Value result = projection.of(document).toValue();
     for (Map.Entry<FieldPath, Expression> field : computed.entrySet()) {
-      result = set(result, field.getKey().parts(), field.getValue().of(document.toValue()), true);
+      result =
+          set(result, field.getKey().parts(), field.getValue().evaluate(document.toValue()), true);
     }
     return ApiBridge.mergedDocument((Value.MapValue) result);
   }
@@ -84,21 +86,22 @@ public record Reshaping(Projection projection, Map<FieldPath, Expression> comput
    * Returns a copy of a document in which a path has the given value, or is removed if the value is
    * empty. Any value along the path that is not a map is replaced with a map.
    */
-  static Document with(Document document, FieldPath path, Optional<Value> value) {
+  static Document withValue(Document document, FieldPath path, Optional<Value> value) {
     return ApiBridge.mergedDocument(
         (Value.MapValue) set(document.toValue(), path.parts(), value, false));
   }
 
-  private static Value set(Value at, List<String> parts, Optional<Value> value, boolean isInEach) {
-    if (isInEach && at instanceof Value.ListValue list) {
+  private static Value set(
+      Value target, List<String> parts, Optional<Value> value, boolean appliesToElements) {
+    if (appliesToElements && target instanceof Value.ListValue list) {
       return Value.of(list.values().stream().map(item -> set(item, parts, value, true)).toList());
     }
     Map<String, Value> fields =
-        new HashMap<>(PathValues.isObject(at) ? ((Value.MapValue) at).entries() : Map.of());
+        new HashMap<>(PathValues.isObject(target) ? ((Value.MapValue) target).entries() : Map.of());
     String name = parts.get(0);
     if (parts.size() > 1) {
       List<String> rest = parts.subList(1, parts.size());
-      fields.put(name, set(fields.getOrDefault(name, Value.NULL), rest, value, isInEach));
+      fields.put(name, set(fields.getOrDefault(name, Value.NULL), rest, value, appliesToElements));
     } else {
       value.ifPresentOrElse(one -> fields.put(name, one), () -> fields.remove(name));
     }

@@ -10,15 +10,15 @@ import java.util.Optional;
  * Computes the sum or the mean of numbers, and ignores values that are not numbers. Only the final
  * result is rounded.
  */
-final class Sum implements Fold {
+final class SumState implements AccumulatorState {
   private final boolean isMean;
   private long count;
-  private BigDecimal exact = BigDecimal.ZERO;
-  private BigDecimal floats = BigDecimal.ZERO;
+  private BigDecimal exactSum = BigDecimal.ZERO;
+  private BigDecimal floatSum = BigDecimal.ZERO;
   private boolean hasFloat;
   private boolean hasDecimal;
 
-  Sum(boolean isMean) {
+  SumState(boolean isMean) {
     this.isMean = isMean;
   }
 
@@ -31,10 +31,10 @@ final class Sum implements Fold {
     count++;
     if (kind == Value.Kind.FLOAT) {
       hasFloat = true;
-      floats = floats.add(number);
+      floatSum = floatSum.add(number);
     } else {
       hasDecimal |= kind != Value.Kind.INT;
-      exact = exact.add(number);
+      exactSum = exactSum.add(number);
     }
   }
 
@@ -44,19 +44,19 @@ final class Sum implements Fold {
       return Value.NULL;
     }
     if (hasDecimal) {
-      return decimal(finish(hasFloat ? exact.add(printed(floats)) : exact));
+      return decimal(sumOrMean(hasFloat ? exactSum.add(asPrinted(floatSum)) : exactSum));
     }
     if (!isMean && !hasFloat) {
-      return exact.toBigInteger().bitLength() < Long.SIZE
-          ? Value.of(exact.longValueExact())
-          : decimal(exact);
+      return exactSum.toBigInteger().bitLength() < Long.SIZE
+          ? Value.of(exactSum.longValueExact())
+          : decimal(exactSum);
     }
-    BigDecimal result = finish(exact.add(floats));
+    BigDecimal result = sumOrMean(exactSum.add(floatSum));
     double nearest = result.doubleValue();
     return Double.isFinite(nearest) ? TypedValue.real(nearest) : decimal(result);
   }
 
-  private BigDecimal finish(BigDecimal sum) {
+  private BigDecimal sumOrMean(BigDecimal sum) {
     return isMean ? sum.divide(BigDecimal.valueOf(count), MathContext.DECIMAL128) : sum;
   }
 
@@ -64,9 +64,9 @@ final class Sum implements Fold {
    * Returns the sum of the floats with the digits that its nearest double prints. When added to
    * decimals, the float 0.1 must count as 0.1 and not as its exact value of 55 digits.
    */
-  private static BigDecimal printed(BigDecimal floats) {
-    double nearest = floats.doubleValue();
-    return Double.isFinite(nearest) ? BigDecimal.valueOf(nearest) : floats;
+  private static BigDecimal asPrinted(BigDecimal floatSum) {
+    double nearest = floatSum.doubleValue();
+    return Double.isFinite(nearest) ? BigDecimal.valueOf(nearest) : floatSum;
   }
 
   private static Value decimal(BigDecimal number) {

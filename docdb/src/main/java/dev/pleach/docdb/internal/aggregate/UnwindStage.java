@@ -14,46 +14,50 @@ import java.util.stream.Stream;
  * Executes the {@code $unwind} stage, which outputs one document for each element of a list. The
  * path passes only through maps, never through lists.
  *
- * @param keepsEmpty whether to retain a document whose value at the path is null, missing or an
+ * @param preservesEmpty whether to retain a document whose value at the path is null, missing or an
  *     empty list
  * @param index the path at which the index of each element is stored; the stored index is null if
  *     the output does not come from a list element
  */
-public record Unwinding(FieldPath path, boolean keepsEmpty, Optional<FieldPath> index)
-    implements Step {
+public record UnwindStage(FieldPath path, boolean preservesEmpty, Optional<FieldPath> index)
+    implements StageExecutor {
   @Override
-  public Order order() {
-    return Order.PASSED;
+  public OrderDependence orderDependence() {
+    return OrderDependence.PRESERVED;
   }
 
   @Override
-  public Stream<Document> run(Stream<Document> documents, Function<String, Collection> any) {
-    return documents.flatMap(this::of);
+  public Stream<Document> run(
+      Stream<Document> documents, Function<String, Collection> collections) {
+    return documents.flatMap(this::unwind);
   }
 
-  private Stream<Document> of(Document document) {
+  private Stream<Document> unwind(Document document) {
     Value found = document.toValue();
     for (String part : path.parts()) {
       found =
           PathValues.isObject(found) ? FieldPath.step(found, part).orElse(Value.NULL) : Value.NULL;
     }
     if (!(found instanceof Value.ListValue list)) {
-      return keepsEmpty || found.kind() != Value.Kind.NULL
-          ? Stream.of(numbered(document, Value.NULL))
+      return preservesEmpty || found.kind() != Value.Kind.NULL
+          ? Stream.of(withIndex(document, Value.NULL))
           : Stream.empty();
     }
-    if (keepsEmpty && list.values().isEmpty()) {
-      return Stream.of(numbered(Reshaping.with(document, path, Optional.empty()), Value.NULL));
+    if (preservesEmpty && list.values().isEmpty()) {
+      return Stream.of(
+          withIndex(ProjectStage.withValue(document, path, Optional.empty()), Value.NULL));
     }
     return IntStream.range(0, list.values().size())
         .mapToObj(
             i ->
-                numbered(
-                    Reshaping.with(document, path, Optional.of(list.values().get(i))),
+                withIndex(
+                    ProjectStage.withValue(document, path, Optional.of(list.values().get(i))),
                     Value.of((long) i)));
   }
 
-  private Document numbered(Document document, Value place) {
-    return index.map(at -> Reshaping.with(document, at, Optional.of(place))).orElse(document);
+  private Document withIndex(Document document, Value elementIndex) {
+    return index
+        .map(indexPath -> ProjectStage.withValue(document, indexPath, Optional.of(elementIndex)))
+        .orElse(document);
   }
 }
