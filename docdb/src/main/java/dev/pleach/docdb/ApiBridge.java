@@ -7,7 +7,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.aggregate.AccumulatorState;
 import dev.pleach.docdb.internal.aggregate.Expression;
 import dev.pleach.docdb.internal.aggregate.StageExecutor;
-import dev.pleach.docdb.internal.attachment.StoredBytes;
+import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.SortOrder;
 import dev.pleach.docdb.internal.update.Positions;
@@ -163,7 +163,7 @@ public final class ApiBridge {
     return attachment.chunk();
   }
 
-  public static StoredBytes stored(Attachment attachment) {
+  public static AttachmentReference stored(Attachment attachment) {
     return attachment.stored();
   }
 

@@ -3,7 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.attachment.AttachmentLayout;
-import dev.pleach.docdb.internal.attachment.StoredBytes;
+import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.Arrays;
 import java.util.Map;
@@ -35,7 +35,7 @@ public final class Attachment {
   private final long length;
   private final String mediaType;
 
-  Attachment(StoredBytes stored, String mediaType) {
+  Attachment(AttachmentReference stored, String mediaType) {
     this(stored.chunk(), stored.key(), stored.length(), mediaType);
   }
 
@@ -60,7 +60,7 @@ public final class Attachment {
     Map<String, Value> parts = content.entries();
     boolean isValid =
         parts.get(CHUNK) instanceof Value.ByteString chunk
-            && chunk.length() == AttachmentLayout.NAME_BYTES
+            && chunk.length() == AttachmentLayout.HASH_BYTES
             && parts.get(KEY) instanceof Value.ByteString key
             && key.length() == KEY_BYTES
             && parts.get(LENGTH) instanceof Value.Int length
@@ -107,8 +107,8 @@ public final class Attachment {
     return chunk;
   }
 
-  StoredBytes stored() {
-    return new StoredBytes(chunk, key, length);
+  AttachmentReference stored() {
+    return new AttachmentReference(chunk, key, length);
   }
 
   /** Returns the length of the content in bytes. */

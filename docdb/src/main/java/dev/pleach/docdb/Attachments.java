@@ -1,9 +1,9 @@
 package dev.pleach.docdb;
 
-import dev.pleach.docdb.internal.attachment.AttachmentFetch;
+import dev.pleach.docdb.internal.attachment.AttachmentFetcher;
+import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
-import dev.pleach.docdb.internal.attachment.StoredBytes;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.port.Entropy;
@@ -93,7 +93,8 @@ public final class Attachments {
   private AttachmentWriter newWriter() {
     byte[] key = new byte[32];
     entropy.fill(key);
-    return new AttachmentWriter(executor, chunkSets.hold(StoredBytes.id(key), Purpose.PUT), key);
+    return new AttachmentWriter(
+        executor, chunkSets.hold(AttachmentReference.id(key), Purpose.PUT), key);
   }
 
   /**
@@ -136,11 +137,11 @@ public final class Attachments {
   }
 
   private ChunkHold acquireChunks(Attachment attachment, Purpose purpose) {
-    return chunkSets.hold(StoredBytes.id(attachment.stored().key()), purpose);
+    return chunkSets.hold(AttachmentReference.id(attachment.stored().key()), purpose);
   }
 
   boolean isErased(Attachment attachment) {
-    return chunkSets.isErased(StoredBytes.id(attachment.stored().key()));
+    return chunkSets.isErased(AttachmentReference.id(attachment.stored().key()));
   }
 
   private static IOException erasedException(Attachment attachment) {
@@ -158,7 +159,7 @@ public final class Attachments {
    *     deleted regardless, and another call resumes the deletion in the remote storage
    */
   public void erase(Attachment attachment) {
-    executor.await(() -> chunkSets.erase(attachment.stored().set()));
+    executor.await(() -> chunkSets.erase(attachment.stored().chunkSet()));
   }
 
   /**
@@ -205,7 +206,7 @@ public final class Attachments {
     if (isErased(attachment)) {
       return CompletableFuture.failedFuture(erasedException(attachment));
     }
-    return new AttachmentFetch(
+    return new AttachmentFetcher(
             replica.chunks(),
             acquireChunks(attachment, Purpose.READ),
             attachment.stored(),

@@ -4,7 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
-import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.CollectionFactory;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
@@ -79,7 +79,7 @@ public final class Pleach implements AutoCloseable {
   private final TopicFactory topics;
   private final UndoManagers undoManagers = new UndoManagers();
   private final Neighbours peerDiscovery;
-  private final Optional<AttachmentKeeper> attachmentPrefetcher;
+  private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
   private final Databases databases;
   private volatile Optional<Host> host = Optional.empty();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -100,7 +100,7 @@ public final class Pleach implements AutoCloseable {
       attachmentPrefetcher =
           options.keepsAttachments()
               ? Optional.of(
-                  new AttachmentKeeper(
+                  new AttachmentPrefetcher(
                       replica,
                       executor,
                       attachments,
@@ -687,7 +687,7 @@ public final class Pleach implements AutoCloseable {
     if (closed.compareAndSet(false, true)) {
       databases.close();
       host.ifPresent(one -> replica.scheduler().run(one::flush));
-      attachmentPrefetcher.ifPresent(AttachmentKeeper::close);
+      attachmentPrefetcher.ifPresent(AttachmentPrefetcher::close);
       replica.close();
       executor.close();
       shutDown();

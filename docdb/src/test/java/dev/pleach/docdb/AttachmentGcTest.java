@@ -11,7 +11,7 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Digest;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.attachment.AttachmentLayout;
-import dev.pleach.docdb.internal.attachment.StoredBytes;
+import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.port.Batch;
 import dev.pleach.port.ContentStore;
 import dev.pleach.port.IndexRow;
@@ -175,7 +175,7 @@ class AttachmentGcTest {
     List<byte[]> own = List.of(new byte[100]);
     Digest name = pleach.replica().chunks().put(own).toCompletableFuture().join().get(0);
     Attachment fakeAttachment =
-        new Attachment(new StoredBytes(name, new byte[32], 84), "image/jpeg");
+        new Attachment(new AttachmentReference(name, new byte[32], 84), "image/jpeg");
     todos().insertOne(Document.of("_id", "hedge", "photo", fakeAttachment));
     todos().deleteOne(HEDGE);
     advanceAndCollect(DAY);

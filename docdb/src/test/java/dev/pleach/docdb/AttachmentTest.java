@@ -95,20 +95,20 @@ class AttachmentTest {
   @Test
   @Tag("long")
   void put_largeAttachment_usesTwoLevelsOfChunkHashes() throws IOException {
-    byte[] bytes = bytes(AttachmentLayout.NAMES * CHUNK_BYTES + 1);
-    assertThat(AttachmentLayout.levels(bytes.length)).isEqualTo(2);
+    byte[] bytes = bytes(AttachmentLayout.HASHES_PER_PIECE * CHUNK_BYTES + 1);
+    assertThat(AttachmentLayout.rootLevel(bytes.length)).isEqualTo(2);
     assertThat(read(alice, put(alice, bytes))).isEqualTo(bytes);
   }
 
   @Test
   void levels_anyLength_returnsTheLevelsNeededForTheChunkHashes() {
-    long full = (long) AttachmentLayout.NAMES * CHUNK_BYTES;
-    assertThat(AttachmentLayout.levels(0)).isZero();
-    assertThat(AttachmentLayout.levels(CHUNK_BYTES)).isZero();
-    assertThat(AttachmentLayout.levels(CHUNK_BYTES + 1)).isEqualTo(1);
-    assertThat(AttachmentLayout.levels(full)).isEqualTo(1);
-    assertThat(AttachmentLayout.levels(full + 1)).isEqualTo(2);
-    assertThat(AttachmentLayout.levels(Attachments.LENGTH_MAX)).isEqualTo(2);
+    long full = (long) AttachmentLayout.HASHES_PER_PIECE * CHUNK_BYTES;
+    assertThat(AttachmentLayout.rootLevel(0)).isZero();
+    assertThat(AttachmentLayout.rootLevel(CHUNK_BYTES)).isZero();
+    assertThat(AttachmentLayout.rootLevel(CHUNK_BYTES + 1)).isEqualTo(1);
+    assertThat(AttachmentLayout.rootLevel(full)).isEqualTo(1);
+    assertThat(AttachmentLayout.rootLevel(full + 1)).isEqualTo(2);
+    assertThat(AttachmentLayout.rootLevel(Attachments.LENGTH_MAX)).isEqualTo(2);
   }
 
   private Collection share(Attachment attachment) {

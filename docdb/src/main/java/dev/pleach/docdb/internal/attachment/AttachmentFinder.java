@@ -17,8 +17,8 @@ import java.util.Optional;
  * decoding the rest of the data.
  */
 public final class AttachmentFinder implements ChunkSet.Finder {
-  private static final byte MAP_OF_ONE = (byte) 0xa1;
-  private static final byte[] NAME = DagCbor.encode(Value.of(TypedValue.ATTACHMENT));
+  private static final byte SINGLE_ENTRY_MAP_HEADER = (byte) 0xa1;
+  private static final byte[] ENCODED_KEY = DagCbor.encode(Value.of(TypedValue.ATTACHMENT));
 
   /**
    * The maximum encoded size of an attachment value. An attachment whose media type is so long that
@@ -29,12 +29,19 @@ public final class AttachmentFinder implements ChunkSet.Finder {
   @Override
   public List<ChunkSet> in(byte[] bytes) {
     List<ChunkSet> found = new ArrayList<>();
-    for (int at = 0; at + NAME.length < bytes.length; at++) {
-      if (bytes[at] == MAP_OF_ONE
-          && Arrays.equals(bytes, at + 1, at + 1 + NAME.length, NAME, 0, NAME.length)) {
-        first(Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + VALUE_BYTES_MAX)))
+    for (int offset = 0; offset + ENCODED_KEY.length < bytes.length; offset++) {
+      if (bytes[offset] == SINGLE_ENTRY_MAP_HEADER
+          && Arrays.equals(
+              bytes,
+              offset + 1,
+              offset + 1 + ENCODED_KEY.length,
+              ENCODED_KEY,
+              0,
+              ENCODED_KEY.length)) {
+        decodeFirst(
+                Arrays.copyOfRange(bytes, offset, Math.min(bytes.length, offset + VALUE_BYTES_MAX)))
             .flatMap(Attachment::of)
-            .ifPresent(attachment -> found.add(ApiBridge.stored(attachment).set()));
+            .ifPresent(attachment -> found.add(ApiBridge.stored(attachment).chunkSet()));
       }
     }
     return found;
@@ -44,11 +51,11 @@ public final class AttachmentFinder implements ChunkSet.Finder {
    * Decodes the value at the start of the bytes. The decoder's result is ignored, because the
    * decoder also rejects the bytes that follow the value.
    */
-  private static Optional<Value> first(byte[] bytes) {
-    List<Value> read = new ArrayList<>();
+  private static Optional<Value> decodeFirst(byte[] bytes) {
+    List<Value> decoded = new ArrayList<>();
     var unused =
         DagCbor.decodeLenient(
-            bytes, bytes.length, reader -> read.add(reader.value(Op.VALUE_NESTING_MAX)));
-    return read.stream().findFirst();
+            bytes, bytes.length, reader -> decoded.add(reader.value(Op.VALUE_NESTING_MAX)));
+    return decoded.stream().findFirst();
   }
 }

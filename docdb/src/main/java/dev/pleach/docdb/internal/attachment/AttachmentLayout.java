@@ -20,10 +20,10 @@ public final class AttachmentLayout {
   public static final int PIECE_BYTES = 63 << 10;
 
   /** The size in bytes of a chunk's SHA-256 hash. */
-  public static final int NAME_BYTES = 32;
+  public static final int HASH_BYTES = 32;
 
   /** The maximum number of chunk hashes in one piece. */
-  public static final int NAMES = PIECE_BYTES / NAME_BYTES;
+  public static final int HASHES_PER_PIECE = PIECE_BYTES / HASH_BYTES;
 
   private final SealingKey key;
 
@@ -32,10 +32,10 @@ public final class AttachmentLayout {
   }
 
   /** Returns the level of the root piece, which is 0 if there is only one piece. */
-  public static int levels(long length) {
+  public static int rootLevel(long length) {
     int levels = 0;
     for (long pieces = (length + PIECE_BYTES - 1) / PIECE_BYTES; pieces > 1; levels++) {
-      pieces = (pieces + NAMES - 1) / NAMES;
+      pieces = (pieces + HASHES_PER_PIECE - 1) / HASHES_PER_PIECE;
     }
     return levels;
   }
@@ -45,7 +45,7 @@ public final class AttachmentLayout {
    *
    * @param number the index of the piece within its level
    */
-  byte[] seal(int level, long number, byte[] piece) {
+  byte[] encrypt(int level, long number, byte[] piece) {
     return key.seal(nonce(level, number), piece);
   }
 
@@ -54,7 +54,7 @@ public final class AttachmentLayout {
    *
    * @throws IOException if the chunk does not belong at this position
    */
-  byte[] open(int level, long number, byte[] chunk) throws IOException {
+  byte[] decrypt(int level, long number, byte[] chunk) throws IOException {
     return key.open(nonce(level, number), chunk)
         .orElseThrow(
             () ->

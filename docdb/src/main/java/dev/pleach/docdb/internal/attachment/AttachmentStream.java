@@ -27,15 +27,15 @@ public final class AttachmentStream extends InputStream {
   private static final Logger LOG = LoggerFactory.getLogger(AttachmentStream.class);
 
   /** The number of chunks that are read or fetched in advance, about one megabyte. */
-  private static final int AHEAD = 16;
+  private static final int READ_AHEAD_CHUNKS = 16;
 
   /**
    * A chunk that was read from the store or fetched.
    *
-   * @param isNews whether the chunk came from a peer
+   * @param isFromPeer whether the chunk came from a peer
    */
   @SuppressWarnings("ArrayRecordComponent") // Instances are only passed on, never compared.
-  private record Found(byte[] chunk, boolean isNews) {}
+  private record LoadedChunk(byte[] chunk, boolean isFromPeer) {}
 
   /** An inner chunk of the tree whose children are being read. */
   private static final class Node {
@@ -46,30 +46,30 @@ public final class AttachmentStream extends InputStream {
     private final long first;
 
     /** Contains the inner chunk itself if the chunk came from a peer, and is empty otherwise. */
-    private final List<byte[]> toKeep;
+    private final List<byte[]> toStore;
 
-    private final List<Digest> names;
-    private final Deque<CompletableFuture<Found>> ahead = new ArrayDeque<>();
-    private int asked;
-    private int taken;
+    private final List<Digest> hashes;
+    private final Deque<CompletableFuture<LoadedChunk>> ahead = new ArrayDeque<>();
+    private int requested;
+    private int consumed;
 
-    Node(int level, long first, List<byte[]> toKeep, List<Digest> names) {
+    Node(int level, long first, List<byte[]> toStore, List<Digest> hashes) {
       this.level = level;
       this.first = first;
-      this.toKeep = toKeep;
-      this.names = names;
+      this.toStore = toStore;
+      this.hashes = hashes;
     }
 
-    boolean isOver() {
-      return taken == names.size();
+    boolean isFinished() {
+      return consumed == hashes.size();
     }
   }
 
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final Chunks chunks;
-  private final ChunkHold hold;
+  private final ChunkHold lease;
   private final String name;
-  private final boolean isForKeeping;
+  private final boolean mustStore;
   private final AttachmentLayout layout;
 
   /**
@@ -77,107 +77,107 @@ public final class AttachmentStream extends InputStream {
    */
   private final Deque<Node> path = new ArrayDeque<>();
 
-  private final List<byte[]> toKeep = new ArrayList<>();
-  private boolean isKept = true;
+  private final List<byte[]> toStore = new ArrayList<>();
+  private boolean canStore = true;
   private byte[] piece = {};
-  private int at;
-  private long left;
+  private int position;
+  private long remaining;
 
   /**
    * Creates a stream that starts at the beginning of the attachment.
    *
    * @param name the name of the attachment in error messages
-   * @param isForKeeping whether reading fails if the fetched chunks cannot be stored
+   * @param mustStore whether reading fails if the fetched chunks cannot be stored
    */
   public AttachmentStream(
-      EngineLane lane,
+      EngineLane executor,
       Chunks chunks,
-      ChunkHold hold,
-      StoredBytes stored,
+      ChunkHold lease,
+      AttachmentReference reference,
       String name,
-      boolean isForKeeping) {
-    this.hold = hold;
-    this.isForKeeping = isForKeeping;
-    this.lane = lane;
+      boolean mustStore) {
+    this.lease = lease;
+    this.mustStore = mustStore;
+    this.executor = executor;
     this.chunks = chunks;
     this.name = name;
-    this.layout = new AttachmentLayout(stored.key());
-    this.left = stored.length();
-    int top = AttachmentLayout.levels(stored.length());
-    path.push(new Node(top, 0, List.of(), List.of(stored.chunk())));
+    this.layout = new AttachmentLayout(reference.key());
+    this.remaining = reference.length();
+    int rootLevel = AttachmentLayout.rootLevel(reference.length());
+    path.push(new Node(rootLevel, 0, List.of(), List.of(reference.chunk())));
   }
 
   @Override
   public int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    byte[] single = new byte[1];
+    return read(single, 0, 1) < 0 ? -1 : single[0] & 0xff;
   }
 
   @Override
-  public int read(byte[] into, int from, int length) throws IOException {
+  public int read(byte[] buffer, int from, int length) throws IOException {
     if (length == 0) {
       return 0;
     }
-    while (at == piece.length) {
+    while (position == piece.length) {
       if (path.isEmpty()) {
-        hold.close();
+        lease.close();
         return -1;
       }
-      hold.renew();
+      lease.renew();
       nextPiece();
     }
-    int count = Math.min(length, piece.length - at);
-    System.arraycopy(piece, at, into, from, count);
-    at += count;
+    int count = Math.min(length, piece.length - position);
+    System.arraycopy(piece, position, buffer, from, count);
+    position += count;
     return count;
   }
 
   /** Returns the number of bytes that can be read without blocking. */
   @Override
   public int available() {
-    return piece.length - at;
+    return piece.length - position;
   }
 
   @Override
   public void close() {
-    hold.close();
+    lease.close();
   }
 
   /** Loads the next piece, or moves one level up or down the tree towards that piece. */
   private void nextPiece() throws IOException {
     Node node = path.element();
-    if (node.isOver()) {
+    if (node.isFinished()) {
       path.pop();
-      toKeep.addAll(node.toKeep);
-      if (!node.toKeep.isEmpty() || path.isEmpty()) {
-        keep();
+      toStore.addAll(node.toStore);
+      if (!node.toStore.isEmpty() || path.isEmpty()) {
+        storeFetched();
       }
-      requireWhole();
+      validateLength();
       return;
     }
-    long number = node.first + node.taken;
-    Found found = next(node);
-    byte[] opened = layout.open(node.level, number, found.chunk());
+    long number = node.first + node.consumed;
+    LoadedChunk found = next(node);
+    byte[] plaintext = layout.decrypt(node.level, number, found.chunk());
     if (node.level > 0) {
-      long first = number * AttachmentLayout.NAMES;
-      List<byte[]> own = found.isNews() ? List.of(found.chunk()) : List.of();
-      path.push(new Node(node.level - 1, first, own, names(opened)));
+      long first = number * AttachmentLayout.HASHES_PER_PIECE;
+      List<byte[]> parentToStore = found.isFromPeer() ? List.of(found.chunk()) : List.of();
+      path.push(new Node(node.level - 1, first, parentToStore, parseHashes(plaintext)));
       return;
     }
-    if (found.isNews()) {
-      toKeep.add(found.chunk());
-      if (toKeep.size() == Chunks.TOGETHER) {
-        keep();
+    if (found.isFromPeer()) {
+      toStore.add(found.chunk());
+      if (toStore.size() == Chunks.TOGETHER) {
+        storeFetched();
       }
     }
-    piece = opened;
-    at = 0;
-    left -= opened.length;
-    requireWhole();
+    piece = plaintext;
+    position = 0;
+    remaining -= plaintext.length;
+    validateLength();
   }
 
-  private void requireWhole() throws IOException {
-    if (left < 0 || (path.isEmpty() && left > 0)) {
+  private void validateLength() throws IOException {
+    if (remaining < 0 || (path.isEmpty() && remaining > 0)) {
       throw new IOException(
           "the attachment ("
               + name
@@ -186,35 +186,35 @@ public final class AttachmentStream extends InputStream {
     }
   }
 
-  static List<Digest> names(byte[] piece) {
-    List<Digest> names = new ArrayList<>();
-    for (int i = 0; i < piece.length; i += AttachmentLayout.NAME_BYTES) {
-      names.add(Digest.of(Arrays.copyOfRange(piece, i, i + AttachmentLayout.NAME_BYTES)));
+  static List<Digest> parseHashes(byte[] piece) {
+    List<Digest> hashes = new ArrayList<>();
+    for (int i = 0; i < piece.length; i += AttachmentLayout.HASH_BYTES) {
+      hashes.add(Digest.of(Arrays.copyOfRange(piece, i, i + AttachmentLayout.HASH_BYTES)));
     }
-    return names;
+    return hashes;
   }
 
-  private CompletableFuture<Found> find(Digest name) {
+  private CompletableFuture<LoadedChunk> find(Digest name) {
     return chunks
         .find(name)
-        .map(here -> CompletableFuture.completedFuture(new Found(here, false)))
+        .map(local -> CompletableFuture.completedFuture(new LoadedChunk(local, false)))
         .orElseGet(
             () ->
                 chunks
                     .fetch(name)
-                    .thenApply(chunk -> new Found(chunk, true))
+                    .thenApply(chunk -> new LoadedChunk(chunk, true))
                     .toCompletableFuture());
   }
 
-  private Found next(Node node) throws IOException {
-    int ahead = node.level == 0 ? AHEAD : 1;
-    while (node.ahead.size() < ahead && node.asked < node.names.size()) {
-      node.ahead.add(find(node.names.get(node.asked++)));
+  private LoadedChunk next(Node node) throws IOException {
+    int ahead = node.level == 0 ? READ_AHEAD_CHUNKS : 1;
+    while (node.ahead.size() < ahead && node.requested < node.hashes.size()) {
+      node.ahead.add(find(node.hashes.get(node.requested++)));
     }
-    CompletableFuture<Found> next = node.ahead.removeFirst();
-    node.taken++;
+    CompletableFuture<LoadedChunk> next = node.ahead.removeFirst();
+    node.consumed++;
     try {
-      return lane.await(() -> next);
+      return executor.await(() -> next);
     } catch (ChunkUnavailableException e) {
       throw unavailable(name, e);
     }
@@ -234,22 +234,22 @@ public final class AttachmentStream extends InputStream {
    * Stores the fetched chunks. If the store is full, reading continues unless storing is required,
    * and the chunks are fetched again when they are next needed.
    */
-  private void keep() throws IOException {
-    if (toKeep.isEmpty() || !isKept) {
-      toKeep.clear();
+  private void storeFetched() throws IOException {
+    if (toStore.isEmpty() || !canStore) {
+      toStore.clear();
       return;
     }
-    List<byte[]> together = List.copyOf(toKeep);
-    toKeep.clear();
+    List<byte[]> batch = List.copyOf(toStore);
+    toStore.clear();
     try {
-      CompletionStage<List<Digest>> kept = hold.put(together);
-      lane.await(() -> kept);
+      CompletionStage<List<Digest>> written = lease.put(batch);
+      executor.await(() -> written);
     } catch (StoreException e) {
-      if (isForKeeping) {
+      if (mustStore) {
         throw new IOException(
             "the attachment (" + name + ") cannot be stored on this device: " + e.getMessage(), e);
       }
-      isKept = false; // Otherwise, a chunk could be stored without its children.
+      canStore = false; // Otherwise, a chunk could be stored without its children.
       LOG.warn("an attachment is being read, but cannot be stored: {}", e.getMessage());
     }
   }

@@ -17,23 +17,23 @@ import java.util.List;
  */
 public final class AttachmentWriter {
   /** The chunk hashes of one level that are not yet part of a piece of the next higher level. */
-  private static final class Names {
-    private final List<Digest> waiting = new ArrayList<>();
+  private static final class PendingHashes {
+    private final List<Digest> hashes = new ArrayList<>();
     private long pieces;
   }
 
-  private final EngineLane lane;
-  private final ChunkHold chunks;
+  private final EngineLane executor;
+  private final ChunkHold lease;
   private final byte[] key;
   private final AttachmentLayout layout;
-  private final List<Names> levels = new ArrayList<>();
-  private final List<byte[]> sealed = new ArrayList<>();
+  private final List<PendingHashes> levels = new ArrayList<>();
+  private final List<byte[]> encrypted = new ArrayList<>();
   private long length;
   private long pieces;
 
-  public AttachmentWriter(EngineLane lane, ChunkHold chunks, byte[] key) {
-    this.lane = lane;
-    this.chunks = chunks;
+  public AttachmentWriter(EngineLane executor, ChunkHold lease, byte[] key) {
+    this.executor = executor;
+    this.lease = lease;
     this.key = key;
     this.layout = new AttachmentLayout(key);
   }
@@ -43,7 +43,7 @@ public final class AttachmentWriter {
    *
    * @param lengthMax the maximum length of the content, in bytes
    */
-  public StoredBytes write(InputStream in, long lengthMax) throws IOException {
+  public AttachmentReference write(InputStream in, long lengthMax) throws IOException {
     byte[] piece = in.readNBytes(AttachmentLayout.PIECE_BYTES);
     do {
       add(piece, lengthMax);
@@ -65,61 +65,61 @@ public final class AttachmentWriter {
               + lengthMax
               + " bytes; split the content into several attachments");
     }
-    sealed.add(layout.seal(0, pieces++, piece));
-    if (sealed.size() == Chunks.TOGETHER) {
-      keepSealed();
+    encrypted.add(layout.encrypt(0, pieces++, piece));
+    if (encrypted.size() == Chunks.TOGETHER) {
+      storeEncrypted();
     }
   }
 
   /** Stores the remaining chunks, and returns the reference to the stored content. */
-  public StoredBytes finish() {
-    keepSealed();
-    StoredBytes stored = new StoredBytes(top(), key, length);
-    chunks.close();
-    return stored;
+  public AttachmentReference finish() {
+    storeEncrypted();
+    AttachmentReference reference = new AttachmentReference(writeRoot(), key, length);
+    lease.close();
+    return reference;
   }
 
-  private void keepSealed() {
-    if (!sealed.isEmpty()) {
-      lane.await(() -> chunks.put(sealed)).forEach(name -> add(0, name));
-      sealed.clear();
+  private void storeEncrypted() {
+    if (!encrypted.isEmpty()) {
+      executor.await(() -> lease.put(encrypted)).forEach(hash -> add(0, hash));
+      encrypted.clear();
     }
   }
 
-  private Names names(int level) {
+  private PendingHashes pendingAt(int level) {
     while (levels.size() <= level) {
-      levels.add(new Names());
+      levels.add(new PendingHashes());
     }
     return levels.get(level);
   }
 
-  private void add(int level, Digest name) {
-    Names names = names(level);
-    names.waiting.add(name);
-    if (names.waiting.size() == AttachmentLayout.NAMES) {
-      keepNames(level);
+  private void add(int level, Digest hash) {
+    PendingHashes pending = pendingAt(level);
+    pending.hashes.add(hash);
+    if (pending.hashes.size() == AttachmentLayout.HASHES_PER_PIECE) {
+      storeHashes(level);
     }
   }
 
   /** Writes the pending hashes of a level as one piece of the next higher level. */
-  private void keepNames(int level) {
-    Names names = names(level);
-    ByteBuffer piece = ByteBuffer.allocate(names.waiting.size() * AttachmentLayout.NAME_BYTES);
-    names.waiting.forEach(name -> piece.put(name.bytes()));
-    names.waiting.clear();
-    byte[] chunk = layout.seal(level + 1, names.pieces++, piece.array());
-    add(level + 1, lane.await(() -> chunks.put(List.of(chunk))).get(0));
+  private void storeHashes(int level) {
+    PendingHashes pending = pendingAt(level);
+    ByteBuffer piece = ByteBuffer.allocate(pending.hashes.size() * AttachmentLayout.HASH_BYTES);
+    pending.hashes.forEach(hash -> piece.put(hash.bytes()));
+    pending.hashes.clear();
+    byte[] chunk = layout.encrypt(level + 1, pending.pieces++, piece.array());
+    add(level + 1, executor.await(() -> lease.put(List.of(chunk))).get(0));
   }
 
   /** Writes the pending hashes of all levels, and returns the hash of the root chunk. */
-  private Digest top() {
+  private Digest writeRoot() {
     for (int level = 0; ; level++) {
-      Names names = names(level);
-      if (names.pieces == 0 && names.waiting.size() == 1) {
-        return names.waiting.get(0);
+      PendingHashes pending = pendingAt(level);
+      if (pending.pieces == 0 && pending.hashes.size() == 1) {
+        return pending.hashes.get(0);
       }
-      if (!names.waiting.isEmpty()) {
-        keepNames(level);
+      if (!pending.hashes.isEmpty()) {
+        storeHashes(level);
       }
     }
   }

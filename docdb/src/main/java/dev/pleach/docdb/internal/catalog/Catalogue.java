@@ -10,7 +10,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UnknownCollectionException;
-import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.Sequentially;
 import dev.pleach.docdb.internal.query.Query;
@@ -112,7 +112,7 @@ public final class Catalogue {
       EngineLane lane,
       Holdings holdings,
       CollectionFactory factory,
-      Optional<AttachmentKeeper> keeper,
+      Optional<AttachmentPrefetcher> keeper,
       Secrets given,
       Choices choices,
       int collectionsMax) {

@@ -6,7 +6,7 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.UnknownDatabaseException;
-import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.store.Holdings;
 import dev.pleach.docdb.internal.store.Records;
@@ -54,7 +54,7 @@ public final class Databases {
   private final Replica replica;
   private final EngineLane lane;
   private final CollectionFactory factory;
-  private final Optional<AttachmentKeeper> keeper;
+  private final Optional<AttachmentPrefetcher> keeper;
   private final PleachOptions options;
   private final Set<DatabaseId> all = ConcurrentHashMap.newKeySet();
   private final Map<DatabaseId, Loaded> loaded = new ConcurrentHashMap<>();
@@ -89,7 +89,7 @@ public final class Databases {
       Replica replica,
       EngineLane lane,
       CollectionFactory factory,
-      Optional<AttachmentKeeper> keeper,
+      Optional<AttachmentPrefetcher> keeper,
       PleachOptions options) {
     this.replica = replica;
     this.lane = lane;

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.lane.Sequentially;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.Holdings;
@@ -33,7 +33,7 @@ final class JoinedCollections {
   private final Replica replica;
   private final Holdings holdings;
   private final CollectionFactory factory;
-  private final Optional<AttachmentKeeper> keeper;
+  private final Optional<AttachmentPrefetcher> keeper;
   private final Secrets secrets;
   private final Choices choices;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
@@ -58,7 +58,7 @@ final class JoinedCollections {
       Replica replica,
       Holdings holdings,
       CollectionFactory factory,
-      Optional<AttachmentKeeper> keeper,
+      Optional<AttachmentPrefetcher> keeper,
       Secrets secrets,
       Choices choices) {
     this.replica = replica;
@@ -146,7 +146,7 @@ final class JoinedCollections {
         .join()
         .thenAccept(
             joined -> {
-              keeper.ifPresent(one -> one.follow(scope, holdings));
+              keeper.ifPresent(one -> one.track(scope, holdings));
               if (choices.isArriving(scope.name())) {
                 arrivals.put(scope.name(), awaitPeer(scope));
               }

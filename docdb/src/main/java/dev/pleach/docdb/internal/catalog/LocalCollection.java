@@ -5,7 +5,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
-import dev.pleach.docdb.internal.attachment.AttachmentKeeper;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.history.Cursors;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.Erasing;
@@ -161,7 +161,7 @@ public final class LocalCollection {
     return indexes
         .forget()
         .thenCompose(done -> schema.forget())
-        .thenCompose(done -> AttachmentKeeper.forget(scope, replica))
+        .thenCompose(done -> AttachmentPrefetcher.dropView(scope, replica))
         .thenCompose(done -> scope.dropView());
   }
 

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  * view of each collection lists the referenced attachments, so startup does not read documents that
  * have no attachment.
  */
-public final class AttachmentKeeper implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(AttachmentKeeper.class);
+public final class AttachmentPrefetcher implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(AttachmentPrefetcher.class);
   private static final String VIEW = "attachments";
   private static final int VERSION = 1;
 
@@ -52,12 +52,12 @@ public final class AttachmentKeeper implements AutoCloseable {
    * The delay before the first retry of an attachment that was not available. The delay doubles for
    * each further retry.
    */
-  private static final long FIRST_WAIT_MILLIS = 60_000;
+  private static final long RETRY_DELAY_MILLIS_MIN = 60_000;
 
-  private static final long LONGEST_WAIT_MILLIS = 16 * FIRST_WAIT_MILLIS;
+  private static final long RETRY_DELAY_MILLIS_MAX = 16 * RETRY_DELAY_MILLIS_MIN;
 
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final Attachments attachments;
   private final Scheduler worker;
   private volatile boolean isClosed;
@@ -68,42 +68,42 @@ public final class AttachmentKeeper implements AutoCloseable {
   /** The attachments that are not stored locally, with the documents that have referenced them. */
   private final Map<Digest, Missing> missing = new ConcurrentHashMap<>();
 
-  private final BooleanSupplier hasRoom;
+  private final BooleanSupplier hasCapacity;
 
   /**
    * A missing attachment. The database stays loaded until {@code finished} completes, so that the
    * next startup detects which attachments are missing.
    */
-  private record Missing(Set<DocumentId> documents, CompletableFuture<Void> over) {}
+  private record Missing(Set<DocumentId> documents, CompletableFuture<Void> finished) {}
 
   /** Creates a prefetcher that fetches nothing while there is no free storage capacity. */
-  public AttachmentKeeper(
+  public AttachmentPrefetcher(
       Replica replica,
-      EngineLane lane,
+      EngineLane executor,
       Attachments attachments,
       Scheduler worker,
-      BooleanSupplier hasRoom) {
+      BooleanSupplier hasCapacity) {
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.attachments = attachments;
     this.worker = worker;
-    this.hasRoom = hasRoom;
+    this.hasCapacity = hasCapacity;
   }
 
   /** Starts to fetch the current and future attachments of a joined collection. */
-  public void follow(CollectionScope scope, Holdings holdings) {
-    Shown shown = new Shown(scope.naming());
+  public void track(CollectionScope scope, Holdings resources) {
+    Shown materializer = new Shown(scope.naming());
 
-    holdings
+    resources
         .during(
-            holdings
-                .subscribe(scope.id(), change -> changed(holdings, shown, change))
-                .thenCompose(followed -> scope.openView(VIEW, VERSION, new Rows(shown)))
-                .thenAcceptAsync(view -> wantAll(holdings, view), worker::run))
+            resources
+                .subscribe(scope.id(), change -> onChange(resources, materializer, change))
+                .thenCompose(subscribed -> scope.openView(VIEW, VERSION, new Rows(materializer)))
+                .thenAcceptAsync(view -> enqueueAll(resources, view), worker::run))
         .exceptionally(
             failure -> {
-              boolean isGone = failure.getCause() instanceof UnknownScopeException;
-              if (!isGone && !isClosed) {
+              boolean wasLeft = failure.getCause() instanceof UnknownScopeException;
+              if (!wasLeft && !isClosed) {
                 LOG.error(
                     "could not start to fetch the attachments of '{}'", scope.name(), failure);
               }
@@ -112,7 +112,7 @@ public final class AttachmentKeeper implements AutoCloseable {
   }
 
   /** Deletes the view that this class maintains for a collection. */
-  public static CompletionStage<Void> forget(CollectionScope scope, Replica replica) {
+  public static CompletionStage<Void> dropView(CollectionScope scope, Replica replica) {
     return replica.dropView(scope.id(), VIEW);
   }
 
@@ -120,7 +120,7 @@ public final class AttachmentKeeper implements AutoCloseable {
    * Derives one row for each attachment of a visible document. The key is the hash of the root
    * chunk, and the value is the attachment value.
    */
-  private record Rows(Shown shown) implements ViewFunction {
+  private record Rows(Shown materializer) implements ViewFunction {
     @Override
     public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
       derive(document, state, List::of, rows);
@@ -132,27 +132,28 @@ public final class AttachmentKeeper implements AutoCloseable {
         DocumentSnapshot state,
         Supplier<List<Block>> history,
         ViewFunction.Rows rows) {
-      for (Attachment one : named(state, () -> shown.find(document, state, history))) {
-        rows.put(ApiBridge.chunk(one).bytes(), DagCbor.encode(ApiBridge.toValue(one)));
+      for (Attachment item :
+          attachmentsOf(state, () -> materializer.find(document, state, history))) {
+        rows.put(ApiBridge.chunk(item).bytes(), DagCbor.encode(ApiBridge.toValue(item)));
       }
     }
   }
 
-  private void wantAll(Holdings holdings, CollectionView view) {
+  private void enqueueAll(Holdings resources, CollectionView view) {
     view.scan(
         new byte[0],
         row -> {
           Attachment.of(DagCbor.decode(row.value(), IndexRow.VALUE_BYTES_MAX).orThrow())
-              .ifPresent(one -> want(holdings, row.document(), one));
+              .ifPresent(item -> enqueue(resources, row.document(), item));
           return true;
         });
   }
 
-  private void changed(Holdings holdings, Shown shown, DocumentChange change) {
+  private void onChange(Holdings resources, Shown materializer, DocumentChange change) {
     DocumentId document = change.document();
     Supplier<List<Block>> history = () -> replica.historyOnLane(document);
-    named(change.after(), () -> shown.find(document, change.after(), history))
-        .forEach(one -> want(holdings, document, one));
+    attachmentsOf(change.after(), () -> materializer.find(document, change.after(), history))
+        .forEach(item -> enqueue(resources, document, item));
   }
 
   /**
@@ -160,11 +161,11 @@ public final class AttachmentKeeper implements AutoCloseable {
    * Visibility is checked last, because most documents have no attachment and the check is slower
    * than the search.
    */
-  private static List<Attachment> named(
-      DocumentSnapshot state, Supplier<Optional<Document>> shown) {
+  private static List<Attachment> attachmentsOf(
+      DocumentSnapshot state, Supplier<Optional<Document>> materializer) {
     List<Attachment> found = new ArrayList<>();
     forEach(state.toValue(), found::add);
-    return found.isEmpty() || shown.get().isPresent() ? found : List.of();
+    return found.isEmpty() || materializer.get().isPresent() ? found : List.of();
   }
 
   private static void forEach(Value value, Consumer<Attachment> consumer) {
@@ -177,44 +178,44 @@ public final class AttachmentKeeper implements AutoCloseable {
     }
   }
 
-  private void want(Holdings holdings, DocumentId document, Attachment attachment) {
-    Missing first = new Missing(ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
-    first.documents().add(document);
-    Missing known = missing.putIfAbsent(ApiBridge.chunk(attachment), first);
-    var unused = holdings.during((known == null ? first : known).over());
-    if (known == null) {
-      fetchAfter(0, attachment, FIRST_WAIT_MILLIS);
+  private void enqueue(Holdings resources, DocumentId document, Attachment attachment) {
+    Missing created = new Missing(ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
+    created.documents().add(document);
+    Missing existing = missing.putIfAbsent(ApiBridge.chunk(attachment), created);
+    var unused = resources.during((existing == null ? created : existing).finished());
+    if (existing == null) {
+      fetchAfter(0, attachment, RETRY_DELAY_MILLIS_MIN);
     } else {
-      known.documents().add(document);
+      existing.documents().add(document);
     }
   }
 
-  private void wantNoMore(Attachment attachment) {
+  private void dequeue(Attachment attachment) {
     Optional.ofNullable(missing.remove(ApiBridge.chunk(attachment)))
-        .ifPresent(one -> one.over().complete(null));
+        .ifPresent(item -> item.finished().complete(null));
   }
 
   /**
    * Returns true if the attachment is still needed. An attachment that was erased in the meantime,
    * directly or together with its documents, must not be fetched again.
    */
-  private boolean isWanted(Attachment attachment) {
+  private boolean isNeeded(Attachment attachment) {
     return !ApiBridge.isErased(attachments, attachment)
         && Optional.ofNullable(missing.get(ApiBridge.chunk(attachment))).stream()
-            .flatMap(one -> one.documents().stream())
-            .anyMatch(one -> !lane.await(() -> replica.heads(one)).isEmpty());
+            .flatMap(item -> item.documents().stream())
+            .anyMatch(item -> !executor.await(() -> replica.heads(item)).isEmpty());
   }
 
   /**
    * Fetches an attachment after a delay.
    *
-   * @param thenMillis the delay before the next attempt if the attachment is not available
+   * @param retryMillis the delay before the next attempt if the attachment is not available
    */
-  private synchronized void fetchAfter(long millis, Attachment attachment, long thenMillis) {
+  private synchronized void fetchAfter(long millis, Attachment attachment, long retryMillis) {
     if (!isClosed) {
       scheduled.put(
           ApiBridge.chunk(attachment),
-          worker.runAfter(Duration.ofMillis(millis), () -> fetch(attachment, thenMillis)));
+          worker.runAfter(Duration.ofMillis(millis), () -> fetch(attachment, retryMillis)));
     }
   }
 
@@ -224,16 +225,16 @@ public final class AttachmentKeeper implements AutoCloseable {
     }
     try {
 
-      if (!attachments.isHere(attachment) && isWanted(attachment)) {
-        ApiBridge.fetchAhead(attachments, attachment, hasRoom);
+      if (!attachments.isHere(attachment) && isNeeded(attachment)) {
+        ApiBridge.fetchAhead(attachments, attachment, hasCapacity);
       }
-      wantNoMore(attachment);
+      dequeue(attachment);
     } catch (IOException e) {
       LOG.debug("could not fetch an attachment, will retry later: {}", e.getMessage());
-      long next = Math.min(2 * waitMillis, LONGEST_WAIT_MILLIS);
+      long next = Math.min(2 * waitMillis, RETRY_DELAY_MILLIS_MAX);
       fetchAfter(waitMillis, attachment, next);
     } catch (RuntimeException e) {
-      wantNoMore(attachment);
+      dequeue(attachment);
       if (!isClosed) {
         LOG.error("could not fetch an attachment, will retry after the next start", e);
       }

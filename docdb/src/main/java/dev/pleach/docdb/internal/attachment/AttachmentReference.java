@@ -17,23 +17,25 @@ import java.util.Optional;
  * @param length the length of the content, in bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // Instances are only passed on, never compared.
-public record StoredBytes(Digest chunk, byte[] key, long length) {
-  private static final byte[] ID = "attachment".getBytes(StandardCharsets.US_ASCII);
+public record AttachmentReference(Digest chunk, byte[] key, long length) {
+  private static final byte[] ID_PREFIX = "attachment".getBytes(StandardCharsets.US_ASCII);
 
   /**
    * Returns the id of an attachment in the store. The id depends only on the key, so it is known
    * before the first chunk is written.
    */
   public static Digest id(byte[] key) {
-    return Digest.sha256(ByteBuffer.allocate(ID.length + key.length).put(ID).put(key).array());
+    return Digest.sha256(
+        ByteBuffer.allocate(ID_PREFIX.length + key.length).put(ID_PREFIX).put(key).array());
   }
 
   /** Returns the chunk set of the attachment. */
-  public ChunkSet set() {
-    return new ChunkSet(id(key), length, new Part(this, chunk, AttachmentLayout.levels(length), 0));
+  public ChunkSet chunkSet() {
+    return new ChunkSet(
+        id(key), length, new Part(this, chunk, AttachmentLayout.rootLevel(length), 0));
   }
 
-  private record Part(StoredBytes of, Digest name, int level, long number)
+  private record Part(AttachmentReference reference, Digest name, int level, long number)
       implements ChunkSet.Part {
     @Override
     public boolean isLeaf() {
@@ -43,14 +45,19 @@ public record StoredBytes(Digest chunk, byte[] key, long length) {
     @Override
     public Optional<List<ChunkSet.Part>> open(byte[] chunk) {
       try {
-        byte[] piece = new AttachmentLayout(of.key()).open(level, number, chunk);
-        List<ChunkSet.Part> below = new ArrayList<>();
+        byte[] piece = new AttachmentLayout(reference.key()).decrypt(level, number, chunk);
+        List<ChunkSet.Part> children = new ArrayList<>();
         if (!isLeaf()) {
-          for (Digest one : AttachmentStream.names(piece)) {
-            below.add(new Part(of, one, level - 1, number * AttachmentLayout.NAMES + below.size()));
+          for (Digest hash : AttachmentStream.parseHashes(piece)) {
+            children.add(
+                new Part(
+                    reference,
+                    hash,
+                    level - 1,
+                    number * AttachmentLayout.HASHES_PER_PIECE + children.size()));
           }
         }
-        return Optional.of(below);
+        return Optional.of(children);
       } catch (IOException e) {
         return Optional.empty();
       }

@@ -1,0 +1,110 @@
+package dev.pleach.docdb.internal.attachment;
+
+import dev.pleach.dag.Digest;
+import dev.pleach.replica.ChunkHold;
+import dev.pleach.replica.ChunkUnavailableException;
+import dev.pleach.replica.Chunks;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Fetches the chunks of an attachment without blocking a thread. Each chunk is stored after its
+ * children, so a later attempt can skip every subtree whose root is already stored.
+ */
+public final class AttachmentFetcher {
+  private final Chunks chunks;
+  private final ChunkHold lease;
+  private final AttachmentReference reference;
+  private final String name;
+  private final AttachmentLayout layout;
+
+  /**
+   * Creates a fetcher for one attachment.
+   *
+   * @param name the name of the attachment in error messages
+   */
+  public AttachmentFetcher(
+      Chunks chunks, ChunkHold lease, AttachmentReference reference, String name) {
+    this.lease = lease;
+    this.chunks = chunks;
+    this.reference = reference;
+    this.name = name;
+    this.layout = new AttachmentLayout(reference.key());
+  }
+
+  /**
+   * Fetches all missing chunks, and completes when they are durable. Fails with an {@link
+   * IOException} if a chunk is not available from any source.
+   */
+  public CompletionStage<Void> run() {
+    return fetchSubtrees(
+            AttachmentLayout.rootLevel(reference.length()), 0, List.of(reference.chunk()))
+        .whenComplete((done, failure) -> lease.close());
+  }
+
+  /** Fetches consecutive chunks of one level of the tree, and their descendants. */
+  private CompletionStage<Void> fetchSubtrees(int level, long first, List<Digest> hashes) {
+    if (hashes.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    int count = level == 0 ? Math.min(Chunks.TOGETHER, hashes.size()) : 1;
+    List<Digest> batch =
+        hashes.subList(0, count).stream().filter(item -> chunks.find(item).isEmpty()).toList();
+    List<Digest> rest = hashes.subList(count, hashes.size());
+    if (batch.isEmpty()) {
+      return fetchSubtrees(level, first + count, rest);
+    }
+    return fetch(batch)
+        .thenCompose(
+            found ->
+                level == 0
+                    ? store(found)
+                    : fetchSubtrees(
+                            level - 1,
+                            first * AttachmentLayout.HASHES_PER_PIECE,
+                            childHashes(level, first, found))
+                        .thenCompose(done -> store(found)))
+        .thenCompose(done -> fetchSubtrees(level, first + count, rest));
+  }
+
+  private CompletionStage<Void> store(List<byte[]> found) {
+    return lease.put(found).thenAccept(hashes -> {});
+  }
+
+  private CompletionStage<List<byte[]>> fetch(List<Digest> batch) {
+    List<CompletionStage<byte[]>> requests = batch.stream().map(chunks::fetch).toList();
+    CompletionStage<List<byte[]>> all = CompletableFuture.completedFuture(new ArrayList<>());
+    for (CompletionStage<byte[]> item : requests) {
+      all =
+          all.thenCombine(
+              item,
+              (found, chunk) -> {
+                found.add(chunk);
+                return found;
+              });
+    }
+    return all.exceptionally(
+        failure -> {
+          throw new CompletionException(translateFailure(failure));
+        });
+  }
+
+  private Throwable translateFailure(Throwable failure) {
+    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    return cause instanceof ChunkUnavailableException
+        ? AttachmentStream.unavailable(name, cause)
+        : cause;
+  }
+
+  private List<Digest> childHashes(int level, long number, List<byte[]> found) {
+    try {
+      return AttachmentStream.parseHashes(layout.decrypt(level, number, found.get(0)));
+    } catch (IOException e) {
+      throw new CompletionException(e);
+    }
+  }
+}
