@@ -635,7 +635,7 @@ public final class Collection {
    * Returns the {@code _id} of each deleted document that matched the filter before its deletion.
    */
   public List<Value> deletedIds(FilterLike filter) {
-    return local.erasing().deleted(Filter.of(filter));
+    return local.eraser().deleted(Filter.of(filter));
   }
 
   /**
@@ -917,7 +917,7 @@ public final class Collection {
       throw new IllegalStateException(
           "erasing cannot be rolled back, so it is not allowed in a transaction");
     }
-    return local.erasing();
+    return local.eraser();
   }
 
   private SavedDocuments savedDocuments() {
@@ -926,7 +926,7 @@ public final class Collection {
           "exporting and importing a document operate on commits: call them outside a"
               + " transaction");
     }
-    return local.savedDocuments();
+    return local.archiver();
   }
 
   private Cursors cursors(Object id, String path) {

@@ -5,7 +5,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
-import dev.pleach.docdb.internal.catalog.Databases;
+import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.history.Backups;
@@ -67,14 +67,14 @@ public final class Database {
   private final UndoManagers undoManagers;
   private final TopicFactory topics;
   private final Function<JoinedDatabase, Members> membersFactory;
-  private final Databases databases;
+  private final DatabaseRegistry databases;
   private final DatabaseId id;
 
   /**
    * The lease that keeps the database in memory. Empty until the first call that needs the database
    * in memory, and after {@link #release}.
    */
-  private final AtomicReference<Optional<Databases.Hold>> lease;
+  private final AtomicReference<Optional<DatabaseRegistry.Lease>> lease;
 
   Database(
       Replica replica,
@@ -84,9 +84,9 @@ public final class Database {
       UndoManagers undoManagers,
       TopicFactory topics,
       Function<JoinedDatabase, Members> membersFactory,
-      Databases databases,
+      DatabaseRegistry databases,
       DatabaseId id,
-      Optional<Databases.Hold> lease) {
+      Optional<DatabaseRegistry.Lease> lease) {
     this.replica = replica;
     this.executor = executor;
     this.databaseNames = databaseNames;
@@ -100,9 +100,9 @@ public final class Database {
   }
 
   private JoinedDatabase database() {
-    Optional<Databases.Hold> currentLease = Objects.requireNonNull(lease.get());
+    Optional<DatabaseRegistry.Lease> currentLease = Objects.requireNonNull(lease.get());
     if (currentLease.isEmpty()) {
-      Databases.Hold acquired = databases.hold(id);
+      DatabaseRegistry.Lease acquired = databases.acquire(id);
       if (!lease.compareAndSet(currentLease, Optional.of(acquired))) {
         acquired.release().run();
       }
@@ -158,7 +158,7 @@ public final class Database {
   }
 
   private Catalogue catalogue() {
-    return database().require();
+    return database().requireCatalogue();
   }
 
   /**
@@ -173,7 +173,7 @@ public final class Database {
    * Returns the local name of this database, or empty if the database has no name on this device.
    */
   public Optional<String> name() {
-    return databaseNames.of(id());
+    return databaseNames.nameOf(id());
   }
 
   /**
@@ -185,7 +185,7 @@ public final class Database {
    * @throws IllegalArgumentException if another database on this device has the name
    */
   public Database setName(String name) {
-    databaseNames.set(id(), name);
+    databaseNames.setName(id(), name);
     return this;
   }
 
@@ -228,11 +228,11 @@ public final class Database {
   public Set<ScopeId> scopes() {
     Set<ScopeId> scopes = new TreeSet<>();
     database()
-        .readable()
+        .catalogueIfReadable()
         .ifPresent(
             readableCatalogue -> {
               scopes.add(readableCatalogue.scope());
-              readableCatalogue.here().forEach(name -> scopes.add(scope(name).scopeId()));
+              readableCatalogue.localNames().forEach(name -> scopes.add(scope(name).scopeId()));
             });
     if (isClosed()) {
       scopes.add(database().commonScope());
@@ -284,7 +284,7 @@ public final class Database {
    * database. The method reads the entire catalogue.
    */
   public List<String> collectionNames() {
-    return database().readable().map(Catalogue::names).orElse(List.of());
+    return database().catalogueIfReadable().map(Catalogue::names).orElse(List.of());
   }
 
   /**
@@ -292,7 +292,7 @@ public final class Database {
    * finished.
    */
   public List<String> collectionsHere() {
-    return database().readable().map(Catalogue::here).orElse(List.of());
+    return database().catalogueIfReadable().map(Catalogue::localNames).orElse(List.of());
   }
 
   /**
@@ -319,7 +319,7 @@ public final class Database {
    *     valid name
    */
   public void keep(List<String> patterns) {
-    executor.await(() -> database().keep(new CollectionPatterns(patterns)));
+    executor.await(() -> database().setSyncPatterns(new CollectionPatterns(patterns)));
   }
 
   /** Returns the patterns that select the automatically synced collections. See {@link #keep}. */
@@ -335,7 +335,7 @@ public final class Database {
    * collections joins it.
    */
   public List<String> collectionsLeftOut() {
-    return database().readable().map(Catalogue::leftOut).orElse(List.of());
+    return database().catalogueIfReadable().map(Catalogue::namesOverLimit).orElse(List.of());
   }
 
   /**
@@ -453,7 +453,7 @@ public final class Database {
    * thread.
    */
   public CompletionStage<Boolean> awaitHereAsync(String name, Duration timeout) {
-    return catalogue().awaitHere(name, timeout);
+    return catalogue().awaitInitialSync(name, timeout);
   }
 
   /**
@@ -589,7 +589,7 @@ public final class Database {
    *     evicted or dropped
    */
   public void dropCollection(String name) {
-    executor.await(() -> catalogue().drop(name));
+    executor.await(() -> catalogue().evict(name));
   }
 
   /**

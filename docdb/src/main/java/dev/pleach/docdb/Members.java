@@ -135,7 +135,7 @@ public final class Members {
   private Map<ScopeId, String> collectionNamesByScope() {
     Map<ScopeId, String> known = new TreeMap<>();
     database
-        .readable()
+        .catalogueIfReadable()
         .ifPresent(
             all ->
                 all.names()
@@ -185,7 +185,7 @@ public final class Members {
   }
 
   private List<Value> ids(String collection, List<DocumentId> documents) {
-    Secrets secrets = database.require().secrets();
+    Secrets secrets = database.requireCatalogue().secrets();
     Naming naming =
         new Naming(
             secrets.documents(collection),
@@ -231,7 +231,7 @@ public final class Members {
   /** Returns the member log entries that give a restricted reader the names of its collections. */
   private List<byte[]> labelEntries(
       MemberEntries entries, MemberState state, Role role, List<String> collections) {
-    Secrets secrets = database.require().secrets();
+    Secrets secrets = database.requireCatalogue().secrets();
     List<byte[]> labels = new ArrayList<>();
     for (String name : role == Role.READ ? collections : List.<String>of()) {
       labels.add(entries.label(state, secrets.membership(name).scopeId(), secrets.of(name)));
@@ -303,7 +303,7 @@ public final class Members {
   }
 
   private Set<ScopeId> scopes(List<String> collections) {
-    Catalogue known = database.require();
+    Catalogue known = database.requireCatalogue();
     return collections.stream()
         .map(
             name -> {

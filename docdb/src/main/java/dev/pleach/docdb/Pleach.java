@@ -8,10 +8,10 @@ import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.CollectionFactory;
 import dev.pleach.docdb.internal.catalog.DatabaseNames;
-import dev.pleach.docdb.internal.catalog.Databases;
-import dev.pleach.docdb.internal.catalog.Defaults;
+import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
+import dev.pleach.docdb.internal.catalog.DefaultAdapters;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
-import dev.pleach.docdb.internal.catalog.LeftAs;
+import dev.pleach.docdb.internal.catalog.UnloadCheckpoint;
 import dev.pleach.docdb.internal.history.Backups;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.EngineThread;
@@ -80,7 +80,7 @@ public final class Pleach implements AutoCloseable {
   private final UndoManagers undoManagers = new UndoManagers();
   private final Neighbours peerDiscovery;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
-  private final Databases databases;
+  private final DatabaseRegistry databases;
   private volatile Optional<Host> host = Optional.empty();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
@@ -125,7 +125,8 @@ public final class Pleach implements AutoCloseable {
               new WriteRules(options.rule(), options.entropy()),
               transactions,
               undoManagers);
-      databases = new Databases(replica, executor, collections, attachmentPrefetcher, options);
+      databases =
+          new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
       peerDiscovery = new Neighbours(replica);
     } catch (RuntimeException e) {
       shutDown();
@@ -191,7 +192,7 @@ public final class Pleach implements AutoCloseable {
    *     options.offline()}
    */
   public static Pleach open(Path folder, Consumer<PleachOptions.Builder> configuration) {
-    Defaults defaults = new Defaults(folder);
+    DefaultAdapters defaults = new DefaultAdapters(folder);
     try {
       PleachOptions.Builder options = defaults.builder();
       configuration.accept(options);
@@ -249,7 +250,7 @@ public final class Pleach implements AutoCloseable {
    * @param name a case-sensitive name of 1 to 255 characters, without control characters
    */
   public Database database(String name) {
-    return getOrJoin(names.findOrGive(name, this::randomId));
+    return getOrJoin(names.findOrAssign(name, this::randomId));
   }
 
   /**
@@ -422,7 +423,7 @@ public final class Pleach implements AutoCloseable {
     return newHandle(database, Optional.empty());
   }
 
-  private Database newHandle(DatabaseId database, Optional<Databases.Hold> lease) {
+  private Database newHandle(DatabaseId database, Optional<DatabaseRegistry.Lease> lease) {
     return new Database(
         replica,
         executor,
@@ -460,7 +461,7 @@ public final class Pleach implements AutoCloseable {
    * or name. That call blocks.
    */
   public List<Database> databases() {
-    boolean loadAll = databases.count() <= Databases.FEW;
+    boolean loadAll = databases.count() <= DatabaseRegistry.ALWAYS_LOADED_MAX;
     return databases.ids().stream().map(id -> loadAll ? database(id) : newHandle(id)).toList();
   }
 
@@ -515,7 +516,7 @@ public final class Pleach implements AutoCloseable {
         () ->
             open.thenCompose(this::leave)
                 .thenCompose(left -> replica.putState(Records.noDatabase(database)))
-                .thenCompose(left -> replica.putState(LeftAs.removal(database)))
+                .thenCompose(left -> replica.putState(UnloadCheckpoint.removal(database)))
                 .thenCompose(left -> replica.putState(Host.removal(database)))
                 .thenCompose(left -> storeSyncPatterns(database, CollectionPatterns.ALL)));
   }
@@ -523,7 +524,7 @@ public final class Pleach implements AutoCloseable {
   private CompletionStage<Void> leave(JoinedDatabase joined) {
     CompletionStage<Void> left =
         joined
-            .readable()
+            .catalogueIfReadable()
             .map(Catalogue::leave)
             .orElseGet(() -> CompletableFuture.completedFuture(null));
     return joined.members().isEmpty()

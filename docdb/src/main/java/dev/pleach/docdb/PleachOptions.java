@@ -1,7 +1,7 @@
 package dev.pleach.docdb;
 
 import dev.pleach.dag.SigningKey;
-import dev.pleach.docdb.internal.catalog.Defaults;
+import dev.pleach.docdb.internal.catalog.DefaultAdapters;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.KeyStore;
@@ -530,7 +530,7 @@ public record PleachOptions(
     private List<Transport> transports(KeyStore keyStore) {
       List<Transport> all = new ArrayList<>(transports);
       if (!isOffline && (listen.isPresent() || (starter.isPresent() && all.isEmpty()))) {
-        Starter transportFactory = starter.orElseGet(Defaults::starter);
+        Starter transportFactory = starter.orElseGet(DefaultAdapters::starter);
         SigningKey key = keyStore.peerKey();
         all.add(
             transportFactory.transport(key, listen.orElseGet(() -> transportFactory.listen(key))));

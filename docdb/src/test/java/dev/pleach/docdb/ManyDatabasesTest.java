@@ -7,7 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.pleach.adapter.inmem.InMemNetwork;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.Role;
-import dev.pleach.docdb.internal.catalog.Databases;
+import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.port.StoreException;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -49,7 +49,8 @@ class ManyDatabasesTest {
   }
 
   private void addIdleDatabases() {
-    IntStream.rangeClosed(0, Databases.FEW).forEach(i -> host.pleach().createDatabase().release());
+    IntStream.rangeClosed(0, DatabaseRegistry.ALWAYS_LOADED_MAX)
+        .forEach(i -> host.pleach().createDatabase().release());
   }
 
   private void enableHosting() {
@@ -108,7 +109,9 @@ class ManyDatabasesTest {
     assertThat(released.collection("todos").countDocuments(Filter.eq("n", 1))).isOne();
 
     Pleach restarted = host.restart().pleach();
-    assertThat(restarted.databases()).hasSize(restarted.databaseCount()).hasSize(Databases.FEW + 3);
+    assertThat(restarted.databases())
+        .hasSize(restarted.databaseCount())
+        .hasSize(DatabaseRegistry.ALWAYS_LOADED_MAX + 3);
     assertThat(restarted.databases().stream().flatMap(one -> one.name().stream()))
         .containsExactlyInAnyOrder("kept", "released");
     assertThat(loadedDatabaseIds()).isEmpty();
@@ -187,7 +190,7 @@ class ManyDatabasesTest {
 
   @Test
   void memberLog_unloaded_stillAuthorizesWrites() {
-    IntStream.rangeClosed(0, Databases.FEW)
+    IntStream.rangeClosed(0, DatabaseRegistry.ALWAYS_LOADED_MAX)
         .forEach(i -> host.pleach().createClosedDatabase("Host").release());
     Database hostDatabase = host.pleach().createClosedDatabase("Host");
     Collection todos = hostDatabase.createCollection("todos");

@@ -74,27 +74,27 @@ public final class Catalogue {
   private static final String LISTING = "";
 
   private final Replica replica;
-  private final EngineLane lane;
-  private final Holdings holdings;
+  private final EngineLane executor;
+  private final Holdings resources;
   private final CollectionFactory factory;
   private final Secrets secrets;
-  private final Choices choices;
+  private final SyncSelection selection;
   private final int collectionsMax;
-  private final KnownSecrets known;
+  private final KnownSecrets knownSecrets;
   private final JoinedCollections joined;
 
   /** Maps collection names to the documents of the list. Created on first use. */
-  private volatile Optional<Naming> naming = Optional.empty();
+  private volatile Optional<Naming> idMapper = Optional.empty();
 
   /**
    * The collection that contains the list. Present once it is open, on a device that can read it.
    */
   private volatile Optional<LocalCollection> listing = Optional.empty();
 
-  private volatile boolean isLeft;
+  private volatile boolean hasLeft;
 
   /** The collections that are listed and selected for sync, but not joined because of the limit. */
-  private final NavigableSet<String> leftOut = new ConcurrentSkipListSet<>();
+  private final NavigableSet<String> overLimit = new ConcurrentSkipListSet<>();
 
   /**
    * True until all previously joined collections are joined again. Must be used only on the engine
@@ -105,38 +105,38 @@ public final class Catalogue {
   /**
    * The futures of calls that wait for a collection to be listed, each with the collection's name.
    */
-  private final Map<CompletableFuture<Boolean>, String> awaited = new ConcurrentHashMap<>();
+  private final Map<CompletableFuture<Boolean>, String> listingWaiters = new ConcurrentHashMap<>();
 
   Catalogue(
       Replica replica,
-      EngineLane lane,
-      Holdings holdings,
+      EngineLane executor,
+      Holdings resources,
       CollectionFactory factory,
-      Optional<AttachmentPrefetcher> keeper,
-      Secrets given,
-      Choices choices,
+      Optional<AttachmentPrefetcher> prefetcher,
+      Secrets baseSecrets,
+      SyncSelection selection,
       int collectionsMax) {
     this.replica = replica;
-    this.lane = lane;
-    this.holdings = holdings;
+    this.executor = executor;
+    this.resources = resources;
     this.factory = factory;
-    this.choices = choices;
+    this.selection = selection;
     this.collectionsMax = collectionsMax;
-    known = given.known();
-    secrets = given.with(this::timesErased);
-    joined = new JoinedCollections(replica, holdings, factory, keeper, secrets, choices);
+    knownSecrets = baseSecrets.known();
+    secrets = baseSecrets.with(this::timesErased);
+    joined = new JoinedCollections(replica, resources, factory, prefetcher, secrets, selection);
   }
 
   private int timesErased(String name) {
-    return known.hasAll() ? replica.erasures().timesErased(entry(name)) : 0;
+    return knownSecrets.hasAll() ? replica.erasures().timesErased(entryName(name)) : 0;
   }
 
   /** Returns the original name, before any erasure, of the document that lists a collection. */
-  private DocumentName entry(String name) {
-    if (naming.isEmpty()) {
-      naming = Optional.of(new Naming(secrets.documents(LISTING), scope(), replica.erasures()));
+  private DocumentName entryName(String name) {
+    if (idMapper.isEmpty()) {
+      idMapper = Optional.of(new Naming(secrets.documents(LISTING), scope(), replica.erasures()));
     }
-    return naming.orElseThrow().first(Value.of(name));
+    return idMapper.orElseThrow().first(Value.of(name));
   }
 
   private LocalCollection listing() {
@@ -156,8 +156,8 @@ public final class Catalogue {
     return secrets.membership(LISTING).scopeId();
   }
 
-  private <T> CompletionStage<T> onLane(Supplier<CompletionStage<T>> work) {
-    return lane.call(work).thenCompose(stage -> stage);
+  private <T> CompletionStage<T> onEngineThread(Supplier<CompletionStage<T>> work) {
+    return executor.call(work).thenCompose(stage -> stage);
   }
 
   // ---- Startup
@@ -167,25 +167,26 @@ public final class Catalogue {
    * joined. Does not read names that no pattern can match.
    */
   CompletionStage<Catalogue> open() {
-    return onLane(this::begin)
-        .thenCompose(following -> walk(placesOfJoined(), name -> false))
-        .thenCompose(walked -> Sequentially.run(choices.asked(), this::forgetIfStale))
-        .thenCompose(resumed -> onLane(this::joinOthers))
+    return onEngineThread(this::begin)
+        .thenCompose(following -> scanList(rangesToJoin(), name -> false))
+        .thenCompose(
+            scanned -> Sequentially.run(selection.requestedNames(), this::deleteRequestIfStale))
+        .thenCompose(resumed -> onEngineThread(this::joinNewlyListed))
         .thenApply(all -> this);
   }
 
   private CompletionStage<Void> begin() {
     isResuming = true;
-    return known.hasAll() ? openListing() : CompletableFuture.completedFuture(null);
+    return knownSecrets.hasAll() ? openListing() : CompletableFuture.completedFuture(null);
   }
 
   private CompletionStage<Void> openListing() {
     return factory
-        .create(holdings, secrets, LISTING)
+        .create(resources, secrets, LISTING)
         .open()
         .thenAccept(list -> listing = Optional.of(list))
-        .thenCompose(open -> holdings.subscribe(scope(), this::erased))
-        .thenCompose(subscribed -> listing().observers().observe(List.of(), this::changed))
+        .thenCompose(open -> resources.subscribe(scope(), this::onEntryErased))
+        .thenCompose(subscribed -> listing().observers().observe(List.of(), this::onListChanged))
         .thenAccept(following -> {});
   }
 
@@ -193,39 +194,49 @@ public final class Catalogue {
    * Applies the current read access of this device. The read access can change only in a database
    * that supports limited readers.
    */
-  void follow(MembersHandle members) {
-    if (known.hasKeyPerCollection()) {
+  void refreshReadAccess(MembersHandle members) {
+    if (knownSecrets.hasKeyPerCollection()) {
       Supplier<CompletionStage<Void>> work =
-          () -> members.readAccess().thenCompose(access -> onLane(() -> take(access)));
-      JoinedCollections.report("find", onLane(() -> joined.inTurn(LISTING, work)));
+          () ->
+              members
+                  .readAccess()
+                  .thenCompose(access -> onEngineThread(() -> applyReadAccess(access)));
+      JoinedCollections.logFailure(
+          "find", onEngineThread(() -> joined.runSerialized(LISTING, work)));
     }
   }
 
-  private CompletionStage<Void> take(ReadAccess access) {
-    if (isLeft) {
+  private CompletionStage<Void> applyReadAccess(ReadAccess access) {
+    if (hasLeft) {
       return CompletableFuture.completedFuture(null);
     }
-    secrets.take(access).forEach(this::renew);
-    known.shared().keySet().forEach(name -> consider(name, false));
-    return listing.isEmpty() && known.hasAll()
-        ? openListing().thenCompose(open -> walk(placesOfJoined(), name -> false))
+    secrets.take(access).forEach(this::resetCollection);
+    knownSecrets.shared().keySet().forEach(name -> joinIfSelected(name, false));
+    return listing.isEmpty() && knownSecrets.hasAll()
+        ? openListing().thenCompose(open -> scanList(rangesToJoin(), name -> false))
         : CompletableFuture.completedFuture(null);
   }
 
-  private List<KeyRange> placesOfJoined() {
-    List<KeyRange> ranges = new ArrayList<>(choices.patterns().ranges());
-    choices.asked().forEach(name -> ranges.add(KeyRange.of(OrderedKey.of(Value.of(name)))));
+  private List<KeyRange> rangesToJoin() {
+    List<KeyRange> ranges = new ArrayList<>(selection.patterns().ranges());
+    selection
+        .requestedNames()
+        .forEach(name -> ranges.add(KeyRange.of(OrderedKey.of(Value.of(name)))));
     return ranges;
   }
 
   /**
-   * Calls {@link #consider} for each name in the given ranges of the list.
+   * Calls {@link #joinIfSelected} for each name in the given ranges of the list.
    *
-   * @param isArriving returns true for a newly joined collection that this device has known only by
-   *     name so far
+   * @param needsInitialSync returns true for a newly joined collection that this device has known
+   *     only by name so far
    */
-  private CompletionStage<Void> walk(List<KeyRange> ranges, Predicate<String> isArriving) {
-    known.shared().keySet().forEach(name -> consider(name, isArriving.test(name)));
+  private CompletionStage<Void> scanList(
+      List<KeyRange> ranges, Predicate<String> needsInitialSync) {
+    knownSecrets
+        .shared()
+        .keySet()
+        .forEach(name -> joinIfSelected(name, needsInitialSync.test(name)));
     if (listing.isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
@@ -236,7 +247,7 @@ public final class Catalogue {
             (id, before, after, isLocal) ->
                 CollectionName.of(id)
                     .filter(name -> before.isEmpty())
-                    .ifPresent(name -> consider(name, isArriving.test(name))))
+                    .ifPresent(name -> joinIfSelected(name, needsInitialSync.test(name))))
         .thenAccept(listing().observers()::end);
   }
 
@@ -244,21 +255,23 @@ public final class Catalogue {
    * Deletes the record of a requested collection whose scope is not joined. A crash can leave such
    * a record.
    */
-  private CompletionStage<Void> forgetIfStale(String name) {
-    return wasJoined(name) ? CompletableFuture.completedFuture(null) : choices.went(name);
+  private CompletionStage<Void> deleteRequestIfStale(String name) {
+    return wasJoined(name) ? CompletableFuture.completedFuture(null) : selection.recordLeave(name);
   }
 
   private boolean wasJoined(String name) {
-    return known.has(name) && isResuming && replica.hasJoined(secrets.membership(name).scopeId());
+    return knownSecrets.has(name)
+        && isResuming
+        && replica.hasJoined(secrets.membership(name).scopeId());
   }
 
   /** Joins the collections that were listed since the last run, up to the collection limit. */
-  private CompletionStage<Void> joinOthers() {
+  private CompletionStage<Void> joinNewlyListed() {
     isResuming = false;
-    Set<String> others = new TreeSet<>(leftOut);
-    leftOut.clear();
-    others.forEach(name -> consider(name, false));
-    return joined.settled();
+    Set<String> others = new TreeSet<>(overLimit);
+    overLimit.clear();
+    others.forEach(name -> joinIfSelected(name, false));
+    return joined.awaitOperations();
   }
 
   // ---- Queries
@@ -270,48 +283,48 @@ public final class Catalogue {
             .map(list -> Query.stream(Query.all(list.scope())))
             .orElseGet(Stream::empty)
             .flatMap(entry -> entry.id().flatMap(CollectionName::of).stream());
-    Set<String> shared = known.shared().keySet();
+    Set<String> shared = knownSecrets.shared().keySet();
     return Stream.concat(listed.filter(name -> !shared.contains(name)), shared.stream())
-        .filter(name -> isHere(name) || !choices.isKept(name))
+        .filter(name -> isLocalCollection(name) || !selection.isSelected(name))
         .sorted()
         .toList();
   }
 
-  public List<String> here() {
+  public List<String> localNames() {
     return joined.names().stream().sorted().toList();
   }
 
-  public List<String> leftOut() {
-    return List.copyOf(leftOut);
+  public List<String> namesOverLimit() {
+    return List.copyOf(overLimit);
   }
 
-  private boolean isHere(String name) {
+  private boolean isLocalCollection(String name) {
     return joined.names().contains(name);
   }
 
   private boolean isInList(String name) {
-    return known.shared().containsKey(name)
+    return knownSecrets.shared().containsKey(name)
         || CollectionName.of(Value.of(name)).isPresent()
             && listing.flatMap(list -> list.scope().get(Value.of(name))).isPresent();
   }
 
   /** Returns true if a name is among {@link #names}. */
   public boolean isListed(String name) {
-    return isHere(name) || isInList(name) && !choices.isKept(name);
+    return isLocalCollection(name) || isInList(name) && !selection.isSelected(name);
   }
 
-  private void require(String name) {
+  private void requireListed(String name) {
     if (!isListed(name)) {
       throw ApiBridge.newUnknownCollectionException(name);
     }
   }
 
   public CollectionState state(String name) {
-    require(name);
-    if (!isHere(name)) {
+    requireListed(name);
+    if (!isLocalCollection(name)) {
       return CollectionState.ELSEWHERE;
     }
-    return choices.isArriving(name) ? CollectionState.ARRIVING : CollectionState.HERE;
+    return selection.isAwaitingInitialSync(name) ? CollectionState.ARRIVING : CollectionState.HERE;
   }
 
   // ---- Automatic joining and leaving
@@ -320,77 +333,77 @@ public final class Catalogue {
    * Handles a local or remote change that added a collection to the list or removed one. Called on
    * the engine thread.
    */
-  private void changed(
+  private void onListChanged(
       Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
     CollectionName.of(id)
         .ifPresent(
             name -> {
               if (after.isEmpty()) {
-                part(name);
+                leaveCollection(name);
               } else if (before.isEmpty()) {
-                consider(name, false);
+                joinIfSelected(name, false);
               }
             });
   }
 
   /** Handles the erasure of a document of the list. Called on the engine thread. */
-  private void erased(DocumentChange change) {
-    if (change.cause() == ChangeCause.ERASED && !isLeft) {
-      Naming.ofErased(change.before()).flatMap(CollectionName::of).ifPresent(this::renew);
+  private void onEntryErased(DocumentChange change) {
+    if (change.cause() == ChangeCause.ERASED && !hasLeft) {
+      Naming.ofErased(change.before()).flatMap(CollectionName::of).ifPresent(this::resetCollection);
     }
   }
 
   /**
    * Leaves an erased collection. If the name is listed again, the name denotes a new collection.
    */
-  private void renew(String name) {
-    part(name);
-    JoinedCollections.report("reset", choices.undrop(name));
+  private void resetCollection(String name) {
+    leaveCollection(name);
+    JoinedCollections.logFailure("reset", selection.clearEviction(name));
     if (isInList(name)) {
-      consider(name, false);
+      joinIfSelected(name, false);
     }
   }
 
   /** Joins a listed collection if the collection should be local. Idempotent. */
-  private void consider(String name, boolean isArriving) {
-    if (isHere(name)) {
+  private void joinIfSelected(String name, boolean needsInitialSync) {
+    if (isLocalCollection(name)) {
       return;
     }
     if (wasJoined(name)) {
-      JoinedCollections.report("join", admit(name, false));
-    } else if (!choices.isKept(name)) {
-      tellAwaiting(name);
-    } else if (!choices.isDropped(name)) {
-      if (!isResuming && hasRoom()) {
-        JoinedCollections.report("join", admit(name, isArriving));
+      JoinedCollections.logFailure("join", joinCollection(name, false));
+    } else if (!selection.isSelected(name)) {
+      notifyWaiters(name);
+    } else if (!selection.isEvicted(name)) {
+      if (!isResuming && isBelowLimit()) {
+        JoinedCollections.logFailure("join", joinCollection(name, needsInitialSync));
       } else {
-        leaveOut(name);
+        markOverLimit(name);
       }
     }
   }
 
-  private boolean hasRoom() {
+  private boolean isBelowLimit() {
     return joined.names().size() < collectionsMax;
   }
 
-  private CompletionStage<Void> admit(String name, boolean isArriving) {
-    leftOut.remove(name);
-    CompletionStage<Void> done = joined.join(name, isArriving);
-    tellAwaiting(name);
+  private CompletionStage<Void> joinCollection(String name, boolean needsInitialSync) {
+    overLimit.remove(name);
+    CompletionStage<Void> done = joined.join(name, needsInitialSync);
+    notifyWaiters(name);
     return done;
   }
 
-  private void tellAwaiting(String name) {
-    awaited.forEach(
-        (future, wanted) -> {
-          if (wanted.equals(name)) {
+  private void notifyWaiters(String name) {
+    listingWaiters.forEach(
+        (future, awaitedName) -> {
+          if (awaitedName.equals(name)) {
             future.complete(true);
           }
         });
   }
 
-  private void leaveOut(String name) {
-    if (leftOut.isEmpty() && !isResuming) {
+  private void markOverLimit(String name) {
+    if (overLimit.isEmpty() && !isResuming) {
       LOG.warn(
           "collection '{}' of a database is not synced, and neither are further"
               + " collections: this node has reached its limit of {}; the node's status lists"
@@ -398,44 +411,48 @@ public final class Catalogue {
           name,
           collectionsMax);
     }
-    leftOut.add(name);
+    overLimit.add(name);
   }
 
-  private void part(String name) {
-    leftOut.remove(name);
-    if (isHere(name)) {
-      JoinedCollections.report("leave", joined.leave(name));
+  private void leaveCollection(String name) {
+    overLimit.remove(name);
+    if (isLocalCollection(name)) {
+      JoinedCollections.logFailure("leave", joined.leave(name));
     }
   }
 
   // ---- Requests from the application
 
   /** Sets the sync patterns, and completes when all collections that they add are joined. */
-  CompletionStage<Void> keep(CollectionPatterns patterns) {
-    return onLane(() -> joined.inTurn(LISTING, () -> keepNow(patterns)))
-        .thenCompose(walked -> joined.settled());
+  CompletionStage<Void> setSyncPatterns(CollectionPatterns patterns) {
+    return onEngineThread(() -> joined.runSerialized(LISTING, () -> applySyncPatterns(patterns)))
+        .thenCompose(scanned -> joined.awaitOperations());
   }
 
-  private CompletionStage<Void> keepNow(CollectionPatterns patterns) {
-    CollectionPatterns former = choices.patterns();
-    List.copyOf(leftOut).stream().filter(name -> !patterns.matches(name)).forEach(leftOut::remove);
-    return choices
-        .keep(patterns, joined.names())
-        .thenCompose(noted -> walk(patterns.ranges(), name -> !former.matches(name)));
+  private CompletionStage<Void> applySyncPatterns(CollectionPatterns patterns) {
+    CollectionPatterns previous = selection.patterns();
+    List.copyOf(overLimit).stream()
+        .filter(name -> !patterns.matches(name))
+        .forEach(overLimit::remove);
+    return selection
+        .setPatterns(patterns, joined.names())
+        .thenCompose(noted -> scanList(patterns.ranges(), name -> !previous.matches(name)));
   }
 
   /** Opens a collection, and makes the collection local if necessary. */
   public CompletionStage<LocalCollection> open(String name) {
-    return joined.opened(name).orElseGet(() -> onLane(() -> ask(name)));
+    return joined.opened(name).orElseGet(() -> onEngineThread(() -> requestCollection(name)));
   }
 
-  private CompletionStage<LocalCollection> ask(String name) {
-    require(name);
-    return isHere(name) ? joined.open(name) : bring(name, true).thenCompose(here -> ask(name));
+  private CompletionStage<LocalCollection> requestCollection(String name) {
+    requireListed(name);
+    return isLocalCollection(name)
+        ? joined.open(name)
+        : joinWithinLimit(name, true).thenCompose(local -> requestCollection(name));
   }
 
-  private CompletionStage<Void> bring(String name, boolean isArriving) {
-    if (!hasRoom()) {
+  private CompletionStage<Void> joinWithinLimit(String name, boolean needsInitialSync) {
+    if (!isBelowLimit()) {
       throw new IllegalStateException(
           "this node has "
               + joined.names().size()
@@ -445,19 +462,19 @@ public final class Catalogue {
               + name
               + "'");
     }
-    return admit(name, isArriving);
+    return joinCollection(name, needsInitialSync);
   }
 
   /**
    * Opens a collection and waits for its initial sync. Completes with false if the initial sync has
    * not finished within the timeout.
    */
-  public CompletionStage<Boolean> awaitHere(String name, Duration timeout) {
+  public CompletionStage<Boolean> awaitInitialSync(String name, Duration timeout) {
     return open(name)
         .thenCompose(
             open ->
-                choices.isArriving(name)
-                    ? onLane(() -> joined.arrival(name))
+                selection.isAwaitingInitialSync(name)
+                    ? onEngineThread(() -> joined.initialSync(name))
                         .handle((arrived, left) -> left == null)
                         .toCompletableFuture()
                         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
@@ -465,7 +482,7 @@ public final class Catalogue {
   }
 
   public CompletionStage<LocalCollection> create(String name) {
-    return onLane(() -> isHere(name) ? list(name) : createNew(name))
+    return onEngineThread(() -> isLocalCollection(name) ? addToList(name) : createNew(name))
         .thenCompose(listed -> open(name));
   }
 
@@ -474,15 +491,15 @@ public final class Catalogue {
    * collection limit writes nothing to the catalogue.
    */
   private CompletionStage<Void> createNew(String name) {
-    if (!known.has(name)) {
+    if (!knownSecrets.has(name)) {
       throw KnownSecrets.limited();
     }
-    return bring(name, !choices.isKept(name) && isInList(name))
-        .thenCompose(here -> list(name))
+    return joinWithinLimit(name, !selection.isSelected(name) && isInList(name))
+        .thenCompose(local -> addToList(name))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
-                replica.scheduler().run(() -> partUnlessListed(name));
+                replica.scheduler().run(() -> leaveUnlessListed(name));
               }
             });
   }
@@ -491,13 +508,13 @@ public final class Catalogue {
    * Leaves a collection unless it is listed. Another writer may have listed the collection in the
    * meantime, and that change would not be reported a second time.
    */
-  private void partUnlessListed(String name) {
+  private void leaveUnlessListed(String name) {
     if (!isInList(name)) {
-      part(name);
+      leaveCollection(name);
     }
   }
 
-  private CompletionStage<Void> list(String name) {
+  private CompletionStage<Void> addToList(String name) {
     if (isInList(name)) { // This also succeeds for a member without write access.
       return CompletableFuture.completedFuture(null);
     }
@@ -513,13 +530,13 @@ public final class Catalogue {
    */
   public CompletionStage<Void> awaitListed(String name, Duration timeout) {
     CompletableFuture<Boolean> listed = new CompletableFuture<>();
-    awaited.put(listed, name);
-    var unused = lane.call(() -> isListed(name) && listed.complete(true));
+    listingWaiters.put(listed, name);
+    var unused = executor.call(() -> isListed(name) && listed.complete(true));
     return listed
         .completeOnTimeout(false, timeout.toMillis(), TimeUnit.MILLISECONDS)
         .thenAccept(
             isListed -> {
-              awaited.remove(listed);
+              listingWaiters.remove(listed);
               if (!isListed) {
                 throw ApiBridge.newUnknownCollectionException(name);
               }
@@ -534,37 +551,37 @@ public final class Catalogue {
       PeerAddress peer, List<String> names, Optional<Direction> direction) {
     Set<ScopeId> scopes = new HashSet<>();
     for (String name : names) {
-      require(name);
+      requireListed(name);
       scopes.add(secrets.membership(name).scopeId());
     }
     if (!scopes.isEmpty()) {
       scopes.add(scope());
     }
     return Sequentially.run(
-            names.stream().filter(name -> !isHere(name)).toList(),
+            names.stream().filter(name -> !isLocalCollection(name)).toList(),
             name -> open(name).thenAccept(open -> {}))
         .thenCompose(
-            here ->
+            local ->
                 direction.isPresent()
                     ? replica.addReplicator(peer, scopes, direction.get())
                     : replica.addReplicator(peer, scopes));
   }
 
-  public CompletionStage<Void> drop(String name) {
-    return onLane(
+  public CompletionStage<Void> evict(String name) {
+    return onEngineThread(
         () -> {
-          require(name);
-          return joined.drop(name);
+          requireListed(name);
+          return joined.evict(name);
         });
   }
 
   public CompletionStage<Void> dropEverywhere(String name) {
-    require(name);
+    requireListed(name);
 
     return listing()
         .writer(listing().access())
         .changeOne(Filter.eq(Document.ID, name), Sort.BY_ID, Writer.DELETION)
-        .thenCompose(done -> onLane(joined::settled));
+        .thenCompose(done -> onEngineThread(joined::awaitOperations));
   }
 
   /**
@@ -572,7 +589,7 @@ public final class Catalogue {
    * its data is still in the stores.
    */
   public CompletionStage<Void> erase(String name) {
-    DocumentName entry = entry(name);
+    DocumentName entry = entryName(name);
     return replica
         .heads(listing().scope().naming().current(entry).documentId())
         .thenCompose(
@@ -584,15 +601,15 @@ public final class Catalogue {
                   .erasures()
                   .eraseScope(scope(), secrets.membership(name), List.of(entry));
             })
-        .thenCompose(done -> onLane(joined::settled));
+        .thenCompose(done -> onEngineThread(joined::awaitOperations));
   }
 
   /**
    * Returns true if no work is running, no call is waiting, and no collection is over the limit.
    * Must be called on the engine thread.
    */
-  boolean isSettled() {
-    return awaited.isEmpty() && leftOut.isEmpty() && joined.isSettled();
+  boolean isIdle() {
+    return listingWaiters.isEmpty() && overLimit.isEmpty() && joined.isIdle();
   }
 
   /**
@@ -600,7 +617,7 @@ public final class Catalogue {
    * engine thread.
    */
   void unload() {
-    isLeft = true;
+    hasLeft = true;
     listing.ifPresent(LocalCollection::unload);
     joined.unload();
   }
@@ -610,15 +627,15 @@ public final class Catalogue {
    * more collections to be joined.
    */
   public CompletionStage<Void> leave() {
-    isLeft = true;
-    return onLane(() -> joined.inTurn(LISTING, this::leaveListing))
-        .thenCompose(gone -> onLane(() -> Sequentially.run(here(), joined::leave)))
-        .thenCompose(left -> choices.forget());
+    hasLeft = true;
+    return onEngineThread(() -> joined.runSerialized(LISTING, this::leaveListing))
+        .thenCompose(ignored -> onEngineThread(() -> Sequentially.run(localNames(), joined::leave)))
+        .thenCompose(left -> selection.deleteRecords());
   }
 
   private CompletionStage<Void> leaveListing() {
     return listing
-        .map(list -> list.scope().leave().thenCompose(left -> list.forget()))
+        .map(list -> list.scope().leave().thenCompose(left -> list.deleteDerivedData()))
         .orElseGet(() -> CompletableFuture.completedFuture(null));
   }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 /** Creates the collections of all databases of a node. Thread-safe. */
 public final class CollectionFactory {
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final Executor events;
   private final Entropy entropy;
   private final WallClock clock;
@@ -25,7 +25,7 @@ public final class CollectionFactory {
 
   public CollectionFactory(
       Replica replica,
-      EngineLane lane,
+      EngineLane executor,
       Executor events,
       Entropy entropy,
       WallClock clock,
@@ -33,7 +33,7 @@ public final class CollectionFactory {
       TransactionRunner transactions,
       UndoManagers undoManagers) {
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.events = events;
     this.entropy = entropy;
     this.clock = clock;
@@ -43,9 +43,9 @@ public final class CollectionFactory {
   }
 
   /** Creates a collection that is neither joined nor open yet. */
-  LocalCollection create(Holdings holdings, Secrets secrets, String name) {
-    CollectionScope scope = new CollectionScope(replica, lane, holdings, rules, secrets, name);
+  LocalCollection create(Holdings resources, Secrets secrets, String name) {
+    CollectionScope scope = new CollectionScope(replica, executor, resources, rules, secrets, name);
     return new LocalCollection(
-        scope, holdings, replica, lane, entropy, clock, events, transactions, undoManagers);
+        scope, resources, replica, executor, entropy, clock, events, transactions, undoManagers);
   }
 }

@@ -21,19 +21,19 @@ import java.util.function.Supplier;
  */
 public final class DatabaseNames {
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final StateStore states;
 
   /** Counts the writes. The cached names are stale if they were read before the last write. */
   private final AtomicLong writes = new AtomicLong();
 
-  private volatile Read read = new Read(-1, Map.of());
+  private volatile CachedNames cache = new CachedNames(-1, Map.of());
 
-  private record Read(long writes, Map<String, List<String>> byAddress) {}
+  private record CachedNames(long writes, Map<String, List<String>> byAddress) {}
 
-  public DatabaseNames(Replica replica, EngineLane lane, StateStore states) {
+  public DatabaseNames(Replica replica, EngineLane executor, StateStore states) {
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.states = states;
   }
 
@@ -41,46 +41,49 @@ public final class DatabaseNames {
    * Returns the database with the given name. If no database has the name, first assigns the name
    * to a new id.
    */
-  public DatabaseId findOrGive(String name, Supplier<DatabaseId> fresh) {
-    lane.requireOutside();
+  public DatabaseId findOrAssign(String name, Supplier<DatabaseId> newId) {
+    executor.requireOutside();
     synchronized (this) {
-      Optional<DatabaseId> known = Records.named(states, require(name));
-      DatabaseId database = known.orElseGet(fresh);
-      if (known.isEmpty()) {
+      Optional<DatabaseId> existing = Records.named(states, requireValidName(name));
+      DatabaseId database = existing.orElseGet(newId);
+      if (existing.isEmpty()) {
         put(Records.named(name, database));
       }
       return database;
     }
   }
 
-  public Optional<String> of(DatabaseId database) {
-    return all(database).stream().findFirst();
+  public Optional<String> nameOf(DatabaseId database) {
+    return namesOf(database).stream().findFirst();
   }
 
-  public void set(DatabaseId database, String name) {
-    lane.requireOutside();
+  public void setName(DatabaseId database, String name) {
+    executor.requireOutside();
     synchronized (this) {
       Optional<DatabaseId> other =
-          Records.named(states, require(name)).filter(named -> !named.equals(database));
+          Records.named(states, requireValidName(name)).filter(named -> !named.equals(database));
       if (other.filter(named -> Records.isJoined(states, named)).isPresent()) {
         throw new IllegalArgumentException(
             "another database is named '"
                 + name
                 + "' on this device: rename or leave that database first");
       }
-      List<String> former = all(database);
+      List<String> previousNames = namesOf(database);
       put(
           Records.named(
               name,
               database)); // Written first, so that a crash cannot leave the database without a
       // name.
-      former.stream().filter(one -> !one.equals(name)).map(Records::notNamed).forEach(this::put);
+      previousNames.stream()
+          .filter(previousName -> !previousName.equals(name))
+          .map(Records::notNamed)
+          .forEach(this::put);
     }
   }
 
   private void put(StateRecord record) {
     try {
-      lane.await(() -> replica.putState(record));
+      executor.await(() -> replica.putState(record));
     } finally {
       writes.incrementAndGet();
     }
@@ -90,17 +93,17 @@ public final class DatabaseNames {
    * Returns the names of a database from a cache, so that listing very many databases needs only
    * one scan.
    */
-  private List<String> all(DatabaseId database) {
-    long now = writes.get();
-    Read known = read;
-    if (known.writes() != now) {
-      known = new Read(now, Records.names(states));
-      read = known;
+  private List<String> namesOf(DatabaseId database) {
+    long writeCount = writes.get();
+    CachedNames existing = cache;
+    if (existing.writes() != writeCount) {
+      existing = new CachedNames(writeCount, Records.names(states));
+      cache = existing;
     }
-    return known.byAddress().getOrDefault(database.address(), List.of());
+    return existing.byAddress().getOrDefault(database.address(), List.of());
   }
 
-  private static String require(String name) {
+  private static String requireValidName(String name) {
     String start = name.strip().toLowerCase(Locale.ROOT);
     if (start.startsWith("pleach:") || (start.startsWith("pleach1") && start.length() > 40)) {
       throw new IllegalArgumentException(

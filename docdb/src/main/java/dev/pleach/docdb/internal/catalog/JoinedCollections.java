@@ -31,11 +31,11 @@ final class JoinedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(JoinedCollections.class);
 
   private final Replica replica;
-  private final Holdings holdings;
+  private final Holdings resources;
   private final CollectionFactory factory;
-  private final Optional<AttachmentPrefetcher> keeper;
+  private final Optional<AttachmentPrefetcher> prefetcher;
   private final Secrets secrets;
-  private final Choices choices;
+  private final SyncSelection selection;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Map<String, CompletableFuture<LocalCollection>> opened = new ConcurrentHashMap<>();
 
@@ -43,30 +43,30 @@ final class JoinedCollections {
    * The number of times each name had been erased when the collection was joined. This number
    * identifies the scope to leave.
    */
-  private final Map<String, Integer> lives = new ConcurrentHashMap<>();
+  private final Map<String, Integer> erasureCounts = new ConcurrentHashMap<>();
 
   /**
    * A future for each collection that awaits its initial sync. The future completes when that sync
    * has finished.
    */
-  private final Map<String, CompletableFuture<Void>> arrivals = new HashMap<>();
+  private final Map<String, CompletableFuture<Void>> initialSyncs = new HashMap<>();
 
   /** The last unfinished operation on each name. These futures never fail. */
-  private final Map<String, CompletableFuture<Void>> turns = new ConcurrentHashMap<>();
+  private final Map<String, CompletableFuture<Void>> lastOperations = new ConcurrentHashMap<>();
 
   JoinedCollections(
       Replica replica,
-      Holdings holdings,
+      Holdings resources,
       CollectionFactory factory,
-      Optional<AttachmentPrefetcher> keeper,
+      Optional<AttachmentPrefetcher> prefetcher,
       Secrets secrets,
-      Choices choices) {
+      SyncSelection selection) {
     this.replica = replica;
-    this.holdings = holdings;
+    this.resources = resources;
     this.factory = factory;
-    this.keeper = keeper;
+    this.prefetcher = prefetcher;
     this.secrets = secrets;
-    this.choices = choices;
+    this.selection = selection;
   }
 
   /** Returns a live view of the names of the local collections. Thread-safe. */
@@ -80,30 +80,30 @@ final class JoinedCollections {
   }
 
   /** Runs an operation after all earlier operations on the same name have succeeded or failed. */
-  <T> CompletionStage<T> inTurn(String name, Supplier<CompletionStage<T>> work) {
-    CompletableFuture<Void> over = new CompletableFuture<>();
-    CompletableFuture<Void> before = turns.put(name, over);
-    return (before == null ? done() : before)
-        .thenCompose(free -> work.get())
+  <T> CompletionStage<T> runSerialized(String name, Supplier<CompletionStage<T>> work) {
+    CompletableFuture<Void> finished = new CompletableFuture<>();
+    CompletableFuture<Void> previous = lastOperations.put(name, finished);
+    return (previous == null ? done() : previous)
+        .thenCompose(previousResult -> work.get())
         .whenComplete(
             (result, failure) -> {
-              turns.remove(name, over);
-              over.complete(null);
+              lastOperations.remove(name, finished);
+              finished.complete(null);
             });
   }
 
   /** Completes when all operations that were started on collections have ended. */
-  CompletionStage<Void> settled() {
-    return Sequentially.run(List.copyOf(turns.values()), turn -> turn);
+  CompletionStage<Void> awaitOperations() {
+    return Sequentially.run(List.copyOf(lastOperations.values()), operation -> operation);
   }
 
   /**
    * Returns true if no operation is running, no initial sync is pending, and no collection is
    * watched.
    */
-  boolean isSettled() {
-    return turns.isEmpty()
-        && arrivals.isEmpty()
+  boolean isIdle() {
+    return lastOperations.isEmpty()
+        && initialSyncs.isEmpty()
         && openCollections().noneMatch(open -> open.observers().isObserved());
   }
 
@@ -120,17 +120,17 @@ final class JoinedCollections {
   /**
    * Joins a collection durably.
    *
-   * @param isArriving whether query results are incomplete until the collection has synced with a
-   *     peer
+   * @param needsInitialSync whether query results are incomplete until the collection has synced
+   *     with a peer
    */
-  CompletionStage<Void> join(String name, boolean isArriving) {
+  CompletionStage<Void> join(String name, boolean needsInitialSync) {
     names.add(name);
-    return inTurn(
+    return runSerialized(
         name,
         () ->
-            choices
-                .comes(name, isArriving)
-                .thenCompose(noted -> follow(factory.create(holdings, secrets, name)))
+            selection
+                .recordJoin(name, needsInitialSync)
+                .thenCompose(recorded -> joinScope(factory.create(resources, secrets, name)))
                 .whenComplete(
                     (joined, failure) -> {
                       if (failure != null) {
@@ -139,26 +139,26 @@ final class JoinedCollections {
                     }));
   }
 
-  private CompletionStage<Void> follow(LocalCollection collection) {
+  private CompletionStage<Void> joinScope(LocalCollection collection) {
     CollectionScope scope = collection.scope();
-    lives.put(scope.name(), secrets.timesErased().applyAsInt(scope.name()));
+    erasureCounts.put(scope.name(), secrets.timesErased().applyAsInt(scope.name()));
     return scope
         .join()
         .thenAccept(
             joined -> {
-              keeper.ifPresent(one -> one.track(scope, holdings));
-              if (choices.isArriving(scope.name())) {
-                arrivals.put(scope.name(), awaitPeer(scope));
+              prefetcher.ifPresent(present -> present.track(scope, resources));
+              if (selection.isAwaitingInitialSync(scope.name())) {
+                initialSyncs.put(scope.name(), awaitInSync(scope));
               }
-              report("open", openIfIndexed(collection));
+              logFailure("open", openIfIndexed(collection));
             });
   }
 
-  private CompletableFuture<Void> awaitPeer(CollectionScope scope) {
+  private CompletableFuture<Void> awaitInSync(CollectionScope scope) {
     return replica
         .awaitInSync(scope.id())
-        .thenCompose(agreed -> choices.arrived(scope.name()))
-        .thenRun(() -> arrivals.remove(scope.name()))
+        .thenCompose(synced -> selection.recordInitialSync(scope.name()))
+        .thenRun(() -> initialSyncs.remove(scope.name()))
         .toCompletableFuture();
   }
 
@@ -166,8 +166,8 @@ final class JoinedCollections {
    * Completes when the initial sync of an open collection has finished. Fails if the collection is
    * left before then.
    */
-  CompletionStage<Void> arrival(String name) {
-    return arrivals.getOrDefault(name, done());
+  CompletionStage<Void> initialSync(String name) {
+    return initialSyncs.getOrDefault(name, done());
   }
 
   /**
@@ -176,13 +176,13 @@ final class JoinedCollections {
    */
   private CompletionStage<Void> openIfIndexed(LocalCollection collection) {
     CollectionScope scope = collection.scope();
-    return holdings.during(
+    return resources.during(
         collection
             .indexes()
             .areThere()
             .thenAccept(
-                areThere -> {
-                  if (areThere && names.contains(scope.name())) {
+                hasIndexes -> {
+                  if (hasIndexes && names.contains(scope.name())) {
                     var unused = open(scope.name());
                   }
                 }));
@@ -190,12 +190,12 @@ final class JoinedCollections {
 
   /** Opens a local collection. */
   CompletionStage<LocalCollection> open(String name) {
-    CompletableFuture<LocalCollection> known = opened.get(name);
-    if (known != null) {
-      return known;
+    CompletableFuture<LocalCollection> existing = opened.get(name);
+    if (existing != null) {
+      return existing;
     }
     CompletableFuture<LocalCollection> open =
-        inTurn(name, () -> openNow(name)).toCompletableFuture();
+        runSerialized(name, () -> openNow(name)).toCompletableFuture();
     opened.put(name, open);
     return open.whenComplete(
         (collection, failure) -> {
@@ -209,7 +209,7 @@ final class JoinedCollections {
     if (!names.contains(name)) {
       throw ApiBridge.newUnknownCollectionException(name);
     }
-    return factory.create(holdings, secrets, name).open();
+    return factory.create(resources, secrets, name).open();
   }
 
   /**
@@ -217,39 +217,39 @@ final class JoinedCollections {
    * in the store.
    */
   CompletionStage<Void> leave(String name) {
-    Supplier<CompletionStage<LocalCollection>> going = take(name);
-    return inTurn(
+    Supplier<CompletionStage<LocalCollection>> detached = detach(name);
+    return runSerialized(
         name,
         () ->
-            going
+            detached
                 .get()
                 .thenCompose(
                     collection ->
                         collection
                             .scope()
                             .leave()
-                            .thenCompose(left -> collection.forget())
-                            .thenCompose(gone -> went(name))));
+                            .thenCompose(left -> collection.deleteDerivedData())
+                            .thenCompose(deleted -> finishLeave(name))));
   }
 
   /**
    * Leaves a collection and deletes all its local data. The documents are deleted last, so after a
    * crash either the collection is still local with all its documents, or the deletion continues.
    */
-  CompletionStage<Void> drop(String name) {
-    Supplier<CompletionStage<LocalCollection>> going = take(name);
-    return inTurn(
+  CompletionStage<Void> evict(String name) {
+    Supplier<CompletionStage<LocalCollection>> detached = detach(name);
+    return runSerialized(
         name,
         () ->
-            going
+            detached
                 .get()
                 .thenCompose(
                     collection ->
                         collection
-                            .forget()
-                            .thenCompose(gone -> choices.drop(name))
-                            .thenCompose(noted -> replica.discard(collection.scope().id()))
-                            .thenCompose(gone -> went(name))));
+                            .deleteDerivedData()
+                            .thenCompose(deleted -> selection.recordEviction(name))
+                            .thenCompose(recorded -> replica.discard(collection.scope().id()))
+                            .thenCompose(deleted -> finishLeave(name))));
   }
 
   /**
@@ -257,32 +257,32 @@ final class JoinedCollections {
    * next operation on that name. That operation starts just before the future of a preceding open
    * operation completes, so the engine thread must not block on the future.
    */
-  private Supplier<CompletionStage<LocalCollection>> take(String name) {
+  private Supplier<CompletionStage<LocalCollection>> detach(String name) {
     names.remove(name);
     CompletableFuture<LocalCollection> open = opened.remove(name);
     Supplier<LocalCollection> unopened =
-        () -> factory.create(holdings, secrets.with(this::life), name);
+        () -> factory.create(resources, secrets.with(this::erasureCountAtJoin), name);
     return () ->
         open == null
             ? CompletableFuture.completedFuture(unopened.get())
             : open.exceptionally(failure -> unopened.get());
   }
 
-  private int life(String name) {
-    return lives.getOrDefault(name, secrets.timesErased().applyAsInt(name));
+  private int erasureCountAtJoin(String name) {
+    return erasureCounts.getOrDefault(name, secrets.timesErased().applyAsInt(name));
   }
 
-  private CompletionStage<Void> went(String name) {
-    arrivals.remove(name);
-    lives.remove(name);
-    return choices.went(name);
+  private CompletionStage<Void> finishLeave(String name) {
+    initialSyncs.remove(name);
+    erasureCounts.remove(name);
+    return selection.recordLeave(name);
   }
 
-  static void report(String what, CompletionStage<?> work) {
+  static void logFailure(String action, CompletionStage<?> work) {
     work.whenComplete(
         (result, failure) -> {
           if (failure != null && !(failure.getCause() instanceof ReplicaClosedException)) {
-            LOG.error("could not {} a collection", what, failure);
+            LOG.error("could not {} a collection", action, failure);
           }
         });
   }

@@ -30,7 +30,7 @@ public final class JoinedDatabase {
   private final DatabaseId id;
   private final Optional<MembersHandle> members;
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final CompletableFuture<Catalogue> catalogue = new CompletableFuture<>();
 
   private final List<MembersBroadcaster> broadcasters = new ArrayList<>();
@@ -42,11 +42,11 @@ public final class JoinedDatabase {
   private volatile boolean hasTopics;
 
   private JoinedDatabase(
-      DatabaseId id, Optional<MembersHandle> members, Replica replica, EngineLane lane) {
+      DatabaseId id, Optional<MembersHandle> members, Replica replica, EngineLane executor) {
     this.id = id;
     this.members = members;
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
   }
 
   /**
@@ -56,28 +56,28 @@ public final class JoinedDatabase {
   static CompletionStage<JoinedDatabase> load(
       DatabaseId id,
       Replica replica,
-      EngineLane lane,
-      Holdings holdings,
+      EngineLane executor,
+      Holdings resources,
       Function<Secrets, CompletionStage<Catalogue>> opener) {
     return id.isClosed()
         ? replica
             .members(id)
             .thenCompose(
                 members ->
-                    closed(
-                        new JoinedDatabase(id, Optional.of(members), replica, lane),
-                        holdings,
+                    loadPrivate(
+                        new JoinedDatabase(id, Optional.of(members), replica, executor),
+                        resources,
                         opener))
-        : new JoinedDatabase(id, Optional.empty(), replica, lane)
+        : new JoinedDatabase(id, Optional.empty(), replica, executor)
             .open(opener, new ReadAccess(false, Optional.of(id), List.of()));
   }
 
-  private static CompletionStage<JoinedDatabase> closed(
+  private static CompletionStage<JoinedDatabase> loadPrivate(
       JoinedDatabase joined,
-      Holdings holdings,
+      Holdings resources,
       Function<Secrets, CompletionStage<Catalogue>> opener) {
     MembersHandle members = joined.members.orElseThrow();
-    return holdings
+    return resources
         .keep(joined.commonScope(), members.watch(state -> joined.openLater(opener)))
         .thenCompose(subscribed -> members.readAccess())
         .thenCompose(access -> joined.openIfReadable(opener, access));
@@ -89,13 +89,15 @@ public final class JoinedDatabase {
         handle
             .readAccess()
             .thenCompose(access -> openIfReadable(opener, access))
-            .thenAccept(joined -> readable().ifPresent(known -> known.follow(handle)));
+            .thenAccept(
+                joined ->
+                    catalogueIfReadable().ifPresent(loaded -> loaded.refreshReadAccess(handle)));
   }
 
   private CompletionStage<JoinedDatabase> openIfReadable(
       Function<Secrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
     if (isOpening) {
-      return catalogue.thenApply(known -> this);
+      return catalogue.thenApply(loaded -> this);
     }
     return access.isNone() || isUnloaded
         ? CompletableFuture.completedFuture(this)
@@ -108,25 +110,25 @@ public final class JoinedDatabase {
     return opener
         .apply(new Secrets(id, access))
         .whenComplete(
-            (known, failure) -> {
+            (loaded, failure) -> {
               if (failure == null) {
-                catalogue.complete(known);
+                catalogue.complete(loaded);
               } else {
                 isOpening = false;
               }
             })
-        .thenApply(known -> this);
+        .thenApply(loaded -> this);
   }
 
   /** Returns the broadcasters that carry messages between the readers of a private database. */
   public synchronized List<MembersBroadcaster> broadcasters(TopicFactory topics) {
     if (broadcasters.isEmpty()) {
       hasTopics = true;
-      MembersHandle known = members.orElseThrow();
-      broadcasters.addAll(topics.broadcasters(known));
+      MembersHandle loaded = members.orElseThrow();
+      broadcasters.addAll(topics.broadcasters(loaded));
       List<MembersBroadcaster> all = List.copyOf(broadcasters);
-      lane.await(() -> known.watch(state -> all.forEach(MembersBroadcaster::update)));
-      all.forEach(one -> lane.await(one::update));
+      executor.await(() -> loaded.watch(state -> all.forEach(MembersBroadcaster::update)));
+      all.forEach(broadcaster -> executor.await(broadcaster::update));
     }
     return List.copyOf(broadcasters);
   }
@@ -134,24 +136,26 @@ public final class JoinedDatabase {
   /**
    * Sets which collections are synced automatically. Also works before this device has read access.
    */
-  public CompletionStage<Void> keep(CollectionPatterns patterns) {
-    return lane.call(
+  public CompletionStage<Void> setSyncPatterns(CollectionPatterns patterns) {
+    return executor
+        .call(
             () ->
                 isOpening
-                    ? catalogue.thenCompose(known -> known.keep(patterns))
+                    ? catalogue.thenCompose(loaded -> loaded.setSyncPatterns(patterns))
                     : replica.putState(Records.kept(id, patterns)))
         .thenCompose(stage -> stage);
   }
 
   /** Returns true if the database may be unloaded. Must be called on the engine thread. */
-  boolean isSettled() {
-    return !hasTopics && (!isOpening || readable().filter(Catalogue::isSettled).isPresent());
+  boolean isIdle() {
+    return !hasTopics
+        && (!isOpening || catalogueIfReadable().filter(Catalogue::isIdle).isPresent());
   }
 
   /** Stops observing the database. Must be called on the engine thread. */
   void unload() {
     isUnloaded = true;
-    readable().ifPresent(Catalogue::unload);
+    catalogueIfReadable().ifPresent(Catalogue::unload);
   }
 
   public DatabaseId id() {
@@ -170,11 +174,13 @@ public final class JoinedDatabase {
 
   /** Returns the scope that every peer of the database has joined. */
   public ScopeId commonScope() {
-    return members.isPresent() ? ScopeMembership.memberLog(id).scopeId() : require().scope();
+    return members.isPresent()
+        ? ScopeMembership.memberLog(id).scopeId()
+        : requireCatalogue().scope();
   }
 
   /** Returns the catalogue, or empty if this device cannot read the database. */
-  public Optional<Catalogue> readable() {
+  public Optional<Catalogue> catalogueIfReadable() {
     return Optional.ofNullable(catalogue.getNow(null));
   }
 
@@ -183,8 +189,8 @@ public final class JoinedDatabase {
    *
    * @throws NotAMemberException if this device cannot read the database
    */
-  public Catalogue require() {
-    return readable()
+  public Catalogue requireCatalogue() {
+    return catalogueIfReadable()
         .orElseThrow(
             () ->
                 ApiBridge.newNotAMemberException(

@@ -37,9 +37,9 @@ public final class LocalCollection {
   private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
 
   private final CollectionScope scope;
-  private final Holdings holdings;
+  private final Holdings resources;
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
   private final Entropy entropy;
   private final WallClock clock;
   private final Indexes indexes;
@@ -50,23 +50,23 @@ public final class LocalCollection {
 
   LocalCollection(
       CollectionScope scope,
-      Holdings holdings,
+      Holdings resources,
       Replica replica,
-      EngineLane lane,
+      EngineLane executor,
       Entropy entropy,
       WallClock clock,
       Executor events,
       TransactionRunner transactions,
       UndoManagers undoManagers) {
     this.scope = scope;
-    this.holdings = holdings;
+    this.resources = resources;
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.entropy = entropy;
     this.clock = clock;
     indexes = new Indexes(scope, replica);
     schema = new CollectionSchema(scope, replica, events);
-    observers = new CollectionObservers(scope, replica, lane, events);
+    observers = new CollectionObservers(scope, replica, executor, events);
     orderedIds = new OrderedIds(scope, indexes, clock, entropy);
     access = new DirectAccess(scope, schema, indexes, replica, transactions, undoManagers);
   }
@@ -103,12 +103,12 @@ public final class LocalCollection {
     return new Updates(writer, indexes, schema, clock);
   }
 
-  public Erasing erasing() {
-    return new Erasing(scope, access, indexes, replica, lane);
+  public Erasing eraser() {
+    return new Erasing(scope, access, indexes, replica, executor);
   }
 
-  public SavedDocuments savedDocuments() {
-    return new SavedDocuments(scope, replica, lane);
+  public SavedDocuments archiver() {
+    return new SavedDocuments(scope, replica, executor);
   }
 
   public DocumentHistory history(Value id) {
@@ -154,10 +154,10 @@ public final class LocalCollection {
   }
 
   /** Closes the collection and deletes its views, indexes and schema, but not its documents. */
-  CompletionStage<Void> forget() {
+  CompletionStage<Void> deleteDerivedData() {
     scope.close();
     observers.notifyGone();
-    holdings.forget(scope.id());
+    resources.forget(scope.id());
     return indexes
         .forget()
         .thenCompose(done -> schema.forget())

@@ -8,7 +8,7 @@ import dev.pleach.docdb.HostTerms;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
-import dev.pleach.docdb.internal.catalog.Databases;
+import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.store.Records;
 import dev.pleach.docdb.internal.store.StoreSchema;
@@ -60,7 +60,7 @@ public final class Host {
   private final Replica replica;
   private final EngineLane lane;
   private final Store store;
-  private final Databases databases;
+  private final DatabaseRegistry databases;
   private final HostTerms terms;
   private final Map<String, User> users = new TreeMap<>();
   private final Map<DatabaseId, Hosted> hosted = new HashMap<>();
@@ -77,7 +77,8 @@ public final class Host {
     }
   }
 
-  public Host(Replica replica, EngineLane lane, Store store, Databases databases, HostTerms terms) {
+  public Host(
+      Replica replica, EngineLane lane, Store store, DatabaseRegistry databases, HostTerms terms) {
     this.replica = replica;
     this.lane = lane;
     this.store = store;
@@ -88,7 +89,7 @@ public final class Host {
   public CompletionStage<Void> start() {
     store.states().forEach(RECORD, this::resume);
     return replica
-        .limit(scope -> databases.of(scope).map(hosted::get).map(one -> one.in(scope)))
+        .limit(scope -> databases.databaseOf(scope).map(hosted::get).map(one -> one.in(scope)))
         .thenCompose(limited -> replica.requests().answerBy(this::answer));
   }
 

@@ -14,12 +14,12 @@ import java.util.ServiceLoader;
  * Gets the default adapters of one {@link Pleach} instance from the {@link Starter}, and closes
  * them. Not thread-safe.
  */
-public final class Defaults implements AutoCloseable {
+public final class DefaultAdapters implements AutoCloseable {
   private final Starter starter = starter();
   private final Path folder;
   private Optional<Store> store = Optional.empty();
 
-  public Defaults(Path folder) {
+  public DefaultAdapters(Path folder) {
     this.folder = folder;
   }
 

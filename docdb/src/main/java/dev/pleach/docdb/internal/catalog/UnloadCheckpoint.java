@@ -28,28 +28,28 @@ import java.util.function.BiConsumer;
  * @param digest the sum of the digests of these scopes
  * @param hasAttachments whether all attachments were fetched to this device
  */
-public record LeftAs(List<ScopeId> scopes, Sum128 digest, boolean hasAttachments) {
-  private static final String RECORD = StoreSchema.UNLOAD_CHECKPOINTS;
-  private static final int HEAD_BYTES = Sum128.BYTES + 1;
+public record UnloadCheckpoint(List<ScopeId> scopes, Sum128 digest, boolean hasAttachments) {
+  private static final String RECORD_PREFIX = StoreSchema.UNLOAD_CHECKPOINTS;
+  private static final int HEADER_BYTES = Sum128.BYTES + 1;
   private static final int ID_BYTES = 32;
 
-  StateRecord record(DatabaseId database) {
-    long length = HEAD_BYTES + (long) ID_BYTES * scopes.size();
+  StateRecord toRecord(DatabaseId database) {
+    long length = HEADER_BYTES + (long) ID_BYTES * scopes.size();
     if (length > StateRecord.VALUE_BYTES_MAX) {
       return removal(database);
     }
     ByteBuffer value = ByteBuffer.allocate((int) length);
     value.put(digest.bytes()).put((byte) (hasAttachments ? 1 : 0));
     scopes.forEach(scope -> value.put(scope.bytes()));
-    return StateRecord.put(name(database), value.array());
+    return StateRecord.put(recordName(database), value.array());
   }
 
   public static StateRecord removal(DatabaseId database) {
-    return StateRecord.delete(name(database));
+    return StateRecord.delete(recordName(database));
   }
 
-  private static String name(DatabaseId database) {
-    return RECORD + Records.hash(database);
+  private static String recordName(DatabaseId database) {
+    return RECORD_PREFIX + Records.hash(database);
   }
 
   /**
@@ -57,25 +57,27 @@ public record LeftAs(List<ScopeId> scopes, Sum128 digest, boolean hasAttachments
    * checkpoint.
    */
   static void forEach(
-      StateStore states, List<DatabaseId> databases, BiConsumer<DatabaseId, LeftAs> visitor) {
+      StateStore states,
+      List<DatabaseId> databases,
+      BiConsumer<DatabaseId, UnloadCheckpoint> visitor) {
     Map<String, DatabaseId> byName = new HashMap<>();
-    databases.forEach(database -> byName.put(name(database), database));
+    databases.forEach(database -> byName.put(recordName(database), database));
     states.forEach(
-        RECORD,
+        RECORD_PREFIX,
         (name, value) -> {
           DatabaseId database = byName.get(name);
-          if (database != null && value.length % ID_BYTES == HEAD_BYTES) {
-            visitor.accept(database, read(value));
+          if (database != null && value.length % ID_BYTES == HEADER_BYTES) {
+            visitor.accept(database, decode(value));
           }
         });
   }
 
-  private static LeftAs read(byte[] value) {
+  private static UnloadCheckpoint decode(byte[] value) {
     List<ScopeId> scopes = new ArrayList<>();
-    for (int at = HEAD_BYTES; at < value.length; at += ID_BYTES) {
-      scopes.add(ScopeId.of(Arrays.copyOfRange(value, at, at + ID_BYTES)));
+    for (int offset = HEADER_BYTES; offset < value.length; offset += ID_BYTES) {
+      scopes.add(ScopeId.of(Arrays.copyOfRange(value, offset, offset + ID_BYTES)));
     }
-    return new LeftAs(
+    return new UnloadCheckpoint(
         scopes, Sum128.of(Arrays.copyOf(value, Sum128.BYTES)), value[Sum128.BYTES] == 1);
   }
 }

@@ -1,0 +1,380 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.sync.Sum128;
+import dev.pleach.docdb.ApiBridge;
+import dev.pleach.docdb.PleachOptions;
+import dev.pleach.docdb.UnknownDatabaseException;
+import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
+import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.store.Holdings;
+import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.port.Batch;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StoreException;
+import dev.pleach.replica.Replica;
+import dev.pleach.replica.ScopeMembership;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Loads and unloads the databases of a node. A node with few databases has all of them loaded. A
+ * node with many databases keeps only those loaded that a call has leased or that have changed
+ * recently. The other databases continue to sync in the replica, and are loaded at the next commit
+ * or call (docs/design/0020-many-databases.md). Thread-safe.
+ */
+public final class DatabaseRegistry {
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseRegistry.class);
+
+  /** No database is unloaded while the node has at most this many databases. */
+  public static final int ALWAYS_LOADED_MAX = 64;
+
+  /**
+   * The interval between idle checks. A database is unloaded if it has not changed between two
+   * checks.
+   */
+  private static final Duration IDLE_CHECK_INTERVAL = Duration.ofMinutes(2);
+
+  /** The maximum number of databases that are unloaded in one task and share one disk sync. */
+  private static final int UNLOADS_PER_TASK = 256;
+
+  private final Replica replica;
+  private final EngineLane executor;
+  private final CollectionFactory factory;
+  private final Optional<AttachmentPrefetcher> prefetcher;
+  private final PleachOptions options;
+  private final Set<DatabaseId> joinedIds = ConcurrentHashMap.newKeySet();
+  private final Map<DatabaseId, LoadedDatabase> loaded = new ConcurrentHashMap<>();
+
+  /**
+   * The database of each scope, for public databases only. The scope of a private database
+   * identifies its database directly.
+   */
+  private final Map<ScopeId, DatabaseId> databaseByScope = new ConcurrentHashMap<>();
+
+  private final AtomicBoolean isIdleCheckScheduled = new AtomicBoolean();
+  private volatile boolean isClosed;
+
+  /** A loaded database. The fields are guarded by the lock of the registry. */
+  private static final class LoadedDatabase {
+    private final DatabaseId id;
+    private final Holdings resources;
+    private final CompletableFuture<JoinedDatabase> joined = new CompletableFuture<>();
+    private int leaseCount;
+    private Optional<Sum128> lastDigest = Optional.empty();
+
+    LoadedDatabase(DatabaseId id, Holdings resources) {
+      this.id = id;
+      this.resources = resources;
+    }
+  }
+
+  /** A lease that keeps a database loaded until the lease is released. */
+  public record Lease(CompletionStage<JoinedDatabase> joined, Runnable release) {}
+
+  public DatabaseRegistry(
+      Replica replica,
+      EngineLane executor,
+      CollectionFactory factory,
+      Optional<AttachmentPrefetcher> prefetcher,
+      PleachOptions options) {
+    this.replica = replica;
+    this.executor = executor;
+    this.factory = factory;
+    this.prefetcher = prefetcher;
+    this.options = options;
+  }
+
+  /**
+   * Registers the stored databases, and loads every database that does not match its unload
+   * checkpoint.
+   */
+  public List<DatabaseId> resume() {
+    List<DatabaseId> stored = Records.databases(options.store().states());
+    joinedIds.addAll(stored);
+    replica.watchScopes(scope -> databaseOf(scope).ifPresent(this::loadOnCommit));
+    Set<DatabaseId> unchanged =
+        mayUnload() ? executor.await(() -> executor.call(() -> findUnchanged(stored))) : Set.of();
+    List<DatabaseId> toLoad = stored.stream().filter(id -> !unchanged.contains(id)).toList();
+    for (int i = 0; i < toLoad.size(); i++) {
+      Lease lease = acquire(toLoad.get(i));
+      executor.await(lease::joined);
+      lease.release().run();
+      if (i % UNLOADS_PER_TASK == UNLOADS_PER_TASK - 1
+          && mayUnload()) { // All databases together might not fit into memory.
+        LOG.info("checked {} of {} databases; this check runs only once", i + 1, toLoad.size());
+        executor.await(() -> executor.call(() -> unload(List.copyOf(loaded.values()))));
+      }
+    }
+    return stored;
+  }
+
+  private Set<DatabaseId> findUnchanged(List<DatabaseId> stored) {
+    Set<DatabaseId> found = new HashSet<>();
+    UnloadCheckpoint.forEach(
+        options.store().states(),
+        stored,
+        (id, checkpoint) -> {
+          checkpoint.scopes().forEach(scope -> registerScope(scope, id));
+          if (checkpoint.equals(currentCheckpoint(checkpoint.scopes()))) {
+            found.add(id);
+          }
+        });
+    return found;
+  }
+
+  /**
+   * Returns true if databases may be unloaded. Unloading is disabled if there is a write rule,
+   * because the rule must be installed before any block of its database is merged.
+   */
+  private boolean mayUnload() {
+    return joinedIds.size() > ALWAYS_LOADED_MAX && options.rule().isEmpty();
+  }
+
+  private void registerScope(ScopeId scope, DatabaseId id) {
+    if (!id.isClosed()) {
+      databaseByScope.put(scope, id);
+    }
+  }
+
+  /**
+   * Returns the database that a scope belongs to, or empty if this node has not joined that
+   * database.
+   */
+  public Optional<DatabaseId> databaseOf(ScopeMembership scope) {
+    return scope
+        .closedDatabase()
+        .map(id -> DatabaseId.closed(id.bytes()))
+        .or(() -> Optional.ofNullable(databaseByScope.get(scope.scopeId())))
+        .filter(joinedIds::contains);
+  }
+
+  public boolean contains(DatabaseId id) {
+    return joinedIds.contains(id);
+  }
+
+  public int count() {
+    return joinedIds.size();
+  }
+
+  public List<DatabaseId> ids() {
+    return joinedIds.stream().sorted().toList();
+  }
+
+  public List<DatabaseId> loadedIds() {
+    return loaded.keySet().stream().sorted().toList();
+  }
+
+  /** Joins a database durably, and returns a lease on the database. */
+  public CompletionStage<Lease> join(DatabaseId id) {
+    return replica
+        .putState(Records.database(id))
+        .thenCompose(
+            done -> {
+              boolean isNew = joinedIds.add(id);
+              Lease lease = acquire(id);
+              return lease
+                  .joined()
+                  .whenComplete(
+                      (joined, failure) -> {
+                        if (failure != null && isNew) {
+                          joinedIds.remove(id);
+                        }
+                      })
+                  .thenApply(joined -> lease);
+            });
+  }
+
+  /**
+   * Loads a database if necessary, and returns a lease that keeps the database loaded.
+   *
+   * @throws UnknownDatabaseException if this node has not joined the database
+   */
+  public synchronized Lease acquire(DatabaseId id) {
+    if (!joinedIds.contains(id)) {
+      throw ApiBridge.newUnknownDatabaseException();
+    }
+    LoadedDatabase entry = loaded.get(id);
+    LoadedDatabase leased = entry != null ? entry : load(id);
+    leased.leaseCount++;
+    return new Lease(leased.joined, () -> release(leased));
+  }
+
+  private synchronized void release(LoadedDatabase entry) {
+    entry.leaseCount--;
+  }
+
+  /**
+   * Loads a database because a commit may have added a collection or an attachment. Called on the
+   * engine thread, during the commit.
+   */
+  private void loadOnCommit(DatabaseId id) {
+    if (!loaded.containsKey(id) && !isClosed) {
+      Lease lease = acquire(id);
+      lease.release().run();
+      JoinedCollections.logFailure("look for", lease.joined());
+    }
+  }
+
+  private LoadedDatabase load(DatabaseId id) {
+    LoadedDatabase entry =
+        new LoadedDatabase(id, new Holdings(replica, scope -> registerScope(scope, id)));
+    loaded.put(id, entry);
+    var unused =
+        executor
+            .call(
+                () ->
+                    JoinedDatabase.load(
+                        id,
+                        replica,
+                        executor,
+                        entry.resources,
+                        secrets -> openCatalogue(entry, secrets)))
+            .thenCompose(stage -> stage)
+            .whenComplete(
+                (joined, failure) -> {
+                  if (failure == null) {
+                    entry.joined.complete(joined);
+                  } else {
+                    entry.resources.close();
+                    loaded.remove(id, entry); // Lets the next call try again.
+                    entry.joined.completeExceptionally(failure);
+                  }
+                });
+    if (mayUnload() && isIdleCheckScheduled.compareAndSet(false, true)) {
+      replica.scheduler().runAfter(IDLE_CHECK_INTERVAL, this::runIdleCheck);
+    }
+    return entry;
+  }
+
+  private CompletionStage<Catalogue> openCatalogue(LoadedDatabase database, Secrets secrets) {
+    SyncSelection selection =
+        new SyncSelection(replica, options.store().states(), database.id, options.keeps());
+    return new Catalogue(
+            replica,
+            executor,
+            database.resources,
+            factory,
+            prefetcher,
+            secrets,
+            selection,
+            options.collectionsMax())
+        .open();
+  }
+
+  /**
+   * Removes a database from the registry. The result completes with the database, which the caller
+   * must then leave.
+   */
+  public synchronized CompletionStage<JoinedDatabase> remove(DatabaseId id) {
+    Lease lease = acquire(id);
+    joinedIds.remove(id);
+    loaded.remove(id);
+    databaseByScope.values().removeIf(id::equals);
+    return lease.joined();
+  }
+
+  // ---- Unloading, on the engine thread
+
+  private void runIdleCheck() {
+    if (!isClosed) {
+      replica.scheduler().runAfter(IDLE_CHECK_INTERVAL, this::runIdleCheck);
+      unloadIdle(List.copyOf(loaded.values()));
+    }
+  }
+
+  private void unloadIdle(List<LoadedDatabase> entries) {
+    if (entries.isEmpty() || isClosed) {
+      return;
+    }
+    int end = Math.min(UNLOADS_PER_TASK, entries.size());
+    boolean unused =
+        unload(entries.subList(0, end).stream().filter(this::isUnchangedSinceLastCheck).toList());
+    replica.scheduler().run(() -> unloadIdle(entries.subList(end, entries.size())));
+  }
+
+  private synchronized boolean isUnchangedSinceLastCheck(LoadedDatabase entry) {
+    Optional<Sum128> before = entry.lastDigest;
+    entry.lastDigest = Optional.of(currentCheckpoint(entry.resources.scopes()).digest());
+    return entry.lastDigest.equals(before);
+  }
+
+  private boolean unload(List<LoadedDatabase> entries) {
+    List<StateRecord> records = new ArrayList<>();
+    synchronized (this) {
+      for (LoadedDatabase entry : entries) {
+        if (mayUnload()
+            && entry.leaseCount == 0
+            && isIdle(entry)
+            && loaded.remove(entry.id, entry)) {
+          records.add(checkpointRecord(entry));
+          entry.joined.join().unload();
+          entry.resources.close();
+        }
+      }
+    }
+    write(records);
+    return true;
+  }
+
+  private static boolean isIdle(LoadedDatabase entry) {
+    return entry.joined.isDone()
+        && !entry.joined.isCompletedExceptionally()
+        && !entry.resources.isBusy()
+        && entry.joined.join().isIdle();
+  }
+
+  private StateRecord checkpointRecord(LoadedDatabase entry) {
+    return currentCheckpoint(entry.resources.scopes()).toRecord(entry.id);
+  }
+
+  private UnloadCheckpoint currentCheckpoint(List<ScopeId> scopes) {
+    Sum128 sum = scopes.stream().map(replica::digestOnLane).reduce(Sum128.ZERO, Sum128::plus);
+    return new UnloadCheckpoint(scopes, sum, options.keepsAttachments());
+  }
+
+  private void write(List<StateRecord> records) {
+    try {
+      if (!records.isEmpty()) {
+        options.store().commit(Batch.ofStates(records));
+      }
+    } catch (StoreException e) {
+      LOG.debug(
+          "could not write the unload checkpoints, so the next start loads {} databases",
+          records.size(),
+          e);
+    }
+  }
+
+  /**
+   * Records which databases the next startup does not need to load. Call this method before the
+   * replica closes.
+   */
+  public void close() {
+    isClosed = true;
+    if (mayUnload()) {
+      replica
+          .scheduler()
+          .run(
+              () ->
+                  write(
+                      loaded.values().stream()
+                          .filter(DatabaseRegistry::isIdle)
+                          .map(this::checkpointRecord)
+                          .toList()));
+    }
+  }
+}

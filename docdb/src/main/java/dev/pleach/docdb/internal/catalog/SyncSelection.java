@@ -1,0 +1,160 @@
+package dev.pleach.docdb.internal.catalog;
+
+import dev.pleach.dag.DatabaseId;
+import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.store.CollectionPatterns;
+import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.StateStore;
+import dev.pleach.replica.Replica;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores which collections of a database this device syncs automatically, has evicted, and has
+ * requested. The selection is in memory and in {@link Records}. Changes happen on the engine
+ * thread, which writes them in order. Any thread may read.
+ */
+final class SyncSelection {
+  private static final Logger LOG = LoggerFactory.getLogger(SyncSelection.class);
+
+  private final Replica replica;
+  private final DatabaseId database;
+  private final Predicate<String> applicationFilter;
+  private final Set<String> evicted = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The collections that startup joins regardless of the patterns. The value is true if the initial
+   * sync has finished.
+   */
+  private final Map<String, Boolean> requested = new ConcurrentHashMap<>();
+
+  private volatile CollectionPatterns patterns;
+
+  /**
+   * Loads the stored selection.
+   *
+   * @param applicationFilter returns true for the collections that the application wants to sync
+   */
+  SyncSelection(
+      Replica replica,
+      StateStore states,
+      DatabaseId database,
+      Predicate<String> applicationFilter) {
+    this.replica = replica;
+    this.database = database;
+    this.applicationFilter = applicationFilter;
+    patterns = Records.kept(Records.kept(database), states.get(Records.kept(database)));
+    evicted.addAll(Records.dropped(states, database));
+    requested.putAll(Records.asked(states, database));
+  }
+
+  CollectionPatterns patterns() {
+    return patterns;
+  }
+
+  boolean isSelected(String name) {
+    try {
+      return patterns.matches(name) && applicationFilter.test(name);
+    } catch (
+        RuntimeException
+            e) { // Any writer can list a name, and a name must not be able to prevent startup.
+      LOG.error(
+          "the application's collection filter failed for '{}', so that collection is not"
+              + " synced automatically",
+          name,
+          e);
+      return false;
+    }
+  }
+
+  boolean isEvicted(String name) {
+    return evicted.contains(name);
+  }
+
+  boolean isAwaitingInitialSync(String name) {
+    return !requested.getOrDefault(name, true);
+  }
+
+  List<String> requestedNames() {
+    return List.copyOf(requested.keySet());
+  }
+
+  /**
+   * Sets the sync patterns.
+   *
+   * @param localNames the local collections, which stay local even if they match no pattern
+   */
+  CompletionStage<Void> setPatterns(CollectionPatterns newPatterns, Collection<String> localNames) {
+    patterns = newPatterns;
+    return Sequentially.run(
+            localNames.stream().filter(name -> !newPatterns.matches(name)).toList(),
+            name ->
+                requested.containsKey(name) || !localNames.contains(name)
+                    ? done()
+                    : recordRequest(name, true))
+        .thenCompose(recorded -> replica.putState(Records.kept(database, patterns)));
+  }
+
+  /**
+   * Records that a collection is local from now on. Call this method before the scope is joined.
+   */
+  CompletionStage<Void> recordJoin(String name, boolean needsInitialSync) {
+    boolean isJoinedAtStartup = patterns.matches(name) || requested.containsKey(name);
+    CompletionStage<Void> recorded =
+        needsInitialSync || !isJoinedAtStartup ? recordRequest(name, !needsInitialSync) : done();
+    CompletionStage<Void> evictionCleared = clearEviction(name);
+    return recorded.thenCompose(done -> evictionCleared);
+  }
+
+  CompletionStage<Void> clearEviction(String name) {
+    return evicted.remove(name) ? replica.putState(Records.notDropped(database, name)) : done();
+  }
+
+  CompletionStage<Void> recordInitialSync(String name) {
+    return isAwaitingInitialSync(name) ? recordRequest(name, true) : done();
+  }
+
+  private CompletionStage<Void> recordRequest(String name, boolean isInitialSyncDone) {
+    requested.put(name, isInitialSyncDone);
+    return replica.putState(Records.asked(database, name, isInitialSyncDone));
+  }
+
+  /**
+   * Records that a collection must not be rejoined automatically. Call this method before the scope
+   * is left.
+   */
+  CompletionStage<Void> recordEviction(String name) {
+    return isSelected(name) && evicted.add(name)
+        ? replica.putState(Records.dropped(database, name))
+        : done();
+  }
+
+  /** Records that a collection is no longer local. Call this method after the scope is left. */
+  CompletionStage<Void> recordLeave(String name) {
+    return requested.remove(name) == null
+        ? done()
+        : replica.putState(Records.notAsked(database, name));
+  }
+
+  /** Deletes all records about individual collections. */
+  CompletionStage<Void> deleteRecords() {
+    List<StateRecord> deletions = new ArrayList<>();
+    evicted.forEach(name -> deletions.add(Records.notDropped(database, name)));
+    requested.keySet().forEach(name -> deletions.add(Records.notAsked(database, name)));
+    return Sequentially.run(deletions, replica::putState);
+  }
+
+  private static CompletionStage<Void> done() {
+    return CompletableFuture.completedFuture(null);
+  }
+}
