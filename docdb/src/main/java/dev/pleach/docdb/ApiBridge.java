@@ -73,11 +73,11 @@ public final class ApiBridge {
     return filter.withSearchPaths(paths);
   }
 
-  public static Filter filterAt(String path, Condition.OfField condition) {
+  public static Filter filterAt(String path, Condition.FieldCondition condition) {
     return Filter.at(path, condition);
   }
 
-  public static Filter joinFilters(List<Filter> filters, Condition.Join join) {
+  public static Filter joinFilters(List<Filter> filters, Condition.Combiner join) {
     return Filter.join(filters, join);
   }
 

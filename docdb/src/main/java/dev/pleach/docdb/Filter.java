@@ -3,7 +3,7 @@ package dev.pleach.docdb;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.FilterParser;
-import dev.pleach.docdb.internal.filter.Operands;
+import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.docdb.internal.text.TextPattern;
@@ -236,7 +236,9 @@ public final class Filter implements FilterLike {
 
   /** Returns a copy of this filter whose full-text searches cover the given paths. */
   Filter withSearchPaths(List<FieldPath> paths) {
-    return this == ALL ? this : new Filter(condition.searching(paths), fields, nesting, conditions);
+    return this == ALL
+        ? this
+        : new Filter(condition.withTextPaths(paths), fields, nesting, conditions);
   }
 
   /** Returns the top-level fields that this filter refers to. */
@@ -254,16 +256,16 @@ public final class Filter implements FilterLike {
 
   private static Value operand(String path, Object object) {
     Value value = Values.at(path, object);
-    return object instanceof Value ? value : Operands.require(path, value);
+    return object instanceof Value ? value : OperandValidator.require(path, value);
   }
 
   /** Returns a filter that applies a condition to the value at a path. */
-  static Filter at(String path, Condition.OfField condition) {
+  static Filter at(String path, Condition.FieldCondition condition) {
     FieldPath parsed = FieldPath.parse(path);
     return new Filter(Condition.at(parsed, condition), Set.of(parsed.first()), 1, 1);
   }
 
-  static Filter join(List<Filter> filters, Condition.Join join) {
+  static Filter join(List<Filter> filters, Condition.Combiner join) {
     int nesting = filters.stream().mapToInt(f -> f.nesting).max().orElse(0);
     int conditions = filters.stream().mapToInt(f -> f.conditions).sum();
     if (filters.size() == 1) {

@@ -149,7 +149,7 @@ public final class Find {
    * as soon as it is found.
    */
   public Stream<Document> stream() {
-    return access.recordReads(matching()).map(projection::of);
+    return access.recordReads(matching()).map(projection::apply);
   }
 
   /** Runs the query and returns the number of resulting documents. */

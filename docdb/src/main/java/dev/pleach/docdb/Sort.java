@@ -103,7 +103,7 @@ public final class Sort {
    * @throws InvalidQueryException if the document does not consist of exactly one path with 1 or -1
    */
   public static Sort parse(Document order) {
-    return ElementOrder.paths(order.toValue());
+    return ElementOrder.parsePaths(order.toValue());
   }
 
   SortOrder order() {

@@ -63,7 +63,7 @@ class ApiCounterpartsTest {
 
   private static Stream<String> operators() {
     Stream<String> filters =
-        Stream.of(FilterParser.OUTER_OPERATORS, FilterParser.FIELD_OPERATORS)
+        Stream.of(FilterParser.TOP_LEVEL_OPERATORS, FilterParser.FIELD_OPERATORS)
             .flatMap(names -> Arrays.stream(names.split(" ")));
     return Stream.concat(
         filters.map(name -> "filter " + name),

@@ -74,7 +74,7 @@ public record ProjectStage(Projection projection, Map<FieldPath, Expression> com
   }
 
   private Document project(Document document) {
-    Value result = projection.of(document).toValue();
+    Value result = projection.apply(document).toValue();
     for (Map.Entry<FieldPath, Expression> field : computed.entrySet()) {
       result =
           set(result, field.getKey().parts(), field.getValue().evaluate(document.toValue()), true);

@@ -80,7 +80,7 @@ public final class StageParser {
       case "$group" -> group(map(name, operand).entries());
       case "$lookup" -> lookup(options(name, operand, "from localField foreignField as"));
       case "$unwind" -> unwind(operand);
-      case "$sort" -> sort(ElementOrder.paths(operand));
+      case "$sort" -> sort(ElementOrder.parsePaths(operand));
       case "$skip" -> Stage.skip(count(name, operand));
       case "$limit" -> Stage.limit(count(name, operand));
       case "$project" -> Stage.project(ApiBridge.mergedDocument(map(name, operand)));

@@ -35,7 +35,7 @@ public interface Condition {
    * Returns the required conditions that a single list element can satisfy. The positional operator
    * {@code $} uses these conditions to find the matching element.
    */
-  default List<Search> searches() {
+  default List<ElementCondition> elementConditions() {
     return List.of();
   }
 
@@ -47,7 +47,7 @@ public interface Condition {
   /**
    * Returns a copy of this condition in which every text search is restricted to the given paths.
    */
-  default Condition searching(List<FieldPath> paths) {
+  default Condition withTextPaths(List<FieldPath> paths) {
     return this;
   }
 
@@ -55,12 +55,12 @@ public interface Condition {
    * A condition on a path that can be satisfied by the value at the path, or by one element of a
    * list that lies along the path or at its end.
    */
-  record Search(FieldPath path, OfField field) {
+  record ElementCondition(FieldPath path, FieldCondition field) {
     /**
      * Returns true if this condition applies to the elements of the given list, and not to one
      * explicit index.
      */
-    public boolean isIn(FieldPath list) {
+    public boolean appliesToElementsOf(FieldPath list) {
       List<String> parts = path.parts();
       int depth = list.parts().size();
       return parts.size() >= depth
@@ -72,10 +72,10 @@ public interface Condition {
      * Returns true if this condition would be satisfied if the given list were replaced with the
      * given value.
      */
-    public boolean finds(FieldPath list, Value inItsPlace) {
+    public boolean matchesReplacement(FieldPath list, Value replacement) {
       List<String> parts = path.parts();
-      FieldPath below = new FieldPath(parts.subList(list.parts().size(), parts.size()));
-      return field.matches(PathValues.of(below, inItsPlace));
+      FieldPath subPath = new FieldPath(parts.subList(list.parts().size(), parts.size()));
+      return field.matches(PathValues.of(subPath, replacement));
     }
   }
 
@@ -89,12 +89,12 @@ public interface Condition {
   }
 
   /** Combines several conditions into one. */
-  interface Join {
+  interface Combiner {
     Condition of(List<Condition> conditions);
   }
 
   /** A condition on the values that are found at one path. */
-  interface OfField {
+  interface FieldCondition {
     boolean matches(PathValues found);
 
     /** Returns the operand if this condition is an equality test, and empty otherwise. */
@@ -103,7 +103,7 @@ public interface Condition {
     }
 
     /** Returns the required parts of this condition that a single list element can satisfy. */
-    default List<OfField> searches() {
+    default List<FieldCondition> elementConditions() {
       return List.of();
     }
 
@@ -116,7 +116,7 @@ public interface Condition {
     }
   }
 
-  static Condition at(FieldPath path, OfField field) {
+  static Condition at(FieldPath path, FieldCondition field) {
     return new Condition() {
       @Override
       public boolean matches(Value root) {
@@ -129,8 +129,10 @@ public interface Condition {
       }
 
       @Override
-      public List<Search> searches() {
-        return field.searches().stream().map(part -> new Search(path, part)).toList();
+      public List<ElementCondition> elementConditions() {
+        return field.elementConditions().stream()
+            .map(part -> new ElementCondition(path, part))
+            .toList();
       }
 
       @Override
@@ -155,8 +157,10 @@ public interface Condition {
       }
 
       @Override
-      public List<Search> searches() {
-        return conditions.stream().flatMap(condition -> condition.searches().stream()).toList();
+      public List<ElementCondition> elementConditions() {
+        return conditions.stream()
+            .flatMap(condition -> condition.elementConditions().stream())
+            .toList();
       }
 
       @Override
@@ -165,8 +169,8 @@ public interface Condition {
       }
 
       @Override
-      public Condition searching(List<FieldPath> paths) {
-        return and(conditions.stream().map(one -> one.searching(paths)).toList());
+      public Condition withTextPaths(List<FieldPath> paths) {
+        return and(conditions.stream().map(one -> one.withTextPaths(paths)).toList());
       }
 
       @Override
@@ -176,7 +180,8 @@ public interface Condition {
           condition
               .ranges()
               .forEach(
-                  (path, own) -> all.computeIfAbsent(path, any -> new ArrayList<>()).addAll(own));
+                  (path, pathRanges) ->
+                      all.computeIfAbsent(path, any -> new ArrayList<>()).addAll(pathRanges));
         }
         return all;
       }
@@ -191,8 +196,8 @@ public interface Condition {
       }
 
       @Override
-      public Condition searching(List<FieldPath> paths) {
-        return or(conditions.stream().map(one -> one.searching(paths)).toList());
+      public Condition withTextPaths(List<FieldPath> paths) {
+        return or(conditions.stream().map(one -> one.withTextPaths(paths)).toList());
       }
     };
   }
@@ -205,22 +210,22 @@ public interface Condition {
       }
 
       @Override
-      public Condition searching(List<FieldPath> paths) {
-        return Condition.not(condition.searching(paths));
+      public Condition withTextPaths(List<FieldPath> paths) {
+        return Condition.not(condition.withTextPaths(paths));
       }
     };
   }
 
-  static OfField all(List<OfField> fields) {
-    return new OfField() {
+  static FieldCondition all(List<FieldCondition> fields) {
+    return new FieldCondition() {
       @Override
       public boolean matches(PathValues found) {
         return fields.stream().allMatch(field -> field.matches(found));
       }
 
       @Override
-      public List<OfField> searches() {
-        return fields.stream().flatMap(field -> field.searches().stream()).toList();
+      public List<FieldCondition> elementConditions() {
+        return fields.stream().flatMap(field -> field.elementConditions().stream()).toList();
       }
 
       @Override
@@ -231,15 +236,15 @@ public interface Condition {
   }
 
   /** Marks a condition as one that a single list element can satisfy. */
-  static OfField search(OfField field) {
-    return new OfField() {
+  static FieldCondition elementCondition(FieldCondition field) {
+    return new FieldCondition() {
       @Override
       public boolean matches(PathValues found) {
         return field.matches(found);
       }
 
       @Override
-      public List<OfField> searches() {
+      public List<FieldCondition> elementConditions() {
         return List.of(field);
       }
 
@@ -250,13 +255,13 @@ public interface Condition {
     };
   }
 
-  static OfField not(OfField field) {
+  static FieldCondition not(FieldCondition field) {
     return found -> !field.matches(found);
   }
 
-  static OfField compare(Comparison comparison, Value operand) {
+  static FieldCondition compare(Comparison comparison, Value operand) {
     boolean isNull = operand.kind() == Value.Kind.NULL;
-    return new OfField() {
+    return new FieldCondition() {
       @Override
       public boolean matches(PathValues found) {
         return (isNull && comparison.isReflexive() && found.isLacking())
@@ -269,7 +274,7 @@ public interface Condition {
       }
 
       @Override
-      public List<OfField> searches() {
+      public List<FieldCondition> elementConditions() {
         return List.of(this);
       }
 
@@ -280,13 +285,13 @@ public interface Condition {
     };
   }
 
-  static OfField in(List<Value> operands) {
+  static FieldCondition in(List<Value> operands) {
     requireCount(operands);
     TreeSet<Value> sorted = new TreeSet<>(DocumentOrder.INSTANCE);
     sorted.addAll(operands);
     boolean hasNull = sorted.contains(Value.NULL);
-    return search(
-        new OfField() {
+    return elementCondition(
+        new FieldCondition() {
           @Override
           public boolean matches(PathValues found) {
             return (hasNull && found.isLacking()) || anyValue(found, sorted::contains);
@@ -304,7 +309,7 @@ public interface Condition {
    * Returns a condition that matches if every operand is found. The found values are sorted first,
    * so that the cost for long lists is not the product of their lengths.
    */
-  static OfField containsAll(List<Value> operands) {
+  static FieldCondition containsAll(List<Value> operands) {
     return found -> elements(found).containsAll(operands);
   }
 
@@ -313,17 +318,17 @@ public interface Condition {
    * of found lists, and null if the field is missing.
    */
   static Set<Value> elements(PathValues found) {
-    TreeSet<Value> there = new TreeSet<>(DocumentOrder.INSTANCE);
+    TreeSet<Value> values = new TreeSet<>(DocumentOrder.INSTANCE);
     for (Value value : found.values()) {
-      there.add(value);
+      values.add(value);
       if (value instanceof Value.ListValue list) {
-        there.addAll(list.values());
+        values.addAll(list.values());
       }
     }
     if (found.isLacking()) {
-      there.add(Value.NULL);
+      values.add(Value.NULL);
     }
-    return there;
+    return values;
   }
 
   static void requireCount(List<Value> operands) {
@@ -337,7 +342,7 @@ public interface Condition {
     }
   }
 
-  static OfField exists(boolean expected) {
+  static FieldCondition exists(boolean expected) {
     return found -> found.values().isEmpty() != expected;
   }
 
@@ -345,15 +350,15 @@ public interface Condition {
    * Returns a condition that matches if a value at the end of the path passes the test. A list also
    * matches if one of its elements passes the test.
    */
-  static OfField anyOf(Predicate<Value> test) {
-    return search(found -> anyValue(found, test));
+  static FieldCondition anyOf(Predicate<Value> test) {
+    return elementCondition(found -> anyValue(found, test));
   }
 
   /**
    * Returns a condition that matches if a value at the end of the path is a list that passes the
    * test.
    */
-  static OfField list(Predicate<List<Value>> test) {
+  static FieldCondition list(Predicate<List<Value>> test) {
     return found ->
         found.values().stream()
             .anyMatch(value -> value instanceof Value.ListValue list && test.test(list.values()));

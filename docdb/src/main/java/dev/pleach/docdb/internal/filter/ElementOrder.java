@@ -19,16 +19,16 @@ public final class ElementOrder {
     if (operand instanceof Value.Int) {
       return isAscending(operand) ? DocumentOrder.INSTANCE : DocumentOrder.INSTANCE.reversed();
     }
-    return ApiBridge.order(paths(operand))::compare;
+    return ApiBridge.order(parsePaths(operand))::compare;
   }
 
   /** Parses a map from one path to 1 or -1, or a list of such maps. */
-  public static Sort paths(Value operand) {
+  public static Sort parsePaths(Value operand) {
     List<Value> keys = operand instanceof Value.ListValue list ? list.values() : List.of(operand);
     Sort sort = Sort.BY_ID;
     for (Value key : keys) {
       if (!(key instanceof Value.MapValue map) || map.entries().size() != 1) {
-        throw wrong(operand);
+        throw invalidSort(operand);
       }
       Map.Entry<String, Value> entry = map.entries().entrySet().iterator().next();
       sort =
@@ -41,12 +41,12 @@ public final class ElementOrder {
 
   private static boolean isAscending(Value direction) {
     if (!direction.equals(Value.of(1L)) && !direction.equals(Value.of(-1L))) {
-      throw wrong(direction);
+      throw invalidSort(direction);
     }
     return direction.equals(Value.of(1L));
   }
 
-  private static InvalidQueryException wrong(Value operand) {
+  private static InvalidQueryException invalidSort(Value operand) {
     return new InvalidQueryException(
         "a sort takes 1, -1, {\"path\": 1} or, because the fields of a document are"
             + " unordered, a list such as [{\"first\": -1}, {\"second\": 1}]; got "

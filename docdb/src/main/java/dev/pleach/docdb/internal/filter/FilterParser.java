@@ -27,7 +27,7 @@ public final class FilterParser {
           + " $not";
 
   /** The operators that may appear at the top level of a filter, next to field paths. */
-  public static final String OUTER_OPERATORS = "$and $or $nor $text $comment";
+  public static final String TOP_LEVEL_OPERATORS = "$and $or $nor $text $comment";
 
   /**
    * The operator that annotates a filter for human readers. The operator does not affect matching.
@@ -46,7 +46,7 @@ public final class FilterParser {
    * The operators whose operands are literal values. Nothing inside such an operand is interpreted
    * as an operator.
    */
-  private static final Set<String> COMPARING =
+  private static final Set<String> LITERAL_OPERATORS =
       Set.of("$eq", "$ne", "$gt", "$gte", "$lt", "$lte", "$in", "$nin", "$all");
 
   private FilterParser() {}
@@ -59,7 +59,7 @@ public final class FilterParser {
         .forEach(
             (key, operand) -> {
               if (!key.equals(COMMENT)) {
-                parts.add(part(key, operand, depth));
+                parts.add(parseClause(key, operand, depth));
               }
             });
     return parts.isEmpty() ? Filter.all() : ApiBridge.joinFilters(parts, Condition::and);
@@ -74,19 +74,19 @@ public final class FilterParser {
     }
   }
 
-  private static Filter part(String key, Value operand, int depth) {
+  private static Filter parseClause(String key, Value operand, int depth) {
     return switch (key) {
       case "$and" -> ApiBridge.joinFilters(filters(key, operand, depth), Condition::and);
       case "$or" -> ApiBridge.joinFilters(filters(key, operand, depth), Condition::or);
       case "$nor" -> Filter.not(ApiBridge.joinFilters(filters(key, operand, depth), Condition::or));
-      case "$text" -> words(map(key, operand).entries());
+      case "$text" -> textSearch(map(key, operand).entries());
       default -> {
         if (key.startsWith("$")) {
           throw new InvalidQueryException(
               "unknown operator "
                   + key
                   + "; expected one of "
-                  + OUTER_OPERATORS
+                  + TOP_LEVEL_OPERATORS
                   + " or a field path");
         }
         yield ApiBridge.filterAt(key, field(key, operand, depth));
@@ -94,7 +94,7 @@ public final class FilterParser {
     };
   }
 
-  private static Filter words(Map<String, Value> options) {
+  private static Filter textSearch(Map<String, Value> options) {
     Value search = options.get("$search");
     if (search == null || options.size() > 1) {
       throw new InvalidQueryException(
@@ -112,12 +112,13 @@ public final class FilterParser {
   }
 
   /** Parses the condition on a field, which is either a value or a map of operators. */
-  private static Condition.OfField field(String path, Value operand, int depth) {
+  private static Condition.FieldCondition field(String path, Value operand, int depth) {
     requireDepth(depth);
-    if (!isOperators(path, operand)) {
+    if (!isOperatorMap(path, operand)) {
       return TextPattern.literal(path, operand)
           .map(Condition::anyOf)
-          .orElseGet(() -> Condition.compare(Comparison.EQ, Operands.require(path, operand)));
+          .orElseGet(
+              () -> Condition.compare(Comparison.EQ, OperandValidator.require(path, operand)));
     }
     Map<String, Value> operators = ((Value.MapValue) operand).entries();
     if (operators.containsKey("$options")) {
@@ -127,30 +128,30 @@ public final class FilterParser {
       Map.Entry<String, Value> only = operators.entrySet().iterator().next();
       return operator(path, only.getKey(), only.getValue(), depth);
     }
-    List<Condition.OfField> conditions = new ArrayList<>();
+    List<Condition.FieldCondition> conditions = new ArrayList<>();
     operators.forEach((key, value) -> conditions.add(operator(path, key, value, depth)));
     return Condition.all(conditions);
   }
 
   /** Parses a map of operators that contains {@code $options}, which modifies {@code $regex}. */
-  private static Condition.OfField withOptions(
+  private static Condition.FieldCondition withOptions(
       String path, Map<String, Value> operators, int depth) {
     Value options = operators.remove("$options");
     Value pattern = operators.remove("$regex");
     if (options == null || pattern == null) {
       throw new InvalidQueryException("at '" + path + "': $options requires $regex");
     }
-    Condition.OfField regex = regex(path, pattern, text("$options", options));
+    Condition.FieldCondition regex = regex(path, pattern, text("$options", options));
     return operators.isEmpty()
         ? regex
         : Condition.all(List.of(regex, field(path, Value.of(operators), depth)));
   }
 
-  private static Condition.OfField regex(String path, Value pattern, String options) {
+  private static Condition.FieldCondition regex(String path, Value pattern, String options) {
     return Condition.anyOf(TextPattern.of(path, text("$regex", pattern), options));
   }
 
-  private static boolean isOperators(String path, Value operand) {
+  private static boolean isOperatorMap(String path, Value operand) {
     if (!(operand instanceof Value.MapValue map) || map.entries().isEmpty() || TypedValue.is(map)) {
       return false;
     }
@@ -162,13 +163,14 @@ public final class FilterParser {
     return operators > 0;
   }
 
-  private static Condition.OfField operator(String path, String key, Value operand, int depth) {
-    if (key.equals("$all") && isOfElements(operand)) {
+  private static Condition.FieldCondition operator(
+      String path, String key, Value operand, int depth) {
+    if (key.equals("$all") && isElemMatchList(operand)) {
       return Condition.all(
           list(key, operand).stream().map(one -> field(path, one, depth + 1)).toList());
     }
-    if (COMPARING.contains(key)) {
-      Operands.require(path, operand);
+    if (LITERAL_OPERATORS.contains(key)) {
+      OperandValidator.require(path, operand);
     }
     Comparison comparison = COMPARISONS.get(key);
     if (comparison != null) {
@@ -178,15 +180,15 @@ public final class FilterParser {
       case "$ne" -> Condition.not(Condition.compare(Comparison.EQ, operand));
       case "$in" -> in(path, list(key, operand));
       case "$nin" -> Condition.not(in(path, list(key, operand)));
-      case "$exists" -> Condition.exists(truth(key, operand));
+      case "$exists" -> Condition.exists(parseBoolean(key, operand));
       case "$type" -> Condition.anyOf(TypeNames.test(operand));
       case "$mod" -> Condition.anyOf(Remainder.test(list(key, operand)));
       case "$regex" -> regex(path, operand, "");
       case "$size" -> size(operand);
       case "$all" -> allOf(list(key, operand));
-      case "$elemMatch" -> element(path, map(key, operand), depth + 1);
+      case "$elemMatch" -> elemMatch(path, map(key, operand), depth + 1);
       case "$not" -> Condition.not(negated(path, operand, depth + 1));
-      default -> throw unknown(path, key);
+      default -> throw unknownOperator(path, key);
     };
   }
 
@@ -194,7 +196,7 @@ public final class FilterParser {
     return List.of(FIELD_OPERATORS.split(" ")).contains(name);
   }
 
-  static InvalidQueryException unknown(String path, String operator) {
+  static InvalidQueryException unknownOperator(String path, String operator) {
     return new InvalidQueryException(
         "at '" + path + "': unknown operator " + operator + "; expected one of " + FIELD_OPERATORS);
   }
@@ -202,27 +204,27 @@ public final class FilterParser {
   /**
    * Parses the operands of {@code $in} or {@code $nin}. Some operands may be regular expressions.
    */
-  private static Condition.OfField in(String path, List<Value> operands) {
+  private static Condition.FieldCondition in(String path, List<Value> operands) {
     Condition.requireCount(operands);
     List<Predicate<Value>> patterns =
         operands.stream().flatMap(one -> TextPattern.literal(path, one).stream()).toList();
-    Condition.OfField values = Condition.in(operands);
+    Condition.FieldCondition values = Condition.in(operands);
     return patterns.isEmpty()
         ? values
-        : Condition.search(
+        : Condition.elementCondition(
             found ->
                 values.matches(found)
                     || patterns.stream().anyMatch(one -> Condition.anyOf(one).matches(found)));
   }
 
-  private static Condition.OfField negated(String path, Value operand, int depth) {
-    if (!isOperators(path, operand) && TextPattern.literal(path, operand).isEmpty()) {
+  private static Condition.FieldCondition negated(String path, Value operand, int depth) {
+    if (!isOperatorMap(path, operand) && TextPattern.literal(path, operand).isEmpty()) {
       throw new InvalidQueryException("at '" + path + "': $not takes a map of operators");
     }
     return field(path, operand, depth);
   }
 
-  private static Condition.OfField size(Value operand) {
+  private static Condition.FieldCondition size(Value operand) {
     if (!(operand instanceof Value.Int size) || !size.isInt64() || size.int64() < 0) {
       throw new InvalidQueryException(
           "$size takes a non-negative integer, got " + JsonText.shown(operand));
@@ -235,7 +237,7 @@ public final class FilterParser {
    * Returns true if the operand is a non-empty list of {@code $elemMatch} conditions. Each of the
    * conditions must be satisfied by some element.
    */
-  private static boolean isOfElements(Value operand) {
+  private static boolean isElemMatchList(Value operand) {
     return operand instanceof Value.ListValue list
         && !list.values().isEmpty()
         && list.values().stream()
@@ -245,14 +247,15 @@ public final class FilterParser {
                         && map.entries().keySet().equals(Set.of("$elemMatch")));
   }
 
-  private static Condition.OfField allOf(List<Value> operands) {
+  private static Condition.FieldCondition allOf(List<Value> operands) {
     Condition.requireCount(operands);
     return operands.isEmpty() ? found -> false : Condition.containsAll(operands);
   }
 
-  private static Condition.OfField element(String path, Value.MapValue operand, int depth) {
+  private static Condition.FieldCondition elemMatch(
+      String path, Value.MapValue operand, int depth) {
     Predicate<Value> test = elementTest(path, operand, depth);
-    return Condition.search(Condition.list(values -> values.stream().anyMatch(test)));
+    return Condition.elementCondition(Condition.list(values -> values.stream().anyMatch(test)));
   }
 
   /**
@@ -263,14 +266,14 @@ public final class FilterParser {
     if (operand instanceof Value.MapValue map && !TypedValue.is(map)) {
       return elementTest("element", map, 1);
     }
-    Operands.requireElement(operand);
+    OperandValidator.requireElement(operand);
     return value -> DocumentOrder.equal(value, operand);
   }
 
   private static Predicate<Value> elementTest(String path, Value.MapValue operand, int depth) {
     boolean isLogical = operand.entries().keySet().stream().anyMatch(FilterParser::isLogical);
-    if (!isLogical && isOperators(path, operand)) {
-      Condition.OfField field = field(path, operand, depth);
+    if (!isLogical && isOperatorMap(path, operand)) {
+      Condition.FieldCondition field = field(path, operand, depth);
       return value -> field.matches(new PathValues(List.of(value), false));
     }
     Filter filter = parse(operand, depth);
@@ -282,7 +285,7 @@ public final class FilterParser {
   }
 
   /** Parses a boolean operand. A number is true unless the number is 0. */
-  private static boolean truth(String operator, Value operand) {
+  private static boolean parseBoolean(String operator, Value operand) {
     if (operand instanceof Value.Bool bool) {
       return bool.value();
     }

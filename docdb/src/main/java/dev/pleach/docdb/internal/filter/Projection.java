@@ -25,14 +25,14 @@ public final class Projection {
   private static final List<String> ID = List.of(Document.ID);
 
   /** The included paths, or an empty list if all fields are included. */
-  private final List<List<String>> kept;
+  private final List<List<String>> included;
 
-  private final List<List<String>> dropped;
+  private final List<List<String>> excluded;
 
-  private Projection(List<List<String>> kept, List<List<String>> dropped) {
-    this.kept = kept;
-    this.dropped = dropped;
-    if (kept.size() + dropped.size() > Update.PATHS_MAX) {
+  private Projection(List<List<String>> included, List<List<String>> excluded) {
+    this.included = included;
+    this.excluded = excluded;
+    if (included.size() + excluded.size() > Update.PATHS_MAX) {
       throw new InvalidQueryException("a projection has at most " + Update.PATHS_MAX + " paths");
     }
   }
@@ -44,13 +44,13 @@ public final class Projection {
   public Projection only(String... paths) {
     List<List<String>> parsed = new ArrayList<>(List.of(ID));
     parsed.addAll(parse(paths));
-    return new Projection(parsed, dropped);
+    return new Projection(parsed, excluded);
   }
 
   public Projection without(String... paths) {
-    List<List<String>> longer = new ArrayList<>(dropped);
-    longer.addAll(parse(paths));
-    return new Projection(kept, longer);
+    List<List<String>> extended = new ArrayList<>(excluded);
+    extended.addAll(parse(paths));
+    return new Projection(included, extended);
   }
 
   private static List<List<String>> parse(String... paths) {
@@ -59,26 +59,29 @@ public final class Projection {
 
   /** Parses a document that maps paths to 1 (include) or 0 (exclude). */
   public static Projection parse(Document document) {
-    List<String> coming = new ArrayList<>();
-    List<String> left = new ArrayList<>();
-    document.fields().forEach((path, value) -> (comes(path, value) ? coming : left).add(path));
-    boolean isMixed = !coming.isEmpty() && !left.isEmpty();
-    if (isMixed && !left.equals(ID) && !coming.equals(ID)) {
+    List<String> includedPaths = new ArrayList<>();
+    List<String> excludedPaths = new ArrayList<>();
+    document
+        .fields()
+        .forEach(
+            (path, value) -> (isIncluded(path, value) ? includedPaths : excludedPaths).add(path));
+    boolean isMixed = !includedPaths.isEmpty() && !excludedPaths.isEmpty();
+    if (isMixed && !excludedPaths.equals(ID) && !includedPaths.equals(ID)) {
       throw new InvalidQueryException(
           "a projection cannot mix included and excluded fields, except for _id; got both "
-              + coming
+              + includedPaths
               + " and "
-              + left);
+              + excludedPaths);
     }
-    Projection all = ALL.without(left.toArray(String[]::new));
-    return coming.isEmpty() || (isMixed && coming.equals(ID))
+    Projection all = ALL.without(excludedPaths.toArray(String[]::new));
+    return includedPaths.isEmpty() || (isMixed && includedPaths.equals(ID))
         ? all
-        : all.only(coming.toArray(String[]::new));
+        : all.only(includedPaths.toArray(String[]::new));
   }
 
-  private static boolean comes(String path, Value value) {
-    if (value instanceof Value.Bool truth) {
-      return truth.value();
+  private static boolean isIncluded(String path, Value value) {
+    if (value instanceof Value.Bool bool) {
+      return bool.value();
     }
     if (value instanceof Value.Int number) {
       return number.big().signum() != 0;
@@ -87,22 +90,22 @@ public final class Projection {
         "at '" + path + "': a projection takes 1 or 0, got " + JsonText.shown(value));
   }
 
-  public Document of(Document document) {
-    if (kept.isEmpty() && dropped.isEmpty()) {
+  public Document apply(Document document) {
+    if (included.isEmpty() && excluded.isEmpty()) {
       return document;
     }
-    Value value = drop(document.toValue(), dropped);
-    Optional<Value> rest = kept.isEmpty() ? Optional.of(value) : keep(value, kept);
+    Value value = exclude(document.toValue(), excluded);
+    Optional<Value> rest = included.isEmpty() ? Optional.of(value) : include(value, included);
     return rest.map(map -> ApiBridge.mergedDocument((Value.MapValue) map)).orElse(Document.EMPTY);
   }
 
   /** Removes the values at the given paths. In a list, the paths are removed from each map. */
-  private static Value drop(Value value, List<List<String>> paths) {
+  private static Value exclude(Value value, List<List<String>> paths) {
     if (paths.isEmpty()) {
       return value;
     }
     if (value instanceof Value.ListValue list) {
-      return Value.of(list.values().stream().map(item -> drop(item, paths)).toList());
+      return Value.of(list.values().stream().map(item -> exclude(item, paths)).toList());
     }
     if (!(value instanceof Value.MapValue map) || TypedValue.is(value)) {
       return value;
@@ -111,42 +114,42 @@ public final class Projection {
     map.entries()
         .forEach(
             (key, part) -> {
-              List<List<String>> deeper = below(key, paths);
-              if (deeper.stream().noneMatch(List::isEmpty)) {
-                rest.put(key, drop(part, deeper));
+              List<List<String>> subPaths = subPaths(key, paths);
+              if (subPaths.stream().noneMatch(List::isEmpty)) {
+                rest.put(key, exclude(part, subPaths));
               }
             });
     return Value.of(rest);
   }
 
   /** Retains only the values at the given paths. In a list, the paths are applied to each map. */
-  private static Optional<Value> keep(Value value, List<List<String>> paths) {
+  private static Optional<Value> include(Value value, List<List<String>> paths) {
     if (paths.stream().anyMatch(List::isEmpty)) {
       return Optional.of(value);
     }
     if (value instanceof Value.ListValue list) {
       return Optional.of(
-          Value.of(list.values().stream().flatMap(item -> keep(item, paths).stream()).toList()));
+          Value.of(list.values().stream().flatMap(item -> include(item, paths).stream()).toList()));
     }
     return value instanceof Value.MapValue map && !TypedValue.is(value)
-        ? Optional.of(keepFields(map, paths))
+        ? Optional.of(includeFields(map, paths))
         : Optional.empty();
   }
 
-  private static Value keepFields(Value.MapValue map, List<List<String>> paths) {
-    Map<String, Value> kept = new LinkedHashMap<>();
+  private static Value includeFields(Value.MapValue map, List<List<String>> paths) {
+    Map<String, Value> included = new LinkedHashMap<>();
     map.entries()
         .forEach(
             (key, value) -> {
-              List<List<String>> deeper = below(key, paths);
-              if (!deeper.isEmpty()) {
-                keep(value, deeper).ifPresent(part -> kept.put(key, part));
+              List<List<String>> subPaths = subPaths(key, paths);
+              if (!subPaths.isEmpty()) {
+                include(value, subPaths).ifPresent(part -> included.put(key, part));
               }
             });
-    return Value.of(kept);
+    return Value.of(included);
   }
 
-  private static List<List<String>> below(String key, List<List<String>> paths) {
+  private static List<List<String>> subPaths(String key, List<List<String>> paths) {
     return paths.stream()
         .filter(path -> path.get(0).equals(key))
         .map(path -> path.subList(1, path.size()))

@@ -23,7 +23,7 @@ public record SortOrder(List<Key> keys, Comparator<Value> values) {
    * Returns true if index keys can provide this order. Index keys order strings by code point, not
    * by the rules of a language.
    */
-  public boolean isOfKeys() {
+  public boolean usesIndexKeyOrder() {
     return keys.isEmpty() || values instanceof DocumentOrder;
   }
 
@@ -31,7 +31,7 @@ public record SortOrder(List<Key> keys, Comparator<Value> values) {
    * Returns the sort paths in order, up to and including {@code last}. The caller passes a path
    * after which further paths cannot affect the order.
    */
-  public List<FieldPath> pathsTo(FieldPath last) {
+  public List<FieldPath> pathsUpTo(FieldPath last) {
     List<FieldPath> paths = new ArrayList<>();
     for (Key key : keys) {
       paths.add(key.path());
@@ -47,12 +47,12 @@ public record SortOrder(List<Key> keys, Comparator<Value> values) {
   }
 
   /** Returns true if every path is sorted in ascending order. */
-  public boolean isUp() {
+  public boolean isAllAscending() {
     return keys.stream().allMatch(Key::isAscending);
   }
 
   /** Returns true if every path is sorted in descending order. */
-  public boolean isDown() {
+  public boolean isAllDescending() {
     return keys.stream().noneMatch(Key::isAscending);
   }
 
@@ -85,14 +85,16 @@ public record SortOrder(List<Key> keys, Comparator<Value> values) {
 
   private Value sortValue(Key key, Value document) {
     PathValues found = PathValues.of(key.path(), document);
-    List<Value> all = new ArrayList<>();
+    List<Value> candidates = new ArrayList<>();
     for (Value value : found.values()) {
       if (value instanceof Value.ListValue list && !list.values().isEmpty()) {
-        all.addAll(list.values());
+        candidates.addAll(list.values());
       } else {
-        all.add(value);
+        candidates.add(value);
       }
     }
-    return all.stream().min(key.isAscending() ? values : values.reversed()).orElse(Value.NULL);
+    return candidates.stream()
+        .min(key.isAscending() ? values : values.reversed())
+        .orElse(Value.NULL);
   }
 }

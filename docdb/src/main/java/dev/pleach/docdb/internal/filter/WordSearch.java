@@ -13,12 +13,12 @@ import java.util.List;
 /**
  * The full-text search condition that {@link Filter#text} creates.
  *
- * @param wanted the terms that must all occur
- * @param unwanted the terms that must not occur
+ * @param required the terms that must all occur
+ * @param excluded the terms that must not occur
  * @param paths the paths of the strings to search, or an empty list to search all fields except
  *     {@code _id}
  */
-public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath> paths)
+public record WordSearch(List<Term> required, List<Term> excluded, List<FieldPath> paths)
     implements Condition {
   public static final int CHARS_MAX = 1_024;
 
@@ -27,10 +27,10 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
    * the last word matches as a prefix.
    */
   public record Term(List<String> words, boolean isPrefix) {
-    boolean isIn(List<List<String>> texts) {
+    boolean occursIn(List<List<String>> texts) {
       for (List<String> text : texts) {
         for (int at = 0; at + words.size() <= text.size(); at++) {
-          if (isAt(text, at)) {
+          if (occursAt(text, at)) {
             return true;
           }
         }
@@ -38,11 +38,11 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
       return false;
     }
 
-    private boolean isAt(List<String> text, int at) {
+    private boolean occursAt(List<String> text, int at) {
       for (int i = 0; i < words.size(); i++) {
-        String there = text.get(at + i);
-        boolean isOpen = isPrefix && i == words.size() - 1;
-        if (isOpen ? !there.startsWith(words.get(i)) : !there.equals(words.get(i))) {
+        String word = text.get(at + i);
+        boolean matchesPrefix = isPrefix && i == words.size() - 1;
+        if (matchesPrefix ? !word.startsWith(words.get(i)) : !word.equals(words.get(i))) {
           return false;
         }
       }
@@ -59,8 +59,8 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
       throw new InvalidQueryException(
           "a search has at most " + CHARS_MAX + " characters, got " + search.length());
     }
-    List<Term> wanted = new ArrayList<>();
-    List<Term> unwanted = new ArrayList<>();
+    List<Term> required = new ArrayList<>();
+    List<Term> excluded = new ArrayList<>();
     int start = 0;
     boolean isQuoted = false;
     for (int at = 0; at <= search.length(); at++) {
@@ -69,12 +69,12 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
         String typed = search.substring(start, at);
         Term term = new Term(Words.of(typed), typed.endsWith("*") || typed.endsWith("*\""));
         if (!term.words().isEmpty()) {
-          (typed.startsWith("-") ? unwanted : wanted).add(term);
+          (typed.startsWith("-") ? excluded : required).add(term);
         }
         start = at + 1;
       }
     }
-    return new WordSearch(List.copyOf(wanted), List.copyOf(unwanted), List.of());
+    return new WordSearch(List.copyOf(required), List.copyOf(excluded), List.of());
   }
 
   /**
@@ -86,18 +86,18 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
   }
 
   @Override
-  public Condition searching(List<FieldPath> others) {
-    return new WordSearch(wanted, unwanted, others);
+  public Condition withTextPaths(List<FieldPath> textPaths) {
+    return new WordSearch(required, excluded, textPaths);
   }
 
   @Override
   public boolean matches(Value root) {
-    if (wanted.isEmpty()) {
+    if (required.isEmpty()) {
       return false;
     }
-    List<List<String>> texts = texts(root, paths);
-    return wanted.stream().allMatch(term -> term.isIn(texts))
-        && unwanted.stream().noneMatch(term -> term.isIn(texts));
+    List<List<String>> texts = tokenizeStrings(root, paths);
+    return required.stream().allMatch(term -> term.occursIn(texts))
+        && excluded.stream().noneMatch(term -> term.occursIn(texts));
   }
 
   @Override
@@ -109,30 +109,30 @@ public record WordSearch(List<Term> wanted, List<Term> unwanted, List<FieldPath>
    * Returns the words of each string at the given paths, including the strings in nested lists and
    * maps.
    */
-  public static List<List<String>> texts(Value document, List<FieldPath> paths) {
+  public static List<List<String>> tokenizeStrings(Value document, List<FieldPath> paths) {
     List<List<String>> texts = new ArrayList<>();
     if (paths.isEmpty() && document instanceof Value.MapValue map) {
       map.entries()
           .forEach(
               (field, value) -> {
                 if (!field.equals(Document.ID)) {
-                  gather(value, texts);
+                  collectWords(value, texts);
                 }
               });
     }
     for (FieldPath path : paths) {
-      PathValues.of(path, document).values().forEach(value -> gather(value, texts));
+      PathValues.of(path, document).values().forEach(value -> collectWords(value, texts));
     }
     return texts;
   }
 
-  private static void gather(Value value, List<List<String>> texts) {
+  private static void collectWords(Value value, List<List<String>> texts) {
     if (value instanceof Value.Text text) {
       texts.add(Words.of(text.value()));
     } else if (value instanceof Value.ListValue list) {
-      list.values().forEach(item -> gather(item, texts));
+      list.values().forEach(item -> collectWords(item, texts));
     } else if (PathValues.isObject(value)) {
-      ((Value.MapValue) value).entries().values().forEach(item -> gather(item, texts));
+      ((Value.MapValue) value).entries().values().forEach(item -> collectWords(item, texts));
     }
   }
 }

@@ -144,7 +144,7 @@ record AccessPath(
 
   /** Returns the field paths of a sort, without the paths that are fixed. */
   private List<FieldPath> open(Sort sort) {
-    List<FieldPath> open = new ArrayList<>(ApiBridge.order(sort).pathsTo(ID.get(0)));
+    List<FieldPath> open = new ArrayList<>(ApiBridge.order(sort).pathsUpTo(ID.get(0)));
     open.removeAll(paths().subList(0, fixed));
     return open;
   }
@@ -155,11 +155,13 @@ record AccessPath(
   boolean isIn(Sort sort) {
     List<FieldPath> full = open(sort);
     boolean isOneWay =
-        full.isEmpty() || ApiBridge.order(sort).isUp() || ApiBridge.order(sort).isDown();
+        full.isEmpty()
+            || ApiBridge.order(sort).isAllAscending()
+            || ApiBridge.order(sort).isAllDescending();
     if (!full.containsAll(ID)) {
       full.addAll(ID);
     }
-    return ApiBridge.order(sort).isOfKeys()
+    return ApiBridge.order(sort).usesIndexKeyOrder()
         && isOneWay
         && (order().isEmpty() || order().equals(full))
         && others.isEmpty();
@@ -173,7 +175,7 @@ record AccessPath(
   Iterator<Document> inOrder(Sort sort, long wanted) {
     List<FieldPath> open = open(sort);
     RowCursor walk =
-        open.isEmpty() || ApiBridge.order(sort).isUp()
+        open.isEmpty() || ApiBridge.order(sort).isAllAscending()
             ? walkUp(ranges, sort)
             : RowCursor.down(rows, ranges, fixed + open.size(), ApiBridge.order(sort).comparator());
     return walk.expecting(wanted);

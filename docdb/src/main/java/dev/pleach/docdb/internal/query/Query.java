@@ -104,7 +104,8 @@ public final class Query {
     if (searches.isEmpty()) {
       return Optional.empty();
     }
-    List<WordSearch.Term> terms = searches.stream().flatMap(one -> one.wanted().stream()).toList();
+    List<WordSearch.Term> terms =
+        searches.stream().flatMap(one -> one.required().stream()).toList();
     long rowsMax = way.isNarrow() && way.rowCount(FEW) < FEW ? FEW : Long.MAX_VALUE;
     return indexes
         .words(searches.get(0).paths())

@@ -41,7 +41,7 @@ public record WordIndex(Index index, CollectionView view) {
   /** Returns the index keys of a document. */
   static List<byte[]> keys(Index index, Value document) {
     Set<String> entries = new HashSet<>();
-    for (List<String> text : WordSearch.texts(document, ApiBridge.fieldPaths(index))) {
+    for (List<String> text : WordSearch.tokenizeStrings(document, ApiBridge.fieldPaths(index))) {
       for (int i = 0; i < text.size(); i++) {
         entries.add(entry(text, i));
       }

@@ -4,7 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.filter.ElementOrder;
 import dev.pleach.docdb.internal.filter.FilterParser;
-import dev.pleach.docdb.internal.filter.Operands;
+import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.JsonText;
 import java.util.ArrayList;
@@ -113,7 +113,7 @@ final class ListOperators {
 
   static UpdateAction pullAll(Value operand) {
     TreeSet<Value> values = new TreeSet<>(DocumentOrder.INSTANCE);
-    values.addAll(FilterParser.list("$pullAll", Operands.requireElement(operand)));
+    values.addAll(FilterParser.list("$pullAll", OperandValidator.requireElement(operand)));
     return place -> removeAll(place, "$pullAll", values::contains);
   }
 

@@ -156,13 +156,13 @@ public final class Positions {
    * elements of the list.
    */
   private int found(FieldPath path, FieldPath list, List<Value> elements) {
-    List<Condition.Search> searches =
-        ApiBridge.condition(filter).searches().stream()
-            .filter(search -> search.isIn(list))
+    List<Condition.ElementCondition> searches =
+        ApiBridge.condition(filter).elementConditions().stream()
+            .filter(search -> search.appliesToElementsOf(list))
             .toList();
     for (int i = 0; i < elements.size() && !searches.isEmpty(); i++) {
       Value alone = Value.of(List.of(elements.get(i)));
-      if (searches.stream().allMatch(search -> search.finds(list, alone))) {
+      if (searches.stream().allMatch(search -> search.matchesReplacement(list, alone))) {
         return i;
       }
     }

@@ -109,7 +109,7 @@ public final class ResultWindow {
   }
 
   private void add(Document document) {
-    Row row = new Row(document.id().orElseThrow(), document, projection.of(document));
+    Row row = new Row(document.id().orElseThrow(), document, projection.apply(document));
     byId.put(row.id(), row);
     rows.add(row);
   }

@@ -72,7 +72,7 @@ final class Upsert {
 
   private static void requireId(Filter filter) {
     boolean isSought =
-        ApiBridge.condition(filter).searches().stream()
+        ApiBridge.condition(filter).elementConditions().stream()
             .anyMatch(search -> search.path().first().equals(Document.ID));
     if (isSought && !ApiBridge.condition(filter).equalities().containsKey(ID_PATH)) {
       throw new InvalidQueryException(

@@ -14,14 +14,14 @@ import java.util.Optional;
  * condition would then match nothing and its negation would match everything, so such a literal is
  * rejected.
  */
-public final class Operands {
-  private Operands() {}
+public final class OperandValidator {
+  private OperandValidator() {}
 
   /**
    * A field name that is not allowed in a document, together with the path of the map that contains
    * the name.
    */
-  private record Misplaced(String path, String name) {}
+  private record InvalidName(String path, String name) {}
 
   /**
    * Returns the operand if the operand contains neither an operator nor a dotted path.
@@ -31,7 +31,7 @@ public final class Operands {
    *     correct form
    */
   public static Value require(String path, Value operand) {
-    find(path, operand)
+    findInvalidName(path, operand)
         .ifPresent(
             found -> {
               String name = found.name();
@@ -39,7 +39,7 @@ public final class Operands {
                   name.startsWith("$")
                       ? "{\"" + found.path() + "\": {\"" + name + "\": ...}}"
                       : "{\"" + found.path() + "." + name + "\": ...}";
-              throw wrong(
+              throw invalidOperand(
                   path, name, "write " + remedy + "; use $and, $or or $nor to combine filters");
             });
     return operand;
@@ -50,18 +50,18 @@ public final class Operands {
    * of {@link #require}.
    */
   public static Value requireElement(Value operand) {
-    find("element", operand)
+    findInvalidName("element", operand)
         .ifPresent(
             found -> {
               String remedy = "operators are written as in {\"$pull\": {\"scores\": {\"$gt\": 1}}}";
-              throw wrong(found.path(), found.name(), remedy);
+              throw invalidOperand(found.path(), found.name(), remedy);
             });
     return operand;
   }
 
-  private static InvalidQueryException wrong(String path, String name, String remedy) {
+  private static InvalidQueryException invalidOperand(String path, String name, String remedy) {
     return name.startsWith("$") && !FilterParser.isOperator(name)
-        ? FilterParser.unknown(path, name)
+        ? FilterParser.unknownOperator(path, name)
         : new InvalidQueryException(
             "at '"
                 + path
@@ -71,17 +71,19 @@ public final class Operands {
                 + remedy);
   }
 
-  private static Optional<Misplaced> find(String path, Value value) {
+  private static Optional<InvalidName> findInvalidName(String path, Value value) {
     if (value instanceof Value.ListValue list) {
-      return list.values().stream().flatMap(item -> find(path, item).stream()).findFirst();
+      return list.values().stream()
+          .flatMap(item -> findInvalidName(path, item).stream())
+          .findFirst();
     }
     if (value instanceof Value.MapValue map && !TypedValue.is(map)) {
       for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
         String name = entry.getKey();
-        Optional<Misplaced> found =
+        Optional<InvalidName> found =
             name.startsWith("$") || name.indexOf('.') >= 0
-                ? Optional.of(new Misplaced(path, name))
-                : find(path + "." + name, entry.getValue());
+                ? Optional.of(new InvalidName(path, name))
+                : findInvalidName(path + "." + name, entry.getValue());
         if (found.isPresent()) {
           return found;
         }
