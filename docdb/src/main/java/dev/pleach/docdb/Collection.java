@@ -9,10 +9,10 @@ import dev.pleach.dag.block.Frontier;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.OpenTransaction;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
-import dev.pleach.docdb.internal.history.Cursors;
+import dev.pleach.docdb.internal.history.DocumentArchiver;
+import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
-import dev.pleach.docdb.internal.history.Erasing;
-import dev.pleach.docdb.internal.history.SavedDocuments;
+import dev.pleach.docdb.internal.history.TextCursors;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.docdb.internal.store.CollectionScope;
@@ -635,7 +635,7 @@ public final class Collection {
    * Returns the {@code _id} of each deleted document that matched the filter before its deletion.
    */
   public List<Value> deletedIds(FilterLike filter) {
-    return local.eraser().deleted(Filter.of(filter));
+    return local.eraser().deletedIds(Filter.of(filter));
   }
 
   /**
@@ -646,7 +646,7 @@ public final class Collection {
    * @return the number of matching documents
    */
   public long forgetHistory(FilterLike filter) {
-    return erasing().forgetHistory(Filter.of(filter));
+    return erasing().purgeHistory(Filter.of(filter));
   }
 
   // ---------------------------------------------------------------- indexes
@@ -768,7 +768,7 @@ public final class Collection {
    * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
   public byte[] save(Object id) {
-    return savedDocuments().save(Ids.require(Values.at(Document.ID, id)));
+    return savedDocuments().exportDocument(Ids.require(Values.at(Document.ID, id)));
   }
 
   /**
@@ -780,7 +780,7 @@ public final class Collection {
    *     database
    */
   public boolean merge(byte[] bytes) {
-    return savedDocuments().merge(bytes);
+    return savedDocuments().importDocument(bytes);
   }
 
   /**
@@ -825,7 +825,7 @@ public final class Collection {
    */
   public List<FieldRevision> history(Object id, String path) {
     FieldPath field = FieldPath.parse(path);
-    return await(() -> start(() -> openHistory(id).read())).of(field);
+    return await(() -> start(() -> openHistory(id).read())).revisionsOf(field);
   }
 
   /**
@@ -896,7 +896,7 @@ public final class Collection {
    * @throws InvalidQueryException if the position does not exist
    */
   public String cursor(Object id, String path, int position) {
-    return await(() -> start(() -> cursors(id, path).at(position)));
+    return await(() -> start(() -> cursors(id, path).cursorAt(position)));
   }
 
   /**
@@ -912,7 +912,7 @@ public final class Collection {
 
   // ---------------------------------------------------------------- internal
 
-  private Erasing erasing() {
+  private DocumentEraser erasing() {
     if (access.isTransactional()) {
       throw new IllegalStateException(
           "erasing cannot be rolled back, so it is not allowed in a transaction");
@@ -920,7 +920,7 @@ public final class Collection {
     return local.eraser();
   }
 
-  private SavedDocuments savedDocuments() {
+  private DocumentArchiver savedDocuments() {
     if (access.isTransactional()) {
       throw new IllegalStateException(
           "exporting and importing a document operate on commits: call them outside a"
@@ -929,7 +929,7 @@ public final class Collection {
     return local.archiver();
   }
 
-  private Cursors cursors(Object id, String path) {
+  private TextCursors cursors(Object id, String path) {
     scope.requireOpen();
     return local.cursors(Ids.require(Values.at(Document.ID, id)), FieldPath.parse(path));
   }

@@ -8,7 +8,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseNames;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
-import dev.pleach.docdb.internal.history.Backups;
+import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
@@ -573,7 +573,7 @@ public final class Database {
 
   /** Writes a backup to a stream, with options. See {@link #backup(OutputStream)}. */
   public BackupResult backup(OutputStream out, BackupOptions options) throws IOException {
-    return new Backups(replica, executor).of(this, out, options);
+    return new BackupManager(replica, executor).backUp(this, out, options);
   }
 
   /**

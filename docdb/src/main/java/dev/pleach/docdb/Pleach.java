@@ -12,7 +12,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.DefaultAdapters;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.UnloadCheckpoint;
-import dev.pleach.docdb.internal.history.Backups;
+import dev.pleach.docdb.internal.history.BackupManager;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.docdb.internal.lane.Tasks;
@@ -577,7 +577,7 @@ public final class Pleach implements AutoCloseable {
   public BackupResult backup(OutputStream out, BackupOptions configuration) throws IOException {
     List<Database> all = databases();
     try {
-      return new Backups(replica, executor).ofAll(all, out, configuration);
+      return new BackupManager(replica, executor).backUpAll(all, out, configuration);
     } finally {
       all.forEach(Database::release);
     }
@@ -613,7 +613,7 @@ public final class Pleach implements AutoCloseable {
    * #restore(InputStream)}.
    */
   public RestoreResult restore(InputStream in, TransferProgress progress) throws IOException {
-    return new Backups(replica, executor).restore(in, progress, this::joinRestored);
+    return new BackupManager(replica, executor).restore(in, progress, this::joinRestored);
   }
 
   /**

@@ -6,10 +6,10 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.DirectAccess;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.history.Cursors;
+import dev.pleach.docdb.internal.history.DocumentArchiver;
+import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
-import dev.pleach.docdb.internal.history.Erasing;
-import dev.pleach.docdb.internal.history.SavedDocuments;
+import dev.pleach.docdb.internal.history.TextCursors;
 import dev.pleach.docdb.internal.lane.EngineLane;
 import dev.pleach.docdb.internal.query.Indexes;
 import dev.pleach.docdb.internal.query.OrderedIds;
@@ -103,20 +103,20 @@ public final class LocalCollection {
     return new Updates(writer, indexes, schema, clock);
   }
 
-  public Erasing eraser() {
-    return new Erasing(scope, access, indexes, replica, executor);
+  public DocumentEraser eraser() {
+    return new DocumentEraser(scope, access, indexes, replica, executor);
   }
 
-  public SavedDocuments archiver() {
-    return new SavedDocuments(scope, replica, executor);
+  public DocumentArchiver archiver() {
+    return new DocumentArchiver(scope, replica, executor);
   }
 
   public DocumentHistory history(Value id) {
     return new DocumentHistory(scope, replica, id);
   }
 
-  public Cursors cursors(Value id, FieldPath field) {
-    return new Cursors(scope, replica, id, field);
+  public TextCursors cursors(Value id, FieldPath field) {
+    return new TextCursors(scope, replica, id, field);
   }
 
   /** Completes with true when enough peers have confirmed the current state of a document. */

@@ -50,11 +50,11 @@ public final class DocumentHistory {
   }
 
   public CompletionStage<List<Revision>> history() {
-    return read().thenApply(Past::revisions);
+    return read().thenApply(LoadedHistory::revisions);
   }
 
   /** Loads all data that history queries need. The result can be queried on any thread. */
-  public CompletionStage<Past> read() {
+  public CompletionStage<LoadedHistory> read() {
     return replica
         .history(document)
         .thenCompose(
@@ -62,68 +62,69 @@ public final class DocumentHistory {
                 replica
                     .hidden(document)
                     .thenCompose(
-                        hidden ->
+                        excluded ->
                             replica
                                 .uncounted(document)
                                 .thenCombine(
-                                    names(blocks),
-                                    (uncounted, names) ->
-                                        new Past(blocks, hidden, uncounted, names))));
+                                    memberNames(blocks),
+                                    (revoked, names) ->
+                                        new LoadedHistory(blocks, excluded, revoked, names))));
   }
 
-  private CompletionStage<Map<AuthorId, String>> names(List<Block> blocks) {
+  private CompletionStage<Map<AuthorId, String>> memberNames(List<Block> blocks) {
     scope.requireOpen(); // Requesting the members of a database that was left would join the
     // database again.
-    Optional<DatabaseId> closed = scope.membership().closedDatabase();
-    return closed.isEmpty()
+    Optional<DatabaseId> privateDatabase = scope.membership().closedDatabase();
+    return privateDatabase.isEmpty()
         ? CompletableFuture.completedFuture(Map.of())
         : replica
-            .members(closed.get())
+            .members(privateDatabase.get())
             .thenCompose(members -> MemberNames.ofAuthors(members, blocks));
   }
 
   /** The history of the document at the time when it was read. */
-  public final class Past {
+  public final class LoadedHistory {
     private final List<Block> blocks;
-    private final Set<Cid> hidden;
-    private final Set<Cid> uncounted;
+    private final Set<Cid> excluded;
+    private final Set<Cid> revoked;
     private final Map<AuthorId, String> names;
 
-    Past(List<Block> blocks, Set<Cid> hidden, Set<Cid> uncounted, Map<AuthorId, String> names) {
+    LoadedHistory(
+        List<Block> blocks, Set<Cid> excluded, Set<Cid> revoked, Map<AuthorId, String> names) {
       this.blocks = blocks;
-      this.hidden = hidden;
-      this.uncounted = uncounted;
+      this.excluded = excluded;
+      this.revoked = revoked;
       this.names = names;
     }
 
     List<Revision> revisions() {
-      return toRevisions(blocks, uncounted, names);
+      return toRevisions(blocks, revoked, names);
     }
 
     public List<FieldChange> diff(Frontier from, Frontier to) {
       return FieldChange.between(
-          replay(below(blocks, from), hidden).orElse(Document.EMPTY),
-          replay(below(blocks, to), hidden).orElse(Document.EMPTY));
+          replay(withAncestors(blocks, from), excluded).orElse(Document.EMPTY),
+          replay(withAncestors(blocks, to), excluded).orElse(Document.EMPTY));
     }
 
     /**
      * Returns the revisions that changed a field. Applies the blocks one at a time to a single
      * state.
      */
-    public List<FieldRevision> of(FieldPath field) {
+    public List<FieldRevision> revisionsOf(FieldPath field) {
       Path path = new Path(field.parts());
       List<Revision> revisions = revisions();
       List<FieldRevision> found = new ArrayList<>();
       EventGraph<Payload> graph = new EventGraph<>();
       DocumentState state = DocumentCrdt.MAP.empty();
-      Optional<Value> shown = Optional.empty();
+      Optional<Value> visible = Optional.empty();
       for (int i = 0; i < blocks.size(); i++) {
         Block block = blocks.get(i);
-        graph.append(block, Payload.of(block), !hidden.contains(block.cid()));
+        graph.append(block, Payload.of(block), !excluded.contains(block.cid()));
         Optional<Value> value = DocumentCrdt.MAP.advance(state, graph, i).get(path);
-        if (!value.equals(shown)) {
+        if (!value.equals(visible)) {
           found.add(new FieldRevision(revisions.get(i), value));
-          shown = value;
+          visible = value;
         }
       }
       return found;
@@ -150,8 +151,8 @@ public final class DocumentHistory {
         .thenApply(
             state ->
                 state.map(DocumentSnapshot::conflicts).orElse(Map.of()).entrySet().stream()
-                    .filter(one -> !one.getKey().steps().get(0).equals(Document.ID))
-                    .map(one -> new Conflict(id, one.getKey().toString(), one.getValue()))
+                    .filter(entry -> !entry.getKey().steps().get(0).equals(Document.ID))
+                    .map(entry -> new Conflict(id, entry.getKey().toString(), entry.getValue()))
                     .toList());
   }
 
@@ -169,51 +170,54 @@ public final class DocumentHistory {
     return replica
         .history(document)
         .thenCombine(
-            replica.hidden(document), (blocks, hidden) -> replay(below(blocks, heads), hidden));
+            replica.hidden(document),
+            (blocks, excluded) -> replay(withAncestors(blocks, heads), excluded));
   }
 
   /** Returns the last visible state of a document before the document was deleted. */
-  CompletionStage<Optional<Document>> last() {
-    return replica.history(document).thenCombine(replica.hidden(document), this::last);
+  CompletionStage<Optional<Document>> lastVisibleState() {
+    return replica.history(document).thenCombine(replica.hidden(document), this::lastVisibleState);
   }
 
-  private Optional<Document> last(List<Block> blocks, Set<Cid> hidden) {
-    Optional<Document> shown = Optional.empty();
-    for (int end = blocks.size(); end > 0 && shown.isEmpty(); end--) {
-      shown = replay(blocks.subList(0, end), hidden);
+  private Optional<Document> lastVisibleState(List<Block> blocks, Set<Cid> excluded) {
+    Optional<Document> visible = Optional.empty();
+    for (int end = blocks.size(); end > 0 && visible.isEmpty(); end--) {
+      visible = replay(blocks.subList(0, end), excluded);
     }
-    return shown;
+    return visible;
   }
 
   /** Returns the heads and all their ancestors, in the original topological order. */
-  private static List<Block> below(List<Block> blocks, Frontier heads) {
-    Set<Cid> wanted = new HashSet<>(heads.heads());
-    List<Block> kept = new ArrayList<>();
+  private static List<Block> withAncestors(List<Block> blocks, Frontier heads) {
+    Set<Cid> pending = new HashSet<>(heads.heads());
+    List<Block> ancestors = new ArrayList<>();
     for (int i = blocks.size() - 1; i >= 0; i--) {
       Block block = blocks.get(i);
-      if (wanted.remove(block.cid())) {
-        wanted.addAll(block.links());
-        kept.add(block);
+      if (pending.remove(block.cid())) {
+        pending.addAll(block.links());
+        ancestors.add(block);
       }
     }
-    if (!wanted.isEmpty()) {
+    if (!pending.isEmpty()) {
       throw new IllegalArgumentException(
-          "these commits are not in the local history of this document: " + wanted);
+          "these commits are not in the local history of this document: " + pending);
     }
-    Collections.reverse(kept);
-    return kept;
+    Collections.reverse(ancestors);
+    return ancestors;
   }
 
-  private Optional<Document> replay(List<Block> blocks, Set<Cid> hidden) {
+  private Optional<Document> replay(List<Block> blocks, Set<Cid> excluded) {
     EventGraph<Payload> graph = new EventGraph<>();
-    blocks.forEach(block -> graph.append(block, Payload.of(block), !hidden.contains(block.cid())));
-    DocumentSnapshot then = DocumentCrdt.MAP.advance(DocumentCrdt.MAP.empty(), graph, 0).snapshot();
-    return then.exists() ? Optional.of(Naming.shown(id, then)) : Optional.empty();
+    blocks.forEach(
+        block -> graph.append(block, Payload.of(block), !excluded.contains(block.cid())));
+    DocumentSnapshot snapshot =
+        DocumentCrdt.MAP.advance(DocumentCrdt.MAP.empty(), graph, 0).snapshot();
+    return snapshot.exists() ? Optional.of(Naming.shown(id, snapshot)) : Optional.empty();
   }
 
   /** Converts the blocks of a document, which must be in topological order, to revisions. */
   private static List<Revision> toRevisions(
-      List<Block> blocks, Set<Cid> uncounted, Map<AuthorId, String> names) {
+      List<Block> blocks, Set<Cid> revoked, Map<AuthorId, String> names) {
     Map<Cid, Long> times = new HashMap<>();
     List<Revision> revisions = new ArrayList<>(blocks.size());
     for (Block block : blocks) {
@@ -223,12 +227,12 @@ public final class DocumentHistory {
       }
       times.put(block.cid(), time);
       String member = names.getOrDefault(block.author(), "");
-      revisions.add(toRevision(block, !uncounted.contains(block.cid()), time, member));
+      revisions.add(toRevision(block, !revoked.contains(block.cid()), time, member));
     }
     return revisions;
   }
 
-  private static Revision toRevision(Block block, boolean counts, long time, String member) {
+  private static Revision toRevision(Block block, boolean isAuthorized, long time, String member) {
     return new Revision(
         block.cid(),
         block.author(),
@@ -236,7 +240,7 @@ public final class DocumentHistory {
         block.height(),
         block.opCount(),
         block.links(),
-        counts,
+        isAuthorized,
         time == 0 ? Optional.empty() : Optional.of(Instant.ofEpochSecond(time)),
         member);
   }

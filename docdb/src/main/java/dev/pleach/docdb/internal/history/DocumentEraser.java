@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * Finds documents of a collection, and erases them or purges their history. Thread-safe, but must
  * not be called on the engine thread.
  */
-public final class Erasing {
+public final class DocumentEraser {
   private static final Path ID_PATH = Path.of(Document.ID);
   private static final FieldPath ID_FIELD = FieldPath.parse(Document.ID);
 
@@ -38,20 +38,20 @@ public final class Erasing {
   private final CollectionAccess access;
   private final Indexes indexes;
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
 
-  public Erasing(
+  public DocumentEraser(
       CollectionScope scope,
       CollectionAccess access,
       Indexes indexes,
       Replica replica,
-      EngineLane lane) {
+      EngineLane executor) {
     scope.requireOpen();
     this.scope = scope;
     this.access = access;
     this.indexes = indexes;
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
   }
 
   /**
@@ -60,13 +60,13 @@ public final class Erasing {
    */
   public long erase(List<Value> ids) {
     List<DocumentName> names = ids.stream().map(Ids::require).map(scope.naming()::first).toList();
-    return lane.await(
+    return executor.await(
         () -> replica.erasures().erase(scope.erasureList(), scope.membership(), names));
   }
 
   public long erase(Filter filter) {
     List<Value> ids = new ArrayList<>(access.ids(indexes.bound(filter)));
-    ids.addAll(deleted(filter));
+    ids.addAll(deletedIds(filter));
     return erase(ids);
   }
 
@@ -74,16 +74,17 @@ public final class Erasing {
    * Returns the {@code _id}s of the deleted documents that matched a filter before they were
    * deleted.
    */
-  public List<Value> deleted(Filter filter) {
-    Value only = ApiBridge.condition(filter).equalities().get(ID_FIELD);
+  public List<Value> deletedIds(Filter filter) {
+    Value requiredId = ApiBridge.condition(filter).equalities().get(ID_FIELD);
     Stream<Value> deleted =
-        only == null
-            ? deleted().stream()
-            : Stream.of(only).filter(Ids::isValid).filter(id -> scope.get(id).isEmpty());
+        requiredId == null
+            ? deletedIds().stream()
+            : Stream.of(requiredId).filter(Ids::isValid).filter(id -> scope.get(id).isEmpty());
     return deleted
         .filter(
             id ->
-                lane.await(new DocumentHistory(scope, replica, id)::last)
+                executor
+                    .await(new DocumentHistory(scope, replica, id)::lastVisibleState)
                     .filter(indexes.bound(filter)::matches)
                     .isPresent())
         .toList();
@@ -93,14 +94,14 @@ public final class Erasing {
    * Returns the {@code _id}s of all deleted documents. A document that has a row in the view is not
    * deleted, and is skipped without being merged.
    */
-  private List<Value> deleted() {
-    Set<Long> shown = new HashSet<>();
+  private List<Value> deletedIds() {
+    Set<Long> visible = new HashSet<>();
     scope
         .requireOpen()
         .scan(
             new byte[0],
             row -> {
-              shown.add(row.document().prefix64());
+              visible.add(row.document().prefix64());
               return true;
             });
     Set<Value> ids = new LinkedHashSet<>();
@@ -108,14 +109,14 @@ public final class Erasing {
         !page.documents().isEmpty();
         page = changes(page.next())) {
       page.documents().stream()
-          .filter(document -> !shown.contains(document.prefix64()))
+          .filter(document -> !visible.contains(document.prefix64()))
           .forEach(document -> idIfDeleted(document).ifPresent(ids::add));
     }
     return List.copyOf(ids);
   }
 
   private Changes changes(Position after) {
-    return lane.await(() -> replica.changes(scope.id(), after, Changes.DOCUMENTS_MAX));
+    return executor.await(() -> replica.changes(scope.id(), after, Changes.DOCUMENTS_MAX));
   }
 
   private Optional<Value> idIfDeleted(DocumentId document) {
@@ -124,13 +125,15 @@ public final class Erasing {
         .filter(state -> !state.exists())
         .flatMap(
             state ->
-                scope.naming().inHistory(document, lane.await(() -> replica.history(document))));
+                scope
+                    .naming()
+                    .inHistory(document, executor.await(() -> replica.history(document))));
   }
 
-  public long forgetHistory(Filter filter) {
+  public long purgeHistory(Filter filter) {
     List<DocumentEdit> documents =
-        access.ids(indexes.bound(filter)).stream().map(this::named).toList();
-    return lane.await(
+        access.ids(indexes.bound(filter)).stream().map(this::restoreIdEdit).toList();
+    return executor.await(
         () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
   }
 
@@ -138,7 +141,7 @@ public final class Erasing {
    * Returns an edit that restores the {@code _id} field if necessary, because the {@code _id} may
    * exist only in the history.
    */
-  private DocumentEdit named(Value id) {
+  private DocumentEdit restoreIdEdit(Value id) {
     return access.newEdit(
         id,
         (editor, state) -> {

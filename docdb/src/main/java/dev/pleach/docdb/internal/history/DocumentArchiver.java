@@ -24,16 +24,16 @@ import java.util.Optional;
  * database, and the erasure list if the document no longer has its original name. Thread-safe, but
  * must not be called on the engine thread.
  */
-public final class SavedDocuments {
+public final class DocumentArchiver {
   private final CollectionScope scope;
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
 
-  public SavedDocuments(CollectionScope scope, Replica replica, EngineLane lane) {
+  public DocumentArchiver(CollectionScope scope, Replica replica, EngineLane executor) {
     this.scope = scope;
     this.replica = replica;
-    this.lane = lane;
-    lane.requireOutside();
+    this.executor = executor;
+    executor.requireOutside();
     scope.requireOpen();
   }
 
@@ -48,9 +48,9 @@ public final class SavedDocuments {
     return ScopeMembership.erasureListName(scope.erasureList());
   }
 
-  public byte[] save(Value id) {
+  public byte[] exportDocument(Value id) {
     DocumentName name = scope.naming().name(id);
-    if (lane.await(() -> replica.heads(name.documentId())).isEmpty()) {
+    if (executor.await(() -> replica.heads(name.documentId())).isEmpty()) {
       throw new IllegalArgumentException(
           "'"
               + scope.name()
@@ -66,9 +66,9 @@ public final class SavedDocuments {
     return new Archives(replica).save(names);
   }
 
-  public boolean merge(byte[] given) {
-    byte[] bytes = given.clone();
-    List<DocumentName> names = new ArrayList<>(accepted(Archives.documents(bytes)));
+  public boolean importDocument(byte[] archive) {
+    byte[] bytes = archive.clone();
+    List<DocumentName> names = new ArrayList<>(requireValid(Archives.documents(bytes)));
     memberLog().ifPresent(names::remove);
     names.remove(erasureList());
     if (names.isEmpty() || !names.stream().allMatch(name -> name.scope().equals(scope.id()))) {
@@ -81,15 +81,15 @@ public final class SavedDocuments {
     }
     try {
       StoreImport.Report report =
-          accepted(new Archives(replica).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
-      lane.await(replica.erasures()::obeyed);
+          requireValid(new Archives(replica).take(new ByteArrayInputStream(bytes), (at, of) -> {}));
+      executor.await(replica.erasures()::obeyed);
       return report.added() > 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  private static <T> T accepted(Decoded<T> decoded) {
+  private static <T> T requireValid(Decoded<T> decoded) {
     if (decoded.refusal().isPresent()) {
       throw ApiBridge.newInvalidArchiveException(
           "the bytes are corrupt, or are not an exported document ("

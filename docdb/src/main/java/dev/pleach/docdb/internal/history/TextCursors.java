@@ -22,21 +22,21 @@ import java.util.function.BiFunction;
  * an edit that changes nothing, because characters have ids only in the merged state that an editor
  * sees.
  */
-public final class Cursors {
+public final class TextCursors {
   private final Replica replica;
   private final DocumentName document;
   private final FieldPath field;
   private final Path path;
 
-  public Cursors(CollectionScope scope, Replica replica, Value id, FieldPath field) {
+  public TextCursors(CollectionScope scope, Replica replica, Value id, FieldPath field) {
     this.replica = replica;
     this.document = scope.naming().first(id);
     this.field = field;
     this.path = new Path(field.parts());
   }
 
-  public CompletionStage<String> at(int index) {
-    return ask(
+  public CompletionStage<String> cursorAt(int index) {
+    return withEditor(
         (editor, found) -> {
           String text =
               found.orElseThrow(
@@ -55,28 +55,29 @@ public final class Cursors {
   }
 
   public CompletionStage<OptionalInt> indexOf(String cursor) {
-    TextCursor wanted = TextCursor.parse(cursor);
-    return ask(
+    TextCursor parsed = TextCursor.parse(cursor);
+    return withEditor(
         (editor, found) -> {
-          OptionalInt index = editor.indexOf(path, wanted);
+          OptionalInt index = editor.indexOf(path, parsed);
           return index.isPresent() && found.isPresent()
               ? OptionalInt.of(found.get().offsetByCodePoints(0, index.getAsInt()))
               : OptionalInt.empty();
         });
   }
 
-  private <T> CompletionStage<T> ask(BiFunction<DocumentEditor, Optional<String>, T> question) {
-    CompletableFuture<T> answer = new CompletableFuture<>();
+  private <T> CompletionStage<T> withEditor(BiFunction<DocumentEditor, Optional<String>, T> query) {
+    CompletableFuture<T> result = new CompletableFuture<>();
     DocumentEdit edit =
         new DocumentEdit(
             document,
-            (editor, now) -> {
+            (editor, state) -> {
               Optional<String> text =
-                  now.get(path)
+                  state
+                      .get(path)
                       .filter(Value.Text.class::isInstance)
                       .map(value -> ((Value.Text) value).value());
-              answer.complete(question.apply(editor, text));
+              result.complete(query.apply(editor, text));
             });
-    return replica.edit(List.of(edit)).thenCompose(done -> answer);
+    return replica.edit(List.of(edit)).thenCompose(done -> result);
   }
 }

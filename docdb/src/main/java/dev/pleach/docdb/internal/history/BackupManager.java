@@ -33,30 +33,31 @@ import java.util.function.BiFunction;
  * Writes and restores backups of a running node. Thread-safe, but must not be called on the engine
  * thread.
  */
-public final class Backups {
+public final class BackupManager {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineLane executor;
 
-  public Backups(Replica replica, EngineLane lane) {
+  public BackupManager(Replica replica, EngineLane executor) {
     this.replica = replica;
-    this.lane = lane;
-    lane.requireOutside();
+    this.executor = executor;
+    executor.requireOutside();
   }
 
   /** Writes a backup of the entire store, including databases that were left. */
-  public BackupResult ofAll(List<Database> databases, OutputStream out, BackupOptions options)
+  public BackupResult backUpAll(List<Database> databases, OutputStream out, BackupOptions options)
       throws IOException {
     List<String> warnings = new ArrayList<>();
     Map<DatabaseId, InviteSecret> invites = invites(databases, warnings);
     List<DatabaseId> ids = databases.stream().map(Database::id).toList();
     var content =
-        new Archives.Content(ids, invites, any -> true, chunks(options, Optional.empty()));
+        new Archives.Content(
+            ids, invites, any -> true, attachmentFinder(options, Optional.empty()));
     return write(content, out, options, warnings);
   }
 
-  public BackupResult of(Database database, OutputStream out, BackupOptions options)
+  public BackupResult backUp(Database database, OutputStream out, BackupOptions options)
       throws IOException {
     List<String> warnings = new ArrayList<>();
     Map<DatabaseId, InviteSecret> invites = invites(List.of(database), warnings);
@@ -65,13 +66,13 @@ public final class Backups {
             List.of(database.id()),
             invites,
             database.scopes()::contains,
-            chunks(options, Optional.of(new AttachmentFinder())));
+            attachmentFinder(options, Optional.of(new AttachmentFinder())));
     return write(content, out, options, warnings);
   }
 
-  private static Optional<ChunkSet.Finder> chunks(
-      BackupOptions options, Optional<ChunkSet.Finder> wanted) {
-    return options.hasAttachments() ? wanted : Optional.of(bytes -> List.of());
+  private static Optional<ChunkSet.Finder> attachmentFinder(
+      BackupOptions options, Optional<ChunkSet.Finder> finder) {
+    return options.hasAttachments() ? finder : Optional.of(bytes -> List.of());
   }
 
   /**
@@ -114,21 +115,21 @@ public final class Backups {
       TransferProgress progress,
       BiFunction<DatabaseId, Optional<InviteSecret>, Database> join)
       throws IOException {
-    Decoded<StoreImport.Report> taken =
+    Decoded<StoreImport.Report> imported =
         new Archives(replica).take(new BufferedInputStream(in, BUFFER_BYTES), progress);
-    if (taken.refusal().isPresent()) {
+    if (imported.refusal().isPresent()) {
       throw ApiBridge.newInvalidArchiveException(
           "the archive was rejected: "
-              + taken.refusal().get()
+              + imported.refusal().get()
               + "; restore an intact copy of the backup, which continues where this attempt has"
               + " stopped");
     }
-    StoreImport.Report report = taken.orThrow();
+    StoreImport.Report report = imported.orThrow();
     List<Database> databases = new ArrayList<>();
     for (DatabaseId id : report.databases()) {
       databases.add(join.apply(id, Optional.ofNullable(report.invites().get(id))));
     }
-    lane.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
+    executor.await(replica.erasures()::obeyed); // The archive may contain erasures of local data.
     return new RestoreResult(databases, report.documents(), report.blocks(), report.added());
   }
 }
