@@ -4,7 +4,7 @@ import dev.pleach.docdb.internal.attachment.AttachmentFetcher;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkHold;
@@ -53,11 +53,11 @@ public final class Attachments {
   private static final int MEGABYTE = 1 << 20;
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final ChunkSets chunkSets;
   private final Entropy entropy;
 
-  Attachments(Replica replica, EngineLane executor, ChunkSets chunkSets, Entropy entropy) {
+  Attachments(Replica replica, EngineInvoker executor, ChunkSets chunkSets, Entropy entropy) {
     this.replica = replica;
     this.executor = executor;
     this.chunkSets = chunkSets;
@@ -76,7 +76,7 @@ public final class Attachments {
    *     returned in that case
    */
   public Attachment put(InputStream data, String mediaType) throws IOException {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     String type = Values.requireText(mediaType);
     return new Attachment(newWriter().write(data, LENGTH_MAX), type);
   }
@@ -125,7 +125,7 @@ public final class Attachments {
    * retained, so the next attempt resumes the download.
    */
   public InputStream open(Attachment attachment) {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     return isErased(attachment)
         ? new InputStream() {
           @Override
@@ -235,7 +235,7 @@ public final class Attachments {
     if (isHere(attachment)) {
       return;
     }
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     try (InputStream bytes = openStream(attachment, purpose, true)) {
       do {
         if (!hasSpace.getAsBoolean()) {

@@ -13,7 +13,7 @@ import dev.pleach.docdb.internal.history.DocumentArchiver;
 import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.mapping.Values;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -77,7 +77,7 @@ import java.util.stream.Stream;
 public final class Collection {
   private final LocalCollection local;
   private final CollectionScope scope;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final CollectionAccess access;
   private final Updates updates;
   private final Writer writer;
@@ -88,7 +88,7 @@ public final class Collection {
   Collection(
       LocalCollection local,
       CollectionAccess access,
-      EngineLane executor,
+      EngineInvoker executor,
       Function<String, Collection> collectionsByName) {
     this.local = local;
     this.scope = local.scope();

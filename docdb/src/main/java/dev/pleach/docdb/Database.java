@@ -9,7 +9,7 @@ import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.history.BackupManager;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.HostRequest;
@@ -61,7 +61,7 @@ import java.util.function.Function;
  */
 public final class Database {
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final DatabaseNames databaseNames;
   private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
@@ -78,7 +78,7 @@ public final class Database {
 
   Database(
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       DatabaseNames databaseNames,
       TransactionRunner transactions,
       UndoManagers undoManagers,

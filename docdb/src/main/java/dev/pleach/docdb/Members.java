@@ -13,7 +13,7 @@ import dev.pleach.dag.member.Role;
 import dev.pleach.docdb.internal.catalog.Catalogue;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.history.MemberNames;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.Reach;
 import dev.pleach.docdb.internal.store.Naming;
@@ -60,7 +60,7 @@ public final class Members {
   private static final int ID_CHARS_MIN = 4;
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final Executor listenerExecutor;
   private final Entropy entropy;
   private final WallClock clock;
@@ -69,7 +69,7 @@ public final class Members {
 
   Members(
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       Executor listenerExecutor,
       Entropy entropy,
       WallClock clock,

@@ -13,7 +13,7 @@ import dev.pleach.docdb.internal.catalog.DefaultAdapters;
 import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.catalog.UnloadCheckpoint;
 import dev.pleach.docdb.internal.history.BackupManager;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.lane.TrackingScheduler;
@@ -71,7 +71,7 @@ public final class Pleach implements AutoCloseable {
   private final Scheduler listenerExecutor;
   private volatile boolean isShutDown;
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final ChunkSets chunkSets;
   private final Attachments attachments;
   private final DatabaseNames names;
@@ -94,7 +94,7 @@ public final class Pleach implements AutoCloseable {
     listenerExecutor = Tasks.newWorker(tracker, "pleach-events");
     try {
       replica = openReplica(tracker);
-      executor = new EngineLane(replica.scheduler(), tracker);
+      executor = new EngineInvoker(replica.scheduler(), tracker);
       chunkSets = openChunkSets(replica, executor);
       attachments = new Attachments(replica, executor, chunkSets, options.entropy());
       attachmentPrefetcher =
@@ -147,7 +147,7 @@ public final class Pleach implements AutoCloseable {
     return Replica.open(ports, options.replica());
   }
 
-  private ChunkSets openChunkSets(Replica replica, EngineLane executor) {
+  private ChunkSets openChunkSets(Replica replica, EngineInvoker executor) {
     try {
       return executor.await(
           () -> replica.chunks().openSets(new AttachmentFinder(), options.roomBytesMax()));
@@ -415,7 +415,7 @@ public final class Pleach implements AutoCloseable {
    * @throws UnknownDatabaseException if this node has neither created nor joined the database
    */
   public Database database(DatabaseId database) {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     return newHandle(database).load();
   }
 
@@ -684,7 +684,7 @@ public final class Pleach implements AutoCloseable {
    */
   @Override
   public void close() {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     if (closed.compareAndSet(false, true)) {
       databases.close();
       host.ifPresent(one -> replica.scheduler().run(one::flush));

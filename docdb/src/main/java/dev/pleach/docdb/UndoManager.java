@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.access.TransactionRunner;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.schema.SchemaValidation;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.EditHooks;
@@ -49,7 +49,7 @@ public final class UndoManager implements AutoCloseable {
   public static final int DEPTH_DEFAULT = 100;
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
   private final ScopeId catalogue;
@@ -73,7 +73,7 @@ public final class UndoManager implements AutoCloseable {
 
   UndoManager(
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       TransactionRunner transactions,
       UndoManagers undoManagers,
       ScopeId catalogue,
@@ -312,7 +312,7 @@ public final class UndoManager implements AutoCloseable {
   }
 
   private boolean revertNewest(Deque<UndoStep> from, Deque<UndoStep> to) {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     transactions.requireNoTransaction();
     synchronized (revertLock) {
       endStep();

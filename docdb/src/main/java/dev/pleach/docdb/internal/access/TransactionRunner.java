@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.access;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.docdb.ApiBridge;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.Replica;
@@ -34,7 +34,7 @@ public final class TransactionRunner {
   private static final int QUERY_RETRIES_MAX = 3;
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final UndoManagers undoManagers;
 
   private volatile @Nullable Thread transactionThread;
@@ -45,14 +45,14 @@ public final class TransactionRunner {
    */
   private final List<CompletableFuture<Void>> retriedQueries = new CopyOnWriteArrayList<>();
 
-  public TransactionRunner(Replica replica, EngineLane executor, UndoManagers undoManagers) {
+  public TransactionRunner(Replica replica, EngineInvoker executor, UndoManagers undoManagers) {
     this.replica = replica;
     this.executor = executor;
     this.undoManagers = undoManagers;
   }
 
   public List<Cid> commit(Consumer<OpenTransaction> function) {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     requireNoTransaction();
     return runSerialized(function);
   }
@@ -127,7 +127,7 @@ public final class TransactionRunner {
   <T> T readConsistently(Supplier<T> query) {
     long before = replica.transactionStamp();
     T result = query.get();
-    if (isStampUnchanged(before) || executor.isCurrent()) {
+    if (isStampUnchanged(before) || executor.isOnEngineThread()) {
       return result;
     }
     CompletableFuture<Void> end = new CompletableFuture<>();

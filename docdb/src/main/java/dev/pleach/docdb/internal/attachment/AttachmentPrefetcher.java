@@ -10,7 +10,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Attachment;
 import dev.pleach.docdb.Attachments;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
 import dev.pleach.docdb.internal.store.Holdings;
@@ -57,7 +57,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   private static final long RETRY_DELAY_MILLIS_MAX = 16 * RETRY_DELAY_MILLIS_MIN;
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final Attachments attachments;
   private final Scheduler worker;
   private volatile boolean isClosed;
@@ -79,7 +79,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   /** Creates a prefetcher that fetches nothing while there is no free storage capacity. */
   public AttachmentPrefetcher(
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       Attachments attachments,
       Scheduler worker,
       BooleanSupplier hasCapacity) {

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkUnavailableException;
@@ -65,7 +65,7 @@ public final class AttachmentStream extends InputStream {
     }
   }
 
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final Chunks chunks;
   private final ChunkHold lease;
   private final String name;
@@ -90,7 +90,7 @@ public final class AttachmentStream extends InputStream {
    * @param mustStore whether reading fails if the fetched chunks cannot be stored
    */
   public AttachmentStream(
-      EngineLane executor,
+      EngineInvoker executor,
       Chunks chunks,
       ChunkHold lease,
       AttachmentReference reference,

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.attachment;
 
 import dev.pleach.dag.Digest;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.Chunks;
 import java.io.IOException;
@@ -22,7 +22,7 @@ public final class AttachmentWriter {
     private long pieces;
   }
 
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final ChunkHold lease;
   private final byte[] key;
   private final AttachmentLayout layout;
@@ -31,7 +31,7 @@ public final class AttachmentWriter {
   private long length;
   private long pieces;
 
-  public AttachmentWriter(EngineLane executor, ChunkHold lease, byte[] key) {
+  public AttachmentWriter(EngineInvoker executor, ChunkHold lease, byte[] key) {
     this.executor = executor;
     this.lease = lease;
     this.key = key;

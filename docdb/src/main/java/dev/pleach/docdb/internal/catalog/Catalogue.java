@@ -11,8 +11,8 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.lane.EngineLane;
-import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
+import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.query.Query;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
@@ -74,7 +74,7 @@ public final class Catalogue {
   private static final String LISTING = "";
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final Holdings resources;
   private final CollectionFactory factory;
   private final Secrets secrets;
@@ -109,7 +109,7 @@ public final class Catalogue {
 
   Catalogue(
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       Holdings resources,
       CollectionFactory factory,
       Optional<AttachmentPrefetcher> prefetcher,
@@ -170,7 +170,7 @@ public final class Catalogue {
     return onEngineThread(this::begin)
         .thenCompose(following -> scanList(rangesToJoin(), name -> false))
         .thenCompose(
-            scanned -> Sequentially.run(selection.requestedNames(), this::deleteRequestIfStale))
+            scanned -> SequentialRunner.run(selection.requestedNames(), this::deleteRequestIfStale))
         .thenCompose(resumed -> onEngineThread(this::joinNewlyListed))
         .thenApply(all -> this);
   }
@@ -557,7 +557,7 @@ public final class Catalogue {
     if (!scopes.isEmpty()) {
       scopes.add(scope());
     }
-    return Sequentially.run(
+    return SequentialRunner.run(
             names.stream().filter(name -> !isLocalCollection(name)).toList(),
             name -> open(name).thenAccept(open -> {}))
         .thenCompose(
@@ -629,7 +629,8 @@ public final class Catalogue {
   public CompletionStage<Void> leave() {
     hasLeft = true;
     return onEngineThread(() -> joined.runSerialized(LISTING, this::leaveListing))
-        .thenCompose(ignored -> onEngineThread(() -> Sequentially.run(localNames(), joined::leave)))
+        .thenCompose(
+            ignored -> onEngineThread(() -> SequentialRunner.run(localNames(), joined::leave)))
         .thenCompose(left -> selection.deleteRecords());
   }
 

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.docdb.internal.access.TransactionRunner;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.Holdings;
 import dev.pleach.docdb.internal.store.Secrets;
@@ -15,7 +15,7 @@ import java.util.concurrent.Executor;
 /** Creates the collections of all databases of a node. Thread-safe. */
 public final class CollectionFactory {
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final Executor events;
   private final Entropy entropy;
   private final WallClock clock;
@@ -25,7 +25,7 @@ public final class CollectionFactory {
 
   public CollectionFactory(
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       Executor events,
       Entropy entropy,
       WallClock clock,

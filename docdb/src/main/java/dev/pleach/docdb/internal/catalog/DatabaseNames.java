@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.Records;
 import dev.pleach.port.StateRecord;
@@ -21,7 +21,7 @@ import java.util.function.Supplier;
  */
 public final class DatabaseNames {
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final StateStore states;
 
   /** Counts the writes. The cached names are stale if they were read before the last write. */
@@ -31,7 +31,7 @@ public final class DatabaseNames {
 
   private record CachedNames(long writes, Map<String, List<String>> byAddress) {}
 
-  public DatabaseNames(Replica replica, EngineLane executor, StateStore states) {
+  public DatabaseNames(Replica replica, EngineInvoker executor, StateStore states) {
     this.replica = replica;
     this.executor = executor;
     this.states = states;
@@ -42,7 +42,7 @@ public final class DatabaseNames {
    * to a new id.
    */
   public DatabaseId findOrAssign(String name, Supplier<DatabaseId> newId) {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     synchronized (this) {
       Optional<DatabaseId> existing = Records.named(states, requireValidName(name));
       DatabaseId database = existing.orElseGet(newId);
@@ -58,7 +58,7 @@ public final class DatabaseNames {
   }
 
   public void setName(DatabaseId database, String name) {
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     synchronized (this) {
       Optional<DatabaseId> other =
           Records.named(states, requireValidName(name)).filter(named -> !named.equals(database));

@@ -7,7 +7,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.UnknownDatabaseException;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.Holdings;
 import dev.pleach.docdb.internal.store.Records;
 import dev.pleach.docdb.internal.store.Secrets;
@@ -52,7 +52,7 @@ public final class DatabaseRegistry {
   private static final int UNLOADS_PER_TASK = 256;
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final CollectionFactory factory;
   private final Optional<AttachmentPrefetcher> prefetcher;
   private final PleachOptions options;
@@ -87,7 +87,7 @@ public final class DatabaseRegistry {
 
   public DatabaseRegistry(
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       CollectionFactory factory,
       Optional<AttachmentPrefetcher> prefetcher,
       PleachOptions options) {

@@ -2,7 +2,7 @@ package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
-import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.Holdings;
 import dev.pleach.docdb.internal.store.Secrets;
@@ -94,7 +94,7 @@ final class JoinedCollections {
 
   /** Completes when all operations that were started on collections have ended. */
   CompletionStage<Void> awaitOperations() {
-    return Sequentially.run(List.copyOf(lastOperations.values()), operation -> operation);
+    return SequentialRunner.run(List.copyOf(lastOperations.values()), operation -> operation);
   }
 
   /**

@@ -4,7 +4,7 @@ import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.NotAMemberException;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.messaging.MembersBroadcaster;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
@@ -30,7 +30,7 @@ public final class JoinedDatabase {
   private final DatabaseId id;
   private final Optional<MembersHandle> members;
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final CompletableFuture<Catalogue> catalogue = new CompletableFuture<>();
 
   private final List<MembersBroadcaster> broadcasters = new ArrayList<>();
@@ -42,7 +42,7 @@ public final class JoinedDatabase {
   private volatile boolean hasTopics;
 
   private JoinedDatabase(
-      DatabaseId id, Optional<MembersHandle> members, Replica replica, EngineLane executor) {
+      DatabaseId id, Optional<MembersHandle> members, Replica replica, EngineInvoker executor) {
     this.id = id;
     this.members = members;
     this.replica = replica;
@@ -56,7 +56,7 @@ public final class JoinedDatabase {
   static CompletionStage<JoinedDatabase> load(
       DatabaseId id,
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       Holdings resources,
       Function<Secrets, CompletionStage<Catalogue>> opener) {
     return id.isClosed()

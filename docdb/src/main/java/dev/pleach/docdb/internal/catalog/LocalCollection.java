@@ -10,7 +10,7 @@ import dev.pleach.docdb.internal.history.DocumentArchiver;
 import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.query.Indexes;
 import dev.pleach.docdb.internal.query.OrderedIds;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
@@ -39,7 +39,7 @@ public final class LocalCollection {
   private final CollectionScope scope;
   private final Holdings resources;
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
   private final Entropy entropy;
   private final WallClock clock;
   private final Indexes indexes;
@@ -52,7 +52,7 @@ public final class LocalCollection {
       CollectionScope scope,
       Holdings resources,
       Replica replica,
-      EngineLane executor,
+      EngineInvoker executor,
       Entropy entropy,
       WallClock clock,
       Executor events,

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.catalog;
 
 import dev.pleach.dag.DatabaseId;
-import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.Records;
 import dev.pleach.port.StateRecord;
@@ -96,7 +96,7 @@ final class SyncSelection {
    */
   CompletionStage<Void> setPatterns(CollectionPatterns newPatterns, Collection<String> localNames) {
     patterns = newPatterns;
-    return Sequentially.run(
+    return SequentialRunner.run(
             localNames.stream().filter(name -> !newPatterns.matches(name)).toList(),
             name ->
                 requested.containsKey(name) || !localNames.contains(name)
@@ -151,7 +151,7 @@ final class SyncSelection {
     List<StateRecord> deletions = new ArrayList<>();
     evicted.forEach(name -> deletions.add(Records.notDropped(database, name)));
     requested.keySet().forEach(name -> deletions.add(Records.notAsked(database, name)));
-    return Sequentially.run(deletions, replica::putState);
+    return SequentialRunner.run(deletions, replica::putState);
   }
 
   private static CompletionStage<Void> done() {

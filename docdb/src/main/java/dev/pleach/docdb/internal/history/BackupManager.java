@@ -9,7 +9,7 @@ import dev.pleach.docdb.BackupResult;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.RestoreResult;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.ChunkSet;
 import dev.pleach.replica.NotAllowedException;
@@ -37,12 +37,12 @@ public final class BackupManager {
   private static final int BUFFER_BYTES = 1 << 16;
 
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
 
-  public BackupManager(Replica replica, EngineLane executor) {
+  public BackupManager(Replica replica, EngineInvoker executor) {
     this.replica = replica;
     this.executor = executor;
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
   }
 
   /** Writes a backup of the entire store, including databases that were left. */

@@ -5,7 +5,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.replica.Archives;
 import dev.pleach.replica.Replica;
@@ -27,13 +27,13 @@ import java.util.Optional;
 public final class DocumentArchiver {
   private final CollectionScope scope;
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
 
-  public DocumentArchiver(CollectionScope scope, Replica replica, EngineLane executor) {
+  public DocumentArchiver(CollectionScope scope, Replica replica, EngineInvoker executor) {
     this.scope = scope;
     this.replica = replica;
     this.executor = executor;
-    executor.requireOutside();
+    executor.requireNotOnEngineThread();
     scope.requireOpen();
   }
 

@@ -8,7 +8,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.internal.access.CollectionAccess;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.query.Indexes;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -38,14 +38,14 @@ public final class DocumentEraser {
   private final CollectionAccess access;
   private final Indexes indexes;
   private final Replica replica;
-  private final EngineLane executor;
+  private final EngineInvoker executor;
 
   public DocumentEraser(
       CollectionScope scope,
       CollectionAccess access,
       Indexes indexes,
       Replica replica,
-      EngineLane executor) {
+      EngineInvoker executor) {
     scope.requireOpen();
     this.scope = scope;
     this.access = access;

@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.history;
 import dev.pleach.dag.AuthorId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.member.Member;
-import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.replica.MembersHandle;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +42,7 @@ public final class MemberNames {
         .state()
         .thenCompose(
             state ->
-                Sequentially.run(
+                SequentialRunner.run(
                     authors,
                     author ->
                         state

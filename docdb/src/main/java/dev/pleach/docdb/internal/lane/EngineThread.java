@@ -31,7 +31,7 @@ public final class EngineThread implements Scheduler, AutoCloseable {
             return thread;
           });
 
-  private final Scheduler side =
+  private final Scheduler worker =
       Scheduler.onOwnThread("pleach-beside", e -> LOG.error("a task failed", e));
 
   public EngineThread() {
@@ -61,29 +61,29 @@ public final class EngineThread implements Scheduler, AutoCloseable {
 
   @Override
   public <T> Supplier<T> beside(Supplier<T> work) {
-    AtomicBoolean isBegun = new AtomicBoolean();
+    AtomicBoolean isStarted = new AtomicBoolean();
     CompletableFuture<T> result = new CompletableFuture<>();
-    side.run(
+    worker.run(
         () -> {
           try {
-            if (isBegun.compareAndSet(false, true)) {
+            if (isStarted.compareAndSet(false, true)) {
               result.complete(work.get());
             }
           } catch (RuntimeException | Error e) {
             result.completeExceptionally(e);
           }
         });
-    return () -> isBegun.compareAndSet(false, true) ? work.get() : joined(result);
+    return () -> isStarted.compareAndSet(false, true) ? work.get() : joinUnwrapped(result);
   }
 
-  private static <T> T joined(CompletableFuture<T> result) {
+  private static <T> T joinUnwrapped(CompletableFuture<T> result) {
     try {
       return result.join();
     } catch (CompletionException e) {
       if (e.getCause() instanceof Error error) {
         throw error;
       }
-      throw e.getCause() instanceof RuntimeException known ? known : e;
+      throw e.getCause() instanceof RuntimeException unchecked ? unchecked : e;
     }
   }
 

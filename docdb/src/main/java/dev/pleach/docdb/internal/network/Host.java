@@ -9,7 +9,7 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.Records;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Batch;
@@ -58,7 +58,7 @@ public final class Host {
   private static final long SPARE_BYTES = 16 << 20;
 
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineInvoker lane;
   private final Store store;
   private final DatabaseRegistry databases;
   private final HostTerms terms;
@@ -78,7 +78,11 @@ public final class Host {
   }
 
   public Host(
-      Replica replica, EngineLane lane, Store store, DatabaseRegistry databases, HostTerms terms) {
+      Replica replica,
+      EngineInvoker lane,
+      Store store,
+      DatabaseRegistry databases,
+      HostTerms terms) {
     this.replica = replica;
     this.lane = lane;
     this.store = store;

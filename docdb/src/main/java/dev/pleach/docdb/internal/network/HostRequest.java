@@ -9,7 +9,7 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.Records;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -39,7 +39,7 @@ public record HostRequest(String token, Invite invite) {
    */
   public static HostedUser send(
       Replica replica,
-      EngineLane lane,
+      EngineInvoker lane,
       Database database,
       PeerAddress node,
       String token,
@@ -72,7 +72,7 @@ public record HostRequest(String token, Invite invite) {
   }
 
   /** Returns the nodes that have accepted this device's request to host a database. */
-  public static Set<PeerAddress> hosts(Replica replica, EngineLane lane, DatabaseId database) {
+  public static Set<PeerAddress> hosts(Replica replica, EngineInvoker lane, DatabaseId database) {
     String record = Records.hosts(database);
     return Records.hosts(record, lane.await(() -> replica.state(record)));
   }

@@ -7,7 +7,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.UnknownCollectionException;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ScopeMembership;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionScope {
 
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineInvoker lane;
   private final Holdings holdings;
   private final WriteRules rules;
   private final String name;
@@ -36,7 +36,7 @@ public final class CollectionScope {
 
   public CollectionScope(
       Replica replica,
-      EngineLane lane,
+      EngineInvoker lane,
       Holdings holdings,
       WriteRules rules,
       Secrets secrets,
@@ -152,8 +152,8 @@ public final class CollectionScope {
   }
 
   private static Optional<DocumentSnapshot> snapshot(
-      Replica replica, EngineLane lane, DocumentId document) {
-    return lane.isCurrent()
+      Replica replica, EngineInvoker lane, DocumentId document) {
+    return lane.isOnEngineThread()
         ? replica.readOnLane(document)
         : lane.await(() -> replica.read(document));
   }

@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.store;
 
 import dev.pleach.dag.DocumentId;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.replica.View;
 import dev.pleach.replica.ViewRow;
@@ -19,10 +19,10 @@ import org.jspecify.annotations.Nullable;
  * corrupt rows on that thread fails. Thread-safe.
  */
 public final class CollectionView {
-  private final EngineLane lane;
+  private final EngineInvoker lane;
   private final View view;
 
-  CollectionView(EngineLane lane, View view) {
+  CollectionView(EngineInvoker lane, View view) {
     this.lane = lane;
     this.view = view;
   }
@@ -91,7 +91,7 @@ public final class CollectionView {
       try {
         return reading.get();
       } catch (CorruptDataException e) {
-        if (lane.isCurrent()) {
+        if (lane.isOnEngineThread()) {
           throw e;
         }
         lane.await(view::whole);

@@ -11,7 +11,7 @@ import dev.pleach.docdb.ResultListener;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
-import dev.pleach.docdb.internal.lane.EngineLane;
+import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.Naming;
 import dev.pleach.docdb.internal.store.RowCursor;
@@ -34,11 +34,11 @@ public final class CollectionObservers {
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private final CollectionScope scope;
   private final Replica replica;
-  private final EngineLane lane;
+  private final EngineInvoker lane;
   private final Executor events;
 
   public CollectionObservers(
-      CollectionScope scope, Replica replica, EngineLane lane, Executor events) {
+      CollectionScope scope, Replica replica, EngineInvoker lane, Executor events) {
     this.scope = scope;
     this.replica = replica;
     this.lane = lane;

@@ -13,7 +13,7 @@ import dev.pleach.docdb.InsertOneResult;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.DirectAccess;
-import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.lane.Tasks;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -153,7 +153,7 @@ public final class BulkWrite {
     for (int i = 0; i < runs.size(); i += width) {
       rounds.add(runs.subList(i, Math.min(runs.size(), i + width)));
     }
-    return Sequentially.run(rounds, this::makeAtOnce).thenApply(nothing -> outcome.result());
+    return SequentialRunner.run(rounds, this::makeAtOnce).thenApply(nothing -> outcome.result());
   }
 
   private List<Run> runs() {
@@ -218,7 +218,8 @@ public final class BulkWrite {
   }
 
   private CompletionStage<Void> makeEach(Run run) {
-    return Sequentially.run(IntStream.range(run.from(), run.to()).boxed().toList(), this::makeOne);
+    return SequentialRunner.run(
+        IntStream.range(run.from(), run.to()).boxed().toList(), this::makeOne);
   }
 
   private boolean hasEnded() {

@@ -19,7 +19,7 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.CommitLimit;
-import dev.pleach.docdb.internal.lane.Sequentially;
+import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.query.Indexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
@@ -146,7 +146,7 @@ public final class Writer {
       requireInsertable(ids, documents);
     }
     List<Cid> commits = new ArrayList<>();
-    return Sequentially.run(parts.all(), some -> commitMany(some).thenAccept(commits::addAll))
+    return SequentialRunner.run(parts.all(), some -> commitMany(some).thenAccept(commits::addAll))
         .thenApply(all -> new InsertManyResult(ids, commits));
   }
 

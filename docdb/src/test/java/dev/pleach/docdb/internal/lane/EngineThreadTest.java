@@ -11,46 +11,46 @@ import org.junit.jupiter.api.Test;
 
 /** Tests how {@link EngineThread} runs work on a worker thread and cancels timers. */
 class EngineThreadTest {
-  private final CompletableFuture<Void> begun = new CompletableFuture<>();
+  private final CompletableFuture<Void> started = new CompletableFuture<>();
 
   @Test
-  void beside_whileTheOtherThreadIsBusy_isDoneByWhoeverAsks() {
+  void offloadedWork_workerThreadIsBusy_runsOnCallingThread() {
     try (EngineThread thread = new EngineThread()) {
-      CompletableFuture<Void> goOn = new CompletableFuture<>();
+      CompletableFuture<Void> proceed = new CompletableFuture<>();
       Supplier<Thread> first =
           thread.beside(
               () -> {
-                begun.complete(null);
-                goOn.join();
+                started.complete(null);
+                proceed.join();
                 return Thread.currentThread();
               });
       Supplier<Thread> second = thread.beside(Thread::currentThread);
-      begun.join();
+      started.join();
 
       assertThat(second.get()).isSameAs(Thread.currentThread());
-      goOn.complete(null);
+      proceed.complete(null);
       assertThat(first.get()).isNotSameAs(Thread.currentThread());
     }
   }
 
   @Test
-  void beside_workThatThrows_throwsAtWhoeverAsks() {
+  void offloadedWork_throws_exceptionReachesCaller() {
     try (EngineThread thread = new EngineThread()) {
       RuntimeException failure = new IllegalArgumentException("of the work");
       Supplier<String> result =
           thread.beside(
               () -> {
-                begun.complete(null);
+                started.complete(null);
                 throw failure;
               });
-      begun.join();
+      started.join();
 
       assertThatThrownBy(result::get).isSameAs(failure);
     }
   }
 
   @Test
-  void runAfter_cancelledWhileDueBehindAnotherTask_doesNotRun() {
+  void runAfter_cancelledWhileQueuedAfterAnotherTask_doesNotRun() {
     try (EngineThread thread = new EngineThread()) {
       CompletableFuture<Void> release = new CompletableFuture<>();
       CompletableFuture<String> first = new CompletableFuture<>();
@@ -60,8 +60,8 @@ class EngineThreadTest {
       // Gives an implementation with a separate timer thread the time to queue the task.
       thread
           .newWorker("test", failure -> {})
-          .runAfter(Duration.ofMillis(50), () -> begun.complete(null));
-      begun.join();
+          .runAfter(Duration.ofMillis(50), () -> started.complete(null));
+      started.join();
 
       timer.cancel();
       thread.run(() -> first.complete("next"));
@@ -72,7 +72,7 @@ class EngineThreadTest {
   }
 
   @Test
-  void beside_afterTheEnd_isDoneByWhoeverAsks() {
+  void offloadedWork_afterClose_runsOnCallingThread() {
     EngineThread thread = new EngineThread();
     thread.close();
 

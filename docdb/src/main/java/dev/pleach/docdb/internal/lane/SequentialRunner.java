@@ -10,33 +10,33 @@ import org.jspecify.annotations.Nullable;
  * Runs an asynchronous operation on any number of items, one item at a time, and stops at the first
  * failure.
  */
-public final class Sequentially<T> {
-  private final Iterator<T> things;
+public final class SequentialRunner<T> {
+  private final Iterator<T> items;
   private final Function<T, CompletionStage<Void>> work;
   private final CompletableFuture<Void> result = new CompletableFuture<>();
 
-  private Sequentially(Iterator<T> things, Function<T, CompletionStage<Void>> work) {
-    this.things = things;
+  private SequentialRunner(Iterator<T> items, Function<T, CompletionStage<Void>> work) {
+    this.items = items;
     this.work = work;
   }
 
   public static <T> CompletionStage<Void> run(
-      Iterable<T> things, Function<T, CompletionStage<Void>> work) {
-    Sequentially<T> turns = new Sequentially<>(things.iterator(), work);
-    turns.goOn();
-    return turns.result;
+      Iterable<T> items, Function<T, CompletionStage<Void>> work) {
+    SequentialRunner<T> runner = new SequentialRunner<>(items.iterator(), work);
+    runner.processRemaining();
+    return runner.result;
   }
 
   /**
    * Processes the remaining items. A step that completes immediately is followed in a loop instead
    * of in a callback, so that the stack does not grow.
    */
-  private void goOn() {
+  private void processRemaining() {
     try {
-      while (things.hasNext()) {
-        CompletableFuture<Void> step = work.apply(things.next()).toCompletableFuture();
+      while (items.hasNext()) {
+        CompletableFuture<Void> step = work.apply(items.next()).toCompletableFuture();
         if (!step.isDone()) {
-          CompletableFuture<Void> unused = step.whenComplete((nothing, e) -> ended(e));
+          CompletableFuture<Void> unused = step.whenComplete((nothing, e) -> onStepCompleted(e));
           return;
         }
         step.join();
@@ -47,9 +47,9 @@ public final class Sequentially<T> {
     }
   }
 
-  private void ended(@Nullable Throwable failure) {
+  private void onStepCompleted(@Nullable Throwable failure) {
     if (failure == null) {
-      goOn();
+      processRemaining();
     } else {
       result.completeExceptionally(failure);
     }

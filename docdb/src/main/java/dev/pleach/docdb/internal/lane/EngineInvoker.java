@@ -11,7 +11,7 @@ import java.util.function.Supplier;
  * Runs tasks on the engine thread, and lets callers wait for the results. Waiting on the engine
  * thread itself would deadlock, and is therefore rejected. Thread-safe.
  */
-public final class EngineLane {
+public final class EngineInvoker {
   private final Scheduler scheduler;
   private final TrackingScheduler tracker;
   private volatile boolean closed;
@@ -23,7 +23,7 @@ public final class EngineLane {
    * @param tracker the scheduler that underlies the replica's scheduler, and that therefore sees
    *     the tasks of both the replica and this executor
    */
-  public EngineLane(Scheduler scheduler, TrackingScheduler tracker) {
+  public EngineInvoker(Scheduler scheduler, TrackingScheduler tracker) {
     this.scheduler = scheduler;
     this.tracker = tracker;
   }
@@ -54,7 +54,7 @@ public final class EngineLane {
    * @throws RuntimeException if the work fails with that exception
    */
   public <T> T await(Supplier<? extends CompletionStage<T>> work) {
-    requireOutside();
+    requireNotOnEngineThread();
     CompletableFuture<T> result = work.get().toCompletableFuture();
     try {
       waitUntilDone(result);
@@ -82,8 +82,8 @@ public final class EngineLane {
   }
 
   /** Throws an {@link IllegalStateException} if called on the engine thread. */
-  public void requireOutside() {
-    if (isCurrent()) {
+  public void requireNotOnEngineThread() {
+    if (isOnEngineThread()) {
       throw new IllegalStateException(
           "a blocking call on the engine's thread would deadlock; use the Async variant"
               + " of the method, or make the call on another thread");
@@ -100,7 +100,7 @@ public final class EngineLane {
     }
   }
 
-  public boolean isCurrent() {
+  public boolean isOnEngineThread() {
     return tracker.isCurrent();
   }
 
