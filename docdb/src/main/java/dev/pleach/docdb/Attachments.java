@@ -5,7 +5,7 @@ import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.attachment.AttachmentStream;
 import dev.pleach.docdb.internal.attachment.AttachmentWriter;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkHold;
 import dev.pleach.replica.ChunkHold.Purpose;
@@ -77,7 +77,7 @@ public final class Attachments {
    */
   public Attachment put(InputStream data, String mediaType) throws IOException {
     executor.requireNotOnEngineThread();
-    String type = Values.requireText(mediaType);
+    String type = ValueConverter.requireText(mediaType);
     return new Attachment(newWriter().write(data, LENGTH_MAX), type);
   }
 
@@ -87,7 +87,7 @@ public final class Attachments {
    * @param mediaType the media type, such as {@code image/jpeg}
    */
   public AttachmentOutput begin(String mediaType) {
-    return new AttachmentOutput(newWriter(), Values.requireText(mediaType));
+    return new AttachmentOutput(newWriter(), ValueConverter.requireText(mediaType));
   }
 
   private AttachmentWriter newWriter() {

@@ -14,7 +14,7 @@ import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Ids;
@@ -514,7 +514,7 @@ public final class Collection {
 
   /** Returns the document with the given {@code _id}, or empty if there is no such document. */
   public Optional<Document> findById(Object id) {
-    return access.read(Values.at(Document.ID, id));
+    return access.read(ValueConverter.ofNamed(Document.ID, id));
   }
 
   /** Returns the number of documents that match a filter. */
@@ -608,7 +608,7 @@ public final class Collection {
    *     device that has it
    */
   public boolean eraseById(Object id) {
-    return eraseByIds(List.of(Values.at(Document.ID, id))) > 0;
+    return eraseByIds(List.of(ValueConverter.ofNamed(Document.ID, id))) > 0;
   }
 
   /**
@@ -618,7 +618,8 @@ public final class Collection {
    * @return the number of those documents that were on this device
    */
   public long eraseByIds(List<?> ids) {
-    return erasing().erase(ids.stream().map(id -> Values.at(Document.ID, id)).toList());
+    return erasing()
+        .erase(ids.stream().map(id -> ValueConverter.ofNamed(Document.ID, id)).toList());
   }
 
   /**
@@ -768,7 +769,7 @@ public final class Collection {
    * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
   public byte[] save(Object id) {
-    return savedDocuments().exportDocument(Ids.require(Values.at(Document.ID, id)));
+    return savedDocuments().exportDocument(Ids.require(ValueConverter.ofNamed(Document.ID, id)));
   }
 
   /**
@@ -808,7 +809,7 @@ public final class Collection {
    * identifier reveals nothing about the {@code _id}.
    */
   public DocumentId documentId(Object id) {
-    return scope.naming().name(Ids.require(Values.at(Document.ID, id))).documentId();
+    return scope.naming().name(Ids.require(ValueConverter.ofNamed(Document.ID, id))).documentId();
   }
 
   /**
@@ -931,12 +932,13 @@ public final class Collection {
 
   private TextCursors cursors(Object id, String path) {
     scope.requireOpen();
-    return local.cursors(Ids.require(Values.at(Document.ID, id)), FieldPath.parse(path));
+    return local.cursors(
+        Ids.require(ValueConverter.ofNamed(Document.ID, id)), FieldPath.parse(path));
   }
 
   private DocumentHistory openHistory(Object id) {
     scope.requireOpen();
-    return local.history(Ids.require(Values.at(Document.ID, id)));
+    return local.history(Ids.require(ValueConverter.ofNamed(Document.ID, id)));
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -96,7 +96,8 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
   public static Document of(Map<String, ?> fields) {
     TreeMap<String, Value> values = new TreeMap<>(Value.KEY_ORDER);
     fields.forEach(
-        (field, object) -> values.put(Values.requireText(field), Values.at(field, object)));
+        (field, object) ->
+            values.put(ValueConverter.requireText(field), ValueConverter.ofNamed(field, object)));
     return ofMerged((Value.MapValue) Value.of(values));
   }
 
@@ -135,7 +136,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
 
     /** Sets a field, replacing any value that was previously set for the name. */
     public Builder put(String field, Object value) {
-      fields.put(field, Values.at(field, value));
+      fields.put(field, ValueConverter.ofNamed(field, value));
       return this;
     }
 
@@ -153,7 +154,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    */
   public Document with(String field, Object object) {
     Map<String, Value> fields = new LinkedHashMap<>(value.entries());
-    fields.put(Values.requireText(field), Values.at(field, object));
+    fields.put(ValueConverter.requireText(field), ValueConverter.ofNamed(field, object));
     return ofMerged((Value.MapValue) Value.of(fields));
   }
 

@@ -5,7 +5,7 @@ import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.FilterParser;
 import dev.pleach.docdb.internal.filter.OperandValidator;
 import dev.pleach.docdb.internal.filter.WordSearch;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -255,7 +255,7 @@ public final class Filter implements FilterLike {
   }
 
   private static Value operand(String path, Object object) {
-    Value value = Values.at(path, object);
+    Value value = ValueConverter.ofNamed(path, object);
     return object instanceof Value ? value : OperandValidator.require(path, value);
   }
 

@@ -4,7 +4,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.Converter;
 import dev.pleach.docdb.internal.mapping.ObjectReader;
 import dev.pleach.docdb.internal.mapping.ObjectType;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
@@ -190,7 +190,7 @@ public final class Mapping<T> {
    * @throws InvalidDocumentException if the object cannot be stored
    */
   public Value toValue(Object value) {
-    return Values.ofObject(value, this::applyConverter);
+    return ValueConverter.ofObject(value, this::applyConverter);
   }
 
   private Object applyConverter(Object object) {
@@ -245,7 +245,7 @@ public final class Mapping<T> {
     if (object instanceof Document document) {
       return document;
     }
-    Document document = Document.ofMerged(Values.ofFields(object, this::applyConverter));
+    Document document = Document.ofMerged(ValueConverter.ofFields(object, this::applyConverter));
     Value id = document.fields().get(ID);
     return isIdRenamed() && id != null ? document.without(ID).with(Document.ID, id) : document;
   }

@@ -4,7 +4,7 @@ import dev.pleach.crdt.DocumentEditor;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.update.Positions;
 import dev.pleach.docdb.internal.update.TreeOperators;
 import dev.pleach.docdb.internal.update.UpdateAction;
@@ -156,7 +156,7 @@ public final class Update implements UpdateLike {
    * Returns an update that appends a value to a list. A missing value is treated as an empty list.
    */
   public static Update push(String path, Object value) {
-    return operator("$push", path, Map.of("$each", List.of(Values.at(path, value))));
+    return operator("$push", path, Map.of("$each", List.of(ValueConverter.ofNamed(path, value))));
   }
 
   /**
@@ -179,7 +179,7 @@ public final class Update implements UpdateLike {
     return operator(
         "$editText",
         path,
-        Map.of("$at", at, "$delete", delete, "$insert", Values.at(path, insert)));
+        Map.of("$at", at, "$delete", delete, "$insert", ValueConverter.ofNamed(path, insert)));
   }
 
   /**
@@ -227,7 +227,11 @@ public final class Update implements UpdateLike {
     return operator(
         "$editText",
         path,
-        Map.of("$seen", Values.at(path, original), "$text", Values.at(path, newText)));
+        Map.of(
+            "$seen",
+            ValueConverter.ofNamed(path, original),
+            "$text",
+            ValueConverter.ofNamed(path, newText)));
   }
 
   /**
@@ -266,7 +270,8 @@ public final class Update implements UpdateLike {
    * node are preserved.
    */
   public static Update moveNode(String path, String id, TreePlace place) {
-    return operator("$moveNode", path, TreeOperators.operand(Values.at(path, id), place));
+    return operator(
+        "$moveNode", path, TreeOperators.operand(ValueConverter.ofNamed(path, id), place));
   }
 
   /**
@@ -292,7 +297,9 @@ public final class Update implements UpdateLike {
   public static Update resolve(String path, Function<List<Value>, ?> resolver) {
     FieldPath at = UpdateParser.storedPath(path);
     return new Update(
-        List.of(new UpdateStep(at, place -> place.decide(resolver.andThen(Values::of)), false)));
+        List.of(
+            new UpdateStep(
+                at, place -> place.decide(resolver.andThen(ValueConverter::of)), false)));
   }
 
   static Update of(UpdateLike update) {
@@ -300,7 +307,7 @@ public final class Update implements UpdateLike {
   }
 
   private static Update operator(String operator, String path, Object operand) {
-    return parse(Document.of(operator, Map.of(path, Values.at(path, operand))));
+    return parse(Document.of(operator, Map.of(path, ValueConverter.ofNamed(path, operand))));
   }
 
   /**

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.write.UpdateCall;
 import dev.pleach.docdb.internal.write.Writer;
 import java.util.ArrayList;
@@ -41,7 +41,7 @@ class ConcurrentEditProperties {
       IntStream.rangeClosed(0, 9).mapToObj(ConcurrentEditProperties::place).toList();
 
   private static Value place(int number) {
-    return Values.of(List.of(number, number + 0.5));
+    return ValueConverter.of(List.of(number, number + 0.5));
   }
 
   private static long number(Value step) {

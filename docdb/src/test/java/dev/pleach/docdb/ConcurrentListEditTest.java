@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.write.Writer;
 import java.util.List;
 import java.util.Random;
@@ -28,7 +28,7 @@ class ConcurrentListEditTest {
   }
 
   private static Value list(Object... values) {
-    return Values.of(List.of(values));
+    return ValueConverter.of(List.of(values));
   }
 
   private Value field(String name) {
@@ -156,13 +156,13 @@ class ConcurrentListEditTest {
     pair.sync();
     assertThat(((Value.ListValue) field("tags")).values())
         .containsExactlyInAnyOrder(Value.of("blue"), Value.of("red"), Value.of("green"));
-    assertThat(field("first")).isEqualTo(Values.of(List.of(json("{'x':1}").toValue())));
+    assertThat(field("first")).isEqualTo(ValueConverter.of(List.of(json("{'x':1}").toValue())));
     update(bobCollection, "{'$pull':{'tags':'red'}}");
     update(aliceCollection, "{'$set':{'first.0.x':2}}");
     pair.sync();
     assertThat(((Value.ListValue) field("tags")).values())
         .containsExactlyInAnyOrder(Value.of("blue"), Value.of("green"));
-    assertThat(field("first")).isEqualTo(Values.of(List.of(json("{'x':2}").toValue())));
+    assertThat(field("first")).isEqualTo(ValueConverter.of(List.of(json("{'x':2}").toValue())));
   }
 
   @Test

@@ -9,7 +9,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.codec.DagCbor;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.ScopeMembership;
 import java.util.List;
@@ -91,7 +91,7 @@ class HostileWriterTest {
   @Test
   void catalogue_invalidCollectionNames_areIgnored() {
     for (Object name : List.of("", "a\nb", "n".repeat(256), 7, new byte[] {1})) {
-      Value id = Values.of(name);
+      Value id = ValueConverter.of(name);
       write("", id, set("_id", id));
     }
     assertThat(database.collectionNames()).containsExactly("c");

@@ -3,7 +3,7 @@ package dev.pleach.docdb;
 import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -102,6 +102,6 @@ class LastWriterWinsTest {
     assertThat(merged.without("tags")).isEqualTo(json("{'_id':1,'a':{'x':2,'y':2},'n':2}"));
     assertThat(aliceCollection.conflicts(1, "tags"))
         .containsExactlyInAnyOrder(
-            Values.of(List.of("red", "blue")), Values.of(List.of("red", "green")));
+            ValueConverter.of(List.of("red", "blue")), ValueConverter.of(List.of("red", "green")));
   }
 }

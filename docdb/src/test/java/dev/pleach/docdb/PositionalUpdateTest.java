@@ -4,7 +4,7 @@ import static dev.pleach.docdb.FilterTest.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import java.util.Arrays;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -137,7 +137,7 @@ class PositionalUpdateTest {
         json("{'$set':{'a.$[e]':2}}"),
         UpdateOptions.upsert().withArrayFilters(Filter.eq("e", 0)));
     assertThat(todos.findOne(Filter.all()).orElseThrow().get("a"))
-        .hasValue(Values.of(java.util.List.of(2, 1)));
+        .hasValue(ValueConverter.of(java.util.List.of(2, 1)));
   }
 
   /** A tree is read as a list, but its nodes are addressed by their ids. */

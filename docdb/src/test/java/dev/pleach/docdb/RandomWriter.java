@@ -2,7 +2,7 @@ package dev.pleach.docdb;
 
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.update.TreeOperators;
 import java.util.List;
 import java.util.Map;
@@ -106,7 +106,7 @@ final class RandomWriter {
   }
 
   private static Document updateOf(String operator, String path, Object operand) {
-    return Document.of(operator, Value.of(Map.of(path, Values.at(path, operand))));
+    return Document.of(operator, Value.of(Map.of(path, ValueConverter.ofNamed(path, operand))));
   }
 
   private Object randomValue(int depth) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.write.Writer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -26,7 +26,7 @@ class SortedPushProperties {
   }
 
   private static Value pushOperand(List<Integer> added, int direction, int position, int slice) {
-    return Values.of(
+    return ValueConverter.of(
         Map.of("$each", added, "$sort", direction, "$position", position, "$slice", slice));
   }
 

@@ -16,24 +16,30 @@ public record Converter<V, S>(
     Function<? super S, ? extends V> reader) {
 
   public Object write(Object object) {
-    return result(writer, type.cast(object), "");
+    return convert(writer, type.cast(object), "");
   }
 
   Object read(Object object, String path) {
-    return result(reader, stored.cast(object), "at '" + path + "': ");
+    return convert(reader, stored.cast(object), "at '" + path + "': ");
   }
 
-  private <A> Object result(Function<? super A, ?> function, A argument, String place) {
+  private <A> Object convert(Function<? super A, ?> function, A argument, String messagePrefix) {
     Object result;
     try {
       result = function.apply(argument);
     } catch (RuntimeException e) {
       throw new InvalidDocumentException(
-          place + "the converter of " + type.getName() + " rejected " + argument + ": " + e);
+          messagePrefix
+              + "the converter of "
+              + type.getName()
+              + " rejected "
+              + argument
+              + ": "
+              + e);
     }
     if (result == null) {
       throw new InvalidDocumentException(
-          place + "the converter of " + type.getName() + " returned null for " + argument);
+          messagePrefix + "the converter of " + type.getName() + " returned null for " + argument);
     }
     return result;
   }

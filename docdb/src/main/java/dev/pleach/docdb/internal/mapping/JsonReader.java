@@ -24,7 +24,7 @@ import java.util.Map;
 /** Parses JSON text into values, within the limits that {@link Json} documents. */
 public final class JsonReader {
   /** The limit up to which a double represents every integer exactly. */
-  private static final double FLOAT_WHOLE_MAX = 0x1p53;
+  private static final double MAX_EXACT_DOUBLE_INTEGER = 0x1p53;
 
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder()
@@ -79,15 +79,15 @@ public final class JsonReader {
   }
 
   /** Reads a result from a reader that is positioned at its first token. */
-  public interface Reading<T> {
-    T from(JsonReader reader) throws IOException;
+  public interface ReadFunction<T> {
+    T read(JsonReader reader) throws IOException;
   }
 
   /**
    * Reads the entire JSON text with a custom function. All parse errors are reported in the same
    * way, as an {@link InvalidJsonException}.
    */
-  public static <T> T read(String json, Reading<T> reading) {
+  public static <T> T read(String json, ReadFunction<T> function) {
     if (json.length() > Json.CHARS_MAX) {
       throw new InvalidJsonException(
           "JSON of "
@@ -102,33 +102,33 @@ public final class JsonReader {
       if (parser.nextToken() == null) {
         throw new InvalidJsonException("a JSON value is expected, got nothing");
       }
-      T result = reading.from(new JsonReader(parser));
+      T result = function.read(new JsonReader(parser));
       if (parser.nextToken() != null) {
-        throw wrong(parser, "there is text after the value");
+        throw invalidJson(parser, "there is text after the value");
       }
       return result;
     } catch (JsonProcessingException e) {
-      throw new InvalidJsonException(e.getOriginalMessage() + place(e.getLocation()));
+      throw new InvalidJsonException(e.getOriginalMessage() + formatLocation(e.getLocation()));
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory failed", e);
     }
   }
 
-  private static String place(com.fasterxml.jackson.core.JsonLocation at) {
+  private static String formatLocation(com.fasterxml.jackson.core.JsonLocation at) {
     return at == null ? "" : " (line " + at.getLineNr() + ", column " + at.getColumnNr() + ")";
   }
 
-  private static InvalidJsonException wrong(JsonParser parser, String what) {
-    return new InvalidJsonException(what + place(parser.currentTokenLocation()));
+  private static InvalidJsonException invalidJson(JsonParser parser, String message) {
+    return new InvalidJsonException(message + formatLocation(parser.currentTokenLocation()));
   }
 
   private static Value value(JsonParser parser, int depth) throws IOException {
     try {
       return switch (parser.currentToken()) {
-        case START_OBJECT -> object(parser, deeper(parser, depth));
-        case START_ARRAY -> array(parser, deeper(parser, depth));
+        case START_OBJECT -> object(parser, nextDepth(parser, depth));
+        case START_ARRAY -> array(parser, nextDepth(parser, depth));
         case VALUE_STRING -> Value.of(parser.getText());
-        case VALUE_NUMBER_INT -> wholeNumber(parser);
+        case VALUE_NUMBER_INT -> integer(parser);
         case VALUE_NUMBER_FLOAT -> number(parser);
         case VALUE_TRUE -> Value.of(true);
         case VALUE_FALSE -> Value.of(false);
@@ -137,20 +137,20 @@ public final class JsonReader {
     } catch (InvalidJsonException e) {
       throw e;
     } catch (IllegalArgumentException e) {
-      throw wrong(parser, String.valueOf(e.getMessage()));
+      throw invalidJson(parser, String.valueOf(e.getMessage()));
     }
   }
 
-  private static int deeper(JsonParser parser, int depth) {
+  private static int nextDepth(JsonParser parser, int depth) {
     if (depth >= Document.NESTING_MAX) {
-      throw wrong(parser, "nested deeper than " + Document.NESTING_MAX + " levels");
+      throw invalidJson(parser, "nested deeper than " + Document.NESTING_MAX + " levels");
     }
     return depth + 1;
   }
 
-  private static Value wholeNumber(JsonParser parser) throws IOException {
+  private static Value integer(JsonParser parser) throws IOException {
     if (parser.getNumberType() == JsonParser.NumberType.BIG_INTEGER) {
-      throw wrong(
+      throw invalidJson(
           parser,
           "the integer "
               + parser.getText()
@@ -167,7 +167,7 @@ public final class JsonReader {
    */
   private static Value number(JsonParser parser) throws IOException {
     double nearest = parser.getDoubleValue();
-    if (Math.abs(nearest) > FLOAT_WHOLE_MAX && Math.abs(nearest) <= 0x1p63) {
+    if (Math.abs(nearest) > MAX_EXACT_DOUBLE_INTEGER && Math.abs(nearest) <= 0x1p63) {
       BigDecimal exact = parser.getDecimalValue().stripTrailingZeros();
       if (exact.scale() <= 0 && exact.toBigInteger().bitLength() < 64) {
         return Value.of(exact.longValueExact());
@@ -189,7 +189,7 @@ public final class JsonReader {
     while (parser.nextToken() != JsonToken.END_OBJECT) {
       String key = parser.currentName();
       parser.nextToken();
-      entries.put(Values.requireText(key), value(parser, depth));
+      entries.put(ValueConverter.requireText(key), value(parser, depth));
     }
     return ExtendedJson.read(entries).orElseGet(() -> Value.of(entries));
   }

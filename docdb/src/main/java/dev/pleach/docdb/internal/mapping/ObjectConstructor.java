@@ -53,49 +53,49 @@ record ObjectConstructor(
   static Optional<ObjectConstructor> ofClass(Class<?> type, Map<String, Field> fields) {
     return Arrays.stream(type.getDeclaredConstructors())
         .filter(one -> !one.isSynthetic())
-        .flatMap(one -> taking(one, fields).stream())
+        .flatMap(one -> matchFields(one, fields).stream())
         .max(
             Comparator.comparing((ObjectConstructor one) -> one.withDefaults.isPresent())
                 .thenComparing(one -> one.parameters.isEmpty())
                 .thenComparing(one -> one.parameters.size()));
   }
 
-  private static Optional<ObjectConstructor> taking(
+  private static Optional<ObjectConstructor> matchFields(
       Constructor<?> constructor, Map<String, Field> fields) {
     List<Field> declared = List.copyOf(fields.values());
-    List<Field> taken = new ArrayList<>();
+    List<Field> matched = new ArrayList<>();
     boolean isGuessed = false;
     for (Parameter parameter : constructor.getParameters()) {
       isGuessed = !parameter.isNamePresent();
-      Field next = taken.size() < declared.size() ? declared.get(taken.size()) : null;
+      Field next = matched.size() < declared.size() ? declared.get(matched.size()) : null;
       Field field = isGuessed ? next : fields.get(parameter.getName());
       if (field == null || field.getType() != parameter.getType()) {
         return Optional.empty();
       }
-      taken.add(field);
+      matched.add(field);
     }
     return Optional.of(
-        new ObjectConstructor(constructor, taken, withDefaults(constructor), isGuessed));
+        new ObjectConstructor(constructor, matched, withDefaults(constructor), isGuessed));
   }
 
   private static Optional<Constructor<?>> withDefaults(Constructor<?> constructor) {
-    List<Class<?>> wanted = new ArrayList<>(List.of(constructor.getParameterTypes()));
+    List<Class<?>> expectedTypes = new ArrayList<>(List.of(constructor.getParameterTypes()));
     for (int i = 0; i < constructor.getParameterCount(); i += Integer.SIZE) {
-      wanted.add(int.class);
+      expectedTypes.add(int.class);
     }
     for (Constructor<?> other : constructor.getDeclaringClass().getDeclaredConstructors()) {
       List<Class<?>> types = List.of(other.getParameterTypes());
-      if (!wanted.isEmpty()
-          && types.size() == wanted.size() + 1
-          && types.subList(0, wanted.size()).equals(wanted)
-          && types.get(wanted.size()).getSimpleName().equals(MARKER)) {
+      if (!expectedTypes.isEmpty()
+          && types.size() == expectedTypes.size() + 1
+          && types.subList(0, expectedTypes.size()).equals(expectedTypes)
+          && types.get(expectedTypes.size()).getSimpleName().equals(MARKER)) {
         return Optional.of(other);
       }
     }
     return Optional.empty();
   }
 
-  void open() {
+  void makeAccessible() {
     constructor.setAccessible(true);
     withDefaults.ifPresent(other -> other.setAccessible(true));
   }
@@ -107,29 +107,31 @@ record ObjectConstructor(
    *     any
    * @throws InvalidDocumentException if the constructor throws
    */
-  Object make(List<@Nullable Object> arguments, BitSet missing) {
+  Object newInstance(List<@Nullable Object> arguments, BitSet missing) {
     if (withDefaults.isEmpty() || missing.isEmpty()) {
       return call(constructor, arguments, arguments);
     }
-    List<@Nullable Object> all = new ArrayList<>(arguments);
+    List<@Nullable Object> allArguments = new ArrayList<>(arguments);
     for (int from = 0; from < arguments.size(); from += Integer.SIZE) {
       long[] bits = missing.get(from, from + Integer.SIZE).toLongArray();
-      all.add(bits.length == 0 ? 0 : (int) bits[0]);
+      allArguments.add(bits.length == 0 ? 0 : (int) bits[0]);
     }
-    all.add(null);
-    return call(withDefaults.get(), all, arguments);
+    allArguments.add(null);
+    return call(withDefaults.get(), allArguments, arguments);
   }
 
   private static Object call(
-      Constructor<?> constructor, List<@Nullable Object> all, List<@Nullable Object> shown) {
+      Constructor<?> constructor,
+      List<@Nullable Object> allArguments,
+      List<@Nullable Object> reportedArguments) {
     try {
-      return constructor.newInstance(all.toArray());
+      return constructor.newInstance(allArguments.toArray());
     } catch (InvocationTargetException e) {
       throw new InvalidDocumentException(
           "the constructor of "
               + constructor.getName()
               + " rejected "
-              + shown
+              + reportedArguments
               + ": "
               + e.getCause());
     } catch (ReflectiveOperationException e) {

@@ -49,10 +49,10 @@ public final class ObjectReader {
     scalar(String.class, v -> v instanceof Value.Text text ? text.value() : null);
     scalar(Boolean.class, v -> v instanceof Value.Bool bool ? bool.value() : null);
     scalar(Character.class, ObjectReader::character);
-    scalar(Byte.class, v -> whole(v, 8) ? int64(v).byteValue() : null);
-    scalar(Short.class, v -> whole(v, 16) ? int64(v).shortValue() : null);
-    scalar(Integer.class, v -> whole(v, 32) ? int64(v).intValue() : null);
-    scalar(Long.class, v -> whole(v, 64) ? int64(v) : null);
+    scalar(Byte.class, v -> isIntegerOfBits(v, 8) ? int64(v).byteValue() : null);
+    scalar(Short.class, v -> isIntegerOfBits(v, 16) ? int64(v).shortValue() : null);
+    scalar(Integer.class, v -> isIntegerOfBits(v, 32) ? int64(v).intValue() : null);
+    scalar(Long.class, v -> isIntegerOfBits(v, 64) ? int64(v) : null);
     SCALARS.put(Double.class, v -> TypedValue.number(v).map(BigDecimal::doubleValue));
     SCALARS.put(Float.class, v -> TypedValue.number(v).map(BigDecimal::floatValue));
     SCALARS.put(BigDecimal.class, TypedValue::printedNumber);
@@ -87,7 +87,7 @@ public final class ObjectReader {
   private static @Nullable Object time(Value value) {
     try {
       return value instanceof Value.Text text ? LocalTime.parse(text.value()) : null;
-    } catch (DateTimeException none) {
+    } catch (DateTimeException e) {
       return null;
     }
   }
@@ -96,8 +96,8 @@ public final class ObjectReader {
     SCALARS.put(type, value -> Optional.ofNullable(reader.apply(value)));
   }
 
-  private static boolean whole(Value value, int bits) {
-    return value instanceof Value.Int whole && whole.big().bitLength() < bits;
+  private static boolean isIntegerOfBits(Value value, int bits) {
+    return value instanceof Value.Int integer && integer.big().bitLength() < bits;
   }
 
   private static Long int64(Value value) {
@@ -123,7 +123,7 @@ public final class ObjectReader {
    * @throws InvalidDocumentException if the value cannot be converted to the type
    */
   public @Nullable Object read(Type type, Value value, String path) {
-    Class<?> raw = raw(type, path);
+    Class<?> raw = rawType(type, path);
     for (Converter<?, ?> converter : converters) {
       if (converter.type() == boxed(raw) && value.kind() != Value.Kind.NULL) {
         Object stored = readStored(converter.stored(), value, path);
@@ -134,49 +134,50 @@ public final class ObjectReader {
   }
 
   private @Nullable Object readStored(Type type, Value value, String path) {
-    Class<?> raw = raw(type, path);
+    Class<?> raw = rawType(type, path);
     if (raw == Optional.class) {
-      return Optional.ofNullable(read(argument(type, 0), value, path));
+      return Optional.ofNullable(read(typeArgument(type, 0), value, path));
     }
     if (value.kind() == Value.Kind.NULL) {
-      return absent(raw);
+      return defaultValue(raw);
     }
     if (Collection.class.isAssignableFrom(raw)) {
       Collection<Object> items = emptyCollection(raw, path);
-      readAll(argument(type, 0), value, path, items);
+      readAll(typeArgument(type, 0), value, path, items);
       return items;
     }
     if (raw == Map.class) {
-      return readMap(argument(type, 1), value, path);
+      return readMap(typeArgument(type, 1), value, path);
     }
     Function<Value, Optional<?>> scalar = SCALARS.get(boxed(raw));
     if (scalar != null) {
-      return scalar.apply(value).orElseThrow(() -> wrong(raw, value, path));
+      return scalar.apply(value).orElseThrow(() -> typeMismatch(raw, value, path));
     }
     return raw.isArray() ? readArray(raw, value, path) : readObject(raw, value, path);
   }
 
-  private static InvalidDocumentException wrong(Class<?> wanted, Value value, String path) {
+  private static InvalidDocumentException typeMismatch(
+      Class<?> expectedType, Value value, String path) {
     return new InvalidDocumentException(
         "at '"
             + path
             + "': "
             + JsonText.shown(value)
             + " cannot be read as "
-            + wanted.getSimpleName()
+            + expectedType.getSimpleName()
             + "; declare the field with the type Value, or exclude such documents with $type"
             + " in a filter");
   }
 
-  private static Class<?> raw(Type type, String path) {
+  private static Class<?> rawType(Type type, String path) {
     if (type instanceof Class<?> plain) {
       return plain;
     }
-    if (type instanceof ParameterizedType of) {
-      return (Class<?>) of.getRawType();
+    if (type instanceof ParameterizedType parameterized) {
+      return (Class<?>) parameterized.getRawType();
     }
-    if (type instanceof WildcardType any) {
-      return raw(any.getUpperBounds()[0], path);
+    if (type instanceof WildcardType wildcard) {
+      return rawType(wildcard.getUpperBounds()[0], path);
     }
     throw unsupported(type, path);
   }
@@ -191,15 +192,17 @@ public final class ObjectReader {
   }
 
   /** Returns a type argument of a generic type, or {@code Object} if the type is raw. */
-  private static Type argument(Type type, int index) {
-    return type instanceof ParameterizedType of ? of.getActualTypeArguments()[index] : Object.class;
+  private static Type typeArgument(Type type, int index) {
+    return type instanceof ParameterizedType parameterized
+        ? parameterized.getActualTypeArguments()[index]
+        : Object.class;
   }
 
   private static Class<?> boxed(Class<?> type) {
     return type.isPrimitive() ? Array.get(Array.newInstance(type, 1), 0).getClass() : type;
   }
 
-  private static @Nullable Object absent(Class<?> type) {
+  private static @Nullable Object defaultValue(Class<?> type) {
     if (type.isPrimitive()) {
       return Array.get(Array.newInstance(type, 1), 0);
     }
@@ -224,7 +227,7 @@ public final class ObjectReader {
 
   private void readAll(Type item, Value value, String path, Collection<@Nullable Object> target) {
     if (!(value instanceof Value.ListValue list)) {
-      throw wrong(List.class, value, path);
+      throw typeMismatch(List.class, value, path);
     }
     for (int i = 0; i < list.values().size(); i++) {
       target.add(read(item, list.values().get(i), path + "." + i));
@@ -243,7 +246,7 @@ public final class ObjectReader {
 
   private Object readMap(Type item, Value value, String path) {
     if (!PathValues.isObject(value)) {
-      throw wrong(Map.class, value, path);
+      throw typeMismatch(Map.class, value, path);
     }
     Map<String, @Nullable Object> map = new LinkedHashMap<>();
     ((Value.MapValue) value)
@@ -257,13 +260,13 @@ public final class ObjectReader {
       return Arrays.stream(type.getEnumConstants())
           .filter(constant -> Value.of(((Enum<?>) constant).name()).equals(value))
           .findFirst()
-          .orElseThrow(() -> wrong(type, value, path));
+          .orElseThrow(() -> typeMismatch(type, value, path));
     }
     if (!ObjectType.isMadeOfFields(type)) {
       throw unsupported(type, path);
     }
     if (!PathValues.isObject(value)) {
-      throw wrong(type, value, path);
+      throw typeMismatch(type, value, path);
     }
     return ObjectType.of(type).make(this, withId(((Value.MapValue) value).entries()), path + ".");
   }

@@ -35,7 +35,7 @@ public final class ObjectType {
    * The cached types. Weak keys and soft values ensure that the cache does not retain a class
    * loader permanently. {@code ClassValue} is not available on Android 13.
    */
-  private static final Map<Class<?>, SoftReference<ObjectType>> KNOWN =
+  private static final Map<Class<?>, SoftReference<ObjectType>> CACHE =
       Collections.synchronizedMap(new WeakHashMap<>());
 
   private final Class<?> type;
@@ -49,7 +49,7 @@ public final class ObjectType {
 
   private ObjectType(Class<?> type) {
     this.type = type;
-    Map<String, Field> declared = declared(type);
+    Map<String, Field> declared = fieldsByName(type);
     this.constructor =
         isRecord(type)
             ? ObjectConstructor.ofRecord(type, declared)
@@ -59,7 +59,7 @@ public final class ObjectType {
     fields.putAll(declared);
     try {
       fields.values().forEach(field -> field.setAccessible(true));
-      constructor.open();
+      constructor.makeAccessible();
     } catch (RuntimeException e) { // InaccessibleObjectException does not exist on Android.
       throw new InvalidDocumentException(
           type.getName()
@@ -83,13 +83,13 @@ public final class ObjectType {
               + " order, or by name if the class is compiled with -parameters, in Kotlin"
               + " -java-parameters");
     }
-    SoftReference<ObjectType> kept = KNOWN.get(type);
-    ObjectType known = kept == null ? null : kept.get();
-    if (known == null) {
-      known = new ObjectType(type);
-      KNOWN.put(type, new SoftReference<>(known));
+    SoftReference<ObjectType> reference = CACHE.get(type);
+    ObjectType objectType = reference == null ? null : reference.get();
+    if (objectType == null) {
+      objectType = new ObjectType(type);
+      CACHE.put(type, new SoftReference<>(objectType));
     }
-    return known;
+    return objectType;
   }
 
   /**
@@ -105,7 +105,7 @@ public final class ObjectType {
    * ObjectConstructor}.
    */
   static boolean isMadeOfFields(Class<?> type) {
-    if (isRecord(type) || KNOWN.containsKey(type)) {
+    if (isRecord(type) || CACHE.containsKey(type)) {
       return true;
     }
     boolean isOfJdk = type.getClassLoader() == null || type.getName().startsWith("java.");
@@ -116,10 +116,10 @@ public final class ObjectType {
         && !type.isEnum()
         && !type.isArray()
         && !Modifier.isAbstract(type.getModifiers())
-        && ObjectConstructor.ofClass(type, declared(type)).isPresent();
+        && ObjectConstructor.ofClass(type, fieldsByName(type)).isPresent();
   }
 
-  private static Map<String, Field> declared(Class<?> type) {
+  private static Map<String, Field> fieldsByName(Class<?> type) {
     Map<String, Field> declared = new LinkedHashMap<>();
     fields(type).forEach(field -> declared.putIfAbsent(field.getName(), field));
     return declared;
@@ -127,13 +127,13 @@ public final class ObjectType {
 
   private static Stream<Field> fields(Class<?> type) {
     Class<?> parent = type.getSuperclass();
-    Stream<Field> own =
+    Stream<Field> ownFields =
         Arrays.stream(type.getDeclaredFields())
             .filter(field -> !field.isSynthetic() && !field.getName().endsWith("$delegate"))
             .filter(field -> (field.getModifiers() & (Modifier.STATIC | Modifier.TRANSIENT)) == 0);
     return parent == null || parent == Object.class || parent == Record.class
-        ? own
-        : Stream.concat(own, fields(parent));
+        ? ownFields
+        : Stream.concat(ownFields, fields(parent));
   }
 
   /** Returns the names of the fields whose type is a {@link Set}. */
@@ -162,7 +162,7 @@ public final class ObjectType {
           }
         });
     if (constructor.withDefaults().isPresent() && values.size() < fields.size()) {
-      withDefaults(object).forEach(field -> values.put(field.getName(), Value.NULL));
+      nullFieldsWithDefaults(object).forEach(field -> values.put(field.getName(), Value.NULL));
     }
     return values;
   }
@@ -171,7 +171,7 @@ public final class ObjectType {
    * Returns the null fields whose default value is not null. The default values can only be found
    * by calling the constructor.
    */
-  private List<Field> withDefaults(Object object) {
+  private List<Field> nullFieldsWithDefaults(Object object) {
     List<Field> parameters = constructor.parameters();
     List<@Nullable Object> arguments = new ArrayList<>();
     BitSet missing = new BitSet();
@@ -182,9 +182,9 @@ public final class ObjectType {
     }
     Stream<Field> nulls = missing.stream().mapToObj(parameters::get);
     try {
-      Object other = constructor.make(arguments, missing);
+      Object other = constructor.newInstance(arguments, missing);
       return nulls.filter(field -> get(field, other) != null).toList();
-    } catch (InvalidDocumentException refused) {
+    } catch (InvalidDocumentException e) {
       return nulls.toList();
     }
   }
@@ -209,9 +209,9 @@ public final class ObjectType {
       missing.set(arguments.size(), !values.containsKey(field.getName()));
       arguments.add(value(reader, field, values, path));
     }
-    Object object = constructor.make(arguments, missing);
+    Object object = constructor.newInstance(arguments, missing);
     if (constructor.isGuessed()) {
-      requireTaken(object, arguments, missing);
+      verifyArgumentOrder(object, arguments, missing);
     }
     fields.values().stream()
         .skip(arguments.size())
@@ -224,7 +224,8 @@ public final class ObjectType {
    * Verifies that each constructor argument was assigned to the expected field. Without this check,
    * a wrong guess of the parameter order would silently swap two values.
    */
-  private void requireTaken(Object object, List<@Nullable Object> arguments, BitSet missing) {
+  private void verifyArgumentOrder(
+      Object object, List<@Nullable Object> arguments, BitSet missing) {
     for (int i = 0; i < arguments.size(); i++) {
       Field field = constructor.parameters().get(i);
       if (!missing.get(i) && !Objects.deepEquals(get(field, object), arguments.get(i))) {

@@ -32,8 +32,8 @@ final class RecordFields {
    */
   static List<Field> inOrder(Class<?> type, Map<String, Field> fields) {
     List<String> names =
-        components(type)
-            .or(() -> parameters(type, fields))
+        componentNames(type)
+            .or(() -> parameterNames(type, fields))
             .orElseThrow(
                 () ->
                     new InvalidDocumentException(
@@ -44,7 +44,7 @@ final class RecordFields {
   }
 
   @NotOnAndroid
-  private static Optional<List<String>> components(Class<?> type) {
+  private static Optional<List<String>> componentNames(Class<?> type) {
     try {
       RecordComponent[] components = type.getRecordComponents();
       if (components == null) {
@@ -64,16 +64,18 @@ final class RecordFields {
    * Returns the parameter names of the constructor that takes exactly the given fields. Returns
    * empty unless there is exactly one such constructor.
    */
-  private static Optional<List<String>> parameters(Class<?> type, Map<String, Field> fields) {
-    List<Constructor<?>> fitting =
-        Arrays.stream(type.getDeclaredConstructors()).filter(one -> takes(one, fields)).toList();
-    return fitting.size() == 1
+  private static Optional<List<String>> parameterNames(Class<?> type, Map<String, Field> fields) {
+    List<Constructor<?>> matching =
+        Arrays.stream(type.getDeclaredConstructors())
+            .filter(one -> takesExactly(one, fields))
+            .toList();
+    return matching.size() == 1
         ? Optional.of(
-            Arrays.stream(fitting.get(0).getParameters()).map(Parameter::getName).toList())
+            Arrays.stream(matching.get(0).getParameters()).map(Parameter::getName).toList())
         : Optional.empty();
   }
 
-  private static boolean takes(Constructor<?> constructor, Map<String, Field> fields) {
+  private static boolean takesExactly(Constructor<?> constructor, Map<String, Field> fields) {
     return constructor.getParameterCount() == fields.size()
         && Arrays.stream(constructor.getParameters())
             .allMatch(

@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.update;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.InvalidQueryException;
-import dev.pleach.docdb.internal.mapping.Values;
+import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.JsonText;
@@ -52,7 +52,7 @@ final class UpdateOperators {
     if (!Double.isFinite(product)) {
       throw place.wrong("$mul overflows the range of floating-point numbers");
     }
-    return Values.of(product);
+    return ValueConverter.of(product);
   }
 
   private static BigDecimal decimal(Value number) {

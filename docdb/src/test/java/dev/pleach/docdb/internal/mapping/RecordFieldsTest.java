@@ -14,40 +14,43 @@ import org.junit.jupiter.api.Test;
  * generates for records.
  */
 class RecordFieldsTest {
-  static final class Flat {
+  static final class DesugaredRecord {
     final String city;
     final String street;
 
-    Flat(String street, String city) {
+    DesugaredRecord(String street, String city) {
       this.street = street;
       this.city = city;
     }
 
-    Flat(String street, int code) {
+    DesugaredRecord(String street, int code) {
       this(street, String.valueOf(code));
     }
   }
 
-  static final class Renamed {
+  static final class RecordWithoutParameterNames {
     final String city;
     final String street;
 
-    Renamed(String arg0, String arg1) {
+    RecordWithoutParameterNames(String arg0, String arg1) {
       this.street = arg0;
       this.city = arg1;
     }
   }
 
   @Test
-  void withoutComponents_theParametersTellTheOrder() {
-    assertThat(RecordFields.inOrder(Flat.class, byName(Flat.class)))
+  void inOrder_noRecordComponents_usesParameterNames() {
+    assertThat(RecordFields.inOrder(DesugaredRecord.class, byName(DesugaredRecord.class)))
         .extracting(Field::getName)
         .containsExactly("street", "city");
   }
 
   @Test
-  void withoutTheirNames_nothingIsGuessed() {
-    assertThatThrownBy(() -> RecordFields.inOrder(Renamed.class, byName(Renamed.class)))
+  void inOrder_noParameterNames_throws() {
+    assertThatThrownBy(
+            () ->
+                RecordFields.inOrder(
+                    RecordWithoutParameterNames.class, byName(RecordWithoutParameterNames.class)))
         .isInstanceOf(InvalidDocumentException.class)
         .hasMessageContaining("-parameters");
   }

@@ -31,37 +31,37 @@ import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** Converts Java objects to values that can be stored in a document. */
-public final class Values {
-  private Values() {}
+public final class ValueConverter {
+  private ValueConverter() {}
 
   /**
    * The nesting depth and the settings with which a value is converted.
    *
-   * @param ofClass whether the value is inside an object that is mapped by its class. Plain classes
-   *     are mapped field by field only in that case, because elsewhere they may be library types,
-   *     such as a library's dates
+   * @param isInMappedObject whether the value is inside an object that is mapped by its class.
+   *     Plain classes are mapped field by field only in that case, because elsewhere they may be
+   *     library types, such as a library's dates
    * @param converter returns the object to store in place of an object of an application type
    */
-  private record Nesting(int depth, boolean ofClass, UnaryOperator<Object> converter) {
-    private static final Nesting OF_DOCUMENT = new Nesting(0, false, object -> object);
+  private record Context(int depth, boolean isInMappedObject, UnaryOperator<Object> converter) {
+    private static final Context OF_DOCUMENT = new Context(0, false, object -> object);
 
-    Nesting deeper() {
+    Context nested() {
       if (depth >= Document.NESTING_MAX) {
         throw new InvalidDocumentException(
             "nested deeper than " + Document.NESTING_MAX + " levels; flatten the document");
       }
-      return new Nesting(depth + 1, ofClass, converter);
+      return new Context(depth + 1, isInMappedObject, converter);
     }
   }
 
   /** Converts an object to a map of its fields. */
   public static Value.MapValue ofFields(Object object, UnaryOperator<Object> converter) {
-    return (Value.MapValue) ofFields(object, new Nesting(0, true, converter));
+    return (Value.MapValue) ofFields(object, new Context(0, true, converter));
   }
 
   /** Converts the content of one field of a mapped object to a value. */
   public static Value ofObject(Object object, UnaryOperator<Object> converter) {
-    return of(object, new Nesting(0, true, converter));
+    return of(object, new Context(0, true, converter));
   }
 
   /**
@@ -73,56 +73,56 @@ public final class Values {
    *     the message names which
    */
   public static Value of(Object object) {
-    return of(object, Nesting.OF_DOCUMENT);
+    return of(object, Context.OF_DOCUMENT);
   }
 
   /**
    * Converts a Java object in the same way as {@link #of}. If the object is null, the error message
    * includes the given name.
    */
-  public static Value at(String name, Object object) {
-    return at(name, object, Nesting.OF_DOCUMENT);
+  public static Value ofNamed(String name, Object object) {
+    return ofNamed(name, object, Context.OF_DOCUMENT);
   }
 
-  private static Value at(String name, Object object, Nesting nesting) {
+  private static Value ofNamed(String name, Object object, Context context) {
     if (object == null) {
-      throw isNull("'" + name + "'");
+      throw nullValueError("'" + name + "'");
     }
-    return of(object, nesting);
+    return of(object, context);
   }
 
-  private static InvalidDocumentException isNull(String what) {
+  private static InvalidDocumentException nullValueError(String subject) {
     return new InvalidDocumentException(
-        what + " is null; use Value.NULL to store null, or omit the value");
+        subject + " is null; use Value.NULL to store null, or omit the value");
   }
 
-  private static Value of(Object given, Nesting nesting) {
-    if (given == null) {
-      throw isNull("a value");
+  private static Value of(Object original, Context context) {
+    if (original == null) {
+      throw nullValueError("a value");
     }
-    Object object = nesting.converter().apply(given);
+    Object object = context.converter().apply(original);
     if (object instanceof Value value) {
-      return normal(value, nesting);
+      return normalize(value, context);
     }
     if (object instanceof Document document) {
-      return normal(document.toValue(), nesting);
+      return normalize(document.toValue(), context);
     }
     if (object instanceof Optional<?> optional) {
-      return optional.isPresent() ? of(optional.get(), nesting) : Value.NULL;
+      return optional.isPresent() ? of(optional.get(), context) : Value.NULL;
     }
     if (object instanceof Collection<?> collection) {
-      return ofList(collection, nesting.deeper());
+      return ofList(collection, context.nested());
     }
     if (object instanceof Map<?, ?> map) {
-      return ofMap(map, nesting.deeper());
+      return ofMap(map, context.nested());
     }
     if (object.getClass().isArray() && !(object instanceof byte[])) {
-      return ofArray(object, nesting.deeper());
+      return ofArray(object, context.nested());
     }
-    return ofScalar(object, nesting);
+    return ofScalar(object, context);
   }
 
-  private static Value ofScalar(Object object, Nesting nesting) {
+  private static Value ofScalar(Object object, Context context) {
     if (object instanceof CharSequence || object instanceof Character) {
       return text(object.toString());
     }
@@ -144,10 +144,10 @@ public final class Values {
     if (object instanceof Cid cid) {
       return Value.of(cid);
     }
-    return ofTyped(object, nesting);
+    return ofTyped(object, context);
   }
 
-  private static Value ofTyped(Object object, Nesting nesting) {
+  private static Value ofTyped(Object object, Context context) {
     if (object instanceof Enum<?> constant) {
       return text(constant.name());
     }
@@ -169,10 +169,10 @@ public final class Values {
     if (object instanceof BigDecimal decimal) {
       return TypedValue.decimal(decimal);
     }
-    if (object instanceof BigInteger whole) {
-      return whole.bitLength() < 64
-          ? Value.of(whole.longValue())
-          : TypedValue.decimal(new BigDecimal(whole));
+    if (object instanceof BigInteger integer) {
+      return integer.bitLength() < 64
+          ? Value.of(integer.longValue())
+          : TypedValue.decimal(new BigDecimal(integer));
     }
     if (object instanceof UUID uuid) {
       return TypedValue.uuid(uuid);
@@ -181,8 +181,8 @@ public final class Values {
       return ApiBridge.toValue(attachment);
     }
     if (object instanceof Record
-        || (nesting.ofClass() && ObjectType.isMadeOfFields(object.getClass()))) {
-      return ofFields(object, nesting.deeper());
+        || (context.isInMappedObject() && ObjectType.isMadeOfFields(object.getClass()))) {
+      return ofFields(object, context.nested());
     }
     throw new InvalidDocumentException(
         "a document cannot contain a "
@@ -192,8 +192,8 @@ public final class Values {
             + " Mapping");
   }
 
-  private static Value ofFields(Object object, Nesting nesting) {
-    return ofMap(ObjectType.of(object.getClass()).read(object), nesting);
+  private static Value ofFields(Object object, Context context) {
+    return ofMap(ObjectType.of(object.getClass()).read(object), context);
   }
 
   /**
@@ -201,16 +201,16 @@ public final class Values {
    * order.
    */
   private static String text(LocalTime time) {
-    return digits(time.getHour(), 100)
+    return zeroPadded(time.getHour(), 100)
         + ":"
-        + digits(time.getMinute(), 100)
+        + zeroPadded(time.getMinute(), 100)
         + ":"
-        + digits(time.getSecond(), 100)
+        + zeroPadded(time.getSecond(), 100)
         + "."
-        + digits(time.getNano() / 1_000_000, 1_000);
+        + zeroPadded(time.getNano() / 1_000_000, 1_000);
   }
 
-  private static String digits(int number, int limit) {
+  private static String zeroPadded(int number, int limit) {
     return Integer.toString(limit + number).substring(1);
   }
 
@@ -232,10 +232,10 @@ public final class Values {
    * Converts a collection to a list. A set without a defined iteration order is sorted by value, so
    * that equal sets become equal lists.
    */
-  private static Value ofList(Collection<?> items, Nesting nesting) {
+  private static Value ofList(Collection<?> items, Context context) {
     List<Value> values = new ArrayList<>(items.size());
     for (Object item : items) {
-      values.add(of(item, nesting));
+      values.add(of(item, context));
     }
     boolean hasOrder =
         !(items instanceof Set) || items instanceof SortedSet || items instanceof LinkedHashSet;
@@ -245,23 +245,23 @@ public final class Values {
     return Value.of(values);
   }
 
-  private static Value ofArray(Object array, Nesting nesting) {
+  private static Value ofArray(Object array, Context context) {
     int length = Array.getLength(array);
     List<Value> values = new ArrayList<>(length);
     for (int i = 0; i < length; i++) {
-      values.add(of(Array.get(array, i), nesting));
+      values.add(of(Array.get(array, i), context));
     }
     return Value.of(values);
   }
 
-  private static Value ofMap(Map<?, ?> map, Nesting nesting) {
+  private static Value ofMap(Map<?, ?> map, Context context) {
     Map<String, Value> entries = new LinkedHashMap<>();
     map.forEach(
         (key, item) -> {
           if (!(key instanceof String name)) {
             throw new InvalidDocumentException("a field name must be a string, got '" + key + "'");
           }
-          entries.put(requireText(name), at(name, item, nesting));
+          entries.put(requireText(name), ofNamed(name, item, context));
         });
     return typed(entries).orElseGet(() -> Value.of(entries));
   }
@@ -280,12 +280,12 @@ public final class Values {
     }
   }
 
-  private static Value normal(Value value, Nesting nesting) {
+  private static Value normalize(Value value, Context context) {
     return switch (value.kind()) {
       case INT -> requireInt64((Value.Int) value);
       case FLOAT -> TypedValue.real(((Value.Float64) value).value());
-      case LIST -> ofList(((Value.ListValue) value).values(), nesting.deeper());
-      case MAP -> ofMap(((Value.MapValue) value).entries(), nesting.deeper());
+      case LIST -> ofList(((Value.ListValue) value).values(), context.nested());
+      case MAP -> ofMap(((Value.MapValue) value).entries(), context.nested());
       default -> value;
     };
   }
