@@ -272,8 +272,8 @@ public final class Database {
    */
   public MessageTopic topic(String name) {
     return isClosed()
-        ? topics.over(database().broadcasters(topics), name)
-        : topics.sealed(id(), name);
+        ? topics.withBroadcasters(database().broadcasters(topics), name)
+        : topics.encrypted(id(), name);
   }
 
   /**

@@ -540,7 +540,7 @@ public final class Pleach implements AutoCloseable {
    * @param name the name of the topic, 1 to 256 characters
    */
   public MessageTopic topic(String name) {
-    return topics.plain(name);
+    return topics.unencrypted(name);
   }
 
   /**

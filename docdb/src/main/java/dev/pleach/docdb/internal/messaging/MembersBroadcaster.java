@@ -22,72 +22,76 @@ import java.util.concurrent.CompletionStage;
  */
 public final class MembersBroadcaster implements Broadcaster {
   /** The time during which the previous secret is still accepted. */
-  private static final Duration CHANGING = Duration.ofSeconds(10);
+  private static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
   private final Scheduler scheduler;
   private final Entropy entropy;
   private final MembersHandle members;
-  private final Broadcaster open;
+  private final Broadcaster unencrypted;
   private final PeerId self;
-  private final List<Listening> listening = new ArrayList<>();
+  private final List<TopicSubscription> subscriptions = new ArrayList<>();
   private byte[] secret = {};
-  private Optional<Broadcaster> sealed = Optional.empty();
+  private Optional<Broadcaster> encrypted = Optional.empty();
 
   MembersBroadcaster(
-      Scheduler scheduler, Entropy entropy, MembersHandle members, Broadcaster open, PeerId self) {
+      Scheduler scheduler,
+      Entropy entropy,
+      MembersHandle members,
+      Broadcaster unencrypted,
+      PeerId self) {
     this.scheduler = scheduler;
     this.entropy = entropy;
     this.members = members;
-    this.open = open;
+    this.unencrypted = unencrypted;
     this.self = self;
   }
 
   /** One subscription of the application, which is renewed whenever the secret changes. */
-  private final class Listening implements Subscription {
+  private final class TopicSubscription implements Subscription {
     private final Topic topic;
     private final Listener listener;
-    private Optional<Subscription> now = Optional.empty();
+    private Optional<Subscription> delegate = Optional.empty();
 
-    Listening(Topic topic, Listener listener) {
+    TopicSubscription(Topic topic, Listener listener) {
       this.topic = topic;
       this.listener = listener;
     }
 
-    void begin() {
-      now = sealed.map(one -> one.subscribe(topic, listener));
+    void resubscribe() {
+      delegate = encrypted.map(item -> item.subscribe(topic, listener));
     }
 
     @Override
     public void close() {
       synchronized (MembersBroadcaster.this) {
-        listening.remove(this);
-        now.ifPresent(Subscription::close);
+        subscriptions.remove(this);
+        delegate.ifPresent(Subscription::close);
       }
     }
   }
 
-  private synchronized void change(byte[] current) {
+  private synchronized void setSecret(byte[] current) {
     if (Arrays.equals(secret, current)) {
       return;
     }
     secret = current.clone();
-    sealed = Optional.of(new SealedBroadcaster(open, self, current, entropy));
-    List<Subscription> former = new ArrayList<>();
-    for (Listening one : listening) {
-      one.now.ifPresent(former::add);
-      one.begin();
+    encrypted = Optional.of(new SealedBroadcaster(unencrypted, self, current, entropy));
+    List<Subscription> previous = new ArrayList<>();
+    for (TopicSubscription item : subscriptions) {
+      item.delegate.ifPresent(previous::add);
+      item.resubscribe();
     }
-    if (!former.isEmpty()) {
-      scheduler.runAfter(CHANGING, () -> former.forEach(Subscription::close));
+    if (!previous.isEmpty()) {
+      scheduler.runAfter(GRACE_PERIOD, () -> previous.forEach(Subscription::close));
     }
   }
 
   @Override
   public synchronized Subscription subscribe(Topic topic, Listener listener) {
-    Listening one = new Listening(topic, listener);
-    listening.add(one);
-    one.begin();
-    return one;
+    TopicSubscription item = new TopicSubscription(topic, listener);
+    subscriptions.add(item);
+    item.resubscribe();
+    return item;
   }
 
   /**
@@ -101,7 +105,7 @@ public final class MembersBroadcaster implements Broadcaster {
   }
 
   private synchronized void publishNow(Topic topic, byte[] message) {
-    sealed.ifPresent(one -> one.publish(topic, message));
+    encrypted.ifPresent(item -> item.publish(topic, message));
   }
 
   /**
@@ -113,7 +117,7 @@ public final class MembersBroadcaster implements Broadcaster {
         .messages()
         .thenApply(
             current -> {
-              current.ifPresent(this::change);
+              current.ifPresent(this::setSecret);
               return current.isPresent();
             });
   }

@@ -31,13 +31,13 @@ public final class TopicFactory {
   }
 
   /** Returns a topic whose messages are not encrypted. */
-  public MessageTopic plain(String name) {
-    return over(wrap((broadcaster, self) -> broadcaster), name);
+  public MessageTopic unencrypted(String name) {
+    return withBroadcasters(wrap((broadcaster, self) -> broadcaster), name);
   }
 
   /** Returns a topic of a public database, whose id is the key that encrypts the messages. */
-  public MessageTopic sealed(DatabaseId database, String name) {
-    return over(
+  public MessageTopic encrypted(DatabaseId database, String name) {
+    return withBroadcasters(
         wrap(
             (broadcaster, self) ->
                 new SealedBroadcaster(broadcaster, self, database.bytes(), entropy)),
@@ -45,7 +45,7 @@ public final class TopicFactory {
   }
 
   /** Returns a topic that uses the given broadcasters. */
-  public MessageTopic over(List<? extends Broadcaster> broadcasters, String name) {
+  public MessageTopic withBroadcasters(List<? extends Broadcaster> broadcasters, String name) {
     return ApiBridge.newMessageTopic(scheduler, events, entropy, List.copyOf(broadcasters), name);
   }
 
