@@ -13,7 +13,7 @@ import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.network.HostRequest;
-import dev.pleach.docdb.internal.network.Reach;
+import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.Records;
@@ -260,8 +260,10 @@ public final class Database {
    */
   public Invite invite() {
     ReplicaStatus status = executor.await(replica::status);
-    List<PeerAddress> peers = Reach.of(database().commonScope(), replica.listenAddresses(), status);
-    return new Invite(id, Reach.withHosts(peers, HostRequest.hosts(replica, executor, id), status));
+    List<PeerAddress> peers =
+        InviteAddresses.select(database().commonScope(), replica.listenAddresses(), status);
+    return new Invite(
+        id, InviteAddresses.withHosts(peers, HostRequest.hosts(replica, executor, id), status));
   }
 
   /**

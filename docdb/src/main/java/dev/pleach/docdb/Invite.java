@@ -2,9 +2,9 @@ package dev.pleach.docdb;
 
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.member.InviteSecret;
-import dev.pleach.docdb.internal.network.FormerInvite;
-import dev.pleach.docdb.internal.network.InviteLetters;
-import dev.pleach.docdb.internal.network.Reach;
+import dev.pleach.docdb.internal.network.InviteAddresses;
+import dev.pleach.docdb.internal.network.InviteCodec;
+import dev.pleach.docdb.internal.network.LegacyInviteParser;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Topic;
 import java.util.List;
@@ -75,7 +75,9 @@ public record Invite(
    *     wrong or missing. The message never includes the string, which may be a mistyped secret
    */
   public static Invite parse(String text) {
-    return FormerInvite.isOne(text) ? FormerInvite.parse(text) : InviteLetters.read(text);
+    return LegacyInviteParser.isLegacyLink(text)
+        ? LegacyInviteParser.parse(text)
+        : InviteCodec.decode(text);
   }
 
   /**
@@ -86,7 +88,7 @@ public record Invite(
    * @throws IllegalArgumentException if the addresses are too long for a link
    */
   public String link() {
-    return InviteLetters.write(this);
+    return InviteCodec.encode(this);
   }
 
   /**
@@ -102,7 +104,7 @@ public record Invite(
    * machine.
    */
   public boolean isForThisMachineOnly() {
-    return !peers.isEmpty() && peers.stream().noneMatch(Reach::isBeyondThisMachine);
+    return !peers.isEmpty() && peers.stream().noneMatch(InviteAddresses::isNonLoopback);
   }
 
   /**

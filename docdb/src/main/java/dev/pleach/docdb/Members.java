@@ -15,7 +15,7 @@ import dev.pleach.docdb.internal.catalog.JoinedDatabase;
 import dev.pleach.docdb.internal.history.MemberNames;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.network.HostRequest;
-import dev.pleach.docdb.internal.network.Reach;
+import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.store.Naming;
 import dev.pleach.docdb.internal.store.Records;
 import dev.pleach.docdb.internal.store.Secrets;
@@ -292,11 +292,12 @@ public final class Members {
     List<PeerAddress> listenAddresses = replica.listenAddresses();
     List<PeerAddress> peers =
         isForOwnDevice
-            ? Reach.alsoWithoutUs(database.commonScope(), listenAddresses, status)
-            : Reach.of(database.commonScope(), listenAddresses, status);
+            ? InviteAddresses.selectWithFallbacks(database.commonScope(), listenAddresses, status)
+            : InviteAddresses.select(database.commonScope(), listenAddresses, status);
     return new Invite(
         database.id(),
-        Reach.withHosts(peers, HostRequest.hosts(replica, executor, database.id()), status),
+        InviteAddresses.withHosts(
+            peers, HostRequest.hosts(replica, executor, database.id()), status),
         List.of(),
         Optional.empty(),
         Optional.of(secret));

@@ -18,8 +18,8 @@ import dev.pleach.docdb.internal.lane.EngineThread;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.lane.TrackingScheduler;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
-import dev.pleach.docdb.internal.network.Host;
-import dev.pleach.docdb.internal.network.Neighbours;
+import dev.pleach.docdb.internal.network.DatabaseHost;
+import dev.pleach.docdb.internal.network.PeerDiscovery;
 import dev.pleach.docdb.internal.network.RoomSecret;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.Records;
@@ -78,10 +78,10 @@ public final class Pleach implements AutoCloseable {
   private final TransactionRunner transactions;
   private final TopicFactory topics;
   private final UndoManagers undoManagers = new UndoManagers();
-  private final Neighbours peerDiscovery;
+  private final PeerDiscovery peerDiscovery;
   private final Optional<AttachmentPrefetcher> attachmentPrefetcher;
   private final DatabaseRegistry databases;
-  private volatile Optional<Host> host = Optional.empty();
+  private volatile Optional<DatabaseHost> host = Optional.empty();
   private final AtomicBoolean closed = new AtomicBoolean();
   private final List<RemoteStorage> storages = new CopyOnWriteArrayList<>();
 
@@ -127,7 +127,7 @@ public final class Pleach implements AutoCloseable {
               undoManagers);
       databases =
           new DatabaseRegistry(replica, executor, collections, attachmentPrefetcher, options);
-      peerDiscovery = new Neighbours(replica);
+      peerDiscovery = new PeerDiscovery(replica);
     } catch (RuntimeException e) {
       shutDown();
       throw e;
@@ -486,7 +486,7 @@ public final class Pleach implements AutoCloseable {
    * @throws IllegalStateException if this method has already been called
    */
   public synchronized void hostFor(HostTerms terms) {
-    Host newHost = new Host(replica, executor, options.store(), databases, terms);
+    DatabaseHost newHost = new DatabaseHost(replica, executor, options.store(), databases, terms);
     if (host.isPresent()) {
       throw new IllegalStateException("this node hosts databases already");
     }
@@ -499,7 +499,8 @@ public final class Pleach implements AutoCloseable {
    * {@link #hostFor} has not been called.
    */
   public List<HostedUser> hostedUsers() {
-    return executor.await(() -> executor.call(() -> host.map(Host::users).orElse(List.of())));
+    return executor.await(
+        () -> executor.call(() -> host.map(DatabaseHost::users).orElse(List.of())));
   }
 
   /**
@@ -511,13 +512,13 @@ public final class Pleach implements AutoCloseable {
   public void leaveDatabase(DatabaseId database) {
     CompletionStage<JoinedDatabase> open = databases.remove(database);
     peerDiscovery.leave(database);
-    host.ifPresent(one -> replica.scheduler().run(() -> one.left(database)));
+    host.ifPresent(one -> replica.scheduler().run(() -> one.onDatabaseLeft(database)));
     executor.await(
         () ->
             open.thenCompose(this::leave)
                 .thenCompose(left -> replica.putState(Records.noDatabase(database)))
                 .thenCompose(left -> replica.putState(UnloadCheckpoint.removal(database)))
-                .thenCompose(left -> replica.putState(Host.removal(database)))
+                .thenCompose(left -> replica.putState(DatabaseHost.removal(database)))
                 .thenCompose(left -> storeSyncPatterns(database, CollectionPatterns.ALL)));
   }
 

@@ -31,7 +31,7 @@ import java.util.Set;
 public record HostRequest(String token, Invite invite) {
   private static final Value KIND = Value.of("host");
   private static final int TOKEN_BYTES_MAX = 700;
-  private static final int FIELDS = 5;
+  private static final int RESPONSE_FIELDS = 5;
 
   /**
    * Sends a request to the node at an address, and adds a replicator that keeps the node up to date
@@ -39,7 +39,7 @@ public record HostRequest(String token, Invite invite) {
    */
   public static HostedUser send(
       Replica replica,
-      EngineInvoker lane,
+      EngineInvoker executor,
       Database database,
       PeerAddress node,
       String token,
@@ -50,11 +50,12 @@ public record HostRequest(String token, Invite invite) {
           "a token has at most " + TOKEN_BYTES_MAX + " bytes, got " + length);
     }
 
-    PeerId peer = lane.await(() -> replica.connect(node));
-    byte[] request = new HostRequest(token, invite(database, peer)).bytes();
+    PeerId peer = executor.await(() -> replica.connect(node));
+    byte[] request = new HostRequest(token, invite(database, peer)).encode();
     HostedUser user =
-        lane.await(() -> replica.requests().ask(peer, request, timeout))
-            .map(answer -> user(node, answer))
+        executor
+            .await(() -> replica.requests().ask(peer, request, timeout))
+            .map(response -> decodeResponse(node, response))
             .orElseThrow(
                 () ->
                     ApiBridge.newNotHostedException(
@@ -63,18 +64,19 @@ public record HostRequest(String token, Invite invite) {
                             + timeout.toSeconds()
                             + " s: the node does not host databases (--host-for),"
                             + " or the connection was closed"));
-    lane.await(() -> replica.addReplicator(node));
-    Set<PeerAddress> hosts = new HashSet<>(hosts(replica, lane, database.id()));
+    executor.await(() -> replica.addReplicator(node));
+    Set<PeerAddress> hosts = new HashSet<>(hosts(replica, executor, database.id()));
     if (hosts.add(node)) {
-      lane.await(() -> replica.putState(Records.hosts(Records.hosts(database.id()), hosts)));
+      executor.await(() -> replica.putState(Records.hosts(Records.hosts(database.id()), hosts)));
     }
     return user;
   }
 
   /** Returns the nodes that have accepted this device's request to host a database. */
-  public static Set<PeerAddress> hosts(Replica replica, EngineInvoker lane, DatabaseId database) {
+  public static Set<PeerAddress> hosts(
+      Replica replica, EngineInvoker executor, DatabaseId database) {
     String record = Records.hosts(database);
-    return Records.hosts(record, lane.await(() -> replica.state(record)));
+    return Records.hosts(record, executor.await(() -> replica.state(record)));
   }
 
   /**
@@ -82,16 +84,16 @@ public record HostRequest(String token, Invite invite) {
    * the node is already a member.
    */
   private static Invite invite(Database database, PeerId node) {
-    Invite plain = new Invite(database.id(), List.of());
-    boolean needsNone =
+    Invite withoutSecret = new Invite(database.id(), List.of());
+    boolean needsNoSecret =
         !database.isClosed()
             || database.members().list().stream()
                 .filter(member -> member.role().isPresent())
                 .flatMap(member -> member.devices().stream())
                 .anyMatch(device -> device.peer().equals(node) && !device.isOut());
-    return needsNone
-        ? plain
-        : plain.withSecret(
+    return needsNoSecret
+        ? withoutSecret
+        : withoutSecret.withSecret(
             database
                 .members()
                 .invite(InviteTerms.of(Role.RELAY).withName("host"))
@@ -99,15 +101,15 @@ public record HostRequest(String token, Invite invite) {
                 .orElseThrow());
   }
 
-  byte[] bytes() {
+  byte[] encode() {
     return DagCbor.encode(Value.of(List.of(KIND, Value.of(token), Value.of(invite.link()))));
   }
 
   /**
    * Decodes a request from an untrusted peer. Returns empty if the bytes are not a valid request.
    */
-  static Optional<HostRequest> read(byte[] bytes) {
-    List<Value> items = items(bytes);
+  static Optional<HostRequest> decode(byte[] bytes) {
+    List<Value> items = decodeList(bytes);
     try {
       return items.size() >= 3
               && items.get(0).equals(KIND)
@@ -120,18 +122,18 @@ public record HostRequest(String token, Invite invite) {
     }
   }
 
-  private static List<Value> items(byte[] bytes) {
+  private static List<Value> decodeList(byte[] bytes) {
     return DagCbor.decode(bytes, Requests.BYTES_MAX).value().orElse(Value.NULL)
             instanceof Value.ListValue list
         ? list.values()
         : List.of();
   }
 
-  static byte[] refusal(String reason) {
+  static byte[] encodeRefusal(String reason) {
     return DagCbor.encode(Value.of(List.of(Value.of(reason))));
   }
 
-  static byte[] answer(HostedUser user) {
+  static byte[] encodeResponse(HostedUser user) {
     return DagCbor.encode(
         Value.of(
             List.of(
@@ -142,11 +144,11 @@ public record HostRequest(String token, Invite invite) {
                 Value.of(user.isFull()))));
   }
 
-  private static HostedUser user(PeerAddress node, byte[] answer) {
-    List<Value> items = items(answer);
+  private static HostedUser decodeResponse(PeerAddress node, byte[] response) {
+    List<Value> items = decodeList(response);
     String text =
         !items.isEmpty() && items.get(0) instanceof Value.Text first ? first.value() : "?";
-    if (items.size() >= FIELDS
+    if (items.size() >= RESPONSE_FIELDS
         && items.get(1) instanceof Value.Int databases
         && items.get(2) instanceof Value.Int bytes
         && items.get(3) instanceof Value.Int bytesMax

@@ -17,14 +17,14 @@ import java.util.Optional;
  * pleach://join?database=…&topic=…&signal=…&peer=…}. The last two parameters may occur any number
  * of times.
  */
-public final class FormerInvite {
-  private static final String START = "pleach://join?";
+public final class LegacyInviteParser {
+  private static final String PREFIX = "pleach://join?";
   private static final int CHARS_MAX = 4_096;
 
-  private FormerInvite() {}
+  private LegacyInviteParser() {}
 
-  public static boolean isOne(String text) {
-    return text.strip().startsWith(START);
+  public static boolean isLegacyLink(String text) {
+    return text.strip().startsWith(PREFIX);
   }
 
   public static Invite parse(String text) {
@@ -33,7 +33,7 @@ public final class FormerInvite {
       throw new IllegalArgumentException("an invite has at most " + CHARS_MAX + " characters");
     }
     Map<String, List<String>> fields = new HashMap<>();
-    for (String pair : link.substring(START.length()).split("&")) {
+    for (String pair : link.substring(PREFIX.length()).split("&")) {
       int equals = pair.indexOf('=');
       if (equals > 0) {
         fields
@@ -42,13 +42,13 @@ public final class FormerInvite {
       }
     }
     return new Invite(
-        DatabaseId.parse(one(fields, "database")),
+        DatabaseId.parse(singleValue(fields, "database")),
         fields.getOrDefault("peer", List.of()).stream().map(PeerAddress::new).toList(),
         fields.getOrDefault("signal", List.of()),
-        Optional.of(new Topic(one(fields, "topic"))));
+        Optional.of(new Topic(singleValue(fields, "topic"))));
   }
 
-  private static String one(Map<String, List<String>> fields, String name) {
+  private static String singleValue(Map<String, List<String>> fields, String name) {
     List<String> values = fields.getOrDefault(name, List.of());
     if (values.size() != 1) {
       throw new IllegalArgumentException(

@@ -24,9 +24,9 @@ import java.util.zip.CRC32;
 /**
  * Encodes an {@link Invite} as a link and decodes such links, as specified in docs/spec/invites.md.
  */
-public final class InviteLetters {
+public final class InviteCodec {
   private static final String PREFIX = "pleach";
-  private static final String ADDRESS = "1";
+  private static final String ADDRESS_MARKER = "1";
 
   /** The maximum length of the input string, including line breaks and other ignored characters. */
   private static final int CHARS_MAX = 4_096;
@@ -35,12 +35,12 @@ public final class InviteLetters {
    * The format byte of a public database. The next two formats are for a private database, and for
    * a private database with the invite secret after the id.
    */
-  private static final int OPEN = 1;
+  private static final int FORMAT_PUBLIC = 1;
 
-  private static final int CLOSED = 2;
-  private static final int CLOSED_SECRET = 3;
-  private static final int HEAD_BYTES = 1 + 32;
-  private static final int SUM_BYTES = 4;
+  private static final int FORMAT_PRIVATE = 2;
+  private static final int FORMAT_PRIVATE_WITH_SECRET = 3;
+  private static final int HEADER_BYTES = 1 + 32;
+  private static final int CHECKSUM_BYTES = 4;
 
   // The type byte that starts each entry.
   private static final char PEER = 1;
@@ -50,8 +50,8 @@ public final class InviteLetters {
   // The bytes that abbreviate a peer id or a common substring inside an entry.
   private static final int NEW_ID = 4;
   private static final int KNOWN_ID = 5;
-  private static final int FIRST_WORD = 0x10;
-  private static final List<String> WORDS =
+  private static final int FIRST_DICTIONARY_CODE = 0x10;
+  private static final List<String> DICTIONARY =
       List.of(
           "/ip4/192.168.",
           "/ip4/",
@@ -67,12 +67,12 @@ public final class InviteLetters {
           "wss://",
           "ws://");
 
-  private static final String ID_WORD = "/p2p/";
-  private static final Pattern SHORTENED =
+  private static final String PEER_ID_PREFIX = "/p2p/";
+  private static final Pattern COMPRESSIBLE =
       Pattern.compile(
-          ID_WORD
+          PEER_ID_PREFIX
               + "(12D3KooW[1-9A-HJ-NP-Za-km-z]{44})(?![1-9A-Za-z])|"
-              + WORDS.stream().map(Pattern::quote).collect(Collectors.joining("|")));
+              + DICTIONARY.stream().map(Pattern::quote).collect(Collectors.joining("|")));
 
   private static final Pattern ENTRY = Pattern.compile("([\1-\3])([^\1-\3]+)");
 
@@ -80,36 +80,40 @@ public final class InviteLetters {
    * Matches the characters that programs add to a link in transit: escapes, line breaks, brackets
    * and quotation marks.
    */
-  private static final Pattern NOISE = Pattern.compile("%[0-9A-Fa-f]{2}|[^A-Za-z0-9]");
+  private static final Pattern IGNORED = Pattern.compile("%[0-9A-Fa-f]{2}|[^A-Za-z0-9]");
 
   /** Matches the characters before a link, such as the JSON in which the shell prints the link. */
-  private static final Pattern LEAD =
+  private static final Pattern BEFORE_LINK =
       Pattern.compile("^.*?(?=" + PREFIX + "[:1])", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
-  private InviteLetters() {}
+  private InviteCodec() {}
 
   // ---- Encoding
 
-  public static String write(Invite invite) {
+  public static String encode(Invite invite) {
     StringBuilder entries = new StringBuilder();
-    invite.peers().forEach(peer -> entries.append(PEER).append(plain(peer.text())));
-    invite.signals().forEach(signal -> entries.append(SIGNAL).append(plain(signal)));
-    invite.topic().ifPresent(topic -> entries.append(TOPIC).append(plain(topic.text())));
-    byte[] packed = pack(entries.toString());
+    invite.peers().forEach(peer -> entries.append(PEER).append(requirePrintable(peer.text())));
+    invite.signals().forEach(signal -> entries.append(SIGNAL).append(requirePrintable(signal)));
+    invite.topic().ifPresent(topic -> entries.append(TOPIC).append(requirePrintable(topic.text())));
+    byte[] compressed = compress(entries.toString());
     byte[] secret = invite.secret().map(InviteSecret::bytes).orElse(new byte[0]);
-    int format = secret.length > 0 ? CLOSED_SECRET : invite.database().isClosed() ? CLOSED : OPEN;
-    ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + secret.length + packed.length + SUM_BYTES);
-    bytes.put((byte) format).put(invite.database().bytes()).put(secret).put(packed);
-    bytes.putInt(sum(bytes.array()));
-    String letters = Multibase.base32(bytes.array());
-    if (letters.length() > Multibase.TEXT_CHARS_MAX) {
+    int format =
+        secret.length > 0
+            ? FORMAT_PRIVATE_WITH_SECRET
+            : invite.database().isClosed() ? FORMAT_PRIVATE : FORMAT_PUBLIC;
+    ByteBuffer bytes =
+        ByteBuffer.allocate(HEADER_BYTES + secret.length + compressed.length + CHECKSUM_BYTES);
+    bytes.put((byte) format).put(invite.database().bytes()).put(secret).put(compressed);
+    bytes.putInt(checksum(bytes.array()));
+    String characters = Multibase.base32(bytes.array());
+    if (characters.length() > Multibase.TEXT_CHARS_MAX) {
       throw new IllegalArgumentException(
           "the addresses are too long for an invite: specify fewer than " + invite.peers().size());
     }
-    return PREFIX + ":" + letters;
+    return PREFIX + ":" + characters;
   }
 
-  private static String plain(String text) {
+  private static String requirePrintable(String text) {
     if (text.isEmpty() || text.chars().anyMatch(c -> c < ' ')) {
       throw new IllegalArgumentException(
           "an invite must not contain empty strings or control characters");
@@ -117,34 +121,34 @@ public final class InviteLetters {
     return text;
   }
 
-  private static byte[] pack(String text) {
+  private static byte[] compress(String text) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     List<String> ids = new ArrayList<>();
-    Matcher next = SHORTENED.matcher(text);
-    int done = 0;
+    Matcher next = COMPRESSIBLE.matcher(text);
+    int position = 0;
     while (next.find()) {
-      out.writeBytes(utf8(text.substring(done, next.start())));
-      done = next.end();
+      out.writeBytes(utf8(text.substring(position, next.start())));
+      position = next.end();
       String id = next.group(1);
       if (id == null) {
-        out.write(FIRST_WORD + WORDS.indexOf(next.group()));
+        out.write(FIRST_DICTIONARY_CODE + DICTIONARY.indexOf(next.group()));
       } else if (ids.contains(id)) {
         out.write(KNOWN_ID);
         out.write(ids.indexOf(id));
       } else {
-        Optional<PeerId> peer = peer(id);
+        Optional<PeerId> peer = parsePeerId(id);
         ids.addAll(peer.stream().map(PeerId::toString).toList());
-        out.write(peer.isPresent() ? NEW_ID : ID_WORD.charAt(0));
+        out.write(peer.isPresent() ? NEW_ID : PEER_ID_PREFIX.charAt(0));
         out.writeBytes(
-            peer.map(known -> known.key().bytes())
+            peer.map(peerId -> peerId.key().bytes())
                 .orElseGet(() -> utf8(next.group().substring(1))));
       }
     }
-    out.writeBytes(utf8(text.substring(done)));
+    out.writeBytes(utf8(text.substring(position)));
     return out.toByteArray();
   }
 
-  private static Optional<PeerId> peer(String id) {
+  private static Optional<PeerId> parsePeerId(String id) {
     try {
       return Optional.of(PeerId.parse(id));
     } catch (IllegalArgumentException e) {
@@ -161,57 +165,61 @@ public final class InviteLetters {
    * byte first, the checksum detects every change within four adjacent bytes. It therefore detects
    * any single wrong character, and any two transposed characters.
    */
-  private static int sum(byte[] bytes) {
+  private static int checksum(byte[] bytes) {
     CRC32 crc = new CRC32();
-    crc.update(bytes, 0, bytes.length - SUM_BYTES);
+    crc.update(bytes, 0, bytes.length - CHECKSUM_BYTES);
     return Integer.reverseBytes((int) crc.getValue());
   }
 
   // ---- Decoding
 
-  public static Invite read(String text) {
+  public static Invite decode(String text) {
     if (text.length() > CHARS_MAX) {
       throw new IllegalArgumentException(
           "an invite has at most " + CHARS_MAX + " characters, got " + text.length());
     }
-    String link = LEAD.matcher(text).replaceFirst("");
-    String letters = NOISE.matcher(link).replaceAll("").toLowerCase(Locale.ROOT);
-    String rest = letters.startsWith(PREFIX) ? letters.substring(PREFIX.length()) : letters;
-    if (rest.startsWith(ADDRESS)) {
+    String link = BEFORE_LINK.matcher(text).replaceFirst("");
+    String characters = IGNORED.matcher(link).replaceAll("").toLowerCase(Locale.ROOT);
+    String rest =
+        characters.startsWith(PREFIX) ? characters.substring(PREFIX.length()) : characters;
+    if (rest.startsWith(ADDRESS_MARKER)) {
       return new Invite(DatabaseId.parse(PREFIX + rest), List.of());
     }
-    byte[] bytes = bytes(rest);
-    if (bytes.length < HEAD_BYTES + SUM_BYTES
-        || sum(bytes) != ByteBuffer.wrap(bytes).getInt(bytes.length - SUM_BYTES)) {
-      throw damaged();
+    byte[] bytes = parseBase32(rest);
+    if (bytes.length < HEADER_BYTES + CHECKSUM_BYTES
+        || checksum(bytes) != ByteBuffer.wrap(bytes).getInt(bytes.length - CHECKSUM_BYTES)) {
+      throw invalidInvite();
     }
-    if (bytes[0] < OPEN || bytes[0] > CLOSED_SECRET) {
+    if (bytes[0] < FORMAT_PUBLIC || bytes[0] > FORMAT_PRIVATE_WITH_SECRET) {
       throw new IllegalArgumentException(
           "this invite was made by a later version of Pleach: update this device");
     }
-    byte[] id = Arrays.copyOfRange(bytes, 1, HEAD_BYTES);
-    int head = HEAD_BYTES + (bytes[0] == CLOSED_SECRET ? InviteSecret.BYTES : 0);
-    if (bytes.length < head + SUM_BYTES) {
-      throw damaged();
+    byte[] id = Arrays.copyOfRange(bytes, 1, HEADER_BYTES);
+    int headerLength =
+        HEADER_BYTES + (bytes[0] == FORMAT_PRIVATE_WITH_SECRET ? InviteSecret.BYTES : 0);
+    if (bytes.length < headerLength + CHECKSUM_BYTES) {
+      throw invalidInvite();
     }
-    Invite read =
-        entries(
-            bytes[0] == OPEN ? DatabaseId.of(id) : DatabaseId.closed(id),
-            unpack(ByteBuffer.wrap(bytes, head, bytes.length - head - SUM_BYTES)));
-    return bytes[0] == CLOSED_SECRET
-        ? read.withSecret(InviteSecret.of(Arrays.copyOfRange(bytes, HEAD_BYTES, head)))
-        : read;
+    Invite invite =
+        parseEntries(
+            bytes[0] == FORMAT_PUBLIC ? DatabaseId.of(id) : DatabaseId.closed(id),
+            decompress(
+                ByteBuffer.wrap(
+                    bytes, headerLength, bytes.length - headerLength - CHECKSUM_BYTES)));
+    return bytes[0] == FORMAT_PRIVATE_WITH_SECRET
+        ? invite.withSecret(InviteSecret.of(Arrays.copyOfRange(bytes, HEADER_BYTES, headerLength)))
+        : invite;
   }
 
-  private static byte[] bytes(String letters) {
+  private static byte[] parseBase32(String characters) {
     try {
-      return Multibase.parseBase32(letters);
+      return Multibase.parseBase32(characters);
     } catch (IllegalArgumentException e) {
-      throw damaged();
+      throw invalidInvite();
     }
   }
 
-  private static IllegalArgumentException damaged() {
+  private static IllegalArgumentException invalidInvite() {
     return new IllegalArgumentException(
         "this is not a valid invite (pleach:…): a character is changed or missing. Copy"
             + " the link again, including its last character, or create a new link on the"
@@ -219,7 +227,7 @@ public final class InviteLetters {
             + " private");
   }
 
-  private static Invite entries(DatabaseId database, String text) {
+  private static Invite parseEntries(DatabaseId database, String text) {
     List<PeerAddress> peers = new ArrayList<>();
     List<String> signals = new ArrayList<>();
     Optional<Topic> topic = Optional.empty();
@@ -235,7 +243,7 @@ public final class InviteLetters {
     return new Invite(database, peers, signals, topic);
   }
 
-  private static String unpack(ByteBuffer in) {
+  private static String decompress(ByteBuffer in) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     List<String> ids = new ArrayList<>();
     while (in.hasRemaining()) {
@@ -243,13 +251,14 @@ public final class InviteLetters {
       if (next == NEW_ID && in.remaining() >= 32) {
         byte[] key = new byte[32];
         in.get(key);
-        ids.add(ID_WORD + new PeerId(PublicKey.of(key)));
+        ids.add(PEER_ID_PREFIX + new PeerId(PublicKey.of(key)));
         out.writeBytes(utf8(ids.get(ids.size() - 1)));
       } else if (next == KNOWN_ID && in.hasRemaining()) {
         int number = in.get() & 0xff;
         out.writeBytes(utf8(number < ids.size() ? ids.get(number) : ""));
-      } else if (next >= FIRST_WORD && next < FIRST_WORD + WORDS.size()) {
-        out.writeBytes(utf8(WORDS.get(next - FIRST_WORD)));
+      } else if (next >= FIRST_DICTIONARY_CODE
+          && next < FIRST_DICTIONARY_CODE + DICTIONARY.size()) {
+        out.writeBytes(utf8(DICTIONARY.get(next - FIRST_DICTIONARY_CODE)));
       } else {
         out.write(next);
       }

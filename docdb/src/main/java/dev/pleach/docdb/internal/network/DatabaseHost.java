@@ -42,29 +42,29 @@ import org.slf4j.LoggerFactory;
  * id in hex. The value is a DAG-CBOR list of the database address, the user, and the size in bytes.
  * A crash loses the size changes of the last few seconds. Must be used only on the engine thread.
  */
-public final class Host {
-  private static final Logger LOG = LoggerFactory.getLogger(Host.class);
-  private static final String RECORD = StoreSchema.HOSTED_DATABASES;
-  private static final Duration WRITE_AFTER = Duration.ofSeconds(5);
+public final class DatabaseHost {
+  private static final Logger LOG = LoggerFactory.getLogger(DatabaseHost.class);
+  private static final String RECORD_PREFIX = StoreSchema.HOSTED_DATABASES;
+  private static final Duration FLUSH_DELAY = Duration.ofSeconds(5);
   private static final int NAME_BYTES_MAX = 255;
 
   /** The approximate size of a packed block without its payload, in bytes. */
-  private static final int BLOCK_BYTES = 32;
+  private static final int BLOCK_OVERHEAD_BYTES = 32;
 
   /**
    * The number of bytes by which erasures and member log entries may exceed the quota. Erasures
    * free disk space, and the member log controls write access.
    */
-  private static final long SPARE_BYTES = 16 << 20;
+  private static final long RESERVE_BYTES = 16 << 20;
 
   private final Replica replica;
-  private final EngineInvoker lane;
+  private final EngineInvoker executor;
   private final Store store;
   private final DatabaseRegistry databases;
   private final HostTerms terms;
   private final Map<String, User> users = new TreeMap<>();
-  private final Map<DatabaseId, Hosted> hosted = new HashMap<>();
-  private final Set<Hosted> unwritten = new HashSet<>();
+  private final Map<DatabaseId, HostedDatabase> hosted = new HashMap<>();
+  private final Set<HostedDatabase> dirty = new HashSet<>();
 
   private static final class User {
     private final String name;
@@ -77,24 +77,26 @@ public final class Host {
     }
   }
 
-  public Host(
+  public DatabaseHost(
       Replica replica,
-      EngineInvoker lane,
+      EngineInvoker executor,
       Store store,
       DatabaseRegistry databases,
       HostTerms terms) {
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.store = store;
     this.databases = databases;
     this.terms = terms;
   }
 
   public CompletionStage<Void> start() {
-    store.states().forEach(RECORD, this::resume);
+    store.states().forEach(RECORD_PREFIX, this::resume);
     return replica
-        .limit(scope -> databases.databaseOf(scope).map(hosted::get).map(one -> one.in(scope)))
-        .thenCompose(limited -> replica.requests().answerBy(this::answer));
+        .limit(
+            scope ->
+                databases.databaseOf(scope).map(hosted::get).map(entry -> entry.quotaFor(scope)))
+        .thenCompose(limited -> replica.requests().answerBy(this::handleRequest));
   }
 
   /**
@@ -106,61 +108,61 @@ public final class Host {
     DatabaseId id = DatabaseId.parse(((Value.Text) items.get(0)).value());
     if (databases.contains(id)) {
       add(id, ((Value.Text) items.get(1)).value())
-          .count(((Value.Int) items.get(2)).big().longValue());
+          .addBytes(((Value.Int) items.get(2)).big().longValue());
     }
   }
 
-  private Hosted add(DatabaseId id, String name) {
-    Hosted one = new Hosted(id, users.computeIfAbsent(name, User::new));
-    one.user.databases++;
-    hosted.put(id, one);
-    return one;
+  private HostedDatabase add(DatabaseId id, String name) {
+    HostedDatabase entry = new HostedDatabase(id, users.computeIfAbsent(name, User::new));
+    entry.user.databases++;
+    hosted.put(id, entry);
+    return entry;
   }
 
   /** Stops hosting a database that was left, and returns its share of the quota to its user. */
-  public void left(DatabaseId id) {
-    Hosted one = hosted.remove(id);
-    if (one != null) {
-      unwritten.remove(one);
-      one.count(-one.bytes);
-      one.user.isFull = false;
-      if (--one.user.databases == 0) {
-        users.remove(one.user.name);
+  public void onDatabaseLeft(DatabaseId id) {
+    HostedDatabase entry = hosted.remove(id);
+    if (entry != null) {
+      dirty.remove(entry);
+      entry.addBytes(-entry.bytes);
+      entry.user.isFull = false;
+      if (--entry.user.databases == 0) {
+        users.remove(entry.user.name);
       }
     }
   }
 
   public static StateRecord removal(DatabaseId id) {
-    return StateRecord.delete(RECORD + Records.hash(id));
+    return StateRecord.delete(RECORD_PREFIX + Records.hash(id));
   }
 
   public List<HostedUser> users() {
-    return users.values().stream().map(this::shown).toList();
+    return users.values().stream().map(this::toHostedUser).toList();
   }
 
-  private HostedUser shown(User user) {
+  private HostedUser toHostedUser(User user) {
     return new HostedUser(user.name, user.databases, user.bytes, terms.bytesMax(), user.isFull);
   }
 
   // ---- Requests
 
-  private CompletionStage<byte[]> answer(PeerId peer, byte[] bytes) {
-    Optional<HostRequest> request = HostRequest.read(bytes);
+  private CompletionStage<byte[]> handleRequest(PeerId peer, byte[] bytes) {
+    Optional<HostRequest> request = HostRequest.decode(bytes);
     if (request.isEmpty()) {
       return refusal("it cannot read the request, and may be of an earlier release");
     }
     return terms
         .users()
         .apply(peer, request.get().token())
-        .thenCompose(name -> lane.call(() -> take(name, request.get().invite())))
-        .thenCompose(answer -> answer);
+        .thenCompose(name -> executor.call(() -> acceptDatabase(name, request.get().invite())))
+        .thenCompose(response -> response);
   }
 
   private static CompletionStage<byte[]> refusal(String reason) {
-    return CompletableFuture.completedFuture(HostRequest.refusal(reason));
+    return CompletableFuture.completedFuture(HostRequest.encodeRefusal(reason));
   }
 
-  private CompletionStage<byte[]> take(Optional<String> name, Invite invite) {
+  private CompletionStage<byte[]> acceptDatabase(Optional<String> name, Invite invite) {
     if (name.isEmpty()) {
       return refusal("it does not know the token; ask its operator for one");
     }
@@ -168,12 +170,12 @@ public final class Host {
       return refusal("the user's name has more than " + NAME_BYTES_MAX + " bytes");
     }
     DatabaseId id = invite.database();
-    User asking = users.getOrDefault(name.get(), new User(name.get()));
-    boolean mayHaveMore = asking.databases < terms.databasesMax();
+    User requester = users.getOrDefault(name.get(), new User(name.get()));
+    boolean mayHaveMore = requester.databases < terms.databasesMax();
     if (!mayHaveMore && !databases.contains(id) && !hosted.containsKey(id)) {
       return refusal(
           "this user has "
-              + asking.databases
+              + requester.databases
               + " databases there, which is the limit; its operator can raise that");
     }
     if (mayHaveMore
@@ -181,15 +183,16 @@ public final class Host {
             id)) { // The database may already be joined, for example after an import.
       write(
           List.of(
-              record(
+              toRecord(
                   id,
-                  asking.name,
+                  requester.name,
                   0))); // Written first, so that a crash cannot leave the database without a quota.
-      asking = add(id, asking.name).user;
-      LOG.info("hosting another database for '{}'", asking.name);
+      requester = add(id, requester.name).user;
+      LOG.info("hosting another database for '{}'", requester.name);
     }
-    User paying = hosted.containsKey(id) ? hosted.get(id).user : asking;
-    return join(invite).thenCompose(done -> lane.call(() -> HostRequest.answer(shown(paying))));
+    User owner = hosted.containsKey(id) ? hosted.get(id).user : requester;
+    return join(invite)
+        .thenCompose(done -> executor.call(() -> HostRequest.encodeResponse(toHostedUser(owner))));
   }
 
   private CompletionStage<Void> join(Invite invite) {
@@ -197,7 +200,7 @@ public final class Host {
     CompletionStage<Void> joined =
         databases.contains(id)
             ? CompletableFuture.completedFuture(null)
-            : databases.join(id).thenAccept(hold -> hold.release().run());
+            : databases.join(id).thenAccept(lease -> lease.release().run());
     return invite.secret().isEmpty()
         ? joined
         : joined
@@ -207,11 +210,11 @@ public final class Host {
 
   // ---- Usage accounting
 
-  private static long bytes(List<Block> blocks) {
+  private static long estimateBytes(List<Block> blocks) {
     long sum = 0;
     for (Block block : blocks) {
       byte[] payload = block.payload();
-      sum += BLOCK_BYTES + payload.length;
+      sum += BLOCK_OVERHEAD_BYTES + payload.length;
       for (ChunkSet attachment : new AttachmentFinder().in(payload)) {
         sum +=
             Math.min(
@@ -222,35 +225,37 @@ public final class Host {
     return sum;
   }
 
-  private final class Hosted {
+  private final class HostedDatabase {
     private final DatabaseId id;
     private final User user;
     private long bytes;
 
-    Hosted(DatabaseId id, User user) {
+    HostedDatabase(DatabaseId id, User user) {
       this.id = id;
       this.user = user;
     }
 
-    private void count(long more) {
-      long change = Math.max(more, -bytes);
+    private void addBytes(long delta) {
+      long change = Math.max(delta, -bytes);
       bytes += change;
       user.bytes += change;
     }
 
-    private void change(long more) {
-      count(more);
-      if (unwritten.add(this) && unwritten.size() == 1) {
-        replica.scheduler().runAfter(WRITE_AFTER, Host.this::flush);
+    private void addBytesAndScheduleFlush(long delta) {
+      addBytes(delta);
+      if (dirty.add(this) && dirty.size() == 1) {
+        replica.scheduler().runAfter(FLUSH_DELAY, DatabaseHost.this::flush);
       }
     }
 
-    private boolean hasRoom(List<Block> blocks, boolean isMemberLog) {
-      boolean isUrgent =
-          isMemberLog || blocks.stream().allMatch(one -> one.payloadType() == Block.TYPE_ERASURE);
-      boolean hasRoom =
-          user.bytes + bytes(blocks) - (isUrgent ? SPARE_BYTES : 0) <= terms.bytesMax();
-      if (!hasRoom && !user.isFull) {
+    private boolean hasCapacity(List<Block> blocks, boolean isMemberLog) {
+      boolean mayUseReserve =
+          isMemberLog
+              || blocks.stream().allMatch(entry -> entry.payloadType() == Block.TYPE_ERASURE);
+      boolean hasCapacity =
+          user.bytes + estimateBytes(blocks) - (mayUseReserve ? RESERVE_BYTES : 0)
+              <= terms.bytesMax();
+      if (!hasCapacity && !user.isFull) {
         user.isFull = true;
         LOG.warn(
             "user '{}' uses {} of {} bytes, so {} more bytes were rejected and stay on the"
@@ -258,35 +263,35 @@ public final class Host {
             user.name,
             user.bytes,
             terms.bytesMax(),
-            bytes(blocks));
+            estimateBytes(blocks));
       }
-      return hasRoom;
+      return hasCapacity;
     }
 
-    Quota in(ScopeMembership scope) {
+    Quota quotaFor(ScopeMembership scope) {
       return new Quota() {
         @Override
         public boolean admits(List<Block> blocks) {
-          return hasRoom(blocks, scope.isMemberLog());
+          return hasCapacity(blocks, scope.isMemberLog());
         }
 
         @Override
         public void added(List<Block> blocks) {
-          change(bytes(blocks));
+          addBytesAndScheduleFlush(estimateBytes(blocks));
         }
 
         @Override
         public void removed(List<Block> blocks) {
-          change(-bytes(blocks));
+          addBytesAndScheduleFlush(-estimateBytes(blocks));
           user.isFull = false;
         }
       };
     }
   }
 
-  private static StateRecord record(DatabaseId id, String user, long bytes) {
+  private static StateRecord toRecord(DatabaseId id, String user, long bytes) {
     Value value = Value.of(List.of(Value.of(id.address()), Value.of(user), Value.of(bytes)));
-    return StateRecord.put(RECORD + Records.hash(id), DagCbor.encode(value));
+    return StateRecord.put(RECORD_PREFIX + Records.hash(id), DagCbor.encode(value));
   }
 
   /**
@@ -295,8 +300,8 @@ public final class Host {
    */
   public void flush() {
     List<StateRecord> records =
-        unwritten.stream().map(one -> record(one.id, one.user.name, one.bytes)).toList();
-    unwritten.clear();
+        dirty.stream().map(entry -> toRecord(entry.id, entry.user.name, entry.bytes)).toList();
+    dirty.clear();
     try {
       write(records);
     } catch (StoreException e) {

@@ -17,8 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Tests which addresses {@link Reach} selects for an invite. */
-class ReachTest {
+/** Tests which addresses {@link InviteAddresses} selects for an invite. */
+class InviteAddressesTest {
   private static final ScopeId CATALOGUE = ScopeId.of(new byte[32]);
   private static final PeerId BOB = new PeerId(PublicKey.of(new byte[32]));
   private static final PeerAddress LOOPBACK = new PeerAddress("/ip4/127.0.0.1/tcp/1");
@@ -26,12 +26,12 @@ class ReachTest {
   private static final PeerAddress RELAYED =
       new PeerAddress("/dns4/relay.example.org/tcp/1/p2p/r/p2p-circuit/p2p/a");
 
-  private static ReplicaStatus status(boolean shares, String address) {
+  private static ReplicaStatus status(boolean sharesDatabase, String address) {
     PeerStatus peer =
         new PeerStatus(
             BOB,
             true,
-            shares ? Set.of(CATALOGUE) : Set.of(),
+            sharesDatabase ? Set.of(CATALOGUE) : Set.of(),
             0,
             true,
             0,
@@ -39,7 +39,7 @@ class ReachTest {
             0,
             0,
             Optional.empty());
-    Replicator duty =
+    Replicator replicator =
         new Replicator(new PeerAddress(address), Optional.of(BOB), true, 0, Optional.empty());
     return new ReplicaStatus(
         BOB,
@@ -52,57 +52,62 @@ class ReachTest {
         0,
         0,
         List.of(peer),
-        List.of(duty),
+        List.of(replicator),
         List.of(),
         List.of(),
         List.of(),
         List.of());
   }
 
-  private static List<String> reach(boolean shares, String duty, PeerAddress... own) {
-    return Reach.of(CATALOGUE, List.of(own), status(shares, duty)).stream()
+  private static List<String> inviteAddresses(
+      boolean sharesDatabase, String replicator, PeerAddress... localAddresses) {
+    return InviteAddresses.select(
+            CATALOGUE, List.of(localAddresses), status(sharesDatabase, replicator))
+        .stream()
         .map(PeerAddress::text)
         .toList();
   }
 
   @Test
-  void addresses_areTheOwnOnesThatOthersReach_relaysFirst() {
-    assertThat(reach(true, "/ip4/51.0.0.1/tcp/1", LOOPBACK, LAN, RELAYED))
+  void addresses_reachableLocalAddresses_areListedWithRelaysFirst() {
+    assertThat(inviteAddresses(true, "/ip4/51.0.0.1/tcp/1", LOOPBACK, LAN, RELAYED))
         .containsExactly(RELAYED.text(), LAN.text());
   }
 
   @Test
-  void linkThatOutlivesItsDevice_namesMembersToo() {
+  void addresses_inviteMustWorkWithoutThisDevice_includeMembers() {
     String bob = "/ip4/51.0.0.1/tcp/1/p2p/" + BOB;
-    assertThat(Reach.alsoWithoutUs(CATALOGUE, List.of(LAN), status(true, bob)))
+    assertThat(InviteAddresses.selectWithFallbacks(CATALOGUE, List.of(LAN), status(true, bob)))
         .extracting(PeerAddress::text)
         .containsExactly(LAN.text(), bob);
   }
 
   @Test
-  void nodeThatNobodyReaches_namesMembersThatItKeepsUpToDate() {
+  void addresses_nodeIsUnreachable_areThoseOfReplicatedMembers() {
     String bob = "/ip4/51.0.0.1/tcp/1";
-    assertThat(reach(true, bob, LOOPBACK)).containsExactly(bob + "/p2p/" + BOB);
-    assertThat(reach(true, bob + "/p2p/" + BOB)).containsExactly(bob + "/p2p/" + BOB);
-    assertThat(reach(false, bob, LOOPBACK)).containsExactly(LOOPBACK.text());
-    assertThat(reach(false, bob)).isEmpty();
+    assertThat(inviteAddresses(true, bob, LOOPBACK)).containsExactly(bob + "/p2p/" + BOB);
+    assertThat(inviteAddresses(true, bob + "/p2p/" + BOB)).containsExactly(bob + "/p2p/" + BOB);
+    assertThat(inviteAddresses(false, bob, LOOPBACK)).containsExactly(LOOPBACK.text());
+    assertThat(inviteAddresses(false, bob)).isEmpty();
   }
 
   @Test
-  void addressesOfThisMachine_areNamedForWantOfOthers() {
-    assertThat(reach(false, "/ip6/::1/tcp/1", LOOPBACK)).containsExactly(LOOPBACK.text());
-    assertThat(reach(true, "/dns/localhost/tcp/1"))
+  void addresses_onlyLoopbackAvailable_includeLoopback() {
+    assertThat(inviteAddresses(false, "/ip6/::1/tcp/1", LOOPBACK)).containsExactly(LOOPBACK.text());
+    assertThat(inviteAddresses(true, "/dns/localhost/tcp/1"))
         .containsExactly("/dns/localhost/tcp/1/p2p/" + BOB);
   }
 
   @Test
-  void addresses_areFewEnoughForAQrCode() {
+  void addresses_manyAvailable_areLimitedToFitInQrCode() {
     PeerAddress[] many =
         Stream.concat(
                 IntStream.range(0, 20)
                     .mapToObj(i -> new PeerAddress("/ip4/10.0.0." + i + "/tcp/1")),
                 Stream.of(RELAYED))
             .toArray(PeerAddress[]::new);
-    assertThat(reach(false, "/ip4/51.0.0.1/tcp/1", many)).hasSize(6).contains(RELAYED.text());
+    assertThat(inviteAddresses(false, "/ip4/51.0.0.1/tcp/1", many))
+        .hasSize(6)
+        .contains(RELAYED.text());
   }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
  * Discovers the peers of a node's databases and stays connected to them, using one topic for each
  * database. Thread-safe.
  */
-public final class Neighbours {
+public final class PeerDiscovery {
   /**
    * The maximum number of databases whose peers are discovered. Further databases sync only with
    * peers that are already connected.
@@ -24,7 +24,7 @@ public final class Neighbours {
   private final Replica replica;
   private final Map<DatabaseId, ReplicationPool> pools = new HashMap<>();
 
-  public Neighbours(Replica replica) {
+  public PeerDiscovery(Replica replica) {
     this.replica = replica;
   }
 

@@ -14,23 +14,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Selects the addresses at which other peers can reach a database, for use in invites. */
-public final class Reach {
+public final class InviteAddresses {
   /**
    * The maximum number of addresses. More addresses are not useful, and produce a QR code that
    * phones cannot read.
    */
   private static final int ADDRESSES_MAX = 6;
 
-  private static final Pattern THIS_MACHINE =
+  private static final Pattern LOOPBACK =
       Pattern.compile("/(ip4/127\\.|ip6/::1/|dns[46]?/localhost/).*");
 
   private static final String RELAYED = "/p2p-circuit";
-  private static final String ID = "/p2p/";
+  private static final String PEER_ID_PREFIX = "/p2p/";
 
-  private Reach() {}
+  private InviteAddresses() {}
 
-  public static boolean isBeyondThisMachine(PeerAddress address) {
-    return !THIS_MACHINE.matcher(address.text()).matches();
+  public static boolean isNonLoopback(PeerAddress address) {
+    return !LOOPBACK.matcher(address.text()).matches();
   }
 
   /**
@@ -38,10 +38,10 @@ public final class Reach {
    * addresses of the members that this node replicates to, because those members receive all local
    * writes. Returns loopback addresses only if there are no other addresses.
    */
-  public static List<PeerAddress> of(
+  public static List<PeerAddress> select(
       ScopeId catalogue, List<PeerAddress> own, ReplicaStatus status) {
-    List<PeerAddress> others = members(catalogue, status);
-    return Stream.of(beyond(own), beyond(others), own, others)
+    List<PeerAddress> others = memberAddresses(catalogue, status);
+    return Stream.of(nonLoopback(own), nonLoopback(others), own, others)
         .filter(addresses -> !addresses.isEmpty())
         .findFirst()
         .orElse(List.of())
@@ -53,14 +53,14 @@ public final class Reach {
   }
 
   /**
-   * Returns addresses from {@link #of}, and always adds the members that this node replicates to.
-   * This device may be lost by the time the addresses are used.
+   * Returns addresses from {@link #select}, and always adds the members that this node replicates
+   * to. This device may be lost by the time the addresses are used.
    */
-  public static List<PeerAddress> alsoWithoutUs(
+  public static List<PeerAddress> selectWithFallbacks(
       ScopeId catalogue, List<PeerAddress> own, ReplicaStatus status) {
     return Stream.concat(
-            of(catalogue, own, status).stream().limit(ADDRESSES_MAX / 2),
-            beyond(members(catalogue, status)).stream())
+            select(catalogue, own, status).stream().limit(ADDRESSES_MAX / 2),
+            nonLoopback(memberAddresses(catalogue, status)).stream())
         .distinct()
         .limit(ADDRESSES_MAX)
         .toList();
@@ -74,24 +74,26 @@ public final class Reach {
       List<PeerAddress> others, Set<PeerAddress> hosts, ReplicaStatus status) {
     Stream<PeerAddress> first =
         status.replicators().stream()
-            .filter(duty -> hosts.contains(duty.address()))
-            .map(duty -> duty.peer().isPresent() ? named(duty) : duty.address());
+            .filter(replicator -> hosts.contains(replicator.address()))
+            .map(
+                replicator ->
+                    replicator.peer().isPresent() ? withPeerId(replicator) : replicator.address());
     return Stream.concat(first, others.stream()).distinct().limit(ADDRESSES_MAX).toList();
   }
 
-  private static List<PeerAddress> beyond(List<PeerAddress> addresses) {
-    return addresses.stream().filter(Reach::isBeyondThisMachine).toList();
+  private static List<PeerAddress> nonLoopback(List<PeerAddress> addresses) {
+    return addresses.stream().filter(InviteAddresses::isNonLoopback).toList();
   }
 
-  private static List<PeerAddress> members(ScopeId catalogue, ReplicaStatus status) {
+  private static List<PeerAddress> memberAddresses(ScopeId catalogue, ReplicaStatus status) {
     Set<PeerId> sharing =
         status.peers().stream()
             .filter(peer -> peer.shared().contains(catalogue))
             .map(PeerStatus::peer)
             .collect(Collectors.toSet());
     return status.replicators().stream()
-        .filter(duty -> duty.peer().filter(sharing::contains).isPresent())
-        .map(Reach::named)
+        .filter(replicator -> replicator.peer().filter(sharing::contains).isPresent())
+        .map(InviteAddresses::withPeerId)
         .toList();
   }
 
@@ -99,9 +101,9 @@ public final class Reach {
    * Returns the address of a replicator with the peer id appended. The peer at that address is
    * known, and a client must not accept any other peer there.
    */
-  private static PeerAddress named(Replicator duty) {
-    String text = duty.address().text();
-    String id = ID + duty.peer().map(PeerId::toString).orElse("");
-    return text.endsWith(id) ? duty.address() : new PeerAddress(text + id);
+  private static PeerAddress withPeerId(Replicator replicator) {
+    String text = replicator.address().text();
+    String id = PEER_ID_PREFIX + replicator.peer().map(PeerId::toString).orElse("");
+    return text.endsWith(id) ? replicator.address() : new PeerAddress(text + id);
   }
 }
