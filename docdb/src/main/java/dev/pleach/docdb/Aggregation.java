@@ -146,7 +146,7 @@ public final class Aggregation {
   private StageExecutor prepareStep(int index) {
     StageExecutor step = steps.get(index);
     if (step instanceof StageExecutor.Match match) {
-      return new StageExecutor.Match(collection.local().indexes().bound(match.filter()));
+      return new StageExecutor.Match(collection.local().indexes().bindTextSearch(match.filter()));
     }
     return step instanceof StageExecutor.Sorting sortStep
         ? new StageExecutor.Sorting(sortStep.sort(), documentsNeededFrom(index + 1))

@@ -755,7 +755,8 @@ public final class Collection {
    */
   public CompletionStage<Watch> watchAsync(
       Filter filter, WatchStart start, ChangeListener listener) {
-    return start(() -> local.observers().watch(local.indexes().bound(filter), start, listener));
+    return start(
+        () -> local.observers().watch(local.indexes().bindTextSearch(filter), start, listener));
   }
 
   /**

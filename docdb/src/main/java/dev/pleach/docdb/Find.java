@@ -5,7 +5,7 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.catalog.LocalCollection;
 import dev.pleach.docdb.internal.filter.Distinct;
 import dev.pleach.docdb.internal.filter.Projection;
-import dev.pleach.docdb.internal.query.Query;
+import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.ResultWindow;
@@ -58,7 +58,7 @@ public final class Find {
     return new Find(
         collection,
         access,
-        collection.indexes().bound(filter),
+        collection.indexes().bindTextSearch(filter),
         Sort.BY_ID,
         0,
         Long.MAX_VALUE,
@@ -226,7 +226,8 @@ public final class Find {
    * sort.
    */
   public QueryPlan explain() {
-    return Query.in(collection.scope(), collection.indexes(), filter, sort, documentsNeeded())
+    return PlannedQuery.create(
+            collection.scope(), collection.indexes(), filter, sort, documentsNeeded())
         .plan();
   }
 }

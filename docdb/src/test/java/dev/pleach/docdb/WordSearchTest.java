@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.filter.WordSearch;
-import dev.pleach.docdb.internal.query.WordIndex;
+import dev.pleach.docdb.internal.query.TextIndex;
 import dev.pleach.docdb.internal.store.Records;
 import java.util.List;
 import java.util.Random;
@@ -144,7 +144,7 @@ class WordSearchTest {
     try (Node node = Node.isolated()) {
       Collection notes = node.pleach().createDatabase().createCollection("notes");
       notes.createIndex(Index.text("title"));
-      notes.insertOne(Document.of("title", numberedWords("w", WordIndex.WORDS_MAX + 1)));
+      notes.insertOne(Document.of("title", numberedWords("w", TextIndex.WORDS_MAX + 1)));
       notes.insertOne(
           Document.of("title", numberedWords("w", 3_000) + " " + numberedWords("v", 3_000)));
       assertThat(notes.countDocuments(Filter.text("w7"))).isEqualTo(2);

@@ -5,8 +5,8 @@ import dev.pleach.dag.Value;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
-import dev.pleach.docdb.internal.query.Indexes;
-import dev.pleach.docdb.internal.query.Query;
+import dev.pleach.docdb.internal.query.CollectionIndexes;
+import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.undo.Recording;
@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public final class DirectAccess implements CollectionAccess {
   private final CollectionScope scope;
   private final CollectionSchema schema;
-  private final Indexes indexes;
+  private final CollectionIndexes indexes;
   private final Replica replica;
   private final TransactionRunner transactions;
   private final UndoManagers undoManagers;
@@ -34,7 +34,7 @@ public final class DirectAccess implements CollectionAccess {
   public DirectAccess(
       CollectionScope scope,
       CollectionSchema schema,
-      Indexes indexes,
+      CollectionIndexes indexes,
       Replica replica,
       TransactionRunner transactions,
       UndoManagers undoManagers) {
@@ -82,17 +82,17 @@ public final class DirectAccess implements CollectionAccess {
 
   @Override
   public Stream<Document> find(Filter filter, Sort sort, long limit) {
-    return Query.in(scope, indexes, filter, sort, limit).run();
+    return PlannedQuery.create(scope, indexes, filter, sort, limit).run();
   }
 
   @Override
   public Stream<Document> findUnordered(Filter filter) {
-    return Query.in(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder();
+    return PlannedQuery.create(scope, indexes, filter, Sort.BY_ID, Long.MAX_VALUE).inAnyOrder();
   }
 
   @Override
   public long count(Filter filter) {
-    return Query.count(scope, indexes, filter);
+    return PlannedQuery.count(scope, indexes, filter);
   }
 
   @Override

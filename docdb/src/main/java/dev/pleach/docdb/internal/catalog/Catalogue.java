@@ -13,7 +13,7 @@ import dev.pleach.docdb.UnknownCollectionException;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.lane.SequentialRunner;
-import dev.pleach.docdb.internal.query.Query;
+import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
 import dev.pleach.docdb.internal.store.Holdings;
@@ -280,7 +280,7 @@ public final class Catalogue {
   public List<String> names() {
     Stream<String> listed =
         listing
-            .map(list -> Query.stream(Query.all(list.scope())))
+            .map(list -> PlannedQuery.stream(PlannedQuery.scanAll(list.scope())))
             .orElseGet(Stream::empty)
             .flatMap(entry -> entry.id().flatMap(CollectionName::of).stream());
     Set<String> shared = knownSecrets.shared().keySet();

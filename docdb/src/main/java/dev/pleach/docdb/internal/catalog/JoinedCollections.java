@@ -179,7 +179,7 @@ final class JoinedCollections {
     return resources.during(
         collection
             .indexes()
-            .areThere()
+            .hasAny()
             .thenAccept(
                 hasIndexes -> {
                   if (hasIndexes && names.contains(scope.name())) {

@@ -11,8 +11,8 @@ import dev.pleach.docdb.internal.history.DocumentEraser;
 import dev.pleach.docdb.internal.history.DocumentHistory;
 import dev.pleach.docdb.internal.history.TextCursors;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
-import dev.pleach.docdb.internal.query.Indexes;
-import dev.pleach.docdb.internal.query.OrderedIds;
+import dev.pleach.docdb.internal.query.CollectionIndexes;
+import dev.pleach.docdb.internal.query.OrderedIdGenerator;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.Holdings;
@@ -42,10 +42,10 @@ public final class LocalCollection {
   private final EngineInvoker executor;
   private final Entropy entropy;
   private final WallClock clock;
-  private final Indexes indexes;
+  private final CollectionIndexes indexes;
   private final CollectionSchema schema;
   private final CollectionObservers observers;
-  private final OrderedIds orderedIds;
+  private final OrderedIdGenerator orderedIds;
   private final DirectAccess access;
 
   LocalCollection(
@@ -64,10 +64,10 @@ public final class LocalCollection {
     this.executor = executor;
     this.entropy = entropy;
     this.clock = clock;
-    indexes = new Indexes(scope, replica);
+    indexes = new CollectionIndexes(scope, replica);
     schema = new CollectionSchema(scope, replica, events);
     observers = new CollectionObservers(scope, replica, executor, events);
-    orderedIds = new OrderedIds(scope, indexes, clock, entropy);
+    orderedIds = new OrderedIdGenerator(scope, indexes, clock, entropy);
     access = new DirectAccess(scope, schema, indexes, replica, transactions, undoManagers);
   }
 
@@ -75,7 +75,7 @@ public final class LocalCollection {
     return scope;
   }
 
-  public Indexes indexes() {
+  public CollectionIndexes indexes() {
     return indexes;
   }
 
@@ -87,7 +87,7 @@ public final class LocalCollection {
     return observers;
   }
 
-  public OrderedIds orderedIds() {
+  public OrderedIdGenerator orderedIds() {
     return orderedIds;
   }
 
@@ -159,7 +159,7 @@ public final class LocalCollection {
     observers.notifyGone();
     resources.forget(scope.id());
     return indexes
-        .forget()
+        .dropAll()
         .thenCompose(done -> schema.forget())
         .thenCompose(done -> AttachmentPrefetcher.dropView(scope, replica))
         .thenCompose(done -> scope.dropView());

@@ -9,7 +9,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
-import dev.pleach.docdb.internal.query.Indexes;
+import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Ids;
@@ -36,14 +36,14 @@ public final class DocumentEraser {
 
   private final CollectionScope scope;
   private final CollectionAccess access;
-  private final Indexes indexes;
+  private final CollectionIndexes indexes;
   private final Replica replica;
   private final EngineInvoker executor;
 
   public DocumentEraser(
       CollectionScope scope,
       CollectionAccess access,
-      Indexes indexes,
+      CollectionIndexes indexes,
       Replica replica,
       EngineInvoker executor) {
     scope.requireOpen();
@@ -65,7 +65,7 @@ public final class DocumentEraser {
   }
 
   public long erase(Filter filter) {
-    List<Value> ids = new ArrayList<>(access.ids(indexes.bound(filter)));
+    List<Value> ids = new ArrayList<>(access.ids(indexes.bindTextSearch(filter)));
     ids.addAll(deletedIds(filter));
     return erase(ids);
   }
@@ -85,7 +85,7 @@ public final class DocumentEraser {
             id ->
                 executor
                     .await(new DocumentHistory(scope, replica, id)::lastVisibleState)
-                    .filter(indexes.bound(filter)::matches)
+                    .filter(indexes.bindTextSearch(filter)::matches)
                     .isPresent())
         .toList();
   }
@@ -132,7 +132,7 @@ public final class DocumentEraser {
 
   public long purgeHistory(Filter filter) {
     List<DocumentEdit> documents =
-        access.ids(indexes.bound(filter)).stream().map(this::restoreIdEdit).toList();
+        access.ids(indexes.bindTextSearch(filter)).stream().map(this::restoreIdEdit).toList();
     return executor.await(
         () -> replica.erasures().forgetHistory(scope.erasureList(), scope.membership(), documents));
   }

@@ -27,24 +27,26 @@ import java.util.stream.Stream;
  * @param rows the rows to scan
  * @param ranges the key ranges, in ascending order, that contain the rows of documents that may
  *     match
- * @param others the key ranges that contain the rows of documents with lists that may match; these
- *     rows are outside the sort order of the index
- * @param fixed the number of leading field paths that have the same value in all these rows
- * @param isNarrow false if the ranges exclude no row
+ * @param listRanges the key ranges that contain the rows of documents with lists that may match;
+ *     these rows are outside the sort order of the index
+ * @param fixedPathCount the number of leading field paths that have the same value in all these
+ *     rows
+ * @param isSelective false if the ranges exclude no row
  */
 record AccessPath(
     Optional<Index> index,
     RowCursor.Rows rows,
     List<KeyRange> ranges,
-    List<KeyRange> others,
-    int fixed,
-    boolean isNarrow) {
+    List<KeyRange> listRanges,
+    int fixedPathCount,
+    boolean isSelective) {
   private static final List<FieldPath> ID = List.of(FieldPath.parse(Document.ID));
   private static final List<KeyRange> ANY = List.of(OrderedKey.ANY);
 
   /** Returns the access path that scans the documents themselves. */
-  static AccessPath direct(RowCursor.Rows rows, Map<FieldPath, List<List<KeyRange>>> wanted) {
-    return of(Optional.empty(), rows, new byte[0], ID, wanted, List.of());
+  static AccessPath overDocuments(
+      RowCursor.Rows rows, Map<FieldPath, List<List<KeyRange>>> requested) {
+    return of(Optional.empty(), rows, new byte[0], ID, requested, List.of());
   }
 
   /**
@@ -52,27 +54,27 @@ record AccessPath(
    *
    * @param hasLists whether the index may contain rows of documents with lists
    */
-  static AccessPath by(
+  static AccessPath overIndex(
       Index index,
       RowCursor.Rows rows,
-      Map<FieldPath, List<List<KeyRange>>> wanted,
+      Map<FieldPath, List<List<KeyRange>>> requested,
       boolean hasLists) {
     List<KeyRange> first =
-        wanted.getOrDefault(ApiBridge.fieldPaths(index).get(0), List.of()).stream()
+        requested.getOrDefault(ApiBridge.fieldPaths(index).get(0), List.of()).stream()
             .findFirst()
             .orElse(ANY);
-    List<KeyRange> others = new ArrayList<>();
+    List<KeyRange> listRanges = new ArrayList<>();
     if (hasLists) {
-      others.addAll(behind(new byte[] {IndexRows.SEVERAL}, first));
-      others.add(KeyRange.of(new byte[] {IndexRows.MANY}));
+      listRanges.addAll(withPrefix(new byte[] {IndexRows.LIST_ELEMENT}, first));
+      listRanges.add(KeyRange.of(new byte[] {IndexRows.OVERSIZED_LIST}));
     }
     return of(
         Optional.of(index),
         rows,
         new byte[] {IndexRows.SINGLE},
         ApiBridge.fieldPaths(index),
-        wanted,
-        others);
+        requested,
+        listRanges);
   }
 
   private static AccessPath of(
@@ -80,32 +82,33 @@ record AccessPath(
       RowCursor.Rows rows,
       byte[] kind,
       List<FieldPath> paths,
-      Map<FieldPath, List<List<KeyRange>>> wanted,
-      List<KeyRange> others) {
+      Map<FieldPath, List<List<KeyRange>>> requested,
+      List<KeyRange> listRanges) {
     ByteArrayOutputStream prefix = new ByteArrayOutputStream();
     prefix.writeBytes(kind);
-    int fixed = 0;
+    int fixedPathCount = 0;
     List<KeyRange> next = List.of();
-    while (fixed < paths.size() && OrderedKey.hasRoom(prefix.size())) {
-      next = all(wanted.getOrDefault(paths.get(fixed), List.of()));
+    while (fixedPathCount < paths.size() && OrderedKey.hasRoom(prefix.size())) {
+      next = combine(requested.getOrDefault(paths.get(fixedPathCount), List.of()));
       if (next.size() != 1 || !next.get(0).isPoint()) {
         break;
       }
       prefix.writeBytes(next.get(0).from());
       next = List.of();
-      fixed++;
+      fixedPathCount++;
       if (OrderedKey.isCut(prefix.toByteArray())) {
         break;
       }
     }
     byte[] start = prefix.toByteArray();
-    boolean isNarrow = fixed > 0 || !next.isEmpty();
+    boolean isSelective = fixedPathCount > 0 || !next.isEmpty();
     List<KeyRange> ranges =
-        next.isEmpty() && start.length > 0 ? List.of(KeyRange.of(start)) : behind(start, next);
-    return new AccessPath(index, rows, ranges.isEmpty() ? ANY : ranges, others, fixed, isNarrow);
+        next.isEmpty() && start.length > 0 ? List.of(KeyRange.of(start)) : withPrefix(start, next);
+    return new AccessPath(
+        index, rows, ranges.isEmpty() ? ANY : ranges, listRanges, fixedPathCount, isSelective);
   }
 
-  private static List<KeyRange> behind(byte[] prefix, List<KeyRange> ranges) {
+  private static List<KeyRange> withPrefix(byte[] prefix, List<KeyRange> ranges) {
     return ranges.stream().map(range -> range.behind(prefix)).toList();
   }
 
@@ -113,27 +116,27 @@ record AccessPath(
    * Combines the conditions that one value must satisfy into key ranges. Returns an empty list if
    * there are no conditions.
    */
-  private static List<KeyRange> all(List<List<KeyRange>> conditions) {
-    List<KeyRange> joined = List.of();
+  private static List<KeyRange> combine(List<List<KeyRange>> conditions) {
+    List<KeyRange> combined = List.of();
     for (List<KeyRange> condition : conditions) {
-      if (joined.isEmpty()) {
-        joined = condition;
-      } else if (joined.size() == 1 && condition.size() == 1) {
-        joined = List.of(joined.get(0).and(condition.get(0)));
-      } else if (condition.size() < joined.size() || joined.size() == 1) {
-        joined = condition; // The other condition still applies, and is checked on each document.
+      if (combined.isEmpty()) {
+        combined = condition;
+      } else if (combined.size() == 1 && condition.size() == 1) {
+        combined = List.of(combined.get(0).and(condition.get(0)));
+      } else if (condition.size() < combined.size() || combined.size() == 1) {
+        combined = condition; // The other condition still applies, and is checked on each document.
       }
     }
-    return joined;
+    return combined;
   }
 
   /**
    * Returns the field paths that order the rows within the ranges: the paths that are not fixed,
    * followed by the {@code _id}.
    */
-  private List<FieldPath> order() {
+  private List<FieldPath> orderingPaths() {
     List<FieldPath> all = paths();
-    return all.subList(Math.min(fixed, all.size()), all.size());
+    return all.subList(Math.min(fixedPathCount, all.size()), all.size());
   }
 
   private List<FieldPath> paths() {
@@ -143,18 +146,18 @@ record AccessPath(
   }
 
   /** Returns the field paths of a sort, without the paths that are fixed. */
-  private List<FieldPath> open(Sort sort) {
-    List<FieldPath> open = new ArrayList<>(ApiBridge.order(sort).pathsUpTo(ID.get(0)));
-    open.removeAll(paths().subList(0, fixed));
-    return open;
+  private List<FieldPath> unfixedSortPaths(Sort sort) {
+    List<FieldPath> unfixed = new ArrayList<>(ApiBridge.order(sort).pathsUpTo(ID.get(0)));
+    unfixed.removeAll(paths().subList(0, fixedPathCount));
+    return unfixed;
   }
 
   /**
    * Returns true if an ascending or descending scan returns the documents in the given sort order.
    */
-  boolean isIn(Sort sort) {
-    List<FieldPath> full = open(sort);
-    boolean isOneWay =
+  boolean providesOrder(Sort sort) {
+    List<FieldPath> full = unfixedSortPaths(sort);
+    boolean hasUniformDirection =
         full.isEmpty()
             || ApiBridge.order(sort).isAllAscending()
             || ApiBridge.order(sort).isAllDescending();
@@ -162,34 +165,35 @@ record AccessPath(
       full.addAll(ID);
     }
     return ApiBridge.order(sort).usesIndexKeyOrder()
-        && isOneWay
-        && (order().isEmpty() || order().equals(full))
-        && others.isEmpty();
+        && hasUniformDirection
+        && (orderingPaths().isEmpty() || orderingPaths().equals(full))
+        && listRanges.isEmpty();
   }
 
   /**
-   * Returns the documents in a sort order for which {@link #isIn} returns true.
+   * Returns the documents in a sort order for which {@link #providesOrder} returns true.
    *
-   * @param wanted the number of documents that the caller needs
+   * @param requested the number of documents that the caller needs
    */
-  Iterator<Document> inOrder(Sort sort, long wanted) {
-    List<FieldPath> open = open(sort);
-    RowCursor walk =
-        open.isEmpty() || ApiBridge.order(sort).isAllAscending()
-            ? walkUp(ranges, sort)
-            : RowCursor.down(rows, ranges, fixed + open.size(), ApiBridge.order(sort).comparator());
-    return walk.expecting(wanted);
+  Iterator<Document> inOrder(Sort sort, long requested) {
+    List<FieldPath> unfixed = unfixedSortPaths(sort);
+    RowCursor cursor =
+        unfixed.isEmpty() || ApiBridge.order(sort).isAllAscending()
+            ? scanAscending(ranges, sort)
+            : RowCursor.down(
+                rows, ranges, fixedPathCount + unfixed.size(), ApiBridge.order(sort).comparator());
+    return cursor.expecting(requested);
   }
 
   /** Returns the documents in an unspecified order. */
   Iterator<Document> inAnyOrder() {
-    if (others.isEmpty()) {
-      return walkUp(ranges, Sort.BY_ID);
+    if (listRanges.isEmpty()) {
+      return scanAscending(ranges, Sort.BY_ID);
     }
     Set<Value> seen = new HashSet<>();
     return Stream.concat(
-            Query.stream(walkUp(ranges, Sort.BY_ID)),
-            Query.stream(walkUp(others, Sort.BY_ID))
+            PlannedQuery.stream(scanAscending(ranges, Sort.BY_ID)),
+            PlannedQuery.stream(scanAscending(listRanges, Sort.BY_ID))
                 .filter(document -> seen.add(document.id().orElseThrow())))
         .iterator();
   }
@@ -197,7 +201,7 @@ record AccessPath(
   /** Returns the number of rows in the ranges, or {@code max} if there are more. */
   long rowCount(long max) {
     long[] count = {0};
-    for (KeyRange range : Stream.concat(ranges.stream(), others.stream()).toList()) {
+    for (KeyRange range : Stream.concat(ranges.stream(), listRanges.stream()).toList()) {
       rows.view()
           .scan(
               range.from(),
@@ -206,7 +210,7 @@ record AccessPath(
     return count[0];
   }
 
-  private RowCursor walkUp(List<KeyRange> some, Sort sort) {
-    return RowCursor.up(rows, some, ApiBridge.order(sort).comparator());
+  private RowCursor scanAscending(List<KeyRange> keyRanges, Sort sort) {
+    return RowCursor.up(rows, keyRanges, ApiBridge.order(sort).comparator());
   }
 }

@@ -33,36 +33,36 @@ import java.util.function.Supplier;
  *   <li>{@link #SINGLE}: followed by the {@link OrderedKey} parts of the values at the indexed
  *       paths, and then the part of the {@code _id}. There is one row for each document that has
  *       one value at each path. A missing value is treated as null.
- *   <li>{@link #SEVERAL}: followed by the part of one value at the first path, and then the {@code
- *       _id}. A document with lists has one row for each distinct element.
- *   <li>{@link #MANY}: followed only by the part of the {@code _id}. Used for documents with more
- *       than {@value #ELEMENTS_MAX} elements. Every query checks these documents.
+ *   <li>{@link #LIST_ELEMENT}: followed by the part of one value at the first path, and then the
+ *       {@code _id}. A document with lists has one row for each distinct element.
+ *   <li>{@link #OVERSIZED_LIST}: followed only by the part of the {@code _id}. Used for documents
+ *       with more than {@value #ELEMENTS_MAX} elements. Every query checks these documents.
  * </ul>
  *
- * <p>{@link WordIndex} describes the rows of a text index.
+ * <p>{@link TextIndex} describes the rows of a text index.
  */
 final class IndexRows implements ViewOfView {
   static final byte SINGLE = 1;
-  static final byte SEVERAL = 2;
-  static final byte MANY = 3;
+  static final byte LIST_ELEMENT = 2;
+  static final byte OVERSIZED_LIST = 3;
 
   static final int VERSION = 1;
   static final int ELEMENTS_MAX = 1_000;
   private static final int VALUE_BYTES_MAX = 1_024;
 
-  private final Shown shown;
+  private final Shown materializer;
   private final Index index;
-  private final AtomicLong derived = new AtomicLong();
+  private final AtomicLong indexedCount = new AtomicLong();
   private volatile boolean hasLists;
 
-  IndexRows(Shown shown, Index index) {
-    this.shown = shown;
+  IndexRows(Shown materializer, Index index) {
+    this.materializer = materializer;
     this.index = index;
   }
 
   /** Returns the number of documents that were indexed. */
-  long derived() {
-    return derived.get();
+  long indexedCount() {
+    return indexedCount.get();
   }
 
   /**
@@ -77,10 +77,10 @@ final class IndexRows implements ViewOfView {
    * Checks whether rows of documents with lists were stored before this startup. If the view is
    * corrupt, assumes that such rows exist.
    */
-  void look(CollectionView view) {
+  void detectListRows(CollectionView view) {
     try {
       view.scan(
-          new byte[] {SEVERAL},
+          new byte[] {LIST_ELEMENT},
           row -> {
             hasLists = true;
             return false;
@@ -98,8 +98,8 @@ final class IndexRows implements ViewOfView {
   @Override
   public void derive(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history, Rows rows) {
-    derived.incrementAndGet();
-    shown.of(document, state, history).ifPresent(found -> put(found, rows));
+    indexedCount.incrementAndGet();
+    materializer.of(document, state, history).ifPresent(found -> put(found, rows));
   }
 
   @Override
@@ -111,7 +111,7 @@ final class IndexRows implements ViewOfView {
   public boolean deriveFrom(ViewRow source, Rows rows) {
     Optional<Shown.One> found = Shown.inRow(source.value());
     if (found.isPresent()) {
-      derived.incrementAndGet();
+      indexedCount.incrementAndGet();
       put(found.get(), rows);
     }
     return found.isPresent();
@@ -120,7 +120,7 @@ final class IndexRows implements ViewOfView {
   private void put(Shown.One found, Rows rows) {
     if (index.isText()) {
       byte[] id = found.value().upTo(0);
-      WordIndex.keys(index, found.document().toValue()).forEach(key -> rows.put(key, id));
+      TextIndex.keys(index, found.document().toValue()).forEach(key -> rows.put(key, id));
       return;
     }
     byte[] value = found.value().upTo(VALUE_BYTES_MAX);
@@ -134,15 +134,17 @@ final class IndexRows implements ViewOfView {
         ApiBridge.fieldPaths(index).stream().map(path -> PathValues.of(path, document)).toList();
     if (found.stream().allMatch(IndexRows::isSingle)) {
       List<byte[]> parts = new ArrayList<>();
-      found.forEach(one -> parts.add(OrderedKey.of(value(one))));
+      found.forEach(item -> parts.add(OrderedKey.of(value(item))));
       parts.add(id);
       return List.of(key(SINGLE, parts));
     }
     hasLists = true;
     Set<Value> elements = Condition.elements(found.get(0));
     return elements.size() > ELEMENTS_MAX
-        ? List.of(key(MANY, List.of(id)))
-        : elements.stream().map(one -> key(SEVERAL, List.of(OrderedKey.of(one), id))).toList();
+        ? List.of(key(OVERSIZED_LIST, List.of(id)))
+        : elements.stream()
+            .map(item -> key(LIST_ELEMENT, List.of(OrderedKey.of(item), id)))
+            .toList();
   }
 
   private static boolean isSingle(PathValues found) {

@@ -10,7 +10,7 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Misfit;
 import dev.pleach.docdb.Sort;
-import dev.pleach.docdb.internal.query.Query;
+import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
 import dev.pleach.docdb.internal.store.EditHooks;
@@ -203,7 +203,7 @@ public final class CollectionSchema {
   private static Stream<Misfit> misfits(CollectionView view) {
     RowCursor.Rows rows =
         new RowCursor.Rows(view, 0, row -> RowValue.read(row.value(), id -> Optional.empty()));
-    return Query.stream(
+    return PlannedQuery.stream(
             RowCursor.up(rows, List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator()))
         .map(row -> new Misfit(row.id().orElse(Value.NULL), row.text(REASON).orElse("")));
   }

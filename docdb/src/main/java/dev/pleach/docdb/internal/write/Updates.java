@@ -5,7 +5,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
-import dev.pleach.docdb.internal.query.Indexes;
+import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.port.WallClock;
 import java.util.concurrent.CompletableFuture;
@@ -18,11 +18,12 @@ import java.util.function.Supplier;
  */
 public final class Updates {
   private final Writer writer;
-  private final Indexes indexes;
+  private final CollectionIndexes indexes;
   private final CollectionSchema schema;
   private final WallClock clock;
 
-  public Updates(Writer writer, Indexes indexes, CollectionSchema schema, WallClock clock) {
+  public Updates(
+      Writer writer, CollectionIndexes indexes, CollectionSchema schema, WallClock clock) {
     this.writer = writer;
     this.indexes = indexes;
     this.schema = schema;
@@ -35,7 +36,7 @@ public final class Updates {
 
   public CompletionStage<Writer.Touched> change(
       Filter unbound, Sort sort, Update update, UpdateOptions options) {
-    Filter filter = indexes.bound(unbound);
+    Filter filter = indexes.bindTextSearch(unbound);
     UpdateCall call = call(filter, update, options);
     return orElse(writer.changeOne(filter, sort, call), options, () -> upsert(filter, call));
   }
@@ -46,7 +47,7 @@ public final class Updates {
 
   public CompletionStage<Writer.Touched> replace(
       Filter unbound, Sort sort, Document document, UpdateOptions options) {
-    Filter filter = indexes.bound(unbound);
+    Filter filter = indexes.bindTextSearch(unbound);
     Writer.Change replacement = replacement(document);
     return orElse(
         writer.changeOne(filter, sort, replacement),

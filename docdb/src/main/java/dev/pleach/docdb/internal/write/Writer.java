@@ -21,7 +21,7 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.access.CommitLimit;
 import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.lane.Tasks;
-import dev.pleach.docdb.internal.query.Indexes;
+import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.Naming;
@@ -56,14 +56,14 @@ import java.util.stream.IntStream;
 public final class Writer {
   private final CollectionScope scope;
   private final CollectionAccess access;
-  private final Indexes indexes;
+  private final CollectionIndexes indexes;
   private final CollectionSchema schema;
   private final Entropy entropy;
 
   public Writer(
       CollectionScope scope,
       CollectionAccess access,
-      Indexes indexes,
+      CollectionIndexes indexes,
       CollectionSchema schema,
       Entropy entropy) {
     this.scope = scope;
@@ -208,7 +208,7 @@ public final class Writer {
 
   /** Changes the first matching document in sort order. */
   public CompletionStage<Touched> changeOne(Filter filter, Sort sort, Change change) {
-    Optional<Value> id = access.firstId(indexes.bound(filter), sort);
+    Optional<Value> id = access.firstId(indexes.bindTextSearch(filter), sort);
     if (id.isEmpty()) {
       return CompletableFuture.completedFuture(Touched.NOTHING);
     }
@@ -233,7 +233,7 @@ public final class Writer {
   public CompletionStage<UpdateResult> changeAll(Filter filter, Change change) {
     List<DocumentEdit> edits = new ArrayList<>();
     List<Outcome> outcomes = new ArrayList<>();
-    List<Value> ids = access.ids(indexes.bound(filter));
+    List<Value> ids = access.ids(indexes.bindTextSearch(filter));
     CommitLimit.requireWithinLimit(ids.size(), 1);
     for (Value id : ids) {
       Outcome outcome = new Outcome(false);
@@ -274,7 +274,7 @@ public final class Writer {
   }
 
   private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
-    Target target = new Target(id, indexes.bound(filter), change);
+    Target target = new Target(id, indexes.bindTextSearch(filter), change);
     return editOf(id, (editor, now) -> changeIfMatched(editor, now, target, outcome));
   }
 
@@ -407,7 +407,7 @@ public final class Writer {
             (editor, now) -> {
               if (now.exists()) {
                 changeIfMatched(
-                    editor, now, new Target(id, indexes.bound(filter), change), outcome);
+                    editor, now, new Target(id, indexes.bindTextSearch(filter), change), outcome);
                 if (!outcome.matched) {
                   throw ApiBridge.newDuplicateIdException(scope.name(), id);
                 }

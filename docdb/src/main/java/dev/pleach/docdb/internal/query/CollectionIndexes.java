@@ -31,21 +31,21 @@ import org.slf4j.LoggerFactory;
  * Creates, opens and drops the indexes of a collection on this node. Each index is a separate view
  * that is built in the background. Queries use only the indexes that are ready. Thread-safe.
  */
-public final class Indexes {
-  private static final Logger LOG = LoggerFactory.getLogger(Indexes.class);
+public final class CollectionIndexes {
+  private static final Logger LOG = LoggerFactory.getLogger(CollectionIndexes.class);
 
-  private static final String TEXT = "$text";
+  private static final String TEXT_INDEX_KEY = "$text";
 
   private final CollectionScope scope;
   private final Replica replica;
-  private final Map<String, Own> all = new ConcurrentSkipListMap<>();
+  private final Map<String, OpenIndex> byName = new ConcurrentSkipListMap<>();
 
-  public Indexes(CollectionScope scope, Replica replica) {
+  public CollectionIndexes(CollectionScope scope, Replica replica) {
     this.scope = scope;
     this.replica = replica;
   }
 
-  private record Own(Index index, IndexRows rows, CompletableFuture<CollectionView> view) {
+  private record OpenIndex(Index index, IndexRows rows, CompletableFuture<CollectionView> view) {
     Optional<CollectionView> ready() {
       return view.isCompletedExceptionally()
           ? Optional.empty()
@@ -58,29 +58,29 @@ public final class Indexes {
    * background.
    */
   public CompletionStage<Void> open() {
-    return stored().thenAccept(known -> known.forEach(this::begin));
+    return loadDefinitions().thenAccept(definitions -> definitions.forEach(this::openIndex));
   }
 
-  private CompletionStage<List<Index>> stored() {
-    return stored(record(false))
+  private CompletionStage<List<Index>> loadDefinitions() {
+    return loadDefinitions(recordName(false))
         .thenCompose(
             plain ->
-                stored(record(true))
+                loadDefinitions(recordName(true))
                     .thenApply(text -> Stream.concat(plain.stream(), text.stream()).toList()));
   }
 
-  private CompletionStage<List<Index>> stored(String record) {
+  private CompletionStage<List<Index>> loadDefinitions(String record) {
     return replica
         .state(record)
         .thenApply(value -> value.map(bytes -> Records.indexes(record, bytes)).orElse(List.of()));
   }
 
   /** Completes with true if the collection has any index, even if the indexes are not open. */
-  public CompletionStage<Boolean> areThere() {
-    return stored().thenApply(indexes -> !indexes.isEmpty());
+  public CompletionStage<Boolean> hasAny() {
+    return loadDefinitions().thenApply(indexes -> !indexes.isEmpty());
   }
 
-  private String record(boolean isText) {
+  private String recordName(boolean isText) {
     return isText ? Records.words(scope.id()) : Records.indexes(scope.id());
   }
 
@@ -88,20 +88,20 @@ public final class Indexes {
    * Returns the map key of an index. The single text index has a key that no field path can have.
    */
   private static String name(Index index) {
-    return index.isText() ? TEXT : index.toString();
+    return index.isText() ? TEXT_INDEX_KEY : index.toString();
   }
 
-  private Own begin(Index index) {
-    return all.computeIfAbsent(
+  private OpenIndex openIndex(Index index) {
+    return byName.computeIfAbsent(
         name(index),
         name -> {
           IndexRows rows = new IndexRows(scope.shown(), index);
           CompletableFuture<CollectionView> view =
               scope
-                  .openView(viewOf(index), IndexRows.VERSION, rows)
+                  .openView(viewName(index), IndexRows.VERSION, rows)
                   .thenApply(
                       opened -> {
-                        rows.look(opened);
+                        rows.detectListRows(opened);
                         return opened;
                       })
                   .toCompletableFuture();
@@ -112,11 +112,11 @@ public final class Indexes {
                       LOG.debug("could not build the index on {}", index, failure);
                     }
                   });
-          return new Own(index, rows, view);
+          return new OpenIndex(index, rows, view);
         });
   }
 
-  private static String viewOf(Index index) {
+  private static String viewName(Index index) {
     Value paths = Value.of(index.paths().stream().map(Value::of).toList());
     return (index.isText() ? "words/" : "index/") + Digest.sha256(DagCbor.encode(paths)).hex();
   }
@@ -124,48 +124,53 @@ public final class Indexes {
   /** Creates an index durably, and completes when the index is ready. */
   public CompletionStage<Void> create(Index index) {
     scope.requireOpen();
-    Own own = begin(index);
-    if (index.isText() && !own.index().equals(index)) {
+    OpenIndex entry = openIndex(index);
+    if (index.isText() && !entry.index().equals(index)) {
       throw new InvalidQueryException(
           "a collection can have only one text index, and this collection has one on "
-              + own.index()
+              + entry.index()
               + "; drop that index first");
     }
-    return store(index.isText()).thenCompose(done -> own.view()).thenAccept(ready -> {});
+    return storeDefinitions(index.isText())
+        .thenCompose(done -> entry.view())
+        .thenAccept(ready -> {});
   }
 
   /** Deletes an index. Completes with false if the index does not exist. */
   public CompletionStage<Boolean> drop(Index index) {
     scope.requireOpen();
-    Own own = all.get(name(index));
-    return own == null
-            || (index.isText() && !own.index().equals(index))
-            || !all.remove(name(index), own)
+    OpenIndex entry = byName.get(name(index));
+    return entry == null
+            || (index.isText() && !entry.index().equals(index))
+            || !byName.remove(name(index), entry)
         ? CompletableFuture.completedFuture(false)
-        : store(index.isText())
-            .thenCompose(done -> replica.dropView(scope.id(), viewOf(index)))
+        : storeDefinitions(index.isText())
+            .thenCompose(done -> replica.dropView(scope.id(), viewName(index)))
             .thenApply(done -> true);
   }
 
-  private CompletionStage<Void> store(boolean isText) {
-    List<Index> now =
-        all.values().stream().map(Own::index).filter(one -> one.isText() == isText).toList();
-    return replica.putState(Records.indexes(record(isText), now));
+  private CompletionStage<Void> storeDefinitions(boolean isText) {
+    List<Index> current =
+        byName.values().stream()
+            .map(OpenIndex::index)
+            .filter(definition -> definition.isText() == isText)
+            .toList();
+    return replica.putState(Records.indexes(recordName(isText), current));
   }
 
   /** Deletes all indexes, including those that were not opened since startup. */
-  public CompletionStage<Void> forget() {
-    return stored()
+  public CompletionStage<Void> dropAll() {
+    return loadDefinitions()
         .thenCompose(
-            known -> {
-              all.clear();
-              List<CompletableFuture<Void>> gone = new ArrayList<>();
-              for (Index index : known) {
-                gone.add(replica.dropView(scope.id(), viewOf(index)).toCompletableFuture());
+            definitions -> {
+              byName.clear();
+              List<CompletableFuture<Void>> deletions = new ArrayList<>();
+              for (Index index : definitions) {
+                deletions.add(replica.dropView(scope.id(), viewName(index)).toCompletableFuture());
               }
-              gone.add(store(false).toCompletableFuture());
-              gone.add(store(true).toCompletableFuture());
-              return CompletableFuture.allOf(gone.toArray(CompletableFuture[]::new));
+              deletions.add(storeDefinitions(false).toCompletableFuture());
+              deletions.add(storeDefinitions(true).toCompletableFuture());
+              return CompletableFuture.allOf(deletions.toArray(CompletableFuture[]::new));
             });
   }
 
@@ -174,13 +179,13 @@ public final class Indexes {
         .documentCount(scope.id())
         .thenApply(
             count ->
-                all.values().stream()
+                byName.values().stream()
                     .map(
-                        own ->
+                        entry ->
                             new IndexStatus(
-                                own.index(),
-                                own.ready().isPresent(),
-                                Math.min(count, own.rows().derived()),
+                                entry.index(),
+                                entry.ready().isPresent(),
+                                Math.min(count, entry.rows().indexedCount()),
                                 count))
                     .toList());
   }
@@ -189,28 +194,31 @@ public final class Indexes {
    * Returns a filter whose text searches apply to the field paths of the text index, whether or not
    * the index is ready.
    */
-  public Filter bound(Filter filter) {
-    Own text = all.get(TEXT);
+  public Filter bindTextSearch(Filter filter) {
+    OpenIndex text = byName.get(TEXT_INDEX_KEY);
     return text == null ? filter : ApiBridge.searching(filter, ApiBridge.fieldPaths(text.index()));
   }
 
   /** Returns the text index, if the index is ready and covers exactly the given paths. */
-  Optional<WordIndex> words(List<FieldPath> paths) {
-    return Optional.ofNullable(all.get(TEXT))
-        .filter(own -> ApiBridge.fieldPaths(own.index()).equals(paths))
-        .flatMap(own -> own.ready().map(view -> new WordIndex(own.index(), view)));
+  Optional<TextIndex> textIndex(List<FieldPath> paths) {
+    return Optional.ofNullable(byName.get(TEXT_INDEX_KEY))
+        .filter(entry -> ApiBridge.fieldPaths(entry.index()).equals(paths))
+        .flatMap(entry -> entry.ready().map(view -> new TextIndex(entry.index(), view)));
   }
 
   /** Returns an access path for each index that is ready, except for the text index. */
-  List<AccessPath> ways(Map<FieldPath, List<List<KeyRange>>> wanted) {
-    List<AccessPath> ways = new ArrayList<>();
-    for (Own own : all.values()) {
-      own.ready()
-          .filter(view -> !own.index().isText())
+  List<AccessPath> accessPaths(Map<FieldPath, List<List<KeyRange>>> ranges) {
+    List<AccessPath> accessPaths = new ArrayList<>();
+    for (OpenIndex entry : byName.values()) {
+      entry
+          .ready()
+          .filter(view -> !entry.index().isText())
           .map(view -> new RowCursor.Rows(view, 1, row -> RowValue.read(row.value(), scope::get)))
           .ifPresent(
-              rows -> ways.add(AccessPath.by(own.index(), rows, wanted, own.rows().hasLists())));
+              rows ->
+                  accessPaths.add(
+                      AccessPath.overIndex(entry.index(), rows, ranges, entry.rows().hasLists())));
     }
-    return ways;
+    return accessPaths;
   }
 }

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * has 4,096 ticks per millisecond since 1970, and is advanced past the greatest such id in the
  * collection. Thread-safe.
  */
-public final class OrderedIds {
+public final class OrderedIdGenerator {
   private static final String PREFIX = "t-";
   private static final int DIGITS = 2 * Long.BYTES;
   private static final int COUNTER_BITS = 12;
@@ -29,14 +29,15 @@ public final class OrderedIds {
   private static final long MILLIS_MAX = (1L << 48) - 1;
 
   /** The clock value of the last generated id, which may not be inserted yet. */
-  private final AtomicLong last = new AtomicLong();
+  private final AtomicLong lastClock = new AtomicLong();
 
   private final CollectionScope scope;
-  private final Indexes indexes;
+  private final CollectionIndexes indexes;
   private final WallClock wallClock;
   private final Entropy entropy;
 
-  public OrderedIds(CollectionScope scope, Indexes indexes, WallClock wallClock, Entropy entropy) {
+  public OrderedIdGenerator(
+      CollectionScope scope, CollectionIndexes indexes, WallClock wallClock, Entropy entropy) {
     this.scope = scope;
     this.indexes = indexes;
     this.wallClock = wallClock;
@@ -45,8 +46,8 @@ public final class OrderedIds {
 
   public String next() {
     long now = Math.max(0, Math.min(MILLIS_MAX, wallClock.millis())) << COUNTER_BITS;
-    long least = Math.max(now, greatest() + 1);
-    long clock = last.updateAndGet(before -> Math.max(before + 1, least));
+    long minimum = Math.max(now, greatestStoredClock() + 1);
+    long clock = lastClock.updateAndGet(before -> Math.max(before + 1, minimum));
     byte[] random = new byte[Long.BYTES];
     entropy.fill(random);
     return PREFIX
@@ -55,18 +56,18 @@ public final class OrderedIds {
         + Hex.format(random);
   }
 
-  private long greatest() {
+  private long greatestStoredClock() {
     Filter range = Filter.and(Filter.gt(Document.ID, PREFIX), Filter.lt(Document.ID, PREFIX + "1"));
-    return Query.in(scope, indexes, range, Sort.descending(Document.ID), 1)
+    return PlannedQuery.create(scope, indexes, range, Sort.descending(Document.ID), 1)
         .run()
         .map(document -> ((Value.Text) document.id().orElseThrow()).value())
-        .filter(OrderedIds::isOne)
+        .filter(OrderedIdGenerator::isOrderedId)
         .map(id -> Long.parseLong(id.substring(PREFIX.length(), PREFIX.length() + DIGITS), 16))
         .findFirst()
         .orElse(0L);
   }
 
-  private static boolean isOne(String id) {
+  private static boolean isOrderedId(String id) {
     return id.matches("t-[0-9a-f]{16}-[0-9a-f]{16}");
   }
 }

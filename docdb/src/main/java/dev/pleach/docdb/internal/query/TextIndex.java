@@ -30,13 +30,13 @@ import java.util.Set;
  * @param index the definition of the text index
  * @param view the rows of the index
  */
-public record WordIndex(Index index, CollectionView view) {
+public record TextIndex(Index index, CollectionView view) {
   public static final int WORDS_MAX = 10_000;
   private static final int WORD_BYTES_MAX = 64;
-  private static final byte END = 1;
+  private static final byte TERMINATOR = 1;
 
   /** The number of rows that are read for each word in the first round. */
-  private static final int FIRST_ROWS = 2_048;
+  private static final int FIRST_ROUND_ROWS = 2_048;
 
   /** Returns the index keys of a document. */
   static List<byte[]> keys(Index index, Value document) {
@@ -51,19 +51,21 @@ public record WordIndex(Index index, CollectionView view) {
         : entries.stream().map(entry -> key(entry, true)).toList();
   }
 
-  private static String entry(List<String> words, int at) {
-    String word = words.get(at);
-    return at + 1 < words.size() && Words.isCharacter(word) && Words.isCharacter(words.get(at + 1))
-        ? word + words.get(at + 1)
+  private static String entry(List<String> words, int position) {
+    String word = words.get(position);
+    return position + 1 < words.size()
+            && Words.isCharacter(word)
+            && Words.isCharacter(words.get(position + 1))
+        ? word + words.get(position + 1)
         : word;
   }
 
-  private static byte[] key(String entry, boolean isWhole) {
+  private static byte[] key(String entry, boolean isTerminated) {
     byte[] bytes = entry.getBytes(StandardCharsets.UTF_8);
     int length = Math.min(bytes.length, WORD_BYTES_MAX);
-    byte[] key = Arrays.copyOf(bytes, isWhole ? length + 1 : length);
-    if (isWhole) {
-      key[length] = END;
+    byte[] key = Arrays.copyOf(bytes, isTerminated ? length + 1 : length);
+    if (isTerminated) {
+      key[length] = TERMINATOR;
     }
     return key;
   }
@@ -80,14 +82,14 @@ public record WordIndex(Index index, CollectionView view) {
     if (prefixes.isEmpty()) {
       return Optional.of(List.of());
     }
-    long rows = prefixes.size() == 1 ? rowsMax : Math.min(rowsMax, FIRST_ROWS);
+    long rows = prefixes.size() == 1 ? rowsMax : Math.min(rowsMax, FIRST_ROUND_ROWS);
     while (true) {
       List<Set<Value>> found = new ArrayList<>();
       for (byte[] prefix : prefixes) {
         ids(prefix, rows).ifPresent(found::add);
       }
       if (!found.isEmpty()) {
-        return Optional.of(shared(found));
+        return Optional.of(intersect(found));
       }
       if (rows == rowsMax) {
         return Optional.empty();
@@ -113,11 +115,11 @@ public record WordIndex(Index index, CollectionView view) {
     return prefixes;
   }
 
-  private List<Value> shared(List<Set<Value>> found) {
-    Set<Value> all = found.get(0);
-    found.subList(1, found.size()).forEach(all::retainAll);
-    ids(key("", true), Long.MAX_VALUE).ifPresent(all::addAll);
-    List<Value> sorted = new ArrayList<>(all);
+  private List<Value> intersect(List<Set<Value>> found) {
+    Set<Value> intersection = found.get(0);
+    found.subList(1, found.size()).forEach(intersection::retainAll);
+    ids(key("", true), Long.MAX_VALUE).ifPresent(intersection::addAll);
+    List<Value> sorted = new ArrayList<>(intersection);
     sorted.sort(DocumentOrder.INSTANCE);
     return sorted;
   }
