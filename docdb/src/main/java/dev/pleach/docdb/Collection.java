@@ -720,7 +720,7 @@ public final class Collection {
    * satisfy the schema, in {@code _id} order.
    */
   public Stream<Misfit> misfits() {
-    return await(() -> start(() -> local.schema().misfits()));
+    return await(() -> start(() -> local.schema().violations()));
   }
 
   // ---------------------------------------------------------------- watch, history

@@ -67,8 +67,8 @@ class SchemaProperties {
 
   private static boolean isValid(String keyword, Object operand, Value value) {
     Schema schema = SchemaReader.read(Document.of(keyword, operand).toValue());
-    boolean isValid = schema.allows(value, new Schema.Look());
-    assertThat(schema.faults(value, new Schema.Look()).isEmpty()).isEqualTo(isValid);
+    boolean isValid = schema.allows(value, new Schema.ValidationContext());
+    assertThat(schema.validate(value, new Schema.ValidationContext()).isEmpty()).isEqualTo(isValid);
     return isValid;
   }
 
@@ -83,7 +83,9 @@ class SchemaProperties {
     assertThat(isValid("anyOf", both, value)).isEqualTo(first || second);
     assertThat(isValid("oneOf", both, value)).isEqualTo(first != second);
     Document withReference = Document.of("$ref", "#/$defs/one", "$defs", Map.of("one", one));
-    assertThat(SchemaReader.read(withReference.toValue()).allows(value, new Schema.Look()))
+    assertThat(
+            SchemaReader.read(withReference.toValue())
+                .allows(value, new Schema.ValidationContext()))
         .isEqualTo(first);
   }
 
@@ -105,11 +107,12 @@ class SchemaProperties {
       DocumentSchema schema = new DocumentSchema(source.toValue());
       Set<Value> violatingIds = new HashSet<>();
       for (int i = 0; i < early.size(); i++) {
-        if (!schema.faults(early.get(i).toValue()).isEmpty()) {
+        if (!schema.validate(early.get(i).toValue()).isEmpty()) {
           violatingIds.add(Value.of("early" + i));
         }
       }
-      long validCount = late.stream().filter(one -> schema.faults(one.toValue()).isEmpty()).count();
+      long validCount =
+          late.stream().filter(one -> schema.validate(one.toValue()).isEmpty()).count();
       assertThat(collection.misfits()).extracting(Misfit::id).hasSameElementsAs(violatingIds);
       assertThat(collection.countDocuments()).isEqualTo(early.size() + validCount);
     }

@@ -160,7 +160,7 @@ public final class LocalCollection {
     resources.forget(scope.id());
     return indexes
         .dropAll()
-        .thenCompose(done -> schema.forget())
+        .thenCompose(done -> schema.delete())
         .thenCompose(done -> AttachmentPrefetcher.dropView(scope, replica))
         .thenCompose(done -> scope.dropView());
   }

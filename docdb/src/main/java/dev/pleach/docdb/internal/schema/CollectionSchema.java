@@ -47,7 +47,7 @@ public final class CollectionSchema {
   private final Replica replica;
   private final Executor events;
   private CompletionStage<Void> lastChange = CompletableFuture.completedFuture(null);
-  private volatile Optional<Own> own = Optional.empty();
+  private volatile Optional<ActiveSchema> active = Optional.empty();
 
   public CollectionSchema(CollectionScope scope, Replica replica, Executor events) {
     this.scope = scope;
@@ -59,36 +59,36 @@ public final class CollectionSchema {
    * The schema that is in effect on this node. {@code source} is the schema document as it was set,
    * and {@code schema} is the compiled schema without the version.
    */
-  private record Own(
-      Document source, DocumentSchema schema, CompletionStage<CollectionView> misfits) {}
+  private record ActiveSchema(
+      Document source, DocumentSchema schema, CompletionStage<CollectionView> violations) {}
 
-  private String record() {
+  private String recordKey() {
     return Records.schema(scope.id());
   }
 
   /** Loads and activates the schema that was stored before this node started. */
   public CompletionStage<Void> open() {
     return replica
-        .state(record())
+        .state(recordKey())
         .thenAccept(
             stored ->
                 stored
-                    .map(bytes -> Records.schema(record(), bytes))
+                    .map(bytes -> Records.schema(recordKey(), bytes))
                     .map(SchemaVersion::ofStored)
-                    .ifPresent(source -> begin(source, read(source))));
+                    .ifPresent(source -> activate(source, compile(source))));
   }
 
-  private static DocumentSchema read(Document source) {
+  private static DocumentSchema compile(Document source) {
     return new DocumentSchema(source.without(SchemaVersion.KEYWORD).toValue());
   }
 
-  private void begin(Document source, DocumentSchema schema) {
-    own =
+  private void activate(Document source, DocumentSchema schema) {
+    active =
         Optional.of(
-            new Own(
+            new ActiveSchema(
                 source,
                 schema,
-                scope.openView(VIEW, version(schema), new Rows(schema, scope.shown()))));
+                scope.openView(VIEW, version(schema), new ViolationRows(schema, scope.shown()))));
   }
 
   /**
@@ -102,12 +102,12 @@ public final class CollectionSchema {
 
   public Document source() {
     scope.requireOpen();
-    return own.map(Own::source).orElse(Document.EMPTY);
+    return active.map(ActiveSchema::source).orElse(Document.EMPTY);
   }
 
   /** Returns the version of this node's schema, or 0 if there is no version. */
   public int version() {
-    return own.map(current -> SchemaVersion.of(current.source())).orElse(0);
+    return active.map(current -> SchemaVersion.of(current.source())).orElse(0);
   }
 
   /** Returns the schema version that the peers of the collection share. */
@@ -118,9 +118,9 @@ public final class CollectionSchema {
   /** Sets the schema and stores the schema durably. An empty schema allows every document. */
   public synchronized CompletionStage<Void> set(Document source) {
     scope.requireOpen();
-    DocumentSchema schema = read(source);
+    DocumentSchema schema = compile(source);
     int version = SchemaVersion.of(source);
-    StateRecord stored = Records.schema(record(), SchemaVersion.toStored(source));
+    StateRecord stored = Records.schema(recordKey(), SchemaVersion.toStored(source));
     // Changes run sequentially. Otherwise the schema that is stored last might differ from the
     // schema that is in effect.
     lastChange =
@@ -146,18 +146,18 @@ public final class CollectionSchema {
         .thenAccept(
             done -> {
               if (source.isEmpty()) {
-                own = Optional.empty();
+                active = Optional.empty();
               } else {
-                begin(source, schema);
+                activate(source, schema);
               }
             });
   }
 
-  public CompletionStage<Void> forget() {
-    own = Optional.empty();
+  public CompletionStage<Void> delete() {
+    active = Optional.empty();
     return replica
         .dropView(scope.id(), VIEW)
-        .thenCompose(done -> replica.putState(StateRecord.delete(record())));
+        .thenCompose(done -> replica.putState(StateRecord.delete(recordKey())));
   }
 
   // ---------------------------------------------------------------- schema violations
@@ -166,7 +166,7 @@ public final class CollectionSchema {
    * Derives one row for each document that violates the schema. The row is keyed by {@code _id} and
    * contains the reason.
    */
-  private record Rows(DocumentSchema schema, Shown shown) implements ViewFunction {
+  private record ViolationRows(DocumentSchema schema, Shown materializer) implements ViewFunction {
     @Override
     public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
       derive(document, state, List::of, rows);
@@ -178,13 +178,14 @@ public final class CollectionSchema {
         DocumentSnapshot state,
         Supplier<List<Block>> history,
         ViewFunction.Rows rows) {
-      shown.of(document, state, history).ifPresent(found -> put(found, rows));
+      materializer.of(document, state, history).ifPresent(found -> put(found, rows));
     }
 
     private void put(Shown.One found, ViewFunction.Rows rows) {
-      List<Fault> faults = schema.faults(found.document().toValue());
-      if (!faults.isEmpty()) {
-        Document row = Document.of(Document.ID, found.id(), REASON, Fault.tell(faults));
+      List<ValidationError> errors = schema.validate(found.document().toValue());
+      if (!errors.isEmpty()) {
+        Document row =
+            Document.of(Document.ID, found.id(), REASON, ValidationError.summarize(errors));
         rows.put(OrderedKey.of(found.id()), new RowValue(row).upTo(IndexRow.VALUE_BYTES_MAX));
       }
     }
@@ -194,13 +195,14 @@ public final class CollectionSchema {
    * Returns the documents that violate the schema. The stage completes when all documents have been
    * validated.
    */
-  public CompletionStage<Stream<Misfit>> misfits() {
+  public CompletionStage<Stream<Misfit>> violations() {
     scope.requireOpen();
-    return own.map(current -> current.misfits().thenApply(CollectionSchema::misfits))
+    return active
+        .map(current -> current.violations().thenApply(CollectionSchema::violations))
         .orElseGet(() -> CompletableFuture.completedFuture(Stream.of()));
   }
 
-  private static Stream<Misfit> misfits(CollectionView view) {
+  private static Stream<Misfit> violations(CollectionView view) {
     RowCursor.Rows rows =
         new RowCursor.Rows(view, 0, row -> RowValue.read(row.value(), id -> Optional.empty()));
     return PlannedQuery.stream(
@@ -213,7 +215,7 @@ public final class CollectionSchema {
    * violates the schema.
    */
   public List<DocumentEdit> validated(List<DocumentEdit> edits) {
-    if (own.isEmpty()) {
+    if (active.isEmpty()) {
       return edits;
     }
     SchemaValidation validation = new SchemaValidation();
@@ -223,24 +225,25 @@ public final class CollectionSchema {
 
   /** Adds an edit to a validation, if the collection has a schema. */
   public DocumentEdit track(SchemaValidation validation, DocumentEdit edit) {
-    return own.map(current -> validation.track(scope, current.schema(), edit)).orElse(edit);
+    return active.map(current -> validation.track(scope, current.schema(), edit)).orElse(edit);
   }
 
   /**
    * Returns a replacement document that retains those fields of the old document that the schema
    * does not define. If the schema has no version, the replacement is returned unchanged.
    */
-  public Document withUnknown(Document old, Document replacement) {
+  public Document withUnknownFields(Document old, Document replacement) {
     return version() == 0
         ? replacement
-        : new UnknownFields(source().toValue()).carry(old, replacement);
+        : new UnknownFields(source().toValue()).copyInto(old, replacement);
   }
 
   /**
    * Validates a new document against the schema, and throws if the document violates the schema.
    */
-  public void require(Document inserted) {
-    own.ifPresent(
-        current -> current.schema().require(scope.name(), Optional::empty, inserted.toValue()));
+  public void validateInsert(Document inserted) {
+    active.ifPresent(
+        current ->
+            current.schema().validateWrite(scope.name(), Optional::empty, inserted.toValue()));
   }
 }

@@ -23,7 +23,7 @@ import java.util.function.Supplier;
 public final class DocumentSchema {
   private final Value.MapValue source;
   private final Schema schema;
-  private final boolean namesId;
+  private final boolean mentionsId;
 
   /**
    * Compiles a schema.
@@ -34,16 +34,16 @@ public final class DocumentSchema {
   public DocumentSchema(Value.MapValue source) {
     this.source = source;
     this.schema = SchemaReader.read(source);
-    this.namesId = namesId(source);
+    this.mentionsId = mentionsId(source);
   }
 
-  private static boolean namesId(Value value) {
+  private static boolean mentionsId(Value value) {
     if (value instanceof Value.MapValue map) {
       return map.entries().containsKey(FieldPath.ID)
-          || map.entries().values().stream().anyMatch(DocumentSchema::namesId);
+          || map.entries().values().stream().anyMatch(DocumentSchema::mentionsId);
     }
     return value instanceof Value.ListValue list
-        ? list.values().stream().anyMatch(DocumentSchema::namesId)
+        ? list.values().stream().anyMatch(DocumentSchema::mentionsId)
         : value.equals(Value.of(FieldPath.ID));
   }
 
@@ -51,8 +51,9 @@ public final class DocumentSchema {
     return source;
   }
 
-  public List<Fault> faults(Value.MapValue document) {
-    return schema.faults(namesId ? document : withoutId(document), new Schema.Look());
+  public List<ValidationError> validate(Value.MapValue document) {
+    return schema.validate(
+        mentionsId ? document : withoutId(document), new Schema.ValidationContext());
   }
 
   private static Value withoutId(Value.MapValue document) {
@@ -68,13 +69,14 @@ public final class DocumentSchema {
    * @throws InvalidDocumentException if there is a new violation; the message names the document
    *     and the violation
    */
-  public void require(
+  public void validateWrite(
       String collection, Supplier<Optional<Value.MapValue>> before, Value.MapValue after) {
-    List<Fault> faults = faults(after);
-    if (faults.isEmpty()) {
+    List<ValidationError> errors = validate(after);
+    if (errors.isEmpty()) {
       return;
     }
-    List<Fault> added = Fault.added(before.get().map(this::faults).orElse(List.of()), faults);
+    List<ValidationError> added =
+        ValidationError.added(before.get().map(this::validate).orElse(List.of()), errors);
     if (!added.isEmpty()) {
       throw new InvalidDocumentException(
           "document "
@@ -84,7 +86,7 @@ public final class DocumentSchema {
               + " would violate the schema of collection '"
               + collection
               + "': "
-              + Fault.tell(added));
+              + ValidationError.summarize(added));
     }
   }
 }

@@ -18,7 +18,7 @@ public final class Schema {
      * Returns the errors in a value. Returns an empty list if the value is valid or the keyword
      * does not apply to the value.
      */
-    public List<Fault> faults(Value value, Look look);
+    public List<ValidationError> validate(Value value, ValidationContext context);
   }
 
   /**
@@ -26,33 +26,34 @@ public final class Schema {
    * schema for each value. Without the cache, a schema that refers to itself in two places would
    * double the work at each level of the document.
    */
-  public static final class Look {
-    private final Map<Schema, Map<Value, List<Fault>>> found = new IdentityHashMap<>();
+  public static final class ValidationContext {
+    private final Map<Schema, Map<Value, List<ValidationError>>> found = new IdentityHashMap<>();
 
-    public List<Fault> faults(Schema schema, Value value) {
-      Map<Value, List<Fault>> known = found.computeIfAbsent(schema, key -> new IdentityHashMap<>());
-      List<Fault> before = known.get(value);
-      if (before != null) {
-        return before;
+    public List<ValidationError> validate(Schema schema, Value value) {
+      Map<Value, List<ValidationError>> results =
+          found.computeIfAbsent(schema, key -> new IdentityHashMap<>());
+      List<ValidationError> cached = results.get(value);
+      if (cached != null) {
+        return cached;
       }
-      known.put(value, List.of()); // Ends a recursive reference for the same value.
-      List<Fault> faults = schema.faults(value, this);
-      known.put(value, faults);
-      return faults;
+      results.put(value, List.of()); // Ends a recursive reference for the same value.
+      List<ValidationError> errors = schema.validate(value, this);
+      results.put(value, errors);
+      return errors;
     }
   }
 
   private List<Rule> rules = List.of();
 
   /** Sets the rules of this schema. Only {@link SchemaReader} calls this method. */
-  void ask(List<Rule> all) {
+  void setRules(List<Rule> all) {
     rules = List.copyOf(all);
   }
 
-  public List<Fault> faults(Value value, Look look) {
-    List<Fault> all = List.of();
+  public List<ValidationError> validate(Value value, ValidationContext context) {
+    List<ValidationError> all = List.of();
     for (Rule rule : rules) {
-      List<Fault> found = rule.faults(value, look);
+      List<ValidationError> found = rule.validate(value, context);
       if (all.isEmpty()) {
         all = found;
       } else if (!found.isEmpty()) {
@@ -63,7 +64,7 @@ public final class Schema {
     return all;
   }
 
-  public boolean allows(Value value, Look look) {
-    return rules.stream().allMatch(rule -> rule.faults(value, look).isEmpty());
+  public boolean allows(Value value, ValidationContext context) {
+    return rules.stream().allMatch(rule -> rule.validate(value, context).isEmpty());
   }
 }

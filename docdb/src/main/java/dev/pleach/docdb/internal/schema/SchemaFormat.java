@@ -30,29 +30,29 @@ public enum SchemaFormat {
   private static final Pattern ADDRESS = Pattern.compile("[^@\\s]+@[^@\\s]+");
 
   /** The time format of RFC 3339, section 5.6. */
-  private static final Pattern PARTS_OF_TIME =
+  private static final Pattern TIME_PARTS =
       Pattern.compile("([0-9]{2}:[0-9]{2}):([0-9]{2})(?:\\.[0-9]+)?([Zz]|[-+][0-9]{2}:[0-9]{2})");
 
   private static final int DATE_CHARS = 10;
   private static final long DAY_SECONDS = 86_400;
 
-  private final String example;
+  private final String description;
   private final Predicate<String> test;
 
-  SchemaFormat(String example, Predicate<String> test) {
-    this.example = example;
+  SchemaFormat(String description, Predicate<String> test) {
+    this.description = description;
     this.test = test;
   }
 
-  static Optional<SchemaFormat> named(String name) {
+  static Optional<SchemaFormat> forName(String name) {
     return Arrays.stream(values())
         .filter(format -> name.equals(format.name().toLowerCase(Locale.ROOT).replace('_', '-')))
         .findFirst();
   }
 
   /** Returns a description of the expected format, for error messages. */
-  String example() {
-    return example;
+  String description() {
+    return description;
   }
 
   /**
@@ -91,7 +91,7 @@ public enum SchemaFormat {
   }
 
   private static boolean isTime(String text) {
-    Matcher parts = PARTS_OF_TIME.matcher(text);
+    Matcher parts = TIME_PARTS.matcher(text);
     if (!parts.matches()) {
       return false;
     }

@@ -31,20 +31,22 @@ public interface SchemaKeyword {
     Map<String, SchemaKeyword> all = new LinkedHashMap<>();
     putAnyValue(all);
     putNumbers(all);
-    putTexts(all);
-    SchemaOfList.put(all);
-    SchemaOfMap.put(all);
-    SchemaOfSchemas.put(all);
+    putStrings(all);
+    ArrayKeywords.register(all);
+    ObjectKeywords.register(all);
+    CompositionKeywords.register(all);
     return Collections.unmodifiableMap(all);
   }
 
   /** Creates a keyword whose rule is a single test of the value. */
-  static SchemaKeyword asks(Function<SchemaOperand, Test> test) {
+  static SchemaKeyword ofTest(Function<SchemaOperand, Constraint> test) {
     return operand -> {
-      Test one = test.apply(operand);
+      Constraint one = test.apply(operand);
       return Optional.of(
-          (value, look) ->
-              one.passes().test(value) ? List.of() : List.of(Fault.of(one.expected(), value)));
+          (value, context) ->
+              one.passes().test(value)
+                  ? List.of()
+                  : List.of(ValidationError.of(one.expected(), value)));
     };
   }
 
@@ -54,39 +56,40 @@ public interface SchemaKeyword {
    * @param expected a description of the values that pass, worded to follow "expected" in an error
    *     message
    */
-  record Test(String expected, Predicate<Value> passes) {}
+  record Constraint(String expected, Predicate<Value> passes) {}
 
   // ---------------------------------------------------------------- any value
 
   private static void putAnyValue(Map<String, SchemaKeyword> all) {
-    all.put("type", asks(SchemaKeyword::type));
+    all.put("type", ofTest(SchemaKeyword::type));
     all.put(
         "bsonType",
-        asks(
+        ofTest(
             operand ->
-                new Test(
+                new Constraint(
                     "bsonType " + JsonText.shown(operand.value()),
                     TypeNames.test(operand.value()))));
-    all.put("enum", asks(operand -> oneOf(operand.list())));
-    all.put("const", asks(operand -> oneOf(List.of(operand.value()))));
+    all.put("enum", ofTest(operand -> oneOf(operand.list())));
+    all.put("const", ofTest(operand -> oneOf(List.of(operand.value()))));
   }
 
-  private static Test type(SchemaOperand operand) {
+  private static Constraint type(SchemaOperand operand) {
     List<String> names =
         operand.value() instanceof Value.Text one ? List.of(one.value()) : operand.texts();
-    Predicate<Value> isAny = value -> false;
+    Predicate<Value> matchesAny = value -> false;
     for (String name : names) {
-      isAny =
-          isAny.or(
-              SchemaTypes.test(name)
-                  .orElseThrow(() -> operand.wrong("one or more of " + SchemaTypes.NAMES)));
+      matchesAny =
+          matchesAny.or(
+              SchemaTypes.predicateFor(name)
+                  .orElseThrow(
+                      () -> operand.invalidOperand("one or more of " + SchemaTypes.NAMES)));
     }
-    return new Test("type " + String.join(" or ", names), isAny);
+    return new Constraint("type " + String.join(" or ", names), matchesAny);
   }
 
-  private static Test oneOf(List<Value> options) {
+  private static Constraint oneOf(List<Value> options) {
     String all = String.join(", ", options.stream().map(JsonText::shown).toList());
-    return new Test(
+    return new Constraint(
         options.size() == 1 ? all : "one of " + all,
         value -> options.stream().anyMatch(option -> SchemaTypes.equal(option, value)));
   }
@@ -98,27 +101,27 @@ public interface SchemaKeyword {
     all.put("maximum", bound("at most", order -> order <= 0));
     all.put("exclusiveMinimum", bound("more than", order -> order > 0));
     all.put("exclusiveMaximum", bound("less than", order -> order < 0));
-    all.put("multipleOf", asks(SchemaKeyword::multiple));
+    all.put("multipleOf", ofTest(SchemaKeyword::multiple));
   }
 
-  private static SchemaKeyword bound(String word, IntPredicate isRight) {
-    return asks(
+  private static SchemaKeyword bound(String relation, IntPredicate accepts) {
+    return ofTest(
         operand -> {
           BigDecimal bound = operand.number();
-          return new Test(
-              word + " " + JsonText.shown(operand.value()),
-              ifNumber(number -> isRight.test(number.compareTo(bound))));
+          return new Constraint(
+              relation + " " + JsonText.shown(operand.value()),
+              ifNumber(number -> accepts.test(number.compareTo(bound))));
         });
   }
 
-  private static Test multiple(SchemaOperand operand) {
-    BigDecimal of = operand.number();
-    if (of.signum() <= 0) {
-      throw operand.wrong("a number greater than 0");
+  private static Constraint multiple(SchemaOperand operand) {
+    BigDecimal divisor = operand.number();
+    if (divisor.signum() <= 0) {
+      throw operand.invalidOperand("a number greater than 0");
     }
-    return new Test(
+    return new Constraint(
         "a multiple of " + JsonText.shown(operand.value()),
-        ifNumber(number -> number.remainder(of).signum() == 0));
+        ifNumber(number -> number.remainder(divisor).signum() == 0));
   }
 
   private static Predicate<Value> ifNumber(Predicate<BigDecimal> test) {
@@ -127,41 +130,41 @@ public interface SchemaKeyword {
 
   // ---------------------------------------------------------------- strings
 
-  private static void putTexts(Map<String, SchemaKeyword> all) {
+  private static void putStrings(Map<String, SchemaKeyword> all) {
     all.put("minLength", length("at least", order -> order >= 0));
     all.put("maxLength", length("at most", order -> order <= 0));
-    all.put("pattern", asks(SchemaKeyword::pattern));
-    all.put("format", asks(SchemaKeyword::format));
+    all.put("pattern", ofTest(SchemaKeyword::pattern));
+    all.put("format", ofTest(SchemaKeyword::format));
   }
 
-  private static SchemaKeyword length(String word, IntPredicate isRight) {
-    return asks(
+  private static SchemaKeyword length(String relation, IntPredicate accepts) {
+    return ofTest(
         operand -> {
           int bound = operand.count();
-          return new Test(
-              word + " " + bound + " characters",
+          return new Constraint(
+              relation + " " + bound + " characters",
               ifText(
                   text ->
-                      isRight.test(Integer.compare(text.codePointCount(0, text.length()), bound))));
+                      accepts.test(Integer.compare(text.codePointCount(0, text.length()), bound))));
         });
   }
 
-  private static Test pattern(SchemaOperand operand) {
+  private static Constraint pattern(SchemaOperand operand) {
     Predicate<String> matches = matches(operand, operand.text());
-    return new Test("a match of " + operand.text(), ifText(matches));
+    return new Constraint("a match of " + operand.text(), ifText(matches));
   }
 
   /** Compiles a pattern into a predicate that matches anywhere in a string. */
   static Predicate<String> matches(SchemaOperand operand, String pattern) {
     Predicate<Value> matches =
-        TextPattern.ofSchema("#" + operand.at() + "/" + operand.keyword(), pattern);
+        TextPattern.ofSchema("#" + operand.pointer() + "/" + operand.keyword(), pattern);
     return text -> matches.test(Value.of(text));
   }
 
-  private static Test format(SchemaOperand operand) {
-    Optional<SchemaFormat> known = SchemaFormat.named(operand.text());
-    return new Test(
-        known.map(SchemaFormat::example).orElse(""),
+  private static Constraint format(SchemaOperand operand) {
+    Optional<SchemaFormat> known = SchemaFormat.forName(operand.text());
+    return new Constraint(
+        known.map(SchemaFormat::description).orElse(""),
         value -> known.isEmpty() || SchemaTypes.text(value).isEmpty() || known.get().allows(value));
   }
 

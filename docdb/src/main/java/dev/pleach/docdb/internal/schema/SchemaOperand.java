@@ -15,33 +15,33 @@ import java.util.Optional;
  * The operand of one keyword in a schema. Each accessor throws {@link InvalidQueryException} if the
  * operand has a different type.
  *
- * @param at the JSON Pointer of the schema that contains the keyword
+ * @param pointer the JSON Pointer of the schema that contains the keyword
  * @param keyword the name of the keyword
- * @param beside all keywords of that schema, with their operands
+ * @param sibling all keywords of that schema, with their operands
  */
 public record SchemaOperand(
-    SchemaReader reader, String at, String keyword, Map<String, Value> beside) {
+    SchemaReader reader, String pointer, String keyword, Map<String, Value> sibling) {
 
   Value value() {
-    return beside.getOrDefault(keyword, Value.NULL);
+    return sibling.getOrDefault(keyword, Value.NULL);
   }
 
   /**
    * Returns the operand of another keyword of the same schema, or empty if that keyword is absent.
    */
-  Optional<SchemaOperand> beside(String other) {
-    return beside.containsKey(other)
-        ? Optional.of(new SchemaOperand(reader, at, other, beside))
+  Optional<SchemaOperand> sibling(String other) {
+    return sibling.containsKey(other)
+        ? Optional.of(new SchemaOperand(reader, pointer, other, sibling))
         : Optional.empty();
   }
 
-  InvalidQueryException wrong(String wanted) {
-    return SchemaReader.wrong(
-        at, keyword + " takes " + wanted + ", got " + JsonText.shown(value()));
+  InvalidQueryException invalidOperand(String expected) {
+    return SchemaReader.invalidSchema(
+        pointer, keyword + " takes " + expected + ", got " + JsonText.shown(value()));
   }
 
-  private String place(String name) {
-    return at + "/" + keyword + name;
+  private String childPointer(String name) {
+    return pointer + "/" + keyword + name;
   }
 
   private static String escaped(String name) {
@@ -49,35 +49,37 @@ public record SchemaOperand(
   }
 
   BigDecimal number() {
-    return TypedValue.printedNumber(value()).orElseThrow(() -> wrong("a number"));
+    return TypedValue.printedNumber(value()).orElseThrow(() -> invalidOperand("a number"));
   }
 
   int count() {
-    if (value() instanceof Value.Int whole && whole.big().signum() >= 0) {
-      return whole.big().bitLength() < Integer.SIZE ? whole.big().intValue() : Integer.MAX_VALUE;
+    if (value() instanceof Value.Int integer && integer.big().signum() >= 0) {
+      return integer.big().bitLength() < Integer.SIZE
+          ? integer.big().intValue()
+          : Integer.MAX_VALUE;
     }
-    throw wrong("a non-negative integer");
+    throw invalidOperand("a non-negative integer");
   }
 
   boolean bool() {
     if (value() instanceof Value.Bool bool) {
       return bool.value();
     }
-    throw wrong("true or false");
+    throw invalidOperand("true or false");
   }
 
   String text() {
     if (value() instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong("a string");
+    throw invalidOperand("a string");
   }
 
   List<Value> list() {
     if (value() instanceof Value.ListValue list) {
       return list.values();
     }
-    throw wrong("a list");
+    throw invalidOperand("a list");
   }
 
   List<String> texts() {
@@ -88,35 +90,37 @@ public record SchemaOperand(
     if (item instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong("strings");
+    throw invalidOperand("strings");
   }
 
   private Map<String, Value> map() {
     if (value() instanceof Value.MapValue map) {
       return map.entries();
     }
-    throw wrong("an object");
+    throw invalidOperand("an object");
   }
 
   Schema schema() {
-    return reader.schema(place(""), value());
+    return reader.schema(childPointer(""), value());
   }
 
   /** Returns the schemas in a list, which must contain at least one schema. */
   List<Schema> schemas() {
     List<Schema> schemas = new ArrayList<>();
     for (Value item : list()) {
-      schemas.add(reader.schema(place("/" + schemas.size()), item));
+      schemas.add(reader.schema(childPointer("/" + schemas.size()), item));
     }
     if (schemas.isEmpty()) {
-      throw wrong("at least one schema");
+      throw invalidOperand("at least one schema");
     }
     return schemas;
   }
 
   Map<String, Schema> schemasByName() {
     Map<String, Schema> schemas = new LinkedHashMap<>();
-    map().forEach((name, item) -> schemas.put(name, reader.schema(place(escaped(name)), item)));
+    map()
+        .forEach(
+            (name, item) -> schemas.put(name, reader.schema(childPointer(escaped(name)), item)));
     return schemas;
   }
 
@@ -124,11 +128,12 @@ public record SchemaOperand(
     Map<String, List<String>> texts = new LinkedHashMap<>();
     Map<String, Value> all = map();
     all.forEach(
-        (name, item) -> texts.put(name, new SchemaOperand(reader, place(""), name, all).texts()));
+        (name, item) ->
+            texts.put(name, new SchemaOperand(reader, childPointer(""), name, all).texts()));
     return texts;
   }
 
-  Schema named() {
-    return reader.named(at, text());
+  Schema referencedSchema() {
+    return reader.resolveReference(pointer, text());
   }
 }

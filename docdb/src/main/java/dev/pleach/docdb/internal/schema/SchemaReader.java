@@ -22,7 +22,7 @@ import java.util.Set;
  */
 public final class SchemaReader {
   /** The annotation keywords, which are meant for human readers and do not constrain a value. */
-  private static final Set<String> NOTES =
+  private static final Set<String> ANNOTATIONS =
       Set.of(
           "$anchor",
           "$comment",
@@ -41,7 +41,7 @@ public final class SchemaReader {
   /**
    * Unsupported keywords that users know from other drafts, each with the suggested replacement.
    */
-  private static final Map<String, String> INSTEAD =
+  private static final Map<String, String> REPLACEMENTS =
       Map.of(
           "additionalItems", "items together with prefixItems",
           "dependencies", "dependentRequired or dependentSchemas",
@@ -74,65 +74,66 @@ public final class SchemaReader {
   /**
    * Compiles the schema at a location.
    *
-   * @param at the JSON Pointer (RFC 6901) of the schema
+   * @param location the JSON Pointer (RFC 6901) of the schema
    */
-  Schema schema(String at, Value value) {
-    Schema known = schemas.get(at);
+  Schema schema(String location, Value value) {
+    Schema known = schemas.get(location);
     if (known != null) {
       return known;
     }
     Schema schema = new Schema();
-    schemas.put(at, schema); // The schema may refer to itself.
+    schemas.put(location, schema); // The schema may refer to itself.
     if (value instanceof Value.MapValue map) {
-      schema.ask(rules(at, map.entries()));
+      schema.setRules(rules(location, map.entries()));
     } else if (value.equals(Value.of(false))) {
-      schema.ask(List.of((any, look) -> List.of(Fault.of("nothing", any))));
+      schema.setRules(List.of((any, context) -> List.of(ValidationError.of("nothing", any))));
     } else if (!value.equals(Value.of(true))) {
-      throw wrong(at, "a schema must be an object or a boolean, got " + JsonText.shown(value));
+      throw invalidSchema(
+          location, "a schema must be an object or a boolean, got " + JsonText.shown(value));
     }
     return schema;
   }
 
-  private List<Schema.Rule> rules(String at, Map<String, Value> keywords) {
+  private List<Schema.Rule> rules(String location, Map<String, Value> keywords) {
     List<Schema.Rule> rules = new ArrayList<>();
     keywords.forEach(
         (name, value) -> {
-          SchemaOperand operand = new SchemaOperand(this, at, name, keywords);
+          SchemaOperand operand = new SchemaOperand(this, location, name, keywords);
           SchemaKeyword known = SchemaKeyword.ALL.get(name);
           if (known != null) {
             known.rule(operand).ifPresent(rules::add);
-          } else if (name.equals("$id") ? !at.isEmpty() : !isNote(name)) {
-            throw unknown(at, name);
+          } else if (name.equals("$id") ? !location.isEmpty() : !isAnnotation(name)) {
+            throw unknownKeyword(location, name);
           }
         });
     return rules;
   }
 
-  private static boolean isNote(String name) {
-    return NOTES.contains(name) || name.startsWith("x-");
+  private static boolean isAnnotation(String name) {
+    return ANNOTATIONS.contains(name) || name.startsWith("x-");
   }
 
-  private static InvalidQueryException unknown(String at, String name) {
-    String instead = INSTEAD.get(name);
-    return wrong(
-        at,
+  private static InvalidQueryException unknownKeyword(String location, String name) {
+    String replacement = REPLACEMENTS.get(name);
+    return invalidSchema(
+        location,
         "the keyword '"
             + name
             + "' is not supported; "
-            + (instead == null
+            + (replacement == null
                 ? "custom names must begin with x-, and the supported keywords are "
                     + SchemaKeyword.ALL.keySet()
-                : "write " + instead));
+                : "write " + replacement));
   }
 
   /**
    * Returns the schema that a {@code $ref} refers to. The target must be inside the root schema.
    */
-  Schema named(String at, String reference) {
+  Schema resolveReference(String location, String reference) {
     String pointer = fragment(reference).filter(this::isPointer).orElse(null);
     if (pointer == null) {
-      throw wrong(
-          at,
+      throw invalidSchema(
+          location,
           "$ref must refer to a schema within this one, such as #/$defs/name, got " + reference);
     }
     Value value = root;
@@ -141,7 +142,9 @@ public final class SchemaReader {
       value =
           FieldPath.step(value, name)
               .orElseThrow(
-                  () -> wrong(at, "$ref refers to " + reference + ", which does not exist"));
+                  () ->
+                      invalidSchema(
+                          location, "$ref refers to " + reference + ", which does not exist"));
     }
     return schema(pointer, value);
   }
@@ -160,7 +163,7 @@ public final class SchemaReader {
     }
   }
 
-  static InvalidQueryException wrong(String at, String what) {
-    return new InvalidQueryException("in the schema at #" + at + ": " + what);
+  static InvalidQueryException invalidSchema(String location, String message) {
+    return new InvalidQueryException("in the schema at #" + location + ": " + message);
   }
 }

@@ -20,12 +20,12 @@ public final class SchemaTypes {
   private SchemaTypes() {}
 
   /** Returns the predicate for a JSON Schema type, or empty if no type has the given name. */
-  static Optional<Predicate<Value>> test(String name) {
+  static Optional<Predicate<Value>> predicateFor(String name) {
     return Optional.ofNullable(
         switch (name) {
           case "array" -> value -> value.kind() == Value.Kind.LIST;
           case "boolean" -> value -> value.kind() == Value.Kind.BOOL;
-          case "integer" -> SchemaTypes::isWhole;
+          case "integer" -> SchemaTypes::isInteger;
           case "null" -> value -> value.kind() == Value.Kind.NULL;
           case "number" -> value -> TypedValue.number(value).isPresent();
           case "object" -> PathValues::isObject;
@@ -34,7 +34,7 @@ public final class SchemaTypes {
         });
   }
 
-  private static boolean isWhole(Value value) {
+  private static boolean isInteger(Value value) {
     return TypedValue.printedNumber(value)
         .filter(number -> number.signum() == 0 || number.stripTrailingZeros().scale() <= 0)
         .isPresent();

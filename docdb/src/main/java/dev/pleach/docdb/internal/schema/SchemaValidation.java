@@ -37,12 +37,13 @@ public final class SchemaValidation {
     }
 
     void validate(@Nullable DocumentSnapshot after) {
-      value(after).ifPresent(result -> schema.require(scope.name(), () -> value(before), result));
+      value(after)
+          .ifPresent(result -> schema.validateWrite(scope.name(), () -> value(before), result));
     }
 
     private Optional<Value.MapValue> value(@Nullable DocumentSnapshot state) {
       return Optional.ofNullable(state)
-          .flatMap(known -> scope.naming().document(name, known))
+          .flatMap(snapshot -> scope.naming().document(name, snapshot))
           .map(Document::toValue);
     }
   }

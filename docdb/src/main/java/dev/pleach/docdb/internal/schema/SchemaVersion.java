@@ -65,15 +65,15 @@ public final class SchemaVersion {
    * @throws InvalidQueryException if the version is not a positive 32-bit integer
    */
   static int of(Document schema) {
-    Value given = schema.fields().get(KEYWORD);
-    if (given != null && number(given) == 0) {
+    Value value = schema.fields().get(KEYWORD);
+    if (value != null && number(value) == 0) {
       throw new InvalidQueryException(
           "the version of a schema must be an integer from 1 to "
               + Integer.MAX_VALUE
               + ", got "
-              + JsonText.shown(given));
+              + JsonText.shown(value));
     }
-    return given == null ? 0 : number(given);
+    return value == null ? 0 : number(value);
   }
 
   static Document toStored(Document schema) {
@@ -91,10 +91,10 @@ public final class SchemaVersion {
 
   private static int number(Value value) {
     boolean isVersion =
-        value instanceof Value.Int whole
-            && whole.isInt64()
-            && whole.int64() > 0
-            && whole.int64() <= Integer.MAX_VALUE;
+        value instanceof Value.Int integer
+            && integer.isInt64()
+            && integer.int64() > 0
+            && integer.int64() <= Integer.MAX_VALUE;
     return isVersion ? (int) ((Value.Int) value).int64() : 0;
   }
 
@@ -102,7 +102,7 @@ public final class SchemaVersion {
    * Returns the version that a snapshot contains. Among concurrently written versions the highest
    * applies, regardless of which one is visible.
    */
-  private static int in(DocumentSnapshot state) {
+  private static int versionIn(DocumentSnapshot state) {
     int greatest = 0;
     for (Value value : state.conflicts(FIELD)) {
       greatest = Math.max(greatest, number(value));
@@ -110,8 +110,8 @@ public final class SchemaVersion {
     return greatest;
   }
 
-  private static int in(Optional<DocumentSnapshot> state) {
-    return state.map(SchemaVersion::in).orElse(0);
+  private static int versionIn(Optional<DocumentSnapshot> state) {
+    return state.map(SchemaVersion::versionIn).orElse(0);
   }
 
   /**
@@ -123,15 +123,17 @@ public final class SchemaVersion {
         .read(document)
         .thenCompose(
             state ->
-                in(state) >= version ? CompletableFuture.completedFuture(null) : write(version));
+                versionIn(state) >= version
+                    ? CompletableFuture.completedFuture(null)
+                    : write(version));
   }
 
   private CompletionStage<Void> write(int version) {
     return replica
         .edit(
             name,
-            (editor, now) -> {
-              if (in(now) < version) {
+            (editor, current) -> {
+              if (versionIn(current) < version) {
                 editor.set(FIELD, Value.of((long) version));
               }
             })
@@ -145,8 +147,8 @@ public final class SchemaVersion {
   }
 
   public int newest() {
-    int own = of(schema.source());
-    return Math.max(own, in(scope.snapshot(document)));
+    int localVersion = of(schema.source());
+    return Math.max(localVersion, versionIn(scope.snapshot(document)));
   }
 
   /**
@@ -156,43 +158,43 @@ public final class SchemaVersion {
    */
   public CompletionStage<Watch> watch(IntConsumer listener) {
     scope.requireOpen();
-    Telling telling = new Telling(listener);
+    VersionNotifier notifier = new VersionNotifier(listener);
     return replica
         .subscribe(
             scope.id(),
             change -> {
               if (change.document().equals(document)) {
-                telling.heard(in(change.after()));
+                notifier.onVersion(versionIn(change.after()));
               }
             })
         .thenCombine(
             replica.read(document),
             (subscription, state) -> {
-              telling.heard(in(state));
+              notifier.onVersion(versionIn(state));
               return () -> {
-                telling.isClosed = true;
+                notifier.isClosed = true;
                 subscription.close();
               };
             });
   }
 
-  private final class Telling {
+  private final class VersionNotifier {
     private final IntConsumer listener;
-    private int told;
+    private int lastNotified;
     private volatile boolean isClosed;
 
-    Telling(IntConsumer listener) {
+    VersionNotifier(IntConsumer listener) {
       this.listener = listener;
     }
 
-    synchronized void heard(int version) {
-      if (version > Math.max(told, schema.version())) {
-        told = version;
-        events.execute(() -> tell(version));
+    synchronized void onVersion(int version) {
+      if (version > Math.max(lastNotified, schema.version())) {
+        lastNotified = version;
+        events.execute(() -> notifyListener(version));
       }
     }
 
-    private void tell(int version) {
+    private void notifyListener(int version) {
       try {
         if (!isClosed) {
           listener.accept(version);

@@ -21,25 +21,25 @@ import java.util.Optional;
  * @param root the schema
  */
 record UnknownFields(Value root) {
-  Document carry(Document old, Document replacement) {
+  Document copyInto(Document old, Document replacement) {
     return ApiBridge.mergedDocument(
-        (Value.MapValue) carry(root, old.toValue(), replacement.toValue()));
+        (Value.MapValue) copyInto(root, old.toValue(), replacement.toValue()));
   }
 
-  private Value carry(Value schema, Value old, Value given) {
+  private Value copyInto(Value schema, Value old, Value replacement) {
     Optional<Value> properties = keyword(schema, "properties");
-    if (properties.isPresent() && PathValues.isObject(old) && PathValues.isObject(given)) {
-      Map<String, Value> fields = new HashMap<>(((Value.MapValue) given).entries());
+    if (properties.isPresent() && PathValues.isObject(old) && PathValues.isObject(replacement)) {
+      Map<String, Value> fields = new HashMap<>(((Value.MapValue) replacement).entries());
       ((Value.MapValue) old)
           .entries()
           .forEach(
               (name, value) -> {
-                Optional<Value> own = FieldPath.step(properties.get(), name);
+                Optional<Value> fieldSchema = FieldPath.step(properties.get(), name);
                 Value next = fields.get(name);
-                if (own.isEmpty() && next == null) {
+                if (fieldSchema.isEmpty() && next == null) {
                   fields.put(name, value);
-                } else if (own.isPresent() && next != null) {
-                  fields.put(name, carry(own.get(), value, next));
+                } else if (fieldSchema.isPresent() && next != null) {
+                  fields.put(name, copyInto(fieldSchema.get(), value, next));
                 }
               });
       return Value.of(fields);
@@ -47,9 +47,9 @@ record UnknownFields(Value root) {
     Optional<Value> items = keyword(schema, "items");
     return items.isPresent()
             && old instanceof Value.ListValue before
-            && given instanceof Value.ListValue after
-        ? carryAll(items.get(), before.values(), after.values())
-        : given;
+            && replacement instanceof Value.ListValue after
+        ? copyIntoElements(items.get(), before.values(), after.values())
+        : replacement;
   }
 
   /**
@@ -58,37 +58,40 @@ record UnknownFields(Value root) {
    * both lists have the same length, an element without an id is paired with the old element at the
    * same index.
    */
-  private Value carryAll(Value schema, List<Value> old, List<Value> given) {
-    Map<Value, List<Integer>> places = new HashMap<>();
+  private Value copyIntoElements(Value schema, List<Value> old, List<Value> replacement) {
+    Map<Value, List<Integer>> oldIndexes = new HashMap<>();
     for (int i = old.size() - 1; i >= 0; i--) {
-      places.computeIfAbsent(identity(schema, old.get(i)), any -> new ArrayList<>()).add(i);
+      oldIndexes.computeIfAbsent(identity(schema, old.get(i)), any -> new ArrayList<>()).add(i);
     }
-    List<Value> all = new ArrayList<>(given);
-    boolean[] isTaken = new boolean[old.size()];
+    List<Value> result = new ArrayList<>(replacement);
+    boolean[] isPaired = new boolean[old.size()];
     List<Integer> unpaired = new ArrayList<>();
-    for (int i = 0; i < given.size(); i++) {
-      List<Integer> same = places.getOrDefault(identity(schema, given.get(i)), List.of());
-      if (same.isEmpty()) {
+    for (int i = 0; i < replacement.size(); i++) {
+      List<Integer> candidates =
+          oldIndexes.getOrDefault(identity(schema, replacement.get(i)), List.of());
+      if (candidates.isEmpty()) {
         unpaired.add(i);
       } else {
-        int from = same.remove(same.size() - 1);
-        isTaken[from] = true;
-        all.set(i, carry(schema, old.get(from), given.get(i)));
+        int from = candidates.remove(candidates.size() - 1);
+        isPaired[from] = true;
+        result.set(i, copyInto(schema, old.get(from), replacement.get(i)));
       }
     }
     for (int i : unpaired) {
-      if (old.size() == given.size() && !isTaken[i] && ElementIds.of(given.get(i)).isEmpty()) {
-        all.set(i, carry(schema, old.get(i), given.get(i)));
+      if (old.size() == replacement.size()
+          && !isPaired[i]
+          && ElementIds.of(replacement.get(i)).isEmpty()) {
+        result.set(i, copyInto(schema, old.get(i), replacement.get(i)));
       }
     }
-    return Value.of(all);
+    return Value.of(result);
   }
 
   private Value identity(Value schema, Value element) {
-    return ElementIds.of(element).orElseGet(() -> known(schema, element));
+    return ElementIds.of(element).orElseGet(() -> knownFields(schema, element));
   }
 
-  private Value known(Value schema, Value value) {
+  private Value knownFields(Value schema, Value value) {
     Optional<Value> properties = keyword(schema, "properties");
     if (properties.isPresent() && PathValues.isObject(value)) {
       Map<String, Value> fields = new HashMap<>();
@@ -97,21 +100,21 @@ record UnknownFields(Value root) {
           .forEach(
               (name, inner) ->
                   FieldPath.step(properties.get(), name)
-                      .ifPresent(own -> fields.put(name, known(own, inner))));
+                      .ifPresent(fieldSchema -> fields.put(name, knownFields(fieldSchema, inner))));
       return Value.of(fields);
     }
     Optional<Value> items = keyword(schema, "items");
     return items.isPresent() && value instanceof Value.ListValue list
-        ? Value.of(list.values().stream().map(one -> known(items.get(), one)).toList())
+        ? Value.of(list.values().stream().map(one -> knownFields(items.get(), one)).toList())
         : value;
   }
 
   private Optional<Value> keyword(Value schema, String name) {
     return FieldPath.step(schema, name)
-        .or(() -> referred(schema).flatMap(other -> FieldPath.step(other, name)));
+        .or(() -> resolveReference(schema).flatMap(other -> FieldPath.step(other, name)));
   }
 
-  private Optional<Value> referred(Value schema) {
+  private Optional<Value> resolveReference(Value schema) {
     if (!(FieldPath.step(schema, "$ref").orElse(Value.NULL) instanceof Value.Text reference)) {
       return Optional.empty();
     }

@@ -106,7 +106,7 @@ public final class ObjectWrites<T> {
         (editor, now, stored) -> {
           Document known = ApiBridge.known(mapping, stored).orElseGet(() -> ours(stored, given));
           Document after =
-              ApiBridge.isOfDocuments(mapping) ? schema.withUnknown(known, given) : given;
+              ApiBridge.isOfDocuments(mapping) ? schema.withUnknownFields(known, given) : given;
           new Difference(known, after, sets, ApiBridge.trees(mapping))
               .write(editor, now, stored, known);
         });

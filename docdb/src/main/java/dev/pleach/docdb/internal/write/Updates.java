@@ -70,14 +70,14 @@ public final class Updates {
 
   /**
    * Returns the change that replaces a document, except for the fields that {@link
-   * CollectionSchema#withUnknown} preserves.
+   * CollectionSchema#withUnknownFields} preserves.
    */
   public Writer.Change replacement(Document document) {
     Writer.Change whole = Writer.replacement(document);
     return schema.version() == 0
         ? whole
         : (editor, now, seen) ->
-            Writer.uncheckedReplacement(schema.withUnknown(seen, document))
+            Writer.uncheckedReplacement(schema.withUnknownFields(seen, document))
                 .apply(editor, now, seen);
   }
 }

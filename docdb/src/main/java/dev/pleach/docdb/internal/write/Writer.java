@@ -160,7 +160,7 @@ public final class Writer {
       if (scope.get(id).isPresent()) {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
-      schema.require(documents.get(i).with(Document.ID, id));
+      schema.validateInsert(documents.get(i).with(Document.ID, id));
     }
   }
 

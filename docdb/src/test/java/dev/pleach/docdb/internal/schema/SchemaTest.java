@@ -19,9 +19,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which values each schema keyword accepts and rejects, according to JSON Schema 2020-12. */
 class SchemaTest {
-  private static String faults(String schema, Object value) {
-    Value.MapValue wanted = json("{'properties':{'v':" + schema + "}}");
-    return Fault.tell(new DocumentSchema(wanted).faults(Document.of("v", value).toValue()));
+  private static String errors(String schema, Object value) {
+    Value.MapValue rootSchema = json("{'properties':{'v':" + schema + "}}");
+    return ValidationError.summarize(
+        new DocumentSchema(rootSchema).validate(Document.of("v", value).toValue()));
   }
 
   private static Value.MapValue json(String singleQuoted) {
@@ -84,53 +85,54 @@ class SchemaTest {
         "{'format':'uuid'} | 'c8edabc3-f738-4ca3-b68d-ab92a91478a3' | 'c8edabc3'",
         "{'format':'email'} | 'anna@example.org' | 'anna'",
       })
-  void keyword_letsThroughWhatFits(String schema, String fits, String doesNot) {
-    assertThat(faults(schema, value(fits))).isEmpty();
-    assertThat(faults(schema, value(doesNot))).startsWith("'v").contains(": expected ");
+  void keyword_acceptsValidValueAndRejectsInvalidValue(
+      String schema, String valid, String invalid) {
+    assertThat(errors(schema, value(valid))).isEmpty();
+    assertThat(errors(schema, value(invalid))).startsWith("'v").contains(": expected ");
   }
 
   @Test
-  void fault_namesPathValueAndWhatWasExpected() {
-    assertThat(faults("{'items':{'properties':{'n':{'minimum':0}}}}", value("[{},{'n':-3}]")))
+  void errorMessage_containsPathExpectationAndActualValue() {
+    assertThat(errors("{'items':{'properties':{'n':{'minimum':0}}}}", value("[{},{'n':-3}]")))
         .isEqualTo("'v.1.n': expected at least 0, got -3");
-    assertThat(faults("{'required':['a']}", value("{}")))
+    assertThat(errors("{'required':['a']}", value("{}")))
         .isEqualTo("'v.a': expected a value, got nothing");
-    assertThat(faults("{'anyOf':[{'type':'string'},{'required':['a']}]}", value("{}")))
+    assertThat(errors("{'anyOf':[{'type':'string'},{'required':['a']}]}", value("{}")))
         .isEqualTo("'v': expected type string, or a value at 'a', got {}");
-    assertThat(faults("{'items':{'type':'string'}}", value("[1,2,3,4,5]")))
+    assertThat(errors("{'items':{'type':'string'}}", value("[1,2,3,4,5]")))
         .endsWith("; and 2 more");
   }
 
   @Test
-  void notes_askNothing() {
-    assertThat(faults("{'format':'mine','x-a':1,'description':'any','default':2}", "a")).isEmpty();
+  void annotations_doNotConstrainValues() {
+    assertThat(errors("{'format':'mine','x-a':1,'description':'any','default':2}", "a")).isEmpty();
   }
 
   @Test
-  void typedValues_areWhatJsonWritesThemAs() {
-    assertThat(faults("{'type':'string','format':'date-time'}", Instant.EPOCH)).isEmpty();
-    assertThat(faults("{'type':'string','format':'date'}", LocalDate.EPOCH)).isEmpty();
-    assertThat(faults("{'format':'date'}", Instant.ofEpochSecond(1))).isNotEmpty();
-    assertThat(faults("{'format':'uuid','minLength':36}", new UUID(1, 2))).isEmpty();
-    assertThat(faults("{'type':'string','const':'AQ=='}", new byte[] {1})).isEmpty();
-    assertThat(faults("{'type':'string'}", Cid.ofRaw(new byte[0]))).isEmpty();
-    assertThat(faults("{'pattern':'^0{24}$'}", TypedValue.objectId(new byte[12]))).isEmpty();
-    assertThat(faults("{'type':'integer','maximum':12}", new BigDecimal("12.00"))).isEmpty();
-    assertThat(faults("{'type':'integer'}", new BigDecimal("12.50"))).isNotEmpty();
-    assertThat(faults("{'type':'object'}", Instant.EPOCH)).isNotEmpty();
-    assertThat(faults("{'bsonType':'date'}", Instant.EPOCH)).isEmpty();
-    assertThat(faults("{'bsonType':'date'}", "1970-01-01T00:00:00Z")).isNotEmpty();
+  void typedValues_areValidatedInTheirJsonForm() {
+    assertThat(errors("{'type':'string','format':'date-time'}", Instant.EPOCH)).isEmpty();
+    assertThat(errors("{'type':'string','format':'date'}", LocalDate.EPOCH)).isEmpty();
+    assertThat(errors("{'format':'date'}", Instant.ofEpochSecond(1))).isNotEmpty();
+    assertThat(errors("{'format':'uuid','minLength':36}", new UUID(1, 2))).isEmpty();
+    assertThat(errors("{'type':'string','const':'AQ=='}", new byte[] {1})).isEmpty();
+    assertThat(errors("{'type':'string'}", Cid.ofRaw(new byte[0]))).isEmpty();
+    assertThat(errors("{'pattern':'^0{24}$'}", TypedValue.objectId(new byte[12]))).isEmpty();
+    assertThat(errors("{'type':'integer','maximum':12}", new BigDecimal("12.00"))).isEmpty();
+    assertThat(errors("{'type':'integer'}", new BigDecimal("12.50"))).isNotEmpty();
+    assertThat(errors("{'type':'object'}", Instant.EPOCH)).isNotEmpty();
+    assertThat(errors("{'bsonType':'date'}", Instant.EPOCH)).isEmpty();
+    assertThat(errors("{'bsonType':'date'}", "1970-01-01T00:00:00Z")).isNotEmpty();
   }
 
   @Test
-  void ref_namesWhatIsWithin() {
+  void ref_pointerIntoRootSchema_isResolved() {
     Value.MapValue tree =
         json(
             "{'$ref':'#/$defs/a~1%20node','$defs':{'a/ node':{'required':['n'],"
                 + "'properties':{'of':{'items':{'$ref':'#'}}}}}}");
     DocumentSchema schema = new DocumentSchema(tree);
-    assertThat(schema.faults(json("{'n':1,'of':[{'n':2,'of':[]}]}"))).isEmpty();
-    assertThat(schema.faults(json("{'n':1,'of':[{'n':2,'of':[{}]}]}")))
+    assertThat(schema.validate(json("{'n':1,'of':[{'n':2,'of':[]}]}"))).isEmpty();
+    assertThat(schema.validate(json("{'n':1,'of':[{'n':2,'of':[{}]}]}")))
         .hasToString("['of.0.of.0.n': expected a value, got nothing]");
   }
 
@@ -139,7 +141,7 @@ class SchemaTest {
    * work.
    */
   @Test
-  void ref_toItselfInTwoPlaces_takesNoMoreTimeThanTheDocumentIsLong() {
+  void ref_recursiveInTwoPlaces_takesLinearTime() {
     DocumentSchema schema =
         new DocumentSchema(
             json(
@@ -149,16 +151,16 @@ class SchemaTest {
     for (int i = 0; i < Document.NESTING_MAX; i++) {
       deep = Document.of("a", deep);
     }
-    assertThat(schema.faults(deep.toValue())).isEmpty();
+    assertThat(schema.validate(deep.toValue())).isEmpty();
   }
 
   @Test
-  void id_isLookedAtIfTheSchemaNamesIt() {
+  void id_isValidatedOnlyIfSchemaMentionsIt() {
     Value.MapValue document = Document.of("_id", 1).toValue();
-    assertThat(new DocumentSchema(json("{'additionalProperties':false}")).faults(document))
+    assertThat(new DocumentSchema(json("{'additionalProperties':false}")).validate(document))
         .isEmpty();
     assertThat(
-            new DocumentSchema(json("{'properties':{'_id':{'type':'string'}}}")).faults(document))
+            new DocumentSchema(json("{'properties':{'_id':{'type':'string'}}}")).validate(document))
         .hasToString("['_id': expected type string, got 1]");
   }
 
@@ -182,7 +184,7 @@ class SchemaTest {
         "{'$ref':'#/$defs/b'} | which does not exist",
         "{'$ref':'other.json'} | within this one",
       })
-  void wrongSchema_isRefusedWithThePlace(String schema, String message) {
+  void invalidSchema_isRejectedWithLocationAndReason(String schema, String message) {
     assertThatThrownBy(() -> new DocumentSchema(json(schema)))
         .isInstanceOf(InvalidQueryException.class)
         .hasMessageContaining(message);
