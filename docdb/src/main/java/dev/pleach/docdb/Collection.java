@@ -810,7 +810,10 @@ public final class Collection {
    * identifier reveals nothing about the {@code _id}.
    */
   public DocumentId documentId(Object id) {
-    return scope.naming().name(Ids.require(ValueConverter.ofNamed(Document.ID, id))).documentId();
+    return scope
+        .idMapper()
+        .currentName(Ids.require(ValueConverter.ofNamed(Document.ID, id)))
+        .documentId();
   }
 
   /**

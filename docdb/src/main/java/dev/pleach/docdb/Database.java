@@ -16,7 +16,7 @@ import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.InviteAddresses;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Scheduler;
@@ -326,8 +326,9 @@ public final class Database {
 
   /** Returns the patterns that select the automatically synced collections. See {@link #keep}. */
   public List<String> kept() {
-    String record = Records.kept(id());
-    return Records.kept(record, executor.await(() -> replica.state(record))).texts();
+    String record = MetadataRecords.syncPatterns(id());
+    return MetadataRecords.syncPatterns(record, executor.await(() -> replica.state(record)))
+        .patterns();
   }
 
   /**

@@ -16,9 +16,9 @@ import dev.pleach.docdb.internal.history.MemberNames;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.network.HostRequest;
 import dev.pleach.docdb.internal.network.InviteAddresses;
-import dev.pleach.docdb.internal.store.Naming;
-import dev.pleach.docdb.internal.store.Records;
-import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
@@ -185,15 +185,15 @@ public final class Members {
   }
 
   private List<Value> ids(String collection, List<DocumentId> documents) {
-    Secrets secrets = database.requireCatalogue().secrets();
-    Naming naming =
-        new Naming(
-            secrets.documents(collection),
+    DatabaseSecrets secrets = database.requireCatalogue().secrets();
+    DocumentIdMapper naming =
+        new DocumentIdMapper(
+            secrets.documentSecret(collection),
             secrets.membership(collection).scopeId(),
             replica.erasures());
     List<Value> ids = new ArrayList<>();
     for (DocumentId document : documents) {
-      await(() -> replica.history(document).thenApply(all -> naming.inHistory(document, all)))
+      await(() -> replica.history(document).thenApply(all -> naming.findIdInHistory(document, all)))
           .ifPresent(ids::add);
     }
     return ids;
@@ -231,10 +231,11 @@ public final class Members {
   /** Returns the member log entries that give a restricted reader the names of its collections. */
   private List<byte[]> labelEntries(
       MemberEntries entries, MemberState state, Role role, List<String> collections) {
-    Secrets secrets = database.requireCatalogue().secrets();
+    DatabaseSecrets secrets = database.requireCatalogue().secrets();
     List<byte[]> labels = new ArrayList<>();
     for (String name : role == Role.READ ? collections : List.<String>of()) {
-      labels.add(entries.label(state, secrets.membership(name).scopeId(), secrets.of(name)));
+      labels.add(
+          entries.label(state, secrets.membership(name).scopeId(), secrets.collectionSecret(name)));
     }
     return labels;
   }
@@ -260,7 +261,7 @@ public final class Members {
    * no limit on the number of restores. Each call returns the same secret.
    */
   public InviteSecret archiveSecret() {
-    String record = Records.archived(database.id());
+    String record = MetadataRecords.archiveSecret(database.id());
     Optional<byte[]> known = await(() -> replica.state(record));
     if (known.isPresent()) {
       return InviteSecret.of(known.get());

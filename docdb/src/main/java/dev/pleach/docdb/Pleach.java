@@ -22,7 +22,7 @@ import dev.pleach.docdb.internal.network.DatabaseHost;
 import dev.pleach.docdb.internal.network.PeerDiscovery;
 import dev.pleach.docdb.internal.network.RoomSecret;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.WriteRules;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.PeerAddress;
@@ -258,7 +258,7 @@ public final class Pleach implements AutoCloseable {
    * creates a database.
    */
   public Optional<Database> findDatabase(String name) {
-    return Records.named(options.store().states(), name)
+    return MetadataRecords.databaseName(options.store().states(), name)
         .filter(databases::contains)
         .map(this::database);
   }
@@ -381,7 +381,7 @@ public final class Pleach implements AutoCloseable {
 
   private CompletionStage<Void> storeSyncPatterns(
       DatabaseId database, CollectionPatterns patterns) {
-    return replica().putState(Records.kept(database, patterns));
+    return replica().putState(MetadataRecords.syncPatterns(database, patterns));
   }
 
   private void acceptInvite(DatabaseId database, InviteSecret secret, String device) {
@@ -516,7 +516,7 @@ public final class Pleach implements AutoCloseable {
     executor.await(
         () ->
             open.thenCompose(this::leave)
-                .thenCompose(left -> replica.putState(Records.noDatabase(database)))
+                .thenCompose(left -> replica.putState(MetadataRecords.databaseRemoval(database)))
                 .thenCompose(left -> replica.putState(UnloadCheckpoint.removal(database)))
                 .thenCompose(left -> replica.putState(DatabaseHost.removal(database)))
                 .thenCompose(left -> storeSyncPatterns(database, CollectionPatterns.ALL)));

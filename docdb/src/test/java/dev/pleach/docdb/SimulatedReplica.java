@@ -12,7 +12,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
-import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.value.TypedValue;
 import dev.pleach.docdb.internal.write.Writer;
 import java.util.ArrayList;
@@ -53,7 +53,7 @@ public final class SimulatedReplica {
   }
 
   public Document document() {
-    return Naming.shown(ID, snapshot());
+    return DocumentIdMapper.materialize(ID, snapshot());
   }
 
   /**

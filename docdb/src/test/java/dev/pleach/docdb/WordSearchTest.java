@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.filter.WordSearch;
 import dev.pleach.docdb.internal.query.TextIndex;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -119,10 +119,11 @@ class WordSearchTest {
       defects.createIndex(Index.text("title", "notes"));
       List<Document> found = defects.find(Filter.text("damp wal*")).limit(20).toList();
       assertThat(found).hasSize(1);
-      String indexesKey = Records.indexes(defects.local().scope().id());
+      String indexesKey = MetadataRecords.indexes(defects.local().scope().id());
       byte[] record =
           node.pleach().replica().state(indexesKey).toCompletableFuture().join().orElseThrow();
-      assertThat(Records.indexes(indexesKey, record)).containsExactly(Index.ascending("title"));
+      assertThat(MetadataRecords.indexes(indexesKey, record))
+          .containsExactly(Index.ascending("title"));
 
       Collection reopened = node.restart().database(database.id()).collection("defects");
       assertThat(reopened.indexes().stream().map(IndexStatus::index))

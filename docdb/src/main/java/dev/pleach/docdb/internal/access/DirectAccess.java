@@ -115,7 +115,7 @@ public final class DirectAccess implements CollectionAccess {
 
   @Override
   public DocumentEdit newEdit(Value id, DocumentEdit.Edit edit) {
-    return new DocumentEdit(scope.naming().first(id), edit);
+    return new DocumentEdit(scope.idMapper().originalName(id), edit);
   }
 
   @Override

@@ -10,7 +10,7 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.Counts;
 import dev.pleach.replica.DocumentEdit;
@@ -168,7 +168,7 @@ final class TransactionalAccess implements CollectionAccess {
                 id,
                 Optional.of(results.get(i).after())
                     .filter(DocumentSnapshot::exists)
-                    .map(after -> Naming.shown(id, after)));
+                    .map(after -> DocumentIdMapper.materialize(id, after)));
           }
         });
   }

@@ -13,8 +13,8 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
-import dev.pleach.docdb.internal.store.Holdings;
-import dev.pleach.docdb.internal.store.Shown;
+import dev.pleach.docdb.internal.store.DocumentMaterializer;
+import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.DocumentChange;
@@ -91,11 +91,11 @@ public final class AttachmentPrefetcher implements AutoCloseable {
   }
 
   /** Starts to fetch the current and future attachments of a joined collection. */
-  public void track(CollectionScope scope, Holdings resources) {
-    Shown materializer = new Shown(scope.naming());
+  public void track(CollectionScope scope, OpenResources resources) {
+    DocumentMaterializer materializer = new DocumentMaterializer(scope.idMapper());
 
     resources
-        .during(
+        .keepLoadedDuring(
             resources
                 .subscribe(scope.id(), change -> onChange(resources, materializer, change))
                 .thenCompose(subscribed -> scope.openView(VIEW, VERSION, new Rows(materializer)))
@@ -120,7 +120,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
    * Derives one row for each attachment of a visible document. The key is the hash of the root
    * chunk, and the value is the attachment value.
    */
-  private record Rows(Shown materializer) implements ViewFunction {
+  private record Rows(DocumentMaterializer materializer) implements ViewFunction {
     @Override
     public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
       derive(document, state, List::of, rows);
@@ -139,7 +139,7 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     }
   }
 
-  private void enqueueAll(Holdings resources, CollectionView view) {
+  private void enqueueAll(OpenResources resources, CollectionView view) {
     view.scan(
         new byte[0],
         row -> {
@@ -149,7 +149,8 @@ public final class AttachmentPrefetcher implements AutoCloseable {
         });
   }
 
-  private void onChange(Holdings resources, Shown materializer, DocumentChange change) {
+  private void onChange(
+      OpenResources resources, DocumentMaterializer materializer, DocumentChange change) {
     DocumentId document = change.document();
     Supplier<List<Block>> history = () -> replica.historyOnLane(document);
     attachmentsOf(change.after(), () -> materializer.find(document, change.after(), history))
@@ -178,11 +179,11 @@ public final class AttachmentPrefetcher implements AutoCloseable {
     }
   }
 
-  private void enqueue(Holdings resources, DocumentId document, Attachment attachment) {
+  private void enqueue(OpenResources resources, DocumentId document, Attachment attachment) {
     Missing created = new Missing(ConcurrentHashMap.newKeySet(), new CompletableFuture<>());
     created.documents().add(document);
     Missing existing = missing.putIfAbsent(ApiBridge.chunk(attachment), created);
-    var unused = resources.during((existing == null ? created : existing).finished());
+    var unused = resources.keepLoadedDuring((existing == null ? created : existing).finished());
     if (existing == null) {
       fetchAfter(0, attachment, RETRY_DELAY_MILLIS_MIN);
     } else {

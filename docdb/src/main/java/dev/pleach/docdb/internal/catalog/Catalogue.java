@@ -16,10 +16,10 @@ import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionName;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
-import dev.pleach.docdb.internal.store.Holdings;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.KnownSecrets;
-import dev.pleach.docdb.internal.store.Naming;
-import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.write.Writer;
@@ -75,16 +75,16 @@ public final class Catalogue {
 
   private final Replica replica;
   private final EngineInvoker executor;
-  private final Holdings resources;
+  private final OpenResources resources;
   private final CollectionFactory factory;
-  private final Secrets secrets;
+  private final DatabaseSecrets secrets;
   private final SyncSelection selection;
   private final int collectionsMax;
   private final KnownSecrets knownSecrets;
   private final JoinedCollections joined;
 
   /** Maps collection names to the documents of the list. Created on first use. */
-  private volatile Optional<Naming> idMapper = Optional.empty();
+  private volatile Optional<DocumentIdMapper> idMapper = Optional.empty();
 
   /**
    * The collection that contains the list. Present once it is open, on a device that can read it.
@@ -110,10 +110,10 @@ public final class Catalogue {
   Catalogue(
       Replica replica,
       EngineInvoker executor,
-      Holdings resources,
+      OpenResources resources,
       CollectionFactory factory,
       Optional<AttachmentPrefetcher> prefetcher,
-      Secrets baseSecrets,
+      DatabaseSecrets baseSecrets,
       SyncSelection selection,
       int collectionsMax) {
     this.replica = replica;
@@ -123,7 +123,7 @@ public final class Catalogue {
     this.selection = selection;
     this.collectionsMax = collectionsMax;
     knownSecrets = baseSecrets.known();
-    secrets = baseSecrets.with(this::timesErased);
+    secrets = baseSecrets.withErasureCounts(this::timesErased);
     joined = new JoinedCollections(replica, resources, factory, prefetcher, secrets, selection);
   }
 
@@ -134,20 +134,22 @@ public final class Catalogue {
   /** Returns the original name, before any erasure, of the document that lists a collection. */
   private DocumentName entryName(String name) {
     if (idMapper.isEmpty()) {
-      idMapper = Optional.of(new Naming(secrets.documents(LISTING), scope(), replica.erasures()));
+      idMapper =
+          Optional.of(
+              new DocumentIdMapper(secrets.documentSecret(LISTING), scope(), replica.erasures()));
     }
-    return idMapper.orElseThrow().first(Value.of(name));
+    return idMapper.orElseThrow().originalName(Value.of(name));
   }
 
   private LocalCollection listing() {
-    return listing.orElseThrow(KnownSecrets::limited);
+    return listing.orElseThrow(KnownSecrets::limitedReaderException);
   }
 
   DatabaseId database() {
     return secrets.database();
   }
 
-  public Secrets secrets() {
+  public DatabaseSecrets secrets() {
     return secrets;
   }
 
@@ -210,7 +212,7 @@ public final class Catalogue {
     if (hasLeft) {
       return CompletableFuture.completedFuture(null);
     }
-    secrets.take(access).forEach(this::resetCollection);
+    secrets.update(access).forEach(this::resetCollection);
     knownSecrets.shared().keySet().forEach(name -> joinIfSelected(name, false));
     return listing.isEmpty() && knownSecrets.hasAll()
         ? openListing().thenCompose(open -> scanList(rangesToJoin(), name -> false))
@@ -245,7 +247,7 @@ public final class Catalogue {
         .observe(
             ranges,
             (id, before, after, isLocal) ->
-                CollectionName.of(id)
+                CollectionName.fromId(id)
                     .filter(name -> before.isEmpty())
                     .ifPresent(name -> joinIfSelected(name, needsInitialSync.test(name))))
         .thenAccept(listing().observers()::end);
@@ -282,7 +284,7 @@ public final class Catalogue {
         listing
             .map(list -> PlannedQuery.stream(PlannedQuery.scanAll(list.scope())))
             .orElseGet(Stream::empty)
-            .flatMap(entry -> entry.id().flatMap(CollectionName::of).stream());
+            .flatMap(entry -> entry.id().flatMap(CollectionName::fromId).stream());
     Set<String> shared = knownSecrets.shared().keySet();
     return Stream.concat(listed.filter(name -> !shared.contains(name)), shared.stream())
         .filter(name -> isLocalCollection(name) || !selection.isSelected(name))
@@ -304,7 +306,7 @@ public final class Catalogue {
 
   private boolean isInList(String name) {
     return knownSecrets.shared().containsKey(name)
-        || CollectionName.of(Value.of(name)).isPresent()
+        || CollectionName.fromId(Value.of(name)).isPresent()
             && listing.flatMap(list -> list.scope().get(Value.of(name))).isPresent();
   }
 
@@ -335,7 +337,7 @@ public final class Catalogue {
    */
   private void onListChanged(
       Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-    CollectionName.of(id)
+    CollectionName.fromId(id)
         .ifPresent(
             name -> {
               if (after.isEmpty()) {
@@ -349,7 +351,9 @@ public final class Catalogue {
   /** Handles the erasure of a document of the list. Called on the engine thread. */
   private void onEntryErased(DocumentChange change) {
     if (change.cause() == ChangeCause.ERASED && !hasLeft) {
-      Naming.ofErased(change.before()).flatMap(CollectionName::of).ifPresent(this::resetCollection);
+      DocumentIdMapper.idOfErased(change.before())
+          .flatMap(CollectionName::fromId)
+          .ifPresent(this::resetCollection);
     }
   }
 
@@ -492,7 +496,7 @@ public final class Catalogue {
    */
   private CompletionStage<Void> createNew(String name) {
     if (!knownSecrets.has(name)) {
-      throw KnownSecrets.limited();
+      throw KnownSecrets.limitedReaderException();
     }
     return joinWithinLimit(name, !selection.isSelected(name) && isInList(name))
         .thenCompose(local -> addToList(name))
@@ -591,7 +595,7 @@ public final class Catalogue {
   public CompletionStage<Void> erase(String name) {
     DocumentName entry = entryName(name);
     return replica
-        .heads(listing().scope().naming().current(entry).documentId())
+        .heads(listing().scope().idMapper().resolve(entry).documentId())
         .thenCompose(
             heads -> {
               if (heads.isEmpty()) {

@@ -3,8 +3,8 @@ package dev.pleach.docdb.internal.catalog;
 import dev.pleach.docdb.internal.access.TransactionRunner;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.Holdings;
-import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.store.WriteRules;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.port.Entropy;
@@ -43,7 +43,7 @@ public final class CollectionFactory {
   }
 
   /** Creates a collection that is neither joined nor open yet. */
-  LocalCollection create(Holdings resources, Secrets secrets, String name) {
+  LocalCollection create(OpenResources resources, DatabaseSecrets secrets, String name) {
     CollectionScope scope = new CollectionScope(replica, executor, resources, rules, secrets, name);
     return new LocalCollection(
         scope, resources, replica, executor, entropy, clock, events, transactions, undoManagers);

@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.catalog;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionName;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import dev.pleach.replica.Replica;
@@ -44,10 +44,10 @@ public final class DatabaseNames {
   public DatabaseId findOrAssign(String name, Supplier<DatabaseId> newId) {
     executor.requireNotOnEngineThread();
     synchronized (this) {
-      Optional<DatabaseId> existing = Records.named(states, requireValidName(name));
+      Optional<DatabaseId> existing = MetadataRecords.databaseName(states, requireValidName(name));
       DatabaseId database = existing.orElseGet(newId);
       if (existing.isEmpty()) {
-        put(Records.named(name, database));
+        put(MetadataRecords.databaseName(name, database));
       }
       return database;
     }
@@ -61,8 +61,9 @@ public final class DatabaseNames {
     executor.requireNotOnEngineThread();
     synchronized (this) {
       Optional<DatabaseId> other =
-          Records.named(states, requireValidName(name)).filter(named -> !named.equals(database));
-      if (other.filter(named -> Records.isJoined(states, named)).isPresent()) {
+          MetadataRecords.databaseName(states, requireValidName(name))
+              .filter(named -> !named.equals(database));
+      if (other.filter(named -> MetadataRecords.isJoined(states, named)).isPresent()) {
         throw new IllegalArgumentException(
             "another database is named '"
                 + name
@@ -70,13 +71,13 @@ public final class DatabaseNames {
       }
       List<String> previousNames = namesOf(database);
       put(
-          Records.named(
+          MetadataRecords.databaseName(
               name,
               database)); // Written first, so that a crash cannot leave the database without a
       // name.
       previousNames.stream()
           .filter(previousName -> !previousName.equals(name))
-          .map(Records::notNamed)
+          .map(MetadataRecords::databaseNameRemoval)
           .forEach(this::put);
     }
   }
@@ -97,7 +98,7 @@ public final class DatabaseNames {
     long writeCount = writes.get();
     CachedNames existing = cache;
     if (existing.writes() != writeCount) {
-      existing = new CachedNames(writeCount, Records.names(states));
+      existing = new CachedNames(writeCount, MetadataRecords.names(states));
       cache = existing;
     }
     return existing.byAddress().getOrDefault(database.address(), List.of());

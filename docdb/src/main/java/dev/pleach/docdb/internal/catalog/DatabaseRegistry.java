@@ -8,9 +8,9 @@ import dev.pleach.docdb.PleachOptions;
 import dev.pleach.docdb.UnknownDatabaseException;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
-import dev.pleach.docdb.internal.store.Holdings;
-import dev.pleach.docdb.internal.store.Records;
-import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.MetadataRecords;
+import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
@@ -71,12 +71,12 @@ public final class DatabaseRegistry {
   /** A loaded database. The fields are guarded by the lock of the registry. */
   private static final class LoadedDatabase {
     private final DatabaseId id;
-    private final Holdings resources;
+    private final OpenResources resources;
     private final CompletableFuture<JoinedDatabase> joined = new CompletableFuture<>();
     private int leaseCount;
     private Optional<Sum128> lastDigest = Optional.empty();
 
-    LoadedDatabase(DatabaseId id, Holdings resources) {
+    LoadedDatabase(DatabaseId id, OpenResources resources) {
       this.id = id;
       this.resources = resources;
     }
@@ -103,7 +103,7 @@ public final class DatabaseRegistry {
    * checkpoint.
    */
   public List<DatabaseId> resume() {
-    List<DatabaseId> stored = Records.databases(options.store().states());
+    List<DatabaseId> stored = MetadataRecords.databases(options.store().states());
     joinedIds.addAll(stored);
     replica.watchScopes(scope -> databaseOf(scope).ifPresent(this::loadOnCommit));
     Set<DatabaseId> unchanged =
@@ -181,7 +181,7 @@ public final class DatabaseRegistry {
   /** Joins a database durably, and returns a lease on the database. */
   public CompletionStage<Lease> join(DatabaseId id) {
     return replica
-        .putState(Records.database(id))
+        .putState(MetadataRecords.database(id))
         .thenCompose(
             done -> {
               boolean isNew = joinedIds.add(id);
@@ -231,7 +231,7 @@ public final class DatabaseRegistry {
 
   private LoadedDatabase load(DatabaseId id) {
     LoadedDatabase entry =
-        new LoadedDatabase(id, new Holdings(replica, scope -> registerScope(scope, id)));
+        new LoadedDatabase(id, new OpenResources(replica, scope -> registerScope(scope, id)));
     loaded.put(id, entry);
     var unused =
         executor
@@ -260,7 +260,8 @@ public final class DatabaseRegistry {
     return entry;
   }
 
-  private CompletionStage<Catalogue> openCatalogue(LoadedDatabase database, Secrets secrets) {
+  private CompletionStage<Catalogue> openCatalogue(
+      LoadedDatabase database, DatabaseSecrets secrets) {
     SyncSelection selection =
         new SyncSelection(replica, options.store().states(), database.id, options.keeps());
     return new Catalogue(

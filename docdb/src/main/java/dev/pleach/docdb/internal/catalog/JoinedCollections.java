@@ -4,8 +4,8 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.internal.attachment.AttachmentPrefetcher;
 import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.Holdings;
-import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaClosedException;
 import java.util.HashMap;
@@ -31,10 +31,10 @@ final class JoinedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(JoinedCollections.class);
 
   private final Replica replica;
-  private final Holdings resources;
+  private final OpenResources resources;
   private final CollectionFactory factory;
   private final Optional<AttachmentPrefetcher> prefetcher;
-  private final Secrets secrets;
+  private final DatabaseSecrets secrets;
   private final SyncSelection selection;
   private final Set<String> names = ConcurrentHashMap.newKeySet();
   private final Map<String, CompletableFuture<LocalCollection>> opened = new ConcurrentHashMap<>();
@@ -56,10 +56,10 @@ final class JoinedCollections {
 
   JoinedCollections(
       Replica replica,
-      Holdings resources,
+      OpenResources resources,
       CollectionFactory factory,
       Optional<AttachmentPrefetcher> prefetcher,
-      Secrets secrets,
+      DatabaseSecrets secrets,
       SyncSelection selection) {
     this.replica = replica;
     this.resources = resources;
@@ -176,7 +176,7 @@ final class JoinedCollections {
    */
   private CompletionStage<Void> openIfIndexed(LocalCollection collection) {
     CollectionScope scope = collection.scope();
-    return resources.during(
+    return resources.keepLoadedDuring(
         collection
             .indexes()
             .hasAny()
@@ -261,7 +261,7 @@ final class JoinedCollections {
     names.remove(name);
     CompletableFuture<LocalCollection> open = opened.remove(name);
     Supplier<LocalCollection> unopened =
-        () -> factory.create(resources, secrets.with(this::erasureCountAtJoin), name);
+        () -> factory.create(resources, secrets.withErasureCounts(this::erasureCountAtJoin), name);
     return () ->
         open == null
             ? CompletableFuture.completedFuture(unopened.get())

@@ -8,9 +8,9 @@ import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.messaging.MembersBroadcaster;
 import dev.pleach.docdb.internal.messaging.TopicFactory;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
-import dev.pleach.docdb.internal.store.Holdings;
-import dev.pleach.docdb.internal.store.Records;
-import dev.pleach.docdb.internal.store.Secrets;
+import dev.pleach.docdb.internal.store.DatabaseSecrets;
+import dev.pleach.docdb.internal.store.MetadataRecords;
+import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.ReadAccess;
 import dev.pleach.replica.Replica;
@@ -57,8 +57,8 @@ public final class JoinedDatabase {
       DatabaseId id,
       Replica replica,
       EngineInvoker executor,
-      Holdings resources,
-      Function<Secrets, CompletionStage<Catalogue>> opener) {
+      OpenResources resources,
+      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
     return id.isClosed()
         ? replica
             .members(id)
@@ -74,16 +74,16 @@ public final class JoinedDatabase {
 
   private static CompletionStage<JoinedDatabase> loadPrivate(
       JoinedDatabase joined,
-      Holdings resources,
-      Function<Secrets, CompletionStage<Catalogue>> opener) {
+      OpenResources resources,
+      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
     MembersHandle members = joined.members.orElseThrow();
     return resources
-        .keep(joined.commonScope(), members.watch(state -> joined.openLater(opener)))
+        .addSubscription(joined.commonScope(), members.watch(state -> joined.openLater(opener)))
         .thenCompose(subscribed -> members.readAccess())
         .thenCompose(access -> joined.openIfReadable(opener, access));
   }
 
-  private void openLater(Function<Secrets, CompletionStage<Catalogue>> opener) {
+  private void openLater(Function<DatabaseSecrets, CompletionStage<Catalogue>> opener) {
     MembersHandle handle = members.orElseThrow();
     var unused =
         handle
@@ -95,7 +95,7 @@ public final class JoinedDatabase {
   }
 
   private CompletionStage<JoinedDatabase> openIfReadable(
-      Function<Secrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
+      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
     if (isOpening) {
       return catalogue.thenApply(loaded -> this);
     }
@@ -105,10 +105,10 @@ public final class JoinedDatabase {
   }
 
   private CompletionStage<JoinedDatabase> open(
-      Function<Secrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
+      Function<DatabaseSecrets, CompletionStage<Catalogue>> opener, ReadAccess access) {
     isOpening = true;
     return opener
-        .apply(new Secrets(id, access))
+        .apply(new DatabaseSecrets(id, access))
         .whenComplete(
             (loaded, failure) -> {
               if (failure == null) {
@@ -142,7 +142,7 @@ public final class JoinedDatabase {
             () ->
                 isOpening
                     ? catalogue.thenCompose(loaded -> loaded.setSyncPatterns(patterns))
-                    : replica.putState(Records.kept(id, patterns)))
+                    : replica.putState(MetadataRecords.syncPatterns(id, patterns)))
         .thenCompose(stage -> stage);
   }
 

@@ -15,7 +15,7 @@ import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.OrderedIdGenerator;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.Holdings;
+import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.CollectionObservers;
@@ -37,7 +37,7 @@ public final class LocalCollection {
   private static final Duration REPORT_AFTER = Duration.ofSeconds(5);
 
   private final CollectionScope scope;
-  private final Holdings resources;
+  private final OpenResources resources;
   private final Replica replica;
   private final EngineInvoker executor;
   private final Entropy entropy;
@@ -50,7 +50,7 @@ public final class LocalCollection {
 
   LocalCollection(
       CollectionScope scope,
-      Holdings resources,
+      OpenResources resources,
       Replica replica,
       EngineInvoker executor,
       Entropy entropy,
@@ -157,7 +157,7 @@ public final class LocalCollection {
   CompletionStage<Void> deleteDerivedData() {
     scope.close();
     observers.notifyGone();
-    resources.forget(scope.id());
+    resources.release(scope.id());
     return indexes
         .dropAll()
         .thenCompose(done -> schema.delete())

@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.catalog;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.docdb.internal.lane.SequentialRunner;
 import dev.pleach.docdb.internal.store.CollectionPatterns;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
 import dev.pleach.replica.Replica;
@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Stores which collections of a database this device syncs automatically, has evicted, and has
- * requested. The selection is in memory and in {@link Records}. Changes happen on the engine
- * thread, which writes them in order. Any thread may read.
+ * requested. The selection is in memory and in {@link MetadataRecords}. Changes happen on the
+ * engine thread, which writes them in order. Any thread may read.
  */
 final class SyncSelection {
   private static final Logger LOG = LoggerFactory.getLogger(SyncSelection.class);
@@ -53,9 +53,12 @@ final class SyncSelection {
     this.replica = replica;
     this.database = database;
     this.applicationFilter = applicationFilter;
-    patterns = Records.kept(Records.kept(database), states.get(Records.kept(database)));
-    evicted.addAll(Records.dropped(states, database));
-    requested.putAll(Records.asked(states, database));
+    patterns =
+        MetadataRecords.syncPatterns(
+            MetadataRecords.syncPatterns(database),
+            states.get(MetadataRecords.syncPatterns(database)));
+    evicted.addAll(MetadataRecords.evicted(states, database));
+    requested.putAll(MetadataRecords.requested(states, database));
   }
 
   CollectionPatterns patterns() {
@@ -102,7 +105,8 @@ final class SyncSelection {
                 requested.containsKey(name) || !localNames.contains(name)
                     ? done()
                     : recordRequest(name, true))
-        .thenCompose(recorded -> replica.putState(Records.kept(database, patterns)));
+        .thenCompose(
+            recorded -> replica.putState(MetadataRecords.syncPatterns(database, patterns)));
   }
 
   /**
@@ -117,7 +121,9 @@ final class SyncSelection {
   }
 
   CompletionStage<Void> clearEviction(String name) {
-    return evicted.remove(name) ? replica.putState(Records.notDropped(database, name)) : done();
+    return evicted.remove(name)
+        ? replica.putState(MetadataRecords.evictedRemoval(database, name))
+        : done();
   }
 
   CompletionStage<Void> recordInitialSync(String name) {
@@ -126,7 +132,7 @@ final class SyncSelection {
 
   private CompletionStage<Void> recordRequest(String name, boolean isInitialSyncDone) {
     requested.put(name, isInitialSyncDone);
-    return replica.putState(Records.asked(database, name, isInitialSyncDone));
+    return replica.putState(MetadataRecords.requested(database, name, isInitialSyncDone));
   }
 
   /**
@@ -135,7 +141,7 @@ final class SyncSelection {
    */
   CompletionStage<Void> recordEviction(String name) {
     return isSelected(name) && evicted.add(name)
-        ? replica.putState(Records.dropped(database, name))
+        ? replica.putState(MetadataRecords.evicted(database, name))
         : done();
   }
 
@@ -143,14 +149,16 @@ final class SyncSelection {
   CompletionStage<Void> recordLeave(String name) {
     return requested.remove(name) == null
         ? done()
-        : replica.putState(Records.notAsked(database, name));
+        : replica.putState(MetadataRecords.requestedRemoval(database, name));
   }
 
   /** Deletes all records about individual collections. */
   CompletionStage<Void> deleteRecords() {
     List<StateRecord> deletions = new ArrayList<>();
-    evicted.forEach(name -> deletions.add(Records.notDropped(database, name)));
-    requested.keySet().forEach(name -> deletions.add(Records.notAsked(database, name)));
+    evicted.forEach(name -> deletions.add(MetadataRecords.evictedRemoval(database, name)));
+    requested
+        .keySet()
+        .forEach(name -> deletions.add(MetadataRecords.requestedRemoval(database, name)));
     return SequentialRunner.run(deletions, replica::putState);
   }
 

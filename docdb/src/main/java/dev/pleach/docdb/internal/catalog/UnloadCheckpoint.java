@@ -3,7 +3,7 @@ package dev.pleach.docdb.internal.catalog;
 import dev.pleach.dag.DatabaseId;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.sync.Sum128;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StateStore;
@@ -49,7 +49,7 @@ public record UnloadCheckpoint(List<ScopeId> scopes, Sum128 digest, boolean hasA
   }
 
   private static String recordName(DatabaseId database) {
-    return RECORD_PREFIX + Records.hash(database);
+    return RECORD_PREFIX + MetadataRecords.hash(database);
   }
 
   /**

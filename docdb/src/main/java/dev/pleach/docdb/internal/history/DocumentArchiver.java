@@ -49,7 +49,7 @@ public final class DocumentArchiver {
   }
 
   public byte[] exportDocument(Value id) {
-    DocumentName name = scope.naming().name(id);
+    DocumentName name = scope.idMapper().currentName(id);
     if (executor.await(() -> replica.heads(name.documentId())).isEmpty()) {
       throw new IllegalArgumentException(
           "'"
@@ -60,7 +60,7 @@ public final class DocumentArchiver {
     }
     List<DocumentName> names = new ArrayList<>(List.of(name));
     memberLog().ifPresent(names::add);
-    if (!name.equals(scope.naming().first(id))) {
+    if (!name.equals(scope.idMapper().originalName(id))) {
       names.add(erasureList());
     }
     return new Archives(replica).save(names);

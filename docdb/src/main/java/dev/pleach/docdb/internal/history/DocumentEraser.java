@@ -59,7 +59,8 @@ public final class DocumentEraser {
    * device.
    */
   public long erase(List<Value> ids) {
-    List<DocumentName> names = ids.stream().map(Ids::require).map(scope.naming()::first).toList();
+    List<DocumentName> names =
+        ids.stream().map(Ids::require).map(scope.idMapper()::originalName).toList();
     return executor.await(
         () -> replica.erasures().erase(scope.erasureList(), scope.membership(), names));
   }
@@ -126,8 +127,8 @@ public final class DocumentEraser {
         .flatMap(
             state ->
                 scope
-                    .naming()
-                    .inHistory(document, executor.await(() -> replica.history(document))));
+                    .idMapper()
+                    .findIdInHistory(document, executor.await(() -> replica.history(document))));
   }
 
   public long purgeHistory(Filter filter) {

@@ -20,7 +20,7 @@ import dev.pleach.docdb.FieldChange;
 import dev.pleach.docdb.FieldRevision;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.replica.Replica;
 import java.time.Instant;
@@ -46,7 +46,7 @@ public final class DocumentHistory {
     this.replica = replica;
     this.scope = scope;
     this.id = id;
-    this.document = scope.naming().name(id).documentId();
+    this.document = scope.idMapper().currentName(id).documentId();
   }
 
   public CompletionStage<List<Revision>> history() {
@@ -212,7 +212,9 @@ public final class DocumentHistory {
         block -> graph.append(block, Payload.of(block), !excluded.contains(block.cid())));
     DocumentSnapshot snapshot =
         DocumentCrdt.MAP.advance(DocumentCrdt.MAP.empty(), graph, 0).snapshot();
-    return snapshot.exists() ? Optional.of(Naming.shown(id, snapshot)) : Optional.empty();
+    return snapshot.exists()
+        ? Optional.of(DocumentIdMapper.materialize(id, snapshot))
+        : Optional.empty();
   }
 
   /** Converts the blocks of a document, which must be in topological order, to revisions. */

@@ -30,7 +30,7 @@ public final class TextCursors {
 
   public TextCursors(CollectionScope scope, Replica replica, Value id, FieldPath field) {
     this.replica = replica;
-    this.document = scope.naming().first(id);
+    this.document = scope.idMapper().originalName(id);
     this.field = field;
     this.path = new Path(field.parts());
   }

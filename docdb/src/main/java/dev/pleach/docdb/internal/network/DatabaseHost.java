@@ -10,7 +10,7 @@ import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.internal.attachment.AttachmentFinder;
 import dev.pleach.docdb.internal.catalog.DatabaseRegistry;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.StoreSchema;
 import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
@@ -104,7 +104,7 @@ public final class DatabaseHost {
    * user, and is skipped.
    */
   private void resume(String record, byte[] value) {
-    List<Value> items = Records.items(record, value);
+    List<Value> items = MetadataRecords.decodeList(record, value);
     DatabaseId id = DatabaseId.parse(((Value.Text) items.get(0)).value());
     if (databases.contains(id)) {
       add(id, ((Value.Text) items.get(1)).value())
@@ -133,7 +133,7 @@ public final class DatabaseHost {
   }
 
   public static StateRecord removal(DatabaseId id) {
-    return StateRecord.delete(RECORD_PREFIX + Records.hash(id));
+    return StateRecord.delete(RECORD_PREFIX + MetadataRecords.hash(id));
   }
 
   public List<HostedUser> users() {
@@ -291,7 +291,7 @@ public final class DatabaseHost {
 
   private static StateRecord toRecord(DatabaseId id, String user, long bytes) {
     Value value = Value.of(List.of(Value.of(id.address()), Value.of(user), Value.of(bytes)));
-    return StateRecord.put(RECORD_PREFIX + Records.hash(id), DagCbor.encode(value));
+    return StateRecord.put(RECORD_PREFIX + MetadataRecords.hash(id), DagCbor.encode(value));
   }
 
   /**

@@ -10,7 +10,7 @@ import dev.pleach.docdb.HostedUser;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.InviteTerms;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Replica;
@@ -67,7 +67,9 @@ public record HostRequest(String token, Invite invite) {
     executor.await(() -> replica.addReplicator(node));
     Set<PeerAddress> hosts = new HashSet<>(hosts(replica, executor, database.id()));
     if (hosts.add(node)) {
-      executor.await(() -> replica.putState(Records.hosts(Records.hosts(database.id()), hosts)));
+      executor.await(
+          () ->
+              replica.putState(MetadataRecords.hosts(MetadataRecords.hosts(database.id()), hosts)));
     }
     return user;
   }
@@ -75,8 +77,8 @@ public record HostRequest(String token, Invite invite) {
   /** Returns the nodes that have accepted this device's request to host a database. */
   public static Set<PeerAddress> hosts(
       Replica replica, EngineInvoker executor, DatabaseId database) {
-    String record = Records.hosts(database);
-    return Records.hosts(record, executor.await(() -> replica.state(record)));
+    String record = MetadataRecords.hosts(database);
+    return MetadataRecords.hosts(record, executor.await(() -> replica.state(record)));
   }
 
   /**

@@ -180,9 +180,9 @@ record AccessPath(
     RowCursor cursor =
         unfixed.isEmpty() || ApiBridge.order(sort).isAllAscending()
             ? scanAscending(ranges, sort)
-            : RowCursor.down(
+            : RowCursor.descending(
                 rows, ranges, fixedPathCount + unfixed.size(), ApiBridge.order(sort).comparator());
-    return cursor.expecting(requested);
+    return cursor.withExpectedCount(requested);
   }
 
   /** Returns the documents in an unspecified order. */
@@ -211,6 +211,6 @@ record AccessPath(
   }
 
   private RowCursor scanAscending(List<KeyRange> keyRanges, Sort sort) {
-    return RowCursor.up(rows, keyRanges, ApiBridge.order(sort).comparator());
+    return RowCursor.ascending(rows, keyRanges, ApiBridge.order(sort).comparator());
   }
 }

@@ -10,7 +10,7 @@ import dev.pleach.docdb.IndexStatus;
 import dev.pleach.docdb.InvalidQueryException;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.store.RowValue;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -72,7 +72,8 @@ public final class CollectionIndexes {
   private CompletionStage<List<Index>> loadDefinitions(String record) {
     return replica
         .state(record)
-        .thenApply(value -> value.map(bytes -> Records.indexes(record, bytes)).orElse(List.of()));
+        .thenApply(
+            value -> value.map(bytes -> MetadataRecords.indexes(record, bytes)).orElse(List.of()));
   }
 
   /** Completes with true if the collection has any index, even if the indexes are not open. */
@@ -81,7 +82,7 @@ public final class CollectionIndexes {
   }
 
   private String recordName(boolean isText) {
-    return isText ? Records.words(scope.id()) : Records.indexes(scope.id());
+    return isText ? MetadataRecords.textIndex(scope.id()) : MetadataRecords.indexes(scope.id());
   }
 
   /**
@@ -95,7 +96,7 @@ public final class CollectionIndexes {
     return byName.computeIfAbsent(
         name(index),
         name -> {
-          IndexRows rows = new IndexRows(scope.shown(), index);
+          IndexRows rows = new IndexRows(scope.materializer(), index);
           CompletableFuture<CollectionView> view =
               scope
                   .openView(viewName(index), IndexRows.VERSION, rows)
@@ -155,7 +156,7 @@ public final class CollectionIndexes {
             .map(OpenIndex::index)
             .filter(definition -> definition.isText() == isText)
             .toList();
-    return replica.putState(Records.indexes(recordName(isText), current));
+    return replica.putState(MetadataRecords.indexes(recordName(isText), current));
   }
 
   /** Deletes all indexes, including those that were not opened since startup. */

@@ -8,9 +8,9 @@ import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Index;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.store.CollectionView;
-import dev.pleach.docdb.internal.store.Documents;
+import dev.pleach.docdb.internal.store.DocumentMaterializer;
+import dev.pleach.docdb.internal.store.PrimaryIndex;
 import dev.pleach.docdb.internal.store.RowValue;
-import dev.pleach.docdb.internal.store.Shown;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.port.CorruptDataException;
@@ -50,12 +50,12 @@ final class IndexRows implements ViewOfView {
   static final int ELEMENTS_MAX = 1_000;
   private static final int VALUE_BYTES_MAX = 1_024;
 
-  private final Shown materializer;
+  private final DocumentMaterializer materializer;
   private final Index index;
   private final AtomicLong indexedCount = new AtomicLong();
   private volatile boolean hasLists;
 
-  IndexRows(Shown materializer, Index index) {
+  IndexRows(DocumentMaterializer materializer, Index index) {
     this.materializer = materializer;
     this.index = index;
   }
@@ -99,17 +99,18 @@ final class IndexRows implements ViewOfView {
   public void derive(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history, Rows rows) {
     indexedCount.incrementAndGet();
-    materializer.of(document, state, history).ifPresent(found -> put(found, rows));
+    materializer.materialize(document, state, history).ifPresent(found -> put(found, rows));
   }
 
   @Override
   public String source() {
-    return Documents.VIEW;
+    return PrimaryIndex.VIEW;
   }
 
   @Override
   public boolean deriveFrom(ViewRow source, Rows rows) {
-    Optional<Shown.One> found = Shown.inRow(source.value());
+    Optional<DocumentMaterializer.Materialized> found =
+        DocumentMaterializer.fromRow(source.value());
     if (found.isPresent()) {
       indexedCount.incrementAndGet();
       put(found.get(), rows);
@@ -117,13 +118,13 @@ final class IndexRows implements ViewOfView {
     return found.isPresent();
   }
 
-  private void put(Shown.One found, Rows rows) {
+  private void put(DocumentMaterializer.Materialized found, Rows rows) {
     if (index.isText()) {
-      byte[] id = found.value().upTo(0);
+      byte[] id = found.value().encode(0);
       TextIndex.keys(index, found.document().toValue()).forEach(key -> rows.put(key, id));
       return;
     }
-    byte[] value = found.value().upTo(VALUE_BYTES_MAX);
+    byte[] value = found.value().encode(VALUE_BYTES_MAX);
     for (byte[] key : keys(found.document().toValue(), OrderedKey.of(found.id()))) {
       rows.put(key, value);
     }

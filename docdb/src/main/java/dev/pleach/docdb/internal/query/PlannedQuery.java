@@ -136,7 +136,7 @@ public final class PlannedQuery {
 
   /** Returns all documents of a collection in the order of their {@code _id}. */
   public static RowCursor scanAll(CollectionScope scope) {
-    return RowCursor.up(
+    return RowCursor.ascending(
         scope.rows(), List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator());
   }
 

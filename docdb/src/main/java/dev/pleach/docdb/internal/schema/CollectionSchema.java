@@ -13,11 +13,11 @@ import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.CollectionView;
+import dev.pleach.docdb.internal.store.DocumentMaterializer;
 import dev.pleach.docdb.internal.store.EditHooks;
-import dev.pleach.docdb.internal.store.Records;
+import dev.pleach.docdb.internal.store.MetadataRecords;
 import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.store.RowValue;
-import dev.pleach.docdb.internal.store.Shown;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
@@ -63,7 +63,7 @@ public final class CollectionSchema {
       Document source, DocumentSchema schema, CompletionStage<CollectionView> violations) {}
 
   private String recordKey() {
-    return Records.schema(scope.id());
+    return MetadataRecords.schema(scope.id());
   }
 
   /** Loads and activates the schema that was stored before this node started. */
@@ -73,7 +73,7 @@ public final class CollectionSchema {
         .thenAccept(
             stored ->
                 stored
-                    .map(bytes -> Records.schema(recordKey(), bytes))
+                    .map(bytes -> MetadataRecords.schema(recordKey(), bytes))
                     .map(SchemaVersion::ofStored)
                     .ifPresent(source -> activate(source, compile(source))));
   }
@@ -88,7 +88,8 @@ public final class CollectionSchema {
             new ActiveSchema(
                 source,
                 schema,
-                scope.openView(VIEW, version(schema), new ViolationRows(schema, scope.shown()))));
+                scope.openView(
+                    VIEW, version(schema), new ViolationRows(schema, scope.materializer()))));
   }
 
   /**
@@ -120,7 +121,7 @@ public final class CollectionSchema {
     scope.requireOpen();
     DocumentSchema schema = compile(source);
     int version = SchemaVersion.of(source);
-    StateRecord stored = Records.schema(recordKey(), SchemaVersion.toStored(source));
+    StateRecord stored = MetadataRecords.schema(recordKey(), SchemaVersion.toStored(source));
     // Changes run sequentially. Otherwise the schema that is stored last might differ from the
     // schema that is in effect.
     lastChange =
@@ -166,7 +167,8 @@ public final class CollectionSchema {
    * Derives one row for each document that violates the schema. The row is keyed by {@code _id} and
    * contains the reason.
    */
-  private record ViolationRows(DocumentSchema schema, Shown materializer) implements ViewFunction {
+  private record ViolationRows(DocumentSchema schema, DocumentMaterializer materializer)
+      implements ViewFunction {
     @Override
     public void derive(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
       derive(document, state, List::of, rows);
@@ -178,15 +180,15 @@ public final class CollectionSchema {
         DocumentSnapshot state,
         Supplier<List<Block>> history,
         ViewFunction.Rows rows) {
-      materializer.of(document, state, history).ifPresent(found -> put(found, rows));
+      materializer.materialize(document, state, history).ifPresent(found -> put(found, rows));
     }
 
-    private void put(Shown.One found, ViewFunction.Rows rows) {
+    private void put(DocumentMaterializer.Materialized found, ViewFunction.Rows rows) {
       List<ValidationError> errors = schema.validate(found.document().toValue());
       if (!errors.isEmpty()) {
         Document row =
             Document.of(Document.ID, found.id(), REASON, ValidationError.summarize(errors));
-        rows.put(OrderedKey.of(found.id()), new RowValue(row).upTo(IndexRow.VALUE_BYTES_MAX));
+        rows.put(OrderedKey.of(found.id()), new RowValue(row).encode(IndexRow.VALUE_BYTES_MAX));
       }
     }
   }
@@ -206,7 +208,8 @@ public final class CollectionSchema {
     RowCursor.Rows rows =
         new RowCursor.Rows(view, 0, row -> RowValue.read(row.value(), id -> Optional.empty()));
     return PlannedQuery.stream(
-            RowCursor.up(rows, List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator()))
+            RowCursor.ascending(
+                rows, List.of(OrderedKey.ANY), ApiBridge.order(Sort.BY_ID).comparator()))
         .map(row -> new Misfit(row.id().orElse(Value.NULL), row.text(REASON).orElse("")));
   }
 

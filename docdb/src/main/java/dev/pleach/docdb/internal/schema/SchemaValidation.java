@@ -43,7 +43,7 @@ public final class SchemaValidation {
 
     private Optional<Value.MapValue> value(@Nullable DocumentSnapshot state) {
       return Optional.ofNullable(state)
-          .flatMap(snapshot -> scope.naming().document(name, snapshot))
+          .flatMap(snapshot -> scope.idMapper().document(name, snapshot))
           .map(Document::toValue);
     }
   }

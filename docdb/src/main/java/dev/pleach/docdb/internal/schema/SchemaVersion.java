@@ -55,8 +55,8 @@ public final class SchemaVersion {
     this.schema = schema;
     this.replica = replica;
     this.events = events;
-    this.name = scope.naming().first(Value.NULL);
-    this.document = scope.naming().current(name).documentId();
+    this.name = scope.idMapper().originalName(Value.NULL);
+    this.document = scope.idMapper().resolve(name).documentId();
   }
 
   /**

@@ -35,10 +35,10 @@ public final class CollectionName {
   private static boolean isValid(String name) {
     return !name.isEmpty()
         && name.length() <= CHARS_MAX
-        && name.codePoints().noneMatch(CollectionName::isUnfit);
+        && name.codePoints().noneMatch(CollectionName::isForbidden);
   }
 
-  private static boolean isUnfit(int codePoint) {
+  private static boolean isForbidden(int codePoint) {
     return Character.isISOControl(codePoint)
         || (codePoint >= Character.MIN_SURROGATE && codePoint <= Character.MAX_SURROGATE);
   }
@@ -47,7 +47,7 @@ public final class CollectionName {
    * Returns the name in the {@code _id} of a catalogue document, or empty if the name is invalid.
    * Any writer may have written the {@code _id}.
    */
-  public static Optional<String> of(Value id) {
+  public static Optional<String> fromId(Value id) {
     return id instanceof Value.Text text && isValid(text.value())
         ? Optional.of(text.value())
         : Optional.empty();

@@ -10,9 +10,9 @@ import java.util.List;
  * A list of wildcard patterns for collection names. A {@code *} matches any sequence of characters,
  * including the empty sequence. Every other character matches itself.
  *
- * @param texts the patterns, each with the same length limit as a name
+ * @param patterns the patterns, each with the same length limit as a name
  */
-public record CollectionPatterns(List<String> texts) {
+public record CollectionPatterns(List<String> patterns) {
   /** The maximum number of patterns for one database. */
   static final int PATTERNS_MAX = 256;
 
@@ -22,19 +22,19 @@ public record CollectionPatterns(List<String> texts) {
   private static final int PREFIX_CHARS_MAX = 64;
 
   public CollectionPatterns {
-    texts = texts.stream().distinct().toList();
-    if (texts.size() > PATTERNS_MAX) {
+    patterns = patterns.stream().distinct().toList();
+    if (patterns.size() > PATTERNS_MAX) {
       throw new IllegalArgumentException(
-          texts.size()
+          patterns.size()
               + " patterns, at most "
               + PATTERNS_MAX
               + " are allowed: combine some of them with a *");
     }
-    texts.forEach(CollectionName::require);
+    patterns.forEach(CollectionName::require);
   }
 
   public boolean matches(String name) {
-    for (String pattern : texts) {
+    for (String pattern : patterns) {
       if (matches(pattern, name)) {
         return true;
       }
@@ -47,46 +47,46 @@ public record CollectionPatterns(List<String> texts) {
    * backtracking to an earlier star cannot produce a match that the last star misses.
    */
   private static boolean matches(String pattern, String name) {
-    int at = 0;
+    int patternIndex = 0;
     int star = -1;
-    int behindStar = 0;
+    int afterStar = 0;
     for (int i = 0; i < name.length(); ) {
-      if (at < pattern.length() && pattern.charAt(at) == '*') {
-        star = at++;
-        behindStar = i;
-      } else if (at < pattern.length() && pattern.charAt(at) == name.charAt(i)) {
-        at++;
+      if (patternIndex < pattern.length() && pattern.charAt(patternIndex) == '*') {
+        star = patternIndex++;
+        afterStar = i;
+      } else if (patternIndex < pattern.length()
+          && pattern.charAt(patternIndex) == name.charAt(i)) {
+        patternIndex++;
         i++;
       } else if (star >= 0) {
-        at = star + 1;
-        i = ++behindStar;
+        patternIndex = star + 1;
+        i = ++afterStar;
       } else {
         return false;
       }
     }
-    while (at < pattern.length() && pattern.charAt(at) == '*') {
-      at++;
+    while (patternIndex < pattern.length() && pattern.charAt(patternIndex) == '*') {
+      patternIndex++;
     }
-    return at == pattern.length();
+    return patternIndex == pattern.length();
   }
 
   /**
    * Returns key ranges of the catalogue that contain all matching names. The ranges may overlap.
    */
   public List<KeyRange> ranges() {
-    return texts.stream()
+    return patterns.stream()
         .map(CollectionPatterns::prefix)
         .distinct()
         .map(prefix -> OrderedKey.of(Value.of(prefix)))
-        .map(
-            whole -> KeyRange.of(Arrays.copyOf(whole, whole.length - 1))) // Removes the terminator.
+        .map(key -> KeyRange.of(Arrays.copyOf(key, key.length - 1))) // Removes the terminator.
         .toList();
   }
 
   private static String prefix(String pattern) {
     int star = pattern.indexOf('*');
     int end = Math.min(star < 0 ? pattern.length() : star, PREFIX_CHARS_MAX);
-    boolean isInPair = end > 0 && Character.isHighSurrogate(pattern.charAt(end - 1));
-    return pattern.substring(0, isInPair ? end - 1 : end);
+    boolean splitsSurrogatePair = end > 0 && Character.isHighSurrogate(pattern.charAt(end - 1));
+    return pattern.substring(0, splitsSurrogatePair ? end - 1 : end);
   }
 }

@@ -22,43 +22,45 @@ import org.jspecify.annotations.Nullable;
 public final class CollectionScope {
 
   private final Replica replica;
-  private final EngineInvoker lane;
-  private final Holdings holdings;
+  private final EngineInvoker executor;
+  private final OpenResources resources;
   private final WriteRules rules;
   private final String name;
   private final ScopeMembership membership;
-  private final Naming naming;
-  private final ScopeId list;
-  private final Shown shown;
-  private final Documents documents;
+  private final DocumentIdMapper idMapper;
+  private final ScopeId erasureListScope;
+  private final DocumentMaterializer materializer;
+  private final PrimaryIndex primaryIndex;
   private volatile @Nullable CollectionView view;
   private volatile boolean closed;
 
   public CollectionScope(
       Replica replica,
-      EngineInvoker lane,
-      Holdings holdings,
+      EngineInvoker executor,
+      OpenResources resources,
       WriteRules rules,
-      Secrets secrets,
+      DatabaseSecrets secrets,
       String name) {
     this.replica = replica;
-    this.lane = lane;
-    this.holdings = holdings;
+    this.executor = executor;
+    this.resources = resources;
     this.rules = rules;
     this.name = name;
     membership = secrets.membership(name);
-    naming = new Naming(secrets.documents(name), membership.scopeId(), replica.erasures());
-    list = secrets.membership("").scopeId();
-    shown = new Shown(naming);
-    documents = new Documents(shown, naming, id -> snapshot(replica, lane, id));
+    idMapper =
+        new DocumentIdMapper(
+            secrets.documentSecret(name), membership.scopeId(), replica.erasures());
+    erasureListScope = secrets.membership("").scopeId();
+    materializer = new DocumentMaterializer(idMapper);
+    primaryIndex = new PrimaryIndex(materializer, idMapper, id -> snapshot(replica, executor, id));
   }
 
   public String name() {
     return name;
   }
 
-  public Naming naming() {
-    return naming;
+  public DocumentIdMapper idMapper() {
+    return idMapper;
   }
 
   public ScopeMembership membership() {
@@ -74,17 +76,17 @@ public final class CollectionScope {
    * the catalogue, which all peers have.
    */
   public ScopeId erasureList() {
-    return list;
+    return erasureListScope;
   }
 
   /** Returns the document rows in the order of their {@code _id}. Any thread may read the rows. */
   public RowCursor.Rows rows() {
-    return documents.rows(requireOpen());
+    return primaryIndex.rows(requireOpen());
   }
 
   /** Returns the document with an {@code _id}. Thread-safe. */
   public Optional<Document> get(Value id) {
-    return documents.get(requireOpen(), id);
+    return primaryIndex.get(requireOpen(), id);
   }
 
   /**
@@ -107,16 +109,16 @@ public final class CollectionScope {
 
   /** Opens a view of the documents, and completes when the view is up to date. */
   public CompletionStage<CollectionView> openView(String view, int version, ViewFunction function) {
-    return holdings
+    return resources
         .openView(id(), view, rules.viewVersion(membership, version), function)
-        .thenApply(opened -> new CollectionView(lane, opened));
+        .thenApply(opened -> new CollectionView(executor, opened));
   }
 
   /** Joins the scope, so that its documents are synced. Syncing does not require the view. */
   public CompletionStage<ScopeId> join() {
-    CompletionStage<ScopeId> joined = holdings.join(membership);
+    CompletionStage<ScopeId> joined = resources.join(membership);
     return rules
-        .of(membership, name)
+        .ruleFor(membership, name)
         .map(
             rule -> joined.thenCompose(scope -> replica.rule(scope, rule).thenApply(done -> scope)))
         .orElse(joined);
@@ -129,33 +131,33 @@ public final class CollectionScope {
   /** Joins the scope and opens the view of the documents, then subscribes a listener. */
   public CompletionStage<Void> open(DocumentListener listener) {
     return join()
-        .thenCompose(scope -> openView(Documents.VIEW, Documents.VERSION, documents))
+        .thenCompose(scope -> openView(PrimaryIndex.VIEW, PrimaryIndex.VERSION, primaryIndex))
         .thenCompose(
             opened -> {
               view = opened;
-              return holdings.subscribe(id(), listener);
+              return resources.subscribe(id(), listener);
             });
   }
 
   /** Returns the number of documents that were added to the view since startup. */
   public long derivedCount() {
-    return documents.derived();
+    return primaryIndex.indexedCount();
   }
 
-  public Shown shown() {
-    return shown;
+  public DocumentMaterializer materializer() {
+    return materializer;
   }
 
   /** Returns the merged state of a document. The call blocks, except on the engine thread. */
   public Optional<DocumentSnapshot> snapshot(DocumentId document) {
-    return snapshot(replica, lane, document);
+    return snapshot(replica, executor, document);
   }
 
   private static Optional<DocumentSnapshot> snapshot(
-      Replica replica, EngineInvoker lane, DocumentId document) {
-    return lane.isOnEngineThread()
+      Replica replica, EngineInvoker executor, DocumentId document) {
+    return executor.isOnEngineThread()
         ? replica.readOnLane(document)
-        : lane.await(() -> replica.read(document));
+        : executor.await(() -> replica.read(document));
   }
 
   /** Makes all further reads and writes fail. */
@@ -165,6 +167,6 @@ public final class CollectionScope {
 
   /** Deletes the view of the documents. */
   public CompletionStage<Void> dropView() {
-    return replica.dropView(id(), Documents.VIEW);
+    return replica.dropView(id(), PrimaryIndex.VIEW);
   }
 }

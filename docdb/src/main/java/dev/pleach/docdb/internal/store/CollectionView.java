@@ -19,38 +19,38 @@ import org.jspecify.annotations.Nullable;
  * corrupt rows on that thread fails. Thread-safe.
  */
 public final class CollectionView {
-  private final EngineInvoker lane;
+  private final EngineInvoker executor;
   private final View view;
 
-  CollectionView(EngineInvoker lane, View view) {
-    this.lane = lane;
+  CollectionView(EngineInvoker executor, View view) {
+    this.executor = executor;
     this.view = view;
   }
 
   /** Completes when the rows are readable again, after a read on the engine thread has failed. */
-  public CompletionStage<Void> whole() {
+  public CompletionStage<Void> awaitReadable() {
     return view.whole();
   }
 
   /** Returns the value of a document's row with the given key. */
   Optional<byte[]> get(byte[] key, DocumentId document) {
-    return patiently(() -> view.get(key, document));
+    return retryAfterRebuild(() -> view.get(key, document));
   }
 
   /** Returns the rows with the given key. */
   List<ViewRow> get(byte[] key) {
-    return patiently(() -> view.get(key));
+    return retryAfterRebuild(() -> view.get(key));
   }
 
   /** Returns the last row whose key is less than the given key. */
   Optional<ViewRow> last(byte[] before) {
-    return patiently(() -> view.last(before));
+    return retryAfterRebuild(() -> view.last(before));
   }
 
   /** Visits rows in ascending order, starting at a key, until the visitor returns false. */
   public void scan(byte[] from, Predicate<ViewRow> visitor) {
     Scan scan = new Scan(from, visitor);
-    patiently(
+    retryAfterRebuild(
         () -> {
           view.scan(new byte[0], scan.from(), scan::visit);
           return true;
@@ -59,26 +59,26 @@ public final class CollectionView {
 
   /** The position of a scan, which lets a retry resume after the last visited row. */
   private static final class Scan {
-    private final byte[] begin;
+    private final byte[] start;
     private final Predicate<ViewRow> visitor;
     private @Nullable ViewRow last;
 
-    Scan(byte[] begin, Predicate<ViewRow> visitor) {
-      this.begin = begin;
+    Scan(byte[] start, Predicate<ViewRow> visitor) {
+      this.start = start;
       this.visitor = visitor;
     }
 
     byte[] from() {
-      return last == null ? begin : last.key();
+      return last == null ? start : last.key();
     }
 
     boolean visit(ViewRow row) {
       ViewRow before = last;
-      boolean isKnown =
+      boolean wasVisited =
           before != null
               && Arrays.equals(row.key(), before.key())
               && row.document().compareTo(before.document()) <= 0;
-      if (isKnown) {
+      if (wasVisited) {
         return true;
       }
       last = row;
@@ -86,15 +86,15 @@ public final class CollectionView {
     }
   }
 
-  private <T> T patiently(Supplier<T> reading) {
+  private <T> T retryAfterRebuild(Supplier<T> read) {
     while (true) {
       try {
-        return reading.get();
+        return read.get();
       } catch (CorruptDataException e) {
-        if (lane.isOnEngineThread()) {
+        if (executor.isOnEngineThread()) {
           throw e;
         }
-        lane.await(view::whole);
+        executor.await(view::whole);
       }
     }
   }

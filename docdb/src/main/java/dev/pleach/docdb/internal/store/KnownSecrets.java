@@ -24,19 +24,19 @@ public final class KnownSecrets {
   private final Map<String, CollectionSecret> everShared = new ConcurrentHashMap<>();
 
   private volatile Map<String, CollectionSecret> shared = Map.of();
-  private volatile Optional<DatabaseId> names = Optional.empty();
+  private volatile Optional<DatabaseId> rootSecret = Optional.empty();
 
   KnownSecrets(ReadAccess access) {
     hasKeyPerCollection = access.hasKeyPerCollection();
-    take(access);
+    update(access);
   }
 
-  void take(ReadAccess access) {
-    Map<String, CollectionSecret> now = new TreeMap<>();
-    access.shared().forEach(one -> now.put(one.name(), one));
-    everShared.putAll(now);
-    names = access.names().or(() -> names);
-    shared = now;
+  void update(ReadAccess access) {
+    Map<String, CollectionSecret> current = new TreeMap<>();
+    access.shared().forEach(secret -> current.put(secret.name(), secret));
+    everShared.putAll(current);
+    rootSecret = access.names().or(() -> rootSecret);
+    shared = current;
   }
 
   public boolean hasKeyPerCollection() {
@@ -45,7 +45,7 @@ public final class KnownSecrets {
 
   /** Returns true if this device has the secrets of all collections and of the catalogue. */
   public boolean hasAll() {
-    return names.isPresent();
+    return rootSecret.isPresent();
   }
 
   public boolean has(String collection) {
@@ -62,9 +62,9 @@ public final class KnownSecrets {
 
   /**
    * Returns the shared secret of a collection, or empty if the secret must be derived from {@link
-   * #names}.
+   * #rootSecret}.
    */
-  Optional<CollectionSecret> given(String collection) {
+  Optional<CollectionSecret> sharedSecret(String collection) {
     return Optional.ofNullable((hasAll() ? shared : everShared).get(collection));
   }
 
@@ -72,11 +72,11 @@ public final class KnownSecrets {
    * Returns the root secret, from which the secrets of all collection names are derived. For a
    * public database, the root secret is the database id.
    */
-  DatabaseId names() {
-    return names.orElseThrow(KnownSecrets::limited);
+  DatabaseId rootSecret() {
+    return rootSecret.orElseThrow(KnownSecrets::limitedReaderException);
   }
 
-  public static NotAllowedException limited() {
+  public static NotAllowedException limitedReaderException() {
     return new NotAllowedException(
         "this device may read only some collections of the database; an admin can change that");
   }

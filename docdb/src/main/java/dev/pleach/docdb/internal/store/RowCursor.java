@@ -22,36 +22,36 @@ import java.util.function.Function;
  * returned in ascending order of their {@code _id}. Not thread-safe.
  */
 public final class RowCursor implements Iterator<Document> {
-  private static final int FIRST_PAGE = 32;
-  private static final int LAST_PAGE = 1_024;
+  private static final int FIRST_PAGE_SIZE = 32;
+  private static final int PAGE_SIZE_MAX = 1_024;
 
   /**
    * A view, and the information that a cursor needs to scan it.
    *
    * @param view a view whose keys consist of a fixed-length prefix and {@link OrderedKey} parts, of
    *     which the last part is the {@code _id}
-   * @param bytesBefore the length of the prefix before the first part, in bytes
+   * @param prefixBytes the length of the prefix before the first part, in bytes
    * @param document returns the document of a row, or empty if the document no longer exists
    */
   public record Rows(
-      CollectionView view, int bytesBefore, Function<ViewRow, Optional<Document>> document) {}
+      CollectionView view, int prefixBytes, Function<ViewRow, Optional<Document>> document) {}
 
   /**
    * A range that remains to be read: in descending order below the key {@code before} if that key
    * is present, and otherwise in ascending order.
    */
-  private record Step(KeyRange range, Optional<byte[]> before) {}
+  private record PendingRange(KeyRange range, Optional<byte[]> before) {}
 
   private final Rows rows;
   private final Comparator<Document> order;
-  private final Deque<Step> steps = new ArrayDeque<>();
-  private final Deque<Document> ready = new ArrayDeque<>();
-  private final int partsDown;
-  private int page = FIRST_PAGE;
+  private final Deque<PendingRange> pending = new ArrayDeque<>();
+  private final Deque<Document> buffer = new ArrayDeque<>();
+  private final int descendingParts;
+  private int pageSize = FIRST_PAGE_SIZE;
 
-  private RowCursor(Rows rows, int partsDown, Comparator<Document> order) {
+  private RowCursor(Rows rows, int descendingParts, Comparator<Document> order) {
     this.rows = rows;
-    this.partsDown = partsDown;
+    this.descendingParts = descendingParts;
     this.order = order;
   }
 
@@ -60,10 +60,10 @@ public final class RowCursor implements Iterator<Document> {
    *
    * @param order orders the documents whose keys are equal because they are truncated
    */
-  public static RowCursor up(Rows rows, List<KeyRange> ranges, Comparator<Document> order) {
-    RowCursor walk = new RowCursor(rows, 0, order);
-    ranges.forEach(range -> walk.steps.addLast(new Step(range, Optional.empty())));
-    return walk;
+  public static RowCursor ascending(Rows rows, List<KeyRange> ranges, Comparator<Document> order) {
+    RowCursor cursor = new RowCursor(rows, 0, order);
+    ranges.forEach(range -> cursor.pending.addLast(new PendingRange(range, Optional.empty())));
+    return cursor;
   }
 
   /**
@@ -72,27 +72,30 @@ public final class RowCursor implements Iterator<Document> {
    * @param parts the number of leading key parts that are sorted in descending order
    * @param order orders the documents whose keys are equal because they are truncated
    */
-  public static RowCursor down(
+  public static RowCursor descending(
       Rows rows, List<KeyRange> ranges, int parts, Comparator<Document> order) {
-    RowCursor walk = new RowCursor(rows, parts, order);
+    RowCursor cursor = new RowCursor(rows, parts, order);
     ranges.forEach(
-        range -> walk.steps.addFirst(new Step(range, Optional.of(OrderedKey.behind(range.to())))));
-    return walk;
+        range ->
+            cursor.pending.addFirst(
+                new PendingRange(range, Optional.of(OrderedKey.behind(range.to())))));
+    return cursor;
   }
 
   @Override
   public boolean hasNext() {
-    while (ready.isEmpty() && !steps.isEmpty()) {
-      Step next = steps.remove();
+    while (buffer.isEmpty() && !pending.isEmpty()) {
+      PendingRange next = pending.remove();
       try {
         next.before()
-            .ifPresentOrElse(key -> readDown(next.range(), key), () -> readUp(next.range()));
+            .ifPresentOrElse(
+                key -> readDescending(next.range(), key), () -> readAscending(next.range()));
       } catch (CorruptDataException e) {
-        steps.addFirst(next); // The range is read again after the view is rebuilt.
+        pending.addFirst(next); // The range is read again after the view is rebuilt.
         throw e;
       }
     }
-    return !ready.isEmpty();
+    return !buffer.isEmpty();
   }
 
   @Override
@@ -100,61 +103,62 @@ public final class RowCursor implements Iterator<Document> {
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
-    return ready.remove();
+    return buffer.remove();
   }
 
   /** Limits the first page to the number of documents that the caller expects to need. */
-  public RowCursor expecting(long count) {
-    page = (int) Math.max(1, Math.min(page, count));
+  public RowCursor withExpectedCount(long count) {
+    pageSize = (int) Math.max(1, Math.min(pageSize, count));
     return this;
   }
 
   /** Returns the next page of documents, or an empty list at the end. */
   public List<Document> nextPage() {
-    List<Document> all = hasNext() ? List.copyOf(ready) : List.of();
-    ready.clear();
+    List<Document> all = hasNext() ? List.copyOf(buffer) : List.of();
+    buffer.clear();
     return all;
   }
 
   /** Returns true if the cursor will read nothing more, regardless of later writes. */
-  public boolean isOver() {
-    return ready.isEmpty() && steps.isEmpty();
+  public boolean isExhausted() {
+    return buffer.isEmpty() && pending.isEmpty();
   }
 
   /** Reads one page in ascending order, and queues the rest of the range as the next step. */
-  private void readUp(KeyRange range) {
+  private void readAscending(KeyRange range) {
     List<ViewRow> found = new ArrayList<>();
     rows.view()
         .scan(
             range.from(),
             row ->
                 !range.isBefore(row.key())
-                    && (found.size() < page || isNext(found, row))
+                    && (found.size() < pageSize || hasSameKeyAsLast(found, row))
                     && found.add(row));
-    if (found.size() >= page) {
+    if (found.size() >= pageSize) {
       byte[] last = found.get(found.size() - 1).key();
-      steps.addFirst(new Step(new KeyRange(OrderedKey.next(last), range.to()), Optional.empty()));
+      pending.addFirst(
+          new PendingRange(new KeyRange(OrderedKey.next(last), range.to()), Optional.empty()));
     }
-    page = Math.min(LAST_PAGE, 4 * page);
-    take(found);
+    pageSize = Math.min(PAGE_SIZE_MAX, 4 * pageSize);
+    bufferDocuments(found);
   }
 
   /**
    * Finds the greatest group of rows that are equal in the sorted key parts. The rows of the group
    * are then read in ascending order.
    */
-  private void readDown(KeyRange range, byte[] before) {
+  private void readDescending(KeyRange range, byte[] before) {
     Optional<ViewRow> last = rows.view().last(before);
     if (last.isEmpty() || Arrays.compareUnsigned(last.get().key(), range.from()) < 0) {
       return;
     }
     byte[] key = last.get().key();
-    byte[] group = Arrays.copyOf(key, OrderedKey.end(key, rows.bytesBefore(), partsDown));
-    steps.addFirst(new Step(range, Optional.of(group)));
+    byte[] group = Arrays.copyOf(key, OrderedKey.end(key, rows.prefixBytes(), descendingParts));
+    pending.addFirst(new PendingRange(range, Optional.of(group)));
     if (group.length == key.length && !OrderedKey.isCut(key)) {
-      take(List.of(last.get()));
+      bufferDocuments(List.of(last.get()));
     } else {
-      steps.addFirst(new Step(KeyRange.of(group), Optional.empty()));
+      pending.addFirst(new PendingRange(KeyRange.of(group), Optional.empty()));
     }
   }
 
@@ -162,12 +166,12 @@ public final class RowCursor implements Iterator<Document> {
    * Returns true if a row has the same key as the previous row. Such rows stay in one page, because
    * they may have to be sorted.
    */
-  private static boolean isNext(List<ViewRow> found, ViewRow row) {
+  private static boolean hasSameKeyAsLast(List<ViewRow> found, ViewRow row) {
     return Arrays.equals(found.get(found.size() - 1).key(), row.key());
   }
 
-  private void take(List<ViewRow> found) {
-    List<Document> equal = new ArrayList<>();
+  private void bufferDocuments(List<ViewRow> found) {
+    List<Document> ties = new ArrayList<>();
     int from = 0;
     while (from < found.size()) {
       int to = from + 1;
@@ -175,17 +179,17 @@ public final class RowCursor implements Iterator<Document> {
       while (to < found.size() && Arrays.equals(found.get(to).key(), key)) {
         to++;
       }
-      java.util.Collection<Document> into = to - from == 1 ? ready : equal;
+      java.util.Collection<Document> target = to - from == 1 ? buffer : ties;
       for (int i = from; i < to; i++) {
         Optional<Document> document = rows.document().apply(found.get(i));
         if (document.isPresent()) {
-          into.add(document.get());
+          target.add(document.get());
         }
       }
-      if (!equal.isEmpty()) {
-        equal.sort(order);
-        ready.addAll(equal);
-        equal.clear();
+      if (!ties.isEmpty()) {
+        ties.sort(order);
+        buffer.addAll(ties);
+        ties.clear();
       }
       from = to;
     }

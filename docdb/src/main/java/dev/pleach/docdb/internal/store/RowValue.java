@@ -14,27 +14,27 @@ import java.util.function.Function;
  * document's {@code _id}. Must be used only on the engine thread, except for {@link #read}.
  */
 public final class RowValue {
-  private static final byte WHOLE = 0;
-  private static final byte NAMED = 1;
+  private static final byte INLINE_DOCUMENT = 0;
+  private static final byte ID_ONLY = 1;
 
   private final Value id;
-  private final Optional<byte[]> whole;
+  private final Optional<byte[]> inlineValue;
 
   /** Encodes a document once for all of its rows. */
   public RowValue(Document document) {
     id = document.id().orElseThrow();
-    whole = whole(document);
+    inlineValue = encodeInline(document);
   }
 
   /** Reuses the row value from which the document was decoded. */
   RowValue(Document document, byte[] value) {
     id = document.id().orElseThrow();
-    whole = Optional.of(value);
+    inlineValue = Optional.of(value);
   }
 
-  private static Optional<byte[]> whole(Document document) {
+  private static Optional<byte[]> encodeInline(Document document) {
     try {
-      return Optional.of(value(WHOLE, DagCbor.encode(document.toValue())));
+      return Optional.of(value(INLINE_DOCUMENT, DagCbor.encode(document.toValue())));
     } catch (
         IllegalArgumentException
             e) { // Other writers may nest values more deeply than this encoding supports.
@@ -50,23 +50,23 @@ public final class RowValue {
   }
 
   /** Returns the value for a row that can store at most {@code bytesMax} bytes. */
-  public byte[] upTo(int bytesMax) {
-    return whole
+  public byte[] encode(int bytesMax) {
+    return inlineValue
         .filter(value -> value.length <= bytesMax)
-        .orElseGet(() -> value(NAMED, DagCbor.encode(id)));
+        .orElseGet(() -> value(ID_ONLY, DagCbor.encode(id)));
   }
 
   /**
    * Decodes the document of a row value.
    *
-   * @param named returns the document with an {@code _id}, or empty if the document no longer
+   * @param lookup returns the document with an {@code _id}, or empty if the document no longer
    *     exists
    */
-  public static Optional<Document> read(byte[] value, Function<Value, Optional<Document>> named) {
-    Value read = content(value);
-    return value[0] == WHOLE
-        ? Optional.of(ApiBridge.mergedDocument((Value.MapValue) read))
-        : named.apply(read);
+  public static Optional<Document> read(byte[] value, Function<Value, Optional<Document>> lookup) {
+    Value decoded = content(value);
+    return value[0] == INLINE_DOCUMENT
+        ? Optional.of(ApiBridge.mergedDocument((Value.MapValue) decoded))
+        : lookup.apply(decoded);
   }
 
   /** Returns the content of a row value, which is either the document or its {@code _id}. */

@@ -33,12 +33,13 @@ public final class WriteRules {
   }
 
   /** Returns the rule that the replica enforces in a collection. */
-  Optional<MemberRule> of(ScopeMembership membership, String collection) {
+  Optional<MemberRule> ruleFor(ScopeMembership membership, String collection) {
     return applicableTo(membership)
         .map(
             rule ->
                 (member, role, payload) ->
-                    rule.allows(write(ApiBridge.memberId(member), role, collection, payload)));
+                    rule.allows(
+                        describeWrite(ApiBridge.memberId(member), role, collection, payload)));
   }
 
   /**
@@ -66,12 +67,12 @@ public final class WriteRules {
     return ByteBuffer.wrap(bytes).getInt();
   }
 
-  private static WriteRule.Write write(
+  private static WriteRule.Write describeWrite(
       String member, Role role, String collection, Payload written) {
     Set<String> fields = new TreeSet<>();
     boolean isDelete = false;
     for (Op op : written.ops()) {
-      field(op).ifPresent(fields::add);
+      topLevelField(op).ifPresent(fields::add);
       isDelete |= op.kind() == OpKind.CLEAR && op.container().parent().isEmpty();
     }
     return new WriteRule.Write(member, role, collection, fields, isDelete);
@@ -81,15 +82,15 @@ public final class WriteRules {
    * Returns the top-level field that an op changes. An op on the root container removes a field,
    * and an op on the field's container or one of its descendants writes the field.
    */
-  private static Optional<String> field(Op op) {
-    ContainerRef at = op.container();
-    if (at.parent().isEmpty()) {
+  private static Optional<String> topLevelField(Op op) {
+    ContainerRef container = op.container();
+    if (container.parent().isEmpty()) {
       return op.kind() == OpKind.REMOVE ? text(op.values().get(0)) : Optional.empty();
     }
-    while (at.parent().orElseThrow().parent().isPresent()) {
-      at = at.parent().orElseThrow();
+    while (container.parent().orElseThrow().parent().isPresent()) {
+      container = container.parent().orElseThrow();
     }
-    return at.key().flatMap(WriteRules::text);
+    return container.key().flatMap(WriteRules::text);
   }
 
   private static Optional<String> text(Value key) {

@@ -48,7 +48,7 @@ public final class Recording {
     change.ifPresent(
         made ->
             parts.add(
-                new UndoStep.Part(scope, schema, first, scope.naming().current(first), made)));
+                new UndoStep.Part(scope, schema, first, scope.idMapper().resolve(first), made)));
   }
 
   /**

@@ -37,7 +37,7 @@ public final class UndoStep {
      * evicted or dropped.
      */
     public boolean isGone() {
-      return scope.isClosed() || !scope.naming().current(first).equals(name);
+      return scope.isClosed() || !scope.idMapper().resolve(first).equals(name);
     }
   }
 

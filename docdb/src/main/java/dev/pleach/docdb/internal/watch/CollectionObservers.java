@@ -13,7 +13,7 @@ import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.store.RowCursor;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
@@ -79,7 +79,7 @@ public final class CollectionObservers {
     Optional<Document> before =
         after
             .flatMap(Document::id)
-            .or(() -> scope.naming().inHistory(document, replica.historyOnLane(document)))
+            .or(() -> scope.idMapper().findIdInHistory(document, replica.historyOnLane(document)))
             .flatMap(scope::get);
     replica.scheduler().run(() -> tell(before, after, false));
   }
@@ -89,14 +89,14 @@ public final class CollectionObservers {
    * the change to the replacement is reported instead.
    */
   private void erased(DocumentChange change) {
-    Naming.ofErased(change.before())
+    DocumentIdMapper.idOfErased(change.before())
         .filter(id -> scope.get(id).isEmpty())
-        .map(id -> Naming.shown(id, change.before()))
+        .map(id -> DocumentIdMapper.materialize(id, change.before()))
         .ifPresent(before -> tell(Optional.of(before), Optional.empty(), change.isLocal()));
   }
 
   private Optional<Document> shown(DocumentId document, DocumentSnapshot state) {
-    return scope.shown().find(document, state, () -> replica.historyOnLane(document));
+    return scope.materializer().find(document, state, () -> replica.historyOnLane(document));
   }
 
   private void tell(Optional<Document> before, Optional<Document> after, boolean isLocal) {
@@ -138,7 +138,8 @@ public final class CollectionObservers {
               Observation observation = observe(observer);
               showNext(
                   observation,
-                  RowCursor.up(scope.rows(), ranges, ApiBridge.order(Sort.BY_ID).comparator()),
+                  RowCursor.ascending(
+                      scope.rows(), ranges, ApiBridge.order(Sort.BY_ID).comparator()),
                   done);
               return observation;
             })
@@ -155,7 +156,9 @@ public final class CollectionObservers {
     try {
       List<Document> next = walk.nextPage();
       observation.show(next);
-      if (walk.isOver()) { // The scan must end in this task. A commit before the next task would be
+      if (walk
+          .isExhausted()) { // The scan must end in this task. A commit before the next task would
+                            // be
         // neither read nor reported.
         observation.show(List.of());
         done.complete(observation);
@@ -165,7 +168,7 @@ public final class CollectionObservers {
     } catch (CorruptDataException e) {
       scope
           .requireOpen()
-          .whole()
+          .awaitReadable()
           .whenComplete(
               (whole, failure) -> {
                 if (failure == null) {

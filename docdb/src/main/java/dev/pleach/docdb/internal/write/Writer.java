@@ -24,7 +24,7 @@ import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.store.Naming;
+import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.update.Stored;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -224,7 +224,9 @@ public final class Writer {
 
   private static Touched touched(Value id, Outcome outcome, EditResult done) {
     Optional<Document> after =
-        done.after().exists() ? Optional.of(Naming.shown(id, done.after())) : Optional.empty();
+        done.after().exists()
+            ? Optional.of(DocumentIdMapper.materialize(id, done.after()))
+            : Optional.empty();
     return new Touched(
         true, outcome.modified, Optional.empty(), outcome.before, after, done.commits());
   }
@@ -283,7 +285,7 @@ public final class Writer {
     if (!now.exists()) {
       return;
     }
-    Document seen = Naming.shown(target.id(), now);
+    Document seen = DocumentIdMapper.materialize(target.id(), now);
     if (target.filter().matches(seen)) {
       outcome.match(seen);
       change(editor, now, seen, target.id(), target.change());
@@ -426,7 +428,7 @@ public final class Writer {
                         false,
                         Optional.of(id),
                         Optional.empty(),
-                        Optional.of(Naming.shown(id, done.get(0).after())),
+                        Optional.of(DocumentIdMapper.materialize(id, done.get(0).after())),
                         done.get(0).commits()));
   }
 

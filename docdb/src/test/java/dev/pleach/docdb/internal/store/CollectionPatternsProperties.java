@@ -35,14 +35,14 @@ class CollectionPatternsProperties {
   }
 
   @Property(tries = 2_000)
-  void matches_asARegularExpression_andWithinItsRanges(
-      @ForAll("beginnings") String beginning,
+  void matches_anyPattern_agreesWithRegexAndKeyRanges(
+      @ForAll("beginnings") String prefix,
       @ForAll("ends") String pattern,
-      @ForAll("ends") String end) {
-    CollectionPatterns patterns = new CollectionPatterns(List.of(beginning + pattern));
-    boolean isMatch = end.matches(pattern.replace("*", ".*"));
-    assertThat(patterns.matches(beginning + end)).isEqualTo(isMatch);
-    byte[] key = OrderedKey.of(Value.of(beginning + end));
+      @ForAll("ends") String suffix) {
+    CollectionPatterns patterns = new CollectionPatterns(List.of(prefix + pattern));
+    boolean isMatch = suffix.matches(pattern.replace("*", ".*"));
+    assertThat(patterns.matches(prefix + suffix)).isEqualTo(isMatch);
+    byte[] key = OrderedKey.of(Value.of(prefix + suffix));
     if (isMatch) {
       assertThat(patterns.ranges())
           .anyMatch(
@@ -51,7 +51,7 @@ class CollectionPatternsProperties {
   }
 
   @Example
-  void tooManyOrEmpty_areRefused() {
+  void constructor_tooManyPatternsOrEmptyPattern_throws() {
     List<String> many =
         IntStream.rangeClosed(0, CollectionPatterns.PATTERNS_MAX).mapToObj(i -> "c" + i).toList();
     assertThatThrownBy(() -> new CollectionPatterns(many)).hasMessageContaining("at most 256");

@@ -59,7 +59,7 @@ class EditHooksTest {
   }
 
   @Test
-  void hook_seesTheResultOfItsOwnEdit() {
+  void afterHook_severalEdits_seesResultOfItsOwnEdit() {
     List<Value> seen = new CopyOnWriteArrayList<>();
     DocumentEdit.Edit hook = (editor, after) -> seen.add(after.get(FIELD).orElseThrow());
 
@@ -72,7 +72,7 @@ class EditHooksTest {
   }
 
   @Test
-  void hookThatWrites_refusesTheRequest() {
+  void afterHook_writes_failsRequest() {
     List<DocumentEdit> edits = List.of(EditHooks.after(set(1), set(2).edit()));
 
     assertThatThrownBy(() -> join(pleach.replica().edit(edits)))
@@ -81,7 +81,7 @@ class EditHooksTest {
   }
 
   @Test
-  void hookThatThrowsAtTheCommitOfATransaction_isAConflict() {
+  void afterAllHook_throwsDuringTransactionCommit_causesConflict() {
     AtomicInteger runs = new AtomicInteger();
     Runnable failsLater =
         () -> {

@@ -22,22 +22,23 @@ import java.util.function.Consumer;
  * Tracks the views and subscriptions that a loaded database has open in the replica, and whether
  * the database has work in progress. Thread-safe.
  */
-public final class Holdings {
+public final class OpenResources {
   private final Replica replica;
-  private final Consumer<ScopeId> whenJoined;
-  private final Map<ScopeId, Held> byScope = new ConcurrentHashMap<>();
-  private final AtomicInteger works = new AtomicInteger();
+  private final Consumer<ScopeId> onJoin;
+  private final Map<ScopeId, ScopeResources> byScope = new ConcurrentHashMap<>();
+  private final AtomicInteger pendingWork = new AtomicInteger();
 
-  private record Held(Set<String> views, Queue<Subscription> subscriptions) {}
+  private record ScopeResources(Set<String> views, Queue<Subscription> subscriptions) {}
 
-  public Holdings(Replica replica, Consumer<ScopeId> whenJoined) {
+  public OpenResources(Replica replica, Consumer<ScopeId> onJoin) {
     this.replica = replica;
-    this.whenJoined = whenJoined;
+    this.onJoin = onJoin;
   }
 
-  private Held of(ScopeId scope) {
+  private ScopeResources resourcesOf(ScopeId scope) {
     return byScope.computeIfAbsent(
-        scope, any -> new Held(ConcurrentHashMap.newKeySet(), new ConcurrentLinkedQueue<>()));
+        scope,
+        any -> new ScopeResources(ConcurrentHashMap.newKeySet(), new ConcurrentLinkedQueue<>()));
   }
 
   /** Returns the scopes that were joined or subscribed to. */
@@ -46,46 +47,48 @@ public final class Holdings {
   }
 
   CompletionStage<ScopeId> join(ScopeMembership membership) {
-    Held unused = of(membership.scopeId());
-    whenJoined.accept(membership.scopeId());
-    return during(replica.join(membership));
+    ScopeResources unused = resourcesOf(membership.scopeId());
+    onJoin.accept(membership.scopeId());
+    return keepLoadedDuring(replica.join(membership));
   }
 
   CompletionStage<View> openView(ScopeId scope, String name, int version, ViewFunction function) {
-    of(scope).views().add(name);
-    return during(replica.openView(scope, name, version, function));
+    resourcesOf(scope).views().add(name);
+    return keepLoadedDuring(replica.openView(scope, name, version, function));
   }
 
   public CompletionStage<Void> subscribe(ScopeId scope, DocumentListener listener) {
-    return keep(scope, replica.subscribe(scope, listener));
+    return addSubscription(scope, replica.subscribe(scope, listener));
   }
 
   /**
    * Registers a subscription, which is closed when its scope is released or the database is
    * unloaded.
    */
-  public CompletionStage<Void> keep(ScopeId scope, CompletionStage<Subscription> subscription) {
-    return during(subscription.thenAccept(begun -> of(scope).subscriptions().add(begun)));
+  public CompletionStage<Void> addSubscription(
+      ScopeId scope, CompletionStage<Subscription> subscription) {
+    return keepLoadedDuring(
+        subscription.thenAccept(started -> resourcesOf(scope).subscriptions().add(started)));
   }
 
   /** Keeps the database loaded until the given work has succeeded or failed. */
-  public <T> CompletionStage<T> during(CompletionStage<T> work) {
-    works.incrementAndGet();
-    var unused = work.whenComplete((result, failure) -> works.decrementAndGet());
+  public <T> CompletionStage<T> keepLoadedDuring(CompletionStage<T> work) {
+    pendingWork.incrementAndGet();
+    var unused = work.whenComplete((result, failure) -> pendingWork.decrementAndGet());
     return work;
   }
 
   public boolean isBusy() {
-    return works.get() > 0;
+    return pendingWork.get() > 0;
   }
 
   /**
    * Closes the subscriptions of a scope that is being left. The views of the scope are dropped by
    * the objects that created them.
    */
-  public void forget(ScopeId scope) {
+  public void release(ScopeId scope) {
     Optional.ofNullable(byScope.remove(scope))
-        .ifPresent(held -> held.subscriptions().forEach(Subscription::close));
+        .ifPresent(resources -> resources.subscriptions().forEach(Subscription::close));
   }
 
   /**
@@ -93,7 +96,8 @@ public final class Holdings {
    * is made after this call.
    */
   public void close() {
-    byScope.forEach((scope, held) -> held.views().forEach(name -> replica.closeView(scope, name)));
-    scopes().forEach(this::forget);
+    byScope.forEach(
+        (scope, resources) -> resources.views().forEach(name -> replica.closeView(scope, name)));
+    scopes().forEach(this::release);
   }
 }

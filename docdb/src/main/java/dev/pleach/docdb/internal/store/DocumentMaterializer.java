@@ -16,25 +16,25 @@ import org.jspecify.annotations.Nullable;
  * collection request the same document in succession, so the last result is cached. Must be used
  * only on the engine thread.
  */
-public final class Shown {
+public final class DocumentMaterializer {
   /**
    * A materialized document.
    *
    * @param document the document
    * @param value the encoding of the document for the rows of views
    */
-  public record One(Document document, RowValue value) {
+  public record Materialized(Document document, RowValue value) {
     public Value id() {
       return document.id().orElseThrow();
     }
   }
 
-  private final Naming naming;
-  private @Nullable DocumentSnapshot last;
-  private Optional<One> answer = Optional.empty();
+  private final DocumentIdMapper idMapper;
+  private @Nullable DocumentSnapshot cachedState;
+  private Optional<Materialized> cachedResult = Optional.empty();
 
-  public Shown(Naming naming) {
-    this.naming = naming;
+  public DocumentMaterializer(DocumentIdMapper idMapper) {
+    this.idMapper = idMapper;
   }
 
   /**
@@ -44,36 +44,37 @@ public final class Shown {
    * @param history supplies all blocks of the document, because a writer that bypasses the database
    *     API may have overwritten the {@code _id} field
    */
-  public Optional<One> of(
+  public Optional<Materialized> materialize(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history) {
-    if (state != last) {
-      answer = find(document, state, history).map(found -> new One(found, new RowValue(found)));
-      last = state;
+    if (state != cachedState) {
+      cachedResult =
+          find(document, state, history).map(found -> new Materialized(found, new RowValue(found)));
+      cachedState = state;
     }
-    return answer;
+    return cachedResult;
   }
 
   /**
-   * Returns the document in a row of {@link Documents}, or empty if the document is too large to be
-   * stored in the row.
+   * Returns the document in a row of {@link PrimaryIndex}, or empty if the document is too large to
+   * be stored in the row.
    */
-  public static Optional<One> inRow(byte[] value) {
+  public static Optional<Materialized> fromRow(byte[] value) {
     return RowValue.read(value, id -> Optional.empty())
-        .map(found -> new One(found, new RowValue(found, value)));
+        .map(found -> new Materialized(found, new RowValue(found, value)));
   }
 
   /**
-   * Returns the same document as {@link #of}, without the row encoding, for callers that write no
-   * rows.
+   * Returns the same document as {@link #materialize}, without the row encoding, for callers that
+   * write no rows.
    */
   public Optional<Document> find(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history) {
     if (!state.exists() || state.rootType() != ContainerType.MAP) {
       return Optional.empty();
     }
-    return naming
-        .inState(document, state)
-        .or(() -> naming.inHistory(document, history.get()))
-        .map(id -> Naming.shown(id, state));
+    return idMapper
+        .findIdInState(document, state)
+        .or(() -> idMapper.findIdInHistory(document, history.get()))
+        .map(id -> DocumentIdMapper.materialize(id, state));
   }
 }

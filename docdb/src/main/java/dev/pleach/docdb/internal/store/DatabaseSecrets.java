@@ -19,61 +19,69 @@ import java.util.function.ToIntFunction;
  * @param timesErased returns how often a collection name was erased; each erasure gives the name
  *     new secrets
  */
-public record Secrets(DatabaseId database, KnownSecrets known, ToIntFunction<String> timesErased) {
-  public Secrets(DatabaseId database, ReadAccess access) {
+public record DatabaseSecrets(
+    DatabaseId database, KnownSecrets known, ToIntFunction<String> timesErased) {
+  public DatabaseSecrets(DatabaseId database, ReadAccess access) {
     this(database, new KnownSecrets(access), collection -> 0);
   }
 
-  public Secrets with(ToIntFunction<String> times) {
-    return new Secrets(database, known, times);
+  public DatabaseSecrets withErasureCounts(ToIntFunction<String> times) {
+    return new DatabaseSecrets(database, known, times);
   }
 
   /**
    * Returns the collection name combined with its erasure count. The result is unambiguous, because
    * no name contains a control character. The catalogue itself is never erased.
    */
-  private String life(String collection) {
+  private String incarnationName(String collection) {
     int times = collection.isEmpty() ? 0 : timesErased.applyAsInt(collection);
     return times == 0 ? collection : collection + "\0" + times;
   }
 
   public ScopeMembership membership(String collection) {
-    ScopeSecret secret = scope(collection);
+    ScopeSecret secret = scopeSecret(collection);
     return database.isClosed()
         ? ScopeMembership.closed(secret, database)
         : ScopeMembership.open(secret);
   }
 
-  private ScopeSecret scope(String collection) {
+  private ScopeSecret scopeSecret(String collection) {
     if (!known.hasKeyPerCollection()) {
-      return known.names().scopeSecret(life(collection));
+      return known.rootSecret().scopeSecret(incarnationName(collection));
     }
-    return collection.isEmpty() ? CollectionSecret.catalogue(database) : of(collection).scope();
+    return collection.isEmpty()
+        ? CollectionSecret.catalogue(database)
+        : collectionSecret(collection).scope();
   }
 
   /** Returns the secret from which the ids of a collection's documents are derived. */
-  public ScopeSecret documents(String collection) {
+  public ScopeSecret documentSecret(String collection) {
     return known
-        .given(collection)
+        .sharedSecret(collection)
         .map(CollectionSecret::documents)
         .orElseGet(
-            () -> known.names().scopeSecret((database.isClosed() ? "\0" : "") + life(collection)));
+            () ->
+                known
+                    .rootSecret()
+                    .scopeSecret((database.isClosed() ? "\0" : "") + incarnationName(collection)));
   }
 
   /** Returns the secret that is shared with a limited reader of a collection. */
-  public CollectionSecret of(String collection) {
-    return new CollectionSecret(collection, documents(collection));
+  public CollectionSecret collectionSecret(String collection) {
+    return new CollectionSecret(collection, documentSecret(collection));
   }
 
   /**
    * Applies the current read access of this device. Returns the names of the shared collections
    * whose secret was removed or replaced.
    */
-  public List<String> take(ReadAccess access) {
+  public List<String> update(ReadAccess access) {
     Map<String, CollectionSecret> before = known.shared();
-    known.take(access);
+    known.update(access);
     return before.values().stream()
-        .filter(was -> !known.has(was.name()) || !of(was.name()).equals(was))
+        .filter(
+            previous ->
+                !known.has(previous.name()) || !collectionSecret(previous.name()).equals(previous))
         .map(CollectionSecret::name)
         .toList();
   }

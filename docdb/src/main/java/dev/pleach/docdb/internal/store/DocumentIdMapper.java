@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * the document id. After an erasure, the {@code _id} maps to a new document name, and the documents
  * under all other names are not visible. Thread-safe.
  */
-public final class Naming {
+public final class DocumentIdMapper {
   private static final Path ID_PATH = Path.of(Document.ID);
   private static final Set<ContainerRef> ID_CONTAINERS =
       Set.of(
@@ -44,41 +44,41 @@ public final class Naming {
   private final ScopeId scope;
   private final Erasures erasures;
 
-  public Naming(ScopeSecret secret, ScopeId scope, Erasures erasures) {
+  public DocumentIdMapper(ScopeSecret secret, ScopeId scope, Erasures erasures) {
     this.erasures = erasures;
     this.secret = secret;
     this.scope = scope;
   }
 
   /** Returns the name under which the document is currently stored. */
-  public DocumentName name(Value id) {
-    return current(first(id));
+  public DocumentName currentName(Value id) {
+    return resolve(originalName(id));
   }
 
-  public DocumentName current(DocumentName first) {
-    return erasures.current(first);
+  public DocumentName resolve(DocumentName originalName) {
+    return erasures.current(originalName);
   }
 
   /**
    * Returns the original name of the document, before any erasure. Edits use this name, and the
    * engine resolves it to the current name.
    */
-  public DocumentName first(Value id) {
+  public DocumentName originalName(Value id) {
     return new DocumentName(scope, ContainerType.MAP.number(), secret.idHash(DagCbor.encode(id)));
   }
 
   /** Finds the {@code _id} in the merged state, including its conflicts. */
-  Optional<Value> inState(DocumentId document, DocumentSnapshot state) {
-    Optional<Value> shown = state.get(ID_PATH);
-    return shown.isPresent() && isOf(document, shown.get())
-        ? shown
+  Optional<Value> findIdInState(DocumentId document, DocumentSnapshot state) {
+    Optional<Value> visibleId = state.get(ID_PATH);
+    return visibleId.isPresent() && isIdOf(document, visibleId.get())
+        ? visibleId
         : find(document, state.conflicts(ID_PATH).stream());
   }
 
   /** Returns the document of a state, or empty if the state has no document or no valid id. */
-  public Optional<Document> document(DocumentName first, DocumentSnapshot state) {
+  public Optional<Document> document(DocumentName originalName, DocumentSnapshot state) {
     return state.exists()
-        ? inState(current(first).documentId(), state).map(id -> shown(id, state))
+        ? findIdInState(resolve(originalName).documentId(), state).map(id -> materialize(id, state))
         : Optional.empty();
   }
 
@@ -86,17 +86,17 @@ public final class Naming {
    * Returns the former {@code _id} of an erased document, whose {@code _id} now maps to another
    * document name.
    */
-  public static Optional<Value> ofErased(DocumentSnapshot state) {
+  public static Optional<Value> idOfErased(DocumentSnapshot state) {
     return state.get(ID_PATH).filter(Ids::isValid);
   }
 
   /** Finds the {@code _id} among all values that were ever written to the field. */
-  public Optional<Value> inHistory(DocumentId document, Collection<Block> blocks) {
+  public Optional<Value> findIdInHistory(DocumentId document, Collection<Block> blocks) {
     return find(
         document,
         blocks.stream()
             .flatMap(block -> Payload.of(block).ops().stream())
-            .filter(Naming::setsId)
+            .filter(DocumentIdMapper::setsId)
             .map(op -> op.values().get(0)));
   }
 
@@ -105,15 +105,15 @@ public final class Naming {
   }
 
   private Optional<Value> find(DocumentId document, Stream<Value> candidates) {
-    return candidates.filter(id -> isOf(document, id)).findFirst();
+    return candidates.filter(id -> isIdOf(document, id)).findFirst();
   }
 
-  private boolean isOf(DocumentId document, Value id) {
-    return Ids.isValid(id) && name(id).documentId().equals(document);
+  private boolean isIdOf(DocumentId document, Value id) {
+    return Ids.isValid(id) && currentName(id).documentId().equals(document);
   }
 
   /** Returns the document that the application sees: the merged state with its true {@code _id}. */
-  public static Document shown(Value id, DocumentSnapshot state) {
+  public static Document materialize(Value id, DocumentSnapshot state) {
     Document merged = ApiBridge.mergedDocument((Value.MapValue) state.toValue());
     return merged.id().equals(Optional.of(id)) ? merged : merged.with(Document.ID, id);
   }

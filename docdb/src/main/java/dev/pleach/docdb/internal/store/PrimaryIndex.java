@@ -22,20 +22,22 @@ import java.util.function.Supplier;
  * the {@code _id}, and the value is a {@link RowValue}. A document that is too large for a row is
  * read from the engine instead, so that each small edit does not rewrite the entire document.
  */
-public final class Documents implements ViewFunction {
+public final class PrimaryIndex implements ViewFunction {
   public static final String VIEW = "documents";
   static final int VERSION = 1;
 
-  private final Shown shown;
+  private final DocumentMaterializer materializer;
   private final Function<DocumentId, Optional<DocumentSnapshot>> snapshots;
-  private final Naming naming;
-  private final AtomicLong derived = new AtomicLong();
+  private final DocumentIdMapper idMapper;
+  private final AtomicLong indexedCount = new AtomicLong();
 
-  Documents(
-      Shown shown, Naming naming, Function<DocumentId, Optional<DocumentSnapshot>> snapshots) {
-    this.shown = shown;
+  PrimaryIndex(
+      DocumentMaterializer materializer,
+      DocumentIdMapper idMapper,
+      Function<DocumentId, Optional<DocumentSnapshot>> snapshots) {
+    this.materializer = materializer;
     this.snapshots = snapshots;
-    this.naming = naming;
+    this.idMapper = idMapper;
   }
 
   @Override
@@ -46,17 +48,18 @@ public final class Documents implements ViewFunction {
   @Override
   public void derive(
       DocumentId document, DocumentSnapshot state, Supplier<List<Block>> history, Rows rows) {
-    derived.incrementAndGet();
-    shown
-        .of(document, state, history)
+    indexedCount.incrementAndGet();
+    materializer
+        .materialize(document, state, history)
         .ifPresent(
             found ->
-                rows.put(OrderedKey.of(found.id()), found.value().upTo(IndexRow.VALUE_BYTES_MAX)));
+                rows.put(
+                    OrderedKey.of(found.id()), found.value().encode(IndexRow.VALUE_BYTES_MAX)));
   }
 
   /** Returns the number of documents that were indexed since startup. */
-  long derived() {
-    return derived.get();
+  long indexedCount() {
+    return indexedCount.get();
   }
 
   /** Returns the description that a {@link RowCursor} needs to scan a view of these rows. */
@@ -69,19 +72,20 @@ public final class Documents implements ViewFunction {
     if (!Ids.isValid(id)) {
       return Optional.empty();
     }
-    DocumentName first = naming.first(id);
+    DocumentName originalName = idMapper.originalName(id);
     byte[] key = OrderedKey.of(id);
-    DocumentId document = first.documentId();
+    DocumentId document = originalName.documentId();
     Optional<Document> found = view.get(key, document).flatMap(value -> read(document, value));
     // The name of the document may change at any time, so all rows of the key are read in one
     // atomic call.
-    return found.isPresent() || naming.current(first).equals(first)
+    return found.isPresent() || idMapper.resolve(originalName).equals(originalName)
         ? found
         : view.get(key).stream().findFirst().flatMap(row -> read(row.document(), row.value()));
   }
 
   private Optional<Document> read(DocumentId document, byte[] value) {
     return RowValue.read(
-        value, id -> snapshots.apply(document).map(state -> Naming.shown(id, state)));
+        value,
+        id -> snapshots.apply(document).map(state -> DocumentIdMapper.materialize(id, state)));
   }
 }

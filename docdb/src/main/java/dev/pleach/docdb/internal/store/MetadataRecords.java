@@ -58,53 +58,53 @@ import java.util.stream.Collectors;
  *       (boolean). The collection is local regardless of the patterns.
  * </ul>
  */
-public final class Records {
-  private static final String DATABASE = StoreSchema.PUBLIC_DATABASES;
-  private static final String CLOSED = StoreSchema.PRIVATE_DATABASES;
-  private static final String NAMED = StoreSchema.DATABASE_NAMES;
-  private static final String ARCHIVED = StoreSchema.ARCHIVE_SECRETS;
+public final class MetadataRecords {
+  private static final String PUBLIC_DATABASES = StoreSchema.PUBLIC_DATABASES;
+  private static final String PRIVATE_DATABASES = StoreSchema.PRIVATE_DATABASES;
+  private static final String DATABASE_NAMES = StoreSchema.DATABASE_NAMES;
+  private static final String ARCHIVE_SECRETS = StoreSchema.ARCHIVE_SECRETS;
   private static final String INDEXES = StoreSchema.INDEXES;
-  private static final String WORDS = StoreSchema.TEXT_INDEXES;
+  private static final String TEXT_INDEXES = StoreSchema.TEXT_INDEXES;
   private static final String SCHEMA = StoreSchema.SCHEMAS;
-  private static final String DROPPED = StoreSchema.EVICTED_COLLECTIONS;
-  private static final String KEPT = StoreSchema.SYNC_PATTERNS;
-  private static final String ASKED = StoreSchema.REQUESTED_COLLECTIONS;
+  private static final String EVICTED_COLLECTIONS = StoreSchema.EVICTED_COLLECTIONS;
+  private static final String SYNC_PATTERNS = StoreSchema.SYNC_PATTERNS;
+  private static final String REQUESTED_COLLECTIONS = StoreSchema.REQUESTED_COLLECTIONS;
   private static final String HOSTS = StoreSchema.HOSTS;
   private static final int VALUE_BYTES_MAX = 2_048;
   private static final int ID_BYTES = 32;
 
-  private Records() {}
+  private MetadataRecords() {}
 
   public static StateRecord database(DatabaseId database) {
     byte[] value =
         CborWriter.write(40, writer -> writer.startList(1).bytes(database.bytes()).endList());
-    return StateRecord.put(kind(database) + hash(database), value);
+    return StateRecord.put(databasePrefix(database) + hash(database), value);
   }
 
-  public static StateRecord noDatabase(DatabaseId database) {
-    return StateRecord.delete(kind(database) + hash(database));
+  public static StateRecord databaseRemoval(DatabaseId database) {
+    return StateRecord.delete(databasePrefix(database) + hash(database));
   }
 
-  private static String kind(DatabaseId database) {
-    return database.isClosed() ? CLOSED : DATABASE;
+  private static String databasePrefix(DatabaseId database) {
+    return database.isClosed() ? PRIVATE_DATABASES : PUBLIC_DATABASES;
   }
 
   public static boolean isJoined(StateStore states, DatabaseId database) {
-    return states.get(kind(database) + hash(database)).isPresent();
+    return states.get(databasePrefix(database) + hash(database)).isPresent();
   }
 
-  public static StateRecord named(String name, DatabaseId database) {
+  public static StateRecord databaseName(String name, DatabaseId database) {
     Value value = Value.of(List.of(Value.of(name), Value.of(database.address())));
-    return StateRecord.put(NAMED + hash(name), DagCbor.encode(value));
+    return StateRecord.put(DATABASE_NAMES + hash(name), DagCbor.encode(value));
   }
 
-  public static StateRecord notNamed(String name) {
-    return StateRecord.delete(NAMED + hash(name));
+  public static StateRecord databaseNameRemoval(String name) {
+    return StateRecord.delete(DATABASE_NAMES + hash(name));
   }
 
-  public static Optional<DatabaseId> named(StateStore states, String name) {
-    String record = NAMED + hash(name);
-    return states.get(record).map(value -> DatabaseId.parse(text(record, value, 1)));
+  public static Optional<DatabaseId> databaseName(StateStore states, String name) {
+    String record = DATABASE_NAMES + hash(name);
+    return states.get(record).map(value -> DatabaseId.parse(stringAt(record, value, 1)));
   }
 
   /**
@@ -114,23 +114,23 @@ public final class Records {
   public static Map<String, List<String>> names(StateStore states) {
     Map<String, List<String>> found = new HashMap<>();
     states.forEach(
-        NAMED,
+        DATABASE_NAMES,
         (record, value) ->
             found
-                .computeIfAbsent(text(record, value, 1), any -> new ArrayList<>(1))
-                .add(text(record, value, 0)));
+                .computeIfAbsent(stringAt(record, value, 1), any -> new ArrayList<>(1))
+                .add(stringAt(record, value, 0)));
     return found;
   }
 
-  private static String text(String record, byte[] value, int item) {
-    return ((Value.Text) items(record, value).get(item)).value();
+  private static String stringAt(String record, byte[] value, int item) {
+    return ((Value.Text) decodeList(record, value).get(item)).value();
   }
 
   /**
    * Returns the name of the record that stores the secret for the archives of a private database.
    */
-  public static String archived(DatabaseId database) {
-    return ARCHIVED + hash(database);
+  public static String archiveSecret(DatabaseId database) {
+    return ARCHIVE_SECRETS + hash(database);
   }
 
   /** Returns the name of the record that lists the nodes that host a database. */
@@ -145,67 +145,73 @@ public final class Records {
 
   public static Set<PeerAddress> hosts(String name, Optional<byte[]> value) {
     return value.stream()
-        .flatMap(bytes -> items(name, bytes).stream())
-        .map(one -> new PeerAddress(((Value.Text) one).value()))
+        .flatMap(bytes -> decodeList(name, bytes).stream())
+        .map(element -> new PeerAddress(((Value.Text) element).value()))
         .collect(Collectors.toSet());
   }
 
-  public static StateRecord dropped(DatabaseId database, String collection) {
+  public static StateRecord evicted(DatabaseId database, String collection) {
     byte[] value = CborWriter.write(64, writer -> writer.startList(1).text(collection).endList());
-    return StateRecord.put(about(DROPPED, database, collection), value);
+    return StateRecord.put(collectionRecordName(EVICTED_COLLECTIONS, database, collection), value);
   }
 
-  public static StateRecord notDropped(DatabaseId database, String collection) {
-    return StateRecord.delete(about(DROPPED, database, collection));
+  public static StateRecord evictedRemoval(DatabaseId database, String collection) {
+    return StateRecord.delete(collectionRecordName(EVICTED_COLLECTIONS, database, collection));
   }
 
-  public static StateRecord asked(DatabaseId database, String collection, boolean hasArrived) {
-    Value value = Value.of(List.of(Value.of(collection), Value.of(hasArrived)));
-    return StateRecord.put(about(ASKED, database, collection), DagCbor.encode(value));
+  public static StateRecord requested(
+      DatabaseId database, String collection, boolean isInitialSyncDone) {
+    Value value = Value.of(List.of(Value.of(collection), Value.of(isInitialSyncDone)));
+    return StateRecord.put(
+        collectionRecordName(REQUESTED_COLLECTIONS, database, collection), DagCbor.encode(value));
   }
 
-  public static StateRecord notAsked(DatabaseId database, String collection) {
-    return StateRecord.delete(about(ASKED, database, collection));
+  public static StateRecord requestedRemoval(DatabaseId database, String collection) {
+    return StateRecord.delete(collectionRecordName(REQUESTED_COLLECTIONS, database, collection));
   }
 
   /**
    * Returns the requested collections, each with a flag that is true if the initial sync has
    * finished.
    */
-  public static Map<String, Boolean> asked(StateStore states, DatabaseId database) {
+  public static Map<String, Boolean> requested(StateStore states, DatabaseId database) {
     Map<String, Boolean> found = new HashMap<>();
     states.forEach(
-        ASKED + hash(database) + "/",
+        REQUESTED_COLLECTIONS + hash(database) + "/",
         (name, value) -> {
-          List<Value> items = items(name, value);
+          List<Value> items = decodeList(name, value);
           found.put(((Value.Text) items.get(0)).value(), ((Value.Bool) items.get(1)).value());
         });
     return found;
   }
 
-  public static StateRecord kept(DatabaseId database, CollectionPatterns patterns) {
-    Value all = Value.of(patterns.texts().stream().map(Value::of).toList());
+  public static StateRecord syncPatterns(DatabaseId database, CollectionPatterns patterns) {
+    Value all = Value.of(patterns.patterns().stream().map(Value::of).toList());
     return patterns.equals(CollectionPatterns.ALL)
-        ? StateRecord.delete(kept(database))
-        : StateRecord.put(kept(database), DagCbor.encode(all));
+        ? StateRecord.delete(syncPatterns(database))
+        : StateRecord.put(syncPatterns(database), DagCbor.encode(all));
   }
 
   /**
    * Returns the name of the record that stores the patterns of the collections that sync
    * automatically.
    */
-  public static String kept(DatabaseId database) {
-    return KEPT + hash(database);
+  public static String syncPatterns(DatabaseId database) {
+    return SYNC_PATTERNS + hash(database);
   }
 
-  public static CollectionPatterns kept(String name, Optional<byte[]> value) {
+  public static CollectionPatterns syncPatterns(String name, Optional<byte[]> value) {
     return value
-        .map(bytes -> items(name, bytes).stream().map(one -> ((Value.Text) one).value()).toList())
+        .map(
+            bytes ->
+                decodeList(name, bytes).stream()
+                    .map(element -> ((Value.Text) element).value())
+                    .toList())
         .map(CollectionPatterns::new)
         .orElse(CollectionPatterns.ALL);
   }
 
-  public static List<Value> items(String name, byte[] value) {
+  public static List<Value> decodeList(String name, byte[] value) {
     return DagCbor.decode(value, value.length)
         .value()
         .filter(Value.ListValue.class::isInstance)
@@ -219,8 +225,8 @@ public final class Records {
   }
 
   /** Returns the name of the record that stores the text index definition of a collection. */
-  public static String words(ScopeId collection) {
-    return WORDS + collection.hex();
+  public static String textIndex(ScopeId collection) {
+    return TEXT_INDEXES + collection.hex();
   }
 
   public static StateRecord indexes(String name, List<Index> indexes) {
@@ -235,7 +241,9 @@ public final class Records {
   }
 
   public static List<Index> indexes(String name, byte[] value) {
-    return items(name, value).stream().map(paths -> index(paths, name.startsWith(WORDS))).toList();
+    return decodeList(name, value).stream()
+        .map(paths -> index(paths, name.startsWith(TEXT_INDEXES)))
+        .toList();
   }
 
   private static Index index(Value stored, boolean isText) {
@@ -273,24 +281,26 @@ public final class Records {
 
   public static List<DatabaseId> databases(StateStore states) {
     List<DatabaseId> found = new ArrayList<>();
-    states.forEach(DATABASE, (name, value) -> found.add(DatabaseId.of(id(name, value))));
-    states.forEach(CLOSED, (name, value) -> found.add(DatabaseId.closed(id(name, value))));
+    states.forEach(PUBLIC_DATABASES, (name, value) -> found.add(DatabaseId.of(id(name, value))));
+    states.forEach(
+        PRIVATE_DATABASES, (name, value) -> found.add(DatabaseId.closed(id(name, value))));
     return found;
   }
 
   private static byte[] id(String name, byte[] value) {
-    return read(name, value, reader -> reader.bytesOf("database id", ID_BYTES));
+    return readSingleItem(name, value, reader -> reader.bytesOf("database id", ID_BYTES));
   }
 
-  public static Set<String> dropped(StateStore states, DatabaseId database) {
+  public static Set<String> evicted(StateStore states, DatabaseId database) {
     Set<String> found = new HashSet<>();
     states.forEach(
-        DROPPED + hash(database) + "/",
-        (name, value) -> found.add(read(name, value, r -> r.text("name", VALUE_BYTES_MAX))));
+        EVICTED_COLLECTIONS + hash(database) + "/",
+        (name, value) ->
+            found.add(readSingleItem(name, value, r -> r.text("name", VALUE_BYTES_MAX))));
     return found;
   }
 
-  private static <T> T read(String name, byte[] value, Function<CborReader, T> item) {
+  private static <T> T readSingleItem(String name, byte[] value, Function<CborReader, T> item) {
     return DagCbor.decodeLenient(
             value,
             VALUE_BYTES_MAX,
@@ -304,8 +314,9 @@ public final class Records {
         .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
   }
 
-  private static String about(String kind, DatabaseId database, String collection) {
-    return kind + hash(database) + "/" + hash(collection);
+  private static String collectionRecordName(
+      String prefix, DatabaseId database, String collection) {
+    return prefix + hash(database) + "/" + hash(collection);
   }
 
   private static String hash(String name) {
