@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * the size of the compiled pattern.
  */
 public final class PatternTokens {
-  private static final Pattern PIECE =
+  private static final Pattern TOKEN =
       Pattern.compile(
           "\\\\Q.*?(?:\\\\E|$)" // a quoted literal
               + "|\\\\.?" // an escape
@@ -21,7 +21,7 @@ public final class PatternTokens {
               + "|.",
           Pattern.DOTALL);
 
-  private static final Pattern INNER_OPTIONS = Pattern.compile("\\(\\?[a-zA-Z-]*m");
+  private static final Pattern INLINE_MULTILINE_OPTION = Pattern.compile("\\(\\?[a-zA-Z-]*m");
 
   private static final String SPACE = " \t\n\f\r";
 
@@ -29,20 +29,20 @@ public final class PatternTokens {
 
   /** Returns the pattern without the white space and the comments that option x allows in it. */
   static String withoutSpace(String pattern) {
-    StringBuilder kept = new StringBuilder();
-    Matcher piece = PIECE.matcher(pattern);
+    StringBuilder result = new StringBuilder();
+    Matcher token = TOKEN.matcher(pattern);
     int at = 0;
-    while (at < pattern.length() && piece.find(at)) {
-      String text = piece.group();
-      at = piece.end();
+    while (at < pattern.length() && token.find(at)) {
+      String text = token.group();
+      at = token.end();
       if (text.equals("#")) {
         int end = pattern.indexOf('\n', at);
         at = end < 0 ? pattern.length() : end;
       } else if (!SPACE.contains(text)) {
-        kept.append(text);
+        result.append(text);
       }
     }
-    return kept.toString();
+    return result.toString();
   }
 
   /**
@@ -51,26 +51,26 @@ public final class PatternTokens {
    * multiline option inline is returned unchanged, because {@code $} may then mean the end of any
    * line.
    */
-  static String withEndBeforeLastBreak(String pattern) {
-    if (pattern.indexOf('$') < 0 || INNER_OPTIONS.matcher(pattern).find()) {
+  static String withMongoEndAnchors(String pattern) {
+    if (pattern.indexOf('$') < 0 || INLINE_MULTILINE_OPTION.matcher(pattern).find()) {
       return pattern;
     }
     StringBuilder replaced = new StringBuilder();
-    Matcher piece = PIECE.matcher(pattern);
-    while (piece.find()) {
-      replaced.append(piece.group().equals("$") ? "(?:\\n?\\z)" : piece.group());
+    Matcher token = TOKEN.matcher(pattern);
+    while (token.find()) {
+      replaced.append(token.group().equals("$") ? "(?:\\n?\\z)" : token.group());
     }
     return replaced.toString();
   }
 
   /** Estimates the number of states that the pattern has after its repetitions are expanded. */
-  static long states(String pattern) {
+  static long estimateStates(String pattern) {
     List<Long> outer = new ArrayList<>();
     long sum = 0;
     long last = 0;
-    Matcher piece = PIECE.matcher(pattern);
-    while (piece.find()) {
-      String text = piece.group();
+    Matcher token = TOKEN.matcher(pattern);
+    while (token.find()) {
+      String text = token.group();
       if (text.equals("(")) {
         outer.add(sum);
         sum = 0;
@@ -78,10 +78,11 @@ public final class PatternTokens {
       } else if (text.equals(")") && !outer.isEmpty()) {
         last = sum + 1;
         sum = last + outer.remove(outer.size() - 1);
-      } else if (piece.group(1) != null) {
-        long times = Math.max(times(piece.group(1)), times(piece.group(2)));
-        sum += last * Math.max(0, times - 1);
-        last *= Math.max(1, times);
+      } else if (token.group(1) != null) {
+        long repetitions =
+            Math.max(repetitionCount(token.group(1)), repetitionCount(token.group(2)));
+        sum += last * Math.max(0, repetitions - 1);
+        last *= Math.max(1, repetitions);
       } else {
         last = text.startsWith("\\Q") ? text.length() : 1;
         sum += last;
@@ -94,7 +95,7 @@ public final class PatternTokens {
    * Parses a repetition count. The result may be capped, because RE2 itself rejects counts above
    * 1,000.
    */
-  private static long times(@Nullable String digits) {
+  private static long repetitionCount(@Nullable String digits) {
     return digits == null || digits.isEmpty()
         ? 0
         : digits.length() > 4 ? 10_000 : Long.parseLong(digits);

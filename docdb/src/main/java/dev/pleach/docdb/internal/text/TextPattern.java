@@ -40,19 +40,19 @@ public final class TextPattern {
    */
   public static Predicate<Value> of(String path, String pattern, String options) {
     int flags = 0;
-    for (int letter : options.chars().toArray()) {
-      Integer flag = FLAGS.get(letter);
+    for (int option : options.chars().toArray()) {
+      Integer flag = FLAGS.get(option);
       if (flag == null) {
-        throw wrong(path, "$options takes characters from imsx, got '" + options + "'");
+        throw invalidPattern(path, "$options takes characters from imsx, got '" + options + "'");
       }
       flags |= flag;
     }
     requireLength(path, pattern);
-    String plain = options.indexOf('x') < 0 ? pattern : PatternTokens.withoutSpace(pattern);
-    requireFewStates(path, plain);
-    boolean isOfLines = (flags & Pattern.MULTILINE) != 0;
-    return found(
-        compile(path, isOfLines ? plain : PatternTokens.withEndBeforeLastBreak(plain), flags));
+    String stripped = options.indexOf('x') < 0 ? pattern : PatternTokens.withoutSpace(pattern);
+    requireStatesWithinLimit(path, stripped);
+    boolean isMultiline = (flags & Pattern.MULTILINE) != 0;
+    return toPredicate(
+        compile(path, isMultiline ? stripped : PatternTokens.withMongoEndAnchors(stripped), flags));
   }
 
   /**
@@ -60,17 +60,17 @@ public final class TextPattern {
    */
   public static Predicate<Value> ofSchema(String path, String pattern) {
     requireLength(path, pattern);
-    requireFewStates(path, pattern);
-    return found(compile(path, pattern, 0));
+    requireStatesWithinLimit(path, pattern);
+    return toPredicate(compile(path, pattern, 0));
   }
 
-  private static Predicate<Value> found(Pattern pattern) {
+  private static Predicate<Value> toPredicate(Pattern pattern) {
     return value -> value instanceof Value.Text text && pattern.matcher(text.value()).find();
   }
 
-  private static void requireFewStates(String path, String pattern) {
-    if (PatternTokens.states(pattern) > STATES_MAX) {
-      throw wrong(path, "the pattern has too many repetitions; lower the counts in {...}");
+  private static void requireStatesWithinLimit(String path, String pattern) {
+    if (PatternTokens.estimateStates(pattern) > STATES_MAX) {
+      throw invalidPattern(path, "the pattern has too many repetitions; lower the counts in {...}");
     }
   }
 
@@ -92,7 +92,7 @@ public final class TextPattern {
 
   private static void requireLength(String path, String pattern) {
     if (pattern.length() > CHARS_MAX) {
-      throw wrong(
+      throw invalidPattern(
           path, "a pattern has at most " + CHARS_MAX + " characters, got " + pattern.length());
     }
   }
@@ -101,7 +101,7 @@ public final class TextPattern {
     try {
       return Pattern.compile(pattern, flags);
     } catch (PatternSyntaxException e) {
-      throw wrong(
+      throw invalidPattern(
           path,
           "the pattern '"
               + pattern
@@ -115,7 +115,7 @@ public final class TextPattern {
     }
   }
 
-  private static InvalidQueryException wrong(String path, String what) {
-    return new InvalidQueryException("at '" + path + "': " + what);
+  private static InvalidQueryException invalidPattern(String path, String message) {
+    return new InvalidQueryException("at '" + path + "': " + message);
   }
 }

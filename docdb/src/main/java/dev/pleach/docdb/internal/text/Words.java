@@ -16,7 +16,7 @@ import java.util.List;
  */
 public final class Words {
   /** The first and last code points of the scripts in which each character is a separate word. */
-  private static final int[] UNSPACED = {
+  private static final int[] UNSPACED_SCRIPTS = {
     0x0E00, 0x0EFF, // Thai, Lao
     0x1000, 0x109F, // Myanmar
     0x1780, 0x17FF, // Khmer
@@ -32,7 +32,7 @@ public final class Words {
    * The first and last code points of optional marks, which writers may include or omit. Other
    * marks, such as the vowels of Hindi, distinguish words.
    */
-  private static final int[] IGNORED = {
+  private static final int[] IGNORED_MARKS = {
     0x00AD, 0x00AD, // soft hyphen
     0x0300, 0x036F, // accents
     0x0591, 0x05BD, // Hebrew points
@@ -56,10 +56,10 @@ public final class Words {
     int start = 0;
     int at = 0;
     while (at < folded.length()) {
-      int point = folded.codePointAt(at);
-      int next = at + Character.charCount(point);
-      boolean isPart = isPartOfWord(point);
-      if (!isPart || isIn(UNSPACED, point)) {
+      int codePoint = folded.codePointAt(at);
+      int next = at + Character.charCount(codePoint);
+      boolean isPart = isPartOfWord(codePoint);
+      if (!isPart || isInRanges(UNSPACED_SCRIPTS, codePoint)) {
         if (start < at) {
           words.add(folded.substring(start, at));
         }
@@ -78,21 +78,24 @@ public final class Words {
 
   /** Returns true if a word is a single character of a script that is written without spaces. */
   public static boolean isCharacter(String word) {
-    return isIn(UNSPACED, word.codePointAt(0));
+    return isInRanges(UNSPACED_SCRIPTS, word.codePointAt(0));
   }
 
-  private static boolean isPartOfWord(int point) {
-    int type = Character.getType(point);
-    return Character.isLetterOrDigit(point)
+  private static boolean isPartOfWord(int codePoint) {
+    int type = Character.getType(codePoint);
+    return Character.isLetterOrDigit(codePoint)
         || type == Character.LETTER_NUMBER
         || type == Character.NON_SPACING_MARK
         || type == Character.COMBINING_SPACING_MARK;
   }
 
   private static String folded(String text) {
-    String apart = Normalizer.normalize(text, Normalizer.Form.NFKD);
-    StringBuilder folded = new StringBuilder(apart.length());
-    apart.codePoints().filter(point -> !isIn(IGNORED, point)).forEach(point -> fold(point, folded));
+    String decomposed = Normalizer.normalize(text, Normalizer.Form.NFKD);
+    StringBuilder folded = new StringBuilder(decomposed.length());
+    decomposed
+        .codePoints()
+        .filter(codePoint -> !isInRanges(IGNORED_MARKS, codePoint))
+        .forEach(codePoint -> fold(codePoint, folded));
     return Normalizer.normalize(folded, Normalizer.Form.NFC);
   }
 
@@ -101,9 +104,9 @@ public final class Words {
    * to i. Characters with a stroke are mapped explicitly, because Unicode does not treat a stroke
    * as an accent.
    */
-  private static void fold(int point, StringBuilder out) {
-    int small = Character.toLowerCase(Character.toUpperCase(point));
-    switch (small) {
+  private static void fold(int codePoint, StringBuilder out) {
+    int lowerCase = Character.toLowerCase(Character.toUpperCase(codePoint));
+    switch (lowerCase) {
       case 'ß' -> out.append("ss");
       case 'æ' -> out.append("ae");
       case 'œ' -> out.append("oe");
@@ -111,13 +114,13 @@ public final class Words {
       case 'ł' -> out.append('l');
       case 'đ' -> out.append('d');
       case 'ħ' -> out.append('h');
-      default -> out.appendCodePoint(small);
+      default -> out.appendCodePoint(lowerCase);
     }
   }
 
-  private static boolean isIn(int[] ranges, int point) {
-    for (int i = 0; i < ranges.length && ranges[i] <= point; i += 2) {
-      if (point <= ranges[i + 1]) {
+  private static boolean isInRanges(int[] ranges, int codePoint) {
+    for (int i = 0; i < ranges.length && ranges[i] <= codePoint; i += 2) {
+      if (codePoint <= ranges[i + 1]) {
         return true;
       }
     }

@@ -57,20 +57,22 @@ class TextPatternProperties {
   }
 
   @Property(tries = 5_000, edgeCases = EdgeCasesMode.NONE)
-  void anyPattern_isReadOrRefused(@ForAll("patterns") String pattern, @ForAll boolean isSpaced) {
+  void anyPattern_isCompiledOrRejected(
+      @ForAll("patterns") String pattern, @ForAll boolean allowsWhiteSpace) {
     try {
-      boolean unused = TextPattern.of("a", pattern, isSpaced ? "x" : "").test(Value.of("aab b"));
+      boolean unused =
+          TextPattern.of("a", pattern, allowsWhiteSpace ? "x" : "").test(Value.of("aab b"));
     } catch (InvalidQueryException e) {
       assertThat(e).hasMessageContaining("'a'");
     }
   }
 
   @Property(tries = 5_000, edgeCases = EdgeCasesMode.NONE)
-  void states_areNotFewerThanRe2Makes(@ForAll("patterns") String pattern) {
-    Assume.that(PatternTokens.states(pattern) <= TextPattern.STATES_MAX);
+  void estimateStates_anyPattern_boundsRe2ProgramSize(@ForAll("patterns") String pattern) {
+    Assume.that(PatternTokens.estimateStates(pattern) <= TextPattern.STATES_MAX);
     try {
       assertThat(Pattern.compile(pattern).programSize())
-          .isLessThanOrEqualTo((int) (4 * PatternTokens.states(pattern) + 4));
+          .isLessThanOrEqualTo((int) (4 * PatternTokens.estimateStates(pattern) + 4));
     } catch (PatternSyntaxException e) {
       // A rejected pattern uses no memory.
     }
@@ -78,7 +80,7 @@ class TextPatternProperties {
 
   /** Checks that option x does not change a pattern that has no white space and no comments. */
   @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
-  void withoutSpace_patternWithoutAny_isThatPattern(@ForAll("patterns") String pattern) {
+  void withoutSpace_noSpaceOrComments_returnsSamePattern(@ForAll("patterns") String pattern) {
     Assume.that(pattern.chars().noneMatch(c -> c == ' ' || c == '#' || c == '\n'));
     assertThat(PatternTokens.withoutSpace(pattern)).isEqualTo(pattern);
   }
