@@ -9,8 +9,8 @@ import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.schema.SchemaValidation;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.EditHooks;
-import dev.pleach.docdb.internal.undo.Recording;
 import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.docdb.internal.undo.UndoStep;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.Replica;
@@ -196,7 +196,7 @@ public final class UndoManager implements AutoCloseable {
   // ---------------------------------------------------------------- recording
 
   private synchronized void written(List<UndoStep.Part> parts, boolean isTransaction) {
-    if (isClosed || parts.stream().noneMatch(part -> listener.follows(part.scope()))) {
+    if (isClosed || parts.stream().noneMatch(part -> listener.tracks(part.scope()))) {
       return;
     }
     UndoStep step = openStep;
@@ -223,24 +223,24 @@ public final class UndoManager implements AutoCloseable {
     }
 
     @Override
-    public boolean follows(CollectionScope scope) {
+    public boolean tracks(CollectionScope scope) {
       return isOfDatabase(scope) && (collections.isEmpty() || collections.contains(scope.name()));
     }
 
     @Override
-    public void written(List<UndoStep.Part> parts, boolean isTransaction) {
+    public void onCommit(List<UndoStep.Part> parts, boolean isTransaction) {
       UndoManager.this.written(parts, isTransaction);
     }
 
     @Override
-    public void callBegins() {
+    public void onCallStart() {
       synchronized (UndoManager.this) {
         activeCalls++;
       }
     }
 
     @Override
-    public void callEnds() {
+    public void onCallEnd() {
       synchronized (UndoManager.this) {
         activeCalls--;
         if (!isGrouping) {
@@ -296,7 +296,7 @@ public final class UndoManager implements AutoCloseable {
         parts = step.newestFirst();
         isAllOrNone = step.hasTransaction();
       }
-      List<UndoStep.Part> remaining = parts.stream().filter(part -> !part.isGone()).toList();
+      List<UndoStep.Part> remaining = parts.stream().filter(part -> !part.isObsolete()).toList();
       if (isAllOrNone ? remaining.size() == parts.size() : !remaining.isEmpty()) {
         return Optional.of(new RevertibleStep(step, remaining, isAllOrNone));
       }
@@ -363,7 +363,7 @@ public final class UndoManager implements AutoCloseable {
     List<UndoStep.Part> parts = next.parts();
     CommitLimit.requireWithinLimit(parts.size(), 2); // Each document is in memory twice.
     for (int attempts = 0; attempts < TransactionRunner.ATTEMPTS_MAX; attempts++) {
-      Recording recording = new Recording();
+      UndoRecording recording = new UndoRecording();
       List<DocumentEdit> edits = edits(next, recording);
       if (parts.size() == 1) { // A transaction would copy the document and double the work.
         executor.await(() -> replica.editMany(edits));
@@ -380,7 +380,7 @@ public final class UndoManager implements AutoCloseable {
   }
 
   /** Returns the edits that undo a step. The last edit validates the result of the whole step. */
-  private List<DocumentEdit> edits(RevertibleStep next, Recording recording) {
+  private List<DocumentEdit> edits(RevertibleStep next, UndoRecording recording) {
     List<UndoStep.Part> parts = next.parts();
     SchemaValidation validation = new SchemaValidation();
     List<DocumentEdit> edits = new ArrayList<>();
@@ -399,7 +399,7 @@ public final class UndoManager implements AutoCloseable {
         });
   }
 
-  private static void requireAllReverted(List<UndoStep.Part> parts, Recording recording) {
+  private static void requireAllReverted(List<UndoStep.Part> parts, UndoRecording recording) {
     Set<DocumentName> written = new HashSet<>();
     recording.parts().forEach(part -> written.add(part.name()));
     if (parts.stream()

@@ -9,8 +9,8 @@ import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.query.PlannedQuery;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
-import dev.pleach.docdb.internal.undo.Recording;
 import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
 import dev.pleach.replica.Replica;
@@ -136,15 +136,15 @@ public final class DirectAccess implements CollectionAccess {
 
   private <R> CompletionStage<R> commit(
       List<DocumentEdit> edits, Function<List<DocumentEdit>, CompletionStage<R>> write) {
-    if (!undoManagers.follow(scope, false)) {
+    if (!undoManagers.shouldRecord(scope, false)) {
       return write.apply(edits);
     }
-    Recording recording = new Recording();
+    UndoRecording recording = new UndoRecording();
     return write
         .apply(recording.track(scope, schema, edits))
         .thenApply(
             result -> {
-              undoManagers.written(recording.parts(), false);
+              undoManagers.onCommit(recording.parts(), false);
               return result;
             });
   }

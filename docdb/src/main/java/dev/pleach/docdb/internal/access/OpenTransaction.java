@@ -3,8 +3,8 @@ package dev.pleach.docdb.internal.access;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.docdb.internal.store.EditHooks;
-import dev.pleach.docdb.internal.undo.Recording;
 import dev.pleach.docdb.internal.undo.UndoManagers;
+import dev.pleach.docdb.internal.undo.UndoRecording;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.EditResult;
 import dev.pleach.replica.Replica;
@@ -25,7 +25,7 @@ public final class OpenTransaction {
   private final Map<ScopeId, TransactionalAccess> collections = new ConcurrentHashMap<>();
   private final AtomicInteger pendingWrites = new AtomicInteger();
   private final AtomicLong documentCount = new AtomicLong();
-  private final Recording recording = new Recording();
+  private final UndoRecording recording = new UndoRecording();
   private volatile boolean hasEnded;
 
   OpenTransaction(Replica replica, UndoManagers undoManagers) {
@@ -70,7 +70,7 @@ public final class OpenTransaction {
             });
   }
 
-  Recording recording() {
+  UndoRecording recording() {
     return recording;
   }
 
@@ -97,7 +97,7 @@ public final class OpenTransaction {
             })
         .thenApply(
             commits -> {
-              commits.ifPresent(any -> undoManagers.written(recording.parts(), true));
+              commits.ifPresent(any -> undoManagers.onCommit(recording.parts(), true));
               return commits;
             });
   }

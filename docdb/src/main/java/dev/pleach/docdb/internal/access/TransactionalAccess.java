@@ -157,7 +157,7 @@ final class TransactionalAccess implements CollectionAccess {
       }
     }
     return transaction.edit(
-        undoManagers.follow(scope, true)
+        undoManagers.shouldRecord(scope, true)
             ? transaction.recording().track(scope, schema, edits)
             : edits,
         originals.size() - countBefore,

@@ -16,16 +16,16 @@ public final class UndoManagers {
     boolean isOfDatabase(CollectionScope scope);
 
     /** Returns true if the manager records the writes to a collection. */
-    boolean follows(CollectionScope scope);
+    boolean tracks(CollectionScope scope);
 
     /** Receives the changes of one durable commit. */
-    void written(List<UndoStep.Part> parts, boolean isTransaction);
+    void onCommit(List<UndoStep.Part> parts, boolean isTransaction);
 
     /** Starts a call whose commits form one step. */
-    void callBegins();
+    void onCallStart();
 
-    /** Ends a call that {@link #callBegins} started. */
-    void callEnds();
+    /** Ends a call that {@link #onCallStart} started. */
+    void onCallEnd();
   }
 
   public void add(Listener manager) {
@@ -41,28 +41,29 @@ public final class UndoManagers {
    * manager's database, because the transaction may later write to a collection that the manager
    * tracks.
    */
-  public boolean follow(CollectionScope scope, boolean isTransaction) {
+  public boolean shouldRecord(CollectionScope scope, boolean isTransaction) {
     return !open.isEmpty()
         && open.stream()
-            .anyMatch(one -> isTransaction ? one.isOfDatabase(scope) : one.follows(scope));
+            .anyMatch(
+                manager -> isTransaction ? manager.isOfDatabase(scope) : manager.tracks(scope));
   }
 
   /** Notifies the undo managers of one durable commit. */
-  public void written(List<UndoStep.Part> parts, boolean isTransaction) {
+  public void onCommit(List<UndoStep.Part> parts, boolean isTransaction) {
     if (!parts.isEmpty()) {
-      open.forEach(manager -> manager.written(parts, isTransaction));
+      open.forEach(manager -> manager.onCommit(parts, isTransaction));
     }
   }
 
   /** Groups the commits of a call into one undo step. */
   public <T> CompletionStage<T> asOneStep(
       CollectionScope scope, Supplier<CompletionStage<T>> call) {
-    List<Listener> told = open.stream().filter(manager -> manager.follows(scope)).toList();
-    told.forEach(Listener::callBegins);
+    List<Listener> notified = open.stream().filter(manager -> manager.tracks(scope)).toList();
+    notified.forEach(Listener::onCallStart);
     try {
-      return call.get().whenComplete((done, failure) -> told.forEach(Listener::callEnds));
+      return call.get().whenComplete((done, failure) -> notified.forEach(Listener::onCallEnd));
     } catch (RuntimeException e) {
-      told.forEach(Listener::callEnds);
+      notified.forEach(Listener::onCallEnd);
       throw e;
     }
   }

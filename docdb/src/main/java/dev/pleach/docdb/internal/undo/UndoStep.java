@@ -23,21 +23,21 @@ public final class UndoStep {
   /**
    * A reversible change to one document.
    *
-   * @param first the original name of the document, which edits use
+   * @param originalName the original name of the document, which edits use
    * @param name the name under which the document was stored at the time of the change
    */
   public record Part(
       CollectionScope scope,
       CollectionSchema schema,
-      DocumentName first,
+      DocumentName originalName,
       DocumentName name,
       Reversible change) {
     /**
      * Returns true if the document was erased, its history was purged, or its collection was
      * evicted or dropped.
      */
-    public boolean isGone() {
-      return scope.isClosed() || !scope.idMapper().resolve(first).equals(name);
+    public boolean isObsolete() {
+      return scope.isClosed() || !scope.idMapper().resolve(originalName).equals(name);
     }
   }
 
@@ -56,14 +56,14 @@ public final class UndoStep {
 
   private void add(Part part) {
     List<Part> parts = documents.computeIfAbsent(part.name(), any -> new ArrayList<>(1));
-    Optional<Reversible> joined =
+    Optional<Reversible> merged =
         parts.isEmpty()
             ? Optional.empty()
             : parts.get(parts.size() - 1).change().joined(part.change());
-    if (joined.isPresent()) {
+    if (merged.isPresent()) {
       parts.set(
           parts.size() - 1,
-          new Part(part.scope(), part.schema(), part.first(), part.name(), joined.get()));
+          new Part(part.scope(), part.schema(), part.originalName(), part.name(), merged.get()));
     } else {
       parts.add(part);
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
  * Records the changes that the edits of one commit make, so that the commit can be undone. The
  * recording is filled on the engine thread, and is read after the commit is durable.
  */
-public final class Recording {
+public final class UndoRecording {
   private final List<UndoStep.Part> parts = new ArrayList<>();
 
   /** Returns edits that add their changes to this recording. */
@@ -36,19 +36,25 @@ public final class Recording {
     Reversible.Start[] start = new Reversible.Start[1];
     return EditHooks.after(
         new DocumentEdit(
-            part.first(), (editor, before) -> start[0] = part.change().undo(editor, copies)),
-        (editor, after) -> add(part.scope(), part.schema(), part.first(), start[0].end(editor)));
+            part.originalName(), (editor, before) -> start[0] = part.change().undo(editor, copies)),
+        (editor, after) ->
+            add(part.scope(), part.schema(), part.originalName(), start[0].end(editor)));
   }
 
   private void add(
       CollectionScope scope,
       CollectionSchema schema,
-      DocumentName first,
+      DocumentName originalName,
       Optional<Reversible> change) {
     change.ifPresent(
-        made ->
+        reversible ->
             parts.add(
-                new UndoStep.Part(scope, schema, first, scope.idMapper().resolve(first), made)));
+                new UndoStep.Part(
+                    scope,
+                    schema,
+                    originalName,
+                    scope.idMapper().resolve(originalName),
+                    reversible)));
   }
 
   /**
