@@ -10,7 +10,7 @@ import dev.pleach.docdb.internal.aggregate.StageExecutor;
 import dev.pleach.docdb.internal.attachment.AttachmentReference;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.SortOrder;
-import dev.pleach.docdb.internal.update.Positions;
+import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.update.UpdateStep;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.FieldPath;
@@ -123,7 +123,11 @@ public final class ApiBridge {
   }
 
   public static void apply(
-      Update update, UpdateTarget document, boolean isInsert, Positions positions, Instant time) {
+      Update update,
+      UpdateTarget document,
+      boolean isInsert,
+      PositionalResolver positions,
+      Instant time) {
     update.apply(document, isInsert, positions, time);
   }
 

@@ -5,7 +5,7 @@ import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.crdt.TreePlace;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
-import dev.pleach.docdb.internal.update.Positions;
+import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.update.TreeOperators;
 import dev.pleach.docdb.internal.update.UpdateAction;
 import dev.pleach.docdb.internal.update.UpdateParser;
@@ -295,11 +295,11 @@ public final class Update implements UpdateLike {
    *     quickly
    */
   public static Update resolve(String path, Function<List<Value>, ?> resolver) {
-    FieldPath at = UpdateParser.storedPath(path);
+    FieldPath at = UpdateParser.parseUpdatablePath(path);
     return new Update(
         List.of(
             new UpdateStep(
-                at, place -> place.decide(resolver.andThen(ValueConverter::of)), false)));
+                at, place -> place.resolveConflict(resolver.andThen(ValueConverter::of)), false)));
   }
 
   static Update of(UpdateLike update) {
@@ -329,7 +329,7 @@ public final class Update implements UpdateLike {
     apply(
         new UpdateTarget(editor, snapshot, original.toValue()),
         false,
-        Positions.NONE,
+        PositionalResolver.NONE,
         Instant.EPOCH);
   }
 
@@ -339,19 +339,21 @@ public final class Update implements UpdateLike {
    * @param isInsert whether the document is being inserted, in which case its initial fields have
    *     already been written
    */
-  void apply(UpdateTarget document, boolean isInsert, Positions positions, Instant time) {
+  void apply(UpdateTarget document, boolean isInsert, PositionalResolver positions, Instant time) {
     List<ResolvedAction> resolvedActions = new ArrayList<>();
     for (UpdateStep step : steps) {
       if (isInsert || !step.isForInsertOnly()) {
         document
             .resolve(step.path(), positions)
-            .forEach(path -> resolvedActions.add(new ResolvedAction(path, step.action().at(time))));
+            .forEach(
+                path ->
+                    resolvedActions.add(new ResolvedAction(path, step.action().withTime(time))));
       }
     }
     if (hasPositions()) {
       requireDisjoint(resolvedActions.stream().map(ResolvedAction::path).toList());
     }
-    resolvedActions.forEach(one -> one.action().on(document.at(one.path())));
+    resolvedActions.forEach(one -> one.action().apply(document.at(one.path())));
   }
 
   private boolean hasPositions() {
@@ -362,7 +364,7 @@ public final class Update implements UpdateLike {
   Set<String> arrayFilterNames() {
     return steps.stream()
         .flatMap(step -> step.path().parts().stream())
-        .flatMap(part -> Positions.name(part).stream())
+        .flatMap(part -> PositionalResolver.name(part).stream())
         .collect(Collectors.toSet());
   }
 }

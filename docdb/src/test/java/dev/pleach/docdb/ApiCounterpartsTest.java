@@ -67,7 +67,7 @@ class ApiCounterpartsTest {
             .flatMap(names -> Arrays.stream(names.split(" ")));
     return Stream.concat(
         filters.map(name -> "filter " + name),
-        Arrays.stream(UpdateParser.names().split(" ")).map(name -> "update " + name));
+        Arrays.stream(UpdateParser.operatorNames().split(" ")).map(name -> "update " + name));
   }
 
   @Test

@@ -79,7 +79,7 @@ class TextChangeTest {
         expectedCharacters.setCharAt(i, '-');
       }
     }
-    String merged = TextChange.apply(aliceText, TextDifference.beside(others, changes));
+    String merged = TextChange.apply(aliceText, TextDifference.rebase(others, changes));
     assertThat(merged.toCharArray())
         .containsExactlyInAnyOrder(expectedCharacters.toString().replace("-", "").toCharArray());
   }

@@ -26,7 +26,7 @@ record CurrentDate(Instant time) implements UpdateAction {
   }
 
   @Override
-  public UpdateAction at(Instant now) {
+  public UpdateAction withTime(Instant now) {
     return new CurrentDate(now);
   }
 
@@ -36,14 +36,14 @@ record CurrentDate(Instant time) implements UpdateAction {
    * written as a plain value.
    */
   @Override
-  public void on(UpdateTarget place) {
+  public void apply(UpdateTarget target) {
     Value date = TypedValue.date(time);
     boolean isGreater =
-        place.current().map(value -> ValueOrder.INSTANCE.compare(date, value) > 0).orElse(true);
+        target.current().map(value -> ValueOrder.INSTANCE.compare(date, value) > 0).orElse(true);
     if (isGreater) {
-      place.setBound(date, 1);
+      target.setBound(date, 1);
     } else {
-      place.set(date);
+      target.set(date);
     }
   }
 }

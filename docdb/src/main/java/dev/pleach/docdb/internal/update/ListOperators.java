@@ -27,23 +27,24 @@ final class ListOperators {
     Map<String, Value> modifiers = modifiers("$push", operand, PUSH_MODIFIERS);
     List<Value> added = each(operand, modifiers);
     if (modifiers.size() < 2) {
-      return place -> {
-        place.list("$push");
-        place.push(added);
+      return target -> {
+        target.list("$push");
+        target.push(added);
       };
     }
-    long position = whole("$position", modifiers, Long.MAX_VALUE);
-    long slice = whole("$slice", modifiers, Long.MAX_VALUE);
+    long position = integerModifier("$position", modifiers, Long.MAX_VALUE);
+    long slice = integerModifier("$slice", modifiers, Long.MAX_VALUE);
     Value sort = modifiers.get("$sort");
     if (sort == null) {
-      return place -> pushAt(place, added, position, slice);
+      return target -> pushAt(target, added, position, slice);
     }
     Comparator<Value> order = ElementOrder.parse(sort);
-    return place ->
-        new SortedPush(place).add(added, from(position, place.list("$push").size()), order, slice);
+    return target ->
+        new SortedPush(target)
+            .add(added, insertionIndex(position, target.list("$push").size()), order, slice);
   }
 
-  private static int from(long position, int size) {
+  private static int insertionIndex(long position, int size) {
     return (int) (position < 0 ? Math.max(0, size + position) : Math.min(size, position));
   }
 
@@ -51,20 +52,21 @@ final class ListOperators {
    * Inserts values, then retains only the first {@code slice} elements, or the last elements if
    * {@code slice} is negative.
    */
-  private static void pushAt(UpdateTarget place, List<Value> added, long position, long slice) {
-    int size = place.list("$push").size();
-    place.insert(from(position, size), added);
-    int grown = size + added.size();
-    int kept = (int) Math.min(grown, slice < 0 ? -Math.max(slice, -Integer.MAX_VALUE) : slice);
-    place.remove(slice < 0 ? 0 : kept, grown - kept);
+  private static void pushAt(UpdateTarget target, List<Value> added, long position, long slice) {
+    int size = target.list("$push").size();
+    target.insert(insertionIndex(position, size), added);
+    int newSize = size + added.size();
+    int retained =
+        (int) Math.min(newSize, slice < 0 ? -Math.max(slice, -Integer.MAX_VALUE) : slice);
+    target.remove(slice < 0 ? 0 : retained, newSize - retained);
   }
 
   static UpdateAction addToSet(Value operand) {
     List<Value> added = each(operand, modifiers("$addToSet", operand, ADD_MODIFIERS));
-    return place -> {
-      TreeSet<Value> there = new TreeSet<>(DocumentOrder.INSTANCE);
-      there.addAll(place.list("$addToSet"));
-      place.pushOnce(added.stream().filter(there::add).toList());
+    return target -> {
+      TreeSet<Value> members = new TreeSet<>(DocumentOrder.INSTANCE);
+      members.addAll(target.list("$addToSet"));
+      target.pushOnce(added.stream().filter(members::add).toList());
     };
   }
 
@@ -78,17 +80,17 @@ final class ListOperators {
       throw new InvalidQueryException(
           "$move takes {\"$from\": index, \"$to\": index}, got " + JsonText.shown(operand));
     }
-    long from = whole("$from", map.entries(), 0);
-    long to = whole("$to", map.entries(), 0);
-    return place -> {
-      int size = place.list("$move").size();
+    long from = integerModifier("$from", map.entries(), 0);
+    long to = integerModifier("$to", map.entries(), 0);
+    return target -> {
+      int size = target.list("$move").size();
       long source = from < 0 ? size + from : from;
       if (source < 0 || source >= size) {
-        throw place.wrong(
+        throw target.invalidUpdate(
             "$move from " + from + " is out of range; the list has " + size + " elements");
       }
-      long target = to < 0 ? Math.max(0, size + to) : Math.min(size - 1, to);
-      place.move((int) source, (int) target);
+      long destination = to < 0 ? Math.max(0, size + to) : Math.min(size - 1, to);
+      target.move((int) source, (int) destination);
     };
   }
 
@@ -98,34 +100,34 @@ final class ListOperators {
       throw new InvalidQueryException(
           "$pop takes 1 (the last) or -1 (the first), got " + JsonText.shown(operand));
     }
-    return place -> {
-      int size = place.list("$pop").size();
+    return target -> {
+      int size = target.list("$pop").size();
       if (size > 0) {
-        place.remove(isLast ? size - 1 : 0, 1);
+        target.remove(isLast ? size - 1 : 0, 1);
       }
     };
   }
 
   static UpdateAction pull(Value operand) {
     Predicate<Value> test = FilterParser.elementTest(operand);
-    return place -> removeAll(place, "$pull", test);
+    return target -> removeAll(target, "$pull", test);
   }
 
   static UpdateAction pullAll(Value operand) {
     TreeSet<Value> values = new TreeSet<>(DocumentOrder.INSTANCE);
     values.addAll(FilterParser.list("$pullAll", OperandValidator.requireElement(operand)));
-    return place -> removeAll(place, "$pullAll", values::contains);
+    return target -> removeAll(target, "$pullAll", values::contains);
   }
 
   /**
    * Removes the matching elements from the end of the list backwards, so that earlier indexes stay
    * valid.
    */
-  private static void removeAll(UpdateTarget place, String operator, Predicate<Value> test) {
-    List<Value> values = place.list(operator);
+  private static void removeAll(UpdateTarget target, String operator, Predicate<Value> test) {
+    List<Value> values = target.list(operator);
     for (int i = values.size() - 1; i >= 0; i--) {
       if (test.test(values.get(i))) {
-        place.remove(i, 1);
+        target.remove(i, 1);
       }
     }
   }
@@ -133,14 +135,14 @@ final class ListOperators {
   /**
    * Returns the modifiers of an operand, or an empty map if the operand is a plain value to add.
    */
-  private static Map<String, Value> modifiers(String operator, Value operand, Set<String> known) {
+  private static Map<String, Value> modifiers(String operator, Value operand, Set<String> allowed) {
     if (!(operand instanceof Value.MapValue map) || !map.entries().containsKey("$each")) {
       return Map.of();
     }
     for (String key : map.entries().keySet()) {
-      if (!known.contains(key)) {
+      if (!allowed.contains(key)) {
         throw new InvalidQueryException(
-            operator + " has no modifier " + key + "; it takes " + new TreeSet<>(known));
+            operator + " has no modifier " + key + "; it takes " + new TreeSet<>(allowed));
       }
     }
     return map.entries();
@@ -150,14 +152,15 @@ final class ListOperators {
     Value each = modifiers.get("$each");
     List<Value> added =
         each == null ? List.of(operand) : new ArrayList<>(FilterParser.list("$each", each));
-    Stored.requireValue(Value.of(added));
+    DocumentLimits.requireValue(Value.of(added));
     return List.copyOf(added);
   }
 
-  private static long whole(String modifier, Map<String, Value> modifiers, long absent) {
+  private static long integerModifier(
+      String modifier, Map<String, Value> modifiers, long defaultValue) {
     Value value = modifiers.get(modifier);
     if (value == null) {
-      return absent;
+      return defaultValue;
     }
     if (value instanceof Value.Int number && number.isInt64()) {
       return number.int64();

@@ -27,12 +27,12 @@ public final class SortedPush {
     }
   }
 
-  private final UpdateTarget place;
-  private final List<Value> there;
+  private final UpdateTarget target;
+  private final List<Value> existing;
 
-  SortedPush(UpdateTarget place) {
-    this.place = place;
-    this.there = place.list("$push");
+  SortedPush(UpdateTarget target) {
+    this.target = target;
+    this.existing = target.list("$push");
   }
 
   /**
@@ -44,30 +44,30 @@ public final class SortedPush {
    */
   void add(List<Value> added, int at, Comparator<Value> order, long slice) {
     List<Element> all = new ArrayList<>();
-    for (int i = 0; i < there.size(); i++) {
-      all.add(new Element(there.get(i), i));
+    for (int i = 0; i < existing.size(); i++) {
+      all.add(new Element(existing.get(i), i));
     }
     all.addAll(at, added.stream().map(value -> new Element(value, -1)).toList());
     all.sort(Comparator.comparing(Element::value, order));
-    List<Element> wanted = cut(all, slice);
-    List<Integer> kept =
-        wanted.stream().filter(element -> !element.isAdded()).map(Element::from).toList();
-    removeAllBut(new HashSet<>(kept));
-    move(kept);
-    insert(wanted);
+    List<Element> result = slice(all, slice);
+    List<Integer> retained =
+        result.stream().filter(element -> !element.isAdded()).map(Element::from).toList();
+    removeAllExcept(new HashSet<>(retained));
+    move(retained);
+    insert(result);
   }
 
-  private static List<Element> cut(List<Element> all, long slice) {
+  private static List<Element> slice(List<Element> all, long slice) {
     int size = all.size();
     return slice < 0
         ? all.subList((int) Math.max(0, size + slice), size)
         : all.subList(0, (int) Math.min(size, slice));
   }
 
-  private void removeAllBut(Set<Integer> kept) {
-    for (int i = there.size() - 1; i >= 0; i--) {
-      if (!kept.contains(i)) {
-        place.remove(i, 1);
+  private void removeAllExcept(Set<Integer> retained) {
+    for (int i = existing.size() - 1; i >= 0; i--) {
+      if (!retained.contains(i)) {
+        target.remove(i, 1);
       }
     }
   }
@@ -76,17 +76,17 @@ public final class SortedPush {
    * Moves the existing elements into the given order. Each moved element is placed directly after
    * the element that must precede it.
    */
-  private void move(List<Integer> wanted) {
-    Set<Integer> resting = longestRising(wanted);
-    List<Integer> now = new ArrayList<>(wanted);
-    Collections.sort(now);
-    for (int i = 0; i < wanted.size(); i++) {
-      if (!resting.contains(wanted.get(i))) {
-        int from = now.indexOf(wanted.get(i));
-        now.remove(from);
-        int to = i == 0 ? 0 : now.indexOf(wanted.get(i - 1)) + 1;
-        now.add(to, wanted.get(i));
-        place.move(from, to);
+  private void move(List<Integer> result) {
+    Set<Integer> unmoved = longestIncreasingSubsequence(result);
+    List<Integer> current = new ArrayList<>(result);
+    Collections.sort(current);
+    for (int i = 0; i < result.size(); i++) {
+      if (!unmoved.contains(result.get(i))) {
+        int from = current.indexOf(result.get(i));
+        current.remove(from);
+        int to = i == 0 ? 0 : current.indexOf(result.get(i - 1)) + 1;
+        current.add(to, result.get(i));
+        target.move(from, to);
       }
     }
   }
@@ -95,7 +95,7 @@ public final class SortedPush {
    * Returns the numbers of a longest increasing subsequence. The corresponding elements do not need
    * to move.
    */
-  public static Set<Integer> longestRising(List<Integer> numbers) {
+  public static Set<Integer> longestIncreasingSubsequence(List<Integer> numbers) {
     List<Integer> ends = new ArrayList<>(); // per length, the smallest end of a subsequence
     int[] length = new int[numbers.size()];
     for (int i = 0; i < numbers.size(); i++) {
@@ -107,33 +107,33 @@ public final class SortedPush {
       }
       length[i] = at + 1;
     }
-    Set<Integer> rising = new HashSet<>();
-    int left = ends.size();
+    Set<Integer> increasing = new HashSet<>();
+    int remaining = ends.size();
     int next = Integer.MAX_VALUE;
-    for (int i = numbers.size() - 1; i >= 0 && left > 0; i--) {
-      if (length[i] == left && numbers.get(i) < next) {
+    for (int i = numbers.size() - 1; i >= 0 && remaining > 0; i--) {
+      if (length[i] == remaining && numbers.get(i) < next) {
         next = numbers.get(i);
-        rising.add(next);
-        left--;
+        increasing.add(next);
+        remaining--;
       }
     }
-    return rising;
+    return increasing;
   }
 
-  private void insert(List<Element> wanted) {
-    List<Value> together = new ArrayList<>();
-    for (int i = 0; i < wanted.size(); i++) {
-      if (wanted.get(i).isAdded()) {
-        together.add(wanted.get(i).value());
+  private void insert(List<Element> result) {
+    List<Value> run = new ArrayList<>();
+    for (int i = 0; i < result.size(); i++) {
+      if (result.get(i).isAdded()) {
+        run.add(result.get(i).value());
       }
-      boolean isLast = i + 1 == wanted.size() || !wanted.get(i + 1).isAdded();
-      if (!together.isEmpty() && isLast) {
-        place.insert(i + 1 - together.size(), together);
-        together = new ArrayList<>();
+      boolean isLast = i + 1 == result.size() || !result.get(i + 1).isAdded();
+      if (!run.isEmpty() && isLast) {
+        target.insert(i + 1 - run.size(), run);
+        run = new ArrayList<>();
       }
     }
-    if (wanted.isEmpty() && there.isEmpty()) {
-      place.push(List.of()); // Creates the list if the list is missing.
+    if (result.isEmpty() && existing.isEmpty()) {
+      target.push(List.of()); // Creates the list if the list is missing.
     }
   }
 }

@@ -41,7 +41,7 @@ record SpanEdit(Action action, int length, String text, Map<String, Value> marks
         }
       }
     }
-    throw wrong(edit);
+    throw invalidEdit(edit);
   }
 
   private static Map<String, Value> marks(Map<String, Value> parts) {
@@ -49,7 +49,7 @@ record SpanEdit(Action action, int length, String text, Map<String, Value> marks
     if (marks instanceof Value.MapValue map) {
       return map.entries();
     }
-    throw wrong(marks);
+    throw invalidEdit(marks);
   }
 
   private static int length(Value value) {
@@ -59,10 +59,10 @@ record SpanEdit(Action action, int length, String text, Map<String, Value> marks
         && number.int64() <= Integer.MAX_VALUE) {
       return (int) number.int64();
     }
-    throw wrong(value);
+    throw invalidEdit(value);
   }
 
-  private static InvalidQueryException wrong(Value edit) {
+  private static InvalidQueryException invalidEdit(Value edit) {
     return new InvalidQueryException(
         "a text edit must be {\"retain\": count}, {\"insert\": text} or {\"delete\":"
             + " count}, the first two optionally with \"attributes\": {name: value}; got "
@@ -73,29 +73,29 @@ record SpanEdit(Action action, int length, String text, Map<String, Value> marks
    * Applies the edits to the current text. A range that extends beyond the end of the text is
    * truncated.
    */
-  static void apply(List<SpanEdit> edits, UpdateTarget place, String text) {
+  static void apply(List<SpanEdit> edits, UpdateTarget target, String text) {
     int from = 0; // position in the old text, in UTF-16 code units
     int index = 0; // position in the new text, in code points
     for (SpanEdit edit : edits) {
       int to = (int) Math.min(text.length(), (long) from + edit.length);
-      TextOperators.requireWhole(place, text, to);
+      TextOperators.requireCodePointBoundary(target, text, to);
       int count = text.codePointCount(from, to);
       switch (edit.action) {
         case INSERT -> {
           if (!edit.text.isEmpty()) {
-            place.insertText(index, edit.text, edit.marks);
+            target.insertText(index, edit.text, edit.marks);
             index += edit.text.codePointCount(0, edit.text.length());
           }
         }
         case RETAIN -> {
           if (count > 0) {
-            place.markText(index, count, edit.marks);
+            target.markText(index, count, edit.marks);
             index += count;
           }
         }
         case DELETE -> {
           if (count > 0) {
-            place.deleteText(index, count);
+            target.deleteText(index, count);
           }
         }
       }

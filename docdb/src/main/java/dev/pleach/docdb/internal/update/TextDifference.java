@@ -25,22 +25,22 @@ public final class TextDifference {
     }
     List<String> left = Alignment.words(before);
     List<String> right = Alignment.words(after);
-    int[] partners = Alignment.partners(left, right);
+    int[] matches = Alignment.partners(left, right);
     List<TextChange> changes = new ArrayList<>();
     int at = before.length();
     int leftEnd = left.size();
     int rightEnd = right.size();
     for (int i = left.size() - 1; i >= -1; i--) {
-      if (i < 0 || partners[i] >= 0) {
-        int partner = i < 0 ? -1 : partners[i];
-        if (i + 1 < leftEnd || partner + 1 < rightEnd) {
+      if (i < 0 || matches[i] >= 0) {
+        int match = i < 0 ? -1 : matches[i];
+        if (i + 1 < leftEnd || match + 1 < rightEnd) {
           String deleted = String.join("", left.subList(i + 1, leftEnd));
           at -= deleted.length();
-          changes.add(trimmed(at, deleted, String.join("", right.subList(partner + 1, rightEnd))));
+          changes.add(trimmed(at, deleted, String.join("", right.subList(match + 1, rightEnd))));
         }
         at -= i < 0 ? 0 : left.get(i).length();
         leftEnd = i;
-        rightEnd = partner;
+        rightEnd = match;
       }
     }
     return changes;
@@ -80,8 +80,8 @@ public final class TextDifference {
    * preserved, and deletions of both sides take effect. A change that the others have also made is
    * not repeated.
    */
-  public static List<TextChange> beside(List<TextChange> others, List<TextChange> changes) {
-    List<TextChange> moved = new ArrayList<>();
+  public static List<TextChange> rebase(List<TextChange> others, List<TextChange> changes) {
+    List<TextChange> rebased = new ArrayList<>();
     for (TextChange change : changes) {
       if (others.contains(change)) {
         continue;
@@ -89,29 +89,30 @@ public final class TextDifference {
       int end = ApiBridge.end(change);
       for (TextChange other : others) {
         if (other.at() < end && ApiBridge.end(other) >= change.at()) {
-          deleteRest(change, Math.max(ApiBridge.end(other), change.at()), end, others, moved);
+          addRebasedDeletion(
+              change, Math.max(ApiBridge.end(other), change.at()), end, others, rebased);
           end = Math.max(other.at(), change.at());
         }
       }
-      deleteRest(change, change.at(), end, others, moved);
+      addRebasedDeletion(change, change.at(), end, others, rebased);
       if (!change.inserted().isEmpty()) {
         int at = TextChange.follow(change.at(), others);
-        moved.add(new TextChange(at, "", change.inserted()));
+        rebased.add(new TextChange(at, "", change.inserted()));
       }
     }
-    return moved;
+    return rebased;
   }
 
-  private static void deleteRest(
-      TextChange change, int from, int to, List<TextChange> others, List<TextChange> moved) {
+  private static void addRebasedDeletion(
+      TextChange change, int from, int to, List<TextChange> others, List<TextChange> rebased) {
     if (from < to) {
-      int grown =
+      int shift =
           others.stream()
               .filter(other -> ApiBridge.end(other) <= from)
               .mapToInt(other -> ApiBridge.growth(other))
               .sum();
       String rest = change.deleted().substring(from - change.at(), to - change.at());
-      moved.add(new TextChange(from + grown, rest, ""));
+      rebased.add(new TextChange(from + shift, rest, ""));
     }
   }
 }

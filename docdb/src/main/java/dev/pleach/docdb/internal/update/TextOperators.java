@@ -20,14 +20,14 @@ final class TextOperators {
    */
   static UpdateAction edit(Value operand) {
     if (operand instanceof Value.Text text) {
-      return place -> {
-        String now = place.text(NAME);
-        place.edit(now, TextChange.between(now, text.value()));
+      return target -> {
+        String current = target.text(NAME);
+        target.edit(current, TextChange.between(current, text.value()));
       };
     }
     if (operand instanceof Value.ListValue list) {
       List<SpanEdit> edits = list.values().stream().map(SpanEdit::parse).toList();
-      return place -> SpanEdit.apply(edits, place, place.text(NAME));
+      return target -> SpanEdit.apply(edits, target, target.text(NAME));
     }
     Map<String, Value> parts =
         operand instanceof Value.MapValue map ? map.entries() : Map.<String, Value>of();
@@ -37,8 +37,8 @@ final class TextOperators {
     if (parts.containsKey("$at")
         && Set.of("$at", "$delete", "$insert").containsAll(parts.keySet())) {
       return splice(
-          whole("$at", parts),
-          parts.containsKey("$delete") ? whole("$delete", parts) : 0,
+          integer("$at", parts),
+          parts.containsKey("$delete") ? integer("$delete", parts) : 0,
           parts.containsKey("$insert") ? text("$insert", parts) : "");
     }
     throw new InvalidQueryException(
@@ -48,11 +48,11 @@ final class TextOperators {
             + JsonText.shown(operand));
   }
 
-  private static UpdateAction merge(String seen, String text) {
-    List<TextChange> changes = TextChange.between(seen, text);
-    return place -> {
-      String now = place.text(NAME);
-      place.edit(now, TextDifference.beside(TextChange.between(seen, now), changes));
+  private static UpdateAction merge(String original, String text) {
+    List<TextChange> changes = TextChange.between(original, text);
+    return target -> {
+      String current = target.text(NAME);
+      target.edit(current, TextDifference.rebase(TextChange.between(original, current), changes));
     };
   }
 
@@ -63,23 +63,23 @@ final class TextOperators {
               + " deletes forwards from $at, so the count must not be negative; got $delete "
               + delete);
     }
-    return place -> {
-      String now = place.text(NAME);
-      int length = now.length();
+    return target -> {
+      String current = target.text(NAME);
+      int length = current.length();
       int from = (int) (at < 0 ? Math.max(0, length + at) : Math.min(length, at));
       int to = (int) Math.min(length, from + Math.min(delete, length));
-      requireWhole(place, now, from);
-      requireWhole(place, now, to);
-      place.edit(now, List.of(new TextChange(from, now.substring(from, to), insert)));
+      requireCodePointBoundary(target, current, from);
+      requireCodePointBoundary(target, current, to);
+      target.edit(current, List.of(new TextChange(from, current.substring(from, to), insert)));
     };
   }
 
   /** Verifies that an index does not split a surrogate pair. */
-  static void requireWhole(UpdateTarget place, String text, int at) {
+  static void requireCodePointBoundary(UpdateTarget target, String text, int at) {
     if (at > 0
         && at < text.length()
         && Character.isSurrogatePair(text.charAt(at - 1), text.charAt(at))) {
-      throw place.wrong(
+      throw target.invalidUpdate(
           NAME
               + " at "
               + at
@@ -93,18 +93,23 @@ final class TextOperators {
     if (parts.get(name) instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong(name, "a string", parts);
+    throw invalidOperand(name, "a string", parts);
   }
 
-  private static long whole(String name, Map<String, Value> parts) {
+  private static long integer(String name, Map<String, Value> parts) {
     if (parts.get(name) instanceof Value.Int number && number.isInt64()) {
       return number.int64();
     }
-    throw wrong(name, "an integer", parts);
+    throw invalidOperand(name, "an integer", parts);
   }
 
-  private static InvalidQueryException wrong(String name, String what, Map<String, Value> parts) {
+  private static InvalidQueryException invalidOperand(
+      String name, String expected, Map<String, Value> parts) {
     return new InvalidQueryException(
-        name + " takes " + what + ", got " + JsonText.shown(parts.getOrDefault(name, Value.NULL)));
+        name
+            + " takes "
+            + expected
+            + ", got "
+            + JsonText.shown(parts.getOrDefault(name, Value.NULL)));
   }
 }

@@ -23,7 +23,7 @@ public final class TreeOperators {
 
   private TreeOperators() {}
 
-  private record Added(String id, Value.MapValue fields, TreePlace place) {}
+  private record NewNode(String id, Value.MapValue fields, TreePlace parseDestination) {}
 
   /** Returns the document form of the operand of {@code $addNode} or {@code $moveNode}. */
   public static Value operand(Value node, TreePlace place) {
@@ -38,12 +38,13 @@ public final class TreeOperators {
 
   static UpdateAction addNode(Value operand) {
     Map<String, Value> parts = parts("$addNode", operand);
-    List<Added> added = new ArrayList<>();
-    add(parts.getOrDefault(NODE, Value.NULL), place("$addNode", parts), added);
-    return place -> added.forEach(one -> place.addNode(one.id(), one.fields(), one.place()));
+    List<NewNode> added = new ArrayList<>();
+    collectNodes(parts.getOrDefault(NODE, Value.NULL), parseDestination("$addNode", parts), added);
+    return place ->
+        added.forEach(one -> place.addNode(one.id(), one.fields(), one.parseDestination()));
   }
 
-  private static void add(Value node, TreePlace place, List<Added> added) {
+  private static void collectNodes(Value node, TreePlace place, List<NewNode> added) {
     if (!(node instanceof Value.MapValue map)) {
       throw new InvalidQueryException(
           "a node must be a map of fields, got " + JsonText.shown(node));
@@ -52,10 +53,11 @@ public final class TreeOperators {
     String id = requireId(Optional.ofNullable(fields.remove(Document.ID)));
     Value children = fields.remove(CHILDREN);
     Value.MapValue stored = (Value.MapValue) Value.of(fields);
-    Stored.requireValue(stored);
-    added.add(new Added(id, stored, place));
+    DocumentLimits.requireValue(stored);
+    added.add(new NewNode(id, stored, place));
     if (children != null) {
-      FilterParser.list(CHILDREN, children).forEach(child -> add(child, TreePlace.into(id), added));
+      FilterParser.list(CHILDREN, children)
+          .forEach(child -> collectNodes(child, TreePlace.into(id), added));
     }
   }
 
@@ -76,7 +78,7 @@ public final class TreeOperators {
   static UpdateAction moveNode(Value operand) {
     Map<String, Value> parts = parts("$moveNode", operand);
     String id = requireId(Optional.of(parts.getOrDefault(NODE, Value.NULL)));
-    TreePlace to = place("$moveNode", parts);
+    TreePlace to = parseDestination("$moveNode", parts);
     return place -> place.moveNode(id, to);
   }
 
@@ -84,14 +86,14 @@ public final class TreeOperators {
     if (operand instanceof Value.MapValue map && map.entries().containsKey(NODE)) {
       return map.entries();
     }
-    throw wrong(operator, operand);
+    throw invalidOperand(operator, operand);
   }
 
   /**
    * Parses the destination of a node. If the operand names no other node, the destination is the
    * end of the top level.
    */
-  private static TreePlace place(String operator, Map<String, Value> parts) {
+  private static TreePlace parseDestination(String operator, Map<String, Value> parts) {
     if (parts.size() == 1) {
       return TreePlace.top();
     }
@@ -100,10 +102,10 @@ public final class TreeOperators {
         return new TreePlace(side, Optional.of(other.value()));
       }
     }
-    throw wrong(operator, Value.of(parts));
+    throw invalidOperand(operator, Value.of(parts));
   }
 
-  private static InvalidQueryException wrong(String operator, Value operand) {
+  private static InvalidQueryException invalidOperand(String operator, Value operand) {
     return new InvalidQueryException(
         operator
             + " takes {\"$node\": ...} and one of $into, $before, $after with the _id of another"

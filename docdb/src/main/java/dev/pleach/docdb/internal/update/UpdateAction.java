@@ -5,13 +5,13 @@ import java.time.Instant;
 /** Changes a document at the path of an operator. */
 @FunctionalInterface
 public interface UpdateAction {
-  void on(UpdateTarget place);
+  void apply(UpdateTarget target);
 
   /**
    * Returns this action bound to the time of the call. Most actions do not depend on the time and
    * return themselves.
    */
-  default UpdateAction at(Instant now) {
+  default UpdateAction withTime(Instant now) {
     return this;
   }
 }

@@ -18,46 +18,46 @@ final class UpdateOperators {
   private UpdateOperators() {}
 
   static UpdateAction set(Value operand) {
-    Stored.requireValue(operand);
-    return place -> place.set(operand);
+    DocumentLimits.requireValue(operand);
+    return target -> target.set(operand);
   }
 
   static UpdateAction inc(Value operand) {
     requireNumber("$inc", operand);
-    return place -> {
-      requireNumberAt(place, "$inc");
-      place.increment(operand);
+    return target -> {
+      requireNumberAt(target, "$inc");
+      target.increment(operand);
     };
   }
 
   static UpdateAction mul(Value operand) {
     requireNumber("$mul", operand);
-    return place -> {
-      requireNumberAt(place, "$mul");
-      place.set(place.current().map(value -> product(place, value, operand)).orElse(ZERO));
+    return target -> {
+      requireNumberAt(target, "$mul");
+      target.set(target.current().map(value -> product(target, value, operand)).orElse(ZERO));
     };
   }
 
   private static final Value ZERO = Value.of(0L);
 
-  private static Value product(UpdateTarget place, Value left, Value right) {
+  private static Value product(UpdateTarget target, Value left, Value right) {
     if (left instanceof Value.Int l && right instanceof Value.Int r) {
       BigInteger product = l.big().multiply(r.big());
       if (product.bitLength() > 63) {
-        throw place.wrong("$mul overflows 64 bits: " + product);
+        throw target.invalidUpdate("$mul overflows 64 bits: " + product);
       }
       return Value.of(product.longValue());
     }
     double product = decimal(left).multiply(decimal(right)).doubleValue();
     if (!Double.isFinite(product)) {
-      throw place.wrong("$mul overflows the range of floating-point numbers");
+      throw target.invalidUpdate("$mul overflows the range of floating-point numbers");
     }
     return ValueConverter.of(product);
   }
 
   private static BigDecimal decimal(Value number) {
-    return number instanceof Value.Int whole
-        ? new BigDecimal(whole.big())
+    return number instanceof Value.Int integer
+        ? new BigDecimal(integer.big())
         : new BigDecimal(((Value.Float64) number).value());
   }
 
@@ -68,20 +68,20 @@ final class UpdateOperators {
    * is written as a plain value.
    */
   static UpdateAction bound(Value operand, int direction) {
-    Stored.requireValue(operand);
-    return place -> {
-      Optional<Value> current = place.current();
-      if (passes(DocumentOrder.INSTANCE, operand, current, direction)) {
-        if (passes(ValueOrder.INSTANCE, operand, current, direction)) {
-          place.setBound(operand, direction);
+    DocumentLimits.requireValue(operand);
+    return target -> {
+      Optional<Value> current = target.current();
+      if (exceeds(DocumentOrder.INSTANCE, operand, current, direction)) {
+        if (exceeds(ValueOrder.INSTANCE, operand, current, direction)) {
+          target.setBound(operand, direction);
         } else {
-          place.set(operand);
+          target.set(operand);
         }
       }
     };
   }
 
-  private static boolean passes(
+  private static boolean exceeds(
       Comparator<Value> order, Value operand, Optional<Value> current, int direction) {
     return current.isEmpty() || order.compare(operand, current.get()) * direction > 0;
   }
@@ -91,10 +91,10 @@ final class UpdateOperators {
       throw new InvalidQueryException(
           "$rename takes the new path as a string, got " + JsonText.shown(operand));
     }
-    FieldPath target = UpdateParser.storedPath(text.value());
-    return place -> {
-      Optional<Value> value = place.current();
-      value.ifPresent(any -> Renaming.move(place, place.at(target), any));
+    FieldPath destination = UpdateParser.parseUpdatablePath(text.value());
+    return target -> {
+      Optional<Value> value = target.current();
+      value.ifPresent(present -> RenameOperator.move(target, target.at(destination), present));
     };
   }
 
@@ -109,13 +109,13 @@ final class UpdateOperators {
     }
   }
 
-  private static void requireNumberAt(UpdateTarget place, String operator) {
-    place
+  private static void requireNumberAt(UpdateTarget target, String operator) {
+    target
         .current()
         .filter(value -> !isNumber(value))
         .ifPresent(
             value -> {
-              throw place.wrong(
+              throw target.invalidUpdate(
                   operator + " needs a number, found " + JsonText.shown(value) + remedy(value));
             });
   }

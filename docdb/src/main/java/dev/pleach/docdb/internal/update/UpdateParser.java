@@ -46,7 +46,8 @@ public final class UpdateParser {
 
   public static Update parse(Document update) {
     if (update.isEmpty()) {
-      throw new InvalidQueryException("the update has no operators; expected one of " + names());
+      throw new InvalidQueryException(
+          "the update has no operators; expected one of " + operatorNames());
     }
     List<UpdateStep> steps = new ArrayList<>();
     update.fields().forEach((operator, operand) -> steps.addAll(steps(operator, operand)));
@@ -61,22 +62,22 @@ public final class UpdateParser {
     }
     List<UpdateStep> steps = new ArrayList<>();
     for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
-      FieldPath path = storedPath(entry.getKey());
+      FieldPath path = parseUpdatablePath(entry.getKey());
       UpdateAction action = factory.apply(entry.getValue());
       steps.add(new UpdateStep(path, action, operator.equals("$setOnInsert")));
       if (operator.equals("$rename")) {
         // This step does nothing. The step reserves the destination, so that no other step can
         // change it.
-        FieldPath target = storedPath(((Value.Text) entry.getValue()).value());
+        FieldPath destination = parseUpdatablePath(((Value.Text) entry.getValue()).value());
         requireNoPositions(path);
-        requireNoPositions(target);
-        steps.add(new UpdateStep(target, place -> {}, false));
+        requireNoPositions(destination);
+        steps.add(new UpdateStep(destination, unused -> {}, false));
       }
     }
     return steps;
   }
 
-  public static FieldPath storedPath(String text) {
+  public static FieldPath parseUpdatablePath(String text) {
     FieldPath path = FieldPath.parseUpdated(text);
     if (path.first().equals(Document.ID)) {
       throw new InvalidQueryException(
@@ -97,7 +98,7 @@ public final class UpdateParser {
     if (factory == null) {
       throw new InvalidQueryException(
           operator.startsWith("$")
-              ? "unknown update operator " + operator + "; expected one of " + names()
+              ? "unknown update operator " + operator + "; expected one of " + operatorNames()
               : "field '"
                   + operator
                   + "' outside an operator; write {\"$set\": {...}}, or replace the document");
@@ -105,7 +106,7 @@ public final class UpdateParser {
     return factory;
   }
 
-  public static String names() {
+  public static String operatorNames() {
     return String.join(" ", OPERATORS.keySet());
   }
 }

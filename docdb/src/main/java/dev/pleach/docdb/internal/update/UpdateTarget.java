@@ -22,37 +22,38 @@ import java.util.function.Function;
  */
 public final class UpdateTarget {
   private final DocumentEditor editor;
-  private final DocumentSnapshot now;
-  private final Value seen;
+  private final DocumentSnapshot snapshot;
+  private final Value document;
   private final FieldPath field;
   private final Path path;
 
   /** Creates a target for the root of the document. */
-  public UpdateTarget(DocumentEditor editor, DocumentSnapshot now, Value seen) {
-    this(editor, now, seen, new FieldPath(List.of()));
+  public UpdateTarget(DocumentEditor editor, DocumentSnapshot snapshot, Value document) {
+    this(editor, snapshot, document, new FieldPath(List.of()));
   }
 
   /** Expands a path of an update into the concrete paths that it matches. */
-  public List<FieldPath> resolve(FieldPath updated, Positions positions) {
-    return positions.resolve(updated, now, seen);
+  public List<FieldPath> resolve(FieldPath updated, PositionalResolver positions) {
+    return positions.resolve(updated, snapshot, document);
   }
 
   /**
    * Creates a target for a path.
    *
-   * @param seen the document as the update sees it, which differs from {@code snapshot} while the
-   *     document is being inserted
+   * @param document the document as the update sees it, which differs from {@code snapshot} while
+   *     the document is being inserted
    */
-  public UpdateTarget(DocumentEditor editor, DocumentSnapshot now, Value seen, FieldPath field) {
+  public UpdateTarget(
+      DocumentEditor editor, DocumentSnapshot snapshot, Value document, FieldPath field) {
     this.editor = editor;
-    this.now = now;
-    this.seen = seen;
+    this.snapshot = snapshot;
+    this.document = document;
     this.field = field;
     this.path = new Path(field.parts());
   }
 
   public Optional<Value> current() {
-    return isInTree() ? now.get(path) : field.in(seen);
+    return isInTree() ? snapshot.get(path) : field.in(document);
   }
 
   /**
@@ -62,8 +63,8 @@ public final class UpdateTarget {
   private boolean isInTree() {
     boolean isInTree = false;
     for (int i = 1; i < path.steps().size() && !isInTree; i++) {
-      Path above = new Path(path.steps().subList(0, i));
-      isInTree = now.type(above).equals(Optional.of(ContainerType.TREE));
+      Path ancestor = new Path(path.steps().subList(0, i));
+      isInTree = snapshot.type(ancestor).equals(Optional.of(ContainerType.TREE));
     }
     return isInTree;
   }
@@ -77,14 +78,14 @@ public final class UpdateTarget {
   }
 
   boolean isTree() {
-    return now.type(path).equals(Optional.of(ContainerType.TREE));
+    return snapshot.type(path).equals(Optional.of(ContainerType.TREE));
   }
 
   /**
    * Returns the spans of the text at this path with their marks, as they were before this update.
    */
   List<Value> spans() {
-    return now.spans(path).orElse(List.of());
+    return snapshot.spans(path).orElse(List.of());
   }
 
   /** Returns the target for a child of this path. */
@@ -96,7 +97,7 @@ public final class UpdateTarget {
 
   /** Returns the target for another path in the same document. */
   public UpdateTarget at(FieldPath other) {
-    return new UpdateTarget(editor, now, seen, other);
+    return new UpdateTarget(editor, snapshot, document, other);
   }
 
   /**
@@ -104,7 +105,7 @@ public final class UpdateTarget {
    * conflict between concurrent values.
    */
   public void set(Value value) {
-    if (current().equals(Optional.of(value)) && now.conflicts(path).size() < 2) {
+    if (current().equals(Optional.of(value)) && snapshot.conflicts(path).size() < 2) {
       return;
     }
     editor.set(path, value);
@@ -114,11 +115,11 @@ public final class UpdateTarget {
    * Resolves a conflict. If concurrent writes have left several distinct values, writes the value
    * that the function computes from them.
    */
-  public void decide(Function<List<Value>, Value> choice) {
-    List<Value> written = now.conflicts(path).stream().distinct().toList();
-    if (written.size() > 1) {
-      Value chosen = choice.apply(written);
-      Stored.requireValue(chosen);
+  public void resolveConflict(Function<List<Value>, Value> resolver) {
+    List<Value> conflicts = snapshot.conflicts(path).stream().distinct().toList();
+    if (conflicts.size() > 1) {
+      Value chosen = resolver.apply(conflicts);
+      DocumentLimits.requireValue(chosen);
       set(chosen);
     }
   }
@@ -219,7 +220,7 @@ public final class UpdateTarget {
     if (value instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong(operator + " needs a string, found " + JsonText.shown(value));
+    throw invalidUpdate(operator + " needs a string, found " + JsonText.shown(value));
   }
 
   /** Returns the list at this path, or an empty list if the value is missing. */
@@ -231,10 +232,10 @@ public final class UpdateTarget {
     if (value.get() instanceof Value.ListValue list) {
       return list.values();
     }
-    throw wrong(operator + " needs a list, found " + JsonText.shown(value.get()));
+    throw invalidUpdate(operator + " needs a list, found " + JsonText.shown(value.get()));
   }
 
-  InvalidQueryException wrong(String what) {
-    return new InvalidQueryException("at '" + field + "': " + what);
+  InvalidQueryException invalidUpdate(String message) {
+    return new InvalidQueryException("at '" + field + "': " + message);
   }
 }

@@ -93,7 +93,7 @@ public final class ResultDifference {
    */
   private void move(Map<Value, Integer> oldPlaces, List<Row> kept) {
     List<Integer> places = kept.stream().map(row -> oldPlaces.getOrDefault(row.id(), 0)).toList();
-    Set<Integer> resting = SortedPush.longestRising(places);
+    Set<Integer> resting = SortedPush.longestIncreasingSubsequence(places);
     Counts counts =
         new Counts(places.size() + 1); // Slot 0 counts the rows that are moved to the front.
     places.forEach(place -> counts.add(place + 1, 1));

@@ -12,9 +12,9 @@ import dev.pleach.docdb.Mapping;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.UpdateResult;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
-import dev.pleach.docdb.internal.update.Difference;
-import dev.pleach.docdb.internal.update.Stored;
-import dev.pleach.docdb.internal.update.TreeDifference;
+import dev.pleach.docdb.internal.update.DocumentLimits;
+import dev.pleach.docdb.internal.update.DocumentPatch;
+import dev.pleach.docdb.internal.update.TreePatch;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
@@ -59,7 +59,7 @@ public final class ObjectWrites<T> {
     UpdateTarget root = new UpdateTarget(editor, now, plain.toValue());
     for (String tree : Set.copyOf(ApiBridge.trees(mapping))) {
       Optional<Value> nodes = Optional.ofNullable(document.fields().get(tree));
-      TreeDifference.write(root.child(tree), Optional.empty(), nodes, Optional.empty());
+      TreePatch.apply(root.child(tree), Optional.empty(), nodes, Optional.empty());
     }
   }
 
@@ -82,8 +82,8 @@ public final class ObjectWrites<T> {
               hasList(before.toValue()) && !stored.equals(before)
                   ? ApiBridge.known(mapping, stored).orElse(stored)
                   : stored;
-          new Difference(before, after, sets, ApiBridge.trees(mapping))
-              .write(editor, now, stored, known);
+          new DocumentPatch(before, after, sets, ApiBridge.trees(mapping))
+              .apply(editor, now, stored, known);
         });
   }
 
@@ -107,8 +107,8 @@ public final class ObjectWrites<T> {
           Document known = ApiBridge.known(mapping, stored).orElseGet(() -> ours(stored, given));
           Document after =
               ApiBridge.isOfDocuments(mapping) ? schema.withUnknownFields(known, given) : given;
-          new Difference(known, after, sets, ApiBridge.trees(mapping))
-              .write(editor, now, stored, known);
+          new DocumentPatch(known, after, sets, ApiBridge.trees(mapping))
+              .apply(editor, now, stored, known);
         });
   }
 
@@ -127,7 +127,7 @@ public final class ObjectWrites<T> {
 
   private Document toWritten(T object) {
     Document document = ApiBridge.toWritten(mapping, object);
-    Stored.requireDocument(document);
+    DocumentLimits.requireDocument(document);
     return document;
   }
 

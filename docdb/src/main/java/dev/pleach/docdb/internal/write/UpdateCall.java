@@ -7,7 +7,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Update;
 import dev.pleach.docdb.UpdateOptions;
-import dev.pleach.docdb.internal.update.Positions;
+import dev.pleach.docdb.internal.update.PositionalResolver;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.port.WallClock;
 import java.time.Instant;
@@ -15,12 +15,13 @@ import java.time.Instant;
 /** An update together with the context of one call: the filter, the array filters, and the time. */
 public final class UpdateCall implements Writer.Change {
   private final Update update;
-  private final Positions positions;
+  private final PositionalResolver positions;
   private final Instant time;
 
   public UpdateCall(Update update, Filter filter, UpdateOptions options, WallClock clock) {
     this.update = update;
-    this.positions = Positions.of(filter, options.arrayFilters(), ApiBridge.positionNames(update));
+    this.positions =
+        PositionalResolver.of(filter, options.arrayFilters(), ApiBridge.positionNames(update));
     this.time = Instant.ofEpochMilli(clock.millis());
   }
 

@@ -25,7 +25,7 @@ import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.schema.CollectionSchema;
 import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
-import dev.pleach.docdb.internal.update.Stored;
+import dev.pleach.docdb.internal.update.DocumentLimits;
 import dev.pleach.docdb.internal.update.UpdateTarget;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.value.Ids;
@@ -134,7 +134,7 @@ public final class Writer {
     for (Document document : documents) {
       Value id = document.id().map(Ids::require).orElseGet(this::newId);
       Document full = document.id().isPresent() ? document : document.with(Document.ID, id);
-      int bytes = Stored.requireDocument(full);
+      int bytes = DocumentLimits.requireDocument(full);
       if (!taken.add(id)) {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
@@ -334,7 +334,7 @@ public final class Writer {
    * same {@code _id} or none.
    */
   public static Change replacement(Document document) {
-    Stored.requireDocument(document.without(Document.ID));
+    DocumentLimits.requireDocument(document.without(Document.ID));
     return uncheckedReplacement(document);
   }
 
@@ -401,7 +401,7 @@ public final class Writer {
   CompletionStage<Touched> upsert(Filter filter, Document base, Change change, Change onNew) {
     Value id = base.id().map(Ids::require).orElseGet(this::newId);
     Document full = base.with(Document.ID, id);
-    Stored.requireDocument(full);
+    DocumentLimits.requireDocument(full);
     Outcome outcome = new Outcome(true);
     DocumentEdit edit =
         editOf(

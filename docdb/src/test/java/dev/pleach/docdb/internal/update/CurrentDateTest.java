@@ -15,8 +15,8 @@ import org.junit.jupiter.api.Test;
 
 /** Tests which time is visible after sequential and concurrent {@code $currentDate} updates. */
 class CurrentDateTest {
-  private final SimulatedReplica hers = new SimulatedReplica(1);
-  private final SimulatedReplica his = new SimulatedReplica(2);
+  private final SimulatedReplica alice = new SimulatedReplica(1);
+  private final SimulatedReplica bob = new SimulatedReplica(2);
 
   private static void write(SimulatedReplica copy, long millis) {
     UpdateCall call =
@@ -25,31 +25,31 @@ class CurrentDateTest {
     copy.write(Document.EMPTY, call);
   }
 
-  private static void assertShows(SimulatedReplica copy, long millis) {
+  private static void assertVisibleTime(SimulatedReplica copy, long millis) {
     assertThat(copy.document().get("at")).hasValue(TypedValue.date(Instant.ofEpochMilli(millis)));
   }
 
   /** Covers a clock that is set back, and a field that contains a future date. */
   @Test
-  void aLaterCall_showsItsTimeWhateverIsThere() {
-    write(hers, 0); // inserts the document
+  void currentDate_sequentialCalls_lastCallWinsEvenWithEarlierTime() {
+    write(alice, 0); // inserts the document
     for (long millis : new long[] {2_000, 3_000, 1_000, 1_500}) {
-      write(hers, millis);
-      assertShows(hers, millis);
+      write(alice, millis);
+      assertVisibleTime(alice, millis);
     }
   }
 
   @Test
-  void twoApart_showTheLater() {
+  void currentDate_concurrentCalls_laterTimeWins() {
     for (long[] times : new long[][] {{5_000, 4_000}, {6_000, 7_000}}) {
-      write(hers, 1);
-      his.receiveAll(hers.blocks(), new Random(1));
-      write(hers, times[0]);
-      write(his, times[1]);
-      hers.receiveAll(his.blocks(), new Random(2));
-      his.receiveAll(hers.blocks(), new Random(3));
-      assertShows(hers, Math.max(times[0], times[1]));
-      assertShows(his, Math.max(times[0], times[1]));
+      write(alice, 1);
+      bob.receiveAll(alice.blocks(), new Random(1));
+      write(alice, times[0]);
+      write(bob, times[1]);
+      alice.receiveAll(bob.blocks(), new Random(2));
+      bob.receiveAll(alice.blocks(), new Random(3));
+      assertVisibleTime(alice, Math.max(times[0], times[1]));
+      assertVisibleTime(bob, Math.max(times[0], times[1]));
     }
   }
 }

@@ -10,42 +10,42 @@ import java.util.Objects;
  * Implements {@code $rename}, which moves a value to another path together with the marks of the
  * texts in the value.
  */
-final class Renaming {
+final class RenameOperator {
   /**
    * The length above which a text may not fit in one block. A block needs at most four bytes for
    * each UTF-16 code unit.
    */
-  private static final int LONG = Block.PAYLOAD_BYTES_MAX / 8;
+  private static final int LONG_TEXT_CHARS = Block.PAYLOAD_BYTES_MAX / 8;
 
-  private Renaming() {}
+  private RenameOperator() {}
 
   static void move(UpdateTarget from, UpdateTarget to, Value value) {
     requireNoTree(from, value);
     from.unset();
-    if (value instanceof Value.Text text && text.value().length() > LONG) {
+    if (value instanceof Value.Text text && text.value().length() > LONG_TEXT_CHARS) {
       // A text that may not fit in one block is written as an insertion into an empty text.
       to.set(Value.of(""));
       to.insertText(0, text.value(), Map.of());
     } else {
       to.set(value);
     }
-    mark(from, to, value);
+    copyMarks(from, to, value);
   }
 
   /**
    * Rejects a value that contains a tree. A copied tree would become a plain list, in which
    * concurrent moves would duplicate nodes.
    */
-  private static void requireNoTree(UpdateTarget place, Value value) {
-    if (place.isTree()) {
-      throw place.wrong(
+  private static void requireNoTree(UpdateTarget target, Value value) {
+    if (target.isTree()) {
+      throw target.invalidUpdate(
           "a tree cannot be renamed; create a tree at the new path with $addNode, and"
               + " $unset this one");
     }
-    forEachPart(value, (step, part) -> requireNoTree(place.child(step), part));
+    forEachChild(value, (step, child) -> requireNoTree(target.child(step), child));
   }
 
-  private static void mark(UpdateTarget from, UpdateTarget to, Value value) {
+  private static void copyMarks(UpdateTarget from, UpdateTarget to, Value value) {
     if (value instanceof Value.Text) {
       int index = 0;
       for (Value span : from.spans()) {
@@ -58,14 +58,14 @@ final class Renaming {
         index += count;
       }
     }
-    forEachPart(value, (step, part) -> mark(from.child(step), to.child(step), part));
+    forEachChild(value, (step, child) -> copyMarks(from.child(step), to.child(step), child));
   }
 
   private interface Visitor {
-    void visit(String step, Value part);
+    void visit(String step, Value child);
   }
 
-  private static void forEachPart(Value value, Visitor visitor) {
+  private static void forEachChild(Value value, Visitor visitor) {
     if (PathValues.isObject(value)) {
       ((Value.MapValue) value).entries().forEach(visitor::visit);
     } else if (value instanceof Value.ListValue list) {

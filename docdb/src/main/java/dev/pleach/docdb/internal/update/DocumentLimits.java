@@ -9,10 +9,10 @@ import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.Map;
 
 /** Validates the field names and the size of documents and values before they are stored. */
-public final class Stored {
+public final class DocumentLimits {
   private static final int NAME_BYTES_MAX = 1_024;
 
-  private Stored() {}
+  private DocumentLimits() {}
 
   /**
    * Verifies that a document can be stored.
@@ -46,7 +46,7 @@ public final class Stored {
 
   private static void requireNames(Value value) {
     if (value instanceof Value.ListValue list) {
-      list.values().forEach(Stored::requireNames);
+      list.values().forEach(DocumentLimits::requireNames);
     } else if (value instanceof Value.MapValue map && !TypedValue.is(map)) {
       for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
         requireName(entry.getKey());

@@ -23,17 +23,17 @@ import java.util.TreeSet;
  * element that the filter matched, {@code $[]} is every element, and {@code $[name]} is every
  * element that an array filter matches.
  */
-public final class Positions {
-  static final String FOUND = "$";
+public final class PositionalResolver {
+  static final String MATCHED = "$";
   static final String ALL = "$[]";
-  public static final Positions NONE = new Positions(Filter.all(), Map.of());
+  public static final PositionalResolver NONE = new PositionalResolver(Filter.all(), Map.of());
 
   private final Filter filter;
-  private final Map<String, Filter> named;
+  private final Map<String, Filter> filtersByName;
 
-  private Positions(Filter filter, Map<String, Filter> named) {
+  private PositionalResolver(Filter filter, Map<String, Filter> filtersByName) {
     this.filter = filter;
-    this.named = named;
+    this.filtersByName = filtersByName;
   }
 
   /**
@@ -43,21 +43,21 @@ public final class Positions {
    * @throws InvalidQueryException if an identifier has no array filter or more than one, or if an
    *     array filter uses none of the identifiers
    */
-  public static Positions of(Filter filter, List<Filter> arrayFilters, Set<String> names) {
-    Map<String, Filter> named = new LinkedHashMap<>();
+  public static PositionalResolver of(Filter filter, List<Filter> arrayFilters, Set<String> names) {
+    Map<String, Filter> filtersByName = new LinkedHashMap<>();
     for (Filter one : arrayFilters) {
       String name = name(one);
       if (!names.contains(name)) {
         throw new InvalidQueryException(
             "no path of the update has $[" + name + "], which an array filter refers to");
       }
-      if (named.put(name, one) != null) {
+      if (filtersByName.put(name, one) != null) {
         throw new InvalidQueryException(
             "two array filters refer to '" + name + "'; combine both conditions into one filter");
       }
     }
     Set<String> missing = new TreeSet<>(names);
-    missing.removeAll(named.keySet());
+    missing.removeAll(filtersByName.keySet());
     if (!missing.isEmpty()) {
       String name = missing.iterator().next();
       throw new InvalidQueryException(
@@ -67,7 +67,7 @@ public final class Positions {
               + name
               + ".FIELD\", 1))");
     }
-    return new Positions(filter, named);
+    return new PositionalResolver(filter, filtersByName);
   }
 
   private static String name(Filter arrayFilter) {
@@ -89,65 +89,65 @@ public final class Positions {
   /**
    * Expands a path with positional operators into the concrete paths that it matches in a document.
    */
-  List<FieldPath> resolve(FieldPath path, DocumentSnapshot now, Value seen) {
+  List<FieldPath> resolve(FieldPath path, DocumentSnapshot snapshot, Value document) {
     if (!path.hasPositions()) {
       return List.of(path);
     }
-    List<List<String>> ends = List.of(List.of());
+    List<List<String>> prefixes = List.of(List.of());
     for (String part : path.parts()) {
       List<List<String>> next = new ArrayList<>();
-      for (List<String> end : ends) {
+      for (List<String> prefix : prefixes) {
         if (!FieldPath.isPosition(part)) {
-          next.add(longer(end, part));
+          next.add(append(prefix, part));
         } else {
-          List<Value> elements = elements(path, end, now, seen);
-          places(path, part, end, elements)
-              .forEach(i -> next.add(longer(end, Integer.toString(i))));
+          List<Value> elements = elements(path, prefix, snapshot, document);
+          matchingIndexes(path, part, prefix, elements)
+              .forEach(i -> next.add(append(prefix, Integer.toString(i))));
         }
       }
-      ends = next;
+      prefixes = next;
     }
-    return ends.stream().map(FieldPath::new).toList();
+    return prefixes.stream().map(FieldPath::new).toList();
   }
 
-  private static List<String> longer(List<String> parts, String part) {
-    List<String> longer = new ArrayList<>(parts);
-    longer.add(part);
-    return longer;
+  private static List<String> append(List<String> parts, String part) {
+    List<String> extended = new ArrayList<>(parts);
+    extended.add(part);
+    return extended;
   }
 
   private static List<Value> elements(
-      FieldPath path, List<String> list, DocumentSnapshot now, Value seen) {
-    Optional<Value> value = new FieldPath(list).in(seen);
-    boolean isTree = now.type(new Path(list)).equals(Optional.of(ContainerType.TREE));
+      FieldPath path, List<String> list, DocumentSnapshot snapshot, Value document) {
+    Optional<Value> value = new FieldPath(list).in(document);
+    boolean isTree = snapshot.type(new Path(list)).equals(Optional.of(ContainerType.TREE));
     if (value.isPresent() && value.get() instanceof Value.ListValue elements && !isTree) {
       return elements.values();
     }
-    String there =
+    String actual =
         isTree
             ? "a tree, whose nodes are addressed by id"
             : value.map(JsonText::shown).orElse("nothing");
     throw new InvalidQueryException(
-        "at '" + path + "': '" + String.join(".", list) + "' must be a list, found " + there);
+        "at '" + path + "': '" + String.join(".", list) + "' must be a list, found " + actual);
   }
 
-  private List<Integer> places(
+  private List<Integer> matchingIndexes(
       FieldPath path, String part, List<String> list, List<Value> elements) {
-    if (part.equals(FOUND)) {
-      return List.of(found(path, new FieldPath(list), elements));
+    if (part.equals(MATCHED)) {
+      return List.of(firstMatchingIndex(path, new FieldPath(list), elements));
     }
     Optional<String> name = name(part);
-    List<Integer> places = new ArrayList<>();
+    List<Integer> indexes = new ArrayList<>();
     for (int i = 0; i < elements.size(); i++) {
       if (name.isEmpty() || matches(name.get(), elements.get(i))) {
-        places.add(i);
+        indexes.add(i);
       }
     }
-    return places;
+    return indexes;
   }
 
   private boolean matches(String name, Value element) {
-    return ApiBridge.condition(named.getOrDefault(name, Filter.all()))
+    return ApiBridge.condition(filtersByName.getOrDefault(name, Filter.all()))
         .matches(Value.of(Map.of(name, element)));
   }
 
@@ -155,14 +155,15 @@ public final class Positions {
    * Returns the index of the first element that satisfies all of the filter's conditions on the
    * elements of the list.
    */
-  private int found(FieldPath path, FieldPath list, List<Value> elements) {
-    List<Condition.ElementCondition> searches =
+  private int firstMatchingIndex(FieldPath path, FieldPath list, List<Value> elements) {
+    List<Condition.ElementCondition> conditions =
         ApiBridge.condition(filter).elementConditions().stream()
-            .filter(search -> search.appliesToElementsOf(list))
+            .filter(condition -> condition.appliesToElementsOf(list))
             .toList();
-    for (int i = 0; i < elements.size() && !searches.isEmpty(); i++) {
-      Value alone = Value.of(List.of(elements.get(i)));
-      if (searches.stream().allMatch(search -> search.matchesReplacement(list, alone))) {
+    for (int i = 0; i < elements.size() && !conditions.isEmpty(); i++) {
+      Value singleton = Value.of(List.of(elements.get(i)));
+      if (conditions.stream()
+          .allMatch(condition -> condition.matchesReplacement(list, singleton))) {
         return i;
       }
     }
@@ -172,7 +173,7 @@ public final class Positions {
             + "': $ is the element that the filter matched, but the filter matches no element of '"
             + list
             + "'"
-            + (searches.isEmpty() ? "" : " individually; combine the conditions with $elemMatch")
+            + (conditions.isEmpty() ? "" : " individually; combine the conditions with $elemMatch")
             + "; use $[] for every element");
   }
 }

@@ -20,19 +20,20 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests that {@link Difference} merges the changes that were made in separate copies of a document.
+ * Tests that {@link DocumentPatch} merges the changes that were made in separate copies of a
+ * document.
  */
-class DifferenceTest {
+class DocumentPatchTest {
   private final Random random = new Random(1);
   private final SimulatedReplica alice = new SimulatedReplica(1);
   private final SimulatedReplica bob = new SimulatedReplica(2);
 
-  private static void change(SimulatedReplica who, Document seen, Document changed) {
-    Difference difference = new Difference(seen, changed, Set.of("set"), List.of());
-    who.write(json("{}"), (editor, now, stored) -> difference.write(editor, now, stored, stored));
+  private static void applyPatch(SimulatedReplica replica, Document original, Document changed) {
+    DocumentPatch patch = new DocumentPatch(original, changed, Set.of("set"), List.of());
+    replica.write(json("{}"), (editor, now, stored) -> patch.apply(editor, now, stored, stored));
   }
 
-  private void meet() {
+  private void sync() {
     alice.receiveAll(bob.blocks(), random);
     bob.receiveAll(alice.blocks(), random);
     assertThat(alice.document()).isEqualTo(bob.document());
@@ -54,14 +55,15 @@ class DifferenceTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = CASES)
-  void twoChanges_join(String before, String one, String other, String after) {
-    Document seen = json("{'_id':1,'f':" + before + "}");
+  void apply_twoConcurrentPatches_mergesBoth(
+      String before, String one, String other, String after) {
+    Document original = json("{'_id':1,'f':" + before + "}");
     Document expected = json("{'_id':1,'f':" + after + "}");
-    alice.write(seen, (editor, now, unused) -> {});
-    meet();
-    change(alice, seen, json("{'_id':1,'f':" + one + "}"));
-    change(bob, seen, json("{'_id':1,'f':" + other + "}"));
-    meet();
+    alice.write(original, (editor, now, unused) -> {});
+    sync();
+    applyPatch(alice, original, json("{'_id':1,'f':" + one + "}"));
+    applyPatch(bob, original, json("{'_id':1,'f':" + other + "}"));
+    sync();
     assertThat(sorted(alice.document())).isEqualTo(sorted(expected));
   }
 
@@ -87,10 +89,10 @@ class DifferenceTest {
         "['a','b'] | ['b']         | ['a','x']     | ['x']",
         "['a','b'] | 5             | ['a','x']     | ['a','x']",
       })
-  void changeOfAnOldCopy_leavesWhatOthersWrote(
-      String seen, String now, String changed, String after) {
+  void apply_patchFromStaleCopy_preservesOtherWrites(
+      String original, String now, String changed, String after) {
     alice.write(json("{'f':" + now + "}"), (editor, state, unused) -> {});
-    change(alice, json("{'f':" + seen + "}"), json("{'f':" + changed + "}"));
+    applyPatch(alice, json("{'f':" + original + "}"), json("{'f':" + changed + "}"));
     assertThat(alice.document()).isEqualTo(json("{'_id':1,'f':" + after + "}"));
   }
 
@@ -103,13 +105,14 @@ class DifferenceTest {
         "['a'] | ['x']     | ['a','y'] | ['x','y']",
         "[]    | ['x']     | ['y','x'] | ['x','y']",
       })
-  void sets_haveEachMemberOnce(String before, String one, String other, String after) {
-    Document seen = json("{'set':" + before + "}");
-    alice.write(seen, (editor, now, unused) -> {});
-    meet();
-    change(alice, seen, json("{'set':" + one + "}"));
-    change(bob, seen, json("{'set':" + other + "}"));
-    meet();
+  void apply_concurrentPatchesOfSet_containsEachMemberOnce(
+      String before, String one, String other, String after) {
+    Document original = json("{'set':" + before + "}");
+    alice.write(original, (editor, now, unused) -> {});
+    sync();
+    applyPatch(alice, original, json("{'set':" + one + "}"));
+    applyPatch(bob, original, json("{'set':" + other + "}"));
+    sync();
     assertThat(alice.document().list("set").orElseThrow())
         .containsExactlyInAnyOrderElementsOf(json("{'f':" + after + "}").list("f").orElseThrow());
   }
@@ -120,11 +123,11 @@ class DifferenceTest {
   }
 
   @Property(tries = 2_000, edgeCases = EdgeCasesMode.NONE)
-  void changeOfWhatIsThere_makesItWhatItIsToBe(
+  void apply_patchFromCurrentState_producesChangedDocument(
       @ForAll("documents") Document before, @ForAll("documents") Document after) {
     SimulatedReplica copy = new SimulatedReplica(1);
-    copy.write(before, (editor, now, seen) -> {});
-    change(copy, before, after);
+    copy.write(before, (editor, now, original) -> {});
+    applyPatch(copy, before, after);
     assertThat(copy.document()).isEqualTo(after.with("_id", Value.of(1L)));
   }
 }
