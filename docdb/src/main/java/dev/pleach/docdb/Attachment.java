@@ -52,7 +52,7 @@ public final class Attachment {
    */
   public static Optional<Attachment> of(Value value) {
     boolean isAttachment =
-        TypedValue.is(value)
+        TypedValue.isTyped(value)
             && ((Value.MapValue) value).entries().containsKey(TypedValue.ATTACHMENT);
     if (!isAttachment || !(TypedValue.content(value) instanceof Value.MapValue content)) {
       return Optional.empty();

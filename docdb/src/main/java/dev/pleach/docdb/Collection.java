@@ -16,8 +16,8 @@ import dev.pleach.docdb.internal.history.TextCursors;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
 import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.Ids;
 import dev.pleach.docdb.internal.write.BulkWrite;
 import dev.pleach.docdb.internal.write.ObjectWrites;
 import dev.pleach.docdb.internal.write.UpdateCall;
@@ -770,7 +770,8 @@ public final class Collection {
    * @throws IllegalArgumentException if no document on this device has ever had the {@code _id}
    */
   public byte[] save(Object id) {
-    return savedDocuments().exportDocument(Ids.require(ValueConverter.ofNamed(Document.ID, id)));
+    return savedDocuments()
+        .exportDocument(DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)));
   }
 
   /**
@@ -812,7 +813,7 @@ public final class Collection {
   public DocumentId documentId(Object id) {
     return scope
         .idMapper()
-        .currentName(Ids.require(ValueConverter.ofNamed(Document.ID, id)))
+        .currentName(DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)))
         .documentId();
   }
 
@@ -937,12 +938,12 @@ public final class Collection {
   private TextCursors cursors(Object id, String path) {
     scope.requireOpen();
     return local.cursors(
-        Ids.require(ValueConverter.ofNamed(Document.ID, id)), FieldPath.parse(path));
+        DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)), FieldPath.parse(path));
   }
 
   private DocumentHistory openHistory(Object id) {
     scope.requireOpen();
-    return local.history(Ids.require(ValueConverter.ofNamed(Document.ID, id)));
+    return local.history(DocumentIds.require(ValueConverter.ofNamed(Document.ID, id)));
   }
 
   /**

@@ -187,7 +187,7 @@ public final class Document implements FilterLike, UpdateLike, StageLike {
    * @throws InvalidQueryException if the path is not valid
    */
   public Optional<Value> get(String path) {
-    return FieldPath.parse(path).in(value);
+    return FieldPath.parse(path).valueIn(value);
   }
 
   /** Returns the string at a path, or empty if the value is missing or is not a string. */

@@ -229,7 +229,7 @@ public final class Mapping<T> {
     } catch (InvalidDocumentException e) {
       throw new InvalidDocumentException(
           "document "
-              + JsonText.shown(document.id().orElse(Value.NULL))
+              + JsonText.abbreviated(document.id().orElse(Value.NULL))
               + " is not a valid "
               + type.getSimpleName()
               + ": "
@@ -303,9 +303,9 @@ public final class Mapping<T> {
           "at '"
               + name
               + "': "
-              + JsonText.shown(value)
+              + JsonText.abbreviated(value)
               + " would be read as "
-              + JsonText.shown(read)
+              + JsonText.abbreviated(read)
               + "; the functions of withLift must undo each other");
     }
   }

@@ -74,7 +74,7 @@ public final class Update implements UpdateLike {
   }
 
   private static void requireDisjoint(List<FieldPath> paths) {
-    FieldPath.requireApart(paths, Update::overlapException);
+    FieldPath.requireDisjoint(paths, Update::overlapException);
   }
 
   private static InvalidQueryException overlapException(FieldPath path, FieldPath other) {

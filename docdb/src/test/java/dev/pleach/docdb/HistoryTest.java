@@ -71,7 +71,7 @@ class HistoryTest {
         List<FieldRevision> expected = new ArrayList<>();
         Optional<Value> last = Optional.empty();
         for (int i = 0; i < history.size(); i++) {
-          Optional<Value> value = FieldPath.parse(path).in(states.get(i).toValue());
+          Optional<Value> value = FieldPath.parse(path).valueIn(states.get(i).toValue());
           if (!value.equals(last)) {
             expected.add(new FieldRevision(history.get(i), value));
           }
@@ -87,7 +87,7 @@ class HistoryTest {
     Value patched = from.toValue();
     for (FieldChange change : changes) {
       FieldPath path = FieldPath.parse(change.path());
-      assertThat(change.before()).isEqualTo(path.in(patched)).isNotEqualTo(change.after());
+      assertThat(change.before()).isEqualTo(path.valueIn(patched)).isNotEqualTo(change.after());
       patched = withValueAt(patched, path.parts(), change.after());
       if (!change.listChanges().isEmpty()) {
         List<Value> list =

@@ -177,7 +177,7 @@ class MongoStyleApiTest {
     Document found = todos.findById(1).orElseThrow();
     for (String field : List.of("a", "b", "c", "d")) {
       Value date = found.get(field).orElseThrow();
-      assertThat(TypedValue.is(date)).isTrue();
+      assertThat(TypedValue.isTyped(date)).isTrue();
       assertThat(Filter.gte("x", TypedValue.date(before)).matches(Document.of("x", date))).isTrue();
     }
   }

@@ -61,7 +61,7 @@ public final class SimulatedReplica {
    * Writer} does.
    */
   public void write(Document inserted, Writer.Change change) {
-    DocumentEditor editor = DocumentEditor.on(state).treatAsScalar(TypedValue::is);
+    DocumentEditor editor = DocumentEditor.on(state).treatAsScalar(TypedValue::isTyped);
     if (snapshot().exists()) {
       change.apply(editor, snapshot(), document());
     } else {

@@ -110,6 +110,7 @@ public interface Expression {
                   .flatMap(item -> valueAt(item, parts, depth).stream())
                   .toList()));
     }
-    return FieldPath.step(value, parts.get(depth)).flatMap(next -> valueAt(next, parts, depth + 1));
+    return FieldPath.child(value, parts.get(depth))
+        .flatMap(next -> valueAt(next, parts, depth + 1));
   }
 }

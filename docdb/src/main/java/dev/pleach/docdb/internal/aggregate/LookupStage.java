@@ -8,9 +8,9 @@ import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Sort;
 import dev.pleach.docdb.internal.filter.Condition;
 import dev.pleach.docdb.internal.filter.Distinct;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.Ids;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.docdb.internal.value.PathValues;
 import java.util.ArrayList;
@@ -75,14 +75,14 @@ public record LookupStage(String from, FieldPath local, FieldPath foreign, Field
     }
 
     List<Document> findMatching(Value key) {
-      if (isById && Ids.isValid(key)) {
+      if (isById && DocumentIds.isValid(key)) {
         return collection.findById(key).stream().toList();
       }
       if (isById && key.kind() == Value.Kind.NULL) {
         return List.of();
       }
       // An index cannot distinguish between maps, or between long strings with the same prefix.
-      return isIndexed && !OrderedKey.isCut(OrderedKey.of(key))
+      return isIndexed && !OrderedKey.isTruncated(OrderedKey.of(key))
           ? collection.find(Filter.in(path.toString(), key)).toList()
           : table().getOrDefault(key, List.of());
     }

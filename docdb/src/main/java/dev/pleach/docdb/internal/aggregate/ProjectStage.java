@@ -26,7 +26,7 @@ public record ProjectStage(Projection projection, Map<FieldPath, Expression> com
     Map<String, Value> flags = new HashMap<>();
     Map<FieldPath, Expression> computed = new LinkedHashMap<>();
     List<Map.Entry<String, Value>> leaves = flatten("", source).toList();
-    FieldPath.requireApart(
+    FieldPath.requireDisjoint(
         leaves.stream().map(leaf -> FieldPath.parse(leaf.getKey())).toList(),
         (one, other) ->
             new InvalidQueryException(

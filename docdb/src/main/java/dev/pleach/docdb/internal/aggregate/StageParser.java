@@ -201,6 +201,6 @@ public final class StageParser {
   private static InvalidQueryException invalidOperand(
       String subject, String expected, Value operand) {
     return new InvalidQueryException(
-        subject + " takes " + expected + ", got " + JsonText.shown(operand));
+        subject + " takes " + expected + ", got " + JsonText.abbreviated(operand));
   }
 }

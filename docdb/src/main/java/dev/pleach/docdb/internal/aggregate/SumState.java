@@ -53,7 +53,7 @@ final class SumState implements AccumulatorState {
     }
     BigDecimal result = sumOrMean(exactSum.add(floatSum));
     double nearest = result.doubleValue();
-    return Double.isFinite(nearest) ? TypedValue.real(nearest) : decimal(result);
+    return Double.isFinite(nearest) ? TypedValue.ofDouble(nearest) : decimal(result);
   }
 
   private BigDecimal sumOrMean(BigDecimal sum) {

@@ -36,7 +36,7 @@ public record UnwindStage(FieldPath path, boolean preservesEmpty, Optional<Field
     Value found = document.toValue();
     for (String part : path.parts()) {
       found =
-          PathValues.isObject(found) ? FieldPath.step(found, part).orElse(Value.NULL) : Value.NULL;
+          PathValues.isObject(found) ? FieldPath.child(found, part).orElse(Value.NULL) : Value.NULL;
     }
     if (!(found instanceof Value.ListValue list)) {
       return preservesEmpty || found.kind() != Value.Kind.NULL

@@ -264,8 +264,8 @@ public interface Condition {
     return new FieldCondition() {
       @Override
       public boolean matches(PathValues found) {
-        return (isNull && comparison.isReflexive() && found.isLacking())
-            || anyValue(found, value -> comparison.holds(value, operand));
+        return (isNull && comparison.isReflexive() && found.isMissing())
+            || anyValue(found, value -> comparison.test(value, operand));
       }
 
       @Override
@@ -294,7 +294,7 @@ public interface Condition {
         new FieldCondition() {
           @Override
           public boolean matches(PathValues found) {
-            return (hasNull && found.isLacking()) || anyValue(found, sorted::contains);
+            return (hasNull && found.isMissing()) || anyValue(found, sorted::contains);
           }
 
           @Override
@@ -325,7 +325,7 @@ public interface Condition {
         values.addAll(list.values());
       }
     }
-    if (found.isLacking()) {
+    if (found.isMissing()) {
       values.add(Value.NULL);
     }
     return values;

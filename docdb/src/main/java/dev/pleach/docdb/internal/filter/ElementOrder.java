@@ -50,6 +50,6 @@ public final class ElementOrder {
     return new InvalidQueryException(
         "a sort takes 1, -1, {\"path\": 1} or, because the fields of a document are"
             + " unordered, a list such as [{\"first\": -1}, {\"second\": 1}]; got "
-            + JsonText.shown(operand));
+            + JsonText.abbreviated(operand));
   }
 }

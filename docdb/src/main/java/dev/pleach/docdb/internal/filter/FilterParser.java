@@ -8,8 +8,8 @@ import dev.pleach.docdb.internal.text.TextPattern;
 import dev.pleach.docdb.internal.value.Comparison;
 import dev.pleach.docdb.internal.value.DocumentOrder;
 import dev.pleach.docdb.internal.value.JsonText;
+import dev.pleach.docdb.internal.value.ModOperator;
 import dev.pleach.docdb.internal.value.PathValues;
-import dev.pleach.docdb.internal.value.Remainder;
 import dev.pleach.docdb.internal.value.TypeNames;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.util.ArrayList;
@@ -152,7 +152,9 @@ public final class FilterParser {
   }
 
   private static boolean isOperatorMap(String path, Value operand) {
-    if (!(operand instanceof Value.MapValue map) || map.entries().isEmpty() || TypedValue.is(map)) {
+    if (!(operand instanceof Value.MapValue map)
+        || map.entries().isEmpty()
+        || TypedValue.isTyped(map)) {
       return false;
     }
     long operators = map.entries().keySet().stream().filter(key -> key.startsWith("$")).count();
@@ -181,8 +183,8 @@ public final class FilterParser {
       case "$in" -> in(path, list(key, operand));
       case "$nin" -> Condition.not(in(path, list(key, operand)));
       case "$exists" -> Condition.exists(parseBoolean(key, operand));
-      case "$type" -> Condition.anyOf(TypeNames.test(operand));
-      case "$mod" -> Condition.anyOf(Remainder.test(list(key, operand)));
+      case "$type" -> Condition.anyOf(TypeNames.parse(operand));
+      case "$mod" -> Condition.anyOf(ModOperator.parse(list(key, operand)));
       case "$regex" -> regex(path, operand, "");
       case "$size" -> size(operand);
       case "$all" -> allOf(list(key, operand));
@@ -227,7 +229,7 @@ public final class FilterParser {
   private static Condition.FieldCondition size(Value operand) {
     if (!(operand instanceof Value.Int size) || !size.isInt64() || size.int64() < 0) {
       throw new InvalidQueryException(
-          "$size takes a non-negative integer, got " + JsonText.shown(operand));
+          "$size takes a non-negative integer, got " + JsonText.abbreviated(operand));
     }
     long expected = size.int64();
     return Condition.list(values -> values.size() == expected);
@@ -263,7 +265,7 @@ public final class FilterParser {
    * elements that are maps, or a literal value.
    */
   public static Predicate<Value> elementTest(Value operand) {
-    if (operand instanceof Value.MapValue map && !TypedValue.is(map)) {
+    if (operand instanceof Value.MapValue map && !TypedValue.isTyped(map)) {
       return elementTest("element", map, 1);
     }
     OperandValidator.requireElement(operand);
@@ -293,27 +295,30 @@ public final class FilterParser {
       return !operand.equals(Value.of(0L));
     }
     throw new InvalidQueryException(
-        operator + " takes true or false, got " + JsonText.shown(operand));
+        operator + " takes true or false, got " + JsonText.abbreviated(operand));
   }
 
   private static String text(String operator, Value operand) {
     if (operand instanceof Value.Text text) {
       return text.value();
     }
-    throw new InvalidQueryException(operator + " takes a string, got " + JsonText.shown(operand));
+    throw new InvalidQueryException(
+        operator + " takes a string, got " + JsonText.abbreviated(operand));
   }
 
   public static List<Value> list(String operator, Value operand) {
     if (operand instanceof Value.ListValue list) {
       return list.values();
     }
-    throw new InvalidQueryException(operator + " takes a list, got " + JsonText.shown(operand));
+    throw new InvalidQueryException(
+        operator + " takes a list, got " + JsonText.abbreviated(operand));
   }
 
   private static Value.MapValue map(String operator, Value operand) {
     if (operand instanceof Value.MapValue map) {
       return map;
     }
-    throw new InvalidQueryException(operator + " takes a map, got " + JsonText.shown(operand));
+    throw new InvalidQueryException(
+        operator + " takes a map, got " + JsonText.abbreviated(operand));
   }
 }

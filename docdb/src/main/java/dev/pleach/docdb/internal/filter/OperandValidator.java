@@ -77,7 +77,7 @@ public final class OperandValidator {
           .flatMap(item -> findInvalidName(path, item).stream())
           .findFirst();
     }
-    if (value instanceof Value.MapValue map && !TypedValue.is(map)) {
+    if (value instanceof Value.MapValue map && !TypedValue.isTyped(map)) {
       for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
         String name = entry.getKey();
         Optional<InvalidName> found =

@@ -87,7 +87,7 @@ public final class Projection {
       return number.big().signum() != 0;
     }
     throw new InvalidQueryException(
-        "at '" + path + "': a projection takes 1 or 0, got " + JsonText.shown(value));
+        "at '" + path + "': a projection takes 1 or 0, got " + JsonText.abbreviated(value));
   }
 
   public Document apply(Document document) {
@@ -107,7 +107,7 @@ public final class Projection {
     if (value instanceof Value.ListValue list) {
       return Value.of(list.values().stream().map(item -> exclude(item, paths)).toList());
     }
-    if (!(value instanceof Value.MapValue map) || TypedValue.is(value)) {
+    if (!(value instanceof Value.MapValue map) || TypedValue.isTyped(value)) {
       return value;
     }
     Map<String, Value> rest = new LinkedHashMap<>();
@@ -131,7 +131,7 @@ public final class Projection {
       return Optional.of(
           Value.of(list.values().stream().flatMap(item -> include(item, paths).stream()).toList()));
     }
-    return value instanceof Value.MapValue map && !TypedValue.is(value)
+    return value instanceof Value.MapValue map && !TypedValue.isTyped(value)
         ? Optional.of(includeFields(map, paths))
         : Optional.empty();
   }

@@ -11,8 +11,8 @@ import dev.pleach.docdb.internal.access.CollectionAccess;
 import dev.pleach.docdb.internal.lane.EngineInvoker;
 import dev.pleach.docdb.internal.query.CollectionIndexes;
 import dev.pleach.docdb.internal.store.CollectionScope;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.Ids;
 import dev.pleach.docdb.internal.value.TypedValue;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.DocumentEdit;
@@ -60,7 +60,7 @@ public final class DocumentEraser {
    */
   public long erase(List<Value> ids) {
     List<DocumentName> names =
-        ids.stream().map(Ids::require).map(scope.idMapper()::originalName).toList();
+        ids.stream().map(DocumentIds::require).map(scope.idMapper()::originalName).toList();
     return executor.await(
         () -> replica.erasures().erase(scope.erasureList(), scope.membership(), names));
   }
@@ -80,7 +80,9 @@ public final class DocumentEraser {
     Stream<Value> deleted =
         requiredId == null
             ? deletedIds().stream()
-            : Stream.of(requiredId).filter(Ids::isValid).filter(id -> scope.get(id).isEmpty());
+            : Stream.of(requiredId)
+                .filter(DocumentIds::isValid)
+                .filter(id -> scope.get(id).isEmpty());
     return deleted
         .filter(
             id ->
@@ -147,7 +149,7 @@ public final class DocumentEraser {
         id,
         (editor, state) -> {
           if (!state.get(ID_PATH).equals(Optional.of(id))) {
-            editor.treatAsScalar(TypedValue::is).set(ID_PATH, id);
+            editor.treatAsScalar(TypedValue::isTyped).set(ID_PATH, id);
           }
         });
   }

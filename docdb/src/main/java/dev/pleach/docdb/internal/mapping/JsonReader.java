@@ -173,7 +173,7 @@ public final class JsonReader {
         return Value.of(exact.longValueExact());
       }
     }
-    return TypedValue.real(nearest);
+    return TypedValue.ofDouble(nearest);
   }
 
   private static Value array(JsonParser parser, int depth) throws IOException {

@@ -162,7 +162,7 @@ public final class ObjectReader {
         "at '"
             + path
             + "': "
-            + JsonText.shown(value)
+            + JsonText.abbreviated(value)
             + " cannot be read as "
             + expectedType.getSimpleName()
             + "; declare the field with the type Value, or exclude such documents with $type"

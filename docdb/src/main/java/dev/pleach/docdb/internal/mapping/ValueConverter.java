@@ -130,7 +130,7 @@ public final class ValueConverter {
       return Value.of(bool.booleanValue());
     }
     if (object instanceof Double || object instanceof Float) {
-      return TypedValue.real(((Number) object).doubleValue());
+      return TypedValue.ofDouble(((Number) object).doubleValue());
     }
     if (object instanceof Long
         || object instanceof Integer
@@ -283,7 +283,7 @@ public final class ValueConverter {
   private static Value normalize(Value value, Context context) {
     return switch (value.kind()) {
       case INT -> requireInt64((Value.Int) value);
-      case FLOAT -> TypedValue.real(((Value.Float64) value).value());
+      case FLOAT -> TypedValue.ofDouble(((Value.Float64) value).value());
       case LIST -> ofList(((Value.ListValue) value).values(), context.nested());
       case MAP -> ofMap(((Value.MapValue) value).entries(), context.nested());
       default -> value;

@@ -88,7 +88,7 @@ record AccessPath(
     prefix.writeBytes(kind);
     int fixedPathCount = 0;
     List<KeyRange> next = List.of();
-    while (fixedPathCount < paths.size() && OrderedKey.hasRoom(prefix.size())) {
+    while (fixedPathCount < paths.size() && OrderedKey.canAppendPart(prefix.size())) {
       next = combine(requested.getOrDefault(paths.get(fixedPathCount), List.of()));
       if (next.size() != 1 || !next.get(0).isPoint()) {
         break;
@@ -96,7 +96,7 @@ record AccessPath(
       prefix.writeBytes(next.get(0).from());
       next = List.of();
       fixedPathCount++;
-      if (OrderedKey.isCut(prefix.toByteArray())) {
+      if (OrderedKey.isTruncated(prefix.toByteArray())) {
         break;
       }
     }
@@ -109,7 +109,7 @@ record AccessPath(
   }
 
   private static List<KeyRange> withPrefix(byte[] prefix, List<KeyRange> ranges) {
-    return ranges.stream().map(range -> range.behind(prefix)).toList();
+    return ranges.stream().map(range -> range.withPrefix(prefix)).toList();
   }
 
   /**
@@ -122,7 +122,7 @@ record AccessPath(
       if (combined.isEmpty()) {
         combined = condition;
       } else if (combined.size() == 1 && condition.size() == 1) {
-        combined = List.of(combined.get(0).and(condition.get(0)));
+        combined = List.of(combined.get(0).intersect(condition.get(0)));
       } else if (condition.size() < combined.size() || combined.size() == 1) {
         combined = condition; // The other condition still applies, and is checked on each document.
       }
@@ -205,7 +205,7 @@ record AccessPath(
       rows.view()
           .scan(
               range.from(),
-              row -> count[0] < max && !range.isBefore(row.key()) && ++count[0] < max);
+              row -> count[0] < max && !range.endsBefore(row.key()) && ++count[0] < max);
     }
     return count[0];
   }

@@ -151,7 +151,7 @@ final class IndexRows implements ViewOfView {
   private static boolean isSingle(PathValues found) {
     return found.values().isEmpty()
         || (found.values().size() == 1
-            && !found.isLacking()
+            && !found.isMissing()
             && found.values().get(0).kind() != Value.Kind.LIST);
   }
 
@@ -167,12 +167,12 @@ final class IndexRows implements ViewOfView {
     ByteArrayOutputStream key = new ByteArrayOutputStream();
     key.write(kind);
     for (byte[] part : parts) {
-      if (!OrderedKey.hasRoom(key.size())) {
-        key.writeBytes(OrderedKey.cut(part));
+      if (!OrderedKey.canAppendPart(key.size())) {
+        key.writeBytes(OrderedKey.truncate(part));
         break;
       }
       key.writeBytes(part);
-      if (OrderedKey.isCut(part)) {
+      if (OrderedKey.isTruncated(part)) {
         break;
       }
     }

@@ -133,7 +133,7 @@ public record TextIndex(Index index, CollectionView view) {
     List<byte[]> values = new ArrayList<>();
     view.scan(
         prefix,
-        row -> !range.isBefore(row.key()) && values.add(row.value()) && values.size() <= rowsMax);
+        row -> !range.endsBefore(row.key()) && values.add(row.value()) && values.size() <= rowsMax);
     if (values.size() > rowsMax) {
       return Optional.empty();
     }

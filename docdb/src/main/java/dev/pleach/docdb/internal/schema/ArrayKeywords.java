@@ -104,7 +104,7 @@ public final class ArrayKeywords {
     String expected =
         (max == Integer.MAX_VALUE ? "at least " + min : min + " to " + max)
             + " items that fit "
-            + JsonText.shown(operand.value());
+            + JsonText.abbreviated(operand.value());
     return ifList(
         (items, context) -> {
           long count = items.stream().filter(item -> schema.allows(item, context)).count();

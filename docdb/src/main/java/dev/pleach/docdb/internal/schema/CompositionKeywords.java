@@ -67,7 +67,7 @@ public final class CompositionKeywords {
 
   private static Optional<Schema.Rule> not(SchemaOperand operand) {
     Schema schema = operand.schema();
-    String expected = "nothing that fits " + JsonText.shown(operand.value());
+    String expected = "nothing that fits " + JsonText.abbreviated(operand.value());
     return Optional.of(
         (value, context) ->
             schema.allows(value, context)

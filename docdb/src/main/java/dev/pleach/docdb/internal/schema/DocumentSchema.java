@@ -81,7 +81,7 @@ public final class DocumentSchema {
       throw new InvalidDocumentException(
           "document "
               + Optional.ofNullable(after.entries().get(FieldPath.ID))
-                  .map(JsonText::shown)
+                  .map(JsonText::abbreviated)
                   .orElse("")
               + " would violate the schema of collection '"
               + collection

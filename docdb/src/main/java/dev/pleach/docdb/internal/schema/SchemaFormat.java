@@ -1,7 +1,7 @@
 package dev.pleach.docdb.internal.schema;
 
 import dev.pleach.dag.Value;
-import dev.pleach.docdb.internal.value.DateTimeText;
+import dev.pleach.docdb.internal.value.DateTimeParser;
 import dev.pleach.docdb.internal.value.TypedValue;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -69,7 +69,7 @@ public enum SchemaFormat {
 
   private static boolean isDate(String text) {
     try {
-      return text.length() == DATE_CHARS && DateTimeText.date(text) != null;
+      return text.length() == DATE_CHARS && DateTimeParser.date(text) != null;
     } catch (DateTimeException e) {
       return false;
     }
@@ -99,7 +99,7 @@ public enum SchemaFormat {
     String seconds = isLeap ? "59" : parts.group(2);
     try {
       Instant time =
-          DateTimeText.instant("1970-01-02T" + parts.group(1) + ":" + seconds + parts.group(3));
+          DateTimeParser.instant("1970-01-02T" + parts.group(1) + ":" + seconds + parts.group(3));
       return !isLeap || (time.getEpochSecond() + 1) % DAY_SECONDS == 0;
     } catch (DateTimeException e) {
       return false;

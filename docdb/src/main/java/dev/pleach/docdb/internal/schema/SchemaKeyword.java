@@ -67,8 +67,8 @@ public interface SchemaKeyword {
         ofTest(
             operand ->
                 new Constraint(
-                    "bsonType " + JsonText.shown(operand.value()),
-                    TypeNames.test(operand.value()))));
+                    "bsonType " + JsonText.abbreviated(operand.value()),
+                    TypeNames.parse(operand.value()))));
     all.put("enum", ofTest(operand -> oneOf(operand.list())));
     all.put("const", ofTest(operand -> oneOf(List.of(operand.value()))));
   }
@@ -88,7 +88,7 @@ public interface SchemaKeyword {
   }
 
   private static Constraint oneOf(List<Value> options) {
-    String all = String.join(", ", options.stream().map(JsonText::shown).toList());
+    String all = String.join(", ", options.stream().map(JsonText::abbreviated).toList());
     return new Constraint(
         options.size() == 1 ? all : "one of " + all,
         value -> options.stream().anyMatch(option -> SchemaTypes.equal(option, value)));
@@ -109,7 +109,7 @@ public interface SchemaKeyword {
         operand -> {
           BigDecimal bound = operand.number();
           return new Constraint(
-              relation + " " + JsonText.shown(operand.value()),
+              relation + " " + JsonText.abbreviated(operand.value()),
               ifNumber(number -> accepts.test(number.compareTo(bound))));
         });
   }
@@ -120,7 +120,7 @@ public interface SchemaKeyword {
       throw operand.invalidOperand("a number greater than 0");
     }
     return new Constraint(
-        "a multiple of " + JsonText.shown(operand.value()),
+        "a multiple of " + JsonText.abbreviated(operand.value()),
         ifNumber(number -> number.remainder(divisor).signum() == 0));
   }
 

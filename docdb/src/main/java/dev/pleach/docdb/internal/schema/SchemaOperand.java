@@ -37,7 +37,7 @@ public record SchemaOperand(
 
   InvalidQueryException invalidOperand(String expected) {
     return SchemaReader.invalidSchema(
-        pointer, keyword + " takes " + expected + ", got " + JsonText.shown(value()));
+        pointer, keyword + " takes " + expected + ", got " + JsonText.abbreviated(value()));
   }
 
   private String childPointer(String name) {

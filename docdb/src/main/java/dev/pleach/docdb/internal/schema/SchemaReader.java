@@ -89,7 +89,7 @@ public final class SchemaReader {
       schema.setRules(List.of((any, context) -> List.of(ValidationError.of("nothing", any))));
     } else if (!value.equals(Value.of(true))) {
       throw invalidSchema(
-          location, "a schema must be an object or a boolean, got " + JsonText.shown(value));
+          location, "a schema must be an object or a boolean, got " + JsonText.abbreviated(value));
     }
     return schema;
   }
@@ -140,7 +140,7 @@ public final class SchemaReader {
     for (String part : pointer.isEmpty() ? new String[0] : pointer.substring(1).split("/", -1)) {
       String name = part.replace("~1", "/").replace("~0", "~");
       value =
-          FieldPath.step(value, name)
+          FieldPath.child(value, name)
               .orElseThrow(
                   () ->
                       invalidSchema(

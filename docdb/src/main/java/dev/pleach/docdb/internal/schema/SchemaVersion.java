@@ -71,7 +71,7 @@ public final class SchemaVersion {
           "the version of a schema must be an integer from 1 to "
               + Integer.MAX_VALUE
               + ", got "
-              + JsonText.shown(value));
+              + JsonText.abbreviated(value));
     }
     return value == null ? 0 : number(value);
   }

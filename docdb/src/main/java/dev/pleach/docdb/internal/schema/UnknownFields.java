@@ -34,7 +34,7 @@ record UnknownFields(Value root) {
           .entries()
           .forEach(
               (name, value) -> {
-                Optional<Value> fieldSchema = FieldPath.step(properties.get(), name);
+                Optional<Value> fieldSchema = FieldPath.child(properties.get(), name);
                 Value next = fields.get(name);
                 if (fieldSchema.isEmpty() && next == null) {
                   fields.put(name, value);
@@ -99,7 +99,7 @@ record UnknownFields(Value root) {
           .entries()
           .forEach(
               (name, inner) ->
-                  FieldPath.step(properties.get(), name)
+                  FieldPath.child(properties.get(), name)
                       .ifPresent(fieldSchema -> fields.put(name, knownFields(fieldSchema, inner))));
       return Value.of(fields);
     }
@@ -110,12 +110,12 @@ record UnknownFields(Value root) {
   }
 
   private Optional<Value> keyword(Value schema, String name) {
-    return FieldPath.step(schema, name)
-        .or(() -> resolveReference(schema).flatMap(other -> FieldPath.step(other, name)));
+    return FieldPath.child(schema, name)
+        .or(() -> resolveReference(schema).flatMap(other -> FieldPath.child(other, name)));
   }
 
   private Optional<Value> resolveReference(Value schema) {
-    if (!(FieldPath.step(schema, "$ref").orElse(Value.NULL) instanceof Value.Text reference)) {
+    if (!(FieldPath.child(schema, "$ref").orElse(Value.NULL) instanceof Value.Text reference)) {
       return Optional.empty();
     }
     String pointer = reference.value();
@@ -123,7 +123,7 @@ record UnknownFields(Value root) {
     for (int from = pointer.indexOf('/'); from >= 0; ) {
       int to = pointer.indexOf('/', from + 1);
       String part = pointer.substring(from + 1, to < 0 ? pointer.length() : to);
-      at = at.flatMap(value -> FieldPath.step(value, part));
+      at = at.flatMap(value -> FieldPath.child(value, part));
       from = to;
     }
     return at;

@@ -75,6 +75,6 @@ public record ValidationError(String path, String expected, Optional<Value> actu
         + ": expected "
         + truncate(expected, EXPECTED_CHARS_MAX)
         + ", got "
-        + actual.map(JsonText::shown).orElse("nothing");
+        + actual.map(JsonText::abbreviated).orElse("nothing");
   }
 }

@@ -16,7 +16,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.docdb.ApiBridge;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.replica.Erasures;
 import java.util.Collection;
 import java.util.Optional;
@@ -87,7 +87,7 @@ public final class DocumentIdMapper {
    * document name.
    */
   public static Optional<Value> idOfErased(DocumentSnapshot state) {
-    return state.get(ID_PATH).filter(Ids::isValid);
+    return state.get(ID_PATH).filter(DocumentIds::isValid);
   }
 
   /** Finds the {@code _id} among all values that were ever written to the field. */
@@ -109,7 +109,7 @@ public final class DocumentIdMapper {
   }
 
   private boolean isIdOf(DocumentId document, Value id) {
-    return Ids.isValid(id) && currentName(id).documentId().equals(document);
+    return DocumentIds.isValid(id) && currentName(id).documentId().equals(document);
   }
 
   /** Returns the document that the application sees: the merged state with its true {@code _id}. */

@@ -6,7 +6,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.Document;
-import dev.pleach.docdb.internal.value.Ids;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.OrderedKey;
 import dev.pleach.port.IndexRow;
 import dev.pleach.replica.ViewFunction;
@@ -69,7 +69,7 @@ public final class PrimaryIndex implements ViewFunction {
 
   /** Returns the document with an {@code _id}. */
   Optional<Document> get(CollectionView view, Value id) {
-    if (!Ids.isValid(id)) {
+    if (!DocumentIds.isValid(id)) {
       return Optional.empty();
     }
     DocumentName originalName = idMapper.originalName(id);

@@ -78,7 +78,7 @@ public final class RowCursor implements Iterator<Document> {
     ranges.forEach(
         range ->
             cursor.pending.addFirst(
-                new PendingRange(range, Optional.of(OrderedKey.behind(range.to())))));
+                new PendingRange(range, Optional.of(OrderedKey.afterPrefix(range.to())))));
     return cursor;
   }
 
@@ -131,7 +131,7 @@ public final class RowCursor implements Iterator<Document> {
         .scan(
             range.from(),
             row ->
-                !range.isBefore(row.key())
+                !range.endsBefore(row.key())
                     && (found.size() < pageSize || hasSameKeyAsLast(found, row))
                     && found.add(row));
     if (found.size() >= pageSize) {
@@ -153,9 +153,10 @@ public final class RowCursor implements Iterator<Document> {
       return;
     }
     byte[] key = last.get().key();
-    byte[] group = Arrays.copyOf(key, OrderedKey.end(key, rows.prefixBytes(), descendingParts));
+    byte[] group =
+        Arrays.copyOf(key, OrderedKey.endOfParts(key, rows.prefixBytes(), descendingParts));
     pending.addFirst(new PendingRange(range, Optional.of(group)));
-    if (group.length == key.length && !OrderedKey.isCut(key)) {
+    if (group.length == key.length && !OrderedKey.isTruncated(key)) {
       bufferDocuments(List.of(last.get()));
     } else {
       pending.addFirst(new PendingRange(KeyRange.of(group), Optional.empty()));

@@ -21,7 +21,7 @@ record CurrentDate(Instant time) implements UpdateAction {
     }
     throw new InvalidQueryException(
         "$currentDate takes true or {\"$type\": \"date\"}, got "
-            + JsonText.shown(operand)
+            + JsonText.abbreviated(operand)
             + "; timestamps are not supported, only dates");
   }
 

@@ -47,7 +47,7 @@ public final class DocumentLimits {
   private static void requireNames(Value value) {
     if (value instanceof Value.ListValue list) {
       list.values().forEach(DocumentLimits::requireNames);
-    } else if (value instanceof Value.MapValue map && !TypedValue.is(map)) {
+    } else if (value instanceof Value.MapValue map && !TypedValue.isTyped(map)) {
       for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
         requireName(entry.getKey());
         requireNames(entry.getValue());

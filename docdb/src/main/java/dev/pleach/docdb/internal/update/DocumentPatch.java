@@ -79,7 +79,7 @@ public record DocumentPatch(
       Value.MapValue before = (Value.MapValue) original.orElseThrow();
       Value.MapValue after = (Value.MapValue) changed.get();
       for (String name : fieldNames(before, after)) {
-        Optional<Value> inner = mapped.flatMap(all -> FieldPath.step(all, name));
+        Optional<Value> inner = mapped.flatMap(all -> FieldPath.child(all, name));
         apply(target.child(name), field(before, name), field(after, name), inner);
       }
     } else if (ListPatch.isListChange(target, original, changed)) {

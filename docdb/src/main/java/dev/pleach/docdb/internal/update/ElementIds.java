@@ -18,8 +18,8 @@ public final class ElementIds {
    * a stored value.
    */
   public static Optional<Value> of(Value element) {
-    return FieldPath.step(element, Document.ID)
-        .or(() -> FieldPath.step(element, "id"))
+    return FieldPath.child(element, Document.ID)
+        .or(() -> FieldPath.child(element, "id"))
         .map(id -> Value.of(Map.of("$element", id)));
   }
 }

@@ -78,7 +78,7 @@ final class ListOperators {
     if (!(operand instanceof Value.MapValue map)
         || !map.entries().keySet().equals(MOVE_MODIFIERS)) {
       throw new InvalidQueryException(
-          "$move takes {\"$from\": index, \"$to\": index}, got " + JsonText.shown(operand));
+          "$move takes {\"$from\": index, \"$to\": index}, got " + JsonText.abbreviated(operand));
     }
     long from = integerModifier("$from", map.entries(), 0);
     long to = integerModifier("$to", map.entries(), 0);
@@ -98,7 +98,7 @@ final class ListOperators {
     boolean isLast = operand.equals(Value.of(1L));
     if (!isLast && !operand.equals(Value.of(-1L))) {
       throw new InvalidQueryException(
-          "$pop takes 1 (the last) or -1 (the first), got " + JsonText.shown(operand));
+          "$pop takes 1 (the last) or -1 (the first), got " + JsonText.abbreviated(operand));
     }
     return target -> {
       int size = target.list("$pop").size();
@@ -165,6 +165,7 @@ final class ListOperators {
     if (value instanceof Value.Int number && number.isInt64()) {
       return number.int64();
     }
-    throw new InvalidQueryException(modifier + " takes an integer, got " + JsonText.shown(value));
+    throw new InvalidQueryException(
+        modifier + " takes an integer, got " + JsonText.abbreviated(value));
   }
 }

@@ -118,7 +118,7 @@ public final class PositionalResolver {
 
   private static List<Value> elements(
       FieldPath path, List<String> list, DocumentSnapshot snapshot, Value document) {
-    Optional<Value> value = new FieldPath(list).in(document);
+    Optional<Value> value = new FieldPath(list).valueIn(document);
     boolean isTree = snapshot.type(new Path(list)).equals(Optional.of(ContainerType.TREE));
     if (value.isPresent() && value.get() instanceof Value.ListValue elements && !isTree) {
       return elements.values();
@@ -126,7 +126,7 @@ public final class PositionalResolver {
     String actual =
         isTree
             ? "a tree, whose nodes are addressed by id"
-            : value.map(JsonText::shown).orElse("nothing");
+            : value.map(JsonText::abbreviated).orElse("nothing");
     throw new InvalidQueryException(
         "at '" + path + "': '" + String.join(".", list) + "' must be a list, found " + actual);
   }

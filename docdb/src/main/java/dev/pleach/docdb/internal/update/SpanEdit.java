@@ -66,7 +66,7 @@ record SpanEdit(Action action, int length, String text, Map<String, Value> marks
     return new InvalidQueryException(
         "a text edit must be {\"retain\": count}, {\"insert\": text} or {\"delete\":"
             + " count}, the first two optionally with \"attributes\": {name: value}; got "
-            + JsonText.shown(edit));
+            + JsonText.abbreviated(edit));
   }
 
   /**

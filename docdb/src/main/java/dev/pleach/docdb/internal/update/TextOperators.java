@@ -45,7 +45,7 @@ final class TextOperators {
         NAME
             + " takes the new text, {\"$seen\": text, \"$text\": new text}, {\"$at\": index,"
             + " \"$delete\": count, \"$insert\": text} or a list of edits, got "
-            + JsonText.shown(operand));
+            + JsonText.abbreviated(operand));
   }
 
   private static UpdateAction merge(String original, String text) {
@@ -110,6 +110,6 @@ final class TextOperators {
             + " takes "
             + expected
             + ", got "
-            + JsonText.shown(parts.getOrDefault(name, Value.NULL)));
+            + JsonText.abbreviated(parts.getOrDefault(name, Value.NULL)));
   }
 }

@@ -47,7 +47,7 @@ public final class TreeOperators {
   private static void collectNodes(Value node, TreePlace place, List<NewNode> added) {
     if (!(node instanceof Value.MapValue map)) {
       throw new InvalidQueryException(
-          "a node must be a map of fields, got " + JsonText.shown(node));
+          "a node must be a map of fields, got " + JsonText.abbreviated(node));
     }
     Map<String, Value> fields = new HashMap<>(map.entries());
     String id = requireId(Optional.ofNullable(fields.remove(Document.ID)));
@@ -72,7 +72,7 @@ public final class TreeOperators {
     }
     throw new InvalidQueryException(
         "a node needs an _id, which is a unique string without dots, got "
-            + id.map(JsonText::shown).orElse("none"));
+            + id.map(JsonText::abbreviated).orElse("none"));
   }
 
   static UpdateAction moveNode(Value operand) {
@@ -110,6 +110,6 @@ public final class TreeOperators {
         operator
             + " takes {\"$node\": ...} and one of $into, $before, $after with the _id of another"
             + " node, got "
-            + JsonText.shown(operand));
+            + JsonText.abbreviated(operand));
   }
 }

@@ -44,7 +44,7 @@ public final class TreePatch {
       for (Value node : FilterParser.list("a tree", nodes)) {
         if (!(node instanceof Value.MapValue map)) {
           throw new InvalidQueryException(
-              "a node must be a map of fields, got " + JsonText.shown(node));
+              "a node must be a map of fields, got " + JsonText.abbreviated(node));
         }
         Map<String, Value> nodeFields = new HashMap<>(map.entries());
         Value name = nodeFields.remove(nodeFields.containsKey(Document.ID) ? Document.ID : "id");

@@ -89,7 +89,7 @@ final class UpdateOperators {
   static UpdateAction rename(Value operand) {
     if (!(operand instanceof Value.Text text)) {
       throw new InvalidQueryException(
-          "$rename takes the new path as a string, got " + JsonText.shown(operand));
+          "$rename takes the new path as a string, got " + JsonText.abbreviated(operand));
     }
     FieldPath destination = UpdateParser.parseUpdatablePath(text.value());
     return target -> {
@@ -105,7 +105,7 @@ final class UpdateOperators {
   private static void requireNumber(String operator, Value operand) {
     if (!isNumber(operand)) {
       throw new InvalidQueryException(
-          operator + " takes a number, got " + JsonText.shown(operand) + remedy(operand));
+          operator + " takes a number, got " + JsonText.abbreviated(operand) + remedy(operand));
     }
   }
 
@@ -116,7 +116,10 @@ final class UpdateOperators {
         .ifPresent(
             value -> {
               throw target.invalidUpdate(
-                  operator + " needs a number, found " + JsonText.shown(value) + remedy(value));
+                  operator
+                      + " needs a number, found "
+                      + JsonText.abbreviated(value)
+                      + remedy(value));
             });
   }
 

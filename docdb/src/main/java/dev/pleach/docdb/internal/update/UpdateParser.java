@@ -58,7 +58,7 @@ public final class UpdateParser {
     Function<Value, UpdateAction> factory = factory(operator);
     if (!(operand instanceof Value.MapValue map)) {
       throw new InvalidQueryException(
-          operator + " takes a map of paths, got " + JsonText.shown(operand));
+          operator + " takes a map of paths, got " + JsonText.abbreviated(operand));
     }
     List<UpdateStep> steps = new ArrayList<>();
     for (Map.Entry<String, Value> entry : map.entries().entrySet()) {
@@ -78,7 +78,7 @@ public final class UpdateParser {
   }
 
   public static FieldPath parseUpdatablePath(String text) {
-    FieldPath path = FieldPath.parseUpdated(text);
+    FieldPath path = FieldPath.parseForUpdate(text);
     if (path.first().equals(Document.ID)) {
       throw new InvalidQueryException(
           "an update cannot change _id; insert a document with the new _id and delete"

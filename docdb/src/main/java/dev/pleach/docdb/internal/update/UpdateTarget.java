@@ -53,7 +53,7 @@ public final class UpdateTarget {
   }
 
   public Optional<Value> current() {
-    return isInTree() ? snapshot.get(path) : field.in(document);
+    return isInTree() ? snapshot.get(path) : field.valueIn(document);
   }
 
   /**
@@ -220,7 +220,7 @@ public final class UpdateTarget {
     if (value instanceof Value.Text text) {
       return text.value();
     }
-    throw invalidUpdate(operator + " needs a string, found " + JsonText.shown(value));
+    throw invalidUpdate(operator + " needs a string, found " + JsonText.abbreviated(value));
   }
 
   /** Returns the list at this path, or an empty list if the value is missing. */
@@ -232,7 +232,7 @@ public final class UpdateTarget {
     if (value.get() instanceof Value.ListValue list) {
       return list.values();
     }
-    throw invalidUpdate(operator + " needs a list, found " + JsonText.shown(value.get()));
+    throw invalidUpdate(operator + " needs a list, found " + JsonText.abbreviated(value.get()));
   }
 
   InvalidQueryException invalidUpdate(String message) {

@@ -13,7 +13,7 @@ public enum Comparison {
   LT,
   LTE;
 
-  public boolean holds(Value value, Value operand) {
+  public boolean test(Value value, Value operand) {
     if (DocumentOrder.bracket(value) != DocumentOrder.bracket(operand)) {
       return false;
     }

@@ -16,7 +16,7 @@ public final class DocumentOrder implements Comparator<Value> {
 
   private static final int NUMBERS = ValueOrder.bracket(Value.of(0L));
   private static final int MAPS = ValueOrder.bracket(Value.of(Map.of()));
-  private static final int BEHIND = ValueOrder.bracket(Value.of(true)) + 1;
+  private static final int FIRST_TYPED_BRACKET = ValueOrder.bracket(Value.of(true)) + 1;
 
   private DocumentOrder() {}
 
@@ -32,10 +32,10 @@ public final class DocumentOrder implements Comparator<Value> {
     return switch (TypedValue.type(value)) {
       case PLAIN -> MAPS;
       case DECIMAL -> NUMBERS;
-      case UUID -> BEHIND;
-      case OBJECT_ID -> BEHIND + 1;
-      case DATE -> BEHIND + 2;
-      case CARRIED -> BEHIND + 3;
+      case UUID -> FIRST_TYPED_BRACKET;
+      case OBJECT_ID -> FIRST_TYPED_BRACKET + 1;
+      case DATE -> FIRST_TYPED_BRACKET + 2;
+      case OPAQUE -> FIRST_TYPED_BRACKET + 3;
     };
   }
 
@@ -53,14 +53,15 @@ public final class DocumentOrder implements Comparator<Value> {
     if (bracket == NUMBERS) {
       return compareNumbers(left, right);
     }
-    return ValueOrder.compareAlike(left, right, bracket < BEHIND ? this : ValueOrder.INSTANCE);
+    return ValueOrder.compareAlike(
+        left, right, bracket < FIRST_TYPED_BRACKET ? this : ValueOrder.INSTANCE);
   }
 
   private static int compareNumbers(Value left, Value right) {
     boolean isLeftDecimal = left.kind() == Value.Kind.MAP;
     boolean isRightDecimal = right.kind() == Value.Kind.MAP;
     if (isLeftDecimal && isRightDecimal) {
-      return DecimalContent.compare(TypedValue.content(left), TypedValue.content(right));
+      return DecimalCodec.compare(TypedValue.content(left), TypedValue.content(right));
     }
     return isLeftDecimal || isRightDecimal
         ? TypedValue.number(left).orElseThrow().compareTo(TypedValue.number(right).orElseThrow())

@@ -41,7 +41,7 @@ public final class ExtendedJson {
    */
   private static final int NUMBER_CHARS_MAX = 6_300;
 
-  private static final Pattern WHOLE = Pattern.compile("-?[0-9]{1,19}");
+  private static final Pattern INTEGER = Pattern.compile("-?[0-9]{1,19}");
   private static final Pattern NUMBER =
       Pattern.compile("[-+]?([0-9]+\\.?[0-9]*|\\.[0-9]+)([eE][-+]?[0-9]{1,9})?");
   private static final Pattern NOT_FINITE = Pattern.compile("-?Infinity|NaN");
@@ -55,18 +55,18 @@ public final class ExtendedJson {
   private static final Map<String, Function<Value, Value>> READERS = new LinkedHashMap<>();
 
   static {
-    TypedValue.CARRIED.forEach((name, kind) -> READERS.put(name, value -> carried(name, value)));
+    TypedValue.OPAQUE.forEach((name, kind) -> READERS.put(name, value -> opaque(name, value)));
     READERS.put(BYTES, value -> Value.of(base64(text(BYTES, value, "base64"))));
     READERS.put(LINK, value -> Value.of(Cid.parse(text(LINK, value, "a CID"))));
     READERS.put(BINARY, ExtendedJson::binary);
-    READERS.put(INT, value -> whole(INT, value, Integer.MIN_VALUE, Integer.MAX_VALUE));
-    READERS.put(LONG, value -> whole(LONG, value, Long.MIN_VALUE, Long.MAX_VALUE));
-    READERS.put(DOUBLE, ExtendedJson::real);
+    READERS.put(INT, value -> integer(INT, value, Integer.MIN_VALUE, Integer.MAX_VALUE));
+    READERS.put(LONG, value -> integer(LONG, value, Long.MIN_VALUE, Long.MAX_VALUE));
+    READERS.put(DOUBLE, ExtendedJson::float64);
     READERS.put(DECIMAL, ExtendedJson::decimal);
     READERS.put(TypedValue.DATE, ExtendedJson::date);
     READERS.put(TypedValue.UUID, ExtendedJson::uuid);
     READERS.put(TypedValue.OBJECT_ID, ExtendedJson::objectId);
-    READERS.put(TypedValue.DECIMAL, value -> kept(TypedValue.DECIMAL, value));
+    READERS.put(TypedValue.DECIMAL, value -> storedForm(TypedValue.DECIMAL, value));
   }
 
   private ExtendedJson() {}
@@ -87,9 +87,9 @@ public final class ExtendedJson {
           return Optional.of(reader.apply(entry.getValue()));
         }
         if (name.equals(BINARY) && entries.keySet().equals(Set.of(BINARY, "$type"))) {
-          return Optional.of(formerBinary(entries));
+          return Optional.of(legacyBinary(entries));
         }
-        if (!TypedValue.CARRIED_TOGETHER.contains(entries.keySet())) {
+        if (!TypedValue.OPAQUE_KEY_SETS.contains(entries.keySet())) {
           throw new IllegalArgumentException(
               name + " must be the only field in its object, got " + entries.keySet());
         }
@@ -99,14 +99,14 @@ public final class ExtendedJson {
   }
 
   /** Returns the JSON fields with which a map or a typed value is written. */
-  static Map<String, Value> written(Value.MapValue value) {
+  static Map<String, Value> toJsonForm(Value.MapValue value) {
     return switch (TypedValue.type(value)) {
-      case DATE -> Map.of(TypedValue.DATE, written(TypedValue.instant(value).orElseThrow()));
+      case DATE -> Map.of(TypedValue.DATE, toJsonForm(TypedValue.instant(value).orElseThrow()));
       case UUID -> Map.of(TypedValue.UUID, text(TypedValue.uuid(value)));
       case OBJECT_ID ->
           Map.of(TypedValue.OBJECT_ID, text(TypedValue.objectId(value).map(Hex::format)));
       case DECIMAL -> Map.of(DECIMAL, text(TypedValue.number(value)));
-      case PLAIN, CARRIED -> value.entries();
+      case PLAIN, OPAQUE -> value.entries();
     };
   }
 
@@ -118,7 +118,7 @@ public final class ExtendedJson {
    * Returns the JSON form of a date. The specification allows a string only for the years 1970 to
    * 9999.
    */
-  private static Value written(Instant date) {
+  private static Value toJsonForm(Instant date) {
     long millis = date.toEpochMilli();
     return millis >= 0 && millis < YEAR_10000_MILLIS
         ? Value.of(date.toString())
@@ -127,15 +127,16 @@ public final class ExtendedJson {
 
   // ---------------------------------------------------------------- readers
 
-  private static IllegalArgumentException wrong(String name, String wanted, Value got) {
-    return new IllegalArgumentException(name + " takes " + wanted + ", got " + JsonText.shown(got));
+  private static IllegalArgumentException invalidValue(String name, String expected, Value actual) {
+    return new IllegalArgumentException(
+        name + " takes " + expected + ", got " + JsonText.abbreviated(actual));
   }
 
-  private static String text(String name, Value value, String wanted) {
+  private static String text(String name, Value value, String expected) {
     if (value instanceof Value.Text text) {
       return text.value();
     }
-    throw wrong(name, wanted, value);
+    throw invalidValue(name, expected, value);
   }
 
   /**
@@ -150,19 +151,19 @@ public final class ExtendedJson {
     return bytes;
   }
 
-  private static Value carried(String name, Value value) {
-    if (TypedValue.CARRIED.get(name) == value.kind()) {
+  private static Value opaque(String name, Value value) {
+    if (TypedValue.OPAQUE.get(name) == value.kind()) {
       return Value.of(Map.of(name, value));
     }
-    throw wrong(name, "a " + TypedValue.CARRIED.get(name), value);
+    throw invalidValue(name, "a " + TypedValue.OPAQUE.get(name), value);
   }
 
-  private static Value kept(String name, Value value) {
+  private static Value storedForm(String name, Value value) {
     Value typed = Value.of(Map.of(name, value));
-    if (TypedValue.is(typed)) {
+    if (TypedValue.isTyped(typed)) {
       return typed;
     }
-    throw wrong(
+    throw invalidValue(
         name, "the stored encoding of a decimal; write {\"$numberDecimal\": \"12.50\"}", value);
   }
 
@@ -171,21 +172,21 @@ public final class ExtendedJson {
    * subtypes are stored as opaque values.
    */
   private static Value binary(Value value) {
-    String wanted = "{\"base64\": \"...\", \"subType\": \"00\"}";
+    String expected = "{\"base64\": \"...\", \"subType\": \"00\"}";
     Map<String, Value> parts =
         value instanceof Value.MapValue map ? map.entries() : Map.<String, Value>of();
     if (!parts.keySet().equals(Set.of("base64", "subType"))) {
-      throw wrong(BINARY, wanted, value);
+      throw invalidValue(BINARY, expected, value);
     }
-    byte[] bytes = base64(text(BINARY, parts.getOrDefault("base64", Value.NULL), wanted));
-    String subType = text(BINARY, parts.getOrDefault("subType", Value.NULL), wanted);
+    byte[] bytes = base64(text(BINARY, parts.getOrDefault("base64", Value.NULL), expected));
+    String subType = text(BINARY, parts.getOrDefault("subType", Value.NULL), expected);
     return switch (subType) {
       case "0", "00" -> Value.of(bytes);
       case "4", "04" ->
           bytes.length == 16
               ? Value.of(Map.of(TypedValue.UUID, Value.of(bytes)))
-              : carried(BINARY, value);
-      default -> carried(BINARY, value);
+              : opaque(BINARY, value);
+      default -> opaque(BINARY, value);
     };
   }
 
@@ -193,42 +194,42 @@ public final class ExtendedJson {
    * Reads the legacy form that mongoexport wrote up to version 4.0: {@code {"$binary": "AQL/",
    * "$type": "00"}}.
    */
-  private static Value formerBinary(Map<String, Value> entries) {
+  private static Value legacyBinary(Map<String, Value> entries) {
     Value bytes = entries.getOrDefault(BINARY, Value.NULL);
     Value subType = entries.getOrDefault("$type", Value.NULL);
     return binary(Value.of(Map.of("base64", bytes, "subType", subType)));
   }
 
-  private static Value whole(String name, Value value, long least, long greatest) {
-    String wanted = "an integer from " + least + " to " + greatest + " as a string";
-    String text = text(name, value, wanted);
+  private static Value integer(String name, Value value, long min, long max) {
+    String expected = "an integer from " + min + " to " + max + " as a string";
+    String text = text(name, value, expected);
     BigDecimal number =
-        WHOLE.matcher(text).matches() ? new BigDecimal(text) : BigDecimal.valueOf(0.5);
+        INTEGER.matcher(text).matches() ? new BigDecimal(text) : BigDecimal.valueOf(0.5);
     try {
-      long whole = number.longValueExact();
-      if (whole >= least && whole <= greatest) {
-        return Value.of(whole);
+      long integer = number.longValueExact();
+      if (integer >= min && integer <= max) {
+        return Value.of(integer);
       }
     } catch (ArithmeticException e) {
       // Reported below, in the same way as a string that is not a number.
     }
-    throw wrong(name, wanted, value);
+    throw invalidValue(name, expected, value);
   }
 
   private static boolean isNumber(String text) {
     return text.length() <= NUMBER_CHARS_MAX && NUMBER.matcher(text).matches();
   }
 
-  private static Value real(Value value) {
-    String wanted = "a number as a string";
-    String text = text(DOUBLE, value, wanted);
+  private static Value float64(Value value) {
+    String expected = "a number as a string";
+    String text = text(DOUBLE, value, expected);
     if (NOT_FINITE.matcher(text).matches()) {
-      return carried(DOUBLE, value);
+      return opaque(DOUBLE, value);
     }
     if (!isNumber(text)) {
-      throw wrong(DOUBLE, wanted, value);
+      throw invalidValue(DOUBLE, expected, value);
     }
-    return TypedValue.real(Double.parseDouble(text));
+    return TypedValue.ofDouble(Double.parseDouble(text));
   }
 
   /**
@@ -236,17 +237,17 @@ public final class ExtendedJson {
    * BigDecimal} cannot represent them.
    */
   private static Value decimal(Value value) {
-    String wanted = "a number as a string, as in \"12.50\"";
-    String text = text(DECIMAL, value, wanted);
+    String expected = "a number as a string, as in \"12.50\"";
+    String text = text(DECIMAL, value, expected);
     if (NOT_FINITE.matcher(text).matches()) {
-      return carried(DECIMAL, value);
+      return opaque(DECIMAL, value);
     }
     if (!isNumber(text)) {
-      throw wrong(DECIMAL, wanted, value);
+      throw invalidValue(DECIMAL, expected, value);
     }
     BigDecimal decimal = new BigDecimal(text);
     return decimal.signum() == 0 && text.startsWith("-")
-        ? carried(DECIMAL, value)
+        ? opaque(DECIMAL, value)
         : TypedValue.decimal(decimal);
   }
 
@@ -254,38 +255,38 @@ public final class ExtendedJson {
     if (value instanceof Value.Int millis && millis.isInt64()) {
       return TypedValue.date(millis.int64());
     }
-    String wanted = "a date as in \"2026-01-31T12:00:00Z\", with a zone";
-    String text = text(TypedValue.DATE, value, wanted);
+    String expected = "a date as in \"2026-01-31T12:00:00Z\", with a zone";
+    String text = text(TypedValue.DATE, value, expected);
     try {
       return TypedValue.date(
           text.length() <= "2026-01-31".length()
-              ? DateTimeText.date(text).atStartOfDay().toInstant(ZoneOffset.UTC)
-              : DateTimeText.instant(text));
+              ? DateTimeParser.date(text).atStartOfDay().toInstant(ZoneOffset.UTC)
+              : DateTimeParser.instant(text));
     } catch (DateTimeException e) {
-      throw wrong(TypedValue.DATE, wanted, value);
+      throw invalidValue(TypedValue.DATE, expected, value);
     }
   }
 
   private static Value uuid(Value value) {
-    if (TypedValue.is(Value.of(Map.of(TypedValue.UUID, value)))) {
+    if (TypedValue.isTyped(Value.of(Map.of(TypedValue.UUID, value)))) {
       return Value.of(Map.of(TypedValue.UUID, value));
     }
-    String wanted = "a UUID as in \"c8edabc3-f738-4ca3-b68d-ab92a91478a3\"";
-    String text = text(TypedValue.UUID, value, wanted).toLowerCase(Locale.ROOT);
+    String expected = "a UUID as in \"c8edabc3-f738-4ca3-b68d-ab92a91478a3\"";
+    String text = text(TypedValue.UUID, value, expected).toLowerCase(Locale.ROOT);
     if (!UUID_TEXT.matcher(text).matches()) {
-      throw wrong(TypedValue.UUID, wanted, value);
+      throw invalidValue(TypedValue.UUID, expected, value);
     }
     return TypedValue.uuid(UUID.fromString(UUID_TEXT.matcher(text).replaceFirst("$1-$2-$3-$4-$5")));
   }
 
   private static Value objectId(Value value) {
-    if (TypedValue.is(Value.of(Map.of(TypedValue.OBJECT_ID, value)))) {
+    if (TypedValue.isTyped(Value.of(Map.of(TypedValue.OBJECT_ID, value)))) {
       return Value.of(Map.of(TypedValue.OBJECT_ID, value));
     }
-    String wanted = "24 hexadecimal digits";
-    String text = text(TypedValue.OBJECT_ID, value, wanted).toLowerCase(Locale.ROOT);
+    String expected = "24 hexadecimal digits";
+    String text = text(TypedValue.OBJECT_ID, value, expected).toLowerCase(Locale.ROOT);
     if (!OBJECT_ID_TEXT.matcher(text).matches()) {
-      throw wrong(TypedValue.OBJECT_ID, wanted, value);
+      throw invalidValue(TypedValue.OBJECT_ID, expected, value);
     }
     return TypedValue.objectId(Hex.parse(text));
   }

@@ -44,7 +44,7 @@ public record FieldPath(List<String> parts) {
    * Parses a path of an update. Unlike {@link #parse(String)}, this method accepts positional
    * operators such as {@code $[]}.
    */
-  public static FieldPath parseUpdated(String text) {
+  public static FieldPath parseForUpdate(String text) {
     return parse(text, part -> POSITION.matcher(part).matches());
   }
 
@@ -69,19 +69,19 @@ public record FieldPath(List<String> parts) {
   }
 
   /** Verifies that no path occurs twice and that no path is a prefix of another path. */
-  public static void requireApart(
+  public static void requireDisjoint(
       List<FieldPath> paths, BiFunction<FieldPath, FieldPath, InvalidQueryException> failure) {
-    Set<List<String>> whole = new HashSet<>();
+    Set<List<String>> allPaths = new HashSet<>();
     for (FieldPath path : paths) {
-      if (!whole.add(path.parts())) {
+      if (!allPaths.add(path.parts())) {
         throw failure.apply(path, path);
       }
     }
     for (FieldPath path : paths) {
       for (int depth = 1; depth < path.parts().size(); depth++) {
-        List<String> above = path.parts().subList(0, depth);
-        if (whole.contains(above)) {
-          throw failure.apply(new FieldPath(above), path);
+        List<String> prefix = path.parts().subList(0, depth);
+        if (allPaths.contains(prefix)) {
+          throw failure.apply(new FieldPath(prefix), path);
         }
       }
     }
@@ -117,15 +117,15 @@ public record FieldPath(List<String> parts) {
    * Returns the value at exactly this path. A list is accessed only by index, and its elements are
    * not searched.
    */
-  public Optional<Value> in(Value root) {
-    Optional<Value> at = Optional.of(root);
+  public Optional<Value> valueIn(Value root) {
+    Optional<Value> current = Optional.of(root);
     for (String part : parts) {
-      at = at.flatMap(value -> step(value, part));
+      current = current.flatMap(value -> child(value, part));
     }
-    return at;
+    return current;
   }
 
-  public static Optional<Value> step(Value value, String part) {
+  public static Optional<Value> child(Value value, String part) {
     if (value instanceof Value.MapValue map) {
       return Optional.ofNullable(map.entries().get(part));
     }

@@ -20,7 +20,7 @@ public final class JsonText {
   private static final JsonFactory FACTORY =
       new JsonFactoryBuilder().enable(StreamWriteFeature.USE_FAST_DOUBLE_WRITER).build();
 
-  private static final int SHOWN_CHARS_MAX = 80;
+  private static final int ABBREVIATED_CHARS_MAX = 80;
 
   private JsonText() {}
 
@@ -39,9 +39,11 @@ public final class JsonText {
   }
 
   /** Returns the JSON of a value for use in a message, truncated if the JSON is long. */
-  public static String shown(Value value) {
+  public static String abbreviated(Value value) {
     String json = of(value);
-    return json.length() <= SHOWN_CHARS_MAX ? json : json.substring(0, SHOWN_CHARS_MAX - 3) + "...";
+    return json.length() <= ABBREVIATED_CHARS_MAX
+        ? json
+        : json.substring(0, ABBREVIATED_CHARS_MAX - 3) + "...";
   }
 
   private static void write(JsonGenerator generator, Value value) throws IOException {
@@ -68,7 +70,7 @@ public final class JsonText {
   }
 
   private static void writeMap(JsonGenerator generator, Value.MapValue map) throws IOException {
-    Map<String, Value> entries = ExtendedJson.written(map);
+    Map<String, Value> entries = ExtendedJson.toJsonForm(map);
     Value id = entries.get(FieldPath.ID);
     generator.writeStartObject();
     if (id != null) {

@@ -31,7 +31,7 @@ public record KeyRange(byte[] from, byte[] to) {
   }
 
   /** Returns this range with a prefix prepended to both bounds. */
-  public KeyRange behind(byte[] prefix) {
+  public KeyRange withPrefix(byte[] prefix) {
     return new KeyRange(OrderedKey.join(prefix, from), OrderedKey.join(prefix, to));
   }
 
@@ -39,9 +39,9 @@ public record KeyRange(byte[] from, byte[] to) {
    * Returns the intersection of two ranges. The intersection is empty if its start lies after its
    * end.
    */
-  public KeyRange and(KeyRange other) {
+  public KeyRange intersect(KeyRange other) {
     byte[] first = Arrays.compareUnsigned(from, other.from) >= 0 ? from : other.from;
-    return new KeyRange(first, isBehind(to, other.to) ? other.to : to);
+    return new KeyRange(first, isAfter(to, other.to) ? other.to : to);
   }
 
   public boolean isPoint() {
@@ -49,11 +49,11 @@ public record KeyRange(byte[] from, byte[] to) {
   }
 
   /** Returns true if a key sorts after the end of this range. */
-  public boolean isBefore(byte[] key) {
-    return isBehind(key, to);
+  public boolean endsBefore(byte[] key) {
+    return isAfter(key, to);
   }
 
-  private static boolean isBehind(byte[] key, byte[] end) {
+  private static boolean isAfter(byte[] key, byte[] end) {
     int shared = Arrays.mismatch(key, end);
     return shared >= 0 && shared < end.length && Arrays.compareUnsigned(key, end) > 0;
   }

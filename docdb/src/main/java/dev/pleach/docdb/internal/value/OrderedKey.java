@@ -27,12 +27,12 @@ public final class OrderedKey {
   private static final int CONTENT_BYTES_MAX = 200;
 
   private static final int NUMBER_BYTES = Long.BYTES + Short.BYTES;
-  private static final BigDecimal MORE_MAX = BigDecimal.valueOf(0x7fff);
+  private static final BigDecimal REMAINDER_MAX = BigDecimal.valueOf(0x7fff);
 
   private static final int BRACKET = 0x10;
   private static final byte END = 0;
   private static final byte ESCAPE = 1;
-  private static final byte CUT = (byte) 0xff;
+  private static final byte TRUNCATED = (byte) 0xff;
 
   /** The maximum length of a part. Escaping can double each byte of the content. */
   private static final int PART_BYTES_MAX = 2 * CONTENT_BYTES_MAX + 3;
@@ -49,7 +49,7 @@ public final class OrderedKey {
     ByteArrayOutputStream out = new ByteArrayOutputStream(24);
     out.write(bracket(value));
     byte[] content = content(value);
-    boolean isCut = content.length > CONTENT_BYTES_MAX || !isWhole(value, content);
+    boolean isTruncated = content.length > CONTENT_BYTES_MAX || !isExact(value, content);
     int length = Math.min(content.length, CONTENT_BYTES_MAX);
     for (int i = 0; i < length; i++) {
       if (content[i] == END || content[i] == ESCAPE) {
@@ -57,9 +57,9 @@ public final class OrderedKey {
       }
       out.write(content[i] == END ? 1 : content[i] == ESCAPE ? 2 : content[i]);
     }
-    if (isCut) {
+    if (isTruncated) {
       out.write(ESCAPE);
-      out.write(CUT);
+      out.write(TRUNCATED);
     } else {
       out.write(END);
     }
@@ -79,12 +79,12 @@ public final class OrderedKey {
   }
 
   /** Returns false if other values of the same type bracket can have the same content. */
-  private static boolean isWhole(Value value, byte[] content) {
+  private static boolean isExact(Value value, byte[] content) {
     return switch (value.kind()) {
       case LIST -> false;
       case MAP ->
           switch (TypedValue.type(value)) {
-            case PLAIN, CARRIED -> false;
+            case PLAIN, OPAQUE -> false;
             case DECIMAL -> content.length < NUMBER_BYTES;
             default -> true;
           };
@@ -102,7 +102,7 @@ public final class OrderedKey {
       case LINK -> ((Value.Link) value).cid().bytes();
       case MAP ->
           switch (TypedValue.type(value)) {
-            case PLAIN, CARRIED -> new byte[0];
+            case PLAIN, OPAQUE -> new byte[0];
             case DECIMAL -> number(value);
             default -> content(TypedValue.content(value));
           };
@@ -125,26 +125,26 @@ public final class OrderedKey {
    * cannot represent exactly.
    */
   private static byte[] number(Value value) {
-    double below;
-    BigDecimal more = BigDecimal.ZERO;
+    double floor;
+    BigDecimal remainder = BigDecimal.ZERO;
     if (value instanceof Value.Float64 number) {
-      below = number.value() + 0.0; // -0.0 must equal 0.0
+      floor = number.value() + 0.0; // -0.0 must equal 0.0
     } else {
       BigDecimal exact = TypedValue.number(value).orElseThrow();
-      below = floor(exact);
-      more = exact.subtract(new BigDecimal(below));
+      floor = floor(exact);
+      remainder = exact.subtract(new BigDecimal(floor));
     }
-    long bits = Double.doubleToLongBits(below);
+    long bits = Double.doubleToLongBits(floor);
     long ordered = bits < 0 ? ~bits : bits ^ Long.MIN_VALUE;
     byte[] all =
         ByteBuffer.allocate(NUMBER_BYTES)
             .putLong(ordered)
-            .putShort(more.min(MORE_MAX).shortValue())
+            .putShort(remainder.min(REMAINDER_MAX).shortValue())
             .array();
-    boolean isBetween =
-        more.remainder(BigDecimal.ONE).signum() != 0 || more.compareTo(MORE_MAX) > 0;
+    boolean isInexact =
+        remainder.remainder(BigDecimal.ONE).signum() != 0 || remainder.compareTo(REMAINDER_MAX) > 0;
     int length = all.length;
-    while (!isBetween && length > 0 && all[length - 1] == 0) {
+    while (!isInexact && length > 0 && all[length - 1] == 0) {
       length--;
     }
     return Arrays.copyOf(all, length);
@@ -161,30 +161,30 @@ public final class OrderedKey {
 
   /**
    * Returns true if a complete part may follow a key prefix of the given length. Otherwise the
-   * caller must {@link #cut} the next part, however short the part is, because the keys would not
-   * sort correctly if only some parts were truncated.
+   * caller must {@link #truncate} the next part, however short the part is, because the keys would
+   * not sort correctly if only some parts were truncated.
    */
-  public static boolean hasRoom(int bytes) {
+  public static boolean canAppendPart(int bytes) {
     return bytes + PART_BYTES_MAX <= KEY_BYTES_MAX;
   }
 
   /**
    * Returns a part that is truncated directly after its type bracket, so that it has no content.
    */
-  public static byte[] cut(byte[] part) {
-    return new byte[] {part[0], ESCAPE, CUT};
+  public static byte[] truncate(byte[] part) {
+    return new byte[] {part[0], ESCAPE, TRUNCATED};
   }
 
   /** Returns true if the last part of a key is truncated. */
-  public static boolean isCut(byte[] key) {
-    return key.length > 1 && key[key.length - 1] == CUT && key[key.length - 2] == ESCAPE;
+  public static boolean isTruncated(byte[] key) {
+    return key.length > 1 && key[key.length - 1] == TRUNCATED && key[key.length - 2] == ESCAPE;
   }
 
   /**
    * Returns the offset after the given number of parts, starting at offset {@code from}. Returns
    * the length of the key if one of these parts is truncated.
    */
-  public static int end(byte[] key, int from, int parts) {
+  public static int endOfParts(byte[] key, int from, int parts) {
     int at = from;
     for (int part = 0; part < parts && at < key.length; part++) {
       while (at < key.length && key[at] != END) {
@@ -199,9 +199,9 @@ public final class OrderedKey {
    * Returns the first key that sorts after all keys with the given prefix. The prefix must not
    * consist only of FF bytes.
    */
-  public static byte[] behind(byte[] prefix) {
+  public static byte[] afterPrefix(byte[] prefix) {
     int length = prefix.length;
-    while (prefix[length - 1] == CUT) {
+    while (prefix[length - 1] == TRUNCATED) {
       length--;
     }
     byte[] next = Arrays.copyOf(prefix, length);

@@ -16,24 +16,24 @@ import java.util.Set;
  * would take exponential time.
  *
  * @param values the values at the end of the path
- * @param isLacking whether some map, or a scalar where a map was expected, had no value for the
+ * @param isMissing whether some map, or a scalar where a map was expected, had no value for the
  *     next part of the path
  */
-public record PathValues(List<Value> values, boolean isLacking) {
+public record PathValues(List<Value> values, boolean isMissing) {
   public static PathValues of(FieldPath path, Value root) {
     if (path.parts().size() == 1 && root instanceof Value.MapValue) { // Most paths have one part.
-      Optional<Value> field = FieldPath.step(root, path.parts().get(0));
+      Optional<Value> field = FieldPath.child(root, path.parts().get(0));
       return new PathValues(field.isPresent() ? List.of(field.get()) : List.of(), field.isEmpty());
     }
-    List<Value> at = List.of(root);
-    boolean isLacking = false;
+    List<Value> current = List.of(root);
+    boolean isMissing = false;
     for (String part : path.parts()) {
-      Step step = new Step(part);
-      at.forEach(step::from);
-      isLacking |= step.isLacking;
-      at = step.distinct();
+      PathStep step = new PathStep(part);
+      current.forEach(step::visit);
+      isMissing |= step.isMissing;
+      current = step.distinct();
     }
-    return new PathValues(at, isLacking);
+    return new PathValues(current, isMissing);
   }
 
   /**
@@ -41,30 +41,30 @@ public record PathValues(List<Value> values, boolean isLacking) {
    * object, although it is stored as a map.
    */
   public static boolean isObject(Value value) {
-    return value instanceof Value.MapValue && !TypedValue.is(value);
+    return value instanceof Value.MapValue && !TypedValue.isTyped(value);
   }
 
   /** Applies one part of a path to all values that have been reached so far. */
-  private static final class Step {
+  private static final class PathStep {
     private final String part;
     private final List<Value> next = new ArrayList<>();
-    private boolean isLacking;
+    private boolean isMissing;
 
-    Step(String part) {
+    PathStep(String part) {
       this.part = part;
     }
 
-    void from(Value value) {
+    void visit(Value value) {
       if (value instanceof Value.ListValue list) {
-        FieldPath.step(list, part).ifPresent(next::add);
-        list.values().stream().filter(PathValues::isObject).forEach(this::fromMap);
+        FieldPath.child(list, part).ifPresent(next::add);
+        list.values().stream().filter(PathValues::isObject).forEach(this::visitMap);
       } else {
-        fromMap(value);
+        visitMap(value);
       }
     }
 
-    private void fromMap(Value value) {
-      FieldPath.step(value, part).ifPresentOrElse(next::add, () -> isLacking = true);
+    private void visitMap(Value value) {
+      FieldPath.child(value, part).ifPresentOrElse(next::add, () -> isMissing = true);
     }
 
     List<Value> distinct() {

@@ -18,7 +18,7 @@ public final class TypeNames {
    * Maps each accepted name to the set of types that the name matches, as {@link #of} names those
    * types.
    */
-  private static final Map<String, Set<String>> MEANINGS = new TreeMap<>();
+  private static final Map<String, Set<String>> TYPES_BY_NAME = new TreeMap<>();
 
   static {
     List.of(
@@ -43,28 +43,33 @@ public final class TypeNames {
             "timestamp",
             "undefined",
             "uuid")
-        .forEach(name -> MEANINGS.put(name, Set.of(name)));
-    MEANINGS.put("long", Set.of("int"));
-    MEANINGS.put("number", Set.of("int", "double", "decimal"));
-    MEANINGS.put("binData", Set.of("binData", "uuid"));
+        .forEach(name -> TYPES_BY_NAME.put(name, Set.of(name)));
+    TYPES_BY_NAME.put("long", Set.of("int"));
+    TYPES_BY_NAME.put("number", Set.of("int", "double", "decimal"));
+    TYPES_BY_NAME.put("binData", Set.of("binData", "uuid"));
   }
 
   private TypeNames() {}
 
   /** Parses a type name, or a list of alternative type names, into a predicate. */
-  public static Predicate<Value> test(Value operand) {
+  public static Predicate<Value> parse(Value operand) {
     List<Value> names = operand instanceof Value.ListValue list ? list.values() : List.of(operand);
-    Set<String> wanted = new TreeSet<>();
+    Set<String> accepted = new TreeSet<>();
     for (Value name : names) {
-      Set<String> known =
-          TypeNumbers.named(name) instanceof Value.Text text ? MEANINGS.get(text.value()) : null;
-      if (known == null) {
+      Set<String> types =
+          TypeNumbers.toName(name) instanceof Value.Text text
+              ? TYPES_BY_NAME.get(text.value())
+              : null;
+      if (types == null) {
         throw new InvalidQueryException(
-            "$type takes one or more of " + MEANINGS.keySet() + ", got " + JsonText.shown(name));
+            "$type takes one or more of "
+                + TYPES_BY_NAME.keySet()
+                + ", got "
+                + JsonText.abbreviated(name));
       }
-      wanted.addAll(known);
+      accepted.addAll(types);
     }
-    return value -> wanted.contains(of(value));
+    return value -> accepted.contains(of(value));
   }
 
   private static String of(Value value) {
@@ -88,11 +93,11 @@ public final class TypeNames {
       case UUID -> "uuid";
       case OBJECT_ID -> "objectId";
       case DATE -> "date";
-      case CARRIED -> ofCarried(value.entries().keySet());
+      case OPAQUE -> ofOpaque(value.entries().keySet());
     };
   }
 
-  private static String ofCarried(Set<String> names) {
+  private static String ofOpaque(Set<String> names) {
     return switch (String.join(" ", names)) {
       case "$binary" -> "binData";
       case "$code" -> "javascript";

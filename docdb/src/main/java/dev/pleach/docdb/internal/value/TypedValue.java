@@ -28,7 +28,7 @@ public final class TypedValue {
     OBJECT_ID,
     DATE,
     /** A value that is stored unchanged and that queries and updates do not interpret. */
-    CARRIED
+    OPAQUE
   }
 
   static final String DECIMAL = "$decimal";
@@ -40,7 +40,7 @@ public final class TypedValue {
   /**
    * The names of the opaque types, each with the kind of the value that is stored under the name.
    */
-  static final Map<String, Value.Kind> CARRIED =
+  static final Map<String, Value.Kind> OPAQUE =
       Map.ofEntries(
           Map.entry(ATTACHMENT, Value.Kind.MAP),
           Map.entry("$binary", Value.Kind.MAP),
@@ -59,7 +59,7 @@ public final class TypedValue {
    * The key sets of the opaque types that have several keys: code with its variables, and document
    * references.
    */
-  static final Set<Set<String>> CARRIED_TOGETHER =
+  static final Set<Set<String>> OPAQUE_KEY_SETS =
       Set.of(Set.of("$code", "$scope"), Set.of("$ref", "$id"), Set.of("$ref", "$id", "$db"));
 
   private static final double INT64_END = 0x1p63;
@@ -72,7 +72,7 @@ public final class TypedValue {
    * Returns true if a value is a map that represents one typed value, and not an object with
    * fields.
    */
-  public static boolean is(Value value) {
+  public static boolean isTyped(Value value) {
     return type(value) != Type.PLAIN;
   }
 
@@ -85,7 +85,7 @@ public final class TypedValue {
       return Type.PLAIN;
     }
     if (map.entries().size() > 1) {
-      return CARRIED_TOGETHER.contains(map.entries().keySet()) ? Type.CARRIED : Type.PLAIN;
+      return OPAQUE_KEY_SETS.contains(map.entries().keySet()) ? Type.OPAQUE : Type.PLAIN;
     }
     return type(first.getKey(), first.getValue());
   }
@@ -97,17 +97,17 @@ public final class TypedValue {
           case DECIMAL -> Type.DECIMAL;
           case UUID -> Type.UUID;
           case OBJECT_ID -> Type.OBJECT_ID;
-          default -> Type.CARRIED;
+          default -> Type.OPAQUE;
         };
-    boolean isWhole =
+    boolean isWellFormed =
         switch (type) {
           case DATE -> content instanceof Value.Int millis && millis.isInt64();
-          case DECIMAL -> DecimalContent.is(content);
+          case DECIMAL -> DecimalCodec.isValid(content);
           case UUID -> isBytes(content, UUID_BYTES);
           case OBJECT_ID -> isBytes(content, OBJECT_ID_BYTES);
-          default -> CARRIED.get(name) == content.kind();
+          default -> OPAQUE.get(name) == content.kind();
         };
-    return isWhole ? type : Type.PLAIN;
+    return isWellFormed ? type : Type.PLAIN;
   }
 
   private static boolean isBytes(Value content, int length) {
@@ -131,7 +131,7 @@ public final class TypedValue {
    *
    * @throws InvalidDocumentException if the double is not finite
    */
-  public static Value real(double value) {
+  public static Value ofDouble(double value) {
     if (!Double.isFinite(value)) {
       throw new InvalidDocumentException("a document cannot contain the number " + value);
     }
@@ -147,12 +147,14 @@ public final class TypedValue {
    *
    * @throws InvalidDocumentException if the date is too far from 1970
    */
-  public static Value date(Instant at) {
+  public static Value date(Instant instant) {
     try {
-      return date(at.toEpochMilli());
+      return date(instant.toEpochMilli());
     } catch (ArithmeticException e) {
       throw new InvalidDocumentException(
-          "the date " + at + " is too far from 1970 for 64 bits of milliseconds; omit the date");
+          "the date "
+              + instant
+              + " is too far from 1970 for 64 bits of milliseconds; omit the date");
     }
   }
 
@@ -175,7 +177,7 @@ public final class TypedValue {
    *     MongoDB supports
    */
   public static Value decimal(BigDecimal decimal) {
-    return of(DECIMAL, DecimalContent.of(decimal));
+    return of(DECIMAL, DecimalCodec.encode(decimal));
   }
 
   /**
@@ -183,14 +185,14 @@ public final class TypedValue {
    * value.
    */
   public static Optional<BigDecimal> number(Value value) {
-    if (value instanceof Value.Int whole) {
-      return Optional.of(new BigDecimal(whole.big()));
+    if (value instanceof Value.Int integer) {
+      return Optional.of(new BigDecimal(integer.big()));
     }
     if (value instanceof Value.Float64 real) {
       return Optional.of(new BigDecimal(real.value()));
     }
     return type(value) == Type.DECIMAL
-        ? Optional.of(DecimalContent.read(content(value)))
+        ? Optional.of(DecimalCodec.decode(content(value)))
         : Optional.empty();
   }
 

@@ -69,9 +69,9 @@ public final class ObjectWrites<T> {
     if (!id(before).equals(id(after))) {
       throw new InvalidDocumentException(
           "an _id cannot be changed, got "
-              + JsonText.shown(id(before))
+              + JsonText.abbreviated(id(before))
               + " and "
-              + JsonText.shown(id(after))
+              + JsonText.abbreviated(id(after))
               + "; insert the object under its new id and delete the old one");
     }
     Set<String> sets = ApiBridge.sets(mapping, changed);

@@ -30,7 +30,7 @@ final class Upsert {
   static Document fields(Filter filter) {
     Map<FieldPath, Value> equalities = ApiBridge.condition(filter).equalities();
     requireId(filter);
-    FieldPath.requireApart(
+    FieldPath.requireDisjoint(
         new ArrayList<>(equalities.keySet()),
         (path, other) ->
             new InvalidQueryException(
@@ -62,9 +62,9 @@ final class Upsert {
             own -> {
               throw new InvalidQueryException(
                   "the filter specifies _id "
-                      + JsonText.shown(id)
+                      + JsonText.abbreviated(id)
                       + ", and the replacement has _id "
-                      + JsonText.shown(own)
+                      + JsonText.abbreviated(own)
                       + "; omit the _id from the replacement");
             });
     return document.with(Document.ID, id);

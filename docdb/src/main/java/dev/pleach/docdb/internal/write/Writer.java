@@ -27,8 +27,8 @@ import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.update.DocumentLimits;
 import dev.pleach.docdb.internal.update.UpdateTarget;
+import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
-import dev.pleach.docdb.internal.value.Ids;
 import dev.pleach.docdb.internal.value.JsonText;
 import dev.pleach.docdb.internal.value.PathValues;
 import dev.pleach.docdb.internal.value.TypedValue;
@@ -132,7 +132,7 @@ public final class Writer {
     InsertParts<DocumentEdit> parts = new InsertParts<>();
     Set<Value> taken = new HashSet<>();
     for (Document document : documents) {
-      Value id = document.id().map(Ids::require).orElseGet(this::newId);
+      Value id = document.id().map(DocumentIds::require).orElseGet(this::newId);
       Document full = document.id().isPresent() ? document : document.with(Document.ID, id);
       int bytes = DocumentLimits.requireDocument(full);
       if (!taken.add(id)) {
@@ -184,11 +184,11 @@ public final class Writer {
    */
   private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
     return access.newEdit(
-        id, (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::is), now));
+        id, (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::isTyped), now));
   }
 
   private Value newId() {
-    return Ids.generate(entropy);
+    return DocumentIds.generate(entropy);
   }
 
   private DocumentEdit insertion(Value id, Document document, Change writing) {
@@ -313,7 +313,7 @@ public final class Writer {
     } catch (EditException e) {
       throw new InvalidQueryException(
           "document "
-              + seen.id().map(JsonText::shown).orElse("")
+              + seen.id().map(JsonText::abbreviated).orElse("")
               + " cannot be changed "
               + e.getMessage());
     }
@@ -379,9 +379,9 @@ public final class Writer {
     if (id.isPresent() && !id.equals(seen.id())) {
       throw new InvalidQueryException(
           "the document "
-              + seen.id().map(JsonText::shown).orElse("")
+              + seen.id().map(JsonText::abbreviated).orElse("")
               + " cannot be replaced by one with _id "
-              + JsonText.shown(id.get())
+              + JsonText.abbreviated(id.get())
               + "; omit the _id, or insert the new document and delete the old one");
     }
   }
@@ -399,7 +399,7 @@ public final class Writer {
    * @throws DuplicateIdException if the document exists and does not match
    */
   CompletionStage<Touched> upsert(Filter filter, Document base, Change change, Change onNew) {
-    Value id = base.id().map(Ids::require).orElseGet(this::newId);
+    Value id = base.id().map(DocumentIds::require).orElseGet(this::newId);
     Document full = base.with(Document.ID, id);
     DocumentLimits.requireDocument(full);
     Outcome outcome = new Outcome(true);

@@ -46,7 +46,7 @@ class CollectionPatternsProperties {
     if (isMatch) {
       assertThat(patterns.ranges())
           .anyMatch(
-              range -> Arrays.compareUnsigned(key, range.from()) >= 0 && !range.isBefore(key));
+              range -> Arrays.compareUnsigned(key, range.from()) >= 0 && !range.endsBefore(key));
     }
   }
 

@@ -19,7 +19,7 @@ import net.jqwik.api.Provide;
  * Tests the round trip and the order of decimals, and that {@link DocumentOrder} is a total order.
  */
 class TypedValueProperties {
-  private static final BigInteger DIGITS_END = BigInteger.TEN.pow(DecimalContent.DIGITS_MAX);
+  private static final BigInteger DIGITS_END = BigInteger.TEN.pow(DecimalCodec.DIGITS_MAX);
 
   @Provide
   Arbitrary<BigDecimal> decimals() {
@@ -32,7 +32,7 @@ class TypedValueProperties {
     Arbitrary<Integer> scales =
         Arbitraries.oneOf(
             Arbitraries.integers().between(-3, 20),
-            Arbitraries.integers().between(DecimalContent.SCALE_MIN, DecimalContent.SCALE_MAX));
+            Arbitraries.integers().between(DecimalCodec.SCALE_MIN, DecimalCodec.SCALE_MAX));
     return Combinators.combine(digits, scales).as(BigDecimal::new);
   }
 
@@ -42,7 +42,7 @@ class TypedValueProperties {
   }
 
   @Property
-  void decimal_comesBackWithAllItsDigits(@ForAll("decimals") BigDecimal decimal) {
+  void decimal_roundTrip_preservesAllDigits(@ForAll("decimals") BigDecimal decimal) {
     Document document = Document.of("x", decimal);
     assertThat(document.decimal("x")).hasValue(decimal);
     assertThat(Document.parse(document.toJson())).isEqualTo(document);
@@ -53,7 +53,7 @@ class TypedValueProperties {
    * order that filters use.
    */
   @Property
-  void twoDecimals_areOrderedByTheirWorth(
+  void twoDecimals_areOrderedByNumericValue(
       @ForAll("decimals") BigDecimal left, @ForAll("decimals") BigDecimal right) {
     Value one = TypedValue.decimal(left);
     Value other = TypedValue.decimal(right);

@@ -24,7 +24,7 @@ import java.util.List;
  * 12500000000000000, 0, 2]}. The encoding covers all finite values of IEEE 754 decimal128, which
  * MongoDB uses, except -0.
  */
-public final class DecimalContent {
+public final class DecimalCodec {
   public static final int DIGITS_MAX = 34;
   public static final int SCALE_MIN = -6111;
   public static final int SCALE_MAX = 6176;
@@ -37,9 +37,9 @@ public final class DecimalContent {
   private static final int PARTS = 5;
 
   private static final int HALF_DIGITS = DIGITS_MAX / 2;
-  private static final long HALF = tenTo(HALF_DIGITS);
+  private static final long HALF = powerOfTen(HALF_DIGITS);
 
-  private DecimalContent() {}
+  private DecimalCodec() {}
 
   /**
    * Encodes a decimal.
@@ -47,7 +47,7 @@ public final class DecimalContent {
    * @throws InvalidDocumentException if the decimal has too many digits or its exponent is out of
    *     range
    */
-  static Value of(BigDecimal decimal) {
+  static Value encode(BigDecimal decimal) {
     if (decimal.precision() > DIGITS_MAX
         || decimal.scale() < SCALE_MIN
         || decimal.scale() > SCALE_MAX) {
@@ -77,12 +77,12 @@ public final class DecimalContent {
   }
 
   /** Returns true if a value is a valid encoding of a decimal. */
-  static boolean is(Value content) {
+  static boolean isValid(Value content) {
     if (!(content instanceof Value.ListValue list) || list.values().size() != PARTS) {
       return false;
     }
     for (Value part : list.values()) {
-      if (!(part instanceof Value.Int whole) || !whole.isInt64()) {
+      if (!(part instanceof Value.Int integer) || !integer.isInt64()) {
         return false;
       }
     }
@@ -97,20 +97,20 @@ public final class DecimalContent {
       return part(content, POINT) == 0 && part(content, FIRST) == 0 && part(content, LAST) == 0;
     }
     boolean areDigits = first >= HALF / 10 && first < HALF && last >= 0 && last < HALF;
-    return areDigits && endsAt(part(content, POINT) * sign + scale, first, last);
+    return areDigits && hasOnlyZerosAfter(part(content, POINT) * sign + scale, first, last);
   }
 
   /** Returns true if all digits after the first {@code precision} digits are 0. */
-  private static boolean endsAt(long precision, long first, long last) {
+  private static boolean hasOnlyZerosAfter(long precision, long first, long last) {
     if (precision < 1 || precision > DIGITS_MAX) {
       return false;
     }
     return precision <= HALF_DIGITS
-        ? last == 0 && first % tenTo(HALF_DIGITS - precision) == 0
-        : last % tenTo(DIGITS_MAX - precision) == 0;
+        ? last == 0 && first % powerOfTen(HALF_DIGITS - precision) == 0
+        : last % powerOfTen(DIGITS_MAX - precision) == 0;
   }
 
-  private static long tenTo(long exponent) {
+  private static long powerOfTen(long exponent) {
     long power = 1;
     for (long i = 0; i < exponent; i++) {
       power *= 10;
@@ -118,8 +118,8 @@ public final class DecimalContent {
     return power;
   }
 
-  /** Decodes a decimal from a value for which {@link #is} returns true. */
-  static BigDecimal read(Value content) {
+  /** Decodes a decimal from a value for which {@link #isValid} returns true. */
+  static BigDecimal decode(Value content) {
     long sign = part(content, SIGN);
     int scale = (int) part(content, SCALE);
     if (sign == 0) {

@@ -15,11 +15,11 @@ import dev.pleach.port.Entropy;
  * because hashed data must not depend on a clock. Among one billion documents, the probability of a
  * collision is one in 10^11.
  */
-public final class Ids {
+public final class DocumentIds {
   static final int TEXT_CHARS_MAX = 1_024;
   private static final int RANDOM_BYTES = 12;
 
-  private Ids() {}
+  private DocumentIds() {}
 
   public static Value generate(Entropy entropy) {
     byte[] random = new byte[RANDOM_BYTES];
@@ -51,7 +51,7 @@ public final class Ids {
           "an _id must be a string or bytes of length 1 to "
               + TEXT_CHARS_MAX
               + ", an integer, a UUID, an ObjectId or a date, got "
-              + JsonText.shown(id)
+              + JsonText.abbreviated(id)
               + "; omit the _id to have one generated");
     }
     return id;

@@ -12,16 +12,16 @@ import java.time.ZoneOffset;
  * java.time} are not used, because they are slow and would add all time zone data to the browser
  * bundle.
  */
-public final class DateTimeText {
+public final class DateTimeParser {
   private static final int YEAR_DIGITS_MIN = 4;
   private static final int YEAR_DIGITS_MAX = 10;
   private static final int NANO_DIGITS = 9;
   private static final int SIXTY = 60;
 
   private final String text;
-  private int at;
+  private int position;
 
-  private DateTimeText(String text) {
+  private DateTimeParser(String text) {
     this.text = text;
   }
 
@@ -31,9 +31,9 @@ public final class DateTimeText {
    * @throws DateTimeException if the string is not a valid date
    */
   public static LocalDate date(String text) {
-    DateTimeText reader = new DateTimeText(text);
+    DateTimeParser reader = new DateTimeParser(text);
     LocalDate date = reader.date();
-    reader.end();
+    reader.requireEnd();
     return date;
   }
 
@@ -44,41 +44,41 @@ public final class DateTimeText {
    * @throws DateTimeException if the string is not a valid date and time
    */
   public static Instant instant(String text) {
-    DateTimeText reader = new DateTimeText(text);
+    DateTimeParser reader = new DateTimeParser(text);
     LocalDate date = reader.date();
-    reader.require(reader.takes('T') || reader.takes('t'));
+    reader.require(reader.accept('T') || reader.accept('t'));
     LocalTime time = reader.time();
     ZoneOffset zone = reader.zone();
-    reader.end();
+    reader.requireEnd();
     return date.atTime(time).toInstant(zone);
   }
 
-  private void require(boolean isRight) {
-    if (!isRight) {
-      throw new DateTimeException("'" + text + "' is invalid at index " + at);
+  private void require(boolean isValid) {
+    if (!isValid) {
+      throw new DateTimeException("'" + text + "' is invalid at index " + position);
     }
   }
 
-  private void end() {
-    require(at == text.length());
+  private void requireEnd() {
+    require(position == text.length());
   }
 
-  private boolean takes(char expected) {
-    boolean isThere = at < text.length() && text.charAt(at) == expected;
-    at += isThere ? 1 : 0;
-    return isThere;
+  private boolean accept(char expected) {
+    boolean isPresent = position < text.length() && text.charAt(position) == expected;
+    position += isPresent ? 1 : 0;
+    return isPresent;
   }
 
   private long number(int digitsMin, int digitsMax) {
-    int from = at;
+    int from = position;
     long number = 0;
-    while (at < text.length()
-        && at - from < digitsMax
-        && text.charAt(at) >= '0'
-        && text.charAt(at) <= '9') {
-      number = 10 * number + text.charAt(at++) - '0';
+    while (position < text.length()
+        && position - from < digitsMax
+        && text.charAt(position) >= '0'
+        && text.charAt(position) <= '9') {
+      number = 10 * number + text.charAt(position++) - '0';
     }
-    require(at - from >= digitsMin);
+    require(position - from >= digitsMin);
     return number;
   }
 
@@ -91,52 +91,52 @@ public final class DateTimeText {
    * minus sign, but no plus sign.
    */
   private int year() {
-    boolean isBefore = takes('-');
-    boolean isSigned = !isBefore && takes('+');
-    int from = at;
+    boolean isNegative = accept('-');
+    boolean hasPlusSign = !isNegative && accept('+');
+    int from = position;
     long year = number(YEAR_DIGITS_MIN, YEAR_DIGITS_MAX);
-    require(isBefore ? year > 0 : isSigned == at - from > YEAR_DIGITS_MIN);
+    require(isNegative ? year > 0 : hasPlusSign == position - from > YEAR_DIGITS_MIN);
     require(year <= Integer.MAX_VALUE);
-    return (int) (isBefore ? -year : year);
+    return (int) (isNegative ? -year : year);
   }
 
   private LocalDate date() {
     int year = year();
-    require(takes('-'));
+    require(accept('-'));
     int month = twoDigits();
-    require(takes('-'));
+    require(accept('-'));
     return LocalDate.of(year, month, twoDigits());
   }
 
   private LocalTime time() {
     int hour = twoDigits();
-    require(takes(':'));
+    require(accept(':'));
     int minute = twoDigits();
-    return takes(':')
-        ? LocalTime.of(hour, minute, twoDigits(), takes('.') ? nanos() : 0)
+    return accept(':')
+        ? LocalTime.of(hour, minute, twoDigits(), accept('.') ? nanos() : 0)
         : LocalTime.of(hour, minute);
   }
 
   private int nanos() {
-    int from = at;
+    int from = position;
     long nanos = number(0, NANO_DIGITS);
-    for (int digits = at - from; digits < NANO_DIGITS; digits++) {
+    for (int digits = position - from; digits < NANO_DIGITS; digits++) {
       nanos *= 10;
     }
     return (int) nanos;
   }
 
   private ZoneOffset zone() {
-    if (takes('Z') || takes('z')) {
+    if (accept('Z') || accept('z')) {
       return ZoneOffset.UTC;
     }
-    boolean isBehind = takes('-');
-    require(isBehind || takes('+'));
+    boolean isNegative = accept('-');
+    require(isNegative || accept('+'));
     int hours = twoDigits();
-    takes(':');
+    accept(':');
     int minutes = twoDigits();
     require(minutes < SIXTY);
     int seconds = SIXTY * (SIXTY * hours + minutes);
-    return ZoneOffset.ofTotalSeconds(isBehind ? -seconds : seconds);
+    return ZoneOffset.ofTotalSeconds(isNegative ? -seconds : seconds);
   }
 }

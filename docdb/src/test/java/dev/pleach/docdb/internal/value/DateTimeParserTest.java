@@ -19,10 +19,10 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
 /**
- * Tests that {@link DateTimeText} accepts exactly the strings that the formatters of {@code
+ * Tests that {@link DateTimeParser} accepts exactly the strings that the formatters of {@code
  * java.time} accept, with the same results.
  */
-class DateTimeTextTest {
+class DateTimeParserTest {
   private static final DateTimeFormatter DATE_TIME =
       new DateTimeFormatterBuilder()
           .parseCaseInsensitive()
@@ -36,8 +36,8 @@ class DateTimeTextTest {
           .toFormatter(Locale.ROOT)
           .withResolverStyle(ResolverStyle.STRICT);
 
-  private static Arbitrary<String> digits(int most) {
-    return Arbitraries.integers().between(0, most).map(number -> String.format("%02d", number));
+  private static Arbitrary<String> digits(int max) {
+    return Arbitraries.integers().between(0, max).map(number -> String.format("%02d", number));
   }
 
   @Provide
@@ -48,7 +48,7 @@ class DateTimeTextTest {
             digits(13),
             digits(32),
             Arbitraries.of("-", "-", "-", "-", "/"))
-        .as((year, month, day, mark) -> year + "-" + month + mark + day);
+        .as((year, month, day, separator) -> year + "-" + month + separator + day);
   }
 
   @Provide
@@ -67,8 +67,8 @@ class DateTimeTextTest {
                 "Z", "z", "", "+01:00", "-0130", "+18:00", "+18:01", "-00:00", "+1:00", "+01:60",
                 "+01", "+24:00"))
         .as(
-            (date, mark, hour, minute, rest, zone) ->
-                date + mark + hour + ":" + minute + rest + zone);
+            (date, separator, hour, minute, rest, zone) ->
+                date + separator + hour + ":" + minute + rest + zone);
   }
 
   private static <T> Optional<T> read(Function<String, T> reader, String text) {
@@ -80,13 +80,13 @@ class DateTimeTextTest {
   }
 
   @Property(tries = 5_000)
-  void date_isThatOfTheFormatter(@ForAll("dates") String text) {
-    assertThat(read(DateTimeText::date, text)).isEqualTo(read(LocalDate::parse, text));
+  void date_anyString_matchesJavaTimeFormatter(@ForAll("dates") String text) {
+    assertThat(read(DateTimeParser::date, text)).isEqualTo(read(LocalDate::parse, text));
   }
 
   @Property(tries = 5_000)
-  void instant_isThatOfTheFormatter(@ForAll("times") String text) {
-    assertThat(read(DateTimeText::instant, text))
-        .isEqualTo(read(given -> DATE_TIME.parse(given, Instant::from), text));
+  void instant_anyString_matchesJavaTimeFormatter(@ForAll("times") String text) {
+    assertThat(read(DateTimeParser::instant, text))
+        .isEqualTo(read(input -> DATE_TIME.parse(input, Instant::from), text));
   }
 }

@@ -13,12 +13,12 @@ import java.util.function.Predicate;
  * leaves a given remainder. The fractional parts of all three numbers are discarded, and the
  * remainder has the sign of the tested number.
  */
-public final class Remainder {
-  private Remainder() {}
+public final class ModOperator {
+  private ModOperator() {}
 
-  public static Predicate<Value> test(List<Value> operands) {
+  public static Predicate<Value> parse(List<Value> operands) {
     if (operands.size() != 2) {
-      throw wrong(operands);
+      throw invalidOperands(operands);
     }
     BigInteger divisor = int64(operands, 0);
     BigInteger remainder = int64(operands, 1);
@@ -26,22 +26,22 @@ public final class Remainder {
       throw new InvalidQueryException("$mod cannot divide by 0");
     }
     return value ->
-        whole(value).map(number -> number.remainder(divisor)).equals(Optional.of(remainder));
+        integerPart(value).map(number -> number.remainder(divisor)).equals(Optional.of(remainder));
   }
 
-  private static BigInteger int64(List<Value> operands, int at) {
-    return whole(operands.get(at))
+  private static BigInteger int64(List<Value> operands, int index) {
+    return integerPart(operands.get(index))
         .filter(number -> number.bitLength() < Long.SIZE)
-        .orElseThrow(() -> wrong(operands));
+        .orElseThrow(() -> invalidOperands(operands));
   }
 
-  private static Optional<BigInteger> whole(Value value) {
+  private static Optional<BigInteger> integerPart(Value value) {
     return TypedValue.number(value).map(BigDecimal::toBigInteger);
   }
 
-  private static InvalidQueryException wrong(List<Value> operands) {
+  private static InvalidQueryException invalidOperands(List<Value> operands) {
     return new InvalidQueryException(
         "$mod takes [divisor, remainder], two numbers of at most 64 bits, got "
-            + JsonText.shown(Value.of(operands)));
+            + JsonText.abbreviated(Value.of(operands)));
   }
 }
