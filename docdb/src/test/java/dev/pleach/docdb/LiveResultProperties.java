@@ -105,8 +105,8 @@ class LiveResultProperties {
     List<Document> found = readByQuery.stream().sorted(sort.order().comparator()).limit(6).toList();
     ResultWindow window = new ResultWindow(sort, 1, 3, Projection.ALL);
     window.fill(found, found.size() < 6, changes);
-    if (!window.isShort()) {
-      assertThat(window.shown().stream().map(ResultWindow.Row::shown))
+    if (!window.needsRefill()) {
+      assertThat(window.result().stream().map(ResultWindow.Row::projected))
           .isEqualTo(current.stream().sorted(sort.order().comparator()).skip(1).limit(3).toList());
     }
   }
@@ -116,14 +116,15 @@ class LiveResultProperties {
     Random random = new Random(seed);
     List<ResultWindow.Row> before = randomRows(random);
     List<ResultWindow.Row> after = randomRows(random);
-    List<Document> list = new ArrayList<>(before.stream().map(ResultWindow.Row::shown).toList());
+    List<Document> list =
+        new ArrayList<>(before.stream().map(ResultWindow.Row::projected).toList());
     for (ResultChange change : ResultDifference.between(before, after)) {
       if (change.from() >= 0) {
         assertThat(list.get(change.from()).id()).contains(change.id());
       }
       change.applyTo(list);
     }
-    assertThat(list).isEqualTo(after.stream().map(ResultWindow.Row::shown).toList());
+    assertThat(list).isEqualTo(after.stream().map(ResultWindow.Row::projected).toList());
   }
 
   private static List<ResultWindow.Row> randomRows(Random random) {

@@ -99,13 +99,13 @@ class LiveResultTest {
   void window_documentsRemoved_needsRefillOnlyAfterSpareRowsAreUsed() {
     insert(100);
     ResultWindow window = new ResultWindow(Sort.BY_ID, 0, 5, Projection.ALL);
-    List<Document> found = defects.find().limit(window.room()).toList();
+    List<Document> found = defects.find().limit(window.capacity()).toList();
     window.fill(found, false, Map.of());
     for (int i = 0; i <= 32; i++) {
-      assertThat(window.isShort()).isFalse();
+      assertThat(window.needsRefill()).isFalse();
       window.apply(Map.of(found.get(i).id().orElseThrow(), Optional.empty()));
     }
-    assertThat(window.isShort()).isTrue();
+    assertThat(window.needsRefill()).isTrue();
   }
 
   @Test

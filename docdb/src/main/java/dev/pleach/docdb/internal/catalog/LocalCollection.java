@@ -156,7 +156,7 @@ public final class LocalCollection {
   /** Closes the collection and deletes its views, indexes and schema, but not its documents. */
   CompletionStage<Void> deleteDerivedData() {
     scope.close();
-    observers.notifyGone();
+    observers.notifyCollectionRemoved();
     resources.release(scope.id());
     return indexes
         .dropAll()

@@ -34,20 +34,20 @@ public final class CollectionObservers {
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
   private final CollectionScope scope;
   private final Replica replica;
-  private final EngineInvoker lane;
+  private final EngineInvoker executor;
   private final Executor events;
 
   public CollectionObservers(
-      CollectionScope scope, Replica replica, EngineInvoker lane, Executor events) {
+      CollectionScope scope, Replica replica, EngineInvoker executor, Executor events) {
     this.scope = scope;
     this.replica = replica;
-    this.lane = lane;
+    this.executor = executor;
     this.events = events;
   }
 
   /** Notifies the observers that the collection was dropped or erased. */
-  public void notifyGone() {
-    observations.forEach(Observation::gone);
+  public void notifyCollectionRemoved() {
+    observations.forEach(Observation::onCollectionRemoved);
   }
 
   /** Removes all observers without notifying them. */
@@ -66,12 +66,12 @@ public final class CollectionObservers {
     }
     DocumentId document = change.document();
     if (change.cause() == ChangeCause.ERASED) {
-      erased(change);
+      onErased(change);
       return;
     }
-    Optional<Document> after = shown(document, change.after());
+    Optional<Document> after = materialize(document, change.after());
     if (change.cause() != ChangeCause.REEVALUATED && change.cause() != ChangeCause.REPAIRED) {
-      tell(shown(document, change.before()), after, change.isLocal());
+      notifyObservers(materialize(document, change.before()), after, change.isLocal());
       return;
     }
     // The set of blocks that take effect has changed. The view contains the previous document until
@@ -81,28 +81,30 @@ public final class CollectionObservers {
             .flatMap(Document::id)
             .or(() -> scope.idMapper().findIdInHistory(document, replica.historyOnLane(document)))
             .flatMap(scope::get);
-    replica.scheduler().run(() -> tell(before, after, false));
+    replica.scheduler().run(() -> notifyObservers(before, after, false));
   }
 
   /**
    * Reports an erased document as removed. If another document has replaced the erased document,
    * the change to the replacement is reported instead.
    */
-  private void erased(DocumentChange change) {
+  private void onErased(DocumentChange change) {
     DocumentIdMapper.idOfErased(change.before())
         .filter(id -> scope.get(id).isEmpty())
         .map(id -> DocumentIdMapper.materialize(id, change.before()))
-        .ifPresent(before -> tell(Optional.of(before), Optional.empty(), change.isLocal()));
+        .ifPresent(
+            before -> notifyObservers(Optional.of(before), Optional.empty(), change.isLocal()));
   }
 
-  private Optional<Document> shown(DocumentId document, DocumentSnapshot state) {
+  private Optional<Document> materialize(DocumentId document, DocumentSnapshot state) {
     return scope.materializer().find(document, state, () -> replica.historyOnLane(document));
   }
 
-  private void tell(Optional<Document> before, Optional<Document> after, boolean isLocal) {
+  private void notifyObservers(
+      Optional<Document> before, Optional<Document> after, boolean isLocal) {
     if (!before.equals(after)) {
       Value id = after.or(() -> before).flatMap(Document::id).orElseThrow();
-      observations.forEach(one -> one.changed(id, before, after, isLocal));
+      observations.forEach(observation -> observation.changed(id, before, after, isLocal));
     }
   }
 
@@ -133,10 +135,11 @@ public final class CollectionObservers {
   public CompletionStage<Observation> observe(
       List<KeyRange> ranges, Observation.Observer observer) {
     CompletableFuture<Observation> done = new CompletableFuture<>();
-    lane.call(
+    executor
+        .call(
             () -> {
               Observation observation = observe(observer);
-              showNext(
+              reportNextPage(
                   observation,
                   RowCursor.ascending(
                       scope.rows(), ranges, ApiBridge.order(Sort.BY_ID).comparator()),
@@ -151,28 +154,28 @@ public final class CollectionObservers {
     return done;
   }
 
-  private void showNext(
-      Observation observation, RowCursor walk, CompletableFuture<Observation> done) {
+  private void reportNextPage(
+      Observation observation, RowCursor cursor, CompletableFuture<Observation> done) {
     try {
-      List<Document> next = walk.nextPage();
-      observation.show(next);
-      if (walk
+      List<Document> next = cursor.nextPage();
+      observation.reportPage(next);
+      if (cursor
           .isExhausted()) { // The scan must end in this task. A commit before the next task would
                             // be
         // neither read nor reported.
-        observation.show(List.of());
+        observation.reportPage(List.of());
         done.complete(observation);
       } else {
-        replica.scheduler().run(() -> showNext(observation, walk, done));
+        replica.scheduler().run(() -> reportNextPage(observation, cursor, done));
       }
     } catch (CorruptDataException e) {
       scope
           .requireOpen()
           .awaitReadable()
           .whenComplete(
-              (whole, failure) -> {
+              (readable, failure) -> {
                 if (failure == null) {
-                  replica.scheduler().run(() -> showNext(observation, walk, done));
+                  replica.scheduler().run(() -> reportNextPage(observation, cursor, done));
                 } else {
                   end(observation, done, failure);
                 }
@@ -192,16 +195,16 @@ public final class CollectionObservers {
   public CompletionStage<Watch> watch(Filter filter, WatchStart start, ChangeListener listener) {
     scope.requireOpen();
     Watcher watcher = new Watcher(filter, listener, events);
-    CompletionStage<Observation> begun =
+    CompletionStage<Observation> started =
         start == WatchStart.EXISTING
             ? observeAll(watcher::changed)
-            : lane.call(
+            : executor.call(
                 () -> {
                   Observation observation = observe(watcher::changed);
-                  observation.show(List.of());
+                  observation.reportPage(List.of());
                   return observation;
                 });
-    return begun.thenApply(
+    return started.thenApply(
         observation ->
             () -> {
               watcher.close();
@@ -223,7 +226,7 @@ public final class CollectionObservers {
     LiveResult live =
         new LiveResult(
             scope.name(), this, replica.scheduler(), events, filter, query, window, listener);
-    live.begin();
+    live.start();
     return live;
   }
 }

@@ -44,12 +44,12 @@ final class LiveResult implements Watch {
   private volatile boolean closed;
 
   // Used only on the engine thread.
-  private Map<Value, Optional<Document>> noted = new HashMap<>();
-  private boolean isUnderWay = true;
+  private Map<Value, Optional<Document>> pendingChanges = new HashMap<>();
+  private boolean isDelivering = true;
 
   // Used only on the listener thread.
   private final ResultWindow window;
-  private Optional<List<ResultWindow.Row>> told = Optional.empty();
+  private Optional<List<ResultWindow.Row>> lastDelivered = Optional.empty();
 
   LiveResult(
       String collection,
@@ -72,16 +72,16 @@ final class LiveResult implements Watch {
   }
 
   /** Runs the first query as soon as changes are observed. */
-  void begin() {
+  void start() {
     var unused =
         observation.whenComplete(
-            (begun, failure) ->
-                offLane(
+            (started, failure) ->
+                onListenerThread(
                     () -> {
                       if (failure != null) {
                         throw Tasks.unwrapped(failure);
                       }
-                      refill(window.room());
+                      refill(window.capacity());
                     }));
   }
 
@@ -89,12 +89,12 @@ final class LiveResult implements Watch {
     @Override
     public void changed(
         Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-      note(id, before, after);
+      recordChange(id, before, after);
     }
 
     @Override
-    public void gone() {
-      offLane(LiveResult.this::gone);
+    public void onCollectionRemoved() {
+      onListenerThread(LiveResult.this::onCollectionRemoved);
     }
   }
 
@@ -106,35 +106,35 @@ final class LiveResult implements Watch {
 
   // ---- On the engine thread
 
-  private void note(Value id, Optional<Document> before, Optional<Document> after) {
-    Optional<Document> now = after.filter(filter::matches);
-    if (now.isPresent() || before.filter(filter::matches).isPresent()) {
-      noted.put(id, now);
-      if (!isUnderWay) {
-        isUnderWay = true;
-        engine.run(this::goOn);
+  private void recordChange(Value id, Optional<Document> before, Optional<Document> after) {
+    Optional<Document> current = after.filter(filter::matches);
+    if (current.isPresent() || before.filter(filter::matches).isPresent()) {
+      pendingChanges.put(id, current);
+      if (!isDelivering) {
+        isDelivering = true;
+        engine.run(this::deliverPending);
       }
     }
   }
 
-  private void goOn() {
-    isUnderWay = !noted.isEmpty();
-    if (isUnderWay) {
+  private void deliverPending() {
+    isDelivering = !pendingChanges.isEmpty();
+    if (isDelivering) {
       handOver(
           changes -> {
             window.apply(changes);
-            tellOrRefill(window.room());
+            notifyOrRefill(window.capacity());
           });
     }
   }
 
-  private void handOver(Consumer<Map<Value, Optional<Document>>> taker) {
-    Map<Value, Optional<Document>> changes = noted;
-    noted = new HashMap<>();
-    offLane(() -> taker.accept(changes));
+  private void handOver(Consumer<Map<Value, Optional<Document>>> consumer) {
+    Map<Value, Optional<Document>> changes = pendingChanges;
+    pendingChanges = new HashMap<>();
+    onListenerThread(() -> consumer.accept(changes));
   }
 
-  private void offLane(Runnable work) {
+  private void onListenerThread(Runnable work) {
     events.execute(() -> run(work));
   }
 
@@ -162,35 +162,35 @@ final class LiveResult implements Watch {
     Consumer<Map<Value, Optional<Document>>> fill =
         changes -> {
           window.fill(found, found.size() < count, changes);
-          tellOrRefill(Counts.saturatedAdd(count, count));
+          notifyOrRefill(Counts.saturatedAdd(count, count));
         };
     engine.run(() -> handOver(fill));
   }
 
-  private void tellOrRefill(long count) {
-    if (window.isShort()) {
+  private void notifyOrRefill(long count) {
+    if (window.needsRefill()) {
       refill(count);
       return;
     }
-    List<ResultWindow.Row> now = window.shown();
-    List<ResultChange> changes = ResultDifference.between(told.orElse(List.of()), now);
-    if (told.isEmpty() || !changes.isEmpty()) {
-      tell(now.stream().map(ResultWindow.Row::shown).toList(), changes);
+    List<ResultWindow.Row> current = window.result();
+    List<ResultChange> changes = ResultDifference.between(lastDelivered.orElse(List.of()), current);
+    if (lastDelivered.isEmpty() || !changes.isEmpty()) {
+      notifyListener(current.stream().map(ResultWindow.Row::projected).toList(), changes);
     }
-    told = Optional.of(now);
-    engine.run(this::goOn);
+    lastDelivered = Optional.of(current);
+    engine.run(this::deliverPending);
   }
 
   /**
    * Reports an empty result and then fails the watch, because erased documents must not stay on a
    * screen.
    */
-  private void gone() {
-    tell(List.of(), ResultDifference.between(told.orElse(List.of()), List.of()));
+  private void onCollectionRemoved() {
+    notifyListener(List.of(), ResultDifference.between(lastDelivered.orElse(List.of()), List.of()));
     throw ApiBridge.newUnknownCollectionException(collection);
   }
 
-  private void tell(List<Document> documents, List<ResultChange> changes) {
+  private void notifyListener(List<Document> documents, List<ResultChange> changes) {
     try {
       if (!closed) {
         listener.changed(documents, changes);

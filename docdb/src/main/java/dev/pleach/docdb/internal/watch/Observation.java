@@ -21,13 +21,13 @@ public final class Observation {
      * Called when the collection is evicted, dropped or erased. The removal of its documents is not
      * reported individually.
      */
-    default void gone() {}
+    default void onCollectionRemoved() {}
   }
 
   private final Observer observer;
 
-  private Optional<Value> upTo = Optional.empty();
-  private boolean isWhole;
+  private Optional<Value> lastReportedId = Optional.empty();
+  private boolean isScanComplete;
 
   Observation(Observer observer) {
     this.observer = observer;
@@ -37,22 +37,25 @@ public final class Observation {
    * Reports the next page of existing documents. An empty page ends the scan, after which every
    * change is forwarded.
    */
-  void show(List<Document> next) {
-    for (Document document : next) {
+  void reportPage(List<Document> page) {
+    for (Document document : page) {
       Value id = document.id().orElseThrow();
-      upTo = Optional.of(id);
+      lastReportedId = Optional.of(id);
       observer.changed(id, Optional.empty(), Optional.of(document), false);
     }
-    isWhole |= next.isEmpty();
+    isScanComplete |= page.isEmpty();
   }
 
   void changed(Value id, Optional<Document> before, Optional<Document> after, boolean isLocal) {
-    if (isWhole || upTo.filter(last -> DocumentOrder.INSTANCE.compare(id, last) <= 0).isPresent()) {
+    if (isScanComplete
+        || lastReportedId
+            .filter(last -> DocumentOrder.INSTANCE.compare(id, last) <= 0)
+            .isPresent()) {
       observer.changed(id, before, after, isLocal);
     }
   }
 
-  void gone() {
-    observer.gone();
+  void onCollectionRemoved() {
+    observer.onCollectionRemoved();
   }
 }

@@ -51,38 +51,38 @@ public final class ResultDifference {
   }
 
   private List<ResultChange> steps() {
-    Map<Value, Integer> oldPlaces = places(before);
-    Map<Value, Integer> newPlaces = places(after);
+    Map<Value, Integer> oldPositions = positionsById(before);
+    Map<Value, Integer> newPositions = positionsById(after);
     for (int i = before.size() - 1; i >= 0; i--) {
-      if (!newPlaces.containsKey(before.get(i).id())) {
+      if (!newPositions.containsKey(before.get(i).id())) {
         add(Kind.REMOVED, before.get(i), offset + i, -1);
       }
     }
     move(
-        places(before.stream().filter(row -> newPlaces.containsKey(row.id())).toList()),
-        after.stream().filter(row -> oldPlaces.containsKey(row.id())).toList());
+        positionsById(before.stream().filter(row -> newPositions.containsKey(row.id())).toList()),
+        after.stream().filter(row -> oldPositions.containsKey(row.id())).toList());
     for (int i = 0; i < after.size(); i++) {
-      if (!oldPlaces.containsKey(after.get(i).id())) {
+      if (!oldPositions.containsKey(after.get(i).id())) {
         add(Kind.INSERTED, after.get(i), -1, offset + i);
       }
     }
     for (int i = 0; i < after.size(); i++) {
-      Integer old = oldPlaces.get(after.get(i).id());
-      if (old != null && !before.get(old).shown().equals(after.get(i).shown())) {
+      Integer old = oldPositions.get(after.get(i).id());
+      if (old != null && !before.get(old).projected().equals(after.get(i).projected())) {
         add(Kind.UPDATED, after.get(i), offset + i, offset + i);
       }
     }
     return List.copyOf(steps);
   }
 
-  private static Map<Value, Integer> places(List<Row> rows) {
-    Map<Value, Integer> places = new HashMap<>();
-    rows.forEach(row -> places.put(row.id(), places.size()));
-    return places;
+  private static Map<Value, Integer> positionsById(List<Row> rows) {
+    Map<Value, Integer> positions = new HashMap<>();
+    rows.forEach(row -> positions.put(row.id(), positions.size()));
+    return positions;
   }
 
   private void add(Kind kind, Row row, int from, int to) {
-    steps.add(new ResultChange(kind, row.id(), from, to, row.shown()));
+    steps.add(new ResultChange(kind, row.id(), from, to, row.projected()));
   }
 
   /**
@@ -91,43 +91,45 @@ public final class ResultDifference {
    * earlier. It is therefore sufficient to count the rows at each old position. A row that is
    * placed after another row is counted at the position of that row.
    */
-  private void move(Map<Value, Integer> oldPlaces, List<Row> kept) {
-    List<Integer> places = kept.stream().map(row -> oldPlaces.getOrDefault(row.id(), 0)).toList();
-    Set<Integer> resting = SortedPush.longestIncreasingSubsequence(places);
-    Counts counts =
-        new Counts(places.size() + 1); // Slot 0 counts the rows that are moved to the front.
-    places.forEach(place -> counts.add(place + 1, 1));
-    int behind = 0;
-    for (int i = 0; i < places.size(); i++) {
-      int own = places.get(i) + 1;
-      if (resting.contains(places.get(i))) {
-        behind = own;
+  private void move(Map<Value, Integer> oldPositions, List<Row> retained) {
+    List<Integer> positions =
+        retained.stream().map(row -> oldPositions.getOrDefault(row.id(), 0)).toList();
+    Set<Integer> stationary = SortedPush.longestIncreasingSubsequence(positions);
+    FenwickTree counts =
+        new FenwickTree(
+            positions.size() + 1); // Slot 0 counts the rows that are moved to the front.
+    positions.forEach(position -> counts.add(position + 1, 1));
+    int anchor = 0;
+    for (int i = 0; i < positions.size(); i++) {
+      int slot = positions.get(i) + 1;
+      if (stationary.contains(positions.get(i))) {
+        anchor = slot;
       } else {
-        int from = counts.before(own);
-        counts.add(own, -1);
-        add(Kind.MOVED, kept.get(i), offset + from, offset + counts.before(behind + 1));
-        counts.add(behind, 1);
+        int from = counts.countBefore(slot);
+        counts.add(slot, -1);
+        add(Kind.MOVED, retained.get(i), offset + from, offset + counts.countBefore(anchor + 1));
+        counts.add(anchor, 1);
       }
     }
   }
 
   /** A Fenwick tree that counts the rows before a position. */
-  private static final class Counts {
+  private static final class FenwickTree {
     private final int[] sums;
 
-    Counts(int places) {
-      sums = new int[places + 1];
+    FenwickTree(int positions) {
+      sums = new int[positions + 1];
     }
 
-    void add(int place, int count) {
-      for (int i = place + 1; i < sums.length; i += i & -i) {
+    void add(int position, int count) {
+      for (int i = position + 1; i < sums.length; i += i & -i) {
         sums[i] += count;
       }
     }
 
-    int before(int place) {
+    int countBefore(int position) {
       int sum = 0;
-      for (int i = place; i > 0; i -= i & -i) {
+      for (int i = position; i > 0; i -= i & -i) {
         sum += sums[i];
       }
       return sum;

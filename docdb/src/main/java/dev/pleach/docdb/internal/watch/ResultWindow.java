@@ -24,20 +24,20 @@ public final class ResultWindow {
   /**
    * A document in the window.
    *
-   * @param shown the document after the projection is applied
+   * @param projected the document after the projection is applied
    */
-  public record Row(Value id, Document document, Document shown) {}
+  public record Row(Value id, Document document, Document projected) {}
 
   private final Comparator<Document> order;
   private final Projection projection;
   private final long skip;
   private final long needed;
-  private final long room;
+  private final long capacity;
   private final TreeSet<Row> rows;
   private final Map<Value, Row> byId = new HashMap<>();
 
   /** True if the window contains all matching documents. */
-  private boolean isWhole;
+  private boolean isComplete;
 
   /**
    * If the window is not complete, it contains all matching documents that do not sort after this
@@ -50,29 +50,30 @@ public final class ResultWindow {
     this.projection = projection;
     this.skip = skip;
     this.needed = Counts.saturatedAdd(skip, limit);
-    this.room = Counts.saturatedAdd(needed, Math.max(SPARE_MIN, limit));
+    this.capacity = Counts.saturatedAdd(needed, Math.max(SPARE_MIN, limit));
     this.rows = new TreeSet<>(Comparator.comparing(Row::document, order));
   }
 
   /** Returns the maximum number of documents in the window. */
-  public long room() {
-    return room;
+  public long capacity() {
+    return capacity;
   }
 
   /** Returns true if documents outside the window may belong to the result. */
-  public boolean isShort() {
-    return !isWhole && rows.size() < needed;
+  public boolean needsRefill() {
+    return !isComplete && rows.size() < needed;
   }
 
   /**
    * Replaces the content of the window with the result of a query. Commits ran concurrently with
    * the query, so the result is trusted only for documents that these commits did not change.
    *
-   * @param isAll whether the query returned all matching documents
+   * @param isExhaustive whether the query returned all matching documents
    * @param changes all changes from before the start of the query until after its end, in the form
    *     that {@link #apply} accepts
    */
-  public void fill(List<Document> found, boolean isAll, Map<Value, Optional<Document>> changes) {
+  public void fill(
+      List<Document> found, boolean isExhaustive, Map<Value, Optional<Document>> changes) {
     rows.clear();
     byId.clear();
     for (Document document : found) {
@@ -80,7 +81,7 @@ public final class ResultWindow {
         add(document);
       }
     }
-    isWhole = isAll;
+    isComplete = isExhaustive;
     bound = rows.isEmpty() ? Optional.empty() : Optional.of(rows.last().document());
     apply(changes);
   }
@@ -91,21 +92,21 @@ public final class ResultWindow {
    */
   public void apply(Map<Value, Optional<Document>> changes) {
     changes.forEach(
-        (id, now) -> {
+        (id, current) -> {
           Optional.ofNullable(byId.remove(id)).ifPresent(rows::remove);
-          now.filter(this::isWithin).ifPresent(this::add);
+          current.filter(this::isWithin).ifPresent(this::add);
         });
-    while (rows.size() > room) {
+    while (rows.size() > capacity) {
       Row last = rows.last();
       rows.remove(last);
       byId.remove(last.id());
-      isWhole = false;
+      isComplete = false;
       bound = Optional.of(rows.last().document());
     }
   }
 
   private boolean isWithin(Document document) {
-    return isWhole || bound.filter(last -> order.compare(document, last) <= 0).isPresent();
+    return isComplete || bound.filter(last -> order.compare(document, last) <= 0).isPresent();
   }
 
   private void add(Document document) {
@@ -115,9 +116,10 @@ public final class ResultWindow {
   }
 
   /**
-   * Returns the result of the query. The result is valid only if {@link #isShort} returns false.
+   * Returns the result of the query. The result is valid only if {@link #needsRefill} returns
+   * false.
    */
-  public List<Row> shown() {
+  public List<Row> result() {
     return rows.stream().limit(needed).skip(skip).toList();
   }
 }

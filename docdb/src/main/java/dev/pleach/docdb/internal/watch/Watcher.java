@@ -30,8 +30,8 @@ final class Watcher {
   private final Filter filter;
   private final ChangeListener listener;
   private final Executor events;
-  private ArrayDeque<ChangeEvent> waiting = new ArrayDeque<>();
-  private int joinAbove = EVENTS_MAX;
+  private ArrayDeque<ChangeEvent> queue = new ArrayDeque<>();
+  private int mergeThreshold = EVENTS_MAX;
   private boolean draining;
   private volatile boolean closed;
 
@@ -55,10 +55,10 @@ final class Watcher {
     if (closed) {
       return;
     }
-    waiting.add(event);
-    if (waiting.size() > joinAbove) {
-      waiting = joined(waiting);
-      joinAbove = Math.max(EVENTS_MAX, 2 * waiting.size());
+    queue.add(event);
+    if (queue.size() > mergeThreshold) {
+      queue = mergeByDocument(queue);
+      mergeThreshold = Math.max(EVENTS_MAX, 2 * queue.size());
     }
     if (!draining) {
       draining = true;
@@ -66,31 +66,31 @@ final class Watcher {
     }
   }
 
-  static ArrayDeque<ChangeEvent> joined(Iterable<ChangeEvent> events) {
+  static ArrayDeque<ChangeEvent> mergeByDocument(Iterable<ChangeEvent> events) {
     Map<Value, ChangeEvent> byId = new LinkedHashMap<>();
     for (ChangeEvent event : events) {
       byId.merge(event.id(), event, ChangeEvents::merge);
     }
-    ArrayDeque<ChangeEvent> joined = new ArrayDeque<>(byId.size());
+    ArrayDeque<ChangeEvent> merged = new ArrayDeque<>(byId.size());
     byId.values().stream()
         .filter(event -> !event.before().equals(event.after()))
-        .forEach(joined::add);
-    return joined;
+        .forEach(merged::add);
+    return merged;
   }
 
   private void drain() {
     for (ChangeEvent event = next(); event != null; event = next()) {
-      tell(event);
+      notifyListener(event);
     }
   }
 
   private synchronized @Nullable ChangeEvent next() {
-    ChangeEvent event = closed ? null : waiting.poll();
+    ChangeEvent event = closed ? null : queue.poll();
     draining = event != null;
     return event;
   }
 
-  private void tell(ChangeEvent event) {
+  private void notifyListener(ChangeEvent event) {
     try {
       listener.changed(event);
     } catch (RuntimeException e) {

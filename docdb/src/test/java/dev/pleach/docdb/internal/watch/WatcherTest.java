@@ -19,21 +19,21 @@ import org.junit.jupiter.api.Test;
 /** Tests how {@link Watcher} filters, coalesces and delivers change events. */
 class WatcherTest {
   private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
-  private final List<ChangeEvent> heard = new ArrayList<>();
+  private final List<ChangeEvent> received = new ArrayList<>();
 
   private static Optional<Document> doc(int id, int n) {
     return Optional.of(Document.of("_id", id).with("n", n));
   }
 
-  private void run() {
+  private void runTasks() {
     while (!tasks.isEmpty()) {
       tasks.remove().run();
     }
   }
 
   @Test
-  void changed_slowListener_getsTheDifferenceInBoundedMemory() {
-    Watcher watcher = new Watcher(Filter.all(), heard::add, tasks::add);
+  void changed_slowListener_receivesCoalescedEventsInBoundedMemory() {
+    Watcher watcher = new Watcher(Filter.all(), received::add, tasks::add);
     Map<Value, Document> result = new LinkedHashMap<>();
     int documents = 10;
     for (int n = 0; n < 1_000; n++) {
@@ -43,9 +43,9 @@ class WatcherTest {
       }
     }
     watcher.changed(Value.of(3L), doc(3, 999), Optional.empty(), false);
-    run();
-    assertThat(heard).hasSizeLessThanOrEqualTo(Watcher.EVENTS_MAX + 1);
-    for (ChangeEvent event : heard) {
+    runTasks();
+    assertThat(received).hasSizeLessThanOrEqualTo(Watcher.EVENTS_MAX + 1);
+    for (ChangeEvent event : received) {
       assertThat(Optional.ofNullable(result.get(event.id()))).isEqualTo(event.before());
       event
           .after()
@@ -56,46 +56,46 @@ class WatcherTest {
   }
 
   @Test
-  void joined_backWhereItBegan_isNothing() {
-    ChangeEvent gone = ChangeEvents.of(Value.of(1L), doc(1, 1), Optional.empty(), true).get();
-    ChangeEvent back = ChangeEvents.of(Value.of(1L), Optional.empty(), doc(1, 1), true).get();
-    assertThat(Watcher.joined(List.of(gone, back))).isEmpty();
-    assertThat(Watcher.joined(List.of(back, gone))).isEmpty();
+  void coalescedEvents_cancelEachOther_produceNoEvent() {
+    ChangeEvent removed = ChangeEvents.of(Value.of(1L), doc(1, 1), Optional.empty(), true).get();
+    ChangeEvent restored = ChangeEvents.of(Value.of(1L), Optional.empty(), doc(1, 1), true).get();
+    assertThat(Watcher.mergeByDocument(List.of(removed, restored))).isEmpty();
+    assertThat(Watcher.mergeByDocument(List.of(restored, removed))).isEmpty();
   }
 
   @Test
-  void changed_outOfTheFilter_isARemoval() {
-    Watcher watcher = new Watcher(Filter.parse(json("{'n':1}")), heard::add, tasks::add);
+  void changed_documentStopsMatchingFilter_reportsRemoval() {
+    Watcher watcher = new Watcher(Filter.parse(json("{'n':1}")), received::add, tasks::add);
     watcher.changed(Value.of(1L), Optional.empty(), doc(1, 2), true);
     watcher.changed(Value.of(1L), doc(1, 2), doc(1, 1), true);
     watcher.changed(Value.of(1L), doc(1, 1), doc(1, 3), true);
-    run();
-    assertThat(heard)
+    runTasks();
+    assertThat(received)
         .extracting(ChangeEvent::kind)
         .containsExactly(ChangeEvent.Kind.ADDED, ChangeEvent.Kind.REMOVED);
   }
 
   @Test
-  void close_nothingComesAfter_evenWhatWaited() {
-    Watcher watcher = new Watcher(Filter.all(), heard::add, tasks::add);
+  void close_discardsQueuedAndLaterEvents() {
+    Watcher watcher = new Watcher(Filter.all(), received::add, tasks::add);
     watcher.changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
     watcher.close();
     watcher.changed(Value.of(2L), Optional.empty(), doc(2, 1), true);
-    run();
-    assertThat(heard).isEmpty();
+    runTasks();
+    assertThat(received).isEmpty();
   }
 
   @Test
-  void changed_listenerThrows_theNextEventComes() {
-    ChangeListener angry =
+  void changed_listenerThrows_nextEventIsDelivered() {
+    ChangeListener failingListener =
         event -> {
-          heard.add(event);
+          received.add(event);
           throw new IllegalStateException("on purpose");
         };
-    Watcher watcher = new Watcher(Filter.all(), angry, tasks::add);
+    Watcher watcher = new Watcher(Filter.all(), failingListener, tasks::add);
     watcher.changed(Value.of(1L), Optional.empty(), doc(1, 1), true);
     watcher.changed(Value.of(2L), Optional.empty(), doc(2, 1), true);
-    run();
-    assertThat(heard).hasSize(2);
+    runTasks();
+    assertThat(received).hasSize(2);
   }
 }
