@@ -19,11 +19,11 @@ import dev.pleach.docdb.internal.store.CollectionScope;
 import dev.pleach.docdb.internal.value.DocumentIds;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.write.BulkWrite;
-import dev.pleach.docdb.internal.write.ObjectWrites;
+import dev.pleach.docdb.internal.write.CollectionWriter;
+import dev.pleach.docdb.internal.write.TypedWriter;
 import dev.pleach.docdb.internal.write.UpdateCall;
-import dev.pleach.docdb.internal.write.Updates;
+import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.docdb.internal.write.WriteOperation;
-import dev.pleach.docdb.internal.write.Writer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -79,8 +79,8 @@ public final class Collection {
   private final CollectionScope scope;
   private final EngineInvoker executor;
   private final CollectionAccess access;
-  private final Updates updates;
-  private final Writer writer;
+  private final UpdateRunner updates;
+  private final CollectionWriter writer;
 
   /** Looks up the other collections of the database, or of the transaction, by name. */
   private final Function<String, Collection> collectionsByName;
@@ -184,8 +184,8 @@ public final class Collection {
    */
   public CompletionStage<UpdateResult> updateOneAsync(
       Filter filter, Update update, UpdateOptions options) {
-    return start(() -> updates.change(filter, Sort.BY_ID, update, options))
-        .thenApply(Writer.Touched::updated);
+    return start(() -> updates.updateOne(filter, Sort.BY_ID, update, options))
+        .thenApply(CollectionWriter.SingleResult::toUpdateResult);
   }
 
   /** Updates all matching documents in one atomic commit. */
@@ -230,14 +230,16 @@ public final class Collection {
       Filter filter, Update update, UpdateOptions options) {
     return start(
         () -> {
-          UpdateCall call = updates.call(filter, update, options);
+          UpdateCall call = updates.newCall(filter, update, options);
           return writer
               .changeAll(filter, call)
               .thenCompose(
                   result ->
                       result.matchedCount() > 0 || !options.isUpsert()
                           ? CompletableFuture.completedFuture(result)
-                          : updates.upsert(filter, call).thenApply(Writer.Touched::updated));
+                          : updates
+                              .upsert(filter, call)
+                              .thenApply(CollectionWriter.SingleResult::toUpdateResult));
         });
   }
 
@@ -272,7 +274,7 @@ public final class Collection {
   public CompletionStage<UpdateResult> replaceOneAsync(
       Filter filter, Document document, UpdateOptions options) {
     return start(() -> updates.replace(filter, Sort.BY_ID, document, options))
-        .thenApply(Writer.Touched::updated);
+        .thenApply(CollectionWriter.SingleResult::toUpdateResult);
   }
 
   /**
@@ -285,7 +287,7 @@ public final class Collection {
       Filter filter, Sort sort, Update update, UpdateOptions options, Returned returned) {
     return write(
         () ->
-            start(() -> updates.change(filter, sort, update, options))
+            start(() -> updates.updateOne(filter, sort, update, options))
                 .thenApply(touched -> selectReturned(touched, returned)));
   }
 
@@ -374,8 +376,8 @@ public final class Collection {
 
   /** Deletes the first matching document without blocking. See {@link #deleteOne(Filter)}. */
   public CompletionStage<DeleteResult> deleteOneAsync(Filter filter) {
-    return start(() -> writer.changeOne(filter, Sort.BY_ID, Writer.DELETION))
-        .thenApply(Writer.Touched::deleted);
+    return start(() -> writer.changeOne(filter, Sort.BY_ID, CollectionWriter.DELETION))
+        .thenApply(CollectionWriter.SingleResult::toDeleteResult);
   }
 
   /** Deletes all matching documents in one atomic commit. */
@@ -393,7 +395,7 @@ public final class Collection {
 
   /** Deletes all matching documents without blocking. See {@link #deleteMany(Filter)}. */
   public CompletionStage<DeleteResult> deleteManyAsync(Filter filter) {
-    return start(() -> writer.changeAll(filter, Writer.DELETION))
+    return start(() -> writer.changeAll(filter, CollectionWriter.DELETION))
         .thenApply(result -> new DeleteResult(result.matchedCount(), result.commits()));
   }
 
@@ -404,7 +406,7 @@ public final class Collection {
   public Optional<Document> findOneAndDelete(Filter filter, Sort sort) {
     return write(
         () ->
-            start(() -> writer.changeOne(filter, sort, Writer.DELETION))
+            start(() -> writer.changeOne(filter, sort, CollectionWriter.DELETION))
                 .thenApply(touched -> selectReturned(touched, Returned.BEFORE)));
   }
 
@@ -462,7 +464,7 @@ public final class Collection {
         () -> {
           List<WriteOperation> operations = writes.stream().map(WriteModel::operation).toList();
           return options.isAtomic() && !access.isTransactional()
-              ? BulkWrite.atomic(
+              ? BulkWrite.runAtomically(
                   local.access(),
                   within ->
                       new Collection(local, within, executor, collectionsByName)
@@ -950,10 +952,11 @@ public final class Collection {
    * Returns the requested state of a changed document. The document is recorded as read, because a
    * transaction depends on every document that its function receives.
    */
-  private Optional<Document> selectReturned(Writer.Touched touched, Returned returned) {
+  private Optional<Document> selectReturned(
+      CollectionWriter.SingleResult touched, Returned returned) {
     Optional<Value> id = touched.before().or(touched::after).flatMap(Document::id);
     id.ifPresent(one -> access.recordRead(one, touched.before()));
-    return touched.pick(returned);
+    return touched.select(returned);
   }
 
   /** Returns a view of this collection that reads and writes through a transaction. */
@@ -973,8 +976,8 @@ public final class Collection {
     return access;
   }
 
-  <T> ObjectWrites<T> objectWrites(Mapping<T> mapping) {
-    return new ObjectWrites<>(writer, local.schema(), mapping);
+  <T> TypedWriter<T> objectWrites(Mapping<T> mapping) {
+    return new TypedWriter<>(writer, local.schema(), mapping);
   }
 
   <T> T write(Supplier<CompletionStage<T>> work) {

@@ -4,7 +4,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.lane.Tasks;
 import dev.pleach.docdb.internal.watch.ChangeEvents;
-import dev.pleach.docdb.internal.write.ObjectWrites;
+import dev.pleach.docdb.internal.write.TypedWriter;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -54,7 +54,7 @@ public final class TypedCollection<T> {
 
   private final Collection documents;
   private final Mapping<T> mapping;
-  private final ObjectWrites<T> writes;
+  private final TypedWriter<T> writes;
   private final AtomicBoolean isViolationLogged = new AtomicBoolean();
 
   TypedCollection(Collection documents, Class<T> type) {

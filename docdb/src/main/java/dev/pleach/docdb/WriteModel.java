@@ -1,8 +1,8 @@
 package dev.pleach.docdb;
 
-import dev.pleach.docdb.internal.write.Updates;
+import dev.pleach.docdb.internal.write.CollectionWriter;
+import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.docdb.internal.write.WriteOperation;
-import dev.pleach.docdb.internal.write.Writer;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -16,7 +16,9 @@ public final class WriteModel {
   private final WriteOperation operation;
 
   private WriteModel(
-      WriteOperation.Step step, Optional<Document> inserted, Optional<WriteOperation.Named> byId) {
+      WriteOperation.Step step,
+      Optional<Document> inserted,
+      Optional<WriteOperation.WriteById> byId) {
     this.operation = new WriteOperation(step, inserted, byId);
   }
 
@@ -49,7 +51,9 @@ public final class WriteModel {
         options.isUpsert()
             ? Optional.empty()
             : targetById(
-                parsedFilter, updates -> updates.call(parsedFilter, parsedUpdate, options), false));
+                parsedFilter,
+                updates -> updates.newCall(parsedFilter, parsedUpdate, options),
+                false));
   }
 
   /**
@@ -101,7 +105,7 @@ public final class WriteModel {
     Filter parsedFilter = Filter.of(filter);
     return delete(
         collection -> collection.deleteOneAsync(parsedFilter),
-        targetById(parsedFilter, updates -> Writer.DELETION, true));
+        targetById(parsedFilter, updates -> CollectionWriter.DELETION, true));
   }
 
   /**
@@ -112,21 +116,21 @@ public final class WriteModel {
     return delete(collection -> collection.deleteManyAsync(parsedFilter), Optional.empty());
   }
 
-  private static Optional<WriteOperation.Named> targetById(
-      Filter filter, Function<Updates, Writer.Change> change, boolean isDeletion) {
+  private static Optional<WriteOperation.WriteById> targetById(
+      Filter filter, Function<UpdateRunner, CollectionWriter.Change> change, boolean isDeletion) {
     return filter
         .requiredId()
         .map(
             id ->
-                new WriteOperation.Named(
+                new WriteOperation.WriteById(
                     id,
-                    updates -> new Writer.Target(id, filter, change.apply(updates)),
+                    updates -> new CollectionWriter.Target(id, filter, change.apply(updates)),
                     isDeletion));
   }
 
   private static WriteModel update(
       Function<Collection, CompletionStage<UpdateResult>> call,
-      Optional<WriteOperation.Named> byId) {
+      Optional<WriteOperation.WriteById> byId) {
     return new WriteModel(
         (collection, outcome, index) ->
             call.apply(collection).thenAccept(result -> outcome.add(index, result)),
@@ -136,7 +140,7 @@ public final class WriteModel {
 
   private static WriteModel delete(
       Function<Collection, CompletionStage<DeleteResult>> call,
-      Optional<WriteOperation.Named> byId) {
+      Optional<WriteOperation.WriteById> byId) {
     return new WriteModel(
         (collection, outcome, index) -> call.apply(collection).thenAccept(outcome::add),
         Optional.empty(),

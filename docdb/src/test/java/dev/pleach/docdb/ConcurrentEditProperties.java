@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
+import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.docdb.internal.write.UpdateCall;
-import dev.pleach.docdb.internal.write.Writer;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,10 +66,10 @@ class ConcurrentEditProperties {
     MARK_MATCHING_STEPS,
     PUSH_SCORE;
 
-    Writer.Change change(int number) {
+    CollectionWriter.Change change(int number) {
       return switch (this) {
-        case DELETE -> Writer.DELETION;
-        case REPLACE -> Writer.replacement(INSERTED.with("title", "tea"));
+        case DELETE -> CollectionWriter.DELETION;
+        case REPLACE -> CollectionWriter.replacement(INSERTED.with("title", "tea"));
         case SET_PLACE -> Update.set("place", place(number))::apply;
         case PUSH -> Update.push("log", "entry " + number)::apply;
         case PULL -> Update.parse(json("{'$pull':{'log':'entry " + number + "'}}"))::apply;

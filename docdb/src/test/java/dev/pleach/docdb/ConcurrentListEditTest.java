@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
-import dev.pleach.docdb.internal.write.Writer;
+import dev.pleach.docdb.internal.write.CollectionWriter;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -47,14 +47,14 @@ class ConcurrentListEditTest {
     SimulatedReplica ben = new SimulatedReplica(2);
     SimulatedReplica cem = new SimulatedReplica(3);
     SimulatedReplica dora = new SimulatedReplica(4);
-    ben.write(json("{'l':['b']}"), Writer.DELETION);
+    ben.write(json("{'l':['b']}"), CollectionWriter.DELETION);
     cem.receiveAll(ben.blocks(), random);
     insertOrDelete(dora, "{'l':['d1']}", "{}");
-    cem.write(json("{}"), Writer.DELETION);
+    cem.write(json("{}"), CollectionWriter.DELETION);
     insertOrDelete(dora, "{'l':['d2']}");
-    ann.write(json("{'l':['a']}"), Writer.DELETION);
-    cem.write(json("{'l':['c']}"), Writer.DELETION);
-    dora.write(json("{}"), Writer.DELETION);
+    ann.write(json("{'l':['a']}"), CollectionWriter.DELETION);
+    cem.write(json("{'l':['c']}"), CollectionWriter.DELETION);
+    dora.write(json("{}"), CollectionWriter.DELETION);
     dora.receiveAll(cem.blocks(), random);
     dora.write(json("{}"), Update.push("l", "more")::apply);
     Value beforeMerge = dora.document().get("l").orElseThrow();
@@ -68,7 +68,7 @@ class ConcurrentListEditTest {
    */
   private static void insertOrDelete(SimulatedReplica device, String... documents) {
     for (String one : documents) {
-      device.write(json(one), Writer.DELETION);
+      device.write(json(one), CollectionWriter.DELETION);
     }
   }
 

@@ -14,7 +14,7 @@ import dev.pleach.dag.Value;
 import dev.pleach.dag.block.Block;
 import dev.pleach.docdb.internal.store.DocumentIdMapper;
 import dev.pleach.docdb.internal.value.TypedValue;
-import dev.pleach.docdb.internal.write.Writer;
+import dev.pleach.docdb.internal.write.CollectionWriter;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,9 +58,9 @@ public final class SimulatedReplica {
 
   /**
    * Inserts the given document if no document exists, and otherwise applies the change, as {@link
-   * Writer} does.
+   * CollectionWriter} does.
    */
-  public void write(Document inserted, Writer.Change change) {
+  public void write(Document inserted, CollectionWriter.Change change) {
     DocumentEditor editor = DocumentEditor.on(state).treatAsScalar(TypedValue::isTyped);
     if (snapshot().exists()) {
       change.apply(editor, snapshot(), document());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.crdt.ValueOrder;
 import dev.pleach.dag.Value;
 import dev.pleach.docdb.internal.mapping.ValueConverter;
-import dev.pleach.docdb.internal.write.Writer;
+import dev.pleach.docdb.internal.write.CollectionWriter;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -52,7 +52,7 @@ class SortedPushProperties {
       @ForAll @IntRange(min = -12, max = 12) int slice) {
     int direction = isAscending ? 1 : -1;
     SimulatedReplica copy = new SimulatedReplica(1);
-    copy.write(Document.of("list", existing), Writer.DELETION);
+    copy.write(Document.of("list", existing), CollectionWriter.DELETION);
     Document update =
         Document.of("$push", Map.of("list", pushOperand(added, direction, position, slice)));
     copy.write(Document.EMPTY, Update.parse(update)::apply);
@@ -66,7 +66,7 @@ class SortedPushProperties {
   @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
   void push_nothingAddedToSortedList_writesNoBlock(@ForAll("numbers") List<Integer> existing) {
     SimulatedReplica copy = new SimulatedReplica(1);
-    copy.write(Document.of("list", existing.stream().sorted().toList()), Writer.DELETION);
+    copy.write(Document.of("list", existing.stream().sorted().toList()), CollectionWriter.DELETION);
     int blocks = copy.blocks().size();
     Document update = Document.of("$push", Map.of("list", pushOperand(List.of(), 1, 0, 99)));
     copy.write(Document.EMPTY, Update.parse(update)::apply);

@@ -22,7 +22,7 @@ import dev.pleach.docdb.internal.store.KnownSecrets;
 import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.value.KeyRange;
 import dev.pleach.docdb.internal.value.OrderedKey;
-import dev.pleach.docdb.internal.write.Writer;
+import dev.pleach.docdb.internal.write.CollectionWriter;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.Direction;
@@ -584,7 +584,7 @@ public final class Catalogue {
 
     return listing()
         .writer(listing().access())
-        .changeOne(Filter.eq(Document.ID, name), Sort.BY_ID, Writer.DELETION)
+        .changeOne(Filter.eq(Document.ID, name), Sort.BY_ID, CollectionWriter.DELETION)
         .thenCompose(done -> onEngineThread(joined::awaitOperations));
   }
 

@@ -19,8 +19,8 @@ import dev.pleach.docdb.internal.store.OpenResources;
 import dev.pleach.docdb.internal.undo.UndoManagers;
 import dev.pleach.docdb.internal.value.FieldPath;
 import dev.pleach.docdb.internal.watch.CollectionObservers;
-import dev.pleach.docdb.internal.write.Updates;
-import dev.pleach.docdb.internal.write.Writer;
+import dev.pleach.docdb.internal.write.CollectionWriter;
+import dev.pleach.docdb.internal.write.UpdateRunner;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Replica;
@@ -95,12 +95,12 @@ public final class LocalCollection {
     return access;
   }
 
-  public Writer writer(CollectionAccess target) {
-    return new Writer(scope, target, indexes, schema, entropy);
+  public CollectionWriter writer(CollectionAccess target) {
+    return new CollectionWriter(scope, target, indexes, schema, entropy);
   }
 
-  public Updates updates(Writer writer) {
-    return new Updates(writer, indexes, schema, clock);
+  public UpdateRunner updates(CollectionWriter writer) {
+    return new UpdateRunner(writer, indexes, schema, clock);
   }
 
   public DocumentEraser eraser() {

@@ -34,22 +34,22 @@ import java.util.stream.IntStream;
  */
 public final class BulkWrite {
   /** The maximum number of writes that share a commit. */
-  private static final int TOGETHER_MAX = 256;
+  private static final int BATCH_SIZE_MAX = 256;
 
   /** The maximum number of batches that run concurrently if the writes are unordered. */
-  private static final int AT_ONCE_MAX = 256;
+  private static final int CONCURRENT_BATCHES_MAX = 256;
 
   private final Collection collection;
-  private final Writer writer;
-  private final Updates updates;
+  private final CollectionWriter writer;
+  private final UpdateRunner updates;
   private final List<WriteOperation> writes;
   private final BulkWriteOptions options;
   private final Outcome outcome = new Outcome();
 
   public BulkWrite(
       Collection collection,
-      Writer writer,
-      Updates updates,
+      CollectionWriter writer,
+      UpdateRunner updates,
       List<WriteOperation> writes,
       BulkWriteOptions options) {
     this.collection = collection;
@@ -60,7 +60,7 @@ public final class BulkWrite {
   }
 
   /** A range of consecutive writes in the list, from an inclusive to an exclusive index. */
-  private record Run(int from, int to) {}
+  private record Batch(int from, int to) {}
 
   /** Accumulates the results of the writes. Thread-safe. */
   public static final class Outcome {
@@ -96,11 +96,11 @@ public final class BulkWrite {
       commits.addAll(done.commits());
     }
 
-    private void add(int index, boolean isDeletion, Writer.Touched touched) {
+    private void add(int index, boolean isDeletion, CollectionWriter.SingleResult singleResult) {
       if (isDeletion) {
-        add(touched.deleted());
+        add(singleResult.toDeleteResult());
       } else {
-        add(index, touched.updated());
+        add(index, singleResult.toUpdateResult());
       }
     }
 
@@ -123,15 +123,15 @@ public final class BulkWrite {
   }
 
   /** Executes all writes in one transaction. */
-  public static CompletionStage<BulkWriteResult> atomic(
+  public static CompletionStage<BulkWriteResult> runAtomically(
       DirectAccess access, Function<CollectionAccess, CompletionStage<BulkWriteResult>> writes) {
     return access
         .runAtomically(writes, BulkWrite::withCommits)
         .exceptionally(
             failure -> {
               RuntimeException cause = Tasks.unwrapped(failure);
-              throw cause instanceof BulkWriteException some
-                  ? ApiBridge.newBulkWriteException(new Outcome().result(), some.failures())
+              throw cause instanceof BulkWriteException subset
+                  ? ApiBridge.newBulkWriteException(new Outcome().result(), subset.failures())
                   : cause;
             });
   }
@@ -147,93 +147,98 @@ public final class BulkWrite {
   }
 
   public CompletionStage<BulkWriteResult> run() {
-    List<Run> runs = runs();
-    int width = options.isOrdered() ? 1 : AT_ONCE_MAX;
-    List<List<Run>> rounds = new ArrayList<>();
-    for (int i = 0; i < runs.size(); i += width) {
-      rounds.add(runs.subList(i, Math.min(runs.size(), i + width)));
+    List<Batch> batches = splitIntoBatches();
+    int concurrency = options.isOrdered() ? 1 : CONCURRENT_BATCHES_MAX;
+    List<List<Batch>> rounds = new ArrayList<>();
+    for (int i = 0; i < batches.size(); i += concurrency) {
+      rounds.add(batches.subList(i, Math.min(batches.size(), i + concurrency)));
     }
-    return SequentialRunner.run(rounds, this::makeAtOnce).thenApply(nothing -> outcome.result());
+    return SequentialRunner.run(rounds, this::executeConcurrently)
+        .thenApply(nothing -> outcome.result());
   }
 
-  private List<Run> runs() {
-    List<Run> runs = new ArrayList<>();
+  private List<Batch> splitIntoBatches() {
+    List<Batch> batches = new ArrayList<>();
     Set<Value> ids = new HashSet<>();
     int from = 0;
     for (int i = 0; i < writes.size(); i++) {
-      if (i > from && (i - from == TOGETHER_MAX || !goesOn(from, i, ids))) {
-        runs.add(new Run(from, i));
+      if (i > from && (i - from == BATCH_SIZE_MAX || !canJoinBatch(from, i, ids))) {
+        batches.add(new Batch(from, i));
         from = i;
         ids.clear();
       }
-      writes.get(i).named().ifPresent(named -> ids.add(named.id()));
+      writes.get(i).byId().ifPresent(byId -> ids.add(byId.id()));
     }
-    runs.add(new Run(from, writes.size()));
-    return runs;
+    batches.add(new Batch(from, writes.size()));
+    return batches;
   }
 
-  private boolean goesOn(int from, int index, Set<Value> ids) {
+  private boolean canJoinBatch(int from, int index, Set<Value> ids) {
     WriteOperation first = writes.get(from);
     WriteOperation next = writes.get(index);
     return first.inserted().isPresent()
         ? next.inserted().isPresent()
-        : first.named().isPresent()
-            && next.named().filter(named -> !ids.contains(named.id())).isPresent();
+        : first.byId().isPresent()
+            && next.byId().filter(byId -> !ids.contains(byId.id())).isPresent();
   }
 
-  private CompletionStage<Void> makeAtOnce(List<Run> runs) {
-    return CompletableFuture.allOf(runs.stream().map(this::make).toArray(CompletableFuture[]::new));
+  private CompletionStage<Void> executeConcurrently(List<Batch> batches) {
+    return CompletableFuture.allOf(
+        batches.stream().map(this::executeBatch).toArray(CompletableFuture[]::new));
   }
 
-  private CompletableFuture<Void> make(Run run) {
-    List<WriteOperation> some = writes.subList(run.from(), run.to());
-    if (some.size() < 2 || hasEnded()) {
-      return makeEach(run).toCompletableFuture();
+  private CompletableFuture<Void> executeBatch(Batch batch) {
+    List<WriteOperation> subset = writes.subList(batch.from(), batch.to());
+    if (subset.size() < 2 || isAborted()) {
+      return executeIndividually(batch).toCompletableFuture();
     }
-    CompletionStage<Void> together =
-        some.get(0).inserted().isPresent() ? insert(run.from(), some) : change(run.from(), some);
-    return together
+    CompletionStage<Void> sharedCommit =
+        subset.get(0).inserted().isPresent()
+            ? insert(batch.from(), subset)
+            : change(batch.from(), subset);
+    return sharedCommit
         .toCompletableFuture()
         .handle((done, failure) -> failure == null)
-        .thenCompose(isMade -> isMade ? together : makeEach(run));
+        .thenCompose(isCommitted -> isCommitted ? sharedCommit : executeIndividually(batch));
   }
 
-  private CompletionStage<Void> insert(int from, List<WriteOperation> some) {
+  private CompletionStage<Void> insert(int from, List<WriteOperation> subset) {
     return collection
-        .insertManyAsync(some.stream().flatMap(write -> write.inserted().stream()).toList())
+        .insertManyAsync(subset.stream().flatMap(write -> write.inserted().stream()).toList())
         .thenAccept(done -> outcome.add(from, done));
   }
 
-  private CompletionStage<Void> change(int from, List<WriteOperation> some) {
-    List<WriteOperation.Named> named = some.stream().flatMap(one -> one.named().stream()).toList();
+  private CompletionStage<Void> change(int from, List<WriteOperation> subset) {
+    List<WriteOperation.WriteById> byId =
+        subset.stream().flatMap(item -> item.byId().stream()).toList();
     return Tasks.start(
             () ->
-                writer.changeEach(named.stream().map(one -> one.target().apply(updates)).toList()))
+                writer.changeEach(byId.stream().map(item -> item.target().apply(updates)).toList()))
         .thenAccept(
-            touched -> {
-              for (int i = 0; i < named.size(); i++) {
-                outcome.add(from + i, named.get(i).isDeletion(), touched.get(i));
+            singleResult -> {
+              for (int i = 0; i < byId.size(); i++) {
+                outcome.add(from + i, byId.get(i).isDeletion(), singleResult.get(i));
               }
             });
   }
 
-  private CompletionStage<Void> makeEach(Run run) {
+  private CompletionStage<Void> executeIndividually(Batch batch) {
     return SequentialRunner.run(
-        IntStream.range(run.from(), run.to()).boxed().toList(), this::makeOne);
+        IntStream.range(batch.from(), batch.to()).boxed().toList(), this::executeOne);
   }
 
-  private boolean hasEnded() {
+  private boolean isAborted() {
     return options.isOrdered() && outcome.hasFailed();
   }
 
-  private CompletionStage<Void> makeOne(int index) {
-    if (hasEnded()) {
+  private CompletionStage<Void> executeOne(int index) {
+    if (isAborted()) {
       return CompletableFuture.completedFuture(null);
     }
     return writes
         .get(index)
         .step()
-        .on(collection, outcome, index)
+        .execute(collection, outcome, index)
         .exceptionally(
             failure -> {
               outcome.fail(index, failure);

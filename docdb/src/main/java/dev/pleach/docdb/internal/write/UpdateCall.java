@@ -13,7 +13,7 @@ import dev.pleach.port.WallClock;
 import java.time.Instant;
 
 /** An update together with the context of one call: the filter, the array filters, and the time. */
-public final class UpdateCall implements Writer.Change {
+public final class UpdateCall implements CollectionWriter.Change {
   private final Update update;
   private final PositionalResolver positions;
   private final Instant time;
@@ -26,12 +26,14 @@ public final class UpdateCall implements Writer.Change {
   }
 
   @Override
-  public void apply(DocumentEditor editor, DocumentSnapshot now, Document seen) {
-    ApiBridge.apply(update, new UpdateTarget(editor, now, seen.toValue()), false, positions, time);
+  public void apply(DocumentEditor editor, DocumentSnapshot state, Document document) {
+    ApiBridge.apply(
+        update, new UpdateTarget(editor, state, document.toValue()), false, positions, time);
   }
 
   /** Applies the update like {@link #apply}, but to a document that is being inserted. */
-  void applyToNew(DocumentEditor editor, DocumentSnapshot now, Document seen) {
-    ApiBridge.apply(update, new UpdateTarget(editor, now, seen.toValue()), true, positions, time);
+  void applyToNew(DocumentEditor editor, DocumentSnapshot state, Document document) {
+    ApiBridge.apply(
+        update, new UpdateTarget(editor, state, document.toValue()), true, positions, time);
   }
 }

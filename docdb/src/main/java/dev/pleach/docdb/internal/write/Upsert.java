@@ -14,7 +14,7 @@ import java.util.Map;
 
 /** Builds the document that an upsert inserts, before the update is applied to that document. */
 final class Upsert {
-  static final Writer.Change NOTHING_MORE = (editor, now, seen) -> {};
+  static final CollectionWriter.Change NO_CHANGE = (editor, state, current) -> {};
 
   private static final FieldPath ID_PATH = FieldPath.parse(Document.ID);
 
@@ -41,7 +41,7 @@ final class Upsert {
                     + other
                     + "'; move one of them into the update"));
     Map<String, Value> fields = new LinkedHashMap<>();
-    equalities.forEach((path, value) -> nest(fields, path.parts(), value));
+    equalities.forEach((path, value) -> putNested(fields, path.parts(), value));
     return Document.of(fields);
   }
 
@@ -57,24 +57,24 @@ final class Upsert {
     }
     document
         .id()
-        .filter(own -> !own.equals(id))
+        .filter(ownId -> !ownId.equals(id))
         .ifPresent(
-            own -> {
+            ownId -> {
               throw new InvalidQueryException(
                   "the filter specifies _id "
                       + JsonText.abbreviated(id)
                       + ", and the replacement has _id "
-                      + JsonText.abbreviated(own)
+                      + JsonText.abbreviated(ownId)
                       + "; omit the _id from the replacement");
             });
     return document.with(Document.ID, id);
   }
 
   private static void requireId(Filter filter) {
-    boolean isSought =
+    boolean hasIdCondition =
         ApiBridge.condition(filter).elementConditions().stream()
             .anyMatch(search -> search.path().first().equals(Document.ID));
-    if (isSought && !ApiBridge.condition(filter).equalities().containsKey(ID_PATH)) {
+    if (hasIdCondition && !ApiBridge.condition(filter).equalities().containsKey(ID_PATH)) {
       throw new InvalidQueryException(
           "nothing matched, and no document can be inserted, because the filter has a"
               + " condition on _id but does not specify its value; write {\"_id\": value}, or"
@@ -82,16 +82,16 @@ final class Upsert {
     }
   }
 
-  private static void nest(Map<String, Value> fields, List<String> path, Value value) {
+  private static void putNested(Map<String, Value> fields, List<String> path, Value value) {
     if (path.size() == 1) {
       fields.put(path.get(0), value);
       return;
     }
-    Map<String, Value> below = new LinkedHashMap<>();
+    Map<String, Value> nested = new LinkedHashMap<>();
     if (fields.get(path.get(0)) instanceof Value.MapValue map) {
-      below.putAll(map.entries());
+      nested.putAll(map.entries());
     }
-    nest(below, path.subList(1, path.size()), value);
-    fields.put(path.get(0), Value.of(below));
+    putNested(nested, path.subList(1, path.size()), value);
+    fields.put(path.get(0), Value.of(nested));
   }
 }

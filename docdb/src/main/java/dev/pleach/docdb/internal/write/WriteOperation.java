@@ -12,14 +12,15 @@ import java.util.function.Function;
  *
  * @param step performs the write alone
  * @param inserted the document, if the write is an insert
- * @param named the change, if the write selects one document by its id
+ * @param byId the change, if the write selects one document by its id
  */
-public record WriteOperation(Step step, Optional<Document> inserted, Optional<Named> named) {
+public record WriteOperation(Step step, Optional<Document> inserted, Optional<WriteById> byId) {
   /** Executes one write, and adds its result to the outcome of the bulk write. */
   public interface Step {
-    CompletionStage<Void> on(Collection collection, BulkWrite.Outcome outcome, int index);
+    CompletionStage<Void> execute(Collection collection, BulkWrite.Outcome outcome, int index);
   }
 
   /** A write that selects one document by its {@code _id}. Such writes can share a commit. */
-  public record Named(Value id, Function<Updates, Writer.Target> target, boolean isDeletion) {}
+  public record WriteById(
+      Value id, Function<UpdateRunner, CollectionWriter.Target> target, boolean isDeletion) {}
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests how {@link InsertParts} splits an insert into batches by document count and by size. */
+/** Tests how {@link InsertBatches} splits an insert into batches by document count and by size. */
 class InsertPartsTest {
-  private final InsertParts<String> parts = new InsertParts<>();
+  private final InsertBatches<String> parts = new InsertBatches<>();
 
   private void add(int count, int bytes) {
     for (int i = 0; i < count; i++) {
@@ -16,15 +16,15 @@ class InsertPartsTest {
   }
 
   @Test
-  void documents_upToTheLimit_areOnePart() {
-    add(InsertParts.DOCUMENTS_MAX, 1);
+  void add_documentLimitExceeded_startsNewBatch() {
+    add(InsertBatches.DOCUMENTS_MAX, 1);
     assertThat(parts.all()).hasSize(1);
     add(1, 1);
-    assertThat(parts.all()).extracting(List::size).containsExactly(InsertParts.DOCUMENTS_MAX, 1);
+    assertThat(parts.all()).extracting(List::size).containsExactly(InsertBatches.DOCUMENTS_MAX, 1);
   }
 
   @Test
-  void bytes_upToTheLimit_areOnePart() {
+  void add_byteLimitExceeded_startsNewBatch() {
     add(64, 1 << 20);
     assertThat(parts.all()).hasSize(1);
     add(65, 1 << 20);

@@ -53,14 +53,14 @@ import java.util.stream.IntStream;
  * view on the caller's thread. The filter is evaluated again on the engine thread, within the edit,
  * so that a concurrent write can neither interleave nor be overwritten unnoticed. Thread-safe.
  */
-public final class Writer {
+public final class CollectionWriter {
   private final CollectionScope scope;
   private final CollectionAccess access;
   private final CollectionIndexes indexes;
   private final CollectionSchema schema;
   private final Entropy entropy;
 
-  public Writer(
+  public CollectionWriter(
       CollectionScope scope,
       CollectionAccess access,
       CollectionIndexes indexes,
@@ -75,78 +75,80 @@ public final class Writer {
 
   /** The outcome of one edit. Must be used only on the engine thread. */
   private static final class Outcome {
-    private final boolean keepsBefore;
+    private final boolean retainsBefore;
     private boolean matched;
     private boolean modified;
     private Optional<Document> before = Optional.empty();
 
-    Outcome(boolean keepsBefore) {
-      this.keepsBefore = keepsBefore;
+    Outcome(boolean retainsBefore) {
+      this.retainsBefore = retainsBefore;
     }
 
-    void match(Document seen) {
+    void match(Document current) {
       matched = true;
-      before = Optional.of(seen).filter(any -> keepsBefore);
+      before = Optional.of(current).filter(any -> retainsBefore);
     }
   }
 
   /** Changes a matching document. Called on the engine thread. */
   public interface Change {
-    void apply(DocumentEditor editor, DocumentSnapshot now, Document seen);
+    void apply(DocumentEditor editor, DocumentSnapshot state, Document current);
   }
 
   /** The result of a write to a single document, with the states before and after the write. */
-  public record Touched(
+  public record SingleResult(
       boolean isMatched,
       boolean isModified,
       Optional<Value> inserted,
       Optional<Document> before,
       Optional<Document> after,
       List<Cid> commits) {
-    private static final Touched NOTHING =
-        new Touched(false, false, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
+    private static final SingleResult NO_MATCH =
+        new SingleResult(
+            false, false, Optional.empty(), Optional.empty(), Optional.empty(), List.of());
 
-    public UpdateResult updated() {
+    public UpdateResult toUpdateResult() {
       return new UpdateResult(isMatched ? 1 : 0, isModified ? 1 : 0, inserted, commits);
     }
 
-    public DeleteResult deleted() {
+    public DeleteResult toDeleteResult() {
       return new DeleteResult(isMatched ? 1 : 0, commits);
     }
 
-    public Optional<Document> pick(Returned returned) {
+    public Optional<Document> select(Returned returned) {
       return returned == Returned.BEFORE ? before : after;
     }
   }
 
   public CompletionStage<InsertManyResult> insert(List<Document> documents) {
-    return insert(documents, (editor, now, document) -> write(editor, document));
+    return insert(documents, (editor, state, document) -> write(editor, document));
   }
 
   /**
    * Inserts documents. The given change writes each document, and receives the document with its
    * {@code _id}.
    */
-  CompletionStage<InsertManyResult> insert(List<Document> documents, Change writing) {
+  CompletionStage<InsertManyResult> insert(List<Document> documents, Change writeDocument) {
     List<Value> ids = new ArrayList<>(documents.size());
-    InsertParts<DocumentEdit> parts = new InsertParts<>();
-    Set<Value> taken = new HashSet<>();
+    InsertBatches<DocumentEdit> batches = new InsertBatches<>();
+    Set<Value> seenIds = new HashSet<>();
     for (Document document : documents) {
       Value id = document.id().map(DocumentIds::require).orElseGet(this::newId);
       Document full = document.id().isPresent() ? document : document.with(Document.ID, id);
       int bytes = DocumentLimits.requireDocument(full);
-      if (!taken.add(id)) {
+      if (!seenIds.add(id)) {
         throw ApiBridge.newDuplicateIdException(scope.name(), id);
       }
       ids.add(id);
-      parts.add(insertion(id, full, writing), bytes);
+      batches.add(insertion(id, full, writeDocument), bytes);
     }
     scope.requireOpen(); // Throws if the collection was evicted or dropped.
-    if (parts.all().size() > 1 && !access.isTransactional()) {
+    if (batches.all().size() > 1 && !access.isTransactional()) {
       requireInsertable(ids, documents);
     }
     List<Cid> commits = new ArrayList<>();
-    return SequentialRunner.run(parts.all(), some -> commitMany(some).thenAccept(commits::addAll))
+    return SequentialRunner.run(
+            batches.all(), batch -> commitMany(batch).thenAccept(commits::addAll))
         .thenApply(all -> new InsertManyResult(ids, commits));
   }
 
@@ -170,8 +172,8 @@ public final class Writer {
     DocumentEdit edit =
         editOf(
             id,
-            (editor, now) -> {
-              if (!now.exists()) {
+            (editor, state) -> {
+              if (!state.exists()) {
                 write(editor, document);
               }
             });
@@ -184,21 +186,21 @@ public final class Writer {
    */
   private DocumentEdit editOf(Value id, DocumentEdit.Edit edit) {
     return access.newEdit(
-        id, (editor, now) -> edit.apply(editor.treatAsScalar(TypedValue::isTyped), now));
+        id, (editor, state) -> edit.apply(editor.treatAsScalar(TypedValue::isTyped), state));
   }
 
   private Value newId() {
     return DocumentIds.generate(entropy);
   }
 
-  private DocumentEdit insertion(Value id, Document document, Change writing) {
+  private DocumentEdit insertion(Value id, Document document, Change writeDocument) {
     return editOf(
         id,
-        (editor, now) -> {
-          if (now.exists()) {
+        (editor, state) -> {
+          if (state.exists()) {
             throw ApiBridge.newDuplicateIdException(scope.name(), id);
           }
-          writing.apply(editor, now, document);
+          writeDocument.apply(editor, state, document);
         });
   }
 
@@ -207,27 +209,27 @@ public final class Writer {
   }
 
   /** Changes the first matching document in sort order. */
-  public CompletionStage<Touched> changeOne(Filter filter, Sort sort, Change change) {
+  public CompletionStage<SingleResult> changeOne(Filter filter, Sort sort, Change change) {
     Optional<Value> id = access.firstId(indexes.bindTextSearch(filter), sort);
     if (id.isEmpty()) {
-      return CompletableFuture.completedFuture(Touched.NOTHING);
+      return CompletableFuture.completedFuture(SingleResult.NO_MATCH);
     }
     Outcome outcome = new Outcome(true);
     return commit(List.of(edit(id.get(), filter, change, outcome)))
         .thenCompose(
             done ->
                 outcome.matched
-                    ? CompletableFuture.completedFuture(touched(id.get(), outcome, done.get(0)))
+                    ? CompletableFuture.completedFuture(toResult(id.get(), outcome, done.get(0)))
                     : changeOne(
                         filter, sort, change)); // The document no longer matches, so search again.
   }
 
-  private static Touched touched(Value id, Outcome outcome, EditResult done) {
+  private static SingleResult toResult(Value id, Outcome outcome, EditResult done) {
     Optional<Document> after =
         done.after().exists()
             ? Optional.of(DocumentIdMapper.materialize(id, done.after()))
             : Optional.empty();
-    return new Touched(
+    return new SingleResult(
         true, outcome.modified, Optional.empty(), outcome.before, after, done.commits());
   }
 
@@ -256,7 +258,7 @@ public final class Writer {
   public record Target(Value id, Filter filter, Change change) {}
 
   /** Applies a separate change to each of several documents, in one atomic batch. */
-  CompletionStage<List<Touched>> changeEach(List<Target> targets) {
+  CompletionStage<List<SingleResult>> changeEach(List<Target> targets) {
     List<Outcome> outcomes = targets.stream().map(target -> new Outcome(true)).toList();
     List<DocumentEdit> edits = new ArrayList<>();
     for (int i = 0; i < targets.size(); i++) {
@@ -270,25 +272,25 @@ public final class Writer {
                     .mapToObj(
                         i ->
                             outcomes.get(i).matched
-                                ? touched(targets.get(i).id(), outcomes.get(i), done.get(i))
-                                : Touched.NOTHING)
+                                ? toResult(targets.get(i).id(), outcomes.get(i), done.get(i))
+                                : SingleResult.NO_MATCH)
                     .toList());
   }
 
   private DocumentEdit edit(Value id, Filter filter, Change change, Outcome outcome) {
     Target target = new Target(id, indexes.bindTextSearch(filter), change);
-    return editOf(id, (editor, now) -> changeIfMatched(editor, now, target, outcome));
+    return editOf(id, (editor, state) -> changeIfMatched(editor, state, target, outcome));
   }
 
   private static void changeIfMatched(
-      DocumentEditor editor, DocumentSnapshot now, Target target, Outcome outcome) {
-    if (!now.exists()) {
+      DocumentEditor editor, DocumentSnapshot state, Target target, Outcome outcome) {
+    if (!state.exists()) {
       return;
     }
-    Document seen = DocumentIdMapper.materialize(target.id(), now);
-    if (target.filter().matches(seen)) {
-      outcome.match(seen);
-      change(editor, now, seen, target.id(), target.change());
+    Document current = DocumentIdMapper.materialize(target.id(), state);
+    if (target.filter().matches(current)) {
+      outcome.match(current);
+      change(editor, state, current, target.id(), target.change());
       outcome.modified = !editor.isEmpty();
     }
   }
@@ -298,22 +300,22 @@ public final class Writer {
    * has removed or overwritten the field.
    */
   private static void change(
-      DocumentEditor editor, DocumentSnapshot now, Document seen, Value id, Change change) {
-    apply(change, editor, now, seen);
-    boolean hasId = now.get(Path.of(Document.ID)).equals(Optional.of(id));
+      DocumentEditor editor, DocumentSnapshot state, Document current, Value id, Change change) {
+    apply(change, editor, state, current);
+    boolean hasId = state.get(Path.of(Document.ID)).equals(Optional.of(id));
     if (!editor.isEmpty() && !hasId && !isDeletion(change)) {
       editor.set(Path.of(Document.ID), id);
     }
   }
 
   private static void apply(
-      Change change, DocumentEditor editor, DocumentSnapshot now, Document seen) {
+      Change change, DocumentEditor editor, DocumentSnapshot state, Document current) {
     try {
-      change.apply(editor, now, seen);
+      change.apply(editor, state, current);
     } catch (EditException e) {
       throw new InvalidQueryException(
           "document "
-              + seen.id().map(JsonText::abbreviated).orElse("")
+              + current.id().map(JsonText::abbreviated).orElse("")
               + " cannot be changed "
               + e.getMessage());
     }
@@ -327,7 +329,7 @@ public final class Writer {
    * Deletes all fields, so that no part of the document is live. Values that other writers add
    * concurrently are preserved.
    */
-  public static final Change DELETION = (editor, now, seen) -> editor.clear();
+  public static final Change DELETION = (editor, state, current) -> editor.clear();
 
   /**
    * Returns a change that replaces the fields with those of another document, which must have the
@@ -344,14 +346,16 @@ public final class Writer {
    */
   static Change uncheckedReplacement(Document document) {
     Document fields = document.without(Document.ID);
-    return (editor, now, seen) -> {
-      requireSameId(document, seen);
-      Set<String> gone = new TreeSet<>(seen.fields().keySet());
-      gone.removeAll(fields.fields().keySet());
-      gone.remove(Document.ID);
-      Value old = seen.toValue();
-      gone.forEach(field -> placeOf(editor, now, old, field).unset());
-      fields.fields().forEach((field, value) -> replace(placeOf(editor, now, old, field), value));
+    return (editor, state, current) -> {
+      requireSameId(document, current);
+      Set<String> removed = new TreeSet<>(current.fields().keySet());
+      removed.removeAll(fields.fields().keySet());
+      removed.remove(Document.ID);
+      Value old = current.toValue();
+      removed.forEach(field -> targetOf(editor, state, old, field).unset());
+      fields
+          .fields()
+          .forEach((field, value) -> replace(targetOf(editor, state, old, field), value));
     };
   }
 
@@ -359,36 +363,36 @@ public final class Writer {
    * Writes only the differences, also within nested objects, so that concurrent writes to other
    * fields are preserved.
    */
-  private static void replace(UpdateTarget place, Value value) {
-    Optional<Value> old = place.current().filter(seen -> !seen.equals(value));
+  private static void replace(UpdateTarget updateTarget, Value value) {
+    Optional<Value> old = updateTarget.current().filter(current -> !current.equals(value));
     if (old.filter(PathValues::isObject).isEmpty() || !PathValues.isObject(value)) {
-      place.set(
+      updateTarget.set(
           value); // An array is atomic: mixing parts of two concurrently written arrays would give
       // an array that no writer intended.
       return;
     }
     Map<String, Value> fields = ((Value.MapValue) value).entries();
-    Set<String> gone = new TreeSet<>(((Value.MapValue) old.orElseThrow()).entries().keySet());
-    gone.removeAll(fields.keySet());
-    gone.forEach(field -> place.child(field).unset());
-    fields.forEach((field, inner) -> replace(place.child(field), inner));
+    Set<String> removed = new TreeSet<>(((Value.MapValue) old.orElseThrow()).entries().keySet());
+    removed.removeAll(fields.keySet());
+    removed.forEach(field -> updateTarget.child(field).unset());
+    fields.forEach((field, inner) -> replace(updateTarget.child(field), inner));
   }
 
-  private static void requireSameId(Document replacement, Document seen) {
+  private static void requireSameId(Document replacement, Document current) {
     Optional<Value> id = replacement.id();
-    if (id.isPresent() && !id.equals(seen.id())) {
+    if (id.isPresent() && !id.equals(current.id())) {
       throw new InvalidQueryException(
           "the document "
-              + seen.id().map(JsonText::abbreviated).orElse("")
+              + current.id().map(JsonText::abbreviated).orElse("")
               + " cannot be replaced by one with _id "
               + JsonText.abbreviated(id.get())
               + "; omit the _id, or insert the new document and delete the old one");
     }
   }
 
-  private static UpdateTarget placeOf(
-      DocumentEditor editor, DocumentSnapshot now, Value seen, String field) {
-    return new UpdateTarget(editor, now, seen, new FieldPath(List.of(field)));
+  private static UpdateTarget targetOf(
+      DocumentEditor editor, DocumentSnapshot state, Value current, String field) {
+    return new UpdateTarget(editor, state, current, new FieldPath(List.of(field)));
   }
 
   /**
@@ -398,7 +402,8 @@ public final class Writer {
    *
    * @throws DuplicateIdException if the document exists and does not match
    */
-  CompletionStage<Touched> upsert(Filter filter, Document base, Change change, Change onNew) {
+  CompletionStage<SingleResult> upsert(
+      Filter filter, Document base, Change change, Change onInsert) {
     Value id = base.id().map(DocumentIds::require).orElseGet(this::newId);
     Document full = base.with(Document.ID, id);
     DocumentLimits.requireDocument(full);
@@ -406,24 +411,24 @@ public final class Writer {
     DocumentEdit edit =
         editOf(
             id,
-            (editor, now) -> {
-              if (now.exists()) {
+            (editor, state) -> {
+              if (state.exists()) {
                 changeIfMatched(
-                    editor, now, new Target(id, indexes.bindTextSearch(filter), change), outcome);
+                    editor, state, new Target(id, indexes.bindTextSearch(filter), change), outcome);
                 if (!outcome.matched) {
                   throw ApiBridge.newDuplicateIdException(scope.name(), id);
                 }
                 return;
               }
               write(editor, full);
-              apply(onNew, editor, now, full);
+              apply(onInsert, editor, state, full);
             });
     return commit(List.of(edit))
         .thenApply(
             done ->
                 outcome.matched
-                    ? touched(id, outcome, done.get(0))
-                    : new Touched(
+                    ? toResult(id, outcome, done.get(0))
+                    : new SingleResult(
                         false,
                         false,
                         Optional.of(id),
@@ -451,11 +456,11 @@ public final class Writer {
         .apply(schema.validated(edits))
         .exceptionally(
             failure -> {
-              throw translated(Tasks.unwrapped(failure));
+              throw translateFailure(Tasks.unwrapped(failure));
             });
   }
 
-  private RuntimeException translated(RuntimeException failure) {
+  private RuntimeException translateFailure(RuntimeException failure) {
     if (failure instanceof EditException) {
       return new InvalidDocumentException(failure.getMessage() + "; write it in several steps");
     }

@@ -29,42 +29,43 @@ import java.util.concurrent.CompletionStage;
  *
  * @param <T> the class of the objects
  */
-public final class ObjectWrites<T> {
-  private final Writer writer;
+public final class TypedWriter<T> {
+  private final CollectionWriter writer;
   private final CollectionSchema schema;
   private final Mapping<T> mapping;
 
-  public ObjectWrites(Writer writer, CollectionSchema schema, Mapping<T> mapping) {
+  public TypedWriter(CollectionWriter writer, CollectionSchema schema, Mapping<T> mapping) {
     this.writer = writer;
     this.schema = schema;
     this.mapping = mapping;
   }
 
   public CompletionStage<InsertManyResult> insert(List<T> objects) {
-    return writer.insert(objects.stream().map(this::toReadable).toList(), this::writeNew);
+    return writer.insert(
+        objects.stream().map(this::toDocumentCheckingRoundTrip).toList(), this::writeNew);
   }
 
-  private Document toReadable(T object) {
+  private Document toDocumentCheckingRoundTrip(T object) {
     Document document = ApiBridge.toWritten(mapping, object);
     T unused = mapping.toObject(document);
     return document;
   }
 
-  private void writeNew(DocumentEditor editor, DocumentSnapshot now, Document document) {
+  private void writeNew(DocumentEditor editor, DocumentSnapshot state, Document document) {
     Document plain = document;
     for (String tree : ApiBridge.trees(mapping)) {
       plain = plain.without(tree);
     }
-    Writer.write(editor, plain);
-    UpdateTarget root = new UpdateTarget(editor, now, plain.toValue());
+    CollectionWriter.write(editor, plain);
+    UpdateTarget root = new UpdateTarget(editor, state, plain.toValue());
     for (String tree : Set.copyOf(ApiBridge.trees(mapping))) {
       Optional<Value> nodes = Optional.ofNullable(document.fields().get(tree));
       TreePatch.apply(root.child(tree), Optional.empty(), nodes, Optional.empty());
     }
   }
 
-  public CompletionStage<UpdateResult> update(T seen, T changed) {
-    Document before = mapping.toDocument(seen);
+  public CompletionStage<UpdateResult> update(T original, T changed) {
+    Document before = mapping.toDocument(original);
     Document after = toWritten(changed);
     if (!id(before).equals(id(after))) {
       throw new InvalidDocumentException(
@@ -77,13 +78,13 @@ public final class ObjectWrites<T> {
     Set<String> sets = ApiBridge.sets(mapping, changed);
     return change(
         id(after),
-        (editor, now, stored) -> {
-          Document known =
+        (editor, state, stored) -> {
+          Document mapped =
               hasList(before.toValue()) && !stored.equals(before)
                   ? ApiBridge.known(mapping, stored).orElse(stored)
                   : stored;
           new DocumentPatch(before, after, sets, ApiBridge.trees(mapping))
-              .apply(editor, now, stored, known);
+              .apply(editor, state, stored, mapped);
         });
   }
 
@@ -94,21 +95,23 @@ public final class ObjectWrites<T> {
   private static boolean hasList(Value value) {
     return value instanceof Value.ListValue
         || (PathValues.isObject(value)
-            && ((Value.MapValue) value)
-                .entries().values().stream().anyMatch(ObjectWrites::hasList));
+            && ((Value.MapValue) value).entries().values().stream().anyMatch(TypedWriter::hasList));
   }
 
   public CompletionStage<UpdateResult> replace(T object) {
-    Document given = toWritten(object);
+    Document replacement = toWritten(object);
     Set<String> sets = ApiBridge.sets(mapping, object);
     return change(
-        id(given),
-        (editor, now, stored) -> {
-          Document known = ApiBridge.known(mapping, stored).orElseGet(() -> ours(stored, given));
+        id(replacement),
+        (editor, state, stored) -> {
+          Document mapped =
+              ApiBridge.known(mapping, stored).orElseGet(() -> replacedFields(stored, replacement));
           Document after =
-              ApiBridge.isOfDocuments(mapping) ? schema.withUnknownFields(known, given) : given;
-          new DocumentPatch(known, after, sets, ApiBridge.trees(mapping))
-              .apply(editor, now, stored, known);
+              ApiBridge.isOfDocuments(mapping)
+                  ? schema.withUnknownFields(mapped, replacement)
+                  : replacement;
+          new DocumentPatch(mapped, after, sets, ApiBridge.trees(mapping))
+              .apply(editor, state, stored, mapped);
         });
   }
 
@@ -116,13 +119,14 @@ public final class ObjectWrites<T> {
    * Returns the fields that an object replaces in a stored document that cannot be mapped to the
    * class.
    */
-  private Document ours(Document misfit, Document given) {
-    Document ours = misfit;
-    for (String field : misfit.fields().keySet()) {
-      boolean isOurs = ApiBridge.hasField(mapping, field) || given.fields().containsKey(field);
-      ours = isOurs ? ours : ours.without(field);
+  private Document replacedFields(Document unmappable, Document replacement) {
+    Document replaced = unmappable;
+    for (String field : unmappable.fields().keySet()) {
+      boolean isReplaced =
+          ApiBridge.hasField(mapping, field) || replacement.fields().containsKey(field);
+      replaced = isReplaced ? replaced : replaced.without(field);
     }
-    return ours;
+    return replaced;
   }
 
   private Document toWritten(T object) {
@@ -131,10 +135,10 @@ public final class ObjectWrites<T> {
     return document;
   }
 
-  private CompletionStage<UpdateResult> change(Value id, Writer.Change change) {
+  private CompletionStage<UpdateResult> change(Value id, CollectionWriter.Change change) {
     return writer
         .changeOne(Filter.eq(Document.ID, id), Sort.BY_ID, change)
-        .thenApply(Writer.Touched::updated);
+        .thenApply(CollectionWriter.SingleResult::toUpdateResult);
   }
 
   private static Value id(Document document) {

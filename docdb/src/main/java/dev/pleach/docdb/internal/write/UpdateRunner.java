@@ -1,0 +1,87 @@
+package dev.pleach.docdb.internal.write;
+
+import dev.pleach.docdb.Document;
+import dev.pleach.docdb.Filter;
+import dev.pleach.docdb.Sort;
+import dev.pleach.docdb.Update;
+import dev.pleach.docdb.UpdateOptions;
+import dev.pleach.docdb.internal.query.CollectionIndexes;
+import dev.pleach.docdb.internal.schema.CollectionSchema;
+import dev.pleach.port.WallClock;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/**
+ * Updates or replaces the first matching document, and inserts a document if none matches and an
+ * upsert is requested.
+ */
+public final class UpdateRunner {
+  private final CollectionWriter writer;
+  private final CollectionIndexes indexes;
+  private final CollectionSchema schema;
+  private final WallClock clock;
+
+  public UpdateRunner(
+      CollectionWriter writer,
+      CollectionIndexes indexes,
+      CollectionSchema schema,
+      WallClock clock) {
+    this.writer = writer;
+    this.indexes = indexes;
+    this.schema = schema;
+    this.clock = clock;
+  }
+
+  public UpdateCall newCall(Filter filter, Update update, UpdateOptions options) {
+    return new UpdateCall(update, filter, options, clock);
+  }
+
+  public CompletionStage<CollectionWriter.SingleResult> updateOne(
+      Filter unboundFilter, Sort sort, Update update, UpdateOptions options) {
+    Filter filter = indexes.bindTextSearch(unboundFilter);
+    UpdateCall call = newCall(filter, update, options);
+    return upsertIfUnmatched(
+        writer.changeOne(filter, sort, call), options, () -> upsert(filter, call));
+  }
+
+  public CompletionStage<CollectionWriter.SingleResult> upsert(Filter filter, UpdateCall call) {
+    return writer.upsert(filter, Upsert.fields(filter), call, call::applyToNew);
+  }
+
+  public CompletionStage<CollectionWriter.SingleResult> replace(
+      Filter unboundFilter, Sort sort, Document document, UpdateOptions options) {
+    Filter filter = indexes.bindTextSearch(unboundFilter);
+    CollectionWriter.Change replacement = replacement(document);
+    return upsertIfUnmatched(
+        writer.changeOne(filter, sort, replacement),
+        options,
+        () ->
+            writer.upsert(
+                filter, Upsert.replacement(filter, document), replacement, Upsert.NO_CHANGE));
+  }
+
+  private static CompletionStage<CollectionWriter.SingleResult> upsertIfUnmatched(
+      CompletionStage<CollectionWriter.SingleResult> change,
+      UpdateOptions options,
+      Supplier<CompletionStage<CollectionWriter.SingleResult>> upsert) {
+    return change.thenCompose(
+        result ->
+            result.isMatched() || !options.isUpsert()
+                ? CompletableFuture.completedFuture(result)
+                : upsert.get());
+  }
+
+  /**
+   * Returns the change that replaces a document, except for the fields that {@link
+   * CollectionSchema#withUnknownFields} preserves.
+   */
+  public CollectionWriter.Change replacement(Document document) {
+    CollectionWriter.Change fullReplacement = CollectionWriter.replacement(document);
+    return schema.version() == 0
+        ? fullReplacement
+        : (editor, state, current) ->
+            CollectionWriter.uncheckedReplacement(schema.withUnknownFields(current, document))
+                .apply(editor, state, current);
+  }
+}
