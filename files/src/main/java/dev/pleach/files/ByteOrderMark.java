@@ -16,18 +16,18 @@ public record ByteOrderMark(Charset charset, int length) {
 
   /** Returns the byte-order mark that the bytes start with, or empty if there is none. */
   public static Optional<ByteOrderMark> of(byte[] bytes) {
-    if (begins(bytes, 0xef, 0xbb, 0xbf)) {
+    if (startsWith(bytes, 0xef, 0xbb, 0xbf)) {
       return Optional.of(new ByteOrderMark(StandardCharsets.UTF_8, 3));
     }
-    if (begins(bytes, 0xff, 0xfe)) {
+    if (startsWith(bytes, 0xff, 0xfe)) {
       return Optional.of(new ByteOrderMark(StandardCharsets.UTF_16LE, 2));
     }
-    return begins(bytes, 0xfe, 0xff)
+    return startsWith(bytes, 0xfe, 0xff)
         ? Optional.of(new ByteOrderMark(StandardCharsets.UTF_16BE, 2))
         : Optional.empty();
   }
 
-  private static boolean begins(byte[] bytes, int... mark) {
+  private static boolean startsWith(byte[] bytes, int... mark) {
     for (int i = 0; i < mark.length; i++) {
       if (i >= bytes.length || (bytes[i] & 0xff) != mark[i]) {
         return false;

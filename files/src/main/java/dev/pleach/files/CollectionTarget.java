@@ -14,7 +14,7 @@ import java.util.Optional;
 record CollectionTarget(Pleach pleach, Collection collection) implements ImportTarget {
   @Override
   public ImportResult take(List<Document> documents, Existing existing) {
-    return new Importer(collection, existing).take(documents);
+    return new BatchImporter(collection, existing).importAll(documents);
   }
 
   @Override

@@ -33,24 +33,24 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
   /**
    * Creates the columns from a header row.
    *
-   * @param what the name of the file in messages
+   * @param fileName the name of the file in messages
    */
-  static List<CsvColumn> of(String what, CsvRows.Row header, CsvOptions options) {
+  static List<CsvColumn> of(String fileName, CsvRowReader.Row header, CsvOptions options) {
     List<CsvColumn> columns = new ArrayList<>();
-    Map<List<String>, Integer> places = new HashMap<>();
+    Map<List<String>, Integer> positions = new HashMap<>();
     boolean hasId = header.cells().contains(Document.ID);
     for (String cell : header.cells()) {
-      String given = Cells.readName(cell);
-      int place = columns.size() + 1;
-      String name = given.isBlank() ? "column" + place : given;
+      String given = CellCodec.readName(cell);
+      int position = columns.size() + 1;
+      String name = given.isBlank() ? "column" + position : given;
       List<String> path =
           !hasId && name.equalsIgnoreCase(Document.ID) ? List.of(Document.ID) : path(name);
-      Integer other = places.putIfAbsent(path, place);
+      Integer other = positions.putIfAbsent(path, position);
       if (other != null) {
         throw new InvalidFileException(
             ("%s: the columns %s and %s are both called '%s' in line %s; give one of them"
                     + " another name")
-                .formatted(what, other, place, name, header.line()));
+                .formatted(fileName, other, position, name, header.line()));
       }
       columns.add(new CsvColumn(name, path, Kind.VALUES, Optional.empty()));
     }
@@ -59,23 +59,26 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
         .findFirst()
         .ifPresent(
             name -> {
-              throw unknown(what, name, columns);
+              throw unknownColumn(fileName, name, columns);
             });
     Set<CsvColumn> texts = new HashSet<>();
     for (String given : options.texts()) { // either one name, which may contain commas, or a list
-      boolean isOne = find(columns, given).isPresent();
-      for (String name : isOne ? List.of(given) : List.of(given.split(","))) {
-        texts.add(find(columns, name).orElseThrow(() -> unknown(what, name, columns)));
+      boolean isSingleName = find(columns, given).isPresent();
+      for (String name : isSingleName ? List.of(given) : List.of(given.split(","))) {
+        texts.add(find(columns, name).orElseThrow(() -> unknownColumn(fileName, name, columns)));
       }
     }
     return columns.stream()
-        .map(one -> texts.contains(one) ? one.as(Kind.TEXT) : one.dated(options.dates()))
+        .map(
+            one ->
+                texts.contains(one) ? one.withKind(Kind.TEXT) : one.withDateFormat(options.dates()))
         .toList();
   }
 
-  private static InvalidFileException unknown(String what, String name, List<CsvColumn> columns) {
+  private static InvalidFileException unknownColumn(
+      String fileName, String name, List<CsvColumn> columns) {
     return new InvalidFileException(
-        what + " has no column '" + name + "', only: " + names(columns));
+        fileName + " has no column '" + name + "', only: " + names(columns));
   }
 
   /** Returns the column with the given header name or field name. */
@@ -98,7 +101,7 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
     return !field().equals(name) && !field().equals(Document.ID);
   }
 
-  CsvColumn as(Kind other) {
+  CsvColumn withKind(Kind other) {
     return new CsvColumn(name, path, other, date);
   }
 
@@ -106,9 +109,9 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
    * Returns this column with its date format and without type inference if the map contains the
    * column. Otherwise returns this column unchanged.
    */
-  private CsvColumn dated(Map<String, DateTimeFormatter> dates) {
+  private CsvColumn withDateFormat(Map<String, DateTimeFormatter> dates) {
     return Optional.ofNullable(dates.getOrDefault(name, dates.get(field())))
-        .map(form -> new CsvColumn(name, path, Kind.TEXT, Optional.of(form)))
+        .map(format -> new CsvColumn(name, path, Kind.TEXT, Optional.of(format)))
         .orElse(this);
   }
 
@@ -122,13 +125,13 @@ record CsvColumn(String name, List<String> path, Kind kind, Optional<DateTimeFor
    */
   private static List<String> path(String name) {
     List<String> parts = List.of(name.split("\\.", -1));
-    return parts.stream().allMatch(CsvColumn::isPart)
+    return parts.stream().allMatch(CsvColumn::isPathSegment)
         ? parts
         : List.of(name.replace(".", "").replaceFirst("^\\$+ *(?=.)", ""));
   }
 
   /** Returns true if a name can be used unchanged as a path segment. */
-  static boolean isPart(String name) {
+  static boolean isPathSegment(String name) {
     return !name.isEmpty()
         && name.indexOf('.') < 0
         && !name.startsWith("$")

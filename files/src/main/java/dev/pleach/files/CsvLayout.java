@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * The cell separator and the header row of a CSV file, detected from the first rows. The header may
  * be preceded by titles and empty rows.
  */
-record CsvLayout(char separator, CsvRows.Row header) {
+record CsvLayout(char separator, CsvRowReader.Row header) {
   /** The prefix of the first row by which programs declare the separator to Excel. */
   private static final String SEPARATOR_ROW = "sep=";
 
@@ -30,70 +30,71 @@ record CsvLayout(char separator, CsvRows.Row header) {
    * The percentage of rows that must have the usual number of cells in a table that is preceded by
    * titles. Titles may be lines of free text.
    */
-  private static final int EVEN_PERCENT = 75;
+  private static final int REGULAR_ROWS_PERCENT = 75;
 
   /**
    * Detects the layout.
    *
-   * @param beginning the first part of the file; its last row may be truncated
+   * @param sample the first part of the file; its last row may be truncated
    */
-  static CsvLayout of(String what, String beginning, CsvOptions options) throws IOException {
-    boolean isTold =
-        beginning.startsWith(SEPARATOR_ROW) && beginning.length() > SEPARATOR_ROW.length();
-    Optional<Character> told =
-        isTold ? Optional.of(beginning.charAt(SEPARATOR_ROW.length())) : Optional.empty();
-    char separator = options.separator().or(() -> told).orElseGet(() -> separator(beginning));
+  static CsvLayout of(String fileName, String sample, CsvOptions options) throws IOException {
+    boolean hasSeparatorRow =
+        sample.startsWith(SEPARATOR_ROW) && sample.length() > SEPARATOR_ROW.length();
+    Optional<Character> declaredSeparator =
+        hasSeparatorRow ? Optional.of(sample.charAt(SEPARATOR_ROW.length())) : Optional.empty();
+    char separator =
+        options.separator().or(() -> declaredSeparator).orElseGet(() -> separator(sample));
     if (!options.names().isEmpty()) {
-      long line = options.headerLine().orElse(isTold ? 1L : 0L);
-      return new CsvLayout(separator, new CsvRows.Row(line, options.names()));
+      long line = options.headerLine().orElse(hasSeparatorRow ? 1L : 0L);
+      return new CsvLayout(separator, new CsvRowReader.Row(line, options.names()));
     }
-    List<CsvRows.Row> rows = rows(beginning, separator);
-    Predicate<CsvRows.Row> isHeader =
+    List<CsvRowReader.Row> rows = rows(sample, separator);
+    Predicate<CsvRowReader.Row> isHeader =
         options
             .headerLine()
-            .<Predicate<CsvRows.Row>>map(line -> row -> row.line() == line)
-            .orElseGet(() -> notTitle(width(rows), isTold));
-    CsvRows.Row header =
+            .<Predicate<CsvRowReader.Row>>map(line -> row -> row.line() == line)
+            .orElseGet(() -> notTitle(width(rows), hasSeparatorRow));
+    CsvRowReader.Row header =
         rows.stream()
             .filter(isHeader)
             .findFirst()
             .orElseThrow(
                 () ->
                     new InvalidFileException(
-                        what
+                        fileName
                             + options
                                 .headerLine()
                                 .map(line -> " has no row that begins in line " + line)
                                 .orElse(" has no header row")));
     if (options.headerLine().isEmpty()) {
-      requireNames(what, header);
+      requireNames(fileName, header);
     }
     return new CsvLayout(separator, header);
   }
 
-  private static Predicate<CsvRows.Row> notTitle(long width, boolean isFirstTold) {
-    return row -> !isTitle(row, width) && !(isFirstTold && row.line() == 1);
+  private static Predicate<CsvRowReader.Row> notTitle(long width, boolean hasSeparatorRow) {
+    return row -> !isTitle(row, width) && !(hasSeparatorRow && row.line() == 1);
   }
 
   /**
    * Throws if the detected header contains a number. Such a row may be a header or data, and a file
    * without a header would lose its first row.
    */
-  private static void requireNames(String what, CsvRows.Row header) {
+  private static void requireNames(String fileName, CsvRowReader.Row header) {
     List<String> cells = header.cells();
     Optional<String> number = cells.stream().filter(NumberStyle::isNumber).findFirst();
     if (number.isPresent() && cells.stream().noneMatch(Document.ID::equalsIgnoreCase)) {
       throw new InvalidFileException(
           ("%s: line %s should be the header, but contains '%s'; use --header %s if that"
                   + " is a column name, or --columns a,b,c if the file has no header")
-              .formatted(what, header.line(), number.get(), header.line()));
+              .formatted(fileName, header.line(), number.get(), header.line()));
     }
   }
 
-  private static List<CsvRows.Row> rows(String text, char separator) {
-    List<CsvRows.Row> rows = new ArrayList<>();
-    try (CsvRows all = new CsvRows("", new StringReader(text), separator)) {
-      for (Optional<CsvRows.Row> row = all.next(); row.isPresent(); row = all.next()) {
+  private static List<CsvRowReader.Row> rows(String text, char separator) {
+    List<CsvRowReader.Row> rows = new ArrayList<>();
+    try (CsvRowReader all = new CsvRowReader("", new StringReader(text), separator)) {
+      for (Optional<CsvRowReader.Row> row = all.next(); row.isPresent(); row = all.next()) {
         rows.add(row.get());
       }
       return rows;
@@ -121,8 +122,8 @@ record CsvLayout(char separator, CsvRows.Row header) {
    * columns. The table starts at the first of two consecutive rows that have the most common number
    * of cells.
    */
-  private static int tableLength(List<CsvRows.Row> rows) {
-    int width = usualLength(rows);
+  private static int tableLength(List<CsvRowReader.Row> rows) {
+    int width = mostCommonCellCount(rows);
     int[] lengths = rows.stream().mapToInt(row -> row.cells().size()).toArray();
     int first = 0;
     while (first < lengths.length
@@ -130,13 +131,16 @@ record CsvLayout(char separator, CsvRows.Row header) {
       first++;
     }
     int length = lengths.length - first;
-    long even = Arrays.stream(lengths, first, lengths.length).filter(one -> one == width).count();
-    boolean isTable = first == 0 || even * 100 >= length * EVEN_PERCENT;
+    long regularRows =
+        Arrays.stream(lengths, first, lengths.length)
+            .filter(cellCount -> cellCount == width)
+            .count();
+    boolean isTable = first == 0 || regularRows * 100 >= length * REGULAR_ROWS_PERCENT;
     return width > 1 && isTable ? length : 0;
   }
 
   /** Returns the most common number of cells per row. */
-  private static int usualLength(List<CsvRows.Row> rows) {
+  private static int mostCommonCellCount(List<CsvRowReader.Row> rows) {
     Map<Integer, Integer> counts = new HashMap<>();
     rows.forEach(row -> counts.merge(row.cells().size(), 1, Integer::sum));
     return counts.entrySet().stream()
@@ -146,8 +150,8 @@ record CsvLayout(char separator, CsvRows.Row header) {
   }
 
   /** Returns the number of columns that have a non-blank cell. */
-  private static long width(List<CsvRows.Row> rows) {
-    return IntStream.range(0, usualLength(rows))
+  private static long width(List<CsvRowReader.Row> rows) {
+    return IntStream.range(0, mostCommonCellCount(rows))
         .filter(
             i ->
                 rows.stream()
@@ -160,7 +164,7 @@ record CsvLayout(char separator, CsvRows.Row header) {
    * cells are filled, including the first. A header with an unnamed index column, as pandas writes
    * it, has an empty first cell and is not a title.
    */
-  private static boolean isTitle(CsvRows.Row row, long width) {
-    return row.filled() * 2 <= width && !row.cells().get(0).isBlank();
+  private static boolean isTitle(CsvRowReader.Row row, long width) {
+    return row.nonBlankCount() * 2 <= width && !row.cells().get(0).isBlank();
   }
 }

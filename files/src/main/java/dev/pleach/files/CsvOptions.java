@@ -37,22 +37,22 @@ record CsvOptions(
     dates = Map.copyOf(dates);
   }
 
-  static char requireSeparator(char sign) {
-    if ("\"'\r\n.".indexOf(sign) >= 0 || Character.isLetterOrDigit(sign)) {
+  static char requireSeparator(char character) {
+    if ("\"'\r\n.".indexOf(character) >= 0 || Character.isLetterOrDigit(character)) {
       throw new InvalidFileException(
-          "--separator takes one character, such as ; or tab, got '" + sign + "'");
+          "--separator takes one character, such as ; or tab, got '" + character + "'");
     }
-    return sign;
+    return character;
   }
 
-  static char requireDecimal(char sign) {
-    if (sign != '.' && sign != ',') {
-      throw new InvalidFileException("--decimal takes . or , and got '" + sign + "'");
+  static char requireDecimal(char character) {
+    if (character != '.' && character != ',') {
+      throw new InvalidFileException("--decimal takes . or , and got '" + character + "'");
     }
-    return sign;
+    return character;
   }
 
   Optional<NumberStyle> style() {
-    return decimal.map(sign -> sign == ',' ? NumberStyle.COMMA : NumberStyle.POINT);
+    return decimal.map(character -> character == ',' ? NumberStyle.COMMA : NumberStyle.POINT);
   }
 }

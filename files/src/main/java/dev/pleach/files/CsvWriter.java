@@ -36,8 +36,8 @@ final class CsvWriter implements DocumentWriter {
   private final Writer out;
   private final char separator;
   private final NumberStyle style;
-  private final Path waiting = Files.createTempFile("pleach-export-", ".tmp"); // owner-only
-  private final Writer waitingOut = Files.newBufferedWriter(waiting);
+  private final Path bufferFile = Files.createTempFile("pleach-export-", ".tmp"); // owner-only
+  private final Writer bufferWriter = Files.newBufferedWriter(bufferFile);
   private final Set<String> columns = new LinkedHashSet<>(List.of(Document.ID));
 
   /**
@@ -46,7 +46,7 @@ final class CsvWriter implements DocumentWriter {
    * @param decimal the decimal separator
    */
   public CsvWriter(Writer out, char separator, char decimal) throws IOException {
-    waiting.toFile().deleteOnExit(); // also if the user interrupts the program
+    bufferFile.toFile().deleteOnExit(); // also if the user interrupts the program
     this.out = out;
     this.separator = separator;
     this.style = decimal == ',' ? NumberStyle.COMMA : NumberStyle.POINT;
@@ -62,29 +62,29 @@ final class CsvWriter implements DocumentWriter {
               + " different fields, too many for a table: export them as JSON lines, to a name that"
               + " ends with .jsonl");
     }
-    waitingOut.write(document.toJson());
-    waitingOut.write('\n');
+    bufferWriter.write(document.toJson());
+    bufferWriter.write('\n');
   }
 
   @Override
   public void close() throws IOException {
-    try (waitingOut) {
-      waitingOut.flush();
+    try (bufferWriter) {
+      bufferWriter.flush();
       writeTable();
     } finally {
-      Files.delete(waiting);
+      Files.delete(bufferFile);
     }
   }
 
   private void writeTable() throws IOException {
     CsvSchema schema =
         CsvSchema.emptySchema().withColumnSeparator(separator).withLineSeparator("\r\n");
-    try (BufferedReader in = Files.newBufferedReader(waiting);
+    try (BufferedReader in = Files.newBufferedReader(bufferFile);
         CsvGenerator table = FACTORY.createGenerator(out)) {
       table.setSchema(schema);
       table.writeStartArray();
       for (String column : columns) {
-        table.writeString(Cells.writeName(column));
+        table.writeString(CellCodec.writeName(column));
       }
       table.writeEndArray();
       for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -101,7 +101,7 @@ final class CsvWriter implements DocumentWriter {
       if (value == null) {
         table.writeRawValue("");
       } else if (value instanceof Value.Text text) {
-        table.writeString(Cells.write(text.value()));
+        table.writeString(CellCodec.write(text.value()));
       } else if (value instanceof Value.Float64) {
         writeNumber(table, Json.write(value));
       } else {
@@ -113,7 +113,7 @@ final class CsvWriter implements DocumentWriter {
 
   private void writeNumber(CsvGenerator table, String number) throws IOException {
     boolean isPlain = separator == ',' && style == NumberStyle.POINT;
-    String written = isPlain ? number : style.write(number);
+    String written = isPlain ? number : style.format(number);
     if (written.indexOf(separator) >= 0) {
       table.writeString(written);
     } else {
@@ -136,7 +136,7 @@ final class CsvWriter implements DocumentWriter {
         .fields()
         .forEach(
             (name, value) -> {
-              if (CsvColumn.isPart(name)) {
+              if (CsvColumn.isPathSegment(name)) {
                 put(cells, name, value);
               } else {
                 cells.put(name, value);
@@ -152,8 +152,8 @@ final class CsvWriter implements DocumentWriter {
   private static void put(Map<String, Value> cells, String path, Value value) {
     if (value instanceof Value.MapValue map
         && !map.entries().isEmpty()
-        && map.entries().keySet().stream().allMatch(CsvColumn::isPart)) {
-      map.entries().forEach((name, below) -> put(cells, path + "." + name, below));
+        && map.entries().keySet().stream().allMatch(CsvColumn::isPathSegment)) {
+      map.entries().forEach((name, child) -> put(cells, path + "." + name, child));
     } else {
       cells.put(path, value);
     }

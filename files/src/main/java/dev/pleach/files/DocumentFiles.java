@@ -64,7 +64,7 @@ public final class DocumentFiles {
   /** Imports a file like {@link #importFile(Path, Collection, ImportOptions)}, into any target. */
   public static ImportResult importTo(Path file, ImportTarget target, ImportOptions options)
       throws IOException {
-    try (DocumentFile opened = DocumentFile.of(file, options.encoding)) {
+    try (InputFile opened = InputFile.of(file, options.encoding)) {
       return new FileImport(target, opened, options).run();
     }
   }
@@ -77,7 +77,7 @@ public final class DocumentFiles {
    */
   public static ImportResult importTo(
       InputStream in, String name, ImportTarget target, ImportOptions options) throws IOException {
-    try (DocumentFile opened = DocumentFile.of(in, name, options.encoding)) {
+    try (InputFile opened = InputFile.of(in, name, options.encoding)) {
       return new FileImport(target, opened, options).run();
     }
   }
@@ -117,13 +117,13 @@ public final class DocumentFiles {
     if (options.hasBom()) {
       out.write('\ufeff');
     }
-    InlineAttachments inline = new InlineAttachments(attachments, options.inlinesAttachments());
+    AttachmentInliner inline = new AttachmentInliner(attachments, options.inlinesAttachments());
     long[] count = {0};
     try (DocumentWriter writer = writer(out, options)) {
       documents.accept(
           document -> {
             try {
-              writer.write(inline.written(document));
+              writer.write(inline.inline(document));
               count[0]++;
             } catch (IOException e) {
               throw new UncheckedIOException(e);
@@ -132,14 +132,14 @@ public final class DocumentFiles {
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
-    return new ExportResult(count[0], inline.left());
+    return new ExportResult(count[0], inline.notInlinedCount());
   }
 
   private static DocumentWriter writer(Writer out, ExportOptions options) throws IOException {
     if (options.form() != DocumentForm.CSV) {
       return new JsonWriter(out, options.form() == DocumentForm.JSON, options.inlinesAttachments());
     }
-    char usual = options.decimal() == ',' ? ';' : ',';
-    return new CsvWriter(out, options.separator().orElse(usual), options.decimal());
+    char defaultSeparator = options.decimal() == ',' ? ';' : ',';
+    return new CsvWriter(out, options.separator().orElse(defaultSeparator), options.decimal());
   }
 }

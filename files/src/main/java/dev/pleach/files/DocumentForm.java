@@ -17,8 +17,8 @@ public enum DocumentForm {
    * unknown.
    */
   public static Optional<DocumentForm> of(String name) {
-    String end = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
-    return switch (end) {
+    String extension = name.substring(name.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
+    return switch (extension) {
       case "csv", "tsv", "tab" -> Optional.of(CSV);
       case "jsonl", "ndjson" -> Optional.of(JSONL);
       case "json" -> Optional.of(JSON);

@@ -9,15 +9,15 @@ import java.util.Optional;
 /** Reads the documents in a file. Each call reads the file from the beginning. */
 interface DocumentSource {
   /** Receives the documents one by one. */
-  interface Taker {
+  interface Receiver {
     /** Receives a document that begins on the given line. */
-    void document(long line, Document document);
+    void onDocument(long line, Document document);
 
     /**
      * Receives the reason why the input at the given line is not a document. The remaining
      * documents are still delivered.
      */
-    void refused(long line, String why);
+    void onRejected(long line, String reason);
   }
 
   /**
@@ -38,7 +38,7 @@ interface DocumentSource {
   }
 
   /** Delivers every document to the receiver. */
-  void read(Taker taker) throws IOException;
+  void read(Receiver receiver) throws IOException;
 
   /**
    * Returns the source for a file.
@@ -47,36 +47,38 @@ interface DocumentSource {
    *     extension or, failing that, from the first character
    * @throws InvalidFileException if the file is a spreadsheet workbook
    */
-  static DocumentSource of(DocumentFile file, Optional<DocumentForm> form, CsvOptions csv)
+  static DocumentSource of(InputFile file, Optional<DocumentForm> form, CsvOptions csv)
       throws IOException {
     file.requireNoWorkbook();
-    char first = first(file);
-    DocumentForm known =
+    char first = firstCharacter(file);
+    DocumentForm format =
         form.or(file::form)
             .orElse(first == '{' || first == '[' ? DocumentForm.JSONL : DocumentForm.CSV);
-    if (known == DocumentForm.JSON && first == ' ') { // an empty collection is exported as []
+    if (format == DocumentForm.JSON && first == ' ') { // an empty collection is exported as []
       throw new InvalidFileException(
           file.name() + " is empty: it has neither documents nor an empty list");
     }
-    return known == DocumentForm.CSV ? new CsvFile(file, csv) : new JsonFile(file, first == '[');
+    return format == DocumentForm.CSV
+        ? new CsvDocumentSource(file, csv)
+        : new JsonDocumentSource(file, first == '[');
   }
 
   /**
    * Returns the first non-whitespace character after an optional Markdown code fence, or a space if
    * there is none.
    */
-  private static char first(DocumentFile file) throws IOException {
+  private static char firstCharacter(InputFile file) throws IOException {
     try (BufferedReader in = new BufferedReader(file.open())) {
-      char first = firstVisible(in);
-      if (first == CsvRows.FENCE.charAt(0)) {
+      char first = firstNonWhitespace(in);
+      if (first == CsvRowReader.FENCE.charAt(0)) {
         String unused = in.readLine();
-        return firstVisible(in);
+        return firstNonWhitespace(in);
       }
       return first;
     }
   }
 
-  private static char firstVisible(BufferedReader in) throws IOException {
+  private static char firstNonWhitespace(BufferedReader in) throws IOException {
     int next = in.read();
     while (next >= 0 && Character.isWhitespace(next)) {
       next = in.read();

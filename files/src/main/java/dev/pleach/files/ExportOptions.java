@@ -46,22 +46,22 @@ public record ExportOptions(
   }
 
   /** Returns a copy with the given cell separator. */
-  public ExportOptions withSeparator(char sign) {
-    return new ExportOptions(form, Optional.of(sign), decimal, hasBom, inlinesAttachments);
+  public ExportOptions withSeparator(char character) {
+    return new ExportOptions(form, Optional.of(character), decimal, hasBom, inlinesAttachments);
   }
 
   /** Returns a copy with the given decimal separator. */
-  public ExportOptions withDecimal(char sign) {
-    return new ExportOptions(form, separator, sign, hasBom, inlinesAttachments);
+  public ExportOptions withDecimal(char character) {
+    return new ExportOptions(form, separator, character, hasBom, inlinesAttachments);
   }
 
   /** Returns a copy that writes or omits a byte-order mark. */
-  public ExportOptions withBom(boolean isWanted) {
-    return new ExportOptions(form, separator, decimal, isWanted, inlinesAttachments);
+  public ExportOptions withBom(boolean isEnabled) {
+    return new ExportOptions(form, separator, decimal, isEnabled, inlinesAttachments);
   }
 
   /** Returns a copy that writes or omits the contents of attachments. */
-  public ExportOptions withInlineAttachments(boolean isWanted) {
-    return new ExportOptions(form, separator, decimal, hasBom, isWanted);
+  public ExportOptions withInlineAttachments(boolean isEnabled) {
+    return new ExportOptions(form, separator, decimal, hasBom, isEnabled);
   }
 }

@@ -12,14 +12,14 @@ import java.util.Optional;
  * Runs one import: sends the documents of a file to a target in batches, and collects the rejected
  * documents.
  */
-final class FileImport implements DocumentSource.Taker {
+final class FileImport implements DocumentSource.Receiver {
   private static final int DOCUMENTS_MAX = 1_000;
   private static final int CHARS_MAX = 1 << 20;
 
   private final ImportTarget target;
-  private final DocumentFile file;
+  private final InputFile file;
   private final ImportOptions options;
-  private final LongValues longValues;
+  private final LargeValueExtractor valueExtractor;
   private final List<Long> lines = new ArrayList<>();
   private final List<Document> documents = new ArrayList<>();
   private final List<ImportResult.Refusal> refused = new ArrayList<>();
@@ -31,67 +31,69 @@ final class FileImport implements DocumentSource.Taker {
   private long skipped;
   private long withoutId;
 
-  FileImport(ImportTarget target, DocumentFile file, ImportOptions options) {
+  FileImport(ImportTarget target, InputFile file, ImportOptions options) {
     this.target = target;
     this.file = file;
     this.options = options;
-    this.longValues = new LongValues(target);
+    this.valueExtractor = new LargeValueExtractor(target);
   }
 
   ImportResult run() throws IOException {
     DocumentSource source = DocumentSource.of(file, options.form, options.csv);
-    send(); // an empty batch detects a missing target before a long file is read
+    sendBatch(); // an empty batch detects a missing target before a long file is read
     List<String> notes = source.check().stream().map(note -> file.name() + ": " + note).toList();
     notes.forEach(options.listener::note);
     idField = options.id.map(source::field);
     try {
       source.read(this);
-      send();
+      sendBatch();
     } catch (UncheckedIOException e) {
       throw e.getCause();
     }
     refused.sort(Comparator.comparingLong(ImportResult.Refusal::line));
     return new ImportResult(
-        inserted, unchanged, replaced, skipped, withoutId, longValues.count(), refused, notes);
+        inserted, unchanged, replaced, skipped, withoutId, valueExtractor.count(), refused, notes);
   }
 
   @Override
-  public void document(long line, Document document) {
-    Optional<Document> named = named(document);
-    if (named.isEmpty()) {
-      refused(line, "the document has no '" + idField.orElse("") + "' to take its _id from");
+  public void onDocument(long line, Document document) {
+    Optional<Document> identified = withIdFromField(document);
+    if (identified.isEmpty()) {
+      onRejected(line, "the document has no '" + idField.orElse("") + "' to take its _id from");
       return;
     }
-    withoutId += named.get().id().isEmpty() ? 1 : 0;
-    int length = named.get().toJson().length();
-    documents.add(longValues.shortened(named.get(), length));
+    withoutId += identified.get().id().isEmpty() ? 1 : 0;
+    int length = identified.get().toJson().length();
+    documents.add(valueExtractor.shrinkToFit(identified.get(), length));
     lines.add(line);
     chars += length;
     if (lines.size() >= DOCUMENTS_MAX || chars >= CHARS_MAX) {
-      send();
+      sendBatch();
     }
   }
 
-  private Optional<Document> named(Document document) {
+  private Optional<Document> withIdFromField(Document document) {
     return idField.isEmpty()
         ? Optional.of(document)
         : document.get(idField.get()).map(id -> document.with(Document.ID, id));
   }
 
   @Override
-  public void refused(long line, String why) {
-    ImportResult.Refusal refusal = new ImportResult.Refusal(line, why);
+  public void onRejected(long line, String reason) {
+    ImportResult.Refusal refusal = new ImportResult.Refusal(line, reason);
     refused.add(refusal);
     options.listener.refused(refusal);
   }
 
-  private void send() {
-    ImportResult taken = target.take(List.copyOf(documents), options.existing);
-    inserted += taken.inserted();
-    unchanged += taken.unchanged();
-    replaced += taken.replaced();
-    skipped += taken.skipped();
-    taken.refused().forEach(one -> refused(lines.get((int) one.line()), one.why()));
+  private void sendBatch() {
+    ImportResult batchResult = target.take(List.copyOf(documents), options.existing);
+    inserted += batchResult.inserted();
+    unchanged += batchResult.unchanged();
+    replaced += batchResult.replaced();
+    skipped += batchResult.skipped();
+    batchResult
+        .refused()
+        .forEach(refusal -> onRejected(lines.get((int) refusal.line()), refusal.why()));
     if (!documents.isEmpty()) {
       options.listener.progress(percent());
     }

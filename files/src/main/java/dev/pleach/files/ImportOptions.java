@@ -82,14 +82,14 @@ public final class ImportOptions {
     }
 
     /** Sets the cell separator of a CSV file. */
-    public Builder separator(char sign) {
-      separator = Optional.of(CsvOptions.requireSeparator(sign));
+    public Builder separator(char character) {
+      separator = Optional.of(CsvOptions.requireSeparator(character));
       return this;
     }
 
     /** Sets the decimal separator of a CSV file, a point or a comma. */
-    public Builder decimal(char sign) {
-      decimal = Optional.of(CsvOptions.requireDecimal(sign));
+    public Builder decimal(char character) {
+      decimal = Optional.of(CsvOptions.requireDecimal(character));
       return this;
     }
 
@@ -113,13 +113,13 @@ public final class ImportOptions {
 
     /** Declares a CSV column as dates, written in the given {@link DateTimeFormatter} pattern. */
     public Builder date(String column, String pattern) {
-      dates.put(column, Dates.form(pattern));
+      dates.put(column, DateParser.formatter(pattern));
       return this;
     }
 
     /** Sets the listener that is notified of the import's progress. */
-    public Builder listener(ImportListener told) {
-      listener = told;
+    public Builder listener(ImportListener importListener) {
+      listener = importListener;
       return this;
     }
 

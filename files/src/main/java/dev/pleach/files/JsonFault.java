@@ -28,7 +28,8 @@ public final class JsonFault {
           .disable(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES)
           .build();
 
-  private static final Pattern TWICE = Pattern.compile("Duplicate \\w+(?: \\w+)? ['\"](.*)['\"]");
+  private static final Pattern DUPLICATE_FIELD =
+      Pattern.compile("Duplicate \\w+(?: \\w+)? ['\"](.*)['\"]");
 
   /** Matches the word at an error location, such as a name without quotes. */
   private static final Pattern WORD = Pattern.compile("[\\p{L}\\p{N}_$.+-]+");
@@ -55,8 +56,9 @@ public final class JsonFault {
 
   private static String of(String text, JsonProcessingException e) {
     JsonLocation at = e.getLocation();
-    String place = at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
-    return place + ": " + fault(text, at == null ? 0 : (int) at.getCharOffset(), e);
+    String location =
+        at == null ? "" : " at line " + at.getLineNr() + ", column " + at.getColumnNr();
+    return location + ": " + describeError(text, at == null ? 0 : (int) at.getCharOffset(), e);
   }
 
   /** Describes a syntax error like {@link #of(String)}, for input that is parsed as a stream. */
@@ -68,18 +70,20 @@ public final class JsonFault {
             : ": a comma, quote or bracket is missing or superfluous there");
   }
 
-  private static String fault(String text, int at, JsonProcessingException e) {
+  private static String describeError(String text, int at, JsonProcessingException e) {
     if (e instanceof StreamConstraintsException) {
       return "it is nested too deeply, or a string or number in it is too long";
     }
     if (e instanceof JsonEOFException || at < 0 || at >= text.length()) {
       return "it ends too early; a quote, bracket or brace is not closed";
     }
-    Matcher twice = TWICE.matcher(String.valueOf(e.getOriginalMessage()));
-    return twice.find() ? "the field '" + twice.group(1) + "' occurs twice" : at(text, at);
+    Matcher duplicate = DUPLICATE_FIELD.matcher(String.valueOf(e.getOriginalMessage()));
+    return duplicate.find()
+        ? "the field '" + duplicate.group(1) + "' occurs twice"
+        : describeCharacterAt(text, at);
   }
 
-  private static String at(String text, int at) {
+  private static String describeCharacterAt(String text, int at) {
     char found = text.charAt(at);
     String before = text.substring(0, at).stripTrailing();
     if (found < ' ') {

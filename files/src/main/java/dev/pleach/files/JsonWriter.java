@@ -18,7 +18,7 @@ final class JsonWriter implements DocumentWriter {
   private final Writer out;
   private final boolean isArray;
   private final boolean isForMongo;
-  private boolean isBegun;
+  private boolean hasWrittenDocument;
 
   /**
    * Creates a writer without writing anything.
@@ -34,16 +34,16 @@ final class JsonWriter implements DocumentWriter {
 
   @Override
   public void write(Document document) throws IOException {
-    out.write(isArray ? isBegun ? ",\n" : "[\n" : "");
+    out.write(isArray ? hasWrittenDocument ? ",\n" : "[\n" : "");
     String json = document.toJson();
     out.write(isForMongo ? BYTES.matcher(json).replaceAll(BINARY) : json);
     out.write(isArray ? "" : "\n");
-    isBegun = true;
+    hasWrittenDocument = true;
   }
 
   @Override
   public void close() throws IOException {
-    out.write(isArray ? isBegun ? "\n]\n" : "[]\n" : "");
+    out.write(isArray ? hasWrittenDocument ? "\n]\n" : "[]\n" : "");
     out.flush();
   }
 }

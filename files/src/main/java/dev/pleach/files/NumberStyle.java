@@ -14,11 +14,11 @@ enum NumberStyle {
    * Matches an integer with thousands separators. In the other style, the same string is a decimal
    * fraction or is invalid.
    */
-  private static final Pattern DOUBTFUL =
+  private static final Pattern AMBIGUOUS =
       Pattern.compile("-?[1-9]\\d{0,2}([.,])\\d{3}(?:\\1\\d{3})*");
 
   /** Matches IPv4 addresses, which can look like numbers with thousands separators. */
-  private static final Pattern ADDRESS = Pattern.compile("[12]?\\d?\\d(\\.[12]\\d\\d){3}");
+  private static final Pattern IP_ADDRESS = Pattern.compile("[12]?\\d?\\d(\\.[12]\\d\\d){3}");
 
   /**
    * Matches codes that must not be parsed as numbers, because they would lose a leading zero or the
@@ -27,7 +27,7 @@ enum NumberStyle {
   private static final Pattern CODE = Pattern.compile("0\\d+|\\d+[eE]\\d+");
 
   /** Matches negative numbers in accounting notation: {@code (3.00)} and {@code 3.00-}. */
-  private static final Pattern ACCOUNTED =
+  private static final Pattern ACCOUNTING_NEGATIVE =
       Pattern.compile("\\((\\d[\\d.,]*[.,]\\d{2,3})\\)|(\\d[\\d.,]*[.,]\\d{2,3})-");
 
   private static final String THIN_SPACE = "[\u00a0\u202f\u2009]";
@@ -43,14 +43,15 @@ enum NumberStyle {
 
   NumberStyle(char decimal, char group) {
     this.decimal = decimal;
-    String end = "\\" + decimal + "\\d+";
-    String whole = "(?:0|[1-9]\\d*)";
+    String fractionPart = "\\" + decimal + "\\d+";
+    String integerPart = "(?:0|[1-9]\\d*)";
     this.ungrouped =
         Pattern.compile(
             "-?(?:"
-                + (whole + "(?:[eE][+-]\\d{1,4})?|")
-                + (whole + "?" + end + "(?:[eE][+-]?\\d{1,4})?)"));
-    this.grouped = Pattern.compile("-?[1-9]\\d{0,2}(?:\\" + group + "\\d{3})+(?:" + end + ")?");
+                + (integerPart + "(?:[eE][+-]\\d{1,4})?|")
+                + (integerPart + "?" + fractionPart + "(?:[eE][+-]?\\d{1,4})?)"));
+    this.grouped =
+        Pattern.compile("-?[1-9]\\d{0,2}(?:\\" + group + "\\d{3})+(?:" + fractionPart + ")?");
   }
 
   char decimal() {
@@ -61,7 +62,7 @@ enum NumberStyle {
    * Parses a string as a number in this style. Returns empty if the string is not a number that can
    * be stored.
    */
-  Optional<Value> number(String text) {
+  Optional<Value> parse(String text) {
     if (!hasNumber(text)) {
       return Optional.empty();
     }
@@ -83,7 +84,7 @@ enum NumberStyle {
         && text.charAt(0) <= '9' // fast path for ordinary strings, which may be long
         && text.charAt(text.length() - 1) <= '9'
         && (ungrouped.matcher(text).matches()
-            || grouped.matcher(text).matches() && !ADDRESS.matcher(text).matches());
+            || grouped.matcher(text).matches() && !IP_ADDRESS.matcher(text).matches());
   }
 
   /**
@@ -99,14 +100,17 @@ enum NumberStyle {
    * negative numbers in accounting notation (parentheses or a trailing sign), the Unicode minus of
    * word processors, and the non-breaking spaces that some languages use as thousands separators.
    */
-  static String plain(String text) {
+  static String normalize(String text) {
     if (text.isEmpty() || text.charAt(text.length() - 1) > '9') {
       return text;
     }
-    String parted = text.charAt(0) == '\u2212' ? '-' + text.substring(1) : text;
-    String joined = SPACED.matcher(parted).matches() ? parted.replaceAll(THIN_SPACE, "") : parted;
-    Matcher accounted = ACCOUNTED.matcher(joined);
-    return accounted.matches() ? accounted.replaceFirst("-$1$2") : joined;
+    String withAsciiMinus = text.charAt(0) == '\u2212' ? '-' + text.substring(1) : text;
+    String withoutSpaces =
+        SPACED.matcher(withAsciiMinus).matches()
+            ? withAsciiMinus.replaceAll(THIN_SPACE, "")
+            : withAsciiMinus;
+    Matcher accounting = ACCOUNTING_NEGATIVE.matcher(withoutSpaces);
+    return accounting.matches() ? accounting.replaceFirst("-$1$2") : withoutSpaces;
   }
 
   /**
@@ -119,7 +123,7 @@ enum NumberStyle {
   }
 
   /** Returns true if the style affects how a string is parsed. */
-  static boolean isStyled(String text) {
+  static boolean dependsOnStyle(String text) {
     return (text.indexOf('.') >= 0 || text.indexOf(',') >= 0) && isNumber(text);
   }
 
@@ -132,15 +136,15 @@ enum NumberStyle {
    * Returns true if the style alone decides whether a string is a number, or which number the
    * string is.
    */
-  static boolean isDoubtful(String text) {
-    return DOUBTFUL.matcher(text).matches();
+  static boolean isAmbiguous(String text) {
+    return AMBIGUOUS.matcher(text).matches();
   }
 
   /**
    * Returns the only style in which a string is a number. Returns empty if the string is a number
    * in both styles or in neither.
    */
-  static Optional<NumberStyle> shownBy(String text) {
+  static Optional<NumberStyle> impliedBy(String text) {
     boolean isPoint = POINT.hasNumber(text);
     return isPoint == COMMA.hasNumber(text)
         ? Optional.empty()
@@ -151,8 +155,8 @@ enum NumberStyle {
    * Formats a JSON number in this style, so that the result is unambiguous to a reader that does
    * not know the style.
    */
-  String write(String json) {
+  String format(String json) {
     String text = json.replace('.', decimal);
-    return isDoubtful(text) ? text + "0" : text;
+    return isAmbiguous(text) ? text + "0" : text;
   }
 }

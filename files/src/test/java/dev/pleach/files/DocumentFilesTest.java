@@ -32,7 +32,7 @@ class DocumentFilesTest {
   }
 
   @Test
-  void tableOfASpreadsheet_comesIn_andGoesOutUnchanged() throws IOException {
+  void importFile_spreadsheetCsv_roundTripsThroughExport() throws IOException {
     String table = "\ufeffname;price\r\nGrünkohl;1,50\r\n;2,25\r\nRose;12,75\r\n";
     Path file = Files.writeString(folder.resolve("plants.csv"), table);
 
@@ -48,7 +48,7 @@ class DocumentFilesTest {
   }
 
   @Test
-  void doubtfulFile_storesNothing() throws IOException {
+  void importFile_ambiguousNumbers_throwsAndStoresNothing() throws IOException {
     Path file = Files.writeString(folder.resolve("plants.csv"), "name;price\nRose;1.234\n");
     assertThatThrownBy(() -> DocumentFiles.of(pleach).importFile(file, plants))
         .isInstanceOf(InvalidFileException.class)
@@ -57,15 +57,15 @@ class DocumentFilesTest {
   }
 
   @Test
-  void longText_becomesAnAttachmentOnce_andATextAgain() throws IOException {
+  void importFile_longString_becomesOneAttachmentAndExportsAsString() throws IOException {
     String line = Document.of("_id", 1).with("text", "x".repeat(2_000_000)).toJson() + "\n";
     Path file = Files.writeString(folder.resolve("long.jsonl"), line);
     DocumentFiles files = DocumentFiles.of(pleach);
     assertThat(files.importFile(file, plants).attached()).isEqualTo(1);
     assertThat(files.importFile(file, plants).unchanged()).isEqualTo(1);
-    Path back = folder.resolve("back.jsonl");
+    Path exported = folder.resolve("back.jsonl");
     files.exportFile(
-        plants.find(), back, ExportOptions.of("back.jsonl").withInlineAttachments(true));
-    assertThat(back).hasSameBinaryContentAs(file);
+        plants.find(), exported, ExportOptions.of("back.jsonl").withInlineAttachments(true));
+    assertThat(exported).hasSameBinaryContentAs(file);
   }
 }

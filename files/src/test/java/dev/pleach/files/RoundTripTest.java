@@ -27,7 +27,7 @@ import net.jqwik.api.lifecycle.AfterProperty;
  * Tests that exported documents are imported unchanged in every format, without any import options.
  */
 class RoundTripTest {
-  private static final List<String> TELLING =
+  private static final List<String> TRICKY_STRINGS =
       List.of(
           "",
           " ",
@@ -85,12 +85,14 @@ class RoundTripTest {
   Arbitrary<List<Document>> documents() {
     Arbitrary<String> text =
         Arbitraries.oneOf(
-            Arbitraries.of(TELLING),
+            Arbitraries.of(TRICKY_STRINGS),
             Arbitraries.strings().withCharRange(' ', '~').ofMaxLength(6),
             Arbitraries.strings()
                 .ofMaxLength(4)
                 .filter(
-                    one -> one.indexOf('\0') < 0 && one.chars().noneMatch(RoundTripTest::isHalf)));
+                    one ->
+                        one.indexOf('\0') < 0
+                            && one.chars().noneMatch(RoundTripTest::isSurrogate)));
     Arbitrary<Value> scalar =
         Arbitraries.oneOf(
             text.map(RoundTripTest::value),
@@ -123,15 +125,15 @@ class RoundTripTest {
     return Document.of("value", object).get("value").orElseThrow();
   }
 
-  private static boolean isHalf(int unit) {
+  private static boolean isSurrogate(int unit) {
     return Character.isSurrogate((char) unit);
   }
 
-  private interface Form {
+  private interface WriterFactory {
     DocumentWriter to(Writer out) throws IOException;
   }
 
-  private void assertComesBack(List<Document> documents, DocumentForm form, Form writer)
+  private void assertRoundTrips(List<Document> documents, DocumentForm form, WriterFactory writer)
       throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     Writer out = new OutputStreamWriter(bytes, StandardCharsets.UTF_8);
@@ -146,21 +148,21 @@ class RoundTripTest {
 
   private static List<Document> read(Path file, DocumentForm form) throws IOException {
     List<Document> documents = new ArrayList<>();
-    try (DocumentFile opened = DocumentFile.of(file, StandardCharsets.UTF_8)) {
+    try (InputFile opened = InputFile.of(file, StandardCharsets.UTF_8)) {
       DocumentSource source = DocumentSource.of(opened, Optional.of(form), CsvOptions.NONE);
       assertThat(source.check())
           .allMatch(
               note -> note.contains("decimal comma") || note.contains("has numbers, such as"));
       source.read(
-          new DocumentSource.Taker() {
+          new DocumentSource.Receiver() {
             @Override
-            public void document(long line, Document document) {
+            public void onDocument(long line, Document document) {
               documents.add(document);
             }
 
             @Override
-            public void refused(long line, String why) {
-              throw new AssertionError("line " + line + ": " + why);
+            public void onRejected(long line, String reason) {
+              throw new AssertionError("line " + line + ": " + reason);
             }
           });
     }
@@ -168,23 +170,28 @@ class RoundTripTest {
   }
 
   @Property(tries = 300)
-  void json(@ForAll("documents") List<Document> documents) throws IOException {
-    assertComesBack(documents, DocumentForm.JSONL, out -> new JsonWriter(out, false, false));
-    assertComesBack(documents, DocumentForm.JSON, out -> new JsonWriter(out, true, true));
+  void json_anyDocuments_roundTrip(@ForAll("documents") List<Document> documents)
+      throws IOException {
+    assertRoundTrips(documents, DocumentForm.JSONL, out -> new JsonWriter(out, false, false));
+    assertRoundTrips(documents, DocumentForm.JSON, out -> new JsonWriter(out, true, true));
   }
 
   @Example
-  void tablesOfIdsAlone() throws IOException {
+  void csvAndJsonLines_documentsWithOnlyAnId_roundTrip() throws IOException {
     List<Document> documents =
-        TELLING.stream().filter(id -> !id.isEmpty()).map(id -> Document.of("_id", id)).toList();
-    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
-    assertComesBack(documents, DocumentForm.JSONL, out -> new JsonWriter(out, false, false));
+        TRICKY_STRINGS.stream()
+            .filter(id -> !id.isEmpty())
+            .map(id -> Document.of("_id", id))
+            .toList();
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
+    assertRoundTrips(documents, DocumentForm.JSONL, out -> new JsonWriter(out, false, false));
   }
 
   @Property(tries = 1000)
-  void tables(@ForAll("documents") List<Document> documents) throws IOException {
-    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
-    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, ';', ','));
-    assertComesBack(documents, DocumentForm.CSV, out -> new CsvWriter(out, '\t', '.'));
+  void csv_anyDocuments_roundTrip(@ForAll("documents") List<Document> documents)
+      throws IOException {
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ',', '.'));
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, ';', ','));
+    assertRoundTrips(documents, DocumentForm.CSV, out -> new CsvWriter(out, '\t', '.'));
   }
 }

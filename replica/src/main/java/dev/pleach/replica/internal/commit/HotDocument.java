@@ -220,7 +220,7 @@ public final class HotDocument {
                     new IllegalArgumentException(
                         "unknown root type "
                             + name.rootType()
-                            + "; use Replica.document to edit a document of a custom data type"));
+                            + "; use Replica.onDocument to edit a document of a custom data type"));
     return DataType.of(root);
   }
 

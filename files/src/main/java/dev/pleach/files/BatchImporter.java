@@ -23,9 +23,9 @@ import java.util.stream.Stream;
  * already exists with the same fields is left unchanged, so the same documents can be imported
  * again.
  */
-final class Importer {
+final class BatchImporter {
   /** The number of documents that are inserted in one commit, which takes a few milliseconds. */
-  private static final int TOGETHER = 50;
+  private static final int INSERTS_PER_COMMIT = 50;
 
   private final Collection collection;
   private final Existing existing;
@@ -35,20 +35,20 @@ final class Importer {
   private long skipped;
   private final List<ImportResult.Refusal> refused = new ArrayList<>();
 
-  Importer(Collection collection, Existing existing) {
+  BatchImporter(Collection collection, Existing existing) {
     this.collection = collection;
     this.existing = existing;
   }
 
   private record Item(int index, Document document) {}
 
-  ImportResult take(List<Document> documents) {
-    List<Item> left = new ArrayList<>();
+  ImportResult importAll(List<Document> documents) {
+    List<Item> remaining = new ArrayList<>();
     for (Document document : documents) {
-      left.add(new Item(left.size(), document));
+      remaining.add(new Item(remaining.size(), document));
     }
-    while (!left.isEmpty()) {
-      left = takeFirstOfEachId(left);
+    while (!remaining.isEmpty()) {
+      remaining = importFirstOfEachId(remaining);
     }
     return new ImportResult(inserted, unchanged, replaced, skipped, refused);
   }
@@ -57,33 +57,33 @@ final class Importer {
    * Stores the first document for each {@code _id}. Returns the documents with a repeated {@code
    * _id}, which are processed in the next round.
    */
-  private List<Item> takeFirstOfEachId(List<Item> items) {
+  private List<Item> importFirstOfEachId(List<Item> items) {
     Set<Value> ids = new HashSet<>();
     List<Item> later = new ArrayList<>();
-    List<Item> fresh = new ArrayList<>();
+    List<Item> newItems = new ArrayList<>();
     List<Item> changed = new ArrayList<>();
     for (Item item : items) {
       Optional<Value> id = item.document().id();
-      Optional<Document> there = id.flatMap(collection::findById);
+      Optional<Document> stored = id.flatMap(collection::findById);
       if (id.isPresent() && !ids.add(id.get())) {
         later.add(item);
-      } else if (there.isEmpty()) {
-        fresh.add(item);
-      } else if (there.get().equals(item.document())) {
+      } else if (stored.isEmpty()) {
+        newItems.add(item);
+      } else if (stored.get().equals(item.document())) {
         unchanged++;
       } else {
         changed.add(item);
       }
     }
-    insert(fresh);
-    changed(changed);
+    insert(newItems);
+    handleChanged(changed);
     return later;
   }
 
   /** Inserts documents in small groups, so that other calls can run in between. */
   private void insert(List<Item> items) {
-    for (int at = 0; at < items.size(); at += TOGETHER) {
-      insertTogether(items.subList(at, Math.min(items.size(), at + TOGETHER)));
+    for (int start = 0; start < items.size(); start += INSERTS_PER_COMMIT) {
+      insertInOneCommit(items.subList(start, Math.min(items.size(), start + INSERTS_PER_COMMIT)));
     }
   }
 
@@ -91,21 +91,21 @@ final class Importer {
    * Inserts the documents in one commit, which is fast. If that fails, inserts them one by one to
    * find the invalid documents.
    */
-  private void insertTogether(List<Item> items) {
+  private void insertInOneCommit(List<Item> items) {
     try {
       inserted +=
           collection.insertMany(items.stream().map(Item::document).toList()).insertedIds().size();
     } catch (RuntimeException e) {
-      requireInput(e);
+      rethrowUnlessInvalidDocument(e);
       if (items.size() == 1) {
         refuse(items.get(0).index(), e);
       } else {
-        items.forEach(item -> insertTogether(List.of(item)));
+        items.forEach(item -> insertInOneCommit(List.of(item)));
       }
     }
   }
 
-  private void changed(List<Item> items) {
+  private void handleChanged(List<Item> items) {
     switch (existing) {
       case SKIP -> skipped += items.size();
       case REPLACE -> replace(items);
@@ -126,7 +126,7 @@ final class Importer {
    * commit.
    */
   private void replace(List<Item> items) {
-    List<CompletionStage<UpdateResult>> begun =
+    List<CompletionStage<UpdateResult>> pending =
         items.stream()
             .map(
                 item ->
@@ -135,12 +135,12 @@ final class Importer {
                         item.document(),
                         UpdateOptions.upsert()))
             .toList();
-    for (int i = 0; i < begun.size(); i++) {
+    for (int i = 0; i < pending.size(); i++) {
       try {
-        UpdateResult unused = begun.get(i).toCompletableFuture().join();
+        UpdateResult unused = pending.get(i).toCompletableFuture().join();
         replaced++;
       } catch (RuntimeException e) {
-        requireInput(e);
+        rethrowUnlessInvalidDocument(e);
         refuse(items.get(i).index(), e);
       }
     }
@@ -150,7 +150,7 @@ final class Importer {
    * Rethrows the exception unless the document itself caused it. A full disk or a missing
    * permission would also affect the next document.
    */
-  private static void requireInput(RuntimeException e) {
+  private static void rethrowUnlessInvalidDocument(RuntimeException e) {
     Throwable cause = cause(e);
     if (!(cause instanceof IllegalArgumentException
         || cause instanceof DuplicateIdException

@@ -11,34 +11,34 @@ import java.util.Optional;
 /**
  * An input text file that can be read several times. A stream is first copied to a temporary file.
  */
-final class DocumentFile implements AutoCloseable {
+final class InputFile implements AutoCloseable {
   /** The signature at the start of ZIP archives, which include spreadsheet workbooks. */
-  private static final byte[] ZIP = {'P', 'K', 3, 4};
+  private static final byte[] ZIP_SIGNATURE = {'P', 'K', 3, 4};
 
   private final String name;
   private final Path path;
   private final Charset charset;
-  private final boolean isOurs;
-  private Optional<TextReader> reader = Optional.empty();
+  private final boolean isTemporary;
+  private Optional<StrictTextReader> reader = Optional.empty();
 
-  private DocumentFile(String name, Path path, Charset charset, boolean isOurs) {
+  private InputFile(String name, Path path, Charset charset, boolean isTemporary) {
     this.name = name;
     this.path = path;
     this.charset = charset;
-    this.isOurs = isOurs;
+    this.isTemporary = isTemporary;
   }
 
-  static DocumentFile of(Path path, Charset charset) throws IOException {
+  static InputFile of(Path path, Charset charset) throws IOException {
     if (Files.isRegularFile(path)) {
-      return new DocumentFile("'" + path + "'", path, charset, false);
+      return new InputFile("'" + path + "'", path, charset, false);
     }
-    try (InputStream once = Files.newInputStream(path)) { // a pipe, or a path that fails here
-      return of(once, "'" + path + "'", charset);
+    try (InputStream stream = Files.newInputStream(path)) { // a pipe, or a path that fails here
+      return of(stream, "'" + path + "'", charset);
     }
   }
 
   /** Copies a stream to a temporary file. */
-  static DocumentFile of(InputStream in, String name, Charset charset) throws IOException {
+  static InputFile of(InputStream in, String name, Charset charset) throws IOException {
     Path copy = Files.createTempFile("pleach-import-", ".tmp"); // owner-only
     copy.toFile().deleteOnExit(); // also if the user interrupts the program
     try (var out = Files.newOutputStream(copy)) {
@@ -47,7 +47,7 @@ final class DocumentFile implements AutoCloseable {
       Files.delete(copy);
       throw e;
     }
-    return new DocumentFile(name, copy, charset, true);
+    return new InputFile(name, copy, charset, true);
   }
 
   /** Returns the name of the file for use in messages. */
@@ -57,7 +57,7 @@ final class DocumentFile implements AutoCloseable {
 
   /** Returns the format that the file extension indicates, if any. */
   Optional<DocumentForm> form() {
-    return isOurs ? Optional.empty() : DocumentForm.of(path.getFileName().toString());
+    return isTemporary ? Optional.empty() : DocumentForm.of(path.getFileName().toString());
   }
 
   /**
@@ -66,7 +66,7 @@ final class DocumentFile implements AutoCloseable {
    */
   void requireNoWorkbook() throws IOException {
     try (InputStream in = Files.newInputStream(path)) {
-      if (Arrays.equals(in.readNBytes(ZIP.length), ZIP)) {
+      if (Arrays.equals(in.readNBytes(ZIP_SIGNATURE.length), ZIP_SIGNATURE)) {
         throw new InvalidFileException(
             name + " is a workbook (.xlsx, .ods) or another ZIP file: save it as CSV");
       }
@@ -74,10 +74,10 @@ final class DocumentFile implements AutoCloseable {
   }
 
   /** Opens a reader at the start of the file. */
-  TextReader open() throws IOException {
+  StrictTextReader open() throws IOException {
     InputStream in = Files.newInputStream(path);
     try {
-      TextReader opened = new TextReader(name, in, charset);
+      StrictTextReader opened = new StrictTextReader(name, in, charset);
       reader = Optional.of(opened);
       return opened;
     } catch (IOException | RuntimeException e) {
@@ -92,12 +92,12 @@ final class DocumentFile implements AutoCloseable {
    */
   public long percentRead() throws IOException {
     long size = Files.size(path);
-    return size == 0 ? 100 : reader.map(TextReader::bytesRead).orElse(0L) * 100 / size;
+    return size == 0 ? 100 : reader.map(StrictTextReader::bytesRead).orElse(0L) * 100 / size;
   }
 
   @Override
   public void close() throws IOException {
-    if (isOurs) {
+    if (isTemporary) {
       Files.deleteIfExists(path);
     }
   }

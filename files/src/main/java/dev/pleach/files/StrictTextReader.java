@@ -15,10 +15,10 @@ import java.util.Optional;
  * a byte-order mark indicates another. Invalid input causes an {@link InvalidFileException} that
  * names the line.
  */
-final class TextReader extends Reader {
+final class StrictTextReader extends Reader {
   private static final int BUFFER_BYTES = 1 << 16;
 
-  private final String what;
+  private final String inputName;
   private final InputStream in;
   private final CharsetDecoder decoder;
   private final ByteBuffer bytes = ByteBuffer.allocate(BUFFER_BYTES);
@@ -30,16 +30,16 @@ final class TextReader extends Reader {
   /**
    * Creates a reader and consumes the byte-order mark.
    *
-   * @param what the name of the input in messages
+   * @param inputName the name of the input in messages
    */
-  public TextReader(String what, InputStream in, Charset declared) throws IOException {
-    this.what = what;
+  public StrictTextReader(String inputName, InputStream in, Charset declared) throws IOException {
+    this.inputName = inputName;
     this.in = in;
     byte[] first = in.readNBytes(ByteOrderMark.LENGTH_MAX);
     Optional<ByteOrderMark> mark = ByteOrderMark.of(first);
-    int marked = mark.map(ByteOrderMark::length).orElse(0);
+    int markLength = mark.map(ByteOrderMark::length).orElse(0);
     this.bytesRead = first.length;
-    bytes.put(first, marked, first.length - marked).flip();
+    bytes.put(first, markLength, first.length - markLength).flip();
     chars.flip();
     this.decoder = mark.map(ByteOrderMark::charset).orElse(declared).newDecoder();
   }
@@ -77,22 +77,22 @@ final class TextReader extends Reader {
     for (int i = 0; i < chars.length(); i++) {
       char next = chars.charAt(i);
       if (next == '\0') { // valid input has no NUL, but UTF-16 without a BOM has many
-        throw refused("byte 0x00", "UTF-16LE or UTF-16BE if every second byte is 0");
+        throw encodingError("byte 0x00", "UTF-16LE or UTF-16BE if every second byte is 0");
       }
       line += next == '\n' ? 1 : 0;
     }
     if (result.isError()) {
-      throw refused(
+      throw encodingError(
           String.format("byte 0x%02x", bytes.get(bytes.position())),
           "windows-1252 for Western Windows, windows-1250 for Central European");
     }
   }
 
-  private InvalidFileException refused(String wrong, String encodings) {
+  private InvalidFileException encodingError(String invalidByte, String encodings) {
     return new InvalidFileException(
         ("%s is not %s: %s in line %s; save it as UTF-8, or specify its encoding with"
                 + " --encoding, such as %s")
-            .formatted(what, decoder.charset(), wrong, line, encodings));
+            .formatted(inputName, decoder.charset(), invalidByte, line, encodings));
   }
 
   @Override

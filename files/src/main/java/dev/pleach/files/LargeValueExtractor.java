@@ -23,18 +23,18 @@ import java.util.Optional;
  * document can be stored. Attachments that the stored document already has are reused, so the same
  * file can be imported again.
  */
-final class LongValues {
+final class LargeValueExtractor {
   /**
    * The media type of an attachment that was a string in a document. Export converts such an
    * attachment back to a string.
    */
-  static final String TEXT = "text/plain;charset=utf-8";
+  static final String TEXT_MEDIA_TYPE = "text/plain;charset=utf-8";
 
   /**
    * An upper bound for the size of an attachment reference in a document, and for the size of a
    * generated {@code _id}.
    */
-  private static final int HELD_BYTES = 512;
+  private static final int REFERENCE_BYTES = 512;
 
   /** A character takes up to three bytes, and a number of four characters takes up to nine. */
   private static final int CBOR_BYTES_PER_CHAR_MAX = 3;
@@ -42,7 +42,7 @@ final class LongValues {
   private final ImportTarget target;
   private long count;
 
-  LongValues(ImportTarget target) {
+  LargeValueExtractor(ImportTarget target) {
     this.target = target;
   }
 
@@ -57,34 +57,36 @@ final class LongValues {
    *
    * @param chars the length of the document as JSON
    */
-  Document shortened(Document document, int chars) {
-    return chars <= Block.PAYLOAD_BYTES_MAX / CBOR_BYTES_PER_CHAR_MAX ? document : beside(document);
+  Document shrinkToFit(Document document, int chars) {
+    return chars <= Block.PAYLOAD_BYTES_MAX / CBOR_BYTES_PER_CHAR_MAX
+        ? document
+        : extract(document);
   }
 
-  private Document beside(Document document) {
+  private Document extract(Document document) {
     int bytes = DagCbor.encode(document.toValue()).length;
-    if (bytes + (document.id().isEmpty() ? HELD_BYTES : 0) <= Block.PAYLOAD_BYTES_MAX) {
+    if (bytes + (document.id().isEmpty() ? REFERENCE_BYTES : 0) <= Block.PAYLOAD_BYTES_MAX) {
       return document;
     }
     List<Integer> lengths = new ArrayList<>();
-    fields(document).values().forEach(value -> collect(value, lengths));
+    fields(document).values().forEach(value -> collectLengths(value, lengths));
     lengths.sort(Comparator.reverseOrder());
-    int left = bytes + HELD_BYTES;
-    int shortest = Integer.MAX_VALUE;
-    for (int i = 0; i < lengths.size() && left > Block.PAYLOAD_BYTES_MAX; i++) {
-      shortest = lengths.get(i);
-      left -= shortest - HELD_BYTES;
+    int remainingBytes = bytes + REFERENCE_BYTES;
+    int minLength = Integer.MAX_VALUE;
+    for (int i = 0; i < lengths.size() && remainingBytes > Block.PAYLOAD_BYTES_MAX; i++) {
+      minLength = lengths.get(i);
+      remainingBytes -= minLength - REFERENCE_BYTES;
     }
-    return left > Block.PAYLOAD_BYTES_MAX ? document : beside(document, shortest);
+    return remainingBytes > Block.PAYLOAD_BYTES_MAX ? document : extract(document, minLength);
   }
 
-  private Document beside(Document document, int shortest) {
+  private Document extract(Document document, int minLength) {
     Map<String, Value> stored =
-        document.id().flatMap(target::findById).map(LongValues::fields).orElse(Map.of());
+        document.id().flatMap(target::findById).map(LargeValueExtractor::fields).orElse(Map.of());
     Document result = document;
     for (Map.Entry<String, Value> field : fields(document).entrySet()) {
-      Optional<Value> there = Optional.ofNullable(stored.get(field.getKey()));
-      result = result.with(field.getKey(), beside(field.getValue(), there, shortest));
+      Optional<Value> existing = Optional.ofNullable(stored.get(field.getKey()));
+      result = result.with(field.getKey(), extract(field.getValue(), existing, minLength));
     }
     return result;
   }
@@ -93,13 +95,15 @@ final class LongValues {
     return document.without(Document.ID).fields();
   }
 
-  private static void collect(Value value, List<Integer> lengths) {
+  private static void collectLengths(Value value, List<Integer> lengths) {
     if (value instanceof Value.ListValue list) {
-      list.values().forEach(item -> collect(item, lengths));
+      list.values().forEach(item -> collectLengths(item, lengths));
     } else if (value instanceof Value.MapValue map && isPlain(map)) {
-      map.entries().values().forEach(field -> collect(field, lengths));
+      map.entries().values().forEach(field -> collectLengths(field, lengths));
     } else {
-      bytes(value).filter(bytes -> bytes.length > HELD_BYTES).ifPresent(b -> lengths.add(b.length));
+      bytes(value)
+          .filter(bytes -> bytes.length > REFERENCE_BYTES)
+          .ifPresent(b -> lengths.add(b.length));
     }
   }
 
@@ -123,32 +127,33 @@ final class LongValues {
    *
    * @param stored the value that the stored document has at the same path
    */
-  private Value beside(Value value, Optional<Value> stored, int shortest) {
+  private Value extract(Value value, Optional<Value> stored, int minLength) {
     if (value instanceof Value.ListValue list) {
       List<Value> items = new ArrayList<>();
       for (Value item : list.values()) {
-        items.add(beside(item, item(stored, items.size()), shortest));
+        items.add(extract(item, item(stored, items.size()), minLength));
       }
       return Value.of(items);
     }
     if (value instanceof Value.MapValue map && isPlain(map)) {
       Map<String, Value> fields = new LinkedHashMap<>();
       map.entries()
-          .forEach((name, field) -> fields.put(name, beside(field, field(stored, name), shortest)));
+          .forEach(
+              (name, field) -> fields.put(name, extract(field, field(stored, name), minLength)));
       return Value.of(fields);
     }
     return bytes(value)
-        .filter(bytes -> bytes.length >= shortest)
+        .filter(bytes -> bytes.length >= minLength)
         .map(bytes -> attachment(bytes, value instanceof Value.Text, stored))
         .orElse(value);
   }
 
-  private static Optional<Value> item(Optional<Value> stored, int at) {
+  private static Optional<Value> item(Optional<Value> stored, int index) {
     return stored
         .filter(Value.ListValue.class::isInstance)
         .map(list -> ((Value.ListValue) list).values())
-        .filter(items -> at < items.size())
-        .map(items -> items.get(at));
+        .filter(items -> index < items.size())
+        .map(items -> items.get(index));
   }
 
   private static Optional<Value> field(Optional<Value> stored, String name) {
@@ -158,14 +163,14 @@ final class LongValues {
   }
 
   private Value attachment(byte[] bytes, boolean isText, Optional<Value> stored) {
-    Optional<Value> same = stored.filter(value -> holds(value, bytes));
+    Optional<Value> same = stored.filter(value -> isAttachmentWithContent(value, bytes));
     if (same.isPresent()) {
       return same.get();
     }
     count++;
     try {
-      Attachment made = target.attach(bytes, isText ? TEXT : mediaType(bytes));
-      return Document.of("it", made).get("it").orElseThrow();
+      Attachment created = target.attach(bytes, isText ? TEXT_MEDIA_TYPE : mediaType(bytes));
+      return Document.of("it", created).get("it").orElseThrow();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -182,10 +187,11 @@ final class LongValues {
     }
   }
 
-  private boolean holds(Value value, byte[] bytes) {
-    Optional<Attachment> there = Attachment.of(value).filter(one -> one.length() == bytes.length);
+  private boolean isAttachmentWithContent(Value value, byte[] bytes) {
+    Optional<Attachment> existing =
+        Attachment.of(value).filter(candidate -> candidate.length() == bytes.length);
     try {
-      return there.isPresent() && Arrays.equals(target.read(there.get()), bytes);
+      return existing.isPresent() && Arrays.equals(target.read(existing.get()), bytes);
     } catch (IOException e) {
       return false; // no connected peer has the bytes, so the file's are used
     }

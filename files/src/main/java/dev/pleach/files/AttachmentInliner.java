@@ -15,7 +15,7 @@ import java.util.Optional;
  * Replaces attachment references in exported documents with the attachments' contents if requested,
  * and counts the references that remain.
  */
-final class InlineAttachments {
+final class AttachmentInliner {
   /**
    * The size of the largest attachment that is inlined. This is MongoDB's limit for an entire
    * document.
@@ -23,60 +23,60 @@ final class InlineAttachments {
   private static final int BYTES_MAX = 16 << 20;
 
   private final AttachmentReader reader;
-  private final boolean isWanted;
-  private long left;
+  private final boolean isEnabled;
+  private long notInlinedCount;
 
-  InlineAttachments(AttachmentReader reader, boolean isWanted) {
+  AttachmentInliner(AttachmentReader reader, boolean isEnabled) {
     this.reader = reader;
-    this.isWanted = isWanted;
+    this.isEnabled = isEnabled;
   }
 
-  Document written(Document document) throws IOException {
+  Document inline(Document document) throws IOException {
     Document result = document;
     for (Map.Entry<String, Value> field : document.fields().entrySet()) {
-      Value written = written(field.getValue());
-      if (!written.equals(field.getValue())) {
-        result = result.with(field.getKey(), written);
+      Value inlined = inline(field.getValue());
+      if (!inlined.equals(field.getValue())) {
+        result = result.with(field.getKey(), inlined);
       }
     }
     return result;
   }
 
-  private Value written(Value value) throws IOException {
+  private Value inline(Value value) throws IOException {
     Optional<Attachment> attachment = Attachment.of(value);
     if (attachment.isPresent()) {
-      return written(value, attachment.get());
+      return inline(value, attachment.get());
     }
     if (value instanceof Value.ListValue list) {
       List<Value> items = new ArrayList<>();
       for (Value item : list.values()) {
-        items.add(written(item));
+        items.add(inline(item));
       }
       return Value.of(items);
     }
     if (value instanceof Value.MapValue map) {
       Map<String, Value> fields = new LinkedHashMap<>();
       for (Map.Entry<String, Value> field : map.entries().entrySet()) {
-        fields.put(field.getKey(), written(field.getValue()));
+        fields.put(field.getKey(), inline(field.getValue()));
       }
       return Value.of(fields);
     }
     return value;
   }
 
-  private Value written(Value value, Attachment attachment) throws IOException {
-    if (!isWanted || attachment.length() > BYTES_MAX) {
-      left++;
+  private Value inline(Value value, Attachment attachment) throws IOException {
+    if (!isEnabled || attachment.length() > BYTES_MAX) {
+      notInlinedCount++;
       return value;
     }
     byte[] bytes = reader.read(attachment);
-    return attachment.mediaType().equals(LongValues.TEXT)
+    return attachment.mediaType().equals(LargeValueExtractor.TEXT_MEDIA_TYPE)
         ? Value.of(new String(bytes, StandardCharsets.UTF_8))
         : Value.of(bytes);
   }
 
   /** Returns the number of attachments whose contents were not written. */
-  long left() {
-    return left;
+  long notInlinedCount() {
+    return notInlinedCount;
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests reading CSV and JSON files in the variants that people, spreadsheets and other programs
  * produce.
  */
-class SavedFilesTest {
+class FileVariantsTest {
   private static final String CLEAN =
       "_id,title,price,done\nhedge,\"mow, then rake\",1.5,true\nJörg,\"says \"\"hi\"\"\",30,false\n";
   private static final List<String> DOCUMENTS =
@@ -36,25 +36,25 @@ class SavedFilesTest {
   @TempDir private Path folder;
 
   /** The result of reading a file. */
-  private record Reading(List<Document> documents, List<String> notes, List<String> refused) {}
+  private record ReadResult(List<Document> documents, List<String> notes, List<String> refused) {}
 
-  private Reading read(String name, byte[] bytes, Charset charset, CsvOptions options) {
-    Reading reading = new Reading(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+  private ReadResult read(String name, byte[] bytes, Charset charset, CsvOptions options) {
+    ReadResult reading = new ReadResult(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     try {
       Path path = Files.write(folder.resolve(name), bytes);
-      try (DocumentFile file = DocumentFile.of(path, charset)) {
+      try (InputFile file = InputFile.of(path, charset)) {
         DocumentSource source = DocumentSource.of(file, Optional.empty(), options);
         reading.notes().addAll(source.check());
         source.read(
-            new DocumentSource.Taker() {
+            new DocumentSource.Receiver() {
               @Override
-              public void document(long line, Document document) {
+              public void onDocument(long line, Document document) {
                 reading.documents().add(document);
               }
 
               @Override
-              public void refused(long line, String why) {
-                reading.refused().add(line + ": " + why);
+              public void onRejected(long line, String reason) {
+                reading.refused().add(line + ": " + reason);
               }
             });
       }
@@ -64,7 +64,7 @@ class SavedFilesTest {
     return reading;
   }
 
-  private Reading read(String name, String text) {
+  private ReadResult read(String name, String text) {
     return read(
         name, text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, CsvOptions.NONE);
   }
@@ -73,14 +73,14 @@ class SavedFilesTest {
     return DOCUMENTS.stream().map(Document::parse).toList();
   }
 
-  private static void assertRefuses(Runnable reading, String... parts) {
+  private static void assertInvalidFile(Runnable reading, String... parts) {
     assertThatThrownBy(reading::run)
         .isInstanceOf(InvalidFileException.class)
         .hasMessageContainingAll(parts);
   }
 
   @Test
-  void table_savedInAnotherWay_isTheSame() {
+  void csv_equivalentVariants_yieldSameDocuments() {
     String semicolons = "_id;title;price;done\nhedge;mow, then rake;1,5;TRUE\n";
     String last = "Jörg;\"says \"\"hi\"\"\";30;FALSE\n";
     for (String same :
@@ -105,17 +105,17 @@ class SavedFilesTest {
   }
 
   @Test
-  void tableOfFewColumns_hasItsHeaderFirst() {
+  void csv_fewColumns_usesFirstRowAsHeader() {
     for (String few :
         List.of(
             "name\nrose\nlily, white\n", "name,\nrose,\n", ",name\n0,rose\n", "name;n\nrose;\n")) {
-      Reading read = read("a.csv", few);
+      ReadResult read = read("a.csv", few);
       assertThat(read.notes()).as(few).isEmpty();
       assertThat(read.documents().get(0).text("name")).as(few).hasValue("rose");
     }
   }
 
-  private Reading readText(String text, String... columns) {
+  private ReadResult readText(String text, String... columns) {
     CsvOptions options =
         new CsvOptions(
             Optional.empty(),
@@ -128,19 +128,19 @@ class SavedFilesTest {
   }
 
   @Test
-  void separator_isTheOneThatPartsTheHeaderToo() {
+  void csv_severalCandidateSeparators_choosesTheOneThatSplitsTheHeader() {
     for (String row : List.of("", "Frey, Eva\n", "Frey, Eva;1.2.1990;x\n")) {
-      Reading names =
+      ReadResult names =
           read("a.csv", "Name, Vorname;Geb.\nMüller, Hans;1.2.1990\nBerg, Ute;3.4.1991\n" + row);
       assertThat(names.documents().get(0).text("Name, Vorname")).as(row).hasValue("Müller, Hans");
     }
     for (String row : List.of("", "3,e;f,g\n")) {
-      Reading tags = read("a.csv", "n,tags\n1,a;b\n2,c;d\n" + row + "4,g;h\n");
+      ReadResult tags = read("a.csv", "n,tags\n1,a;b\n2,c;d\n" + row + "4,g;h\n");
       assertThat(tags.documents().get(0).text("tags")).as(row).hasValue("a;b");
     }
     String decimals = "plant;price\nrose;1,5\nlily;2,5\n";
     for (String title : List.of("", "Prices, 2026\n", "Prices\n\n")) {
-      Reading prices = read("a.csv", title + decimals);
+      ReadResult prices = read("a.csv", title + decimals);
       assertThat(prices.documents())
           .as(title)
           .containsExactly(
@@ -150,9 +150,9 @@ class SavedFilesTest {
   }
 
   @Test
-  void raggedRows_areRefused_andHideNoSeparator() {
+  void csv_raggedRows_detectsSeparatorAndRejectsOverlongRow() {
     for (String separator : List.of(";", "\t", "|", ",")) {
-      Reading read = read("a.csv", "a;b\n1;2\n3;4;5\n6\n7;8\n".replace(";", separator));
+      ReadResult read = read("a.csv", "a;b\n1;2\n3;4;5\n6\n7;8\n".replace(";", separator));
       assertThat(read.documents())
           .containsExactly(
               Document.of("a", 1).with("b", 2),
@@ -167,9 +167,9 @@ class SavedFilesTest {
   }
 
   @Test
-  void fileWithoutHeader_losesNoRow() {
+  void csv_noHeader_losesNoRow() {
     String text = "1,rose\n2,lily\n";
-    assertRefuses(() -> read("a.csv", text), "line 1", "'1'", "--header 1", "--columns");
+    assertInvalidFile(() -> read("a.csv", text), "line 1", "'1'", "--header 1", "--columns");
     CsvOptions named =
         new CsvOptions(
             Optional.empty(),
@@ -191,14 +191,14 @@ class SavedFilesTest {
   }
 
   @Test
-  void encodings_areObeyed_orAskedFor() {
+  void csv_otherEncoding_usesBomOrOptionOrThrows() {
     byte[] utf16 = ("\ufeff" + CLEAN).getBytes(StandardCharsets.UTF_16LE);
     Charset windows = Charset.forName("windows-1252");
     assertThat(read("a.csv", utf16, StandardCharsets.UTF_8, CsvOptions.NONE).documents())
         .isEqualTo(clean());
     assertThat(read("a.csv", CLEAN.getBytes(windows), windows, CsvOptions.NONE).documents())
         .isEqualTo(clean());
-    assertRefuses(
+    assertInvalidFile(
         () -> read("a.csv", CLEAN.getBytes(windows), StandardCharsets.UTF_8, CsvOptions.NONE),
         "0xf6",
         "line 3",
@@ -207,14 +207,14 @@ class SavedFilesTest {
   }
 
   @Test
-  void numbersThatMeanTwoThings_areAskedFor() {
-    String doubt = "_id;price\n1;1.234\n";
-    assertRefuses(() -> read("a.csv", doubt), "'1.234' in line 2, 'price'", "--decimal");
-    assertThat(priceIn(doubt, '.')).isEqualTo("1.234");
-    assertThat(priceIn(doubt, ',')).isEqualTo("1234");
-    assertRefuses(
+  void csv_ambiguousNumbers_requireDecimalOption() {
+    String ambiguous = "_id;price\n1;1.234\n";
+    assertInvalidFile(() -> read("a.csv", ambiguous), "'1.234' in line 2, 'price'", "--decimal");
+    assertThat(priceIn(ambiguous, '.')).isEqualTo("1.234");
+    assertThat(priceIn(ambiguous, ',')).isEqualTo("1234");
+    assertInvalidFile(
         () -> read("a.csv", "a;b\n1,5;1.5\n"), "both decimal separators", "'1.5'", "'1,5'");
-    Reading german = read("a.csv", "_id;price\n1;1.234\n2;0,5\n");
+    ReadResult german = read("a.csv", "_id;price\n1;1.234\n2;0,5\n");
     assertThat(german.documents().get(0).int64("price")).hasValue(1234);
     assertThat(german.notes().toString()).contains("decimal comma", "thousands");
     assertThat(read("a.csv", "_id,price\n1,1.234\n").notes()).isEmpty();
@@ -232,13 +232,13 @@ class SavedFilesTest {
             Set.of(),
             Map.of());
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-    Reading read = read("a.csv", bytes, StandardCharsets.UTF_8, options);
+    ReadResult read = read("a.csv", bytes, StandardCharsets.UTF_8, options);
     assertThat(read.notes()).isEmpty();
     return read.documents().get(0).get("price").map(dev.pleach.docdb.Json::write).orElse("");
   }
 
   @Test
-  void textsThatLookLikeNumbers_stayTexts() {
+  void csv_stringsThatLookLikeNumbers_stayStrings() {
     Document read =
         read("a.csv", "zip,phone,host,day,no.\n01234,+49 30,192.168.100.200,24.12.2026,007\n")
             .documents()
@@ -248,8 +248,8 @@ class SavedFilesTest {
   }
 
   @Test
-  void articlesWithAnE_areNoNumbers() {
-    Reading articles = read("a.csv", "nr;n\n7E2;1\n12e4;1E+3\n700;1E-5\n8;1,5E10\n9;7,00E+02\n");
+  void csv_articleNumbersWithE_areNotExponents() {
+    ReadResult articles = read("a.csv", "nr;n\n7E2;1\n12e4;1E+3\n700;1E-5\n8;1,5E10\n9;7,00E+02\n");
     assertThat(articles.documents())
         .containsExactly(
             Document.of("nr", "7E2").with("n", 1),
@@ -262,8 +262,8 @@ class SavedFilesTest {
   }
 
   @Test
-  void columnOfCodes_isTextThroughout() {
-    Reading read = read("a.csv", "zip,n\n80331,1\n01067,2\n");
+  void csv_columnWithOneCode_isEntirelyText() {
+    ReadResult read = read("a.csv", "zip,n\n80331,1\n01067,2\n");
     assertThat(read.documents().get(0).text("zip")).hasValue("80331");
     assertThat(read.documents().get(1).text("zip")).hasValue("01067");
     assertThat(read.documents().get(1).int64("n")).hasValue(2);
@@ -272,7 +272,7 @@ class SavedFilesTest {
   }
 
   @Test
-  void columnWithNumbersAndOtherDigits_isNamed() {
+  void csv_columnMixesNumbersAndStringsWithDigits_addsNote() {
     for (String cells :
         List.of(
             "700 B7",
@@ -282,9 +282,9 @@ class SavedFilesTest {
             "9300120111410471677 4",
             "n/a 5 3kg")) {
       String text = "_id;a b\nx;" + cells.replace(" ", "\ny;") + "\n";
-      Reading read = read("a.csv", text);
+      ReadResult read = read("a.csv", text);
       assertThat(read.notes()).as(cells).anyMatch(note -> note.contains("--text 'a b'"));
-      Reading kept = readText(text, "a b");
+      ReadResult kept = readText(text, "a b");
       assertThat(kept.notes()).isEmpty();
       assertThat(kept.documents().stream().map(one -> one.text("a b").orElseThrow()))
           .containsExactly(cells.split(" "));
@@ -298,9 +298,9 @@ class SavedFilesTest {
   }
 
   @Test
-  void namesThatNoFieldCanHave_areChangedAloud_andStillTaken() {
+  void csv_invalidFieldNames_areRenamedWithNoteAndAcceptedInOptions() {
     String text = "Art.-Nr.;Nr.;Name, Vorname;at.x\n7;8;9;10\n";
-    Reading read = read("a.csv", text);
+    ReadResult read = read("a.csv", text);
     assertThat(read.notes())
         .singleElement()
         .asString()
@@ -315,12 +315,12 @@ class SavedFilesTest {
       assertThat(List.of("Art-Nr", "Nr", "Name, Vorname", "at.x"))
           .allMatch(field -> all.text(field).isPresent());
     }
-    assertRefuses(() -> readText(text, "Nr.,Ort"), "no column 'Ort'", "Art.-Nr.");
+    assertInvalidFile(() -> readText(text, "Nr.,Ort"), "no column 'Ort'", "Art.-Nr.");
   }
 
   @Test
-  void rowThatIsNoDocument_keepsNoOtherOut() {
-    Reading read = read("a.csv", "_id,n\n1,1\n,2\n3,3,3\n4,4\n");
+  void csv_invalidRow_doesNotAffectOtherRows() {
+    ReadResult read = read("a.csv", "_id,n\n1,1\n,2\n3,3,3\n4,4\n");
     assertThat(read.documents()).hasSize(2);
     assertThat(read.refused()).hasSize(2);
     assertThat(read.refused().get(0)).startsWith("3: ").contains("no _id");
@@ -328,20 +328,20 @@ class SavedFilesTest {
   }
 
   @Test
-  void tableThatCannotBeRead_isRefusedWhole() {
-    assertRefuses(() -> read("a.csv", "a,b\n1,\"x\n2,y\n"), "quote", "line 2");
-    assertRefuses(() -> read("a.csv", "a,b,a\n1,2,3\n"), "columns 1 and 3", "'a'");
-    assertRefuses(() -> read("a.csv", ""), "no header row");
+  void csv_malformedFile_isRejectedEntirely() {
+    assertInvalidFile(() -> read("a.csv", "a,b\n1,\"x\n2,y\n"), "quote", "line 2");
+    assertInvalidFile(() -> read("a.csv", "a,b,a\n1,2,3\n"), "columns 1 and 3", "'a'");
+    assertInvalidFile(() -> read("a.csv", ""), "no header row");
   }
 
   @Test
-  void workbook_isToBeSavedAsCsv() throws IOException {
+  void workbook_isRejectedWithAdviceToSaveAsCsv() throws IOException {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (ZipOutputStream workbook = new ZipOutputStream(bytes)) {
       workbook.putNextEntry(new ZipEntry("xl/workbook.xml"));
     }
     for (String name : List.of("a.xlsx", "a.ods", "a.csv", "a")) {
-      assertRefuses(
+      assertInvalidFile(
           () -> read(name, bytes.toByteArray(), StandardCharsets.UTF_8, CsvOptions.NONE),
           name,
           "workbook",
@@ -351,7 +351,7 @@ class SavedFilesTest {
   }
 
   @Test
-  void json_isReadInEachOfItsForms() {
+  void json_equivalentVariants_yieldSameDocuments() {
     String lines = String.join("\n", DOCUMENTS);
     String spread = lines.replace("{", "{\n  ").replace("}", "\n}");
     for (String same :
@@ -362,7 +362,7 @@ class SavedFilesTest {
             "```json\n" + lines + "\n```",
             "[" + String.join(",\n", DOCUMENTS) + "]\n",
             "[\n" + spread.replace("}\n{", "},\n{") + "\n]")) {
-      Reading read = read("a.json", same);
+      ReadResult read = read("a.json", same);
       assertThat(read.refused()).as(same).isEmpty();
       assertThat(read.documents()).as(same).isEqualTo(clean());
       assertThat(read("a", same).documents()).as(same).isEqualTo(clean());
@@ -370,22 +370,22 @@ class SavedFilesTest {
   }
 
   @Test
-  void brokenJson_spoilsItsLineAlone_orAnArrayWhole() {
-    Reading read = read("a.jsonl", "{\"a\": 1}\n{\"a\": \n{\"a\": NaN}\n7\n{\"a\": 2}");
+  void json_syntaxError_rejectsOneLineOrTheEntireArray() {
+    ReadResult read = read("a.jsonl", "{\"a\": 1}\n{\"a\": \n{\"a\": NaN}\n7\n{\"a\": 2}");
     assertThat(read.documents()).hasSize(2);
     assertThat(read.refused()).hasSize(3);
     assertThat(read.refused().get(0)).startsWith("2: ").contains("ends too early");
     assertThat(read.refused().get(1)).startsWith("3: ").contains("'NaN'");
     assertThat(read.refused().get(2)).startsWith("4: ").contains("not a document");
-    assertRefuses(() -> read("a.json", "[{\"a\": 1},\n{\"a\" 2}]"), "line 2");
-    assertRefuses(() -> read("a.json", "[{\"a\": 1},\n"), "ends too early");
+    assertInvalidFile(() -> read("a.json", "[{\"a\": 1},\n{\"a\" 2}]"), "line 2");
+    assertInvalidFile(() -> read("a.json", "[{\"a\": 1},\n"), "ends too early");
   }
 
   @Test
-  void numbersThatWouldLoseAZero_areText_unlessSaidOtherwise() {
+  void csv_versionNumbers_areTextUnlessDecimalIsSpecified() {
     String versions = "_id,version\n1,1.9\n2,1.10\n3,1.11\n";
     for (String text : List.of(versions, "_id,version\n2,1.10\n1,1.9\n")) {
-      Reading read = read("a.csv", text);
+      ReadResult read = read("a.csv", text);
       assertThat(read.documents()).contains(Document.of("_id", 2).with("version", "1.10"));
       assertThat(read.notes()).singleElement().asString().contains("'version'", "'1.10'", "'1.9'");
     }
@@ -408,7 +408,7 @@ class SavedFilesTest {
   }
 
   @Test
-  void wordsThatMayBeNames_areNamesBesideNames() {
+  void csv_booleanWordsAmongStrings_stayStrings() {
     assertThat(read("a.csv", "_id,surname\n1,True\n2,Frey\n3,FALSE\n").documents())
         .extracting(document -> document.text("surname").orElse("?"))
         .containsExactly("True", "Frey", "FALSE");
@@ -418,7 +418,7 @@ class SavedFilesTest {
   }
 
   @Test
-  void negativeNumbersOfAccountants_areNumbersBesideNumbers() {
+  void csv_accountingNegativesAmongNumbers_areNumbers() {
     String sums = "_id;sum\n1;(3.00)\n2;3.00-\n3;1,234.50\n4;(1,234.50)\n5;4.00\n";
     for (String text : List.of(sums, sums.replace(',', 'x').replace('.', ',').replace('x', '.'))) {
       assertThat(read("a.csv", text).documents())
@@ -435,7 +435,7 @@ class SavedFilesTest {
         .hasValue("(3.00)");
   }
 
-  private Reading readDates(String text, String form) {
+  private ReadResult readDates(String text, String form) {
     CsvOptions options =
         new CsvOptions(
             Optional.empty(),
@@ -443,13 +443,13 @@ class SavedFilesTest {
             Optional.empty(),
             List.of(),
             Set.of(),
-            Map.of("due", Dates.form(form)));
+            Map.of("due", DateParser.formatter(form)));
     return read("a.csv", text.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8, options);
   }
 
   @Test
-  void datesOfAForm_areDates_andOthersAreRefusedByLine() {
-    Reading read = readDates("_id,due\n1,24.12.2026\n2,\n3,31.02.2026\n", "dd.MM.yyyy");
+  void csv_dateColumn_parsesDatesAndRejectsInvalidRows() {
+    ReadResult read = readDates("_id,due\n1,24.12.2026\n2,\n3,31.02.2026\n", "dd.MM.yyyy");
     assertThat(read.documents())
         .extracting(document -> document.instant("due"))
         .containsExactly(Optional.of(Instant.parse("2026-12-24T00:00:00Z")), Optional.empty());
@@ -457,14 +457,14 @@ class SavedFilesTest {
     assertThat(readDates("_id,due\n1,\"Dec 4, 2026 5:06 PM\"\n", "MMM d, yyyy h:mm a").documents())
         .extracting(document -> document.instant("due"))
         .containsExactly(Optional.of(Instant.parse("2026-12-04T17:06:00Z")));
-    assertRefuses(() -> Dates.form("T.M.J"), "'T.M.J'", "dd.MM.yyyy");
-    assertRefuses(
+    assertInvalidFile(() -> DateParser.formatter("T.M.J"), "'T.M.J'", "dd.MM.yyyy");
+    assertInvalidFile(
         () -> readDates("_id,when\n1,24.12.2026\n", "dd.MM.yyyy"), "no column 'due'", "when");
   }
 
   @Test
-  void emptyFileOfJson_isNamed_andAnEmptyListIsNot() {
-    assertRefuses(() -> read("a.json", " \n"), "a.json", "is empty");
+  void json_emptyFileIsRejected_emptyArrayIsAccepted() {
+    assertInvalidFile(() -> read("a.json", " \n"), "a.json", "is empty");
     assertThat(read("a.json", "[]").documents()).isEmpty();
     assertThat(read("a.jsonl", "").documents()).isEmpty();
   }

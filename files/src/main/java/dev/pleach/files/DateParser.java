@@ -17,8 +17,8 @@ import java.util.Locale;
  * Parses dates in CSV cells with a user-specified pattern, such as {@code dd.MM.yyyy} or {@code
  * M/d/yyyy}.
  */
-final class Dates {
-  private Dates() {}
+final class DateParser {
+  private DateParser() {}
 
   /**
    * Returns the formatter for a pattern in the syntax of {@link DateTimeFormatter}. Month names are
@@ -26,7 +26,7 @@ final class Dates {
    *
    * @throws InvalidFileException if the pattern is invalid
    */
-  static DateTimeFormatter form(String pattern) {
+  static DateTimeFormatter formatter(String pattern) {
     try { // y means year of era and would require an era, so u is used instead.
       return DateTimeFormatter.ofPattern(pattern.replace('y', 'u'), Locale.ENGLISH)
           .withResolverStyle(ResolverStyle.STRICT);
@@ -39,17 +39,18 @@ final class Dates {
   }
 
   /** Parses a cell as an instant. The zone defaults to UTC, and the time defaults to midnight. */
-  static Value read(String cell, DateTimeFormatter form, String column) {
+  static Value read(String cell, DateTimeFormatter formatter, String column) {
     try {
       TemporalAccessor found =
-          form.parseBest(cell.strip(), ZonedDateTime::from, LocalDateTime::from, LocalDate::from);
-      Instant moment =
+          formatter.parseBest(
+              cell.strip(), ZonedDateTime::from, LocalDateTime::from, LocalDate::from);
+      Instant instant =
           found instanceof ZonedDateTime zoned
               ? zoned.toInstant()
               : found instanceof LocalDateTime local
                   ? local.toInstant(ZoneOffset.UTC)
                   : ((LocalDate) found).atStartOfDay(ZoneOffset.UTC).toInstant();
-      return Document.of(column, moment).fields().values().iterator().next();
+      return Document.of(column, instant).fields().values().iterator().next();
     } catch (DateTimeException e) {
       throw new InvalidFileException(
           "'" + cell + "' in '" + column + "' is not a date in the format that --date specifies");

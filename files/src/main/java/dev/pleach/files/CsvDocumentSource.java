@@ -14,38 +14,38 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Reads documents from a CSV file, one document for each row after the header. */
-final class CsvFile implements DocumentSource {
+final class CsvDocumentSource implements DocumentSource {
   /** The number of leading characters from which the file's layout is detected. */
-  private static final int BEGINNING_CHARS = 1 << 16;
+  private static final int SAMPLE_CHARS = 1 << 16;
 
-  private final DocumentFile file;
+  private final InputFile file;
   private final CsvOptions options;
-  private Optional<Table> known = Optional.empty();
+  private Optional<DetectedFormat> detected = Optional.empty();
 
   /** The properties of the file that the first complete pass detects. */
-  private record Table(CsvLayout layout, List<CsvColumn> columns, NumberStyle style) {}
+  private record DetectedFormat(CsvLayout layout, List<CsvColumn> columns, NumberStyle style) {}
 
-  CsvFile(DocumentFile file, CsvOptions options) {
+  CsvDocumentSource(InputFile file, CsvOptions options) {
     this.file = file;
     this.options = options;
   }
 
   @Override
   public List<String> check() throws IOException {
-    CsvLayout layout = CsvLayout.of(file.name(), beginning(), options);
+    CsvLayout layout = CsvLayout.of(file.name(), readSample(), options);
     List<CsvColumn> columns = CsvColumn.of(file.name(), layout.header(), options);
-    Styles styles = new Styles(columns, layout.separator() == ',');
-    ColumnKinds kinds = new ColumnKinds(columns, options.decimal().isPresent());
-    MixedColumns mixed = new MixedColumns(options.style());
-    rows(
+    NumberStyleDetector styles = new NumberStyleDetector(columns, layout.separator() == ',');
+    ColumnTypeDetector kinds = new ColumnTypeDetector(columns, options.decimal().isPresent());
+    MixedColumnDetector mixed = new MixedColumnDetector(options.style());
+    forEachDataRow(
         layout,
         row -> {
-          styles.see(row);
-          kinds.see(row);
-          mixed.see(row);
+          styles.inspect(row);
+          kinds.inspect(row);
+          mixed.inspect(row);
         });
     NumberStyle style = options.style().orElseGet(() -> styles.style(file.name()));
-    known = Optional.of(new Table(layout, kinds.columns(), style));
+    detected = Optional.of(new DetectedFormat(layout, kinds.columns(), style));
     List<String> notes = new ArrayList<>();
     if (layout.header().line() > 1 && options.headerLine().isEmpty()) {
       notes.add(
@@ -69,9 +69,9 @@ final class CsvFile implements DocumentSource {
     return notes;
   }
 
-  private String beginning() throws IOException {
+  private String readSample() throws IOException {
     try (Reader in = file.open()) {
-      char[] chars = new char[BEGINNING_CHARS];
+      char[] chars = new char[SAMPLE_CHARS];
       int length = 0;
       int read = 0;
       while (read >= 0 && length < chars.length) {
@@ -82,54 +82,55 @@ final class CsvFile implements DocumentSource {
     }
   }
 
-  private void rows(CsvLayout layout, Consumer<CsvRows.Row> taker) throws IOException {
-    try (CsvRows rows = new CsvRows(file.name(), file.open(), layout.separator())) {
-      for (Optional<CsvRows.Row> row = rows.next(); row.isPresent(); row = rows.next()) {
+  private void forEachDataRow(CsvLayout layout, Consumer<CsvRowReader.Row> receiver)
+      throws IOException {
+    try (CsvRowReader rows = new CsvRowReader(file.name(), file.open(), layout.separator())) {
+      for (Optional<CsvRowReader.Row> row = rows.next(); row.isPresent(); row = rows.next()) {
         if (row.get().line() > layout.header().line()) {
-          taker.accept(row.get());
+          receiver.accept(row.get());
         }
       }
     }
   }
 
   /** Detects the one number style in which all numbers of the file can be parsed. */
-  private static final class Styles {
+  private static final class NumberStyleDetector {
     private final List<CsvColumn> columns;
     private final boolean isCommaSeparated;
-    private final Map<NumberStyle, String> shown = new EnumMap<>(NumberStyle.class);
-    private Optional<String> doubtful = Optional.empty();
+    private final Map<NumberStyle, String> examples = new EnumMap<>(NumberStyle.class);
+    private Optional<String> ambiguous = Optional.empty();
 
-    Styles(List<CsvColumn> columns, boolean isCommaSeparated) {
+    NumberStyleDetector(List<CsvColumn> columns, boolean isCommaSeparated) {
       this.columns = columns;
       this.isCommaSeparated = isCommaSeparated;
     }
 
-    void see(CsvRows.Row row) {
+    void inspect(CsvRowReader.Row row) {
       for (int i = 0; i < Math.min(columns.size(), row.cells().size()); i++) {
-        String cell = NumberStyle.plain(row.cells().get(i));
-        if (columns.get(i).kind() == CsvColumn.Kind.TEXT || !NumberStyle.isStyled(cell)) {
+        String cell = NumberStyle.normalize(row.cells().get(i));
+        if (columns.get(i).kind() == CsvColumn.Kind.TEXT || !NumberStyle.dependsOnStyle(cell)) {
           continue;
         }
-        boolean isDoubtful = NumberStyle.isDoubtful(cell);
+        boolean isAmbiguous = NumberStyle.isAmbiguous(cell);
         Optional<NumberStyle> style =
-            isDoubtful && isCommaSeparated && cell.indexOf(',') < 0
+            isAmbiguous && isCommaSeparated && cell.indexOf(',') < 0
                 ? Optional.of(NumberStyle.POINT) // the usual output of programs
-                : isDoubtful ? Optional.empty() : NumberStyle.shownBy(cell);
+                : isAmbiguous ? Optional.empty() : NumberStyle.impliedBy(cell);
         String column = columns.get(i).name();
         if (style.isPresent()) {
-          shown.computeIfAbsent(style.get(), any -> where(cell, row, column));
-        } else if (doubtful.isEmpty()) {
-          doubtful = Optional.of(where(cell, row, column));
+          examples.computeIfAbsent(style.get(), any -> location(cell, row, column));
+        } else if (ambiguous.isEmpty()) {
+          ambiguous = Optional.of(location(cell, row, column));
         }
       }
     }
 
-    private static String where(String cell, CsvRows.Row row, String column) {
+    private static String location(String cell, CsvRowReader.Row row, String column) {
       return "'" + cell + "' in line " + row.line() + ", '" + column + "'";
     }
 
     private String example(NumberStyle style) {
-      return shown.getOrDefault(style, "");
+      return examples.getOrDefault(style, "");
     }
 
     List<String> notes(NumberStyle style) {
@@ -137,27 +138,29 @@ final class CsvFile implements DocumentSource {
       if (style == NumberStyle.COMMA) {
         notes.add("numbers have a decimal comma, such as " + example(style) + " (--decimal)");
       }
-      doubtful.ifPresent(where -> notes.add(where + ", is read as thousands (--text COLUMN)"));
+      ambiguous.ifPresent(
+          location -> notes.add(location + ", is read as thousands (--text COLUMN)"));
       return notes;
     }
 
-    NumberStyle style(String what) {
-      boolean isComma = shown.containsKey(NumberStyle.COMMA);
-      boolean isPoint = shown.containsKey(NumberStyle.POINT);
+    NumberStyle style(String fileName) {
+      boolean isComma = examples.containsKey(NumberStyle.COMMA);
+      boolean isPoint = examples.containsKey(NumberStyle.POINT);
       if (isComma && isPoint) {
-        throw ask(
+        throw ambiguityError(
             "%s has numbers with both decimal separators, %s, and %s"
-                .formatted(what, example(NumberStyle.POINT), example(NumberStyle.COMMA)));
+                .formatted(fileName, example(NumberStyle.POINT), example(NumberStyle.COMMA)));
       }
-      if (doubtful.isPresent() && !isComma && !isPoint) {
-        throw ask(what + ": " + doubtful.get() + ", could have either thousands or decimals");
+      if (ambiguous.isPresent() && !isComma && !isPoint) {
+        throw ambiguityError(
+            fileName + ": " + ambiguous.get() + ", could have either thousands or decimals");
       }
       return isComma ? NumberStyle.COMMA : NumberStyle.POINT;
     }
 
-    private static InvalidFileException ask(String doubt) {
+    private static InvalidFileException ambiguityError(String problem) {
       return new InvalidFileException(
-          doubt
+          problem
               + "; specify the decimal separator with --decimal . or --decimal , and the"
               + " columns that are text with --text COLUMN");
     }
@@ -165,33 +168,33 @@ final class CsvFile implements DocumentSource {
 
   @Override
   public String field(String name) {
-    return known
-        .flatMap(table -> CsvColumn.find(table.columns(), name))
+    return detected
+        .flatMap(format -> CsvColumn.find(format.columns(), name))
         .map(CsvColumn::field)
         .orElse(name);
   }
 
   @Override
-  public void read(Taker taker) throws IOException {
-    Table table =
-        known.orElseThrow(() -> new IllegalStateException("the file has not been checked"));
-    rows(
-        table.layout(),
+  public void read(Receiver receiver) throws IOException {
+    DetectedFormat format =
+        detected.orElseThrow(() -> new IllegalStateException("the file has not been checked"));
+    forEachDataRow(
+        format.layout(),
         row -> {
           Document document;
           try {
-            document = document(table, row);
+            document = document(format, row);
           } catch (IllegalArgumentException | InvalidFileException e) {
-            taker.refused(row.line(), String.valueOf(e.getMessage()));
+            receiver.onRejected(row.line(), String.valueOf(e.getMessage()));
             return;
           }
-          taker.document(row.line(), document);
+          receiver.onDocument(row.line(), document);
         });
   }
 
-  private static Document document(Table table, CsvRows.Row row) {
+  private static Document document(DetectedFormat format, CsvRowReader.Row row) {
     Map<String, Object> fields = new LinkedHashMap<>();
-    List<CsvColumn> columns = table.columns();
+    List<CsvColumn> columns = format.columns();
     for (int i = 0; i < row.cells().size(); i++) {
       String cell = row.cells().get(i);
       if (i >= columns.size()) {
@@ -203,7 +206,7 @@ final class CsvFile implements DocumentSource {
         continue;
       }
       CsvColumn column = columns.get(i);
-      Optional<Value> value = Cells.read(cell, column, table.style());
+      Optional<Value> value = CellCodec.read(cell, column, format.style());
       if (value.isPresent()) {
         put(fields, column.path(), value.get(), column.name());
       } else if (column.path().equals(List.of(Document.ID))) {
@@ -215,16 +218,16 @@ final class CsvFile implements DocumentSource {
 
   @SuppressWarnings("unchecked") // all nested maps are created by this method
   private static void put(Map<String, Object> fields, List<String> path, Value value, String name) {
-    Map<String, Object> at = fields;
+    Map<String, Object> current = fields;
     for (String part : path.subList(0, path.size() - 1)) {
-      Object below = at.computeIfAbsent(part, any -> new LinkedHashMap<String, Object>());
-      if (!(below instanceof Map)) {
+      Object child = current.computeIfAbsent(part, any -> new LinkedHashMap<String, Object>());
+      if (!(child instanceof Map)) {
         throw new InvalidFileException(
             "'" + name + "' is a field of '" + part + "', which has a value of its own");
       }
-      at = (Map<String, Object>) below;
+      current = (Map<String, Object>) child;
     }
-    if (at.putIfAbsent(path.get(path.size() - 1), value) != null) {
+    if (current.putIfAbsent(path.get(path.size() - 1), value) != null) {
       throw new InvalidFileException("'" + name + "' has both a value and nested fields");
     }
   }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Parses CSV text row by row, and skips blank rows. */
-final class CsvRows implements AutoCloseable {
+final class CsvRowReader implements AutoCloseable {
   /** The maximum length of a cell. This limit also ends a quote that is never closed. */
   private static final int CELL_CHARS_MAX = 4_194_304;
 
@@ -36,20 +36,20 @@ final class CsvRows implements AutoCloseable {
    */
   record Row(long line, List<String> cells) {
     /** Returns the number of non-blank cells. */
-    long filled() {
+    long nonBlankCount() {
       return cells.stream().filter(cell -> !cell.isBlank()).count();
     }
 
     private boolean isFence() {
-      return cells.get(0).startsWith(FENCE) && filled() == 1;
+      return cells.get(0).startsWith(FENCE) && nonBlankCount() == 1;
     }
   }
 
-  private final String what;
+  private final String fileName;
   private final CsvParser parser;
 
-  CsvRows(String what, Reader in, char separator) throws IOException {
-    this.what = what;
+  CsvRowReader(String fileName, Reader in, char separator) throws IOException {
+    this.fileName = fileName;
     this.parser = FACTORY.createParser(in);
     parser.setSchema(CsvSchema.emptySchema().withColumnSeparator(separator));
   }
@@ -65,7 +65,7 @@ final class CsvRows implements AutoCloseable {
           cells.add(parser.getText());
         }
         Row row = new Row(line, cells);
-        if (row.filled() > 0 && !row.isFence()) {
+        if (row.nonBlankCount() > 0 && !row.isFence()) {
           return Optional.of(row);
         }
       }
@@ -74,7 +74,7 @@ final class CsvRows implements AutoCloseable {
       throw new InvalidFileException(
           ("%s: the quote that opens a cell in line %s is not closed where the cell ends;"
                   + " inside a quoted cell, write a quote twice")
-              .formatted(what, parser.currentTokenLocation().getLineNr()));
+              .formatted(fileName, parser.currentTokenLocation().getLineNr()));
     }
   }
 

@@ -15,16 +15,16 @@ import java.util.Optional;
  * formula, is escaped with a leading apostrophe. Reading removes the apostrophe. Quotes are not
  * used to distinguish strings from numbers, because programs quote cells inconsistently.
  */
-final class Cells {
-  private static final char MARK = '\'';
+final class CellCodec {
+  private static final char ESCAPE = '\'';
 
   /**
    * The characters that start a formula, including the full-width forms that East Asian spreadsheet
    * versions accept.
    */
-  private static final String FORMULA = "=+-@\t\r\uff1d\uff0b\uff0d\uff20";
+  private static final String FORMULA_PREFIXES = "=+-@\t\r\uff1d\uff0b\uff0d\uff20";
 
-  private Cells() {}
+  private CellCodec() {}
 
   /**
    * Parses a cell. Returns empty if the cell is blank.
@@ -36,19 +36,19 @@ final class Cells {
       return Optional.empty();
     }
     if (column.date().isPresent()) {
-      return Optional.of(Dates.read(cell, column.date().get(), column.name()));
+      return Optional.of(DateParser.read(cell, column.date().get(), column.name()));
     }
-    String unmarked = unmarked(cell);
-    if (column.kind() == CsvColumn.Kind.TEXT || unmarked.length() < cell.length()) {
-      return Optional.of(Value.of(unmarked));
+    String unescaped = unescape(cell);
+    if (column.kind() == CsvColumn.Kind.TEXT || unescaped.length() < cell.length()) {
+      return Optional.of(Value.of(unescaped));
     }
     boolean isMixed = column.kind() == CsvColumn.Kind.MIXED;
-    String number = isMixed ? cell : NumberStyle.plain(cell);
+    String number = isMixed ? cell : NumberStyle.normalize(cell);
     return Optional.of(
-        word(cell)
-            .filter(word -> !isMixed || cell.equals(cell.toLowerCase(Locale.ROOT)))
-            .or(() -> json(cell))
-            .or(() -> style.number(number))
+        parseKeyword(cell)
+            .filter(keyword -> !isMixed || cell.equals(cell.toLowerCase(Locale.ROOT)))
+            .or(() -> parseJson(cell))
+            .or(() -> style.parse(number))
             .orElse(Value.of(cell)));
   }
 
@@ -56,28 +56,28 @@ final class Cells {
    * Returns true if a cell looks like a non-string value: a boolean, null, a number or JSON. Such a
    * cell is read as that value if the same is true of all other cells in its column.
    */
-  static boolean isValue(String cell) {
-    return word(cell).isPresent()
-        || NumberStyle.isNumber(NumberStyle.plain(cell))
-        || json(cell).isPresent();
+  static boolean isNonStringValue(String cell) {
+    return parseKeyword(cell).isPresent()
+        || NumberStyle.isNumber(NumberStyle.normalize(cell))
+        || parseJson(cell).isPresent();
   }
 
   /** Returns true if a cell contains digits and is neither escaped as a string nor JSON. */
-  static boolean hasOpenDigits(String cell) {
-    return cell.chars().anyMatch(sign -> sign >= '0' && sign <= '9')
-        && cell.charAt(0) != MARK
+  static boolean hasUnescapedDigits(String cell) {
+    return cell.chars().anyMatch(character -> character >= '0' && character <= '9')
+        && cell.charAt(0) != ESCAPE
         && !isJsonLike(cell);
   }
 
-  private static String unmarked(String cell) {
-    return cell.charAt(0) == MARK && needsMark(cell.substring(1)) ? cell.substring(1) : cell;
+  private static String unescape(String cell) {
+    return cell.charAt(0) == ESCAPE && needsEscape(cell.substring(1)) ? cell.substring(1) : cell;
   }
 
   /**
    * Parses true, false or null. Booleans are case-insensitive, because spreadsheets write them in
    * upper case.
    */
-  private static Optional<Value> word(String cell) {
+  private static Optional<Value> parseKeyword(String cell) {
     return switch (cell.toLowerCase(Locale.ROOT)) {
       case "true" -> Optional.of(Value.of(true));
       case "false" -> Optional.of(Value.of(false));
@@ -86,7 +86,7 @@ final class Cells {
     };
   }
 
-  private static Optional<Value> json(String cell) {
+  private static Optional<Value> parseJson(String cell) {
     try {
       return isJsonLike(cell) ? Optional.of(Json.parse(cell)) : Optional.empty();
     } catch (InvalidJsonException e) { // e.g. "[draft] hedges"
@@ -100,27 +100,27 @@ final class Cells {
 
   /** Returns the cell for a string, escaped if necessary. */
   static String write(String text) {
-    return needsMark(text) ? MARK + text : text;
+    return needsEscape(text) ? ESCAPE + text : text;
   }
 
-  private static boolean needsMark(String text) {
+  private static boolean needsEscape(String text) {
     int from = 0;
-    while (from < text.length() && text.charAt(from) == MARK) {
+    while (from < text.length() && text.charAt(from) == ESCAPE) {
       from++;
     }
     String rest = text.substring(from).strip();
     return rest.isEmpty()
-        || FORMULA.indexOf(text.charAt(from)) >= 0
+        || FORMULA_PREFIXES.indexOf(text.charAt(from)) >= 0
         || isJsonLike(rest)
-        || rest.startsWith(CsvRows.FENCE)
-        || NumberStyle.isNumber(NumberStyle.plain(rest))
+        || rest.startsWith(CsvRowReader.FENCE)
+        || NumberStyle.isNumber(NumberStyle.normalize(rest))
         || NumberStyle.isCode(rest)
-        || word(rest).isPresent();
+        || parseKeyword(rest).isPresent();
   }
 
   /** Returns the cell for a column name. A name is escaped only if it looks like a formula. */
   static String writeName(String name) {
-    return isFormula(name) ? MARK + name : name;
+    return isFormula(name) ? ESCAPE + name : name;
   }
 
   static String readName(String cell) {
@@ -129,6 +129,6 @@ final class Cells {
 
   private static boolean isFormula(String text) {
     String rest = text.replaceFirst("^'+", "");
-    return !rest.isEmpty() && FORMULA.indexOf(rest.charAt(0)) >= 0;
+    return !rest.isEmpty() && FORMULA_PREFIXES.indexOf(rest.charAt(0)) >= 0;
   }
 }

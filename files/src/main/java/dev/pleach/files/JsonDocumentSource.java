@@ -19,17 +19,17 @@ import java.util.Optional;
  * pretty-printed documents, or one array. Except in an array, a malformed document does not affect
  * the other documents.
  */
-final class JsonFile implements DocumentSource {
+final class JsonDocumentSource implements DocumentSource {
   /** The maximum number of characters in one document. */
   private static final int CHARS_MAX = dev.pleach.docdb.Json.CHARS_MAX;
 
   private static final ObjectReader ELEMENT =
       JsonFault.MAPPER.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  private final DocumentFile file;
+  private final InputFile file;
   private final boolean isArray;
 
-  JsonFile(DocumentFile file, boolean isArray) {
+  JsonDocumentSource(InputFile file, boolean isArray) {
     this.file = file;
     this.isArray = isArray;
   }
@@ -47,25 +47,27 @@ final class JsonFile implements DocumentSource {
   }
 
   @Override
-  public void read(Taker taker) throws IOException {
+  public void read(Receiver receiver) throws IOException {
     try (Reader in = file.open()) {
       if (isArray) {
-        readArray(in, (line, parser) -> take(line, ELEMENT.readTree(parser).toString(), taker));
+        readArray(
+            in,
+            (line, parser) -> parseAndDeliver(line, ELEMENT.readTree(parser).toString(), receiver));
       } else {
-        readLines(new BufferedReader(in), taker);
+        readLines(new BufferedReader(in), receiver);
       }
     }
   }
 
-  private interface Element {
+  private interface ElementHandler {
     void read(long line, JsonParser parser) throws IOException;
   }
 
-  private void readArray(Reader in, Element element) throws IOException {
+  private void readArray(Reader in, ElementHandler handler) throws IOException {
     try (JsonParser parser = JsonFault.MAPPER.getFactory().createParser(in)) {
       JsonToken unused = parser.nextToken(); // the opening bracket of the array
       while (parser.nextToken() != JsonToken.END_ARRAY) {
-        element.read(parser.currentTokenLocation().getLineNr(), parser);
+        handler.read(parser.currentTokenLocation().getLineNr(), parser);
       }
       if (parser.nextToken() != null) {
         throw new InvalidFileException(
@@ -83,38 +85,38 @@ final class JsonFile implements DocumentSource {
    * Reads documents that are not in an array. A document ends with its first line, or with the line
    * that begins with its closing brace.
    */
-  private static void readLines(BufferedReader in, Taker taker) throws IOException {
-    StringBuilder begun = new StringBuilder();
-    long begunAt = 0;
-    long number = 0;
-    for (Optional<String> next = line(in); next.isPresent(); next = line(in)) {
-      String line = next.get().startsWith(CsvRows.FENCE) ? "" : next.get();
-      number++;
-      boolean isNew = line.startsWith("{") || begun.isEmpty();
-      if (isNew && !begun.isEmpty()) {
-        take(begunAt, begun.toString(), taker);
-        begun.setLength(0);
+  private static void readLines(BufferedReader in, Receiver receiver) throws IOException {
+    StringBuilder pending = new StringBuilder();
+    long pendingStartLine = 0;
+    long lineNumber = 0;
+    for (Optional<String> next = readLine(in); next.isPresent(); next = readLine(in)) {
+      String line = next.get().startsWith(CsvRowReader.FENCE) ? "" : next.get();
+      lineNumber++;
+      boolean isNew = line.startsWith("{") || pending.isEmpty();
+      if (isNew && !pending.isEmpty()) {
+        parseAndDeliver(pendingStartLine, pending.toString(), receiver);
+        pending.setLength(0);
       }
-      if (isNew && (line.isBlank() || !isOpen(line))) {
+      if (isNew && (line.isBlank() || !startsMultiLineDocument(line))) {
         if (!line.isBlank()) {
-          take(number, line, taker);
+          parseAndDeliver(lineNumber, line, receiver);
         }
         continue;
       }
-      begunAt = isNew ? number : begunAt;
-      begun.append(line).append('\n');
-      if (line.startsWith("}") || begun.length() > CHARS_MAX) {
-        take(begunAt, begun.toString(), taker);
-        begun.setLength(0);
+      pendingStartLine = isNew ? lineNumber : pendingStartLine;
+      pending.append(line).append('\n');
+      if (line.startsWith("}") || pending.length() > CHARS_MAX) {
+        parseAndDeliver(pendingStartLine, pending.toString(), receiver);
+        pending.setLength(0);
       }
     }
-    if (!begun.isEmpty()) {
-      take(begunAt, begun.toString(), taker);
+    if (!pending.isEmpty()) {
+      parseAndDeliver(pendingStartLine, pending.toString(), receiver);
     }
   }
 
   /** Reads a line. A line that is too long for a document is truncated to just above the limit. */
-  private static Optional<String> line(BufferedReader in) throws IOException {
+  private static Optional<String> readLine(BufferedReader in) throws IOException {
     StringBuilder line = new StringBuilder();
     int next = in.read();
     if (next < 0) {
@@ -136,18 +138,18 @@ final class JsonFile implements DocumentSource {
   }
 
   /** Returns true if the line is the first line of a multi-line document. */
-  private static boolean isOpen(String line) {
+  private static boolean startsMultiLineDocument(String line) {
     String text = line.strip();
     return text.startsWith("{") && !text.endsWith("}");
   }
 
-  private static void take(long line, String text, Taker taker) {
+  private static void parseAndDeliver(long line, String text, Receiver receiver) {
     try {
-      taker.document(line, Document.parse(text));
+      receiver.onDocument(line, Document.parse(text));
     } catch (InvalidJsonException e) {
-      taker.refused(line, why(text, e));
+      receiver.onRejected(line, rejectionReason(text, e));
     } catch (IllegalArgumentException e) {
-      taker.refused(line, String.valueOf(e.getMessage()));
+      receiver.onRejected(line, String.valueOf(e.getMessage()));
     }
   }
 
@@ -155,7 +157,7 @@ final class JsonFile implements DocumentSource {
    * Returns the reason why a document is invalid. The error location is relative to the document,
    * so the line number is omitted for a single-line document.
    */
-  private static String why(String text, InvalidJsonException e) {
+  private static String rejectionReason(String text, InvalidJsonException e) {
     Optional<String> fault = JsonFault.of(text);
     if (fault.isPresent()) {
       return "it is not JSON" + fault.get().replace(" at line 1, column ", " at column ");

@@ -11,7 +11,7 @@ import java.util.Optional;
  * and B7. The numbers in such a column may really be strings, and would lose their original
  * notation.
  */
-final class MixedColumns {
+final class MixedColumnDetector {
   private final Map<Integer, String> numbers = new HashMap<>();
   private final Map<Integer, String> texts = new HashMap<>();
   private final List<NumberStyle> styles;
@@ -20,19 +20,19 @@ final class MixedColumns {
    * Creates a detector for the specified number style. If no style is specified, all styles are
    * tried, because the file may turn out to use any one of them.
    */
-  MixedColumns(Optional<NumberStyle> told) {
-    this.styles = told.map(List::of).orElse(List.of(NumberStyle.values()));
+  MixedColumnDetector(Optional<NumberStyle> specifiedStyle) {
+    this.styles = specifiedStyle.map(List::of).orElse(List.of(NumberStyle.values()));
   }
 
-  void see(CsvRows.Row row) {
+  void inspect(CsvRowReader.Row row) {
     for (int i = 0; i < row.cells().size(); i++) {
       if (numbers.containsKey(i) && texts.containsKey(i)) {
         continue;
       }
       String cell = row.cells().get(i);
-      if (Cells.hasOpenDigits(cell)) {
+      if (CellCodec.hasUnescapedDigits(cell)) {
         boolean isNumber =
-            styles.stream().anyMatch(style -> style.number(NumberStyle.plain(cell)).isPresent());
+            styles.stream().anyMatch(style -> style.parse(NumberStyle.normalize(cell)).isPresent());
         (isNumber ? numbers : texts).putIfAbsent(i, "'" + cell + "' in line " + row.line());
       }
     }
