@@ -26,7 +26,7 @@ final class Dialler {
   private static final long WAIT_MILLIS_MAX = 30_000;
 
   private final Transport transport;
-  private final Scheduler lane;
+  private final Scheduler executor;
   private final Ticker ticker;
   private final Entropy entropy;
   private final Predicate<PeerId> isConnected;
@@ -36,13 +36,13 @@ final class Dialler {
     int failures;
     long connectedMillis;
     Optional<PeerId> peer = Optional.empty();
-    Scheduler.Cancellation waiting = () -> {};
+    Scheduler.Cancellation pendingRedial = () -> {};
     boolean isDialling;
   }
 
   Dialler(MessengerPorts ports, Predicate<PeerId> isConnected) {
     this.transport = ports.transport();
-    this.lane = ports.scheduler();
+    this.executor = ports.scheduler();
     this.ticker = ports.ticker();
     this.entropy = ports.entropy();
     this.isConnected = isConnected;
@@ -61,7 +61,7 @@ final class Dialler {
   }
 
   private void dial(PeerAddress address, Target target) {
-    target.waiting.cancel();
+    target.pendingRedial.cancel();
     if (target.isDialling || target.peer.filter(isConnected).isPresent()) {
       return;
     }
@@ -71,10 +71,12 @@ final class Dialler {
             .dial(address)
             .whenComplete(
                 (peer, failure) ->
-                    lane.run(() -> dialled(address, target, Optional.ofNullable(peer), failure)));
+                    executor.run(
+                        () ->
+                            onDialCompleted(address, target, Optional.ofNullable(peer), failure)));
   }
 
-  private void dialled(
+  private void onDialCompleted(
       PeerAddress address, Target target, Optional<PeerId> peer, @Nullable Throwable failure) {
     target.isDialling = false;
     if (!targets.containsKey(address)) {
@@ -88,25 +90,25 @@ final class Dialler {
           "{} does not respond and will be dialled again: {}", address, String.valueOf(failure));
     }
     if (peer.filter(isConnected).isEmpty()) {
-      wait(address, target);
+      scheduleRedial(address, target);
     }
   }
 
-  private void wait(PeerAddress address, Target target) {
+  private void scheduleRedial(PeerAddress address, Target target) {
     long millis = Math.min(WAIT_MILLIS_MAX, FIRST_WAIT_MILLIS << Math.min(target.failures, 10));
     Duration delay = Duration.ofMillis((long) (millis * (0.5 + Chance.of(entropy))));
-    target.waiting.cancel();
-    target.waiting = lane.runAfter(delay, () -> dial(address, target));
+    target.pendingRedial.cancel();
+    target.pendingRedial = executor.runAfter(delay, () -> dial(address, target));
   }
 
   /** Schedules a redial after the connection to a peer has ended. */
-  void gone(PeerId peer) {
+  void onDisconnected(PeerId peer) {
     targets.forEach(
         (address, target) -> {
           if (target.peer.filter(peer::equals).isPresent() && !target.isDialling) {
-            boolean hasLasted = millis() - target.connectedMillis >= WAIT_MILLIS_MAX;
-            target.failures = hasLasted ? 0 : target.failures + 1;
-            wait(address, target);
+            boolean wasStable = millis() - target.connectedMillis >= WAIT_MILLIS_MAX;
+            target.failures = wasStable ? 0 : target.failures + 1;
+            scheduleRedial(address, target);
           }
         });
   }
@@ -117,7 +119,7 @@ final class Dialler {
   }
 
   void close() {
-    targets.values().forEach(target -> target.waiting.cancel());
+    targets.values().forEach(target -> target.pendingRedial.cancel());
     targets.clear();
   }
 }

@@ -18,13 +18,13 @@ public final class Group {
    */
   public static final int BODY_BYTES_MAX = 61_440;
 
-  private static final int OFFERED_FROM_BYTES = 512;
+  private static final int OFFER_THRESHOLD_BYTES = 512;
 
-  private final Courier courier;
+  private final MessengerEngine engine;
   private final Digest id;
 
-  Group(Courier courier, Digest id) {
-    this.courier = courier;
+  Group(MessengerEngine engine, Digest id) {
+    this.engine = engine;
     this.id = id;
   }
 
@@ -35,7 +35,7 @@ public final class Group {
 
   /** Returns the members other than this peer. */
   public Set<PeerId> members() {
-    return courier.members(id);
+    return engine.members(id);
   }
 
   /**
@@ -52,7 +52,7 @@ public final class Group {
 
   /** Sends a message like {@link #send(byte[])}, in the given mode. */
   public Digest send(byte[] body, Mode mode) {
-    return courier.send(id, List.of(checked(body)), any -> mode).get(0);
+    return engine.send(id, List.of(validatedCopy(body)), any -> mode).get(0);
   }
 
   /**
@@ -63,11 +63,14 @@ public final class Group {
    * @throws IllegalArgumentException if a body is longer than {@link #BODY_BYTES_MAX}
    */
   public List<Digest> sendAll(List<byte[]> bodies) {
-    boolean areSeveral = members().size() > 1;
-    return courier.send(
+    boolean hasSeveralMembers = members().size() > 1;
+    return engine.send(
         id,
-        bodies.stream().map(Group::checked).toList(),
-        body -> areSeveral && body.length > OFFERED_FROM_BYTES ? Mode.INTERACTIVE : Mode.BATCH);
+        bodies.stream().map(Group::validatedCopy).toList(),
+        body ->
+            hasSeveralMembers && body.length > OFFER_THRESHOLD_BYTES
+                ? Mode.INTERACTIVE
+                : Mode.BATCH);
   }
 
   /**
@@ -77,10 +80,10 @@ public final class Group {
    * @throws IllegalArgumentException if the body is longer than {@link #BODY_BYTES_MAX}
    */
   public void sendEphemeral(byte[] body) {
-    courier.sendEphemeral(id, checked(body));
+    engine.sendEphemeral(id, validatedCopy(body));
   }
 
-  private static byte[] checked(byte[] body) {
+  private static byte[] validatedCopy(byte[] body) {
     if (body.length > BODY_BYTES_MAX) {
       throw new IllegalArgumentException(
           "a message can have at most "
@@ -100,7 +103,7 @@ public final class Group {
    * @param max the maximum number of messages
    */
   public List<Message> read(long after, int max) {
-    return courier.read(id, after, max);
+    return engine.read(id, after, max);
   }
 
   /**
@@ -109,7 +112,7 @@ public final class Group {
    * of the last processed message can resume there after a restart without missing a message.
    */
   public Subscription subscribe(long after, MessageListener listener) {
-    return courier.subscribe(id, after, listener);
+    return engine.subscribe(id, after, listener);
   }
 
   /**
@@ -117,12 +120,12 @@ public final class Group {
    * message is mapped to those members, and the oldest message comes first.
    */
   public Map<Digest, Set<PeerId>> unacknowledged() {
-    return courier.unacknowledged(id);
+    return engine.unacknowledged(id);
   }
 
   /** Leaves the group and deletes its messages on this device. Idempotent. */
   public void leave() {
-    courier.leave(id);
+    engine.leave(id);
   }
 
   @Override

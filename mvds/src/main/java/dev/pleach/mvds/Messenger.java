@@ -24,11 +24,11 @@ public final class Messenger implements AutoCloseable {
   public static final int MEMBERS_MAX = 1_024;
 
   private final MessengerPorts ports;
-  private final Courier courier;
+  private final MessengerEngine engine;
 
   private Messenger(MessengerPorts ports) {
     this.ports = ports;
-    this.courier = new Courier(ports);
+    this.engine = new MessengerEngine(ports);
   }
 
   /**
@@ -49,7 +49,7 @@ public final class Messenger implements AutoCloseable {
               + ": create the transport with the peer key of the same key store");
     }
     Messenger messenger = new Messenger(ports);
-    messenger.courier.start();
+    messenger.engine.start();
     return messenger;
   }
 
@@ -73,12 +73,12 @@ public final class Messenger implements AutoCloseable {
     if (!ports.transport().canDial(address)) {
       throw new IllegalArgumentException("the transport cannot dial " + address);
     }
-    courier.dial(address);
+    engine.dial(address);
   }
 
   /** Returns the peers that are connected. */
   public Set<PeerId> connected() {
-    return courier.connected();
+    return engine.connected();
   }
 
   /**
@@ -105,15 +105,15 @@ public final class Messenger implements AutoCloseable {
       throw new IllegalArgumentException(
           "a group can have at most " + MEMBERS_MAX + " other members, got " + others.size());
     }
-    courier.join(group, others, order);
-    return new Group(courier, group);
+    engine.join(group, others, order);
+    return new Group(engine, group);
   }
 
   /**
    * Returns the groups that this messenger, or an earlier messenger on the same store, has joined.
    */
   public List<Group> groups() {
-    return courier.groups().stream().sorted().map(id -> new Group(courier, id)).toList();
+    return engine.groups().stream().sorted().map(id -> new Group(engine, id)).toList();
   }
 
   /**
@@ -121,6 +121,6 @@ public final class Messenger implements AutoCloseable {
    */
   @Override
   public void close() {
-    courier.end("the messenger is closed", null);
+    engine.end("the messenger is closed", null);
   }
 }

@@ -18,28 +18,28 @@ final class Subscriber implements Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriber.class);
 
   /** The maximum number of messages that are delivered before the executor runs other tasks. */
-  static final int MESSAGES_PER_TURN_MAX = 64;
+  static final int MESSAGES_PER_TASK_MAX = 64;
 
   private final Digest group;
   private final MessageListener listener;
-  private final Scheduler lane;
+  private final Scheduler executor;
   private final LongFunction<List<Message>> log;
   private final Consumer<Subscriber> onClose;
-  private final AtomicBoolean isWoken = new AtomicBoolean();
-  private long heard;
+  private final AtomicBoolean isDeliveryScheduled = new AtomicBoolean();
+  private long lastDelivered;
   private volatile boolean isClosed;
 
   Subscriber(
       Digest group,
       long after,
       MessageListener listener,
-      Scheduler lane,
+      Scheduler executor,
       LongFunction<List<Message>> log,
       Consumer<Subscriber> onClose) {
     this.group = group;
-    this.heard = after;
+    this.lastDelivered = after;
     this.listener = listener;
-    this.lane = lane;
+    this.executor = executor;
     this.log = log;
     this.onClose = onClose;
   }
@@ -49,30 +49,30 @@ final class Subscriber implements Subscription {
   }
 
   /** Schedules a delivery because the log may have new messages. Thread-safe. */
-  void wake() {
-    if (isWoken.compareAndSet(false, true)) {
-      lane.run(this::turn);
+  void scheduleDelivery() {
+    if (isDeliveryScheduled.compareAndSet(false, true)) {
+      executor.run(this::deliverMessages);
     }
   }
 
-  private void turn() {
-    isWoken.set(false);
+  private void deliverMessages() {
+    isDeliveryScheduled.set(false);
     if (isClosed) {
       return;
     }
     List<Message> messages = read();
     for (Message message : messages) {
-      heard = message.number();
-      tell(told -> told.message(message));
+      lastDelivered = message.number();
+      notifyListener(target -> target.message(message));
     }
-    if (messages.size() == MESSAGES_PER_TURN_MAX) {
-      wake();
+    if (messages.size() == MESSAGES_PER_TASK_MAX) {
+      scheduleDelivery();
     }
   }
 
   private List<Message> read() {
     try {
-      return log.apply(heard);
+      return log.apply(lastDelivered);
     } catch (StoreException e) {
       if (isClosed) {
         return List.of(); // the messenger was closed, and then its store
@@ -81,12 +81,12 @@ final class Subscriber implements Subscription {
     }
   }
 
-  void tell(Consumer<MessageListener> news) {
+  void notifyListener(Consumer<MessageListener> notification) {
     if (isClosed) {
       return;
     }
     try {
-      news.accept(listener);
+      notification.accept(listener);
     } catch (RuntimeException e) {
       LOG.error("a listener of the group {} failed", group.hex(), e);
     }

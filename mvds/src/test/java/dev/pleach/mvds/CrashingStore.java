@@ -10,15 +10,15 @@ import java.util.function.IntSupplier;
 
 /** A store that can simulate a power failure just before or just after a commit is written. */
 final class CrashingStore implements ForwardingStore {
-  static final int LIVES = 0;
+  static final int NO_CRASH = 0;
   static final int CRASHES_BEFORE = 1;
   static final int CRASHES_AFTER = 2;
 
   private final Store store = InMemStore.create();
-  private final IntSupplier fate;
+  private final IntSupplier crashPlan;
 
-  CrashingStore(IntSupplier fate) {
-    this.fate = fate;
+  CrashingStore(IntSupplier crashPlan) {
+    this.crashPlan = crashPlan;
   }
 
   @Override
@@ -28,12 +28,12 @@ final class CrashingStore implements ForwardingStore {
 
   @Override
   public CommitResult commit(Batch batch) {
-    int what = fate.getAsInt();
-    if (what == CRASHES_BEFORE) {
+    int outcome = crashPlan.getAsInt();
+    if (outcome == CRASHES_BEFORE) {
       throw new StoreException("the power is gone");
     }
     CommitResult result = store.commit(batch);
-    if (what == CRASHES_AFTER) {
+    if (outcome == CRASHES_AFTER) {
       throw new StoreException("the power is gone, and the batch is there");
     }
     return result;

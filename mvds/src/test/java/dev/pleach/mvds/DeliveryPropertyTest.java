@@ -27,56 +27,61 @@ class DeliveryPropertyTest {
   private static final int STEPS = 60;
 
   @Property
-  void inTheEndEverybodyHasHeardEverythingOnce(@ForAll long seed, @ForAll Order order) {
-    new Story(new Random(seed), order).tell();
+  void randomFaults_everyPeerEventuallyReceivesEveryMessageOnce(
+      @ForAll long seed, @ForAll Order order) {
+    new Scenario(new Random(seed), order).run();
   }
 
-  private static final class Story {
+  private static final class Scenario {
     private final Random random;
     private final Order order;
     private final VirtualTime time = new VirtualTime();
     private final VirtualNetwork network = new VirtualNetwork(time);
     private final List<VirtualPeer> peers = new ArrayList<>();
     private final Set<String> sent = new HashSet<>();
-    private boolean isCalm = true;
+    private boolean areCrashesDisabled = true;
 
-    Story(Random random, Order order) {
+    Scenario(Random random, Order order) {
       this.random = random;
       this.order = order;
     }
 
-    void tell() {
-      begin();
+    void run() {
+      setUp();
       for (int step = 0; step < STEPS; step++) {
         step(step);
       }
-      isCalm = true;
-      network.deliver(frame -> 1);
+      areCrashesDisabled = true;
+      network.setDeliveryCount(frame -> 1);
       for (VirtualPeer peer : peers) {
-        network.comeBack(peer.id());
-        reopenIfEnded(peer);
+        network.goOnline(peer.id());
+        reopenIfStopped(peer);
         join(peer, peers);
       }
-      time.pass(Duration.ofMinutes(30));
+      time.advance(Duration.ofMinutes(30));
 
-      peers.forEach(this::hasHeardEverythingOnce);
-      assertThat(time.isQuiet()).isTrue();
+      peers.forEach(this::assertReceivedEverythingOnce);
+      assertThat(time.isIdle()).isTrue();
     }
 
-    private void begin() {
+    private void setUp() {
       int count = 2 + random.nextInt(3);
       for (int i = 0; i < count; i++) {
-        Random fate = new Random(random.nextLong());
+        Random crashRandom = new Random(random.nextLong());
         CrashingStore store =
-            new CrashingStore(() -> isCalm || fate.nextInt(20) > 0 ? 0 : 1 + fate.nextInt(2));
+            new CrashingStore(
+                () ->
+                    areCrashesDisabled || crashRandom.nextInt(20) > 0
+                        ? 0
+                        : 1 + crashRandom.nextInt(2));
         peers.add(new VirtualPeer(time, network, random.nextLong(), store));
       }
       for (VirtualPeer peer : peers) {
         peer.join(order, peers.stream().map(VirtualPeer::id).toArray(PeerId[]::new));
       }
       peers.forEach(this::dialOthers);
-      isCalm = false;
-      network.deliver(frame -> random.nextInt(4) == 0 ? random.nextInt(3) : 1);
+      areCrashesDisabled = false;
+      network.setDeliveryCount(frame -> random.nextInt(4) == 0 ? random.nextInt(3) : 1);
     }
 
     private void dialOthers(VirtualPeer peer) {
@@ -90,25 +95,25 @@ class DeliveryPropertyTest {
     private void step(int number) {
       VirtualPeer peer = peers.get(random.nextInt(peers.size()));
       switch (random.nextInt(8)) {
-        case 0 -> network.leave(peer.id());
-        case 1 -> network.comeBack(peer.id());
+        case 0 -> network.goOffline(peer.id());
+        case 1 -> network.goOnline(peer.id());
         case 2 -> {
           peer.close();
-          reopenIfEnded(peer);
+          reopenIfStopped(peer);
         }
         case 3 -> {
-          reopenIfEnded(peer);
+          reopenIfStopped(peer);
           join(peer, peers.stream().filter(other -> random.nextInt(3) > 0).toList());
         }
         default -> {
-          reopenIfEnded(peer);
+          reopenIfStopped(peer);
           send(peer, "message " + number, Mode.values()[random.nextInt(2)]);
         }
       }
-      time.pass(Duration.ofMillis(random.nextInt(5) == 0 ? 20_000 : random.nextInt(400)));
+      time.advance(Duration.ofMillis(random.nextInt(5) == 0 ? 20_000 : random.nextInt(400)));
     }
 
-    private void reopenIfEnded(VirtualPeer peer) {
+    private void reopenIfStopped(VirtualPeer peer) {
       try {
         peer.group().members();
       } catch (IllegalStateException e) {
@@ -135,12 +140,12 @@ class DeliveryPropertyTest {
       }
     }
 
-    private void hasHeardEverythingOnce(VirtualPeer peer) {
+    private void assertReceivedEverythingOnce(VirtualPeer peer) {
       assertThat(peer.texts()).doesNotHaveDuplicates().containsAll(sent);
       assertThat(peer.texts()).containsExactlyInAnyOrderElementsOf(peers.get(0).texts());
       Set<Digest> before = new HashSet<>();
       long number = 1;
-      for (Message message : peer.heard) {
+      for (Message message : peer.received) {
         assertThat(message.number()).isEqualTo(number++);
         if (order == Order.CAUSAL) {
           assertThat(before).containsAll(message.parents());

@@ -33,7 +33,7 @@ class ExampleTest {
   private final BlockingQueue<String> shown = new LinkedBlockingQueue<>();
 
   @Test
-  void whatAliceWrites_whileBobIsAway_isShownToHimLater() throws InterruptedException {
+  void send_recipientOffline_isDeliveredLater() throws InterruptedException {
     KeyStore keys = aliceKeys;
     Store store = InMemStore.create();
     Transport transport = network.transport(keys.peerKey());

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests the public API of {@link Messenger} and {@link Group} on a simulated network. */
 class MessengerTest {
-  private static final Duration MOMENT = Duration.ofSeconds(2);
+  private static final Duration SHORT_WAIT = Duration.ofSeconds(2);
 
   private final VirtualTime time = new VirtualTime();
   private final VirtualNetwork network = new VirtualNetwork(time);
@@ -39,35 +39,35 @@ class MessengerTest {
     bob.join(Order.CAUSAL, alice.id());
   }
 
-  private void meet(VirtualPeer one, VirtualPeer other) {
+  private void connect(VirtualPeer one, VirtualPeer other) {
     one.messenger().dial(VirtualNetwork.address(other.id()));
-    time.pass(MOMENT);
+    time.advance(SHORT_WAIT);
   }
 
   @ParameterizedTest
   @EnumSource
-  void aMessageSentWhileNobodyIsThere_arrivesOnceTheyMeet_andIsAcknowledged(Mode mode) {
+  void send_peerOffline_isDeliveredAndAcknowledgedAfterConnecting(Mode mode) {
     Digest id = alice.group().send(bytes("hello"), mode);
     assertThat(alice.group().unacknowledged()).isEqualTo(Map.of(id, Set.of(bob.id())));
 
-    meet(alice, bob);
+    connect(alice, bob);
 
     assertThat(bob.texts()).containsExactly("hello");
-    assertThat(bob.heard.get(0).sender()).isEqualTo(alice.id());
-    assertThat(bob.heard.get(0).time().toEpochMilli()).isEqualTo(time.millis() - 2_000);
+    assertThat(bob.received.get(0).sender()).isEqualTo(alice.id());
+    assertThat(bob.received.get(0).time().toEpochMilli()).isEqualTo(time.millis() - 2_000);
     assertThat(alice.group().unacknowledged()).isEmpty();
     assertThat(alice.acknowledged).containsExactly(id.hex() + " " + bob.id());
     assertThat(network.frames()).isEqualTo(mode == Mode.BATCH ? 2 : 4);
-    assertThat(time.isQuiet()).isTrue();
+    assertThat(time.isIdle()).isTrue();
   }
 
   @Test
-  void whatWasSent_isDeliveredByTheNextMessengerOnTheStore() {
+  void send_thenRestart_isDeliveredByReopenedMessenger() {
     alice.group().send(bytes("before the restart"));
     alice.close();
     alice.open();
 
-    meet(bob, alice);
+    connect(bob, alice);
 
     assertThat(bob.texts()).containsExactly("before the restart");
     assertThat(alice.texts()).containsExactly("before the restart");
@@ -75,29 +75,29 @@ class MessengerTest {
   }
 
   @Test
-  void equalMessagesOfOneMoment_areSeveral() {
-    meet(alice, bob);
+  void send_equalMessagesAtSameTime_areAllDelivered() {
+    connect(alice, bob);
     for (int i = 0; i < 100; i++) {
       alice.group().send(bytes("ok"));
       bob.group().send(bytes("ok"));
     }
-    time.pass(MOMENT);
+    time.advance(SHORT_WAIT);
 
     assertThat(alice.texts()).hasSize(200);
     assertThat(bob.texts()).hasSize(200);
   }
 
   @Test
-  void anEphemeralMessage_isHeardOnce_andLeavesNoTrace() {
+  void sendEphemeral_isDeliveredOnceAndNotStored() {
     alice.group().sendEphemeral(bytes("nobody is there"));
-    meet(alice, bob);
-    assertThat(bob.heard).isEmpty();
+    connect(alice, bob);
+    assertThat(bob.received).isEmpty();
 
     alice.group().sendEphemeral(bytes("is typing"));
-    time.pass(Duration.ofHours(1));
+    time.advance(Duration.ofHours(1));
 
     assertThat(bob.texts()).containsExactly("is typing");
-    assertThat(bob.heard.get(0).number()).isZero();
+    assertThat(bob.received.get(0).number()).isZero();
     assertThat(bob.group().read(0, 10)).isEmpty();
     assertThat(alice.group().read(0, 10)).isEmpty();
     assertThat(alice.group().unacknowledged()).isEmpty();
@@ -105,60 +105,60 @@ class MessengerTest {
   }
 
   @Test
-  void whatSomebodyWroteWhoIsAway_isHandedOnInItsName_alsoToANewMember() {
+  void join_newMember_receivesForwardedMessagesOfOfflineAuthor() {
     alice.group().send(bytes("first"));
     alice.group().send(bytes("second"));
-    meet(alice, bob);
-    network.leave(alice.id());
+    connect(alice, bob);
+    network.goOffline(alice.id());
     VirtualPeer carol = new VirtualPeer(time, network, 3);
     carol.join(Order.CAUSAL, alice.id(), bob.id());
-    meet(carol, bob);
-    assertThat(carol.heard).isEmpty();
+    connect(carol, bob);
+    assertThat(carol.received).isEmpty();
 
     bob.messenger().join(VirtualPeer.GROUP, Set.of(alice.id(), bob.id(), carol.id()));
-    time.pass(MOMENT);
+    time.advance(SHORT_WAIT);
 
     assertThat(carol.texts()).containsExactly("first", "second");
-    assertThat(carol.heard).extracting(Message::sender).containsOnly(alice.id());
-    assertThat(carol.heard.get(1).parents()).containsExactly(carol.heard.get(0).id());
+    assertThat(carol.received).extracting(Message::sender).containsOnly(alice.id());
+    assertThat(carol.received.get(1).parents()).containsExactly(carol.received.get(0).id());
   }
 
   @Test
-  void whoHasLostItsStore_getsEverythingAgain_withTheNextMessage() {
-    meet(alice, bob);
+  void peerLostItsStore_nextMessage_restoresAllMessages() {
+    connect(alice, bob);
     for (int i = 0; i < 50; i++) {
       (i % 2 == 0 ? alice : bob).group().send(bytes("" + i));
-      time.pass(MOMENT);
+      time.advance(SHORT_WAIT);
     }
     List<String> all = bob.texts();
-    bob.loseEverything();
+    bob.resetStore();
     bob.join(Order.CAUSAL, alice.id());
 
     alice.group().send(bytes("the next"));
-    time.pass(Duration.ofMinutes(1));
+    time.advance(Duration.ofMinutes(1));
 
     assertThat(bob.texts()).startsWith(all.toArray(String[]::new)).endsWith("the next");
   }
 
   @Test
-  void whoJoinsLate_isToldAtOnceWhatItHadPassedOver() {
+  void join_afterRejectingMessages_receivesThemImmediately() {
     Digest late = Digest.sha256(bytes("another group"));
-    meet(alice, bob);
+    connect(alice, bob);
     Group group = alice.messenger().join(late, Set.of(bob.id()));
     group.send(bytes("are you there?"));
-    time.pass(Duration.ofHours(1));
+    time.advance(Duration.ofHours(1));
     assertThat(group.unacknowledged()).hasSize(1);
     assertThat(network.frames()).isLessThan(25); // only Alice's: Bob requests nothing he rejected
 
     Group joined = bob.messenger().join(late, Set.of(alice.id()));
-    time.pass(MOMENT);
+    time.advance(SHORT_WAIT);
 
     assertThat(joined.read(0, 10)).extracting(VirtualPeer::text).containsExactly("are you there?");
     assertThat(group.unacknowledged()).isEmpty();
   }
 
   @Test
-  void aListener_hearsTheLogFromItsNumberOn_evenIfItThrows() {
+  void subscribe_listenerThrows_stillReceivesLogFromGivenNumber() {
     alice.group().sendAll(IntStream.rangeClosed(1, 200).mapToObj(i -> bytes("" + i)).toList());
     List<Long> numbers = new ArrayList<>();
     Subscription subscription =
@@ -170,17 +170,17 @@ class MessengerTest {
                   numbers.add(message.number());
                   throw new IllegalStateException("a fault of the application");
                 });
-    time.pass(MOMENT);
+    time.advance(SHORT_WAIT);
     subscription.close();
     alice.group().send(bytes("unheard"));
-    time.pass(MOMENT);
+    time.advance(SHORT_WAIT);
 
     assertThat(alice.texts()).startsWith("1", "2", "3").endsWith("200", "unheard");
     assertThat(numbers).hasSize(100).startsWith(101L).endsWith(200L);
   }
 
   @Test
-  void aGroupThatWasLeft_isGone_andMayBeJoinedAgain() {
+  void leave_deletesGroup_andAllowsRejoining() {
     Group group = alice.group();
     group.send(bytes("hello"));
     group.leave();
@@ -198,7 +198,7 @@ class MessengerTest {
   }
 
   @Test
-  void whatCannotBe_isSaid() {
+  void invalidCalls_throwWithDescriptiveMessages() {
     Group group = alice.group();
     assertThat(group.send(new byte[Group.BODY_BYTES_MAX])).isNotNull();
     assertThatThrownBy(() -> group.send(new byte[Group.BODY_BYTES_MAX + 1]))
@@ -206,11 +206,12 @@ class MessengerTest {
             "a message can have at most 61440 bytes, got 61441: split it into several messages");
     assertThatThrownBy(() -> alice.messenger().dial(new PeerAddress("/ip4/127.0.0.1/tcp/1")))
         .hasMessageContaining("/ip4/127.0.0.1/tcp/1");
-    Transport ofAnother = network.transport(bob.id());
+    Transport foreignTransport = network.transport(bob.id());
     assertThatThrownBy(
             () ->
                 Messenger.open(
-                    MessengerPorts.of(InMemStore.create(), InMemKeyStore.create(), ofAnother)))
+                    MessengerPorts.of(
+                        InMemStore.create(), InMemKeyStore.create(), foreignTransport)))
         .hasMessageContaining(bob.id().toString());
     alice.close();
     alice.close();
@@ -219,7 +220,7 @@ class MessengerTest {
 
   @Test
   @Tag("long")
-  void theLongestMessage_withAllItsParents_arrives() {
+  void send_maximumBodyAndParents_isDelivered() {
     PeerId[] all = new PeerId[70];
     List<VirtualPeer> writers = new ArrayList<>();
     for (int i = 0; i < all.length; i++) {
@@ -230,13 +231,13 @@ class MessengerTest {
     for (VirtualPeer writer : writers) {
       writer.join(Order.CAUSAL, bob.id());
       writer.group().send(bytes("apart"));
-      meet(writer, bob);
+      connect(writer, bob);
     }
     bob.group().send(new byte[Group.BODY_BYTES_MAX]);
-    time.pass(MOMENT);
+    time.advance(SHORT_WAIT);
 
     Message longest = bob.group().read(all.length, 1).get(0);
     assertThat(longest.parents()).hasSize(64);
-    assertThat(writers.get(0).heard).extracting(Message::id).contains(longest.id());
+    assertThat(writers.get(0).received).extracting(Message::id).contains(longest.id());
   }
 }

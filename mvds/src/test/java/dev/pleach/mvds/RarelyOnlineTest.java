@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("long")
 class RarelyOnlineTest {
   private static final double ONLINE_MINUTES = 3;
-  private static final double AWAY_MINUTES = 27;
+  private static final double OFFLINE_MINUTES = 27;
   private static final int MESSAGES = 300;
   private static final int ACK_BYTES = 36;
 
@@ -33,7 +33,7 @@ class RarelyOnlineTest {
 
   @ParameterizedTest
   @CsvSource({"2, 100, 1.1", "2, 10000, 1.1", "4, 100, 1.5", "4, 10000, 1.1"})
-  void whatIsSent_isLittleMoreThanWhatIsNeeded(int count, int bodyBytes, double ratioMax) {
+  void traffic_rarelyOnlinePeers_staysCloseToMinimum(int count, int bodyBytes, double ratioMax) {
     IntStream.range(0, count).forEach(number -> peers.add(new VirtualPeer(time, network, number)));
     PeerId[] all = peers.stream().map(VirtualPeer::id).toArray(PeerId[]::new);
     for (VirtualPeer peer : peers) {
@@ -41,24 +41,24 @@ class RarelyOnlineTest {
       peers.stream()
           .filter(other -> other != peer)
           .forEach(other -> peer.messenger().dial(VirtualNetwork.address(other.id())));
-      leave(peer);
+      goOffline(peer);
     }
     for (int i = 0; i < MESSAGES; i++) {
       byte[] body = new byte[bodyBytes];
       random.nextBytes(body);
-      time.pass(minutes(10));
+      time.advance(minutes(10));
       peers.get(random.nextInt(count)).group().send(body);
     }
     for (int days = 0; days < 60 && !isDone(); days++) {
-      time.pass(Duration.ofDays(1));
+      time.advance(Duration.ofDays(1));
     }
 
     long needed = 0;
-    for (Message message : peers.get(0).heard) {
+    for (Message message : peers.get(0).received) {
       needed += (count - 1) * (long) (size(message) + ACK_BYTES);
     }
     for (VirtualPeer peer : peers) {
-      assertThat(peer.heard).hasSize(MESSAGES);
+      assertThat(peer.received).hasSize(MESSAGES);
       assertThat(peer.group().unacknowledged()).isEmpty();
     }
     double ratio = network.bytes() / (double) needed;
@@ -82,12 +82,13 @@ class RarelyOnlineTest {
    */
   private static int size(Message message) {
     int parents = 34 * message.parents().size();
-    int metadata = parents == 0 ? 0 : field(parents);
-    return field(field(32) + 12 + field(message.body().length) + metadata + field(96));
+    int metadata = parents == 0 ? 0 : fieldSize(parents);
+    return fieldSize(
+        fieldSize(32) + 12 + fieldSize(message.body().length) + metadata + fieldSize(96));
   }
 
   /** Returns the encoded size of a field: a three-byte tag, the length, and the content. */
-  private static int field(int length) {
+  private static int fieldSize(int length) {
     return 3 + (length < 128 ? 1 : 2) + length;
   }
 
@@ -95,13 +96,13 @@ class RarelyOnlineTest {
     return Duration.ofMillis((long) (-Math.log(1 - random.nextDouble()) * mean * 60_000));
   }
 
-  private void leave(VirtualPeer peer) {
-    network.leave(peer.id());
-    time.runAfter(minutes(AWAY_MINUTES), () -> comeBack(peer));
+  private void goOffline(VirtualPeer peer) {
+    network.goOffline(peer.id());
+    time.runAfter(minutes(OFFLINE_MINUTES), () -> goOnline(peer));
   }
 
-  private void comeBack(VirtualPeer peer) {
-    network.comeBack(peer.id());
-    time.runAfter(minutes(ONLINE_MINUTES), () -> leave(peer));
+  private void goOnline(VirtualPeer peer) {
+    network.goOnline(peer.id());
+    time.runAfter(minutes(ONLINE_MINUTES), () -> goOffline(peer));
   }
 }

@@ -26,12 +26,12 @@ import java.util.function.ToIntFunction;
 final class VirtualNetwork {
   static final Duration LATENCY = Duration.ofMillis(50);
 
-  private static final TransportException NOBODY = new TransportException("nobody is there");
+  private static final TransportException UNREACHABLE = new TransportException("nobody is there");
 
   private final VirtualTime time;
-  private final Map<PeerAddress, Port> ports = new HashMap<>();
-  private final Set<PeerId> away = new HashSet<>();
-  private final List<Line> lines = new ArrayList<>();
+  private final Map<PeerAddress, VirtualTransport> transports = new HashMap<>();
+  private final Set<PeerId> offline = new HashSet<>();
+  private final List<Link> links = new ArrayList<>();
   private ToIntFunction<byte[]> copies = frame -> 1;
   private long frames;
   private long bytes;
@@ -41,7 +41,7 @@ final class VirtualNetwork {
   }
 
   Transport transport(PeerId self) {
-    return new Port(self);
+    return new VirtualTransport(self);
   }
 
   static PeerAddress address(PeerId peer) {
@@ -49,7 +49,7 @@ final class VirtualNetwork {
   }
 
   /** Sets the function that decides how many copies of each frame arrive. */
-  void deliver(ToIntFunction<byte[]> number) {
+  void setDeliveryCount(ToIntFunction<byte[]> number) {
     copies = number;
   }
 
@@ -61,31 +61,31 @@ final class VirtualNetwork {
     return bytes;
   }
 
-  void leave(PeerId peer) {
-    away.add(peer);
-    breakLines(peer);
+  void goOffline(PeerId peer) {
+    offline.add(peer);
+    closeLinks(peer);
   }
 
-  void comeBack(PeerId peer) {
-    Port port = ports.get(address(peer));
-    if (away.remove(peer) && port != null) {
-      port.listener.networkChanged();
+  void goOnline(PeerId peer) {
+    VirtualTransport transport = transports.get(address(peer));
+    if (offline.remove(peer) && transport != null) {
+      transport.listener.networkChanged();
     }
   }
 
-  private void breakLines(PeerId peer) {
-    for (Line line : List.copyOf(lines)) {
-      if (line.one.self.equals(peer) || line.other.self.equals(peer)) {
-        line.close();
+  private void closeLinks(PeerId peer) {
+    for (Link link : List.copyOf(links)) {
+      if (link.one.self.equals(peer) || link.other.self.equals(peer)) {
+        link.close();
       }
     }
   }
 
-  private final class Port implements Transport {
+  private final class VirtualTransport implements Transport {
     private final PeerId self;
     private TransportListener listener;
 
-    Port(PeerId self) {
+    VirtualTransport(PeerId self) {
       this.self = self;
     }
 
@@ -95,9 +95,9 @@ final class VirtualNetwork {
     }
 
     @Override
-    public void start(TransportListener heard) {
-      listener = heard;
-      ports.put(address(self), this);
+    public void start(TransportListener receiver) {
+      listener = receiver;
+      transports.put(address(self), this);
     }
 
     @Override
@@ -118,62 +118,62 @@ final class VirtualNetwork {
     }
 
     private void connect(PeerAddress address, CompletableFuture<PeerId> result) {
-      Port target = ports.get(address);
+      VirtualTransport target = transports.get(address);
       if (target == null
-          || ports.get(address(self)) != this
-          || away.contains(self)
-          || away.contains(target.self)) {
-        result.completeExceptionally(NOBODY);
+          || transports.get(address(self)) != this
+          || offline.contains(self)
+          || offline.contains(target.self)) {
+        result.completeExceptionally(UNREACHABLE);
         return;
       }
-      if (lines.stream().noneMatch(line -> line.joins(this, target))) {
-        lines.add(new Line(this, target));
+      if (links.stream().noneMatch(link -> link.connects(this, target))) {
+        links.add(new Link(this, target));
       }
       result.complete(target.self);
     }
 
     @Override
     public void close() {
-      breakLines(self);
-      ports.remove(address(self), this);
+      closeLinks(self);
+      transports.remove(address(self), this);
     }
   }
 
-  private final class Line {
-    private final End one;
-    private final End other;
+  private final class Link {
+    private final Endpoint one;
+    private final Endpoint other;
     private boolean isOpen = true;
 
-    Line(Port dialler, Port target) {
-      one = new End(this, dialler.self, target.self, true);
-      other = new End(this, target.self, dialler.self, false);
+    Link(VirtualTransport dialler, VirtualTransport target) {
+      one = new Endpoint(this, dialler.self, target.self, true);
+      other = new Endpoint(this, target.self, dialler.self, false);
       one.listener = dialler.listener.connected(one);
       other.listener = target.listener.connected(other);
     }
 
-    boolean joins(Port first, Port second) {
+    boolean connects(VirtualTransport first, VirtualTransport second) {
       return Set.of(one.self, other.self).equals(Set.of(first.self, second.self));
     }
 
     void close() {
       if (isOpen) {
         isOpen = false;
-        lines.remove(this);
+        links.remove(this);
         one.listener.closed("the line is closed");
         other.listener.closed("the line is closed");
       }
     }
   }
 
-  private final class End implements Connection {
-    private final Line line;
+  private final class Endpoint implements Connection {
+    private final Link link;
     private final PeerId self;
     private final PeerId remote;
     private final boolean isDialler;
     private ConnectionListener listener;
 
-    End(Line line, PeerId self, PeerId remote, boolean isDialler) {
-      this.line = line;
+    Endpoint(Link link, PeerId self, PeerId remote, boolean isDialler) {
+      this.link = link;
       this.self = self;
       this.remote = remote;
       this.isDialler = isDialler;
@@ -196,16 +196,16 @@ final class VirtualNetwork {
 
     @Override
     public boolean send(byte[] frame) {
-      if (line.isOpen) {
+      if (link.isOpen) {
         frames++;
         bytes += frame.length;
-        ConnectionListener heard = (this == line.one ? line.other : line.one).listener;
+        ConnectionListener receiver = (this == link.one ? link.other : link.one).listener;
         for (int left = copies.applyAsInt(frame); left > 0; left--) {
           time.runAfter(
               LATENCY,
               () -> {
-                if (line.isOpen) {
-                  heard.frame(frame.clone());
+                if (link.isOpen) {
+                  receiver.frame(frame.clone());
                 }
               });
         }
@@ -218,7 +218,7 @@ final class VirtualNetwork {
 
     @Override
     public void close(String reason) {
-      line.close();
+      link.close();
     }
   }
 }

@@ -26,7 +26,7 @@ final class VirtualPeer {
   private Messenger messenger;
 
   /** The messages that the application has received, including its own. */
-  final List<Message> heard = new ArrayList<>();
+  final List<Message> received = new ArrayList<>();
 
   final List<String> acknowledged = new ArrayList<>();
   private long position;
@@ -60,10 +60,10 @@ final class VirtualPeer {
   }
 
   /** Simulates replacing the device: the store is lost and the keys are retained. */
-  void loseEverything() {
+  void resetStore() {
     close();
     store = InMemStore.create();
-    heard.clear();
+    received.clear();
     position = 0;
     open();
   }
@@ -84,7 +84,7 @@ final class VirtualPeer {
         new MessageListener() {
           @Override
           public void message(Message message) {
-            heard.add(message);
+            received.add(message);
             position = Math.max(position, message.number());
           }
 
@@ -100,7 +100,7 @@ final class VirtualPeer {
   }
 
   List<String> texts() {
-    return heard.stream().map(VirtualPeer::text).toList();
+    return received.stream().map(VirtualPeer::text).toList();
   }
 
   static String text(Message message) {

@@ -20,7 +20,7 @@ final class VirtualTime implements Ticker, WallClock, Scheduler {
       new PriorityQueue<>(
           Comparator.<Task>comparingLong(task -> task.at).thenComparingLong(task -> task.number));
   private long nanos;
-  private long numbered;
+  private long taskCounter;
 
   private record Task(long at, long number, Runnable action) {}
 
@@ -41,23 +41,23 @@ final class VirtualTime implements Ticker, WallClock, Scheduler {
 
   @Override
   public Cancellation runAfter(Duration delay, Runnable action) {
-    Task task = new Task(nanos + delay.toNanos(), numbered++, action);
+    Task task = new Task(nanos + delay.toNanos(), taskCounter++, action);
     tasks.add(task);
     return () -> tasks.remove(task);
   }
 
   /** Advances the time by the given duration and runs the tasks that become due. */
-  void pass(Duration duration) {
+  void advance(Duration duration) {
     long end = nanos + duration.toNanos();
     for (Task next = tasks.peek(); next != null && next.at <= end; next = tasks.peek()) {
       tasks.remove(next);
       nanos = next.at;
-      runAsLanesDo(next.action);
+      runIgnoringStoreFailure(next.action);
     }
     nanos = end;
   }
 
-  private static void runAsLanesDo(Runnable task) {
+  private static void runIgnoringStoreFailure(Runnable task) {
     try {
       task.run();
     } catch (StoreException e) {
@@ -66,7 +66,7 @@ final class VirtualTime implements Ticker, WallClock, Scheduler {
   }
 
   /** Returns true if no task is scheduled. */
-  boolean isQuiet() {
+  boolean isIdle() {
     return tasks.isEmpty();
   }
 }

@@ -34,14 +34,14 @@ import org.slf4j.LoggerFactory;
  * network event to {@link MessageSync}, commits the changes, and then sends the resulting payloads.
  * Thread-safe.
  */
-final class Courier {
+final class MessengerEngine {
   /**
    * The interval in which a peer receives at most one payload. A long payload is split into several
    * frames.
    */
   private static final Duration EPOCH = Duration.ofMillis(100);
 
-  private static final Logger LOG = LoggerFactory.getLogger(Courier.class);
+  private static final Logger LOG = LoggerFactory.getLogger(MessengerEngine.class);
   private static final int FRAME_BYTES_MIN = 65_480;
 
   private final MessengerPorts ports;
@@ -55,7 +55,7 @@ final class Courier {
    */
   private final Object lock = new Object();
 
-  private final Map<PeerId, Link> links = new TreeMap<>();
+  private final Map<PeerId, PeerConnection> connections = new TreeMap<>();
   private Scheduler.Cancellation timer = () -> {};
 
   /** The reason why the messenger stopped, or null while the messenger is running. */
@@ -63,33 +63,33 @@ final class Courier {
 
   private @Nullable Throwable cause;
 
-  Courier(MessengerPorts ports) {
+  MessengerEngine(MessengerPorts ports) {
     this.ports = ports;
     this.sync = new MessageSync(ports.store(), ports.keys().peerKey(), ports.entropy());
     this.dialler = new Dialler(ports, this::isConnected);
   }
 
   void start() {
-    ports.transport().start(new Door());
+    ports.transport().start(new ConnectionAcceptor());
   }
 
   void dial(PeerAddress address) {
-    onLane(() -> dialler.add(address));
+    runOnExecutor(() -> dialler.add(address));
   }
 
   Set<PeerId> connected() {
     synchronized (lock) {
-      return Set.copyOf(links.keySet());
+      return Set.copyOf(connections.keySet());
     }
   }
 
   void join(Digest group, Set<PeerId> members, Order order) {
     synchronized (lock) {
-      for (PeerId member : change(now -> sync.join(group, members, order, now))) {
+      for (PeerId member : applyAndGet(now -> sync.join(group, members, order, now))) {
         // After reconnecting, the new member resends everything without waiting for its retry
         // timer.
-        Optional.ofNullable(links.get(member))
-            .ifPresent(link -> link.connection.close("it has become a member"));
+        Optional.ofNullable(connections.get(member))
+            .ifPresent(peerConnection -> peerConnection.connection.close("it has become a member"));
       }
     }
   }
@@ -117,7 +117,7 @@ final class Courier {
     return inGroup(
         group,
         () ->
-            change(
+            applyAndGet(
                 now ->
                     bodies.stream()
                         .map(body -> sync.send(group, body, mode.apply(body), now))
@@ -128,7 +128,7 @@ final class Courier {
     inGroup(
         group,
         () -> {
-          happen(now -> sync.sendOnce(group, body, now));
+          applyEvent(now -> sync.sendOnce(group, body, now));
           return true;
         });
   }
@@ -144,16 +144,17 @@ final class Courier {
             after,
             listener,
             ports.scheduler(),
-            heard ->
-                MessageSync.read(ports.store(), group, heard, Subscriber.MESSAGES_PER_TURN_MAX),
+            lastDelivered ->
+                MessageSync.read(
+                    ports.store(), group, lastDelivered, Subscriber.MESSAGES_PER_TASK_MAX),
             subscribers::remove);
     inGroup(group, () -> subscribers.add(subscriber));
-    subscriber.wake();
+    subscriber.scheduleDelivery();
     return subscriber;
   }
 
   void leave(Digest group) {
-    happen(now -> sync.leave(group));
+    applyEvent(now -> sync.leave(group));
     subscribers.stream()
         .filter(subscriber -> subscriber.group().equals(group))
         .forEach(Subscriber::close);
@@ -176,16 +177,16 @@ final class Courier {
   }
 
   /** Applies an event, commits the changes, and sends the payloads that are due. */
-  private <T> T change(Function<Now, T> event) {
+  private <T> T applyAndGet(Function<Now, T> event) {
     synchronized (lock) {
       requireOpen();
       try {
         Now now = now();
         T result = event.apply(now);
         if (sync.commit()) {
-          subscribers.forEach(Subscriber::wake);
+          subscribers.forEach(Subscriber::scheduleDelivery);
         }
-        links.values().forEach(link -> link.flush(now));
+        connections.values().forEach(peerConnection -> peerConnection.flush(now));
         setTimer(now);
         return result;
       } catch (RuntimeException | Error e) {
@@ -196,8 +197,8 @@ final class Courier {
     }
   }
 
-  private void happen(Consumer<Now> event) {
-    change(
+  private void applyEvent(Consumer<Now> event) {
+    applyAndGet(
         now -> {
           event.accept(now);
           return true;
@@ -210,23 +211,25 @@ final class Courier {
 
   private void setTimer(Now now) {
     timer.cancel();
-    LongStream sending = links.values().stream().flatMapToLong(link -> link.due().stream());
-    LongStream waiting =
+    LongStream sending =
+        connections.values().stream()
+            .flatMapToLong(peerConnection -> peerConnection.due().stream());
+    LongStream parentTimeouts =
         sync.patienceEnds().stream().map(end -> end - now.sinceEpoch() + now.elapsed());
-    OptionalLong next = LongStream.concat(sending, waiting).min();
+    OptionalLong next = LongStream.concat(sending, parentTimeouts).min();
     if (next.isPresent()) {
-      long at = Math.max(next.getAsLong(), now.elapsed() + 1);
-      Duration delay = Duration.ofMillis(at - now.elapsed());
-      timer = ports.scheduler().runAfter(delay, () -> ifOpen(() -> happen(sync::giveUp)));
+      long dueMillis = Math.max(next.getAsLong(), now.elapsed() + 1);
+      Duration delay = Duration.ofMillis(dueMillis - now.elapsed());
+      timer = ports.scheduler().runAfter(delay, () -> runIfOpen(() -> applyEvent(sync::giveUp)));
     }
   }
 
-  private void onLane(Runnable task) {
-    ports.scheduler().run(() -> ifOpen(task));
+  private void runOnExecutor(Runnable task) {
+    ports.scheduler().run(() -> runIfOpen(task));
   }
 
   /** Runs a task of the serial executor, unless the messenger has stopped in the meantime. */
-  private void ifOpen(Runnable task) {
+  private void runIfOpen(Runnable task) {
     synchronized (lock) {
       if (end == null) {
         task.run();
@@ -247,24 +250,24 @@ final class Courier {
       end = reason;
       cause = failure;
       timer.cancel();
-      links.clear();
+      connections.clear();
       subscribers.forEach(Subscriber::close);
     }
     ports.scheduler().run(dialler::close);
     ports.transport().close();
   }
 
-  private final class Door implements TransportListener {
+  private final class ConnectionAcceptor implements TransportListener {
     @Override
     public ConnectionListener connected(Connection connection) {
-      Link link = new Link(connection);
-      onLane(link::begin);
-      return link;
+      PeerConnection peerConnection = new PeerConnection(connection);
+      runOnExecutor(peerConnection::register);
+      return peerConnection;
     }
 
     @Override
     public void networkChanged() {
-      onLane(dialler::networkChanged);
+      runOnExecutor(dialler::networkChanged);
     }
   }
 
@@ -272,36 +275,36 @@ final class Courier {
    * Handles one connection to a peer. The lock guards its state, and its events are processed on
    * the serial executor.
    */
-  private final class Link implements ConnectionListener {
+  private final class PeerConnection implements ConnectionListener {
     private final Connection connection;
     private boolean isBlocked;
-    private long nextPayload = Long.MIN_VALUE;
+    private long nextPayloadMillis = Long.MIN_VALUE;
 
-    Link(Connection connection) {
+    PeerConnection(Connection connection) {
       this.connection = connection;
     }
 
-    void begin() {
+    void register() {
       if (connection.frameBytesMax() < FRAME_BYTES_MIN) {
         LOG.error("frames of {} bytes are too short for messages", connection.frameBytesMax());
         connection.close("frames are too short for messages");
         return;
       }
-      Optional.ofNullable(links.put(connection.remote(), this))
+      Optional.ofNullable(connections.put(connection.remote(), this))
           .ifPresent(older -> older.connection.close("replaced by a newer connection"));
-      happen(now -> sync.online(connection.remote(), now));
+      applyEvent(now -> sync.online(connection.remote(), now));
     }
 
     OptionalLong due() {
       OptionalLong due = isBlocked ? OptionalLong.empty() : sync.due(connection.remote());
-      return due.stream().map(at -> Math.max(at, nextPayload)).findFirst();
+      return due.stream().map(dueMillis -> Math.max(dueMillis, nextPayloadMillis)).findFirst();
     }
 
     void flush(Now now) {
-      if (due().stream().noneMatch(at -> at <= now.elapsed())) {
+      if (due().stream().noneMatch(dueMillis -> dueMillis <= now.elapsed())) {
         return;
       }
-      nextPayload = now.elapsed() + EPOCH.toMillis();
+      nextPayloadMillis = now.elapsed() + EPOCH.toMillis();
       boolean isMore = true;
       while (isMore && !isBlocked) {
         Optional<byte[]> payload = sync.next(connection.remote(), connection.frameBytesMax(), now);
@@ -316,12 +319,12 @@ final class Courier {
     }
 
     private void receive(byte[] frame) {
-      List<News> news = new ArrayList<>();
-      ifOpen(
+      List<News> toNotify = new ArrayList<>();
+      runIfOpen(
           () -> {
             try {
               Payload payload = Payload.parse(frame);
-              change(now -> news.addAll(sync.receive(connection.remote(), payload, now)));
+              applyAndGet(now -> toNotify.addAll(sync.receive(connection.remote(), payload, now)));
               connection.consumed(frame.length);
             } catch (MalformedException e) {
               LOG.warn(
@@ -329,36 +332,36 @@ final class Courier {
               connection.close("no payload of 2/MVDS: " + e.getMessage());
             }
           });
-      news.forEach(Courier.this::tell);
+      toNotify.forEach(MessengerEngine.this::notifySubscribers);
     }
 
     @Override
     public void writable() {
-      onLane(
+      runOnExecutor(
           () -> {
             isBlocked = false;
-            nextPayload = Long.MIN_VALUE;
-            happen(now -> {});
+            nextPayloadMillis = Long.MIN_VALUE;
+            applyEvent(now -> {});
           });
     }
 
     @Override
     public void closed(String reason) {
-      onLane(
+      runOnExecutor(
           () -> {
             PeerId peer = connection.remote();
-            if (links.remove(peer, this)) {
+            if (connections.remove(peer, this)) {
               sync.offline(peer);
-              dialler.gone(peer);
+              dialler.onDisconnected(peer);
             }
           });
     }
   }
 
-  private void tell(News news) {
+  private void notifySubscribers(News toNotify) {
     for (Subscriber subscriber : subscribers) {
-      if (subscriber.group().equals(news.group())) {
-        subscriber.tell(news.call());
+      if (subscriber.group().equals(toNotify.group())) {
+        subscriber.notifyListener(toNotify.call());
       }
     }
   }

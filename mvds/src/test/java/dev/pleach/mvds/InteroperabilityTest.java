@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
  * Tests interoperability by exchanging raw bytes with a messenger, as another implementation of the
  * specification would.
  */
-class OtherImplementationTest {
+class InteroperabilityTest {
   private static final HexFormat HEX = HexFormat.of();
   private static final String GROUP = VirtualPeer.GROUP.hex();
 
@@ -32,8 +32,8 @@ class OtherImplementationTest {
 
   private final VirtualTime time = new VirtualTime();
   private final VirtualNetwork network = new VirtualNetwork(time);
-  private final VirtualPeer ours = new VirtualPeer(time, network, 1);
-  private final List<String> answers = new ArrayList<>();
+  private final VirtualPeer localPeer = new VirtualPeer(time, network, 1);
+  private final List<String> responses = new ArrayList<>();
   private final List<Connection> connections = new ArrayList<>();
   private PeerId other;
 
@@ -46,15 +46,15 @@ class OtherImplementationTest {
           connections.add(connection);
           return new Listener();
         });
-    ours.join(Order.CAUSAL, other);
-    ours.messenger().dial(VirtualNetwork.address(other));
-    time.pass(Duration.ofSeconds(1));
+    localPeer.join(Order.CAUSAL, other);
+    localPeer.messenger().dial(VirtualNetwork.address(other));
+    time.advance(Duration.ofSeconds(1));
   }
 
   private final class Listener implements ConnectionListener {
     @Override
     public void frame(byte[] frame) {
-      answers.add(HEX.formatHex(frame));
+      responses.add(HEX.formatHex(frame));
     }
 
     @Override
@@ -62,36 +62,36 @@ class OtherImplementationTest {
 
     @Override
     public void closed(String reason) {
-      answers.add("closed");
+      responses.add("closed");
     }
   }
 
-  private String say(String payload) {
-    answers.clear();
+  private String sendPayload(String payload) {
+    responses.clear();
     connections.get(connections.size() - 1).send(HEX.parseHex(payload));
-    time.pass(Duration.ofSeconds(1));
-    return String.join(" ", answers);
+    time.advance(Duration.ofSeconds(1));
+    return String.join(" ", responses);
   }
 
   @Test
-  void itsMessage_isHeard_andAcknowledgedEachTimeItComes() {
+  void repeatedMessage_isDeliveredOnceAndAcknowledgedEachTime() {
     String payload = "e2b80235" + MESSAGE;
-    String answer = say(payload);
+    String response = sendPayload(payload);
 
-    Message heard = ours.heard.get(0);
-    assertThat(VirtualPeer.text(heard)).isEqualTo("hello");
-    assertThat(heard.sender()).isEqualTo(other);
-    assertThat(heard.time()).hasToString("2023-11-14T22:13:20Z");
-    assertThat(answer).isEqualTo("cab80220" + heard.id().hex());
-    assertThat(say(payload)).isEqualTo(answer);
-    assertThat(ours.heard).hasSize(1);
+    Message received = localPeer.received.get(0);
+    assertThat(VirtualPeer.text(received)).isEqualTo("hello");
+    assertThat(received.sender()).isEqualTo(other);
+    assertThat(received.time()).hasToString("2023-11-14T22:13:20Z");
+    assertThat(response).isEqualTo("cab80220" + received.id().hex());
+    assertThat(sendPayload(payload)).isEqualTo(response);
+    assertThat(localPeer.received).hasSize(1);
   }
 
   @Test
-  void itsOffer_isAnsweredByARequest() {
+  void offer_isAnsweredWithRequest() {
     String id = "ab".repeat(32);
 
-    assertThat(say("d2b80220" + id)).isEqualTo("dab80220" + id);
+    assertThat(sendPayload("d2b80220" + id)).isEqualTo("dab80220" + id);
   }
 
   /**
@@ -99,29 +99,29 @@ class OtherImplementationTest {
    * again, and can then acknowledge it.
    */
   @Test
-  void ourMessage_isRepeatedUntilItIsAcknowledged() {
-    String id = ours.group().send(bytes("hi")).hex();
-    time.pass(Duration.ofSeconds(30));
+  void localMessage_isRetransmittedUntilAcknowledged() {
+    String id = localPeer.group().send(bytes("hi")).hex();
+    time.advance(Duration.ofSeconds(30));
 
-    assertThat(answers).hasSizeBetween(3, 5);
-    assertThat(answers.get(0)).startsWith("e2b802").contains(GROUP);
-    assertThat(answers.get(1)).isEqualTo("d2b80220" + id);
-    assertThat(answers.get(2)).isEqualTo(answers.get(0));
-    say("cab80220" + id);
-    answers.clear();
-    time.pass(Duration.ofHours(1));
-    assertThat(answers).isEmpty();
-    assertThat(ours.group().unacknowledged()).isEmpty();
-    assertThat(time.isQuiet()).isTrue();
+    assertThat(responses).hasSizeBetween(3, 5);
+    assertThat(responses.get(0)).startsWith("e2b802").contains(GROUP);
+    assertThat(responses.get(1)).isEqualTo("d2b80220" + id);
+    assertThat(responses.get(2)).isEqualTo(responses.get(0));
+    sendPayload("cab80220" + id);
+    responses.clear();
+    time.advance(Duration.ofHours(1));
+    assertThat(responses).isEmpty();
+    assertThat(localPeer.group().unacknowledged()).isEmpty();
+    assertThat(time.isIdle()).isTrue();
   }
 
   @Test
-  void whatIsNotOurLanguage_endsTheConnection_whichIsMadeAgainLaterAndLater() {
-    assertThat(say("68656c6c6f")).startsWith("closed");
+  void malformedPayload_closesConnection_andRedialsWithBackoff() {
+    assertThat(sendPayload("68656c6c6f")).startsWith("closed");
     int before = connections.size();
     for (int i = 0; i < 3_600; i++) {
       connections.get(connections.size() - 1).send(bytes("hello"));
-      time.pass(Duration.ofSeconds(1));
+      time.advance(Duration.ofSeconds(1));
     }
 
     assertThat(connections.size() - before).isBetween(80, 250);
