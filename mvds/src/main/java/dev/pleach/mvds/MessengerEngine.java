@@ -3,7 +3,7 @@ package dev.pleach.mvds;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.mvds.internal.MessageSync;
-import dev.pleach.mvds.internal.MessageSync.News;
+import dev.pleach.mvds.internal.MessageSync.Notification;
 import dev.pleach.mvds.internal.MessageSync.Now;
 import dev.pleach.mvds.internal.Payload;
 import dev.pleach.port.Connection;
@@ -128,7 +128,7 @@ final class MessengerEngine {
     inGroup(
         group,
         () -> {
-          applyEvent(now -> sync.sendOnce(group, body, now));
+          applyEvent(now -> sync.sendEphemeral(group, body, now));
           return true;
         });
   }
@@ -215,12 +215,15 @@ final class MessengerEngine {
         connections.values().stream()
             .flatMapToLong(peerConnection -> peerConnection.due().stream());
     LongStream parentTimeouts =
-        sync.patienceEnds().stream().map(end -> end - now.sinceEpoch() + now.elapsed());
+        sync.nextParentTimeout().stream().map(end -> end - now.sinceEpoch() + now.elapsed());
     OptionalLong next = LongStream.concat(sending, parentTimeouts).min();
     if (next.isPresent()) {
       long dueMillis = Math.max(next.getAsLong(), now.elapsed() + 1);
       Duration delay = Duration.ofMillis(dueMillis - now.elapsed());
-      timer = ports.scheduler().runAfter(delay, () -> runIfOpen(() -> applyEvent(sync::giveUp)));
+      timer =
+          ports
+              .scheduler()
+              .runAfter(delay, () -> runIfOpen(() -> applyEvent(sync::expireMissingParents)));
     }
   }
 
@@ -319,7 +322,7 @@ final class MessengerEngine {
     }
 
     private void receive(byte[] frame) {
-      List<News> toNotify = new ArrayList<>();
+      List<Notification> toNotify = new ArrayList<>();
       runIfOpen(
           () -> {
             try {
@@ -358,7 +361,7 @@ final class MessengerEngine {
     }
   }
 
-  private void notifySubscribers(News toNotify) {
+  private void notifySubscribers(Notification toNotify) {
     for (Subscriber subscriber : subscribers) {
       if (subscriber.group().equals(toNotify.group())) {
         subscriber.notifyListener(toNotify.call());

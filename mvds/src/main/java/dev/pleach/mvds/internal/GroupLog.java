@@ -34,7 +34,7 @@ final class GroupLog {
    * The time that a message waits for its parents, in milliseconds. The wait is limited because the
    * only peer that has a parent may never return.
    */
-  static final long PATIENCE_MILLIS = 24 * 3_600_000L;
+  static final long PARENT_TIMEOUT_MILLIS = 24 * 3_600_000L;
 
   static final String STATES = "mvds/group/";
   static final String LOG = "mvds-log";
@@ -42,11 +42,11 @@ final class GroupLog {
   private static final String GAP = "mvds-gap";
 
   private final Digest id;
-  private final Rows rows;
+  private final RowBuffer rows;
   private final MessageTable messages;
   private Set<PeerId> members = new TreeSet<>();
   private Order order = Order.CAUSAL;
-  private long next = 1;
+  private long nextNumber = 1;
   private final Set<Digest> heads = new LinkedHashSet<>();
 
   /** Maps each missing parent to the stored messages that reference it. */
@@ -58,17 +58,18 @@ final class GroupLog {
   private record Gap(long sinceMillis, Set<Digest> missing) {}
 
   /** Loads the group's log from the store. The store may contain nothing for the group. */
-  GroupLog(Digest id, Rows rows, MessageTable messages) {
+  GroupLog(Digest id, RowBuffer rows, MessageTable messages) {
     this.id = id;
     this.rows = rows;
     this.messages = messages;
-    rows.last(LOG, id.bytes(), Rows.number(-1))
-        .ifPresent(key -> next = 1 + ByteBuffer.wrap(key).getLong(32));
+    rows.last(LOG, id.bytes(), RowBuffer.number(-1))
+        .ifPresent(key -> nextNumber = 1 + ByteBuffer.wrap(key).getLong(32));
     rows.scan(HEAD, id.bytes(), (key, value) -> heads.add(digest(key, 1)));
     rows.scan(
         GAP,
         id.bytes(),
-        (key, value) -> note(digest(key, 1), digest(key, 2), ByteBuffer.wrap(value).getLong()));
+        (key, value) ->
+            recordMissingParent(digest(key, 1), digest(key, 2), ByteBuffer.wrap(value).getLong()));
   }
 
   private static Digest digest(byte[] key, int part) {
@@ -76,7 +77,7 @@ final class GroupLog {
   }
 
   /** Reads the order, stored as its enum ordinal, and the members from a state record. */
-  void read(byte[] state) {
+  void readMembership(byte[] state) {
     order = Order.values()[state[0]];
     members = new TreeSet<>();
     for (int at = 1; at < state.length; at += 32) {
@@ -93,13 +94,13 @@ final class GroupLog {
   }
 
   /** Replaces the members and the order. The change becomes durable with the next commit. */
-  void set(Set<PeerId> others, Order wanted) {
+  void setMembership(Set<PeerId> others, Order newOrder) {
     ByteArrayOutputStream state = new ByteArrayOutputStream();
-    state.write(wanted.ordinal());
+    state.write(newOrder.ordinal());
     others.forEach(member -> state.writeBytes(member.key().bytes()));
     rows.put(StateRecord.put(STATES + id.hex(), state.toByteArray()));
     members = new TreeSet<>(others);
-    order = wanted;
+    order = newOrder;
     if (order == Order.ARRIVAL) {
       List.copyOf(gaps.keySet()).forEach(this::append);
     }
@@ -116,14 +117,14 @@ final class GroupLog {
    * @return the parents that are not in the log
    */
   List<Digest> add(Digest message, WireMessage content, PeerId sender, byte[] bytes, long now) {
-    messages.put(message, new MessageTable.Stored(0, sender, bytes));
+    messages.put(message, new MessageTable.StoredMessage(0, sender, bytes));
     List<Digest> missing =
         content.parents().stream()
             .filter(parent -> messages.find(parent).filter(at -> at.number() > 0).isEmpty())
             .toList();
     for (Digest parent : missing) {
-      note(parent, message, now);
-      rows.put(GAP, gapKey(parent, message), Rows.number(now));
+      recordMissingParent(parent, message, now);
+      rows.put(GAP, gapKey(parent, message), RowBuffer.number(now));
     }
     if (order == Order.ARRIVAL || missing.isEmpty()) {
       append(message);
@@ -131,7 +132,7 @@ final class GroupLog {
     return missing;
   }
 
-  private void note(Digest parent, Digest child, long sinceMillis) {
+  private void recordMissingParent(Digest parent, Digest child, long sinceMillis) {
     children.computeIfAbsent(parent, any -> new LinkedHashSet<>()).add(child);
     gaps.computeIfAbsent(child, any -> new Gap(sinceMillis, new LinkedHashSet<>()))
         .missing()
@@ -146,15 +147,15 @@ final class GroupLog {
     Queue<Digest> ready = new ArrayDeque<>(List.of(first));
     while (!ready.isEmpty()) {
       Digest message = ready.remove();
-      MessageTable.Stored stored = messages.get(message);
+      MessageTable.StoredMessage stored = messages.get(message);
       if (stored.number() == 0) {
-        messages.put(message, stored.at(next));
-        rows.put(LOG, Rows.key(id.bytes(), Rows.number(next)), message.bytes());
-        next++;
-        moveHeads(message, stored.message());
+        messages.put(message, stored.withNumber(nextNumber));
+        rows.put(LOG, RowBuffer.key(id.bytes(), RowBuffer.number(nextNumber)), message.bytes());
+        nextNumber++;
+        updateHeads(message, stored.message());
       }
       for (Digest child : List.copyOf(children.getOrDefault(message, Set.of()))) {
-        if (fill(message, child)) {
+        if (resolveParent(message, child)) {
           ready.add(child);
         }
       }
@@ -165,15 +166,15 @@ final class GroupLog {
    * Updates the heads. Only a signed message can become a parent, because unsigned messages are not
    * forwarded to peers that lack them.
    */
-  private void moveHeads(Digest message, WireMessage content) {
+  private void updateHeads(Digest message, WireMessage content) {
     for (Digest parent : content.parents()) {
       if (heads.remove(parent)) {
-        rows.delete(HEAD, Rows.key(id.bytes(), parent.bytes()));
+        rows.delete(HEAD, RowBuffer.key(id.bytes(), parent.bytes()));
       }
     }
     if (content.author().isPresent() && !children.containsKey(message)) {
       heads.add(message);
-      rows.put(HEAD, Rows.key(id.bytes(), message.bytes()), new byte[0]);
+      rows.put(HEAD, RowBuffer.key(id.bytes(), message.bytes()), new byte[0]);
     }
   }
 
@@ -181,11 +182,11 @@ final class GroupLog {
    * Removes a parent that has arrived or timed out from the missing parents of a child. Returns
    * true if the child has no other missing parent.
    */
-  private boolean fill(Digest parent, Digest child) {
+  private boolean resolveParent(Digest parent, Digest child) {
     rows.delete(GAP, gapKey(parent, child));
-    Set<Digest> named = children.getOrDefault(parent, new LinkedHashSet<>());
-    named.remove(child);
-    if (named.isEmpty()) {
+    Set<Digest> waitingChildren = children.getOrDefault(parent, new LinkedHashSet<>());
+    waitingChildren.remove(child);
+    if (waitingChildren.isEmpty()) {
       children.remove(parent);
     }
     Gap gap = gaps.get(child);
@@ -201,15 +202,15 @@ final class GroupLog {
   }
 
   private byte[] gapKey(Digest parent, Digest child) {
-    return Rows.key(id.bytes(), parent.bytes(), child.bytes());
+    return RowBuffer.key(id.bytes(), parent.bytes(), child.bytes());
   }
 
   /**
    * Returns the earliest time at which a message stops waiting for its parents, on the same clock
    * as {@link #add}.
    */
-  OptionalLong patienceEnds() {
-    return gaps.values().stream().mapToLong(gap -> gap.sinceMillis() + PATIENCE_MILLIS).min();
+  OptionalLong nextParentTimeout() {
+    return gaps.values().stream().mapToLong(gap -> gap.sinceMillis() + PARENT_TIMEOUT_MILLIS).min();
   }
 
   /**
@@ -217,25 +218,25 @@ final class GroupLog {
    *
    * @return the parents that timed out
    */
-  List<Digest> giveUp(long now) {
-    List<Digest> lost = new ArrayList<>();
+  List<Digest> expireMissingParents(long now) {
+    List<Digest> expired = new ArrayList<>();
     for (Map.Entry<Digest, Gap> waiting : List.copyOf(gaps.entrySet())) {
-      if (waiting.getValue().sinceMillis() + PATIENCE_MILLIS <= now) {
+      if (waiting.getValue().sinceMillis() + PARENT_TIMEOUT_MILLIS <= now) {
         List<Digest> missing = List.copyOf(waiting.getValue().missing());
-        missing.forEach(parent -> fill(parent, waiting.getKey()));
-        lost.addAll(missing);
+        missing.forEach(parent -> resolveParent(parent, waiting.getKey()));
+        expired.addAll(missing);
         append(waiting.getKey());
       }
     }
-    return lost;
+    return expired;
   }
 
   /** Returns all stored messages. The messages that are waiting for a parent come last. */
   List<Digest> all() {
-    Set<Digest> held = new LinkedHashSet<>();
-    rows.scan(LOG, id.bytes(), (key, value) -> held.add(Digest.of(value)));
-    held.addAll(gaps.keySet());
-    return List.copyOf(held);
+    Set<Digest> ids = new LinkedHashSet<>();
+    rows.scan(LOG, id.bytes(), (key, value) -> ids.add(Digest.of(value)));
+    ids.addAll(gaps.keySet());
+    return List.copyOf(ids);
   }
 
   /** Deletes all stored data of the group. */

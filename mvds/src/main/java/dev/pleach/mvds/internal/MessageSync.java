@@ -33,9 +33,9 @@ public final class MessageSync {
    * The maximum number of rejected messages that are remembered per connection. Beyond this limit,
    * some rejected messages are requested again.
    */
-  static final int REFUSED_MAX = 10_000;
+  static final int REJECTED_MAX = 10_000;
 
-  private final Rows rows;
+  private final RowBuffer rows;
   private final Entropy entropy;
   private final SigningKey key;
   private final PeerId self;
@@ -47,17 +47,17 @@ public final class MessageSync {
    * The messages that were rejected from each peer since the peer connected, usually because this
    * peer is not in the message's group.
    */
-  private final Map<PeerId, Set<Digest>> refused = new HashMap<>();
+  private final Map<PeerId, Set<Digest>> rejected = new HashMap<>();
 
   /** The current time on the monotonic clock and on the wall clock, both in milliseconds. */
   public record Now(long elapsed, long sinceEpoch) {}
 
   /** A notification for the listeners of a group, other than a new message in the group's log. */
-  public record News(Digest group, Consumer<MessageListener> call) {}
+  public record Notification(Digest group, Consumer<MessageListener> call) {}
 
   /** Loads the protocol state from the store. */
   public MessageSync(Store store, SigningKey key, Entropy entropy) {
-    this.rows = new Rows(store);
+    this.rows = new RowBuffer(store);
     this.entropy = entropy;
     this.key = key;
     this.self = new PeerId(key.publicKey());
@@ -68,7 +68,7 @@ public final class MessageSync {
         .forEach(
             GroupLog.STATES,
             (name, value) ->
-                log(Digest.parse(name.substring(GroupLog.STATES.length()))).read(value));
+                log(Digest.parse(name.substring(GroupLog.STATES.length()))).readMembership(value));
   }
 
   private GroupLog log(Digest group) {
@@ -104,43 +104,45 @@ public final class MessageSync {
     if (!isNew && log.order() == order && before.equals(members)) {
       return Set.of();
     }
-    log.set(members, order);
-    before.stream().filter(member -> !members.contains(member)).forEach(gone -> part(gone, group));
+    log.setMembership(members, order);
+    before.stream()
+        .filter(member -> !members.contains(member))
+        .forEach(removed -> removeMember(removed, group));
     Set<PeerId> added = new TreeSet<>(members);
     added.removeAll(before);
     if (!added.isEmpty()) {
       for (Digest id : log.all()) {
-        added.forEach(member -> handOn(member, group, id, now));
+        added.forEach(member -> offerToMember(member, group, id, now));
       }
     }
-    added.retainAll(refused.keySet());
+    added.retainAll(rejected.keySet());
     return added;
   }
 
   /** Removes the sync state for a peer that no longer shares the group with this peer. */
-  private void part(PeerId peer, Digest group) {
-    state.forget(peer, group);
-    if (!isKnown(peer)) {
-      state.forgetRequests(peer);
+  private void removeMember(PeerId peer, Digest group) {
+    state.removeGroupRecords(peer, group);
+    if (!sharesGroupWith(peer)) {
+      state.cancelRequests(peer);
     }
   }
 
-  private boolean isKnown(PeerId peer) {
+  private boolean sharesGroupWith(PeerId peer) {
     return groups.values().stream().anyMatch(log -> log.members().contains(peer));
   }
 
-  private void refuse(PeerId peer, Digest id) {
-    Set<Digest> ofPeer = refused.computeIfAbsent(peer, any -> new HashSet<>());
-    if (ofPeer.size() < REFUSED_MAX) {
+  private void reject(PeerId peer, Digest id) {
+    Set<Digest> ofPeer = rejected.computeIfAbsent(peer, any -> new HashSet<>());
+    if (ofPeer.size() < REJECTED_MAX) {
       ofPeer.add(id);
     }
-    state.forgetRequest(peer, id);
+    state.cancelRequest(peer, id);
   }
 
-  private void handOn(PeerId member, Digest group, Digest id, Now now) {
-    MessageTable.Stored stored = messages.get(id);
+  private void offerToMember(PeerId member, Digest group, Digest id, Now now) {
+    MessageTable.StoredMessage stored = messages.get(id);
     if (!member.equals(stored.sender()) && stored.message().author().isPresent()) {
-      state.give(member, group, id, SyncState.Type.OFFER, now.elapsed());
+      state.enqueue(member, group, id, SyncState.Type.OFFER, now.elapsed());
     }
   }
 
@@ -148,7 +150,7 @@ public final class MessageSync {
   public void leave(Digest group) {
     GroupLog log = groups.remove(group);
     if (log != null) {
-      log.members().forEach(member -> part(member, group));
+      log.members().forEach(member -> removeMember(member, group));
       log.delete();
     }
   }
@@ -156,11 +158,11 @@ public final class MessageSync {
   /** Stores a local message and queues it for all members. */
   public Digest send(Digest group, byte[] body, Mode mode, Now now) {
     GroupLog log = log(group);
-    long timestamp = Timestamps.of(now.sinceEpoch(), Chance.of(entropy));
-    WireMessage message = ours(group, timestamp, body, log.parents());
-    while (messages.holds(message.id())) {
+    long timestamp = Timestamps.of(now.sinceEpoch(), RandomFractions.next(entropy));
+    WireMessage message = localMessage(group, timestamp, body, log.parents());
+    while (messages.contains(message.id())) {
       timestamp++;
-      message = ours(group, timestamp, body, log.parents());
+      message = localMessage(group, timestamp, body, log.parents());
     }
     Digest id = message.id();
     var unused = log.add(id, message, self, message.signed(key).encode(), now.sinceEpoch());
@@ -168,68 +170,72 @@ public final class MessageSync {
       boolean mayGetItElsewhere = log.members().size() > 1 && !state.isOnline(member);
       boolean isOffered = mode == Mode.INTERACTIVE || mayGetItElsewhere;
       SyncState.Type first = isOffered ? SyncState.Type.OFFER : SyncState.Type.MESSAGE;
-      state.give(member, group, id, first, now.elapsed());
+      state.enqueue(member, group, id, first, now.elapsed());
     }
     return id;
   }
 
-  private static WireMessage ours(Digest group, long timestamp, byte[] body, List<Digest> parents) {
+  private static WireMessage localMessage(
+      Digest group, long timestamp, byte[] body, List<Digest> parents) {
     return new WireMessage(group, timestamp, body, parents, false, Optional.empty());
   }
 
   /** Queues an ephemeral message for the members that are online. The message is not stored. */
-  public void sendOnce(Digest group, byte[] body, Now now) {
-    long timestamp = Timestamps.of(now.sinceEpoch(), Chance.of(entropy));
+  public void sendEphemeral(Digest group, byte[] body, Now now) {
+    long timestamp = Timestamps.of(now.sinceEpoch(), RandomFractions.next(entropy));
     byte[] message =
         new WireMessage(group, timestamp, body, List.of(), true, Optional.empty()).encode();
-    log(group).members().forEach(member -> state.giveOnce(member, message));
+    log(group).members().forEach(member -> state.enqueueEphemeral(member, message));
   }
 
   /**
    * Processes a payload from a peer. The payload is ignored if the peer shares no group with this
    * peer.
    */
-  public List<News> receive(PeerId peer, Payload payload, Now now) {
-    List<News> news = new ArrayList<>();
-    if (!isKnown(peer)) {
-      refused.computeIfAbsent(peer, any -> new HashSet<>());
-      return news;
+  public List<Notification> receive(PeerId peer, Payload payload, Now now) {
+    List<Notification> notifications = new ArrayList<>();
+    if (!sharesGroupWith(peer)) {
+      rejected.computeIfAbsent(peer, any -> new HashSet<>());
+      return notifications;
     }
     for (Digest id : payload.acks()) {
-      tellIf(state.acknowledged(peer, id), peer, id, news);
+      notifyAckIf(state.onAcknowledged(peer, id), peer, id, notifications);
     }
     for (Digest id : payload.requests()) {
-      shared(peer, id)
-          .filter(held -> held.author().isPresent())
+      findVisibleTo(peer, id)
+          .filter(storedMessage -> storedMessage.author().isPresent())
           .ifPresent(
-              held -> state.give(peer, held.group(), id, SyncState.Type.MESSAGE, now.elapsed()));
+              storedMessage ->
+                  state.enqueue(
+                      peer, storedMessage.group(), id, SyncState.Type.MESSAGE, now.elapsed()));
     }
     for (Digest id : payload.offers()) {
-      if (refused.getOrDefault(peer, Set.of()).contains(id)) {
+      if (rejected.getOrDefault(peer, Set.of()).contains(id)) {
         continue;
       }
-      if (!messages.holds(id)) {
-        state.offered(peer, id, now.elapsed());
-      } else if (shared(peer, id).isPresent()) {
-        tellIf(state.offeredHeld(peer, id), peer, id, news);
+      if (!messages.contains(id)) {
+        state.onOfferOfMissing(peer, id, now.elapsed());
+      } else if (findVisibleTo(peer, id).isPresent()) {
+        notifyAckIf(state.onOfferOfStored(peer, id), peer, id, notifications);
       }
     }
-    payload.messages().forEach(bytes -> take(peer, bytes, now, news));
-    return news;
+    payload.messages().forEach(bytes -> receiveMessage(peer, bytes, now, notifications));
+    return notifications;
   }
 
   /** Returns a stored message if the peer is a member of the message's group. */
-  private Optional<WireMessage> shared(PeerId peer, Digest id) {
+  private Optional<WireMessage> findVisibleTo(PeerId peer, Digest id) {
     return messages
         .find(id)
-        .map(MessageTable.Stored::message)
-        .filter(held -> members(held.group()).contains(peer));
+        .map(MessageTable.StoredMessage::message)
+        .filter(storedMessage -> members(storedMessage.group()).contains(peer));
   }
 
-  private void tellIf(boolean isNews, PeerId peer, Digest id, List<News> news) {
-    if (isNews) {
+  private void notifyAckIf(
+      boolean isNewAck, PeerId peer, Digest id, List<Notification> notifications) {
+    if (isNewAck) {
       Digest group = messages.get(id).message().group();
-      news.add(new News(group, listener -> listener.acknowledged(id, peer)));
+      notifications.add(new Notification(group, listener -> listener.acknowledged(id, peer)));
     }
   }
 
@@ -237,7 +243,8 @@ public final class MessageSync {
    * Processes one received message. A dropped message is not acknowledged, so the peer sends it
    * again, and this peer may have joined the group by then.
    */
-  private void take(PeerId peer, byte[] bytes, Now now, List<News> news) {
+  private void receiveMessage(
+      PeerId peer, byte[] bytes, Now now, List<Notification> notifications) {
     WireMessage message;
     try {
       message = WireMessage.parse(bytes);
@@ -246,39 +253,39 @@ public final class MessageSync {
     }
     Digest id = message.id();
     if (!members(message.group()).contains(peer)) {
-      refuse(peer, id);
+      reject(peer, id);
       return;
     }
     if (message.isEphemeral()) {
-      Message shown = shown(id, 0, peer, message);
-      news.add(new News(message.group(), listener -> listener.message(shown)));
-    } else if (messages.holds(id)) {
-      tellIf(state.shared(peer, id), peer, id, news);
+      Message delivered = toMessage(id, 0, peer, message);
+      notifications.add(new Notification(message.group(), listener -> listener.message(delivered)));
+    } else if (messages.contains(id)) {
+      notifyAckIf(state.confirmPeerHas(peer, id), peer, id, notifications);
     } else if (message.isAuthentic()) {
-      keep(peer, id, message, bytes, now);
+      storeMessage(peer, id, message, bytes, now);
     } else {
-      refuse(peer, id);
+      reject(peer, id);
     }
   }
 
-  private void keep(PeerId peer, Digest id, WireMessage message, byte[] bytes, Now now) {
+  private void storeMessage(PeerId peer, Digest id, WireMessage message, byte[] bytes, Now now) {
     GroupLog log = log(message.group());
     PeerId sender = message.author().map(author -> new PeerId(author.key())).orElse(peer);
-    state.arrived(id);
-    state.shared(peer, id);
+    state.onMessageArrived(id);
+    state.confirmPeerHas(peer, id);
     for (Digest parent : log.add(id, message, sender, bytes, now.sinceEpoch())) {
-      if (!messages.holds(parent)) {
-        state.offered(peer, parent, now.elapsed());
+      if (!messages.contains(parent)) {
+        state.onOfferOfMissing(peer, parent, now.elapsed());
       }
     }
     for (PeerId member : log.members()) {
       if (!member.equals(peer) && !state.isAcknowledging(member, id)) {
-        handOn(member, message.group(), id, now);
+        offerToMember(member, message.group(), id, now);
       }
     }
   }
 
-  private static Message shown(Digest id, long number, PeerId sender, WireMessage message) {
+  private static Message toMessage(Digest id, long number, PeerId sender, WireMessage message) {
     return new Message(
         id,
         sender,
@@ -300,7 +307,7 @@ public final class MessageSync {
 
   /** Records that a peer has disconnected. */
   public void offline(PeerId peer) {
-    refused.remove(peer);
+    rejected.remove(peer);
     state.offline(peer);
   }
 
@@ -320,14 +327,14 @@ public final class MessageSync {
   }
 
   /** Returns the earliest wall-clock time at which a message stops waiting for its parents. */
-  public OptionalLong patienceEnds() {
-    return groups.values().stream().flatMapToLong(log -> log.patienceEnds().stream()).min();
+  public OptionalLong nextParentTimeout() {
+    return groups.values().stream().flatMapToLong(log -> log.nextParentTimeout().stream()).min();
   }
 
   /** Delivers the messages whose wait for their parents has timed out. */
-  public void giveUp(Now now) {
+  public void expireMissingParents(Now now) {
     for (GroupLog log : groups.values()) {
-      log.giveUp(now.sinceEpoch()).forEach(state::forgetRequests);
+      log.expireMissingParents(now.sinceEpoch()).forEach(state::cancelRequests);
     }
   }
 
@@ -338,7 +345,7 @@ public final class MessageSync {
    */
   public static List<Message> read(Store store, Digest group, long after, int max) {
     List<Message> found = new ArrayList<>();
-    Rows rows = new Rows(store);
+    RowBuffer rows = new RowBuffer(store);
     MessageTable messages = new MessageTable(rows);
     if (max > 0) {
       store
@@ -346,12 +353,12 @@ public final class MessageSync {
           .scan(
               GroupLog.LOG,
               group.bytes(),
-              Rows.key(group.bytes(), Rows.number(after + 1)),
+              RowBuffer.key(group.bytes(), RowBuffer.number(after + 1)),
               (key, value) -> {
                 Digest id = Digest.of(value);
-                MessageTable.Stored stored = messages.get(id);
+                MessageTable.StoredMessage stored = messages.get(id);
                 long number = ByteBuffer.wrap(key).getLong(32);
-                found.add(shown(id, number, stored.sender(), stored.message()));
+                found.add(toMessage(id, number, stored.sender(), stored.message()));
                 return found.size() < max;
               });
     }

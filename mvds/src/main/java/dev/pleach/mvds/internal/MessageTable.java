@@ -12,9 +12,9 @@ final class MessageTable {
   private static final String INDEX = "mvds-message";
   private static final int HEADER_BYTES = Long.BYTES + 32;
 
-  private final Rows rows;
+  private final RowBuffer rows;
 
-  MessageTable(Rows rows) {
+  MessageTable(RowBuffer rows) {
     this.rows = rows;
   }
 
@@ -26,38 +26,41 @@ final class MessageTable {
    * @param bytes the encoded message as it was received
    */
   @SuppressWarnings("ArrayRecordComponent") // only passed on, never compared
-  record Stored(long number, PeerId sender, byte[] bytes) {
+  record StoredMessage(long number, PeerId sender, byte[] bytes) {
     WireMessage message() {
       return WireMessage.parse(bytes);
     }
 
-    Stored at(long place) {
-      return new Stored(place, sender, bytes);
+    StoredMessage withNumber(long newNumber) {
+      return new StoredMessage(newNumber, sender, bytes);
     }
   }
 
-  boolean holds(Digest id) {
+  boolean contains(Digest id) {
     return rows.get(INDEX, id.bytes()).isPresent();
   }
 
-  Optional<Stored> find(Digest id) {
+  Optional<StoredMessage> find(Digest id) {
     return rows.get(INDEX, id.bytes()).map(MessageTable::read);
   }
 
-  Stored get(Digest id) {
+  StoredMessage get(Digest id) {
     return find(id).orElseThrow(() -> new IllegalStateException("no message " + id.hex()));
   }
 
-  private static Stored read(byte[] value) {
-    return new Stored(
+  private static StoredMessage read(byte[] value) {
+    return new StoredMessage(
         ByteBuffer.wrap(value).getLong(),
         new PeerId(PublicKey.of(Arrays.copyOfRange(value, Long.BYTES, HEADER_BYTES))),
         Arrays.copyOfRange(value, HEADER_BYTES, value.length));
   }
 
-  void put(Digest id, Stored stored) {
+  void put(Digest id, StoredMessage stored) {
     byte[] sender = stored.sender().key().bytes();
-    rows.put(INDEX, id.bytes(), Rows.key(Rows.number(stored.number()), sender, stored.bytes()));
+    rows.put(
+        INDEX,
+        id.bytes(),
+        RowBuffer.key(RowBuffer.number(stored.number()), sender, stored.bytes()));
   }
 
   void delete(Digest id) {

@@ -63,95 +63,98 @@ final class SyncState {
     MESSAGE
   }
 
-  private final Rows rows;
+  private final RowBuffer rows;
   private final Entropy entropy;
-  private final Map<PeerId, Peer> peers = new TreeMap<>();
-  private long places;
+  private final Map<PeerId, PeerState> peers = new TreeMap<>();
+  private long nextPosition;
 
   /** Loads the records from the store. */
-  SyncState(Rows rows, Entropy entropy) {
+  SyncState(RowBuffer rows, Entropy entropy) {
     this.rows = rows;
     this.entropy = entropy;
     rows.scan(
         INDEX,
         new byte[0],
         (key, value) -> {
-          Item item = Item.read(Arrays.copyOfRange(key, 32, 64), value);
+          SyncRecord item = SyncRecord.read(Arrays.copyOfRange(key, 32, 64), value);
           peer(new PeerId(PublicKey.of(Arrays.copyOf(key, 32)))).add(item);
-          places = Math.max(places, item.place + 1);
+          nextPosition = Math.max(nextPosition, item.position + 1);
         });
   }
 
-  private static final class Item {
+  private static final class SyncRecord {
     /** The send order: by due time, and then in the order in which the records were created. */
-    static final Comparator<Item> ORDER =
-        Comparator.<Item>comparingLong(item -> item.due).thenComparingLong(item -> item.place);
+    static final Comparator<SyncRecord> ORDER =
+        Comparator.<SyncRecord>comparingLong(item -> item.due)
+            .thenComparingLong(item -> item.position);
 
     final Digest id;
-    final long place;
+    final long position;
     final @Nullable Digest group;
     Type type;
     long due;
 
     /** The number of times that this record was sent on the current connection. */
-    int tries;
+    int sendCount;
 
     /** True if the message was sent on an earlier connection, so the peer may already have it. */
     boolean wasSent;
 
-    Item(Digest id, long place, @Nullable Digest group, Type type) {
+    SyncRecord(Digest id, long position, @Nullable Digest group, Type type) {
       this.id = id;
-      this.place = place;
+      this.position = position;
       this.group = group;
       this.type = type;
     }
 
-    static Item read(byte[] id, byte[] value) {
+    static SyncRecord read(byte[] id, byte[] value) {
       ByteBuffer in = ByteBuffer.wrap(value);
       Type type = Type.values()[in.get()];
-      long place = in.getLong();
+      long position = in.getLong();
       byte[] group = new byte[in.remaining()];
       in.get(group);
-      return new Item(Digest.of(id), place, group.length == 0 ? null : Digest.of(group), type);
+      return new SyncRecord(
+          Digest.of(id), position, group.length == 0 ? null : Digest.of(group), type);
     }
 
     byte[] value() {
-      byte[] known = group == null ? new byte[0] : group.bytes();
-      return Rows.key(new byte[] {(byte) type.ordinal()}, Rows.number(place), known);
+      byte[] groupBytes = group == null ? new byte[0] : group.bytes();
+      return RowBuffer.key(
+          new byte[] {(byte) type.ordinal()}, RowBuffer.number(position), groupBytes);
     }
 
     /**
      * Returns true if the next attempt sends the full message. Every second attempt for an
      * unacknowledged message sends only an offer, because the peer may already have the message.
      */
-    boolean isWhole() {
-      return type == Type.MESSAGE && tries % 2 == (wasSent ? 1 : 0);
+    boolean sendsFullMessage() {
+      return type == Type.MESSAGE && sendCount % 2 == (wasSent ? 1 : 0);
     }
   }
 
-  private static final class Peer {
-    final Map<Digest, Item> items = new HashMap<>();
-    final TreeSet<Item> queue = new TreeSet<>(Item.ORDER);
+  private static final class PeerState {
+    final Map<Digest, SyncRecord> items = new HashMap<>();
+    final TreeSet<SyncRecord> queue = new TreeSet<>(SyncRecord.ORDER);
     final Set<Digest> acks = new LinkedHashSet<>();
     final Queue<byte[]> ephemeral = new ArrayDeque<>();
     boolean isOnline;
     int requests;
 
-    void add(Item item) {
+    void add(SyncRecord item) {
       items.put(item.id, item);
       queue.add(item);
       requests += item.type == Type.REQUEST ? 1 : 0;
     }
 
-    void remove(Item item) {
+    void remove(SyncRecord item) {
       items.remove(item.id);
       queue.remove(item);
       requests -= item.type == Type.REQUEST ? 1 : 0;
     }
   }
 
-  private Peer peer(PeerId id) {
-    return peers.computeIfAbsent(id, any -> new Peer());
+  private PeerState peer(PeerId id) {
+    return peers.computeIfAbsent(id, any -> new PeerState());
   }
 
   boolean isOnline(PeerId peer) {
@@ -164,7 +167,7 @@ final class SyncState {
   }
 
   /** Queues a stored message for a peer, either in full or as an offer. */
-  void give(PeerId peer, Digest group, Digest id, Type type, long now) {
+  void enqueue(PeerId peer, Digest group, Digest id, Type type, long now) {
     set(peer, group, id, type, now);
   }
 
@@ -172,26 +175,26 @@ final class SyncState {
    * Queues a request for a missing message that a peer has offered or referenced as a parent. If
    * several peers have the message, the requests are sent to one peer after another.
    */
-  void offered(PeerId peer, Digest id, long now) {
+  void onOfferOfMissing(PeerId peer, Digest id, long now) {
     if (record(peer, id).isEmpty() && peer(peer).requests < REQUESTS_MAX) {
-      boolean isAsked =
+      boolean isAlreadyRequested =
           peers.values().stream().anyMatch(other -> other.isOnline && other.items.containsKey(id));
-      set(peer, null, id, Type.REQUEST, isAsked ? now + wait(1) : now);
+      set(peer, null, id, Type.REQUEST, isAlreadyRequested ? now + retryDelayMillis(1) : now);
     }
   }
 
   /** Cancels the requests for a message to all peers. */
-  void forgetRequests(Digest id) {
-    peers.keySet().forEach(peer -> forgetRequest(peer, id));
+  void cancelRequests(Digest id) {
+    peers.keySet().forEach(peer -> cancelRequest(peer, id));
   }
 
   /** Cancels all requests to a peer. */
-  void forgetRequests(PeerId peer) {
-    List.copyOf(peer(peer).items.keySet()).forEach(id -> forgetRequest(peer, id));
+  void cancelRequests(PeerId peer) {
+    List.copyOf(peer(peer).items.keySet()).forEach(id -> cancelRequest(peer, id));
   }
 
   /** Cancels the request for a message to a peer. */
-  void forgetRequest(PeerId peer, Digest id) {
+  void cancelRequest(PeerId peer, Digest id) {
     removeIf(peer, id, Type.REQUEST::equals);
   }
 
@@ -199,11 +202,11 @@ final class SyncState {
    * Records that a message has arrived. Every peer from which the message was requested already has
    * it, and is sent an acknowledgement.
    */
-  void arrived(Digest id) {
+  void onMessageArrived(Digest id) {
     peers.forEach(
-        (peer, at) -> {
-          if (at.items.containsKey(id)) {
-            shared(peer, id);
+        (peer, peerState) -> {
+          if (peerState.items.containsKey(id)) {
+            confirmPeerHas(peer, id);
           }
         });
   }
@@ -215,11 +218,11 @@ final class SyncState {
    *
    * @return true if the message was queued for the peer
    */
-  boolean offeredHeld(PeerId peer, Digest id) {
-    Item item = peer(peer).items.get(id);
-    return item != null && item.type != Type.REQUEST && item.tries > 0
-        ? acknowledged(peer, id)
-        : shared(peer, id);
+  boolean onOfferOfStored(PeerId peer, Digest id) {
+    SyncRecord item = peer(peer).items.get(id);
+    return item != null && item.type != Type.REQUEST && item.sendCount > 0
+        ? onAcknowledged(peer, id)
+        : confirmPeerHas(peer, id);
   }
 
   /**
@@ -228,10 +231,10 @@ final class SyncState {
    *
    * @return true if the message was queued for the peer
    */
-  boolean shared(PeerId peer, Digest id) {
+  boolean confirmPeerHas(PeerId peer, Digest id) {
     peer(peer).acks.add(id);
-    forgetRequest(peer, id);
-    return acknowledged(peer, id);
+    cancelRequest(peer, id);
+    return onAcknowledged(peer, id);
   }
 
   /**
@@ -248,17 +251,17 @@ final class SyncState {
    *
    * @return true if the message was queued for the peer
    */
-  boolean acknowledged(PeerId peer, Digest id) {
+  boolean onAcknowledged(PeerId peer, Digest id) {
     return removeIf(peer, id, type -> type != Type.REQUEST);
   }
 
   /** Queues an ephemeral message for a peer if the peer is online. */
-  void giveOnce(PeerId peer, byte[] message) {
-    Peer at = peer(peer);
-    if (at.isOnline) {
-      at.ephemeral.add(message);
-      if (at.ephemeral.size() > EPHEMERAL_MAX) {
-        at.ephemeral.remove();
+  void enqueueEphemeral(PeerId peer, byte[] message) {
+    PeerState peerState = peer(peer);
+    if (peerState.isOnline) {
+      peerState.ephemeral.add(message);
+      if (peerState.ephemeral.size() > EPHEMERAL_MAX) {
+        peerState.ephemeral.remove();
       }
     }
   }
@@ -268,14 +271,14 @@ final class SyncState {
    * on an earlier connection are offered first.
    */
   void online(PeerId peer, long now) {
-    Peer at = peer(peer);
-    at.isOnline = true;
-    at.queue.clear();
-    for (Item item : at.items.values()) {
+    PeerState peerState = peer(peer);
+    peerState.isOnline = true;
+    peerState.queue.clear();
+    for (SyncRecord item : peerState.items.values()) {
       item.due = now;
-      item.wasSent |= item.tries > 0;
-      item.tries = 0;
-      at.queue.add(item);
+      item.wasSent |= item.sendCount > 0;
+      item.sendCount = 0;
+      peerState.queue.add(item);
     }
   }
 
@@ -284,31 +287,31 @@ final class SyncState {
    * again when the peer retransmits the messages.
    */
   void offline(PeerId peer) {
-    Peer at = peer(peer);
-    at.isOnline = false;
-    at.acks.clear();
-    at.ephemeral.clear();
-    if (at.items.isEmpty()) {
+    PeerState peerState = peer(peer);
+    peerState.isOnline = false;
+    peerState.acks.clear();
+    peerState.ephemeral.clear();
+    if (peerState.items.isEmpty()) {
       peers.remove(peer); // it may have been a non-member
     }
   }
 
   /** Removes the messages of a group from the queue of a peer. */
-  void forget(PeerId peer, Digest group) {
-    List<Digest> given =
+  void removeGroupRecords(PeerId peer, Digest group) {
+    List<Digest> queued =
         peer(peer).items.values().stream()
             .filter(item -> group.equals(item.group))
             .map(item -> item.id)
             .toList();
-    given.forEach(id -> acknowledged(peer, id));
+    queued.forEach(id -> onAcknowledged(peer, id));
   }
 
   /** Returns the messages of a group that peers have not acknowledged, oldest first. */
   Map<Digest, Set<PeerId>> unacknowledged(Digest group) {
-    Map<Item, PeerId> found = new TreeMap<>(Comparator.comparingLong(item -> item.place));
+    Map<SyncRecord, PeerId> found = new TreeMap<>(Comparator.comparingLong(item -> item.position));
     peers.forEach(
-        (peer, at) ->
-            at.items.values().stream()
+        (peer, peerState) ->
+            peerState.items.values().stream()
                 .filter(item -> group.equals(item.group))
                 .forEach(item -> found.put(item, peer)));
     Map<Digest, Set<PeerId>> missing = new LinkedHashMap<>();
@@ -322,12 +325,15 @@ final class SyncState {
    * queued or the peer is offline.
    */
   OptionalLong due(PeerId peer) {
-    Peer at = peer(peer);
-    if (!at.isOnline || (at.queue.isEmpty() && at.acks.isEmpty() && at.ephemeral.isEmpty())) {
+    PeerState peerState = peer(peer);
+    if (!peerState.isOnline
+        || (peerState.queue.isEmpty()
+            && peerState.acks.isEmpty()
+            && peerState.ephemeral.isEmpty())) {
       return OptionalLong.empty();
     }
-    boolean isNow = !at.acks.isEmpty() || !at.ephemeral.isEmpty();
-    return OptionalLong.of(isNow ? Long.MIN_VALUE : at.queue.first().due);
+    boolean isNow = !peerState.acks.isEmpty() || !peerState.ephemeral.isEmpty();
+    return OptionalLong.of(isNow ? Long.MIN_VALUE : peerState.queue.first().due);
   }
 
   /**
@@ -337,72 +343,73 @@ final class SyncState {
    * @param messages returns the encoding of a stored message
    */
   Payload next(PeerId peer, long now, int bytesMax, Function<Digest, byte[]> messages) {
-    Peer at = peer(peer);
+    PeerState peerState = peer(peer);
     Payload payload = new Payload();
-    int room = bytesMax;
-    for (var acks = at.acks.iterator(); acks.hasNext() && room >= Payload.ID_BYTES; ) {
+    int bytesLeft = bytesMax;
+    for (var acks = peerState.acks.iterator(); acks.hasNext() && bytesLeft >= Payload.ID_BYTES; ) {
       payload.acks().add(acks.next());
       acks.remove();
-      room -= Payload.ID_BYTES;
+      bytesLeft -= Payload.ID_BYTES;
     }
-    while (!at.ephemeral.isEmpty() && Payload.messageBytes(at.ephemeral.element()) <= room) {
-      byte[] message = at.ephemeral.remove();
+    while (!peerState.ephemeral.isEmpty()
+        && Payload.messageBytes(peerState.ephemeral.element()) <= bytesLeft) {
+      byte[] message = peerState.ephemeral.remove();
       payload.messages().add(message);
-      room -= Payload.messageBytes(message);
+      bytesLeft -= Payload.messageBytes(message);
     }
-    while (at.isOnline && !at.queue.isEmpty() && at.queue.first().due <= now) {
-      Item item = at.queue.first();
-      byte[] message = item.isWhole() ? messages.apply(item.id) : new byte[0];
-      int size = item.isWhole() ? Payload.messageBytes(message) : Payload.ID_BYTES;
-      if (size > room) {
+    while (peerState.isOnline && !peerState.queue.isEmpty() && peerState.queue.first().due <= now) {
+      SyncRecord item = peerState.queue.first();
+      byte[] message = item.sendsFullMessage() ? messages.apply(item.id) : new byte[0];
+      int size = item.sendsFullMessage() ? Payload.messageBytes(message) : Payload.ID_BYTES;
+      if (size > bytesLeft) {
         break;
       }
-      room -= size;
-      if (item.isWhole()) {
+      bytesLeft -= size;
+      if (item.sendsFullMessage()) {
         payload.messages().add(message);
       } else {
         (item.type == Type.REQUEST ? payload.requests() : payload.offers()).add(item.id);
       }
-      at.queue.remove(item);
-      item.tries++;
-      item.due = now + wait(item.tries);
-      at.queue.add(item);
+      peerState.queue.remove(item);
+      item.sendCount++;
+      item.due = now + retryDelayMillis(item.sendCount);
+      peerState.queue.add(item);
     }
     return payload;
   }
 
-  private long wait(int tries) {
-    long millis = Math.min(WAIT_MILLIS_MAX, FIRST_WAIT_MILLIS << Math.min(tries - 1, 16));
-    return (long) (millis * (0.5 + Chance.of(entropy)));
+  private long retryDelayMillis(int sendCount) {
+    long millis = Math.min(WAIT_MILLIS_MAX, FIRST_WAIT_MILLIS << Math.min(sendCount - 1, 16));
+    return (long) (millis * (0.5 + RandomFractions.next(entropy)));
   }
 
   private void set(PeerId peer, @Nullable Digest group, Digest id, Type type, long due) {
-    Peer at = peer(peer);
-    Item before = at.items.get(id);
-    long place = before == null ? places++ : before.place;
+    PeerState peerState = peer(peer);
+    SyncRecord before = peerState.items.get(id);
+    long position = before == null ? nextPosition++ : before.position;
     if (before != null) {
-      at.remove(before);
+      peerState.remove(before);
     }
-    Item item = new Item(id, place, group, type);
+    SyncRecord item = new SyncRecord(id, position, group, type);
     item.due = due;
-    at.add(item);
+    peerState.add(item);
     if (before == null || before.type != type) {
       rows.put(INDEX, key(peer, id), item.value());
     }
   }
 
-  private boolean removeIf(PeerId peer, Digest id, Predicate<Type> isOver) {
-    Peer at = peer(peer);
-    Item item = at.items.get(id);
-    if (item == null || !isOver.test(item.type)) {
+  private boolean removeIf(PeerId peer, Digest id, Predicate<Type> shouldRemove) {
+    PeerState peerState = peer(peer);
+    SyncRecord item = peerState.items.get(id);
+    if (item == null || !shouldRemove.test(item.type)) {
       return false;
     }
-    at.remove(item);
+    peerState.remove(item);
     rows.delete(INDEX, key(peer, id));
     return true;
   }
 
   private static byte[] key(PeerId peer, Digest id) {
-    return Rows.key(peer.key().bytes(), id.bytes());
+    return RowBuffer.key(peer.key().bytes(), id.bytes());
   }
 }

@@ -22,8 +22,8 @@ final class Timestamps {
 
   private Timestamps() {}
 
-  static long of(long millis, double chance) {
-    return Math.max(0, millis) * NANOS_PER_MILLI + (long) (chance * NANOS_PER_MILLI);
+  static long of(long millis, double randomFraction) {
+    return Math.max(0, millis) * NANOS_PER_MILLI + (long) (randomFraction * NANOS_PER_MILLI);
   }
 
   static Instant read(long timestamp) {

@@ -58,32 +58,35 @@ public record WireMessage(
   public Digest id() {
     ByteBuffer number = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
     return Digest.sha256(
-        joined("MESSAGE_ID", group.bytes(), number.putLong(timestamp).array(), body));
+        concat("MESSAGE_ID", group.bytes(), number.putLong(timestamp).array(), body));
   }
 
   /** Returns a copy of this message that is signed with the given key. */
   public WireMessage signed(SigningKey key) {
-    Author signer = new Author(key.publicKey(), key.sign(toSign()));
+    Author signer = new Author(key.publicKey(), key.sign(bytesToSign()));
     return new WireMessage(group, timestamp, body, parents, isEphemeral, Optional.of(signer));
   }
 
   /** Returns false if the message has an author and the signature is invalid. */
   public boolean isAuthentic() {
-    return author.map(named -> named.key().verifies(toSign(), named.signature())).orElse(true);
+    return author
+        .map(
+            claimedAuthor -> claimedAuthor.key().verifies(bytesToSign(), claimedAuthor.signature()))
+        .orElse(true);
   }
 
-  private byte[] toSign() {
+  private byte[] bytesToSign() {
     byte[][] parts = new byte[1 + parents.size()][];
     parts[0] = id().bytes();
     for (int i = 0; i < parents.size(); i++) {
       parts[1 + i] = parents.get(i).bytes();
     }
-    return joined("MESSAGE_AUTHOR", parts);
+    return concat("MESSAGE_AUTHOR", parts);
   }
 
-  private static byte[] joined(String word, byte[]... parts) {
+  private static byte[] concat(String domainTag, byte[]... parts) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    out.writeBytes(word.getBytes(StandardCharsets.US_ASCII));
+    out.writeBytes(domainTag.getBytes(StandardCharsets.US_ASCII));
     for (byte[] part : parts) {
       out.writeBytes(part);
     }
@@ -108,10 +111,11 @@ public record WireMessage(
       writer.bytes(METADATA, metadata.toBytes());
     }
     author.ifPresent(
-        named -> {
-          byte[] both = Arrays.copyOf(named.key().bytes(), 32 + Signature.BYTES);
-          System.arraycopy(named.signature().bytes(), 0, both, 32, Signature.BYTES);
-          writer.bytes(AUTHOR, both);
+        claimedAuthor -> {
+          byte[] keyAndSignature = Arrays.copyOf(claimedAuthor.key().bytes(), 32 + Signature.BYTES);
+          System.arraycopy(
+              claimedAuthor.signature().bytes(), 0, keyAndSignature, 32, Signature.BYTES);
+          writer.bytes(AUTHOR, keyAndSignature);
         });
     return writer.toBytes();
   }

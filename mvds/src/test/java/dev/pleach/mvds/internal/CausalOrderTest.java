@@ -19,13 +19,14 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the order in which {@link MessageSync} delivers messages whose parents are missing. */
 class CausalOrderTest {
-  private static final SigningKey OURS = SigningKey.ofSeed(new byte[32]);
-  private static final SigningKey THEIRS = SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
-  private static final PeerId PEER = new PeerId(THEIRS.publicKey());
+  private static final SigningKey LOCAL_KEY = SigningKey.ofSeed(new byte[32]);
+  private static final SigningKey REMOTE_KEY =
+      SigningKey.ofSeed(Digest.sha256(new byte[1]).bytes());
+  private static final PeerId PEER = new PeerId(REMOTE_KEY.publicKey());
   private static final Digest GROUP = Digest.sha256(new byte[2]);
   private static final Now START = new Now(0, 1_800_000_000_000L);
   private static final Now TOMORROW =
-      new Now(86_400_000, START.sinceEpoch() + GroupLog.PATIENCE_MILLIS);
+      new Now(86_400_000, START.sinceEpoch() + GroupLog.PARENT_TIMEOUT_MILLIS);
 
   private final Store store = InMemStore.create();
   private final WireMessage question = message(1);
@@ -35,13 +36,13 @@ class CausalOrderTest {
 
   private static WireMessage message(int time, Digest... parents) {
     return new WireMessage(GROUP, time, new byte[0], List.of(parents), false, Optional.empty())
-        .signed(THEIRS);
+        .signed(REMOTE_KEY);
   }
 
   /**
    * Receives each message in a new {@link MessageSync}, as if after a restart, and returns the log.
    */
-  private List<Digest> hear(Order order, WireMessage... messages) {
+  private List<Digest> receive(Order order, WireMessage... messages) {
     for (WireMessage message : messages) {
       MessageSync sync = open();
       sync.join(GROUP, Set.of(PEER), order, START);
@@ -54,7 +55,7 @@ class CausalOrderTest {
   }
 
   private MessageSync open() {
-    return new MessageSync(store, OURS, bytes -> {});
+    return new MessageSync(store, LOCAL_KEY, bytes -> {});
   }
 
   private List<Digest> log() {
@@ -62,48 +63,48 @@ class CausalOrderTest {
   }
 
   @Test
-  void aMessage_waitsForAllItsParents_andTheirs() {
-    assertThat(hear(Order.CAUSAL, thanks, answer, question)).containsExactly(question.id());
-    assertThat(hear(Order.CAUSAL, other))
+  void causalOrder_messageWaitsForAllAncestors() {
+    assertThat(receive(Order.CAUSAL, thanks, answer, question)).containsExactly(question.id());
+    assertThat(receive(Order.CAUSAL, other))
         .containsExactly(question.id(), other.id(), answer.id(), thanks.id());
-    assertThat(open().patienceEnds()).isEmpty();
+    assertThat(open().nextParentTimeout()).isEmpty();
   }
 
   @Test
-  void orWaitsForNone_whereTheOrderIsThatOfArrival() {
-    assertThat(hear(Order.ARRIVAL, thanks, answer, question, other))
+  void arrivalOrder_messageDoesNotWaitForParents() {
+    assertThat(receive(Order.ARRIVAL, thanks, answer, question, other))
         .containsExactly(thanks.id(), answer.id(), question.id(), other.id());
   }
 
   @Test
-  void whatWaits_isLetThrough_ifNobodyWantsToWait() {
-    assertThat(hear(Order.CAUSAL, thanks, answer)).isEmpty();
-    assertThat(hear(Order.ARRIVAL, question))
+  void switchToArrivalOrder_deliversWaitingMessages() {
+    assertThat(receive(Order.CAUSAL, thanks, answer)).isEmpty();
+    assertThat(receive(Order.ARRIVAL, question))
         .containsExactlyInAnyOrder(thanks.id(), answer.id(), question.id());
   }
 
   @Test
-  void aParentThatDoesNotCome_isAskedFor_andGivenUpAfterADay() {
-    hear(Order.CAUSAL, thanks);
+  void missingParent_isRequested_andTimesOutAfterADay() {
+    receive(Order.CAUSAL, thanks);
     MessageSync sync = open();
     sync.online(PEER, START);
-    byte[] asked = sync.next(PEER, 65_536, START).orElseThrow();
-    assertThat(Payload.parse(asked).requests()).containsExactly(answer.id());
+    byte[] payloadBytes = sync.next(PEER, 65_536, START).orElseThrow();
+    assertThat(Payload.parse(payloadBytes).requests()).containsExactly(answer.id());
 
-    assertThat(sync.patienceEnds()).hasValue(TOMORROW.sinceEpoch());
-    sync.giveUp(TOMORROW);
+    assertThat(sync.nextParentTimeout()).hasValue(TOMORROW.sinceEpoch());
+    sync.expireMissingParents(TOMORROW);
     sync.commit();
 
     assertThat(log()).containsExactly(thanks.id());
     assertThat(sync.due(PEER)).isEmpty();
-    assertThat(open().patienceEnds()).isEmpty();
+    assertThat(open().nextParentTimeout()).isEmpty();
   }
 
   @Test
-  void aNewMessage_namesThoseWithoutAChild_howeverTheyCame() {
+  void send_anyArrivalOrder_usesHeadsAsParents() {
     for (Order order : Order.values()) {
       List<WireMessage> messages = new ArrayList<>(List.of(answer, other, question));
-      hear(order, messages.toArray(WireMessage[]::new));
+      receive(order, messages.toArray(WireMessage[]::new));
       MessageSync sync = open();
       Digest id = sync.send(GROUP, new byte[0], Mode.BATCH, START);
       sync.commit();

@@ -24,10 +24,10 @@ class SyncStateTest {
   private static final Digest GROUP = Digest.sha256(new byte[0]);
   private static final Digest ID = Digest.sha256(new byte[1]);
   private static final byte[] BODY = new byte[1_000];
-  private static final int ROOM = 65_536;
+  private static final int PAYLOAD_BYTES_MAX = 65_536;
 
   private final Store store = InMemStore.create();
-  private final Rows rows = new Rows(store);
+  private final RowBuffer rows = new RowBuffer(store);
   private SyncState state = open();
   private long now;
 
@@ -40,7 +40,7 @@ class SyncStateTest {
   }
 
   private Payload next() {
-    return state.next(PEER, now, ROOM, id -> BODY);
+    return state.next(PEER, now, PAYLOAD_BYTES_MAX, id -> BODY);
   }
 
   /**
@@ -60,7 +60,7 @@ class SyncStateTest {
     "ACK,                       none,      none,      REQUEST,  none",
     "the peer leaves the group, none,      none,      REQUEST,  none"
   })
-  void anEvent_changesTheRecord(
+  void event_anyInitialRecord_yieldsExpectedRecord(
       String event, String none, String offer, String request, String message) {
     check(event, Optional.empty(), none);
     check(event, Optional.of(SyncState.Type.OFFER), offer);
@@ -77,54 +77,54 @@ class SyncStateTest {
     before.ifPresent(
         type -> {
           if (type == SyncState.Type.REQUEST) {
-            state.offered(PEER, ID, now);
+            state.onOfferOfMissing(PEER, ID, now);
           } else {
-            state.give(PEER, GROUP, ID, type, now);
+            state.enqueue(PEER, GROUP, ID, type, now);
           }
         });
-    happen(event);
+    applyEvent(event);
     rows.commit();
 
     String after = state.record(PEER, ID).map(Enum::name).orElse("none");
     String ack = next().acks().equals(List.of(ID)) ? " ACK" : "";
     assertThat(after + ack).as("%s at %s", event, before).isEqualTo(expected);
     assertThat(open().record(PEER, ID)).as("after a restart").isEqualTo(state.record(PEER, ID));
-    state.acknowledged(PEER, ID);
-    state.forgetRequests(ID);
+    state.onAcknowledged(PEER, ID);
+    state.cancelRequests(ID);
     rows.commit();
   }
 
-  private void happen(String event) {
+  private void applyEvent(String event) {
     switch (event) {
-      case "is new and offered first" -> state.give(PEER, GROUP, ID, SyncState.Type.OFFER, now);
-      case "is new and sent at once" -> state.give(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
-      case "OFFER of what is missing" -> state.offered(PEER, ID, now);
-      case "OFFER of what is here" -> state.offeredHeld(PEER, ID);
-      case "REQUEST" -> state.give(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
+      case "is new and offered first" -> state.enqueue(PEER, GROUP, ID, SyncState.Type.OFFER, now);
+      case "is new and sent at once" -> state.enqueue(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
+      case "OFFER of what is missing" -> state.onOfferOfMissing(PEER, ID, now);
+      case "OFFER of what is here" -> state.onOfferOfStored(PEER, ID);
+      case "REQUEST" -> state.enqueue(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
       case "MESSAGE that is new" -> {
-        state.arrived(ID);
-        state.shared(PEER, ID);
+        state.onMessageArrived(ID);
+        state.confirmPeerHas(PEER, ID);
       }
-      case "MESSAGE that is here" -> state.shared(PEER, ID);
-      case "ACK" -> state.acknowledged(PEER, ID);
-      case "the peer leaves the group" -> state.forget(PEER, GROUP);
+      case "MESSAGE that is here" -> state.confirmPeerHas(PEER, ID);
+      case "ACK" -> state.onAcknowledged(PEER, ID);
+      case "the peer leaves the group" -> state.removeGroupRecords(PEER, GROUP);
       default -> throw new AssertionError(event);
     }
   }
 
   @Test
-  void whatIsNotAnswered_isRepeatedAfterGrowingWaits_theMessageEverySecondTime() {
+  void next_noResponse_alternatesMessageAndOfferWithBackoff() {
     state.online(PEER, now);
-    state.give(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
+    state.enqueue(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
 
-    List<String> said = new ArrayList<>();
+    List<String> sent = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       long before = now;
       now = Math.max(now, state.due(PEER).orElseThrow());
-      said.add((now - before) / 1_000 + (next().messages().isEmpty() ? " offer" : " message"));
+      sent.add((now - before) / 1_000 + (next().messages().isEmpty() ? " offer" : " message"));
     }
 
-    assertThat(said)
+    assertThat(sent)
         .containsExactly(
             "0 message",
             "4 offer",
@@ -139,13 +139,13 @@ class SyncStateTest {
   }
 
   @Test
-  void whenAPeerIsBack_allIsDue_andWhatMayHaveArrivedIsOffered() {
+  void online_afterDisconnect_allIsDueAndSentMessagesAreOffered() {
     Digest unsent = Digest.sha256(new byte[2]);
     state.online(PEER, now);
-    state.give(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
+    state.enqueue(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
     assertThat(next().messages()).hasSize(1);
     state.offline(PEER);
-    state.give(PEER, GROUP, unsent, SyncState.Type.MESSAGE, now);
+    state.enqueue(PEER, GROUP, unsent, SyncState.Type.MESSAGE, now);
     assertThat(state.due(PEER)).isEmpty();
 
     state.online(PEER, now);
@@ -157,16 +157,16 @@ class SyncStateTest {
   }
 
   @Test
-  void aPayload_isBounded_andNothingStarves() {
+  void next_manyRecords_boundsPayloadsAndSendsEveryRecord() {
     state.online(PEER, now);
     for (int i = 0; i < 5_000; i++) {
       SyncState.Type type = i % 100 == 0 ? SyncState.Type.MESSAGE : SyncState.Type.OFFER;
-      state.give(PEER, GROUP, Digest.sha256(new byte[i + 1]), type, now);
+      state.enqueue(PEER, GROUP, Digest.sha256(new byte[i + 1]), type, now);
     }
     int offers = 0;
     int messages = 0;
     for (Payload payload = next(); payload.encode().length > 0; payload = next()) {
-      assertThat(payload.encode().length).isBetween(1, ROOM);
+      assertThat(payload.encode().length).isBetween(1, PAYLOAD_BYTES_MAX);
       offers += payload.offers().size();
       messages += payload.messages().size();
       now += 10;
@@ -177,11 +177,11 @@ class SyncStateTest {
   }
 
   @Test
-  void aMessageThatSeveralOffer_isAskedOfOneAfterTheOther() {
+  void offer_fromSeveralPeers_isRequestedFromOneAtATime() {
     state.online(PEER, now);
     state.online(OTHER, now);
-    state.offered(OTHER, ID, now);
-    state.offered(PEER, ID, now);
+    state.onOfferOfMissing(OTHER, ID, now);
+    state.onOfferOfMissing(PEER, ID, now);
 
     assertThat(next().requests()).isEmpty();
     now += 4_000;
@@ -189,38 +189,38 @@ class SyncStateTest {
   }
 
   @Test
-  void whoeverOffersMoreThanCanBeAskedFor_isAskedForTheRestLater() {
+  void offer_beyondRequestLimit_isRequestedWhenOfferedAgain() {
     state.online(PEER, now);
     for (int i = 0; i < SyncState.REQUESTS_MAX; i++) {
-      state.offered(PEER, Digest.sha256(Rows.number(i)), now);
+      state.onOfferOfMissing(PEER, Digest.sha256(RowBuffer.number(i)), now);
     }
-    state.offered(PEER, ID, now);
+    state.onOfferOfMissing(PEER, ID, now);
     assertThat(state.record(PEER, ID)).isEmpty();
 
-    state.arrived(Digest.sha256(Rows.number(7)));
-    state.offered(PEER, ID, now);
+    state.onMessageArrived(Digest.sha256(RowBuffer.number(7)));
+    state.onOfferOfMissing(PEER, ID, now);
     assertThat(state.record(PEER, ID)).contains(SyncState.Type.REQUEST);
   }
 
   @Test
-  void whoIsOfferedWhatItOffers_needsNoAck() {
+  void offer_crossesLocalOfferOfSameMessage_needsNoAck() {
     state.online(PEER, now);
-    state.give(PEER, GROUP, ID, SyncState.Type.OFFER, now);
+    state.enqueue(PEER, GROUP, ID, SyncState.Type.OFFER, now);
     assertThat(next().offers()).containsExactly(ID);
 
-    assertThat(state.offeredHeld(PEER, ID)).isTrue();
+    assertThat(state.onOfferOfStored(PEER, ID)).isTrue();
     assertThat(next().encode()).isEmpty();
-    state.offeredHeld(PEER, ID); // a repeated offer means that the local offer was lost
+    state.onOfferOfStored(PEER, ID); // a repeated offer means that the local offer was lost
     assertThat(next().acks()).containsExactly(ID);
   }
 
   @Test
-  void unacknowledgedMessages_areListedInTheirOrder() {
+  void unacknowledged_listsMessagesOldestFirst() {
     Digest later = Digest.sha256(new byte[2]);
-    state.give(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
-    state.give(PEER, GROUP, later, SyncState.Type.OFFER, now);
-    state.give(OTHER, GROUP, ID, SyncState.Type.MESSAGE, now);
-    state.offered(PEER, Digest.sha256(new byte[3]), now);
+    state.enqueue(PEER, GROUP, ID, SyncState.Type.MESSAGE, now);
+    state.enqueue(PEER, GROUP, later, SyncState.Type.OFFER, now);
+    state.enqueue(OTHER, GROUP, ID, SyncState.Type.MESSAGE, now);
+    state.onOfferOfMissing(PEER, Digest.sha256(new byte[3]), now);
     rows.commit();
 
     Map<Digest, Set<PeerId>> missing = open().unacknowledged(GROUP);

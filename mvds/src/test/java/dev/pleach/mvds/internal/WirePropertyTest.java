@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.Size;
 @PropertyDefaults(tries = 100)
 class WirePropertyTest {
   @Property
-  void whatIsWritten_isRead(
+  void parse_encodedMessage_returnsEqualMessage(
       @ForAll @Size(max = 300) byte[] body,
       @ForAll long time,
       @ForAll @Size(max = 5) byte[] seeds) {

@@ -43,7 +43,7 @@ class WireTest {
   }
 
   @Test
-  void aMessage_isLaidOutAsTheSpecificationSays() {
+  void encode_message_matchesSpecification() {
     WireMessage message = message(List.of(), false);
 
     assertThat(message.id().hex()).isEqualTo(ID);
@@ -51,7 +51,7 @@ class WireTest {
   }
 
   @Test
-  void metadata_isLaidOutAsTheSpecificationSays() {
+  void encode_metadata_matchesSpecification() {
     assertThat(HEX.formatHex(message(List.of(Digest.parse(ID)), false).encode()))
         .isEqualTo(MESSAGE + "a2f702220a20" + ID);
     assertThat(HEX.formatHex(message(List.of(), true).encode()))
@@ -59,7 +59,7 @@ class WireTest {
   }
 
   @Test
-  void aPayload_isLaidOutAsTheSpecificationSays() {
+  void encode_payload_matchesSpecification() {
     Payload payload = new Payload();
     payload.acks().add(Digest.parse(ID));
     payload.offers().add(Digest.parse(ID));
@@ -73,7 +73,7 @@ class WireTest {
   }
 
   @Test
-  void alteredParents_areNotTheAuthors() {
+  void isAuthentic_alteredParents_returnsFalse() {
     WireMessage signed = message(List.of(Digest.parse(ID)), false).signed(key());
 
     WireMessage altered =
@@ -103,7 +103,7 @@ class WireTest {
         // a known field number with another wire type
         "c8b80201"
       })
-  void unknownFields_arePassedOver(String field) {
+  void parse_unknownFields_areIgnored(String field) {
     Payload payload = Payload.parse(bytes(field + "cab80220" + ID + field));
 
     assertThat(payload.acks()).containsExactly(Digest.parse(ID));
@@ -123,7 +123,7 @@ class WireTest {
         "0b", // a protobuf group
         "68656c6c6f" // the string "hello"
       })
-  void whatIsNoPayload_isRefused(String payload) {
+  void parse_malformedPayload_throws(String payload) {
     assertThatThrownBy(() -> Payload.parse(bytes(payload))).isInstanceOf(MalformedException.class);
   }
 
@@ -136,24 +136,24 @@ class WireTest {
         MESSAGE + "a2f702020a00", // an empty parent
         MESSAGE + "d2f70200" // an empty author
       })
-  void whatIsNoMessage_isRefused(String message) {
+  void parse_malformedMessage_throws(String message) {
     assertThatThrownBy(() -> WireMessage.parse(bytes(message)))
         .isInstanceOf(MalformedException.class);
   }
 
   @Test
-  void aMessageThatFitsIntoNoRow_isRefused() {
+  void parse_messageTooLongForARow_throws() {
     byte[] longest = new byte[WireMessage.BYTES_MAX - bytes(MESSAGE).length - 4];
-    byte[] fits = Rows.key(bytes(MESSAGE), new ProtoWriter().bytes(10, longest).toBytes());
+    byte[] fits = RowBuffer.key(bytes(MESSAGE), new ProtoWriter().bytes(10, longest).toBytes());
 
     assertThat(fits).hasSize(WireMessage.BYTES_MAX);
     assertThat(WireMessage.parse(fits).id().hex()).isEqualTo(ID);
-    assertThatThrownBy(() -> WireMessage.parse(Rows.key(fits, new byte[] {8, 1})))
+    assertThatThrownBy(() -> WireMessage.parse(RowBuffer.key(fits, new byte[] {8, 1})))
         .hasMessageContaining("65474");
   }
 
   @Test
-  void secondsOfOthers_andNanosecondsOfOurs_areTimes() {
+  void readTimestamp_secondsOrNanoseconds_returnsInstant() {
     assertThat(Timestamps.read(1_700_000_000).toString()).isEqualTo("2023-11-14T22:13:20Z");
     assertThat(Timestamps.read(Timestamps.of(1_700_000_000_123L, 0.5)).toString())
         .isEqualTo("2023-11-14T22:13:20.123500Z");

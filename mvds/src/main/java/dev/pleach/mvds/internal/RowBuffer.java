@@ -14,14 +14,14 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 
 /** Buffers row changes on top of a store until the next commit. */
-final class Rows {
+final class RowBuffer {
   private final Store store;
-  private final Map<Name, IndexRow> changed = new LinkedHashMap<>();
+  private final Map<RowKey, IndexRow> changed = new LinkedHashMap<>();
   private final List<StateRecord> states = new ArrayList<>();
 
-  private record Name(String index, ByteBuffer key) {}
+  private record RowKey(String index, ByteBuffer key) {}
 
-  Rows(Store store) {
+  RowBuffer(Store store) {
     this.store = store;
   }
 
@@ -44,16 +44,16 @@ final class Rows {
 
   /** Returns the value of a row, including uncommitted changes. */
   Optional<byte[]> get(String index, byte[] key) {
-    IndexRow row = changed.get(new Name(index, ByteBuffer.wrap(key)));
+    IndexRow row = changed.get(new RowKey(index, ByteBuffer.wrap(key)));
     return row == null ? store.indexes().get(index, key) : row.value();
   }
 
   void put(String index, byte[] key, byte[] value) {
-    changed.put(new Name(index, ByteBuffer.wrap(key)), IndexRow.put(index, key, value));
+    changed.put(new RowKey(index, ByteBuffer.wrap(key)), IndexRow.put(index, key, value));
   }
 
   void delete(String index, byte[] key) {
-    changed.put(new Name(index, ByteBuffer.wrap(key)), IndexRow.delete(index, key));
+    changed.put(new RowKey(index, ByteBuffer.wrap(key)), IndexRow.delete(index, key));
   }
 
   void put(StateRecord state) {
