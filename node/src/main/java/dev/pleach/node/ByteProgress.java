@@ -9,10 +9,10 @@ import dev.pleach.node.internal.text.Terminal;
 final class ByteProgress {
   private static final long MEGABYTE = 1_000_000;
 
-  private final boolean isWatched = Terminal.isThere();
+  private final boolean hasTerminal = Terminal.isThere();
   private final long length;
   private long bytes;
-  private long said = -1;
+  private long lastPrintedStep = -1;
 
   /**
    * Creates an indicator that starts at zero bytes.
@@ -23,11 +23,11 @@ final class ByteProgress {
     this.length = length;
   }
 
-  void add(int more) {
-    bytes += more;
+  void add(int count) {
+    bytes += count;
     long step = length > 0 ? 100 * bytes / length : bytes / MEGABYTE;
-    if (isWatched && step > said) {
-      said = step;
+    if (hasTerminal && step > lastPrintedStep) {
+      lastPrintedStep = step;
       String percent = length > 0 ? step + " %, " : "";
       System.err.print("\r" + percent + bytes / MEGABYTE + " MB ");
     }
@@ -35,7 +35,7 @@ final class ByteProgress {
 
   /** Ends the progress line, if any progress was printed. */
   void end() {
-    if (said >= 0) {
+    if (lastPrintedStep >= 0) {
       System.err.println();
     }
   }

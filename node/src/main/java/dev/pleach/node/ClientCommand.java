@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     description = "Sends requests to a running node and prints one JSON value per line.")
 final class ClientCommand extends CommandGroup {
   /** The time after which {@code status} explains why the response is slow. */
-  private static final int PATIENCE_SECONDS = 3;
+  private static final int SLOW_STATUS_SECONDS = 3;
 
   @Mixin private NodeClient client = new NodeClient();
 
@@ -63,18 +63,20 @@ final class ClientCommand extends CommandGroup {
                   "Omits the hashes that show whether two nodes have the same documents. The node"
                       + " must read all its documents to compute the hashes.")
           boolean isWithoutRoots) {
-    boolean isForPeople = isText || !isJson && Terminal.isThere();
-    boolean hasRoots = !isForPeople && !isWithoutRoots;
+    boolean printsText = isText || !isJson && Terminal.isThere();
+    boolean hasRoots = !printsText && !isWithoutRoots;
     CompletableFuture<Void> answered = new CompletableFuture<>();
     if (hasRoots) {
-      answered.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).exceptionally(ClientCommand::sayWhy);
+      answered
+          .orTimeout(SLOW_STATUS_SECONDS, TimeUnit.SECONDS)
+          .exceptionally(ClientCommand::explainSlowStatus);
     }
     client.stream(
         "status",
         Json.node("roots", hasRoots),
         status -> {
           answered.complete(null);
-          if (isForPeople) {
+          if (printsText) {
             StatusText.of(status, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
           } else {
             Json.print(status);
@@ -82,7 +84,7 @@ final class ClientCommand extends CommandGroup {
         });
   }
 
-  private static @Nullable Void sayWhy(Throwable late) {
+  private static @Nullable Void explainSlowStatus(Throwable timeout) {
     System.err.println(
         "pleach: the node is reading all its documents to compute hashes; use"
             + " --no-roots to skip the hashes");
@@ -161,8 +163,8 @@ final class ClientCommand extends CommandGroup {
         @Option(
                 names = {"--yes", "-y"},
                 description = "Does not ask for confirmation.")
-            boolean isSure) {
-      if (!isSure && Terminal.isThere()) {
+            boolean isConfirmed) {
+      if (!isConfirmed && Terminal.isThere()) {
         List<JsonNode> status = new ArrayList<>();
         client().stream("collection/status", Json.node("collection", name), status::add);
         DropWarning.confirm(status.get(0), Terminal::agrees);
@@ -173,7 +175,7 @@ final class ClientCommand extends CommandGroup {
           dropped -> {
             Json.print(dropped);
             if (dropped.has("documents")) { // nodes of earlier releases delete nothing
-              System.err.println("pleach: " + DropWarning.told(dropped));
+              System.err.println("pleach: " + DropWarning.describeResult(dropped));
             }
           });
     }
@@ -236,9 +238,9 @@ final class ClientCommand extends CommandGroup {
             String message,
         @Option(names = "--base64", description = "Decodes MESSAGE as base64 and sends the bytes.")
             boolean isBase64) {
-      String said =
+      String content =
           message.equals("-") ? TextDecoder.standardInput(AdminServer.BODY_BYTES_MAX) : message;
-      call("p2p/pubsub/publish", "topic", topic, isBase64 ? "base64" : "text", said);
+      call("p2p/pubsub/publish", "topic", topic, isBase64 ? "base64" : "text", content);
     }
   }
 
@@ -274,13 +276,13 @@ final class ClientCommand extends CommandGroup {
                 names = "--push-only",
                 description = "Sends documents to the peer and receives none.")
             boolean isPushOnly) {
-      List<String> named = collections == null ? List.of() : collections;
+      List<String> selected = collections == null ? List.of() : collections;
       call(
           "p2p/replicator/add",
           "address",
           address,
           "collections",
-          named,
+          selected,
           "pullOnly",
           isPullOnly,
           "pushOnly",

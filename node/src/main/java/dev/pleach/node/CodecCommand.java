@@ -33,21 +33,21 @@ final class CodecCommand {
       PrintStream out = Json.out();
       BufferedReader lines = TextDecoder.lines(System.in);
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        out.println(judge(line.strip()));
+        out.println(validate(line.strip()));
       }
       out.flush();
       return 0;
     }
 
-    private static String judge(String hex) {
+    private static String validate(String hex) {
       if (hex.length() > LINE_CHARS_MAX) {
         return Json.object("ok", false, "reason", "a line of " + hex.length() + " characters");
       }
-      Decoded<Cid> verdict = DagCbor.checkHex(hex);
-      return verdict
+      Decoded<Cid> result = DagCbor.checkHex(hex);
+      return result
           .refusal()
           .map(reason -> Json.object("ok", false, "reason", reason))
-          .orElseGet(() -> Json.object("ok", true, "cid", verdict.value().map(Cid::toString)));
+          .orElseGet(() -> Json.object("ok", true, "cid", result.value().map(Cid::toString)));
     }
   }
 }

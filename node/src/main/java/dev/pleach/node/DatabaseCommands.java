@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "database", description = "Manages databases and their members.")
 final class DatabaseCommands extends CommandGroup {
   private static final String ROLES = "relay, read, write, admin or owner.";
-  private static final String ONLY =
+  private static final String COLLECTIONS_HELP =
       "Limits a writer to writing, or a reader to reading, these collections."
           + " Default: all collections.";
   private static final String MEMBER_HELP = "The name, the id or a prefix of the id of a member.";
@@ -71,10 +71,10 @@ final class DatabaseCommands extends CommandGroup {
     client().stream(
         "database/create",
         name == null ? arguments : arguments.put("name", name),
-        DatabaseCommands::showCreated);
+        DatabaseCommands::printCreated);
   }
 
-  private static void showCreated(JsonNode answer) {
+  private static void printCreated(JsonNode answer) {
     Json.print(answer);
     if (answer.path("onlyOwner").asBoolean()) {
       System.err.println("pleach: " + StatusText.ONLY_OWNER + "; " + StatusText.ANOTHER_OWNER);
@@ -85,11 +85,14 @@ final class DatabaseCommands extends CommandGroup {
   void join(
       @Parameters(paramLabel = "LINK", arity = "1..*", description = JoinCommand.LINK_HELP)
           List<String> link,
-      @Option(names = "--collection", paramLabel = "PATTERN", description = JoinCommand.KEEP_HELP)
+      @Option(
+              names = "--collection",
+              paramLabel = "PATTERN",
+              description = JoinCommand.SYNCED_COLLECTIONS_HELP)
           @Nullable List<String> patterns,
       @Option(names = "--name", paramLabel = "NAME", description = JoinCommand.NAME_HELP)
           @Nullable String name) {
-    ObjectNode arguments = Json.node("address", JoinCommand.text(link));
+    ObjectNode arguments = Json.node("address", JoinCommand.readLink(link));
     Optional.ofNullable(name).ifPresent(given -> arguments.put("databaseName", given));
     call(
         "database/join",
@@ -134,7 +137,7 @@ final class DatabaseCommands extends CommandGroup {
             + " invite grants no rights: use 'invite' instead."
       })
   void share() {
-    client().stream("database/share", Json.node(), DatabaseCommands::showInvite);
+    client().stream("database/share", Json.node(), DatabaseCommands::printInvite);
   }
 
   @Command(
@@ -184,7 +187,7 @@ final class DatabaseCommands extends CommandGroup {
               names = {"--collections", "--collection"},
               paramLabel = "COLLECTION",
               split = ",",
-              description = ONLY)
+              description = COLLECTIONS_HELP)
           @Nullable List<String> collections,
       @Option(
               names = "--own-device",
@@ -195,7 +198,7 @@ final class DatabaseCommands extends CommandGroup {
           "--own-device can be combined only with --expires: the"
               + " device gets your own name and rights");
     }
-    ObjectNode arguments = only(Json.node("ownDevice", isOwnDevice), collections);
+    ObjectNode arguments = withCollections(Json.node("ownDevice", isOwnDevice), collections);
     if (role != null) {
       arguments.put("role", role);
     } else if (!isOwnDevice) {
@@ -207,16 +210,17 @@ final class DatabaseCommands extends CommandGroup {
     if (expires != null) {
       arguments.put("expires", expires);
     }
-    client().stream("database/invite", arguments, DatabaseCommands::showInvite);
+    client().stream("database/invite", arguments, DatabaseCommands::printInvite);
   }
 
-  private static ObjectNode only(ObjectNode arguments, @Nullable List<String> collections) {
+  private static ObjectNode withCollections(
+      ObjectNode arguments, @Nullable List<String> collections) {
     return collections == null
         ? arguments
         : arguments.setAll(Json.node("collections", collections));
   }
 
-  private static void showInvite(JsonNode answer) {
+  private static void printInvite(JsonNode answer) {
     String link = answer.path("link").asText();
     Json.print(Json.object("link", link));
     QrCode code = QrCode.of(link.toUpperCase(Locale.ROOT));
@@ -261,9 +265,9 @@ final class DatabaseCommands extends CommandGroup {
               names = {"--collections", "--collection"},
               paramLabel = "COLLECTION",
               split = ",",
-              description = ONLY)
+              description = COLLECTIONS_HELP)
           @Nullable List<String> collections) {
-    call("database/grant", only(Json.node("member", member, "role", role), collections));
+    call("database/grant", withCollections(Json.node("member", member, "role", role), collections));
   }
 
   @Command(

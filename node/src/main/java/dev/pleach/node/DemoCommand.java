@@ -110,18 +110,18 @@ final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    if (Stream.of(web, page, access, offline).filter(isAsked -> isAsked).count() > 1) {
+    if (Stream.of(web, page, access, offline).filter(isSelected -> isSelected).count() > 1) {
       throw new Failures.BadInputException(
           "--web, --page, --access and --offline are different demos: choose one");
     }
     if (web) {
-      return pages();
+      return runWebDemo();
     }
     if (join != null || transport != null || !signals.isEmpty()) {
       throw new Failures.BadInputException("--join, --transport and --signal need --web; add it");
     }
     if (page) {
-      return pageThatIsAPeer();
+      return runPageDemo();
     }
     if (host != null) {
       throw new Failures.BadInputException("--host needs --web or --page; add one");
@@ -143,16 +143,17 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private int pages() throws InterruptedException {
+  private int runWebDemo() throws InterruptedException {
     String kind = Objects.requireNonNullElse(transport, NodeParts.TRANSPORT);
     if (!List.of(NodeParts.TRANSPORT, NodeParts.WEBRTC).contains(kind)) {
       throw new Failures.BadInputException("--transport must be libp2p or webrtc, got " + kind);
     }
-    CountDownLatch ended = new CountDownLatch(1);
+    CountDownLatch stopRequested = new CountDownLatch(1);
     CountDownLatch closed = new CountDownLatch(1);
     WebDemo demo = new WebDemo(folder(), WebDemo.host(Optional.ofNullable(host)));
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> end(demo::close, ended, closed), "pleach-shutdown"));
+        .addShutdownHook(
+            new Thread(() -> shutDown(demo::close, stopRequested, closed), "pleach-shutdown"));
     try (demo) {
       if (join == null) {
         demo.startTwo(kind, signals);
@@ -166,9 +167,9 @@ final class DemoCommand implements Callable<Integer> {
         out.println(Json.object("name", page.name(), "page", page.link()));
       }
       out.flush();
-      ended.await();
+      stopRequested.await();
     } catch (ReplicaClosedException e) {
-      if (ended.getCount() > 0) {
+      if (stopRequested.getCount() > 0) {
         throw e;
       } // Otherwise the demo was stopped while it was still waiting for peers.
     } finally {
@@ -177,17 +178,18 @@ final class DemoCommand implements Callable<Integer> {
     return 0;
   }
 
-  private int pageThatIsAPeer() throws InterruptedException {
-    CountDownLatch ended = new CountDownLatch(1);
+  private int runPageDemo() throws InterruptedException {
+    CountDownLatch stopRequested = new CountDownLatch(1);
     CountDownLatch closed = new CountDownLatch(1);
     PageDemo demo = new PageDemo(folder(), WebDemo.host(Optional.ofNullable(host)), npmPackage());
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> end(demo::close, ended, closed), "pleach-shutdown"));
+        .addShutdownHook(
+            new Thread(() -> shutDown(demo::close, stopRequested, closed), "pleach-shutdown"));
     try (demo) {
       PrintStream out = Json.out();
       out.println(Json.object("page", demo.link()));
       out.flush();
-      ended.await();
+      stopRequested.await();
     } finally {
       closed.countDown();
     }
@@ -207,9 +209,9 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private static void end(Runnable demo, CountDownLatch ended, CountDownLatch closed) {
+  private static void shutDown(Runnable demo, CountDownLatch stopRequested, CountDownLatch closed) {
     boolean isBySignal = closed.getCount() > 0;
-    ended.countDown();
+    stopRequested.countDown();
     demo.run();
     try {
       closed.await();
@@ -223,18 +225,18 @@ final class DemoCommand implements Callable<Integer> {
 
   private Path folder() {
     try {
-      Optional<Path> wanted = Optional.ofNullable(data);
-      if (wanted.isEmpty()) {
+      Optional<Path> requested = Optional.ofNullable(data);
+      if (requested.isEmpty()) {
         return Files.createTempDirectory("pleach-demo-");
       }
-      Files.createDirectories(wanted.get());
-      try (var entries = Files.list(wanted.get())) {
+      Files.createDirectories(requested.get());
+      try (var entries = Files.list(requested.get())) {
         if (entries.findAny().isPresent()) {
           throw new Failures.BadInputException(
               "--data " + data + " is not empty; choose a new folder");
         }
       }
-      return wanted.get();
+      return requested.get();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create the folder for the demo: " + e.getMessage(), e);
     }

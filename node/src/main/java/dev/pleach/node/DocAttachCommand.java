@@ -34,7 +34,7 @@ final class DocAttachCommand extends NodeCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "COLLECTION")
   private String collection = "";
 
-  @Parameters(index = "1", paramLabel = "ID", description = GivenJson.ID_HELP)
+  @Parameters(index = "1", paramLabel = "ID", description = JsonArguments.ID_HELP)
   private String id = "";
 
   @Parameters(index = "2", paramLabel = "PATH", description = "The field, such as photos.front.")
@@ -54,31 +54,32 @@ final class DocAttachCommand extends NodeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    JsonNode key = GivenJson.id(id);
+    JsonNode key = JsonArguments.id(id);
     NodeClient node = client();
     // Validates the arguments before a large file is uploaded.
     Update unused = Update.parse(Document.of("$set", Map.of(path, 1)));
     if (node.find(collection, key).isEmpty() && !isUpsert) {
       throw MissingDocument.of(node, collection, key);
     }
-    ObjectNode update = Json.node("$set", Json.node(path, put(node)));
+    ObjectNode update = Json.node("$set", Json.node(path, upload(node)));
     ObjectNode call =
         Json.node("collection", collection, "filter", Json.node("_id", key), "update", update);
     node.call("doc/update", isUpsert ? call.put("upsert", true) : call);
     return 0;
   }
 
-  private JsonNode put(NodeClient node) throws IOException {
+  private JsonNode upload(NodeClient node) throws IOException {
     if (file.equals("-")) {
-      return put(node, System.in, 0, "");
+      return upload(node, System.in, 0, "");
     }
-    Path given = TextDecoder.readable(file);
-    try (InputStream in = Files.newInputStream(given)) {
-      return put(node, in, Files.size(given), given.toString()); // the size is 0 for a special file
+    Path source = TextDecoder.readable(file);
+    try (InputStream in = Files.newInputStream(source)) {
+      return upload(
+          node, in, Files.size(source), source.toString()); // the size is 0 for a special file
     }
   }
 
-  private JsonNode put(NodeClient node, InputStream in, long length, String name) {
+  private JsonNode upload(NodeClient node, InputStream in, long length, String name) {
     ByteProgress progress = new ByteProgress(length);
     InputStream counted =
         new FilterInputStream(in) {
@@ -90,7 +91,7 @@ final class DocAttachCommand extends NodeCommand implements Callable<Integer> {
           }
         };
     try {
-      return node.connected()
+      return node.adminClient()
           .putAttachment(counted, length, type == null ? Attachments.mediaType(name) : type);
     } finally {
       progress.end();

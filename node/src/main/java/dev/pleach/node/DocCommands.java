@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
     description = "Reads and writes documents.",
     subcommands = {
       ErasingCommand.Erase.class,
-      ErasingCommand.ForgetHistory.class,
+      ErasingCommand.PurgeHistory.class,
       DocAttachCommand.class,
       DocSaveCommand.class,
       DocEraseAttachmentCommand.class,
@@ -42,9 +42,13 @@ final class DocCommands extends CommandGroup {
   @Command(name = "insert", description = "Inserts a document, or each of an array of documents.")
   void insert(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "JSON", description = GivenJson.HELP) String document) {
+      @Parameters(paramLabel = "JSON", description = JsonArguments.HELP) String document) {
     call(
-        "doc/insert", COLLECTION, collection, "document", GivenJson.read("the document", document));
+        "doc/insert",
+        COLLECTION,
+        collection,
+        "document",
+        JsonArguments.read("the document", document));
   }
 
   @Command(
@@ -56,7 +60,7 @@ final class DocCommands extends CommandGroup {
               paramLabel = "FILTER",
               arity = "0..1",
               defaultValue = "{}",
-              description = GivenJson.FILTER_HELP)
+              description = JsonArguments.FILTER_HELP)
           String filter,
       @Option(
               names = "--sort",
@@ -91,12 +95,12 @@ final class DocCommands extends CommandGroup {
               names = "--explain",
               description = "Prints the query plan, including the index that the query would use.")
           boolean isExplained) {
-    ObjectNode arguments = collated(filtered(collection, filter), language);
+    ObjectNode arguments = withCollation(filterArguments(collection, filter), language);
     if (search != null) {
-      JsonNode words = Json.node("$text", Json.node("$search", search));
-      ObjectNode both = Json.node();
-      both.putArray("$and").add(arguments.path(FILTER)).add(words);
-      arguments.set(FILTER, both);
+      JsonNode textFilter = Json.node("$text", Json.node("$search", search));
+      ObjectNode combinedFilter = Json.node();
+      combinedFilter.putArray("$and").add(arguments.path(FILTER)).add(textFilter);
+      arguments.set(FILTER, combinedFilter);
     }
     if (isExplained) {
       arguments.put("explain", true);
@@ -113,10 +117,10 @@ final class DocCommands extends CommandGroup {
     if (fields != null) {
       arguments.setAll(Json.node("fields", fields));
     }
-    ask("doc/find", arguments);
+    callWithIdHint("doc/find", arguments);
   }
 
-  private static ObjectNode collated(ObjectNode arguments, @Nullable String language) {
+  private static ObjectNode withCollation(ObjectNode arguments, @Nullable String language) {
     return language == null ? arguments : arguments.set("collation", Json.node("locale", language));
   }
 
@@ -129,15 +133,15 @@ final class DocCommands extends CommandGroup {
       })
   void aggregate(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "STAGES", description = "An array of stages. " + GivenJson.HELP)
+      @Parameters(paramLabel = "STAGES", description = "An array of stages. " + JsonArguments.HELP)
           String stages,
       @Option(names = "--collation", paramLabel = "LANGUAGE", description = COLLATION_HELP)
           @Nullable String language,
       @Option(names = "--explain", description = "Prints the query plan of the first stages.")
           boolean isExplained) {
     ObjectNode arguments =
-        Json.node(COLLECTION, collection, "stages", GivenJson.read("the stages", stages));
-    call("doc/aggregate", collated(arguments, language).put("explain", isExplained));
+        Json.node(COLLECTION, collection, "stages", JsonArguments.read("the stages", stages));
+    call("doc/aggregate", withCollation(arguments, language).put("explain", isExplained));
   }
 
   private static JsonNode sort(String given) {
@@ -146,14 +150,14 @@ final class DocCommands extends CommandGroup {
     }
     ObjectNode sort = Json.node();
     for (String field : given.split(",", -1)) {
-      boolean isDown = field.startsWith("-");
-      sort.put(isDown ? field.substring(1) : field, isDown ? -1 : 1);
+      boolean isDescending = field.startsWith("-");
+      sort.put(isDescending ? field.substring(1) : field, isDescending ? -1 : 1);
     }
     return sort;
   }
 
-  private static ObjectNode filtered(String collection, String filter) {
-    return Json.node(COLLECTION, collection, FILTER, GivenJson.filter(filter));
+  private static ObjectNode filterArguments(String collection, String filter) {
+    return Json.node(COLLECTION, collection, FILTER, JsonArguments.filter(filter));
   }
 
   @Command(name = "count", description = "Prints how many documents match a filter.")
@@ -163,9 +167,9 @@ final class DocCommands extends CommandGroup {
               paramLabel = "FILTER",
               arity = "0..1",
               defaultValue = "{}",
-              description = GivenJson.FILTER_HELP)
+              description = JsonArguments.FILTER_HELP)
           String filter) {
-    ask("doc/count", filtered(collection, filter));
+    callWithIdHint("doc/count", filterArguments(collection, filter));
   }
 
   @Command(
@@ -179,9 +183,9 @@ final class DocCommands extends CommandGroup {
               paramLabel = "FILTER",
               arity = "0..1",
               defaultValue = "{}",
-              description = GivenJson.FILTER_HELP)
+              description = JsonArguments.FILTER_HELP)
           String filter) {
-    ask("doc/distinct", filtered(collection, filter).put("path", path));
+    callWithIdHint("doc/distinct", filterArguments(collection, filter).put("path", path));
   }
 
   @Command(
@@ -193,26 +197,29 @@ final class DocCommands extends CommandGroup {
       })
   void update(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "JSON", arity = "1..2", description = GivenJson.HELP)
+      @Parameters(paramLabel = "JSON", arity = "1..2", description = JsonArguments.HELP)
           List<String> jsons,
       @Option(names = "--many", description = "Updates all matching documents, not only the first.")
           boolean many,
       @Option(names = "--upsert", description = UPSERT_HELP) boolean isUpsert) {
     boolean isPair = jsons.size() == 2;
     JsonNode first =
-        isPair ? GivenJson.filter(jsons.get(0)) : GivenJson.read("the update", jsons.get(0));
+        isPair
+            ? JsonArguments.filter(jsons.get(0))
+            : JsonArguments.read("the update", jsons.get(0));
     JsonNode filter = isPair ? first : first.path(FILTER);
-    JsonNode update = isPair ? GivenJson.read("the update", jsons.get(1)) : first.path("update");
+    JsonNode update =
+        isPair ? JsonArguments.read("the update", jsons.get(1)) : first.path("update");
     if (!filter.isObject() || !update.isObject()) {
       throw new Failures.BadInputException(
           "an update needs a filter and an update, both JSON objects");
     }
     ObjectNode arguments =
         Json.node(COLLECTION, collection, FILTER, filter, "update", update, "many", many);
-    ask("doc/update", upserting(arguments, isUpsert));
+    callWithIdHint("doc/update", withUpsert(arguments, isUpsert));
   }
 
-  private static ObjectNode upserting(ObjectNode arguments, boolean isUpsert) {
+  private static ObjectNode withUpsert(ObjectNode arguments, boolean isUpsert) {
     return isUpsert ? arguments.put("upsert", true) : arguments;
   }
 
@@ -221,12 +228,12 @@ final class DocCommands extends CommandGroup {
       description = "Replaces the first matching document and keeps its _id.")
   void replace(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "FILTER", description = GivenJson.FILTER_HELP) String filter,
-      @Parameters(paramLabel = "JSON", description = GivenJson.HELP) String document,
+      @Parameters(paramLabel = "FILTER", description = JsonArguments.FILTER_HELP) String filter,
+      @Parameters(paramLabel = "JSON", description = JsonArguments.HELP) String document,
       @Option(names = "--upsert", description = UPSERT_HELP) boolean isUpsert) {
-    ObjectNode arguments = filtered(collection, filter);
-    arguments.set("document", GivenJson.read("the document", document));
-    ask("doc/replace", upserting(arguments, isUpsert));
+    ObjectNode arguments = filterArguments(collection, filter);
+    arguments.set("document", JsonArguments.read("the document", document));
+    callWithIdHint("doc/replace", withUpsert(arguments, isUpsert));
   }
 
   @Command(
@@ -236,10 +243,10 @@ final class DocCommands extends CommandGroup {
               + " document.")
   void delete(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "FILTER", description = GivenJson.FILTER_HELP) String filter,
+      @Parameters(paramLabel = "FILTER", description = JsonArguments.FILTER_HELP) String filter,
       @Option(names = "--many", description = "Deletes all matching documents, not only the first.")
           boolean many) {
-    ask("doc/delete", filtered(collection, filter).put("many", many));
+    callWithIdHint("doc/delete", filterArguments(collection, filter).put("many", many));
   }
 
   @Command(
@@ -248,12 +255,12 @@ final class DocCommands extends CommandGroup {
           "Restores a deleted document from its history, in its last state before the deletion.")
   void restore(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id) {
-    ask("doc/restore", named(collection, id));
+      @Parameters(paramLabel = "ID", description = JsonArguments.ID_HELP) String id) {
+    callWithIdHint("doc/restore", documentArguments(collection, id));
   }
 
-  private static ObjectNode named(String collection, String id) {
-    return Json.node(COLLECTION, collection, "id", GivenJson.id(id));
+  private static ObjectNode documentArguments(String collection, String id) {
+    return Json.node(COLLECTION, collection, "id", JsonArguments.id(id));
   }
 
   @Command(
@@ -265,17 +272,17 @@ final class DocCommands extends CommandGroup {
       })
   void history(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
+      @Parameters(paramLabel = "ID", description = JsonArguments.ID_HELP) String id,
       @Parameters(paramLabel = "PATH", arity = "0..1", description = PATH_HELP)
           @Nullable String path) {
-    ObjectNode arguments = named(collection, id);
-    ask("doc/history", path == null ? arguments : arguments.put("path", path));
+    ObjectNode arguments = documentArguments(collection, id);
+    callWithIdHint("doc/history", path == null ? arguments : arguments.put("path", path));
   }
 
   @Command(name = "diff", description = "Prints the fields that differ between two revisions.")
   void diff(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
+      @Parameters(paramLabel = "ID", description = JsonArguments.ID_HELP) String id,
       @Parameters(
               paramLabel = "FROM",
               description = "A commit from 'doc history', or several commits separated by commas.")
@@ -286,7 +293,7 @@ final class DocCommands extends CommandGroup {
               description = "One or more commits, as for FROM. Default: the current revision.")
           @Nullable String to) {
     ObjectNode arguments =
-        named(collection, id).setAll(Json.node("from", List.of(from.split(",", -1))));
+        documentArguments(collection, id).setAll(Json.node("from", List.of(from.split(",", -1))));
     call(
         "doc/diff",
         to == null ? arguments : arguments.setAll(Json.node("to", List.of(to.split(",", -1)))));
@@ -303,12 +310,13 @@ final class DocCommands extends CommandGroup {
       })
   void conflicts(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "ID", arity = "0..1", description = GivenJson.ID_HELP)
+      @Parameters(paramLabel = "ID", arity = "0..1", description = JsonArguments.ID_HELP)
           @Nullable String id,
       @Parameters(paramLabel = "PATH", arity = "0..1", description = PATH_HELP)
           @Nullable String path) {
-    ObjectNode arguments = id == null ? Json.node(COLLECTION, collection) : named(collection, id);
-    ask("doc/conflicts", path == null ? arguments : arguments.put("path", path));
+    ObjectNode arguments =
+        id == null ? Json.node(COLLECTION, collection) : documentArguments(collection, id);
+    callWithIdHint("doc/conflicts", path == null ? arguments : arguments.put("path", path));
   }
 
   @Command(
@@ -316,43 +324,45 @@ final class DocCommands extends CommandGroup {
       description = "Prints a text as spans that have the same marks, such as bold and links.")
   void spans(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
+      @Parameters(paramLabel = "ID", description = JsonArguments.ID_HELP) String id,
       @Parameters(paramLabel = "PATH", description = PATH_HELP) String path) {
-    ask("doc/spans", named(collection, id).put("path", path));
+    callWithIdHint("doc/spans", documentArguments(collection, id).put("path", path));
   }
 
   @Command(name = "at", description = "Prints a document as it was after these commits.")
   void at(
       @Parameters(paramLabel = "COLLECTION") String collection,
-      @Parameters(paramLabel = "ID", description = GivenJson.ID_HELP) String id,
+      @Parameters(paramLabel = "ID", description = JsonArguments.ID_HELP) String id,
       @Parameters(paramLabel = "CID", arity = "1..*", description = "Commits from 'doc history'.")
           List<String> heads) {
-    call("doc/at", named(collection, id).setAll(Json.node("heads", heads)));
+    call("doc/at", documentArguments(collection, id).setAll(Json.node("heads", heads)));
   }
 
   /**
    * Sends a request and prints the response. If nothing matches, prints a hint when a document has
    * the same _id with another type.
    */
-  private void ask(String path, ObjectNode arguments) {
+  private void callWithIdHint(String path, ObjectNode arguments) {
     boolean[] isFound = {false};
     client().stream(
         path,
         arguments,
         value -> {
-          isFound[0] |= isHit(value);
+          isFound[0] |= isMatch(value);
           Json.print(value);
         });
     if (!isFound[0]) {
       Optional.ofNullable(arguments.get("id"))
-          .or(() -> GivenJson.idIn(arguments.path(FILTER)))
+          .or(() -> JsonArguments.idIn(arguments.path(FILTER)))
           .ifPresent(
-              id -> MissingDocument.noteTwin(client(), arguments.path(COLLECTION).asText(), id));
+              id ->
+                  MissingDocument.hintAtSimilarIds(
+                      client(), arguments.path(COLLECTION).asText(), id));
     }
   }
 
   /** Returns false if a response value only reports that nothing matched. */
-  private static boolean isHit(JsonNode value) {
+  private static boolean isMatch(JsonNode value) {
     return value.has("upsertedId")
         || List.of("matchedCount", "deletedCount", "count").stream()
             .filter(value::has)

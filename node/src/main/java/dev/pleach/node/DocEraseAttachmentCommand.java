@@ -28,26 +28,27 @@ final class DocEraseAttachmentCommand extends NodeCommand implements Callable<In
   @Parameters(index = "0", paramLabel = "COLLECTION")
   private String collection = "";
 
-  @Parameters(index = "1", paramLabel = "ID", description = GivenJson.ID_HELP)
+  @Parameters(index = "1", paramLabel = "ID", description = JsonArguments.ID_HELP)
   private String id = "";
 
   @Parameters(index = "2", paramLabel = "PATH", description = "The field, such as photos.front.")
   private String path = "";
 
-  @Mixin private Consent consent = new Consent();
+  @Mixin private Confirmation confirmation = new Confirmation();
 
   @Override
   public Integer call() {
-    JsonNode key = GivenJson.id(id);
+    JsonNode key = JsonArguments.id(id);
     NodeClient node = client();
     Document document =
         node.find(collection, key).orElseThrow(() -> MissingDocument.of(node, collection, key));
-    String where = "'%s' of the document %s in '%s'".formatted(path, key, collection);
+    String location = "'%s' of the document %s in '%s'".formatted(path, key, collection);
     Attachment attachment =
         document
             .attachment(path)
-            .orElseThrow(() -> new Failures.BadInputException(where + " is not an attachment"));
-    consent.require("This erases the %s at %s.".formatted(Sizes.text(attachment.length()), where));
+            .orElseThrow(() -> new Failures.BadInputException(location + " is not an attachment"));
+    confirmation.require(
+        "This erases the %s at %s.".formatted(Sizes.text(attachment.length()), location));
     String call = Document.of("attachment", attachment).toJson();
     node.call("attachment/erase", (ObjectNode) Json.parse("an attachment", call));
     return 0;

@@ -45,7 +45,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
               + " standard output.")
   private @Nullable String file;
 
-  @Option(names = "--filter", paramLabel = "FILTER", description = GivenJson.FILTER_HELP)
+  @Option(names = "--filter", paramLabel = "FILTER", description = JsonArguments.FILTER_HELP)
   private String filter = "{}";
 
   @Option(
@@ -67,7 +67,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
       names = "--bom",
       description =
           "Starts the file with a byte-order mark, so that Excel reads the file as UTF-8.")
-  private boolean hasMark;
+  private boolean hasBom;
 
   @Option(
       names = "--inline-attachments",
@@ -81,7 +81,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
       description =
           "Writes only the documents with local changes that other devices reject because"
               + " this device has lost write access.")
-  private boolean isUncounted;
+  private boolean isRevokedOnly;
 
   @Override
   public Integer call() throws IOException {
@@ -95,11 +95,11 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
   }
 
   private long write(OutputStream to) {
-    JsonNode wanted = GivenJson.filter(filter);
-    if (isUncounted) {
-      wanted = Json.node("$and", List.of(wanted, uncounted(client())));
+    JsonNode query = JsonArguments.filter(filter);
+    if (isRevokedOnly) {
+      query = Json.node("$and", List.of(query, revokedWritesFilter(client())));
     }
-    ObjectNode call = Json.node("collection", collection, "filter", wanted);
+    ObjectNode call = Json.node("collection", collection, "filter", query);
     ExportResult result;
     try {
       result =
@@ -107,7 +107,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
               visitor ->
                   client().stream(
                       "doc/find", call, found -> visitor.accept(Document.parse(found.toString()))),
-              new NodeTarget(client(), collection),
+              new NodeImportTarget(client(), collection),
               to,
               options());
     } catch (IOException e) {
@@ -126,7 +126,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
     return result.documents();
   }
 
-  private JsonNode uncounted(NodeClient node) {
+  private JsonNode revokedWritesFilter(NodeClient node) {
     List<JsonNode> ids = new ArrayList<>();
     node.stream(
         "database/uncounted", Json.node(), found -> found.path(collection).forEach(ids::add));
@@ -137,7 +137,7 @@ final class DocExportCommand extends NodeCommand implements Callable<Integer> {
     ExportOptions options =
         ExportOptions.of(file == null ? "" : file)
             .withDecimal(DocImportCommand.decimal(decimal))
-            .withBom(hasMark)
+            .withBom(hasBom)
             .withInlineAttachments(isInline);
     if (separator != null) {
       options = options.withSeparator(DocImportCommand.separator(separator));

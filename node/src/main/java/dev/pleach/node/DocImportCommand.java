@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
     })
 final class DocImportCommand extends NodeCommand implements Callable<Integer> {
   /** The exit code if some documents were rejected and the others were imported. */
-  private static final int PARTLY = 4;
+  private static final int PARTIAL_IMPORT_EXIT_CODE = 4;
 
   static final String SEPARATOR_HELP =
       "CSV: the separator between cells: ',', ';', tab or another character.";
@@ -103,20 +103,20 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
       names = "--text",
       paramLabel = "COLUMN[,COLUMN...]",
       description = "CSV: columns that are imported as strings even if they look like numbers.")
-  private @Nullable Set<String> texts;
+  private @Nullable Set<String> stringColumns;
 
   @Option(
       names = "--date",
       paramLabel = "COLUMN=FORM",
       description = "CSV: a date column and its format, such as due=dd.MM.yyyy.")
-  private @Nullable Map<String, String> dates;
+  private @Nullable Map<String, String> dateColumns;
 
   @Override
   public Integer call() throws IOException {
     if (isReplacing && isSkipping) {
       throw new Failures.BadInputException("--replace and --skip cannot be combined: choose one");
     }
-    NodeTarget target = new NodeTarget(client(), collection);
+    NodeImportTarget target = new NodeImportTarget(client(), collection);
     ImportOptions options = options().listener(target).build();
     ImportResult result;
     try {
@@ -125,11 +125,11 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
               ? DocumentFiles.importTo(System.in, "standard input", target, options)
               : DocumentFiles.importTo(TextDecoder.readable(file), target, options);
     } catch (RuntimeException | IOException e) {
-      target.stopped();
+      target.reportFailure();
       throw e;
     }
-    Json.print(target.ended(result));
-    return result.refused().isEmpty() ? 0 : PARTLY;
+    Json.print(target.reportCompletion(result));
+    return result.refused().isEmpty() ? 0 : PARTIAL_IMPORT_EXIT_CODE;
   }
 
   private ImportOptions.Builder options() {
@@ -141,8 +141,8 @@ final class DocImportCommand extends NodeCommand implements Callable<Integer> {
     Optional.ofNullable(decimal).map(DocImportCommand::decimal).ifPresent(options::decimal);
     Optional.ofNullable(header).ifPresent(options::header);
     Optional.ofNullable(columns).ifPresent(options::columns);
-    Optional.ofNullable(texts).ifPresent(all -> all.forEach(options::text));
-    Optional.ofNullable(dates).ifPresent(all -> all.forEach(options::date));
+    Optional.ofNullable(stringColumns).ifPresent(all -> all.forEach(options::text));
+    Optional.ofNullable(dateColumns).ifPresent(all -> all.forEach(options::date));
     return options;
   }
 

@@ -33,12 +33,12 @@ import picocli.CommandLine.Parameters;
           + " downloads missing content from connected peers."
     })
 final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
-  private static final int PART_BYTES = 1 << 16;
+  private static final int BUFFER_BYTES = 1 << 16;
 
   @Parameters(index = "0", paramLabel = "COLLECTION")
   private String collection = "";
 
-  @Parameters(index = "1", paramLabel = "ID", description = GivenJson.ID_HELP)
+  @Parameters(index = "1", paramLabel = "ID", description = JsonArguments.ID_HELP)
   private String id = "";
 
   @Parameters(index = "2", paramLabel = "PATH", description = "The field, such as photos.front.")
@@ -60,12 +60,12 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
     Optional<Path> file =
         Optional.ofNullable(output).filter(name -> !name.equals("-")).map(TextDecoder::path);
     if (file.isPresent()) {
-      requireFree(file.get());
+      requireWritableTarget(file.get());
     } else if (output == null && Terminal.isThere()) {
       throw new Failures.BadInputException(
           "-o FILE is needed, because the file would otherwise be printed on the terminal");
     }
-    JsonNode key = GivenJson.id(id);
+    JsonNode key = JsonArguments.id(id);
     NodeClient node = client();
     Optional<Document> document = node.find(collection, key);
     if (document.isEmpty()) {
@@ -78,7 +78,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
     return write(node, value, System.out);
   }
 
-  private void requireFree(Path file) {
+  private void requireWritableTarget(Path file) {
     if (Files.isDirectory(file)) {
       throw new Failures.BadInputException(
           "'" + file + "' is a folder: specify a file in the folder");
@@ -92,11 +92,11 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
   private Value value(Document document) {
     return document
         .get(path)
-        .orElseThrow(() -> new Failures.BadInputException(nothing("has no '" + path + "'")));
+        .orElseThrow(() -> new Failures.BadInputException(documentError("has no '" + path + "'")));
   }
 
-  private String nothing(String why) {
-    return "the document " + GivenJson.id(id) + " in '" + collection + "' " + why;
+  private String documentError(String reason) {
+    return "the document " + JsonArguments.id(id) + " in '" + collection + "' " + reason;
   }
 
   /** Writes the value to the stream, and returns the exit code. */
@@ -105,7 +105,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
     if (attachment.isPresent()) {
       ByteProgress progress = new ByteProgress(attachment.get().length());
       progress.add(0); // the node may have to download the attachment first
-      try (InputStream in = node.connected().getAttachment(value)) {
+      try (InputStream in = node.adminClient().getAttachment(value)) {
         copy(in, progress, out);
       } finally {
         progress.end();
@@ -116,7 +116,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
       out.write(text.value().getBytes(StandardCharsets.UTF_8));
     } else {
       throw new Failures.BadInputException(
-          nothing("has neither an attachment nor a string or bytes at '" + path + "'"));
+          documentError("has neither an attachment nor a string or bytes at '" + path + "'"));
     }
     out.flush();
     return 0;
@@ -124,9 +124,9 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
 
   private static void copy(InputStream in, ByteProgress progress, OutputStream out)
       throws IOException {
-    byte[] part = new byte[PART_BYTES];
-    for (int read = in.read(part); read >= 0; read = in.read(part)) {
-      out.write(part, 0, read);
+    byte[] buffer = new byte[BUFFER_BYTES];
+    for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
+      out.write(buffer, 0, read);
       if (out == System.out && System.out.checkError()) {
         throw new Failures.FailedException("cannot write to standard output");
       }

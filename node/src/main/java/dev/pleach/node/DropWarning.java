@@ -15,30 +15,32 @@ final class DropWarning {
    * Returns normally if the collection may be dropped.
    *
    * @param status the status of the collection, as reported by the node
-   * @param person asks the user a question, and returns true if the answer is yes
+   * @param prompt asks the user a question, and returns true if the answer is yes
    * @throws Failures.FailedException if the user does not confirm
    */
-  static void confirm(JsonNode status, Predicate<String> person) {
+  static void confirm(JsonNode status, Predicate<String> prompt) {
     if (isAtRisk(status)) {
       String question =
           ("This deletes %s of '%s' from this node. No peer or storage is known to have a"
                   + " complete copy:%nchanges that only this node has are lost permanently. Drop"
                   + " the collection?")
               .formatted(documents(status), status.path("name").asText());
-      if (!person.test(question)) {
+      if (!prompt.test(question)) {
         throw new Failures.FailedException("nothing was dropped");
       }
     }
   }
 
   /** Returns a message that describes what was deleted. */
-  static String told(JsonNode dropped) {
-    String gone = "deleted " + documents(dropped) + " from this node";
+  static String describeResult(JsonNode dropped) {
+    String summary = "deleted " + documents(dropped) + " from this node";
     if (isAtRisk(dropped)) {
-      return gone + "; no peer or storage was known to have a complete copy";
+      return summary + "; no peer or storage was known to have a complete copy";
     }
     JsonNode copies = dropped.path("copies");
-    return copies.isEmpty() ? gone : gone + "; " + copies.path(0).asText() + " has a complete copy";
+    return copies.isEmpty()
+        ? summary
+        : summary + "; " + copies.path(0).asText() + " has a complete copy";
   }
 
   private static boolean isAtRisk(JsonNode status) {

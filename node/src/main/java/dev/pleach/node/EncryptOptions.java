@@ -29,10 +29,12 @@ final class EncryptOptions extends PasswordOptions {
     }
     if (encrypt) {
       byte[] password =
-          given()
+          configuredPassword()
               .or(() -> Secrets.askTwice("New password for '" + directory.path() + "': "))
               .orElseThrow(
-                  () -> new Failures.BadInputException("--encrypt needs a password: " + SOURCES));
+                  () ->
+                      new Failures.BadInputException(
+                          "--encrypt needs a password: " + PASSWORD_REMEDY));
       DataDirectory encrypted = directory.withPassword(password);
       Log.say(
           Level.WARN,

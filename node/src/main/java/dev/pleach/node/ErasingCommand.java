@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
  * affected documents and asks for confirmation.
  */
 abstract class ErasingCommand extends NodeCommand implements Runnable {
-  @Mixin private Consent consent = new Consent();
+  @Mixin private Confirmation confirmation = new Confirmation();
 
   /**
    * Runs a dry run on the node, asks the user for confirmation, and then erases the data.
@@ -40,11 +40,11 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
               .formatted(deleted));
     }
     if (count > 0) {
-      consent.require(warning.apply(found, documents(found, collection)));
+      confirmation.require(warning.apply(found, documents(found, collection)));
     } else {
       System.err.println("pleach: no document matches on this node");
-      GivenJson.idIn(arguments.path("filter"))
-          .ifPresent(id -> MissingDocument.noteTwin(client(), collection, id));
+      JsonArguments.idIn(arguments.path("filter"))
+          .ifPresent(id -> MissingDocument.hintAtSimilarIds(client(), collection, id));
     }
     client().stream(path, arguments.put("expect", count), ErasingCommand::print);
   }
@@ -79,7 +79,7 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     @Parameters(index = "0", paramLabel = "COLLECTION")
     private String collection = "";
 
-    @Parameters(index = "1", paramLabel = "FILTER", description = GivenJson.FILTER_HELP)
+    @Parameters(index = "1", paramLabel = "FILTER", description = JsonArguments.FILTER_HELP)
     private String filter = "";
 
     @Option(
@@ -96,7 +96,7 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
               "collection",
               collection,
               "filter",
-              GivenJson.filter(filter),
+              JsonArguments.filter(filter),
               "deleted",
               isDeletedOnly),
           (found, documents) ->
@@ -119,18 +119,18 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
         "The current contents of the documents do not change. Edits that other devices"
             + " have not sent yet are kept."
       })
-  static final class ForgetHistory extends ErasingCommand {
+  static final class PurgeHistory extends ErasingCommand {
     @Parameters(index = "0", paramLabel = "COLLECTION")
     private String collection = "";
 
-    @Parameters(index = "1", paramLabel = "FILTER", description = GivenJson.FILTER_HELP)
+    @Parameters(index = "1", paramLabel = "FILTER", description = JsonArguments.FILTER_HELP)
     private String filter = "";
 
     @Override
     public void run() {
       erase(
           "doc/forget-history",
-          Json.node("collection", collection, "filter", GivenJson.filter(filter)),
+          Json.node("collection", collection, "filter", JsonArguments.filter(filter)),
           (found, documents) ->
               ("This erases the history of %s on all devices: earlier values, and values that"
                       + " lost a conflict.")
@@ -148,7 +148,7 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
     @Parameters(paramLabel = "COLLECTION")
     private String collection = "";
 
-    @Mixin private Consent consent = new Consent();
+    @Mixin private Confirmation confirmation = new Confirmation();
 
     @Override
     public void run() {
@@ -156,7 +156,7 @@ abstract class ErasingCommand extends NodeCommand implements Runnable {
       client().stream(
           "collection/erase", Json.node("collection", collection, "dryRun", true), found::add);
       JsonNode count = found.get(0).path("count");
-      consent.require(
+      confirmation.require(
           ("This erases the collection '%s' on all devices, including everything that"
                   + " those devices have written to it. %s")
               .formatted(

@@ -41,7 +41,7 @@ final class ExportCommand implements Callable<Integer> {
       description = "The data directory.")
   private Path data = Path.of("");
 
-  @Mixin private PasswordOptions access = new PasswordOptions();
+  @Mixin private PasswordOptions passwordOptions = new PasswordOptions();
 
   @Option(
       names = "--database",
@@ -64,7 +64,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    DataDirectory.Opened opened = access.open(data).openBesideNode();
+    DataDirectory.Opened opened = passwordOptions.open(data).openBesideNode();
     try (Store store = opened.store();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, opened.keys()).build())) {
       BackupResult result =

@@ -12,8 +12,8 @@ import picocli.CommandLine.Option;
 
 /** Defines the options of {@code start} that make a node host the databases of its users. */
 final class HostOptions {
-  private static final long ROOM_BYTES = 1_000_000_000;
-  private static final int DATABASES = 100;
+  private static final long DEFAULT_QUOTA_BYTES = 1_000_000_000;
+  private static final int DEFAULT_DATABASES_MAX = 100;
 
   @Option(
       names = "--host-for",
@@ -28,35 +28,38 @@ final class HostOptions {
   @Option(
       names = "--host-room",
       paramLabel = "SIZE",
-      parameterConsumer = GivenSize.class,
+      parameterConsumer = SizeOptionParser.class,
       description =
           "With --host-for: the storage quota for the databases of each user. Edits"
               + " beyond the quota stay on the user's devices. Default: 1GB.")
-  private @Nullable Long roomBytes;
+  private @Nullable Long quotaBytes;
 
   @Option(
       names = "--host-databases",
       paramLabel = "COUNT",
       description =
-          "With --host-for: the maximum number of databases per user (default: " + DATABASES + ").")
-  private @Nullable Integer databases;
+          "With --host-for: the maximum number of databases per user (default: "
+              + DEFAULT_DATABASES_MAX
+              + ").")
+  private @Nullable Integer databasesMax;
 
   /** Validates the options and returns the hosting terms, or empty if hosting is not enabled. */
   Optional<HostTerms> terms() {
     if (secrets == null || secrets.isEmpty()) {
-      if (roomBytes != null || databases != null) {
+      if (quotaBytes != null || databasesMax != null) {
         throw new Failures.BadInputException("--host-room and --host-databases need --host-for");
       }
       return Optional.empty();
     }
-    if (databases != null && databases < 1) {
-      throw new Failures.BadInputException("--host-databases must be 1 or more, got " + databases);
+    if (databasesMax != null && databasesMax < 1) {
+      throw new Failures.BadInputException(
+          "--host-databases must be 1 or more, got " + databasesMax);
     }
     HostTokens tokens = new HostTokens(secrets);
     return Optional.of(
         new HostTerms(
             (peer, token) -> CompletableFuture.completedFuture(tokens.user(peer, token)),
-            Objects.requireNonNullElse(roomBytes, ROOM_BYTES),
-            Objects.requireNonNullElse(databases, DATABASES)));
+            Objects.requireNonNullElse(quotaBytes, DEFAULT_QUOTA_BYTES),
+            Objects.requireNonNullElse(databasesMax, DEFAULT_DATABASES_MAX)));
   }
 }

@@ -50,11 +50,11 @@ final class HttpOptions {
                 + urls.get(0)
                 + " needs an --http address for the proxy to forward to, such as 127.0.0.1:8001");
       }
-      Gate unused = gate();
+      Gate unused = accessPolicy();
     }
   }
 
-  private Gate gate() {
+  private Gate accessPolicy() {
     return new Gate(Optional.ofNullable(httpToken), urls);
   }
 
@@ -66,7 +66,7 @@ final class HttpOptions {
     if (http == null) {
       return () -> {};
     }
-    AdminServer server = AdminServer.start(http, node, gate());
+    AdminServer server = AdminServer.start(http, node, accessPolicy());
     http = server.address(); // a restarted node must use the same port
     return () -> {
       if (node.storeTrouble().isPresent()) {

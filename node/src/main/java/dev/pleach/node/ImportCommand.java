@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     })
 final class ImportCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 1 << 16;
-  private static final int HEADER_LOOK_BYTES = CarReader.HEADER_BYTES_MAX + 16;
+  private static final int HEADER_READ_AHEAD_BYTES = CarReader.HEADER_BYTES_MAX + 16;
 
   @Option(
       names = "--data",
@@ -44,7 +44,7 @@ final class ImportCommand implements Callable<Integer> {
       description = "The data directory.")
   private Path data = Path.of("");
 
-  @Mixin private EncryptOptions access = new EncryptOptions();
+  @Mixin private EncryptOptions encryption = new EncryptOptions();
 
   @Option(
       names = {"-i", "--input"},
@@ -59,7 +59,7 @@ final class ImportCommand implements Callable<Integer> {
     }
     try (InputStream in = open()) {
       requireArchive(in);
-      return take(in);
+      return importArchive(in);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -72,19 +72,19 @@ final class ImportCommand implements Callable<Integer> {
 
   /** Validates the archive header, so that no data directory is created for invalid input. */
   private static void requireArchive(InputStream in) throws IOException {
-    in.mark(HEADER_LOOK_BYTES);
-    refuse(CarReader.open(in).refusal());
+    in.mark(HEADER_READ_AHEAD_BYTES);
+    throwIfPresent(CarReader.open(in).refusal());
     in.reset();
   }
 
-  private static void refuse(Optional<String> reason) {
+  private static void throwIfPresent(Optional<String> reason) {
     if (reason.isPresent()) {
       throw new Failures.BadInputException(reason.get());
     }
   }
 
-  private int take(InputStream in) throws IOException {
-    DataDirectory directory = access.open(data);
+  private int importArchive(InputStream in) throws IOException {
+    DataDirectory directory = encryption.open(data);
     try (Store store = directory.openStore();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
       RestoreResult result = pleach.restore(in, new ProgressLine("imported"));

@@ -19,7 +19,7 @@ final class IndexCommands extends CommandGroup {
   private static final String TEXT_HELP =
       "Selects the text index of the words in these fields, which 'doc find --search' uses.";
 
-  private static ObjectNode named(String collection, List<String> paths, boolean isText) {
+  private static ObjectNode indexArguments(String collection, List<String> paths, boolean isText) {
     return Json.node("collection", collection, "paths", paths, "text", isText);
   }
 
@@ -32,7 +32,8 @@ final class IndexCommands extends CommandGroup {
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths,
       @Option(names = "--text", description = TEXT_HELP) boolean isText) {
-    client().stream("index/create", named(collection, paths, isText), IndexCommands::print);
+    client().stream(
+        "index/create", indexArguments(collection, paths, isText), IndexCommands::print);
   }
 
   private static void print(JsonNode status) {
@@ -54,6 +55,6 @@ final class IndexCommands extends CommandGroup {
       @Parameters(paramLabel = "COLLECTION") String collection,
       @Parameters(paramLabel = "PATHS", split = ",", description = PATHS_HELP) List<String> paths,
       @Option(names = "--text", description = TEXT_HELP) boolean isText) {
-    call("index/drop", named(collection, paths, isText));
+    call("index/drop", indexArguments(collection, paths, isText));
   }
 }

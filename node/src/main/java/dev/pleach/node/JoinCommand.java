@@ -30,7 +30,7 @@ final class JoinCommand extends StartCommand {
           + " read the invite from standard input, which other users of the machine cannot"
           + " see.";
 
-  static final String KEEP_HELP =
+  static final String SYNCED_COLLECTIONS_HELP =
       "Automatically syncs only collections that match this pattern, in which *"
           + " matches any characters: 'house-5/*'. Can be repeated. The patterns are"
           + " stored, and 'client database keep' changes them. Other collections are"
@@ -48,7 +48,7 @@ final class JoinCommand extends StartCommand {
   @Parameters(paramLabel = "LINK", arity = "1..*", description = LINK_HELP)
   private List<String> link = List.of();
 
-  @Option(names = "--collection", paramLabel = "PATTERN", description = KEEP_HELP)
+  @Option(names = "--collection", paramLabel = "PATTERN", description = SYNCED_COLLECTIONS_HELP)
   private @Nullable List<String> patterns;
 
   @Option(names = "--name", paramLabel = "NAME", description = NAME_HELP)
@@ -60,20 +60,20 @@ final class JoinCommand extends StartCommand {
   }
 
   @Override
-  Optional<List<String>> kept() {
+  Optional<List<String>> syncedCollections() {
     return Optional.ofNullable(patterns);
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    return run(Optional.of(Invite.parse(text(link))));
+    return run(Optional.of(Invite.parse(readLink(link))));
   }
 
   /**
    * Returns the invite link: the concatenated parts, or standard input if the only part is {@code
    * -}.
    */
-  static String text(List<String> link) {
+  static String readLink(List<String> link) {
     return link.equals(List.of("-"))
         ? TextDecoder.standardInput(LINK_BYTES_MAX)
         : String.join("", link);

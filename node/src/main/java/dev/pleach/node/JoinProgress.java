@@ -15,7 +15,7 @@ import org.slf4j.event.Level;
 final class JoinProgress {
   private final Members members;
   private final boolean isInvited;
-  private String said = "";
+  private String lastMessage = "";
 
   private JoinProgress(Members members, boolean isInvited) {
     this.members = members;
@@ -25,29 +25,30 @@ final class JoinProgress {
   /**
    * Reports the current membership state, and then every change of the state until the node stops.
    */
-  static void follow(Database database, Invite invite) {
+  static void watch(Database database, Invite invite) {
     JoinProgress progress = new JoinProgress(database.members(), invite.secret().isPresent());
-    Watch unused = progress.members.watch(progress::tell);
+    Watch unused = progress.members.watch(progress::report);
   }
 
-  private synchronized void tell() {
+  private synchronized void report() {
     List<Member> all = members.list();
-    Optional<String> trouble = members.trouble();
-    boolean isJoining = isInvited && !all.isEmpty() && trouble.isEmpty();
-    String news =
+    Optional<String> joinFailure = members.trouble();
+    boolean isJoining = isInvited && !all.isEmpty() && joinFailure.isEmpty();
+    String message =
         all.stream()
             .filter(Member::isSelf)
-            .filter(self -> trouble.isEmpty()) // the local log has the join first
+            .filter(self -> joinFailure.isEmpty()) // the local log has the join first
             .findFirst()
-            .map(JoinProgress::words)
-            .orElseGet(() -> isJoining ? said : MemberWords.waiting(!all.isEmpty(), trouble));
-    if (!news.equals(said)) {
-      said = news;
-      Log.say(Level.INFO, news);
+            .map(JoinProgress::describe)
+            .orElseGet(
+                () -> isJoining ? lastMessage : MemberWords.waiting(!all.isEmpty(), joinFailure));
+    if (!message.equals(lastMessage)) {
+      lastMessage = message;
+      Log.say(Level.INFO, message);
     }
   }
 
-  private static String words(Member self) {
+  private static String describe(Member self) {
     return self.role()
         .map(role -> "this device is a member and may " + MemberWords.rights(role))
         .orElse("the member that owns this device was removed from the database");

@@ -51,14 +51,14 @@ public final class Main implements Runnable {
   public static void main(String[] args) {
     System.setOut(new PrintStream(System.out, false, StandardCharsets.UTF_8));
     System.setErr(new PrintStream(System.err, false, StandardCharsets.UTF_8));
-    HeapWatch.start();
+    OutOfMemoryWatchdog.start();
     System.exit(execute(args));
   }
 
   /** Runs a command in this process and returns its exit code. */
   static int execute(String... args) {
     try {
-      String[] arguments = GivenJson.withOwnFiles(TextDecoder.arguments(args));
+      String[] arguments = JsonArguments.escapeFileArguments(TextDecoder.arguments(args));
       TextDecoder.requirePlainFiles(arguments);
       String[] all = SettingsFile.addTo(arguments, Main::commandLine);
       return commandLine(all).execute(all);
@@ -92,7 +92,7 @@ public final class Main implements Runnable {
     return JoinCommand.withOneValueForEachOption(all)
         .setCaseInsensitiveEnumValuesAllowed(true)
         .registerConverter(Path.class, TextDecoder::path)
-        .registerConverter(Long.class, Main::wholeNumber)
+        .registerConverter(Long.class, Main::parseInteger)
         .registerConverter(WebOrigin.class, Main::webOrigin)
         .setParameterExceptionHandler(Failures::badUsage)
         .setExecutionExceptionHandler(Failures::failed);
@@ -113,15 +113,15 @@ public final class Main implements Runnable {
             .versionHelp(true)
             .description("Print version information and exit.")
             .build();
-    for (CommandLine below : command.getSubcommands().values()) {
-      if (!below.getCommandSpec().helpCommand()) {
-        below.getCommandSpec().addOption(help).addOption(version);
-        addHelp(below);
+    for (CommandLine subcommand : command.getSubcommands().values()) {
+      if (!subcommand.getCommandSpec().helpCommand()) {
+        subcommand.getCommandSpec().addOption(help).addOption(version);
+        addHelp(subcommand);
       }
     }
   }
 
-  private static Long wholeNumber(String text) {
+  private static Long parseInteger(String text) {
     try {
       return Long.valueOf(text);
     } catch (NumberFormatException e) {

@@ -33,9 +33,9 @@ final class MetricsOptions {
    */
   void open(Counters counters) {
     if (metrics != null) {
-      Monitor made = new Monitor(counters, Ticker.system());
-      monitor = Optional.of(made);
-      server = Optional.of(MetricsServer.start(metrics, made));
+      Monitor created = new Monitor(counters, Ticker.system());
+      monitor = Optional.of(created);
+      server = Optional.of(MetricsServer.start(metrics, created));
     }
   }
 
@@ -47,8 +47,8 @@ final class MetricsOptions {
     monitor.ifPresent(one -> one.watch(node));
   }
 
-  void leave(boolean isForGood) {
-    monitor.ifPresent(one -> one.leave(isForGood));
+  void unwatch(boolean isStopping) {
+    monitor.ifPresent(one -> one.leave(isStopping));
   }
 
   void close() {

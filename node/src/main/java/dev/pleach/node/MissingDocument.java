@@ -13,7 +13,7 @@ final class MissingDocument {
    * Prints any hint, and returns the exception for a command that requires the missing document.
    */
   static Failures.BadInputException of(NodeClient node, String collection, JsonNode id) {
-    noteTwin(node, collection, id);
+    hintAtSimilarIds(node, collection, id);
     return new Failures.BadInputException(
         "there is no document " + id + " in '" + collection + "'");
   }
@@ -22,21 +22,21 @@ final class MissingDocument {
    * Prints a hint if a document has the same _id with another type. For example, 7 and "7" are
    * different ids.
    */
-  static void noteTwin(NodeClient node, String collection, JsonNode id) {
-    for (JsonNode twin : GivenJson.twins(id)) {
-      ObjectNode byTwin = Json.node("collection", collection, "filter", Json.node("_id", twin));
+  static void hintAtSimilarIds(NodeClient node, String collection, JsonNode id) {
+    for (JsonNode similarId : JsonArguments.similarIds(id)) {
+      ObjectNode query = Json.node("collection", collection, "filter", Json.node("_id", similarId));
       try {
-        node.stream("doc/find", byTwin, found -> sayTwin(id, twin));
+        node.stream("doc/find", query, found -> printHint(id, similarId));
       } catch (Failures.BadInputException e) {
         return; // a node of an earlier release does not support this type of _id
       }
     }
   }
 
-  private static void sayTwin(JsonNode id, JsonNode twin) {
+  private static void printHint(JsonNode id, JsonNode similarId) {
     System.err.println(
         ("pleach: no document has the _id %s, but there is a document %s; to select that"
                 + " document, pass %s")
-            .formatted(id, twin, twin.isNumber() ? twin : "'" + twin + "'"));
+            .formatted(id, similarId, similarId.isNumber() ? similarId : "'" + similarId + "'"));
   }
 }

@@ -28,7 +28,7 @@ final class NodeClient {
    * The requests that run until they are interrupted. The node sends an empty object as a heartbeat
    * while there are no events.
    */
-  private static final Set<String> STREAMS = Set.of(SUBSCRIBE, WATCH);
+  private static final Set<String> STREAMING_PATHS = Set.of(SUBSCRIBE, WATCH);
 
   @Option(
       names = "--http",
@@ -72,7 +72,7 @@ final class NodeClient {
               + " the node already has.")
   private boolean isPartial;
 
-  private @Nullable AdminClient connected;
+  private @Nullable AdminClient adminClient;
 
   /** Sends a request to the node, and prints each value of the response as it arrives. */
   void call(String path, ObjectNode arguments) {
@@ -80,8 +80,8 @@ final class NodeClient {
         path,
         arguments,
         value -> {
-          boolean isSignOfLife = STREAMS.contains(path) && value.isEmpty();
-          if (!isSignOfLife) {
+          boolean isHeartbeat = STREAMING_PATHS.contains(path) && value.isEmpty();
+          if (!isHeartbeat) {
             Json.print(value);
           }
         });
@@ -101,7 +101,7 @@ final class NodeClient {
     if (isPartial) {
       arguments.put("partial", true);
     }
-    connected().stream(path, arguments, consumer);
+    adminClient().stream(path, arguments, consumer);
   }
 
   /** Returns the document with the given {@code _id}, or empty if the document does not exist. */
@@ -118,13 +118,13 @@ final class NodeClient {
    * Returns the HTTP client that all requests share. Each client has its own thread and buffers,
    * and a large file needs many requests.
    */
-  AdminClient connected() {
+  AdminClient adminClient() {
     if (http == null) {
       throw new Failures.BadInputException("--http HOST:PORT is needed");
     }
-    if (connected == null) {
-      connected = new AdminClient(http, Optional.ofNullable(token));
+    if (adminClient == null) {
+      adminClient = new AdminClient(http, Optional.ofNullable(token));
     }
-    return connected;
+    return adminClient;
   }
 }

@@ -28,22 +28,22 @@ final class PasswordCommand implements Callable<Integer> {
       description = "The data directory. Default: the same directory as for 'pleach start'.")
   private @Nullable Path data;
 
-  @Mixin private PasswordOptions former = new PasswordOptions();
+  @Mixin private PasswordOptions currentPassword = new PasswordOptions();
 
   @Option(
       names = "--new-password-file",
       paramLabel = "FILE",
       description = "The file with the new password. Default: prompts on the terminal.")
-  private @Nullable Path next;
+  private @Nullable Path newPasswordFile;
 
   @Override
   public Integer call() {
     DataDirectory directory =
-        former.open(Optional.ofNullable(data).orElseGet(DataDirectory::usual));
+        currentPassword.open(Optional.ofNullable(data).orElseGet(DataDirectory::usual));
     FileKeyStore keys =
         directory.keyStore().orElseThrow(() -> PasswordOptions.notEncrypted(directory));
     byte[] password =
-        Optional.ofNullable(next)
+        Optional.ofNullable(newPasswordFile)
             .map(Secrets::read)
             .or(() -> Secrets.askTwice("New password: "))
             .orElseThrow(

@@ -13,7 +13,7 @@ import picocli.CommandLine.Option;
  * Reads the password of an encrypted data directory from a file, the environment or the terminal.
  */
 class PasswordOptions {
-  static final String SOURCES =
+  static final String PASSWORD_REMEDY =
       "pass the password with --password-file FILE or PLEACH_PASSWORD, or run the"
           + " command on a terminal";
 
@@ -48,16 +48,19 @@ class PasswordOptions {
 
   /** Returns the password of an encrypted directory, and prompts for the password if necessary. */
   private byte[] password(DataDirectory directory) {
-    return given()
+    return configuredPassword()
         .or(() -> Secrets.ask("Password of '" + directory.path() + "': "))
         .orElseThrow(
             () ->
                 new Failures.BadInputException(
-                    "'" + directory.path() + "' is encrypted and needs its password: " + SOURCES));
+                    "'"
+                        + directory.path()
+                        + "' is encrypted and needs its password: "
+                        + PASSWORD_REMEDY));
   }
 
   /** Returns the password from the password file or the environment, without prompting. */
-  final Optional<byte[]> given() {
+  final Optional<byte[]> configuredPassword() {
     return passwordFile != null
         ? Optional.of(Secrets.read(passwordFile))
         : Secrets.ofEnvironment("PLEACH_PASSWORD");

@@ -35,7 +35,7 @@ final class PeerOptions {
   @Option(
       names = "--announce",
       paramLabel = "ADDRESS",
-      converter = Announcement.class,
+      converter = AnnouncedAddressConverter.class,
       description =
           "The address at which peers reach this node through a proxy, a router or a"
               + " container port, such as wss://node.example.org, tcp://203.0.113.7:4001 or a"
@@ -111,7 +111,7 @@ final class PeerOptions {
    * Validates an {@code --announce} address during parsing, so that an error in a settings file can
    * be reported with its line number.
    */
-  static final class Announcement implements ITypeConverter<PeerAddress> {
+  static final class AnnouncedAddressConverter implements ITypeConverter<PeerAddress> {
     @Override
     public PeerAddress convert(String text) {
       try {
@@ -124,9 +124,9 @@ final class PeerOptions {
 
   /** Rejects inconsistent options, and warns about options that have no effect. */
   void check() {
-    boolean isForPeers =
+    boolean hasPeerOptions =
         Stream.of(listen, peers, transports, topics, signals).anyMatch(list -> !list.isEmpty());
-    if (noP2p && (isForPeers || relay)) {
+    if (noP2p && (hasPeerOptions || relay)) {
       throw new Failures.BadInputException(
           "--no-p2p cannot be combined with --listen, --peer, --relay,"
               + " --transport, --topic or --signal");
@@ -165,7 +165,7 @@ final class PeerOptions {
    * Adds the signalling servers and the topic of an invite. WebRTC discovers peers by topic, not by
    * address.
    */
-  void meetAsInvited(Invite invite) {
+  void addDiscoveryFromInvite(Invite invite) {
     signals = Stream.concat(signals.stream(), invite.signals().stream()).toList();
     topics =
         Stream.concat(topics.stream(), Stream.of(NodeRuntime.topic(invite).text()))
@@ -185,7 +185,7 @@ final class PeerOptions {
     return topics.stream().map(Topic::new).toList();
   }
 
-  PleachOptions.Builder choose(PleachOptions.Builder options) {
+  PleachOptions.Builder applyTo(PleachOptions.Builder options) {
     return options.findsPeers(!noPubsub);
   }
 
@@ -211,7 +211,8 @@ final class PeerOptions {
           origins.stream().map(WebOrigin::text).collect(Collectors.joining("|")));
     }
     if (!announced.isEmpty()) {
-      chosen.replaceAll(one -> one.name().equals(NodeParts.TRANSPORT) ? announcing(one) : one);
+      chosen.replaceAll(
+          one -> one.name().equals(NodeParts.TRANSPORT) ? withAnnouncedAddresses(one) : one);
     }
     if (!signals.isEmpty()) {
       if (chosen.stream().noneMatch(one -> one.name().equals(NodeParts.WEBRTC))) {
@@ -231,7 +232,7 @@ final class PeerOptions {
    * Adds the announced addresses to the libp2p settings. Behind a proxy, all peers have the same IP
    * address, so the relay's limit per IP address is lifted unless the user has set the limit.
    */
-  private NodeParts.Choice announcing(NodeParts.Choice libp2p) {
+  private NodeParts.Choice withAnnouncedAddresses(NodeParts.Choice libp2p) {
     List<String> texts = announced.stream().map(PeerAddress::text).toList();
     NodeParts.Choice chosen = libp2p.with("ANNOUNCE", String.join("|", texts));
     String perIp = Libp2pOptions.Limit.RELAY_RESERVATIONS_PER_IP_MAX.name();

@@ -8,18 +8,18 @@ import dev.pleach.replica.TransferProgress;
  */
 final class ProgressLine implements TransferProgress {
   private final String verb;
-  private long said = -1;
+  private long lastPrintedPercent = -1;
 
   ProgressLine(String verb) {
     this.verb = verb;
   }
 
   @Override
-  public void at(long blocks, long of) {
-    long percent = of == 0 ? 100 : Math.min(100, 100 * blocks / of);
-    if (percent > said) {
-      said = percent;
-      System.err.println(verb + " " + blocks + " of " + of + " blocks, " + percent + " %");
+  public void at(long blocks, long total) {
+    long percent = total == 0 ? 100 : Math.min(100, 100 * blocks / total);
+    if (percent > lastPrintedPercent) {
+      lastPrintedPercent = percent;
+      System.err.println(verb + " " + blocks + " of " + total + " blocks, " + percent + " %");
     }
   }
 }

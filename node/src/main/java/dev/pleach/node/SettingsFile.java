@@ -36,20 +36,21 @@ import picocli.CommandLine.ParseResult;
 final class SettingsFile {
   private static final String NAME = "pleach.properties";
   private static final int BYTES_MAX = 1 << 20;
-  private static final Set<String> NO_KEYS = Set.of("--config", "--help", "--version");
+  private static final Set<String> EXCLUDED_OPTIONS = Set.of("--config", "--help", "--version");
 
   private final Path file;
-  private final boolean isInData;
-  private final ParseResult given;
+  private final boolean isInDataDirectory;
+  private final ParseResult parsedArguments;
   private final CommandLine start;
   private final Map<String, Integer> lines = new LinkedHashMap<>();
   private final List<String> arguments = new ArrayList<>();
 
-  private SettingsFile(Path file, boolean isInData, ParseResult given, CommandLine start) {
+  private SettingsFile(
+      Path file, boolean isInDataDirectory, ParseResult parsedArguments, CommandLine start) {
     this.start = start;
     this.file = file;
-    this.isInData = isInData;
-    this.given = given;
+    this.isInDataDirectory = isInDataDirectory;
+    this.parsedArguments = parsedArguments;
   }
 
   /**
@@ -65,47 +66,49 @@ final class SettingsFile {
     }
     Log.begin();
     LogOptions.apply(List.of(arguments));
-    ParseResult given;
+    ParseResult parsedArguments;
     try {
-      given = parser.apply(arguments).parseArgs(arguments).subcommand();
+      parsedArguments = parser.apply(arguments).parseArgs(arguments).subcommand();
     } catch (ParameterException e) {
       return arguments; // running the command reports the error
     }
-    if (given.isUsageHelpRequested() || given.isVersionHelpRequested()) {
+    if (parsedArguments.isUsageHelpRequested() || parsedArguments.isVersionHelpRequested()) {
       return arguments;
     }
-    Optional<Path> named = path(given, "--config");
+    Optional<Path> configFile = path(parsedArguments, "--config");
     Path file =
-        named.orElseGet(() -> path(given, "--data").orElseGet(DataDirectory::usual).resolve(NAME));
-    if (named.isEmpty() && !Files.exists(file)) {
+        configFile.orElseGet(
+            () -> path(parsedArguments, "--data").orElseGet(DataDirectory::usual).resolve(NAME));
+    if (configFile.isEmpty() && !Files.exists(file)) {
       return arguments;
     }
     List<String> all = new ArrayList<>(List.of(arguments));
     CommandLine start = parser.apply(new String[] {"start"});
-    all.addAll(1, new SettingsFile(file, named.isEmpty(), given, start).read());
+    all.addAll(1, new SettingsFile(file, configFile.isEmpty(), parsedArguments, start).read());
     return all.toArray(String[]::new);
   }
 
-  private static Optional<Path> path(ParseResult given, String option) {
-    return Optional.ofNullable(given.matchedOption(option)).map(found -> found.<Path>getValue());
+  private static Optional<Path> path(ParseResult parsedArguments, String option) {
+    return Optional.ofNullable(parsedArguments.matchedOption(option))
+        .map(found -> found.<Path>getValue());
   }
 
   private List<String> read() {
     List<String> all = text().lines().map(String::strip).toList();
-    Predicate<String> isOfTheLog = line -> line.matches("(--)?log-.*");
-    take(all, isOfTheLog); // first, so that errors use the chosen log format
+    Predicate<String> isLogSetting = line -> line.matches("(--)?log-.*");
+    apply(all, isLogSetting); // first, so that errors use the chosen log format
     LogOptions.apply(arguments);
-    take(all, isOfTheLog.negate());
+    apply(all, isLogSetting.negate());
     // Logs the line numbers, because the code that later rejects an address or a store does not
     // know them.
-    String taken =
+    String applied =
         lines.entrySet().stream()
-            .filter(key -> !given.hasMatchedOption("--" + key.getKey()))
+            .filter(key -> !parsedArguments.hasMatchedOption("--" + key.getKey()))
             .sorted(Map.Entry.comparingByValue())
             .map(key -> key.getKey() + " (line " + key.getValue() + ")")
             .collect(Collectors.joining(", "));
-    if (!taken.isEmpty()) {
-      Log.say(Level.INFO, "'" + file + "' sets " + taken);
+    if (!applied.isEmpty()) {
+      Log.say(Level.INFO, "'" + file + "' sets " + applied);
     }
     return arguments;
   }
@@ -128,33 +131,34 @@ final class SettingsFile {
     }
   }
 
-  private void take(List<String> all, Predicate<String> isWanted) {
+  private void apply(List<String> all, Predicate<String> lineFilter) {
     for (int i = 0; i < all.size(); i++) {
-      if (!all.get(i).isEmpty() && !all.get(i).startsWith("#") && isWanted.test(all.get(i))) {
-        take(i + 1, all.get(i));
+      if (!all.get(i).isEmpty() && !all.get(i).startsWith("#") && lineFilter.test(all.get(i))) {
+        apply(i + 1, all.get(i));
       }
     }
   }
 
-  private void take(int line, String text) {
+  private void apply(int line, String text) {
     String[] parts = text.split("=", 2);
     String key = parts[0].strip().replaceFirst("^--", "");
     if (key.matches(".*[\\s:].*")) {
-      throw refused(
+      throw lineError(
           line, "a setting must have the form key = value, such as http = 127.0.0.1:8001");
     }
     OptionSpec option = option(line, key);
-    Integer before = lines.putIfAbsent(key, line);
-    if (before != null && !option.isMultiValue()) {
-      throw refused(
-          line, "'" + key + "' is already set in line " + before + ": remove one of the two lines");
+    Integer previousLine = lines.putIfAbsent(key, line);
+    if (previousLine != null && !option.isMultiValue()) {
+      throw lineError(
+          line,
+          "'" + key + "' is already set in line " + previousLine + ": remove one of the two lines");
     }
     String value = parts.length == 1 ? "" : parts[1].strip().replaceFirst("^([\"'])(.*)\\1$", "$2");
     if (option.typeInfo().isBoolean() && !value.matches("(?i)true|false")) {
-      throw refused(line, "'" + key + "' is a flag: write " + key + " = true, or false");
+      throw lineError(line, "'" + key + "' is a flag: write " + key + " = true, or false");
     }
     if (value.isEmpty()) {
-      throw refused(line, "write " + key + " = " + option.paramLabel() + ", or delete the line");
+      throw lineError(line, "write " + key + " = " + option.paramLabel() + ", or delete the line");
     }
     try {
       if (option.type() == Path.class) {
@@ -162,9 +166,9 @@ final class SettingsFile {
       }
       ParseResult unused = start.parseArgs("start", "--" + key + "=" + value);
     } catch (ParameterException | CommandLine.TypeConversionException e) {
-      throw refused(line, e.getMessage() + "; see 'pleach start --help'");
+      throw lineError(line, e.getMessage() + "; see 'pleach start --help'");
     }
-    if (!given.hasMatchedOption("--" + key)) {
+    if (!parsedArguments.hasMatchedOption("--" + key)) {
       arguments.add("--" + key + "=" + value);
     }
   }
@@ -177,23 +181,23 @@ final class SettingsFile {
     List<String> keys =
         spec().options().stream()
             .map(OptionSpec::longestName)
-            .filter(name -> !NO_KEYS.contains(name))
+            .filter(name -> !EXCLUDED_OPTIONS.contains(name))
             .map(name -> name.substring(2))
             .sorted()
             .toList();
     if (!keys.contains(key)) {
-      throw refused(
+      throw lineError(
           line,
           "there is no setting '" + key + "'; the valid settings are: " + String.join(", ", keys));
     }
-    if (isInData && key.equals("data")) {
-      throw refused(
+    if (isInDataDirectory && key.equals("data")) {
+      throw lineError(
           line, "'data' is allowed only in a file that is passed with --config: delete the line");
     }
     return spec().findOption("--" + key);
   }
 
-  private Failures.BadInputException refused(int line, String why) {
-    return new Failures.BadInputException("'" + file + "', line " + line + ": " + why);
+  private Failures.BadInputException lineError(int line, String reason) {
+    return new Failures.BadInputException("'" + file + "', line " + line + ": " + reason);
   }
 }

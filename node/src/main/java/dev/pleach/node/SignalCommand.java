@@ -93,7 +93,7 @@ final class SignalCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     SignalOptions options = options();
-    CountDownLatch ended = new CountDownLatch(1);
+    CountDownLatch stopRequested = new CountDownLatch(1);
     CountDownLatch closed = new CountDownLatch(1);
     SignalServer server =
         SignalServer.start(options, SystemPorts.entropy(), () -> Instant.now().getEpochSecond());
@@ -101,7 +101,7 @@ final class SignalCommand implements Callable<Integer> {
         .addShutdownHook(
             new Thread(
                 () -> {
-                  ended.countDown();
+                  stopRequested.countDown();
                   try {
                     closed.await();
                   } catch (InterruptedException e) {
@@ -112,7 +112,7 @@ final class SignalCommand implements Callable<Integer> {
                 "pleach-shutdown"));
     Json.print(firstLine(server));
     try (server) {
-      ended.await();
+      stopRequested.await();
       System.err.println("pleach: stopping");
     } finally {
       closed.countDown();
@@ -213,25 +213,25 @@ final class SignalCommand implements Callable<Integer> {
     public Integer call() {
       Optional<String> chosen =
           Optional.ofNullable(room).or(() -> Optional.ofNullable(topic).map(TokenKey::roomOfTopic));
-      String in =
+      String roomName =
           chosen.orElseThrow(() -> new Failures.BadInputException("--topic or --room is needed"));
       require(
-          TokenKey.isRoom(in),
-          "--room '" + in + "' must have 6 to 99 characters of A-Z a-z 0-9 _ -");
+          TokenKey.isRoom(roomName),
+          "--room '" + roomName + "' must have 6 to 99 characters of A-Z a-z 0-9 _ -");
       require(
           hours >= 1 && hours <= HOURS_MAX, "--hours must be 1 to " + HOURS_MAX + ", got " + hours);
       require(uses >= 1 && uses <= USES_MAX, "--uses must be 1 to " + USES_MAX + ", got " + uses);
       byte[] id = new byte[ID_BYTES];
       SystemPorts.entropy().fill(id);
       long expiry = Instant.now().getEpochSecond() + hours * 3_600;
-      String token = readKey(key).issue(in, expiry, uses, Multibase.base16(id));
-      Json.print(Json.object("room", in, "expires", expiry, "uses", uses, "token", token));
+      String token = readKey(key).issue(roomName, expiry, uses, Multibase.base16(id));
+      Json.print(Json.object("room", roomName, "expires", expiry, "uses", uses, "token", token));
       return 0;
     }
 
-    private static void require(boolean holds, String otherwise) {
-      if (!holds) {
-        throw new Failures.BadInputException(otherwise);
+    private static void require(boolean condition, String message) {
+      if (!condition) {
+        throw new Failures.BadInputException(message);
       }
     }
   }

@@ -50,7 +50,7 @@ final class SimulateCommand implements Callable<Integer> {
         "collection: two peers differ in some of many documents.",
         "network: peers write to documents while offline, and then connect."
       })
-  private @Nullable Case which;
+  private @Nullable Case scenario;
 
   @Option(
       names = "--blocks",
@@ -183,37 +183,37 @@ final class SimulateCommand implements Callable<Integer> {
     CaseConditions conditions =
         new CaseConditions(Duration.ofMillis(rttMillis), loss, duplicate, warm);
     PrintStream out = Json.out();
-    if (summary && which == Case.NETWORK) {
+    if (summary && scenario == Case.NETWORK) {
       throw new Failures.BadInputException(
           "--summary works only with --case document and collection");
     }
-    boolean isGood = true;
+    boolean allConverged = true;
     for (int i = 0; i < runs; i++) {
-      isGood &= run(seed + i, conditions, out);
+      allConverged &= run(seed + i, conditions, out);
       out.flush();
     }
-    if (which != Case.NETWORK) {
+    if (scenario != Case.NETWORK) {
       System.err.print(measured.toText());
     }
     if (summary) {
       out.println(measured.toJson());
       out.flush();
     }
-    return isGood ? 0 : 1;
+    return allConverged ? 0 : 1;
   }
 
   private boolean run(long runSeed, CaseConditions conditions, PrintStream out) {
-    if (which == null) {
+    if (scenario == null) {
       throw new Failures.BadInputException("--case is needed: document, collection or network");
     }
-    if (which == Case.NETWORK) {
+    if (scenario == Case.NETWORK) {
       CaseResult result =
           new NetworkCase(runSeed, peers, documents, writes, hostile, conditions).run();
       out.println(result.toJson());
       return result.converged();
     }
     CaseReport report =
-        which == Case.DOCUMENT ? document(runSeed, conditions) : collection(runSeed, conditions);
+        scenario == Case.DOCUMENT ? document(runSeed, conditions) : collection(runSeed, conditions);
     measured.add(report);
     if (!summary) {
       out.println(report.toJson());

@@ -66,7 +66,7 @@ class StartCommand implements Callable<Integer> {
 
   @Mixin private EncryptOptions encryption = new EncryptOptions();
   @Mixin private PeerOptions network = new PeerOptions();
-  @Mixin private StoreOptions keeping = new StoreOptions();
+  @Mixin private StoreOptions storeOptions = new StoreOptions();
   @Mixin private HttpOptions http = new HttpOptions();
   @Mixin private HostOptions hosting = new HostOptions();
   @Mixin private MetricsOptions metrics = new MetricsOptions();
@@ -77,7 +77,7 @@ class StartCommand implements Callable<Integer> {
 
   private final Counters counters = new Counters();
 
-  private boolean hasGreeted;
+  private boolean hasPrintedStartup;
   private volatile boolean isOpening;
 
   @Override
@@ -87,25 +87,26 @@ class StartCommand implements Callable<Integer> {
 
   /** Runs the node. If there is an invite, the node first joins the database of the invite. */
   final int run(Optional<Invite> invite) throws InterruptedException {
-    invite.filter(link -> !link.signals().isEmpty()).ifPresent(network::meetAsInvited);
+    invite.filter(link -> !link.signals().isEmpty()).ifPresent(network::addDiscoveryFromInvite);
     network.check();
     http.check();
     var unused = hosting.terms(); // validates the options before any resource is opened
     DataDirectory directory = encryption.open(folder());
-    List<Topic> gatherings = network.topics();
-    CompletableFuture<Ending> asked = new CompletableFuture<>();
+    List<Topic> topics = network.topics();
+    CompletableFuture<StopReason> stopRequest = new CompletableFuture<>();
     CountDownLatch closed = new CountDownLatch(1);
-    AtomicBoolean isSound = new AtomicBoolean();
+    AtomicBoolean isCleanStop = new AtomicBoolean();
     Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> endOnSignal(asked, closed, isSound), "pleach-shutdown"));
+        .addShutdownHook(
+            new Thread(() -> stopOnSignal(stopRequest, closed, isCleanStop), "pleach-shutdown"));
     try {
       metrics.open(counters);
-      Ending ending = serve(directory, gatherings, invite, asked);
-      while (ending.isToRestart()) {
-        Log.say(Level.INFO, ending.restart().orElseThrow());
-        ending = serve(directory, gatherings, Optional.empty(), asked);
+      StopReason stopReason = serve(directory, topics, invite, stopRequest);
+      while (stopReason.isToRestart()) {
+        Log.say(Level.INFO, stopReason.restart().orElseThrow());
+        stopReason = serve(directory, topics, Optional.empty(), stopRequest);
       }
-      isSound.set(true);
+      isCleanStop.set(true);
     } finally {
       metrics.close();
       closed.countDown();
@@ -119,15 +120,15 @@ class StartCommand implements Callable<Integer> {
    * @param failure the error that the node cannot recover from, if any
    * @param restart the reason for restarting the node, or empty if the node is not restarted
    */
-  private record Ending(Optional<Throwable> failure, Optional<String> restart) {
-    static final Ending ASKED = new Ending(Optional.empty(), Optional.empty());
-    static final Ending FOR_ROOM =
+  private record StopReason(Optional<Throwable> failure, Optional<String> restart) {
+    static final StopReason REQUESTED = new StopReason(Optional.empty(), Optional.empty());
+    static final StopReason DISK_SPACE_RECOVERED =
         toRestart("the disk has free space again, so the node restarts and accepts changes");
-    static final Ending FOR_TURN =
+    static final StopReason STORE_RELEASED =
         toRestart("the node has released its store, so the node restarts and waits as a standby");
 
-    static Ending toRestart(String why) {
-      return new Ending(Optional.empty(), Optional.of(why));
+    static StopReason toRestart(String reason) {
+      return new StopReason(Optional.empty(), Optional.of(reason));
     }
 
     boolean isToRestart() {
@@ -136,42 +137,43 @@ class StartCommand implements Callable<Integer> {
   }
 
   /** Runs a node until a stop is requested, the node fails, or the node must restart. */
-  private Ending serve(
+  private StopReason serve(
       DataDirectory directory,
-      List<Topic> gatherings,
+      List<Topic> topics,
       Optional<Invite> invite,
-      CompletableFuture<Ending> asked)
+      CompletableFuture<StopReason> stopRequest)
       throws InterruptedException {
-    CompletableFuture<Ending> ending = new CompletableFuture<>();
-    var unused = asked.thenAccept(ending::complete);
+    CompletableFuture<StopReason> stopReason = new CompletableFuture<>();
+    var unused = stopRequest.thenAccept(stopReason::complete);
     isOpening = true;
-    if (asked.isDone()) {
-      return Ending.ASKED;
+    if (stopRequest.isDone()) {
+      return StopReason.REQUESTED;
     }
     try (NodeRuntime node =
-        NodeRuntime.open(directory, parts(), network.peers(), gatherings, this::choose, counters)) {
+        NodeRuntime.open(
+            directory, parts(), network.peers(), topics, this::applyOptions, counters)) {
       isOpening = false;
       node.replica()
           .failure()
           .thenAccept(
               error -> {
                 if (error instanceof OutOfMemoryError) {
-                  HeapWatch.end();
+                  OutOfMemoryWatchdog.halt();
                 }
-                ending.complete(new Ending(Optional.of(error), Optional.empty()));
+                stopReason.complete(new StopReason(Optional.of(error), Optional.empty()));
               });
-      node.roomAgain().thenRun(() -> ending.complete(Ending.FOR_ROOM));
-      node.storeGivenUp().thenRun(() -> ending.complete(Ending.FOR_TURN));
+      node.roomAgain().thenRun(() -> stopReason.complete(StopReason.DISK_SPACE_RECOVERED));
+      node.storeGivenUp().thenRun(() -> stopReason.complete(StopReason.STORE_RELEASED));
       hosting.terms().ifPresent(node.pleach()::hostFor);
       invite.ifPresent(link -> join(node, link));
-      keeping.storages().forEach(node::via);
-      Ending why;
-      try (AutoCloseable face = http.open(node)) {
+      storeOptions.storages().forEach(node::via);
+      StopReason reason;
+      try (AutoCloseable httpServer = http.open(node)) {
         metrics.watch(node);
-        greet(node);
-        why = ending.get();
-        metrics.leave(!why.isToRestart());
-        if (!why.isToRestart()) {
+        printStartup(node);
+        reason = stopReason.get();
+        metrics.unwatch(!reason.isToRestart());
+        if (!reason.isToRestart()) {
           Log.say(Level.INFO, "stopping");
         }
       } catch (InterruptedException | RuntimeException e) {
@@ -179,11 +181,11 @@ class StartCommand implements Callable<Integer> {
       } catch (Exception e) {
         throw new IllegalStateException("closing the HTTP server failed", e);
       }
-      if (why.failure().isPresent()) {
+      if (reason.failure().isPresent()) {
         throw new Failures.FailedException(
-            "the node stopped after an error and must be restarted: " + why.failure().get());
+            "the node stopped after an error and must be restarted: " + reason.failure().get());
       }
-      return why;
+      return reason;
     }
   }
 
@@ -193,7 +195,7 @@ class StartCommand implements Callable<Integer> {
    */
   private boolean isClosedInTime(CountDownLatch closed) {
     boolean publishes =
-        keeping.storages().stream().anyMatch(address -> address.startsWith("ipfs:"));
+        storeOptions.storages().stream().anyMatch(address -> address.startsWith("ipfs:"));
     try {
       return closed.await(
           publishes ? PUBLISHING_SECONDS_MAX : CLOSING_SECONDS_MAX, TimeUnit.SECONDS);
@@ -207,10 +209,10 @@ class StartCommand implements Callable<Integer> {
    * Stops the node when the JVM shuts down. After an orderly stop by a signal, halts the JVM with
    * exit code 0. Without the halt, the JVM would exit with 128 plus the signal number.
    */
-  private void endOnSignal(
-      CompletableFuture<Ending> asked, CountDownLatch closed, AtomicBoolean isSound) {
+  private void stopOnSignal(
+      CompletableFuture<StopReason> stopRequest, CountDownLatch closed, AtomicBoolean isCleanStop) {
     boolean isBySignal = closed.getCount() > 0;
-    asked.complete(Ending.ASKED);
+    stopRequest.complete(StopReason.REQUESTED);
     if (isBySignal && isOpening) { // nothing is open yet, and a standby may wait forever
       Runtime.getRuntime().halt(0);
     }
@@ -219,17 +221,17 @@ class StartCommand implements Callable<Integer> {
           Level.WARN,
           "the node did not stop in time and is terminated; acknowledged writes are safe");
     }
-    if (isBySignal && isSound.get()) {
+    if (isBySignal && isCleanStop.get()) {
       Runtime.getRuntime().halt(0);
     }
   }
 
-  private PleachOptions.Builder choose(PleachOptions.Builder options) {
-    return keeping.choose(network.choose(options));
+  private PleachOptions.Builder applyOptions(PleachOptions.Builder options) {
+    return storeOptions.applyTo(network.applyTo(options));
   }
 
   private NodeParts parts() {
-    return new NodeParts(keeping.store(), network.transports(), network.listen());
+    return new NodeParts(storeOptions.store(), network.transports(), network.listen());
   }
 
   private Path folder() {
@@ -237,7 +239,7 @@ class StartCommand implements Callable<Integer> {
   }
 
   /** Returns the patterns of the collections to sync from the joined database. */
-  Optional<List<String>> kept() {
+  Optional<List<String>> syncedCollections() {
     return Optional.empty();
   }
 
@@ -248,7 +250,8 @@ class StartCommand implements Callable<Integer> {
 
   private void join(NodeRuntime node, Invite invite) {
     Database database =
-        NamedDatabases.join(node.pleach(), databaseName(), invite, () -> node.join(invite, kept()));
+        NamedDatabases.join(
+            node.pleach(), databaseName(), invite, () -> node.join(invite, syncedCollections()));
     Log.say(
         Level.INFO,
         (database.isClosed() ? "looking" : "joined, and looking")
@@ -258,14 +261,14 @@ class StartCommand implements Callable<Integer> {
     if (invite.peers().isEmpty()
         && invite.signals().isEmpty()
         && network.peers().isEmpty()
-        && keeping.storages().isEmpty()) {
+        && storeOptions.storages().isEmpty()) {
       Log.say(
           Level.WARN,
           "the invite contains no peer address: specify a peer with --peer or a remote"
               + " storage with --via, or let a peer dial this node");
     }
     if (database.isClosed()) {
-      JoinProgress.follow(database, invite);
+      JoinProgress.watch(database, invite);
       return;
     }
     var unused =
@@ -279,11 +282,11 @@ class StartCommand implements Callable<Integer> {
                             + String.join(", ", database.collectionsHere())));
   }
 
-  private void greet(NodeRuntime node) {
-    if (hasGreeted) {
+  private void printStartup(NodeRuntime node) {
+    if (hasPrintedStartup) {
       return;
     }
-    hasGreeted = true;
+    hasPrintedStartup = true;
     List<String> addresses =
         node.replica().listenAddresses().stream().map(PeerAddress::text).toList();
     // The logger is not a constant, because SLF4J selects its provider when the first logger is

@@ -38,17 +38,17 @@ final class StoreOptions {
       description =
           "Which photos and other attachments the node downloads from peers: all"
               + " (default), or asked, which downloads an attachment only when it is opened.")
-  private AttachmentsKept attachments = AttachmentsKept.ALL;
+  private AttachmentPolicy attachments = AttachmentPolicy.ALL;
 
   @Option(
       names = "--room",
       paramLabel = "SIZE",
-      parameterConsumer = GivenSize.class,
+      parameterConsumer = SizeOptionParser.class,
       description =
           "The size limit of the store, such as 2GB or 500 MiB. Above the limit,"
               + " downloaded attachments are evicted, least recently read first. Documents and"
               + " locally added attachments are never evicted.")
-  private @Nullable Long roomBytes;
+  private @Nullable Long storeBytesMax;
 
   @Option(
       names = "--collections-max",
@@ -59,7 +59,7 @@ final class StoreOptions {
   private @Nullable Integer collectionsMax;
 
   /** The policy for downloading attachments from peers. */
-  enum AttachmentsKept {
+  enum AttachmentPolicy {
     /** Downloads the attachments of all documents. */
     ALL,
     /** Downloads only the attachments that are read on this node. */
@@ -74,9 +74,9 @@ final class StoreOptions {
     return storages;
   }
 
-  PleachOptions.Builder choose(PleachOptions.Builder options) {
-    Optional.ofNullable(roomBytes).ifPresent(options::roomBytesMax);
+  PleachOptions.Builder applyTo(PleachOptions.Builder options) {
+    Optional.ofNullable(storeBytesMax).ifPresent(options::roomBytesMax);
     Optional.ofNullable(collectionsMax).ifPresent(options::collectionsMax);
-    return options.keepsAttachments(attachments == AttachmentsKept.ALL);
+    return options.keepsAttachments(attachments == AttachmentPolicy.ALL);
   }
 }

@@ -13,7 +13,7 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 final class Subcommands {
   /** The help output needs all subcommands. */
-  private static final Set<String> FOR_HELP = Set.of("help", "--help", "-h");
+  private static final Set<String> HELP_ARGUMENTS = Set.of("help", "--help", "-h");
 
   private final List<String> arguments;
   private final boolean isAllNeeded;
@@ -21,14 +21,15 @@ final class Subcommands {
   Subcommands(String... arguments) {
     this.arguments = List.of(arguments);
     this.isAllNeeded =
-        this.arguments.stream().anyMatch(one -> FOR_HELP.contains(one) || isFile(one));
+        this.arguments.stream()
+            .anyMatch(one -> HELP_ARGUMENTS.contains(one) || isArgumentFile(one));
   }
 
   /**
    * Returns true for an argument file. Picocli expands such a file, and the file can contain any
    * command.
    */
-  private static boolean isFile(String argument) {
+  private static boolean isArgumentFile(String argument) {
     return argument.startsWith("@") && !argument.startsWith("@@");
   }
 
@@ -39,8 +40,8 @@ final class Subcommands {
   CommandLine addTo(CommandLine command, Class<?>... subcommands) {
     for (Class<?> subcommand : subcommands) {
       String name = subcommand.getAnnotation(Command.class).name();
-      boolean isWhole = isAllNeeded || arguments.contains(name);
-      command.addSubcommand(name, isWhole ? subcommand : CommandSpec.create());
+      boolean isNeeded = isAllNeeded || arguments.contains(name);
+      command.addSubcommand(name, isNeeded ? subcommand : CommandSpec.create());
     }
     return command;
   }

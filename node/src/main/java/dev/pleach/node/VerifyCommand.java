@@ -23,21 +23,21 @@ final class VerifyCommand implements Callable<Integer> {
       description = "The data directory.")
   private Path data = Path.of("");
 
-  @Mixin private PasswordOptions access = new PasswordOptions();
+  @Mixin private PasswordOptions passwordOptions = new PasswordOptions();
 
-  private long said;
+  private long lastPrintedBlocks;
 
-  private void checked(long blocks) {
-    if (blocks != said) {
-      said = blocks;
+  private void printProgress(long blocks) {
+    if (blocks != lastPrintedBlocks) {
+      lastPrintedBlocks = blocks;
       System.err.println("checked " + blocks + " blocks");
     }
   }
 
   @Override
   public Integer call() {
-    try (Store store = access.open(data).openExistingStore()) {
-      StoreCheck.Report report = StoreCheck.run(store, this::checked);
+    try (Store store = passwordOptions.open(data).openExistingStore()) {
+      StoreCheck.Report report = StoreCheck.run(store, this::printProgress);
       Json.print(
           Json.object(
               "ok", report.isSound(),

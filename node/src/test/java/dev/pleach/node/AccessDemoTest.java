@@ -11,16 +11,16 @@ import org.junit.jupiter.api.io.TempDir;
 class AccessDemoTest {
   @Test
   @Tag("long")
-  void demo_findsEachStepAsItTellsIt(@TempDir Path folder) {
-    Run run = Run.of("demo", "--access", "--data", folder.toString());
+  void accessDemo_allSteps_succeed(@TempDir Path folder) {
+    CommandRun run = CommandRun.of("demo", "--access", "--data", folder.toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();
     assertThat(run.output()).contains("its role is 'read'", "every step was checked");
   }
 
   @Test
-  void twoDemosAtOnce_areRefused() {
-    Run run = Run.of("demo", "--access", "--web");
+  void demo_twoDemosSelected_isRejected() {
+    CommandRun run = CommandRun.of("demo", "--access", "--web");
     assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.ownLines()).hasSize(1);
+    assertThat(run.commandMessages()).hasSize(1);
   }
 }

@@ -31,29 +31,30 @@ import picocli.CommandLine;
 class BadInputTest {
   @TempDir private Path folder;
 
-  private static void assertFails(Run run, int code, String... parts) {
-    assertThat(run.ownLines()).as(run.messages()).hasSize(1);
-    assertThat(run.ownLines().get(0)).contains(parts);
+  private static void assertFails(CommandRun run, int code, String... parts) {
+    assertThat(run.commandMessages()).as(run.messages()).hasSize(1);
+    assertThat(run.commandMessages().get(0)).contains(parts);
     assertThat(run.exitCode()).isEqualTo(code);
   }
 
   @Test
-  void noCommand_saysWhereHelpIs() {
-    assertFails(Run.of(), 2, "--help");
+  void main_noCommand_pointsToHelp() {
+    assertFails(CommandRun.of(), 2, "--help");
   }
 
   @Test
-  void unknownCommand_isNamed_withThoseThereAre() {
-    assertFails(Run.of("strat"), 2, "strat", "start");
-    assertFails(Run.of("client", "--http", "127.0.0.1:1", "stauts"), 2, "stauts", "status");
-    assertFails(Run.of("start", "alice"), 2, "alice", "pleach start --help");
+  void main_unknownCommand_listsValidCommands() {
+    assertFails(CommandRun.of("strat"), 2, "strat", "start");
+    assertFails(CommandRun.of("client", "--http", "127.0.0.1:1", "stauts"), 2, "stauts", "status");
+    assertFails(CommandRun.of("start", "alice"), 2, "alice", "pleach start --help");
   }
 
   @Test
-  void listeningAtARelayWithoutItsId_saysWhatIsMissing() {
+  void start_relayAddressWithoutPeerId_reportsMissingId() {
     String relay = "/ip4/127.0.0.1/tcp/4001/p2p-circuit";
     String data = folder.resolve("none").toString();
-    assertFails(Run.of("start", "--data", data, "--listen", relay), 2, relay, "the relay's id");
+    assertFails(
+        CommandRun.of("start", "--data", data, "--listen", relay), 2, relay, "the relay's id");
   }
 
   @ParameterizedTest
@@ -69,151 +70,166 @@ class BadInputTest {
         "--log-format xml | JSON",
         "--log-level loud | DEBUG"
       })
-  void badOptionOfAnOperator_isRefusedBeforeAnythingIsMade(String options, String remedy) {
+  void start_invalidServerOption_failsBeforeCreatingDataDirectory(String options, String remedy) {
     Path data = folder.resolve("none");
     List<String> all = new ArrayList<>(List.of("start", "--data", data.toString()));
     all.addAll(List.of(options.split(" ")));
-    assertFails(Run.of(all.toArray(String[]::new)), 2, remedy);
+    assertFails(CommandRun.of(all.toArray(String[]::new)), 2, remedy);
     assertThat(data).doesNotExist();
   }
 
   @Test
-  void unknownOption_isNamed() {
-    assertFails(Run.of("verify", "--data", "x", "--dta", "x"), 2, "--dta");
+  void verify_unknownOption_reportsOption() {
+    assertFails(CommandRun.of("verify", "--data", "x", "--dta", "x"), 2, "--dta");
   }
 
   @Test
-  void verify_ofNoDirectory_namesIt() {
-    assertFails(Run.of("verify", "--data", folder.resolve("none").toString()), 2, "none");
+  void verify_missingDirectory_reportsPath() {
+    assertFails(CommandRun.of("verify", "--data", folder.resolve("none").toString()), 2, "none");
   }
 
   @Test
-  void verify_ofADirectoryInUse_namesIt() {
+  void verify_directoryInUse_reportsPath() {
     Path data = folder.resolve("data");
     try (Store store = RocksStores.open(RocksStoreOptions.of(data))) {
       assertThat(store.states().get("x")).isEmpty();
-      assertFails(Run.of("verify", "--data", data.toString()), 1, "data");
+      assertFails(CommandRun.of("verify", "--data", data.toString()), 1, "data");
     }
   }
 
   @Test
-  void start_inADirectoryInUse_namesIt() {
+  void start_directoryInUse_reportsPath() {
     Path data = folder.resolve("data");
     try (Store store = RocksStores.open(RocksStoreOptions.of(data))) {
       assertThat(store.states().get("x")).isEmpty();
-      assertFails(Run.of("start", "--data", data.toString()), 1, "data");
+      assertFails(CommandRun.of("start", "--data", data.toString()), 1, "data");
     }
   }
 
   @Test
-  void start_whereAFileIs_namesIt() throws IOException {
+  void start_dataPathIsAFile_reportsPath() throws IOException {
     Path file = Files.writeString(folder.resolve("file"), "not a directory");
-    assertFails(Run.of("start", "--data", file.toString()), 1, "file");
+    assertFails(CommandRun.of("start", "--data", file.toString()), 1, "file");
   }
 
   @Test
-  void start_withBadMultiaddr_namesIt() {
-    Run run = Run.of("start", "--data", folder.resolve("d").toString(), "--listen", "/ip4/1/tcp/x");
+  void start_invalidMultiaddr_reportsAddress() {
+    CommandRun run =
+        CommandRun.of(
+            "start", "--data", folder.resolve("d").toString(), "--listen", "/ip4/1/tcp/x");
     assertFails(run, 2, "/ip4/1/tcp/x");
   }
 
   @Test
-  void start_withBadPeer_namesIt() {
-    Run run = Run.of("start", "--data", folder.resolve("d").toString(), "--peer", "nonsense");
+  void start_invalidPeer_reportsAddress() {
+    CommandRun run =
+        CommandRun.of("start", "--data", folder.resolve("d").toString(), "--peer", "nonsense");
     assertFails(run, 2, "nonsense");
   }
 
   @Test
-  void start_withOpenHttpAndNoToken_isRefused() {
-    Run run = Run.of("start", "--data", folder.resolve("d").toString(), "--http", "0.0.0.0:0");
+  void start_nonLoopbackHttpWithoutToken_isRejected() {
+    CommandRun run =
+        CommandRun.of("start", "--data", folder.resolve("d").toString(), "--http", "0.0.0.0:0");
     assertFails(run, 2, "--http-token");
   }
 
   @Test
-  void start_withBadHttp_namesIt() {
-    Run run = Run.of("start", "--data", folder.resolve("d").toString(), "--http", "localhost");
+  void start_invalidHttpAddress_reportsAddress() {
+    CommandRun run =
+        CommandRun.of("start", "--data", folder.resolve("d").toString(), "--http", "localhost");
     assertFails(run, 2, "localhost");
   }
 
   @Test
-  void start_withUnknownAdapters_listsThoseThereAre() {
+  void start_unknownAdapter_listsAvailableAdapters() {
     String data = folder.resolve("d").toString();
     assertFails(
-        Run.of("start", "--data", data, "--store", "paper"), 2, "memory, postgres, rocksdb");
-    assertFails(Run.of("start", "--data", data, "--transport", "pigeon"), 2, "pigeon", "libp2p");
+        CommandRun.of("start", "--data", data, "--store", "paper"), 2, "memory, postgres, rocksdb");
+    assertFails(
+        CommandRun.of("start", "--data", data, "--transport", "pigeon"), 2, "pigeon", "libp2p");
   }
 
   @Test
-  void start_withAStorageThatCannotBe_namesIt() {
+  void start_invalidRemoteStorage_reportsAddress() {
     String data = folder.resolve("d").toString();
     assertFails(
-        Run.of("start", "--data", data, "--no-p2p", "--via", "/home/ann"), 2, "folder:/home/ann");
+        CommandRun.of("start", "--data", data, "--no-p2p", "--via", "/home/ann"),
+        2,
+        "folder:/home/ann");
     assertFails(
-        Run.of("start", "--data", data, "--no-p2p", "--via", "ftp:x"), 2, "'ftp'", "folder, ipfs");
+        CommandRun.of("start", "--data", data, "--no-p2p", "--via", "ftp:x"),
+        2,
+        "'ftp'",
+        "folder, ipfs");
   }
 
   @Test
-  void start_withUnknownSettings_namesThem() {
+  void start_invalidAdapterSetting_reportsSetting() {
     String data = folder.resolve("d").toString();
-    assertFails(Run.of("start", "--data", data, "--store", "rocksdb,cache=1"), 2, "'cache'");
-    assertFails(Run.of("start", "--data", data, "--store", "rocksdb,cacheBytes=x"), 2, "'x'");
-    assertFails(Run.of("start", "--data", data, "--store", "rocksdb,cacheBytes"), 2, "KEY=VALUE");
-    assertFails(Run.of("start", "--data", data, "--transport", "libp2p,X=1"), 2, "'X'");
+    assertFails(CommandRun.of("start", "--data", data, "--store", "rocksdb,cache=1"), 2, "'cache'");
+    assertFails(
+        CommandRun.of("start", "--data", data, "--store", "rocksdb,cacheBytes=x"), 2, "'x'");
+    assertFails(
+        CommandRun.of("start", "--data", data, "--store", "rocksdb,cacheBytes"), 2, "KEY=VALUE");
+    assertFails(CommandRun.of("start", "--data", data, "--transport", "libp2p,X=1"), 2, "'X'");
   }
 
   @Test
-  void client_withBadJson_saysWhere() {
-    Run run = Run.of("client", "--http", "127.0.0.1:1", "doc", "insert", "todos", "{\"a\":");
+  void client_invalidJson_reportsError() {
+    CommandRun run =
+        CommandRun.of("client", "--http", "127.0.0.1:1", "doc", "insert", "todos", "{\"a\":");
     assertFails(run, 2, "not JSON");
   }
 
   @Test
-  void client_withSeveralValues_saysHowToGiveThem() {
-    Run run = Run.of("client", "--http", "127.0.0.1:1", "doc", "insert", "todos", "{} {}");
+  void client_severalJsonValues_suggestsArray() {
+    CommandRun run =
+        CommandRun.of("client", "--http", "127.0.0.1:1", "doc", "insert", "todos", "{} {}");
     assertFails(run, 2, "put several into an array");
   }
 
   @Test
-  void client_withNoNode_saysSo() {
-    assertFails(Run.of("client", "--http", "127.0.0.1:1", "status"), 1, "no node answers");
+  void client_nodeNotRunning_reportsError() {
+    assertFails(CommandRun.of("client", "--http", "127.0.0.1:1", "status"), 1, "no node answers");
   }
 
   @Test
-  void demo_optionsOfItsPages_wantThem() {
-    assertFails(Run.of("demo", "--join", "x"), 2, "--web");
+  void demo_joinWithoutWeb_isRejected() {
+    assertFails(CommandRun.of("demo", "--join", "x"), 2, "--web");
   }
 
   @Test
-  void replay_ofNoFile_namesIt() {
-    assertFails(Run.of("replay", "missing.json.gz"), 2, "missing.json.gz");
+  void replay_missingFile_reportsPath() {
+    assertFails(CommandRun.of("replay", "missing.json.gz"), 2, "missing.json.gz");
   }
 
   @Test
-  void replay_ofSomethingElse_saysSo() throws IOException {
+  void replay_fileIsNotJson_reportsPath() throws IOException {
     Path file = Files.writeString(folder.resolve("x.json.gz"), "plain text");
-    assertFails(Run.of("replay", file.toString()), 2, "x.json.gz");
+    assertFails(CommandRun.of("replay", file.toString()), 2, "x.json.gz");
   }
 
   @Test
-  void replay_ofNoTrace_saysSo() throws IOException {
+  void replay_jsonIsNotATrace_reportsMissingField() throws IOException {
     Path file = folder.resolve("empty.json.gz");
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
       out.write("{}".getBytes(StandardCharsets.UTF_8));
     }
-    assertFails(Run.of("replay", file.toString()), 2, "empty.json.gz", "txns");
+    assertFails(CommandRun.of("replay", file.toString()), 2, "empty.json.gz", "txns");
   }
 
   @Test
-  void simulate_withNumbersThatCannotBe_namesThem() {
+  void simulate_numberOutOfRange_reportsOption() {
     String most = Long.toString(Long.MAX_VALUE);
-    assertFails(Run.of("simulate", "--case", "document", "--rtt", most), 2, "--rtt");
-    assertFails(Run.of("simulate", "--case", "document", "--runs", "0"), 2, "--runs");
+    assertFails(CommandRun.of("simulate", "--case", "document", "--rtt", most), 2, "--rtt");
+    assertFails(CommandRun.of("simulate", "--case", "document", "--runs", "0"), 2, "--runs");
   }
 
   @Test
-  void start_withEmptyToken_isRefused() {
-    Run run =
-        Run.of(
+  void start_emptyToken_isRejected() {
+    CommandRun run =
+        CommandRun.of(
             "start",
             "--data",
             folder.resolve("d").toString(),
@@ -225,24 +241,27 @@ class BadInputTest {
   }
 
   @Test
-  void start_whereOthersMayWrite_isRefused() throws IOException {
+  void start_directoryWritableByOthers_isRejected() throws IOException {
     Path data = Files.createDirectory(folder.resolve("open"));
     assumeTrue(
         data.getFileSystem().supportedFileAttributeViews().contains("posix"),
         "skipped: the file system has no permissions");
     Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxrwxrwx"));
-    assertFails(Run.of("start", "--data", data.toString()), 1, "open", "chmod go-w");
+    assertFails(CommandRun.of("start", "--data", data.toString()), 1, "open", "chmod go-w");
   }
 
   @Test
-  void start_withATopicAndNobodyToFind_saysWhatIsMissing() {
+  void start_topicWithoutDiscovery_reportsMissingOption() {
     String data = folder.resolve("d").toString();
     String[] alone = {"start", "--data", data, "--transport", "libp2p,GOSSIP=false"};
-    assertFails(Run.of(with(alone, "--topic", "hedge")), 2, "--topic", "--signal");
-    assertFails(Run.of("start", "--data", data, "--topic", ""), 2, "1 to 256 characters");
+    assertFails(CommandRun.of(with(alone, "--topic", "hedge")), 2, "--topic", "--signal");
+    assertFails(CommandRun.of("start", "--data", data, "--topic", ""), 2, "1 to 256 characters");
     assertFails(
-        Run.of("start", "--data", data, "--topic", "x", "--signal", "http://x"), 2, "http://x");
-    assertFails(Run.of("start", "--data", data, "--no-p2p", "--topic", "hedge"), 2, "--no-p2p");
+        CommandRun.of("start", "--data", data, "--topic", "x", "--signal", "http://x"),
+        2,
+        "http://x");
+    assertFails(
+        CommandRun.of("start", "--data", data, "--no-p2p", "--topic", "hedge"), 2, "--no-p2p");
   }
 
   private static String[] with(String[] command, String... more) {
@@ -250,30 +269,31 @@ class BadInputTest {
   }
 
   @Test
-  void relay_thatNobodyCanReach_saysWhatIsMissing() {
+  void start_unreachableRelay_reportsMissingOption() {
     String data = folder.resolve("d").toString();
-    assertFails(Run.of("start", "--data", data, "--relay"), 2, "--relay", "--listen");
-    assertFails(Run.of("start", "--data", data, "--no-p2p", "--relay"), 2, "--no-p2p");
+    assertFails(CommandRun.of("start", "--data", data, "--relay"), 2, "--relay", "--listen");
+    assertFails(CommandRun.of("start", "--data", data, "--no-p2p", "--relay"), 2, "--no-p2p");
     assertFails(
-        Run.of("start", "--data", data, "--listen", "/ip4/127.0.0.1/tcp/0/wss"),
+        CommandRun.of("start", "--data", data, "--listen", "/ip4/127.0.0.1/tcp/0/wss"),
         1,
         "/ip4/127.0.0.1/tcp/0/wss",
         "TLS_CERTIFICATE");
   }
 
   @Test
-  void origin_thatIsNone_isNamedWithWhatToWrite() {
+  void origin_invalidValue_reportsExpectedForm() {
     for (String command : List.of("start", "signal")) {
-      assertFails(Run.of(command, "--origin", "a.example"), 2, "--origin", "'https://a.example'");
-      assertFails(Run.of(command, "--origin", ""), 2, "--origin", "''");
+      assertFails(
+          CommandRun.of(command, "--origin", "a.example"), 2, "--origin", "'https://a.example'");
+      assertFails(CommandRun.of(command, "--origin", ""), 2, "--origin", "''");
     }
   }
 
   @Test
-  void signal_withBadOptions_namesThem() throws IOException {
+  void signal_invalidOption_reportsOption() throws IOException {
     String missing = folder.resolve("none").toString();
     String shortKey = Files.writeString(folder.resolve("key"), "short").toString();
-    assertFails(Run.of("signal", "--listen", "localhost"), 2, "localhost");
+    assertFails(CommandRun.of("signal", "--listen", "localhost"), 2, "localhost");
     String key = Files.write(folder.resolve("good-key"), new byte[32]).toString();
     for (List<String> bad :
         List.of(
@@ -283,34 +303,35 @@ class BadInputTest {
             List.of("--room", "x"))) {
       List<String> command = new ArrayList<>(List.of("signal", "token", "--key", key));
       command.addAll(bad);
-      assertFails(Run.of(command.toArray(new String[0])), 2, bad.get(bad.size() - 2));
+      assertFails(CommandRun.of(command.toArray(new String[0])), 2, bad.get(bad.size() - 2));
     }
-    assertFails(Run.of("signal", "--listen", "0.0.0.0:0"), 2, "0.0.0.0", "key");
-    assertFails(Run.of("signal", "--metrics", "localhost"), 2, "--metrics", "localhost");
-    assertFails(Run.of("signal", "--key", missing), 2, "none");
-    assertFails(Run.of("signal", "--key", shortKey), 2, "16 to 1024 bytes");
-    assertFails(Run.of("signal", "--tls", missing), 2, "--tls");
-    assertFails(Run.of("signal", "--tls", missing, missing), 1, "none");
-    assertFails(Run.of("signal", "--ice", "http://x"), 2, "http://x");
-    assertFails(Run.of("signal", "--lissten", "127.0.0.1:0"), 2, "--lissten");
-    assertFails(Run.of("signal", "token", "--key", shortKey), 2, "--topic or --room");
+    assertFails(CommandRun.of("signal", "--listen", "0.0.0.0:0"), 2, "0.0.0.0", "key");
+    assertFails(CommandRun.of("signal", "--metrics", "localhost"), 2, "--metrics", "localhost");
+    assertFails(CommandRun.of("signal", "--key", missing), 2, "none");
+    assertFails(CommandRun.of("signal", "--key", shortKey), 2, "16 to 1024 bytes");
+    assertFails(CommandRun.of("signal", "--tls", missing), 2, "--tls");
+    assertFails(CommandRun.of("signal", "--tls", missing, missing), 1, "none");
+    assertFails(CommandRun.of("signal", "--ice", "http://x"), 2, "http://x");
+    assertFails(CommandRun.of("signal", "--lissten", "127.0.0.1:0"), 2, "--lissten");
+    assertFails(CommandRun.of("signal", "token", "--key", shortKey), 2, "--topic or --room");
   }
 
   @Test
-  void commandInAFileOfArguments_isFound() throws IOException {
+  void main_commandInArgumentFile_isFound() throws IOException {
     Path file = Files.writeString(folder.resolve("arguments"), "client\np2p\npubsub\n");
-    assertThat(Run.of("@" + file).messages()).contains("'pleach client p2p pubsub' needs one of");
+    assertThat(CommandRun.of("@" + file).messages())
+        .contains("'pleach client p2p pubsub' needs one of");
   }
 
   @Test
-  void everyCommand_helps() {
-    assertHelps(Main.commandLine("--help"), new ArrayList<>());
+  void help_everyCommand_printsUsage() {
+    assertPrintsUsage(Main.commandLine("--help"), new ArrayList<>());
   }
 
-  private static void assertHelps(CommandLine command, List<String> path) {
+  private static void assertPrintsUsage(CommandLine command, List<String> path) {
     List<String> help = new ArrayList<>(path);
     help.add("--help");
-    Run run = Run.of(help.toArray(String[]::new));
+    CommandRun run = CommandRun.of(help.toArray(String[]::new));
     assertThat(run.exitCode()).as("%s: %s", help, run.messages()).isZero();
     assertThat(run.output()).as("%s", help).contains("Usage:");
     command
@@ -319,7 +340,7 @@ class BadInputTest {
             (name, subcommand) -> {
               List<String> deeper = new ArrayList<>(path);
               deeper.add(name);
-              assertHelps(subcommand, deeper);
+              assertPrintsUsage(subcommand, deeper);
             });
   }
 }

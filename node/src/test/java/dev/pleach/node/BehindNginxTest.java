@@ -33,8 +33,8 @@ class BehindNginxTest {
   private static final String TOKEN = "YOUR-TOKEN";
 
   @TempDir private Path folder;
-  private final String nginx = Watched.program("nginx", "nginx");
-  private final String curl = Watched.program("curl", "curl");
+  private final String nginx = OperatorClient.program("nginx", "nginx");
+  private final String curl = OperatorClient.program("curl", "curl");
   private final int tlsPort = freePort();
   private final int barePort = freePort();
   private final int peerPort = freePort();
@@ -50,7 +50,7 @@ class BehindNginxTest {
   }
 
   @AfterEach
-  void end() throws Exception {
+  void tearDown() throws Exception {
     for (AutoCloseable one : running) {
       one.close();
     }
@@ -58,7 +58,7 @@ class BehindNginxTest {
 
   private static List<String> blocks(String language) throws IOException {
     return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
-        .matcher(Files.readString(Watched.document("OPERATING.md")))
+        .matcher(Files.readString(OperatorClient.docsFile("OPERATING.md")))
         .results()
         .map(block -> block.group(1))
         .toList();
@@ -133,7 +133,7 @@ class BehindNginxTest {
     command.addAll(List.of("-cp", System.getProperty("java.class.path"), Main.class.getName()));
     command.addAll(List.of("client", "--http", site + "/admin", "--token", TOKEN));
     command.addAll(List.of(words));
-    return Watched.run(new ProcessBuilder(command));
+    return OperatorClient.run(new ProcessBuilder(command));
   }
 
   private String curl(String... words) throws Exception {
@@ -141,10 +141,10 @@ class BehindNginxTest {
         new ArrayList<>(List.of(curl, "-sSL", "--noproxy", "*", "-w", " %{http_code}"));
     command.addAll(List.of("--cacert", folder.resolve("certificate.pem").toString()));
     command.addAll(List.of(words));
-    return Watched.run(new ProcessBuilder(command));
+    return OperatorClient.run(new ProcessBuilder(command));
   }
 
-  private String askAsPage(String token) throws Exception {
+  private String requestAsPage(String token) throws Exception {
     return curl(
         site + "/admin/v1/page/status",
         "-d{}",
@@ -154,7 +154,7 @@ class BehindNginxTest {
   }
 
   @Test
-  void peersClientAndPage_comeThrough() throws Exception {
+  void proxy_documentedConfiguration_servesPeersClientAndPage() throws Exception {
     String settings =
         blocks("properties")
             .get(0)
@@ -165,8 +165,11 @@ class BehindNginxTest {
     NodeProcess node =
         start("node", List.of("-XX:TieredStopAtLevel=1"), "--config", file.toString());
     startNginx(node);
-    Run untrusting = Run.of("client", "--http", site + "/admin", "status");
-    assertThat(untrusting.ownLines()).singleElement().asString().contains(site, "trustStore");
+    CommandRun untrusting = CommandRun.of("client", "--http", site + "/admin", "status");
+    assertThat(untrusting.commandMessages())
+        .singleElement()
+        .asString()
+        .contains(site, "trustStore");
 
     client("database", "create");
     client("collection", "create", "todos");
@@ -183,9 +186,10 @@ class BehindNginxTest {
     String link = client("database", "share").replaceAll("(?s).*\"link\":\"([^\"]+)\".*", "$1");
 
     NodeProcess device = start("device", trust());
-    assertThat(Run.of("client", "--http", device.http(), "database", "join", link).exitCode())
+    assertThat(
+            CommandRun.of("client", "--http", device.http(), "database", "join", link).exitCode())
         .isZero();
-    Path seen = folder.resolve("seen.jpg");
+    Path saved = folder.resolve("seen.jpg");
     String[] save = {
       "client",
       "--http",
@@ -196,29 +200,31 @@ class BehindNginxTest {
       "hedge",
       "photo",
       "-o",
-      seen.toString()
+      saved.toString()
     };
     await("the attachment is saved")
         .atMost(Duration.ofMinutes(5))
         .pollInterval(Duration.ofMillis(200))
-        .until(() -> Run.of(save).exitCode() == 0);
-    assertThat(seen).hasBinaryContent(photo);
-    assertThat(Watched.in(folder.resolve("node.log")).await("/metrics", "\npleach_peers 1\n"))
+        .until(() -> CommandRun.of(save).exitCode() == 0);
+    assertThat(saved).hasBinaryContent(photo);
+    assertThat(
+            OperatorClient.fromLog(folder.resolve("node.log"))
+                .await("/metrics", "\npleach_peers 1\n"))
         .containsPattern("\npleach_sent_bytes_total \\d{7}")
         .containsPattern("\npleach_received_bytes_total [1-9]");
 
     assertThat(curl(site + "/admin")).contains("src=\"node.js\"").endsWith(" 200");
     assertThat(curl(site + "/admin/node.js")).contains("fetch('v1/page/'").endsWith(" 200");
-    assertThat(askAsPage(TOKEN)).contains(device.peerId()).endsWith(" 200");
-    assertThat(askAsPage("wrong")).endsWith(" 401");
+    assertThat(requestAsPage(TOKEN)).contains(device.peerId()).endsWith(" 200");
+    assertThat(requestAsPage("wrong")).endsWith(" 401");
   }
 
   @Test
-  void nodeWithoutAToken_refusesItsPublicName_andWarnsOfABareProxy() throws Exception {
+  void proxy_nodeWithoutToken_rejectsPublicHostAndWarnsOfMinimalProxy() throws Exception {
     NodeProcess node = start("node", List.of("-XX:TieredStopAtLevel=1"), "--no-p2p");
     startNginx(node);
-    assertThat(askAsPage("")).endsWith(" 403");
-    Run bare = Run.of("client", "--http", "127.0.0.1:" + barePort, "status");
+    assertThat(requestAsPage("")).endsWith(" 403");
+    CommandRun bare = CommandRun.of("client", "--http", "127.0.0.1:" + barePort, "status");
     assertThat(bare.exitCode()).isZero();
     assertThat(Files.readString(folder.resolve("node.log"))).containsOnlyOnce("no --http-token");
   }

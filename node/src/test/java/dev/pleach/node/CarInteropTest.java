@@ -29,14 +29,16 @@ class CarInteropTest {
   @TempDir private Path folder;
 
   @Test
-  void jsCar_readsEverySectionAndReachesItFromTheRoot() throws IOException, InterruptedException {
+  void export_readByJsCar_everySectionIsReachableFromRoot()
+      throws IOException, InterruptedException {
     assumeTrue(
         Files.isExecutable(NODE) && Files.isDirectory(FIXTURE.resolve("node_modules")),
         "js-car is not installed: run .ci/interop-setup, or build with -Pinterop");
     Path data = folder.resolve("data");
     write(data);
     Path archive = folder.resolve("archive.car");
-    Run export = Run.of("export", "--data", data.toString(), "-o", archive.toString());
+    CommandRun export =
+        CommandRun.of("export", "--data", data.toString(), "-o", archive.toString());
     assertThat(export.exitCode()).as(export.messages()).isZero();
     JsonNode read = read(archive);
     assertThat(read.path("roots").asInt()).isEqualTo(1);

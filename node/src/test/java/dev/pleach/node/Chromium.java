@@ -49,14 +49,14 @@ final class Chromium implements AutoCloseable {
   }
 
   /** Opens a page in a new tab. */
-  Tab open(String page) throws IOException, InterruptedException {
-    return Tab.open(port, page);
+  BrowserTab open(String page) throws IOException, InterruptedException {
+    return BrowserTab.open(port, page);
   }
 
   /** Opens the empty page of a site in a new tab, and waits until the page has loaded. */
-  Tab open(Site site) throws Exception {
-    Tab tab = open(site.origin());
-    tab.awaitSeen("location.origin + document.readyState", site.origin() + "complete");
+  BrowserTab open(TestSite site) throws Exception {
+    BrowserTab tab = open(site.origin());
+    tab.awaitValue("location.origin + document.readyState", site.origin() + "complete");
     return tab;
   }
 

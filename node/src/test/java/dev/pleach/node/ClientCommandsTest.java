@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class ClientCommandsTest {
   /** A peer id whose key belongs to no node in the tests. */
-  static final String NOBODY = "12D3KooWE2SvmZkfBCzcx58pAwcUxDQs5MGoiWHgKDQ5VQ5UKzpR";
+  static final String UNKNOWN_PEER_ID = "12D3KooWE2SvmZkfBCzcx58pAwcUxDQs5MGoiWHgKDQ5VQ5UKzpR";
 
   @TempDir private static Path folder;
   private static NodeProcess alice;
@@ -39,32 +39,33 @@ class ClientCommandsTest {
     List<String> listen = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
     alice = NodeProcess.start(folder.resolve("alice"), folder.resolve("alice.log"), listen);
     bob = NodeProcess.start(folder.resolve("bob"), folder.resolve("bob.log"), listen);
-    database = one(alice, "database", "create").path("address").asText();
-    one(alice, "collection", "create", "todos");
-    assertThat(one(bob, "database", "join", database).path("address").asText()).isEqualTo(database);
-    one(bob, "p2p", "replicator", "add", alice.address());
+    database = runForValue(alice, "database", "create").path("address").asText();
+    runForValue(alice, "collection", "create", "todos");
+    assertThat(runForValue(bob, "database", "join", database).path("address").asText())
+        .isEqualTo(database);
+    runForValue(bob, "p2p", "replicator", "add", alice.address());
   }
 
   @AfterAll
-  static void end() {
+  static void tearDown() {
     alice.close();
     bob.close();
   }
 
-  private static Run run(NodeProcess node, String... args) {
+  private static CommandRun run(NodeProcess node, String... args) {
     List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
     all.addAll(List.of(args));
-    return Run.of(all.toArray(String[]::new));
+    return CommandRun.of(all.toArray(String[]::new));
   }
 
-  private static List<JsonNode> all(NodeProcess node, String... args) {
-    Run run = run(node, args);
+  private static List<JsonNode> runForValues(NodeProcess node, String... args) {
+    CommandRun run = run(node, args);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run.values();
   }
 
-  private static JsonNode one(NodeProcess node, String... args) {
-    List<JsonNode> values = all(node, args);
+  private static JsonNode runForValue(NodeProcess node, String... args) {
+    List<JsonNode> values = runForValues(node, args);
     assertThat(values).hasSize(1);
     return values.get(0);
   }
@@ -74,16 +75,16 @@ class ClientCommandsTest {
   }
 
   private static String root(NodeProcess node) {
-    JsonNode status = one(node, "status");
+    JsonNode status = runForValue(node, "status");
     return status.path("stateRoot").asText() + status.path("contentHash").asText();
   }
 
   @Test
-  void documentsAsDeepAsAllowed_reachTheOtherNode() {
-    one(alice, "doc", "insert", "todos", deep("lists", "[", "]"));
-    one(alice, "doc", "insert", "todos", deep("maps", "{\"in\":", "}"));
+  void insert_maximumNestingDepth_syncsToOtherNode() {
+    runForValue(alice, "doc", "insert", "todos", deep("lists", "[", "]"));
+    runForValue(alice, "doc", "insert", "todos", deep("maps", "{\"in\":", "}"));
     awaitEqual();
-    assertThat(one(bob, "doc", "find", "todos", "{\"_id\": \"maps\"}").has("a")).isTrue();
+    assertThat(runForValue(bob, "doc", "find", "todos", "{\"_id\": \"maps\"}").has("a")).isTrue();
   }
 
   private static String deep(String id, String open, String close) {
@@ -93,126 +94,136 @@ class ClientCommandsTest {
   }
 
   @Test
-  void conflicts_areListedWithTheirFields() {
-    one(bob, "p2p", "replicator", "pause", alice.address());
-    one(alice, "doc", "insert", "todos", "{\"_id\": \"both\", \"title\": \"tea\", \"n\": 1}");
-    one(bob, "doc", "insert", "todos", "{\"_id\": \"both\", \"title\": \"rum\", \"n\": 1}");
-    one(bob, "p2p", "replicator", "resume", alice.address());
+  void conflicts_concurrentInserts_listsFieldAndValues() {
+    runForValue(bob, "p2p", "replicator", "pause", alice.address());
+    runForValue(
+        alice, "doc", "insert", "todos", "{\"_id\": \"both\", \"title\": \"tea\", \"n\": 1}");
+    runForValue(bob, "doc", "insert", "todos", "{\"_id\": \"both\", \"title\": \"rum\", \"n\": 1}");
+    runForValue(bob, "p2p", "replicator", "resume", alice.address());
     awaitEqual();
-    JsonNode found = one(alice, "doc", "conflicts", "todos", "both");
+    JsonNode found = runForValue(alice, "doc", "conflicts", "todos", "both");
     assertThat(found.path("_id").asText()).isEqualTo("both");
     assertThat(found.path("path").asText()).isEqualTo("title");
     assertThat(found.path("values")).extracting(JsonNode::asText).contains("tea", "rum").hasSize(2);
-    assertThat(all(bob, "doc", "conflicts", "todos")).containsExactly(found);
+    assertThat(runForValues(bob, "doc", "conflicts", "todos")).containsExactly(found);
   }
 
   @Test
-  void optionsOfTheClient_mayStandBehindTheCommand() {
-    Run run = Run.of("client", "database", "address", "--http", alice.http());
+  void clientOptions_afterSubcommand_areAccepted() {
+    CommandRun run = CommandRun.of("client", "database", "address", "--http", alice.http());
     assertThat(run.output()).as(run.messages()).contains(database);
-    Run one = Run.of("client", "collection", "list", "--database", "x", "--http", alice.http());
-    assertThat(one.ownLines().get(0)).contains("no database has the name or address 'x'");
+    CommandRun one =
+        CommandRun.of("client", "collection", "list", "--database", "x", "--http", alice.http());
+    assertThat(one.commandMessages().get(0)).contains("no database has the name or address 'x'");
   }
 
   @Test
-  void halfACharacter_isRefused() {
-    Run run = run(alice, "doc", "insert", "todos", "{\"_id\": \"k\\ud83c\"}");
+  void insert_unpairedSurrogate_isRejected() {
+    CommandRun run = run(alice, "doc", "insert", "todos", "{\"_id\": \"k\\ud83c\"}");
     assertThat(run.exitCode()).isEqualTo(2);
     assertThat(run.messages()).contains("unpaired surrogate");
   }
 
   @Test
-  void documents_areInsertedFoundUpdatedDeleted_andReachTheOtherNode() {
-    one(alice, "doc", "insert", "todos", "{\"_id\": \"hedge\", \"n\": 1}");
-    one(alice, "doc", "insert", "todos", "[{\"_id\": 2, \"n\": 2}, {\"_id\": 3, \"n\": 3}]");
-    one(alice, "doc", "update", "todos", "{\"_id\": 2}", "{\"$inc\": {\"n\": 10}}");
-    one(
+  void insertUpdateDelete_twoNodes_syncToOtherNode() {
+    runForValue(alice, "doc", "insert", "todos", "{\"_id\": \"hedge\", \"n\": 1}");
+    runForValue(
+        alice, "doc", "insert", "todos", "[{\"_id\": 2, \"n\": 2}, {\"_id\": 3, \"n\": 3}]");
+    runForValue(alice, "doc", "update", "todos", "{\"_id\": 2}", "{\"$inc\": {\"n\": 10}}");
+    runForValue(
         alice,
         "doc",
         "update",
         "todos",
         "{\"filter\":{\"_id\":3},\"update\":{\"$set\":{\"t\":1}}}");
     awaitEqual();
-    assertThat(one(bob, "doc", "find", "todos", "{\"_id\": 2}").path("n").asInt()).isEqualTo(12);
-    assertThat(all(bob, "doc", "find", "todos", "{\"n\": {\"$gt\": 2}}")).hasSize(2);
-    JsonNode deleted = one(bob, "doc", "delete", "todos", "{\"_id\": {\"$in\": [2, 3]}}", "--many");
+    assertThat(runForValue(bob, "doc", "find", "todos", "{\"_id\": 2}").path("n").asInt())
+        .isEqualTo(12);
+    assertThat(runForValues(bob, "doc", "find", "todos", "{\"n\": {\"$gt\": 2}}")).hasSize(2);
+    JsonNode deleted =
+        runForValue(bob, "doc", "delete", "todos", "{\"_id\": {\"$in\": [2, 3]}}", "--many");
     assertThat(deleted.path("deletedCount").asInt()).isEqualTo(2);
     awaitEqual();
-    assertThat(all(alice, "doc", "find", "todos", "{\"_id\": {\"$in\": [2, 3]}}")).isEmpty();
+    assertThat(runForValues(alice, "doc", "find", "todos", "{\"_id\": {\"$in\": [2, 3]}}"))
+        .isEmpty();
   }
 
   @Test
-  void history_showsCommitsAndTheDocumentAtEach() {
-    one(alice, "doc", "insert", "todos", "{\"_id\": \"aged\", \"n\": 1}");
-    one(alice, "doc", "update", "todos", "{\"_id\": \"aged\"}", "{\"$set\": {\"n\": 2}}");
-    List<JsonNode> history = all(alice, "doc", "history", "todos", "\"aged\"");
+  void history_updatedDocument_listsCommitsAndRevisions() {
+    runForValue(alice, "doc", "insert", "todos", "{\"_id\": \"aged\", \"n\": 1}");
+    runForValue(alice, "doc", "update", "todos", "{\"_id\": \"aged\"}", "{\"$set\": {\"n\": 2}}");
+    List<JsonNode> history = runForValues(alice, "doc", "history", "todos", "\"aged\"");
     assertThat(history).hasSize(2);
     String first = history.get(0).path("commit").asText();
-    assertThat(one(alice, "doc", "at", "todos", "\"aged\"", first).path("n").asInt()).isEqualTo(1);
-    assertThat(all(alice, "doc", "history", "todos", "\"aged\"", "n"))
+    assertThat(runForValue(alice, "doc", "at", "todos", "\"aged\"", first).path("n").asInt())
+        .isEqualTo(1);
+    assertThat(runForValues(alice, "doc", "history", "todos", "\"aged\"", "n"))
         .map(one -> one.path("value").asInt())
         .containsExactly(1, 2);
-    assertThat(one(alice, "doc", "diff", "todos", "\"aged\"", first))
+    assertThat(runForValue(alice, "doc", "diff", "todos", "\"aged\"", first))
         .hasToString("{\"path\":\"n\",\"before\":1,\"after\":2}");
-    assertThat(all(alice, "doc", "diff", "todos", "\"aged\"", first, first)).isEmpty();
-    assertThat(one(alice, "doc", "conflicts", "todos", "\"aged\"", "n").path("value").asInt())
+    assertThat(runForValues(alice, "doc", "diff", "todos", "\"aged\"", first, first)).isEmpty();
+    assertThat(
+            runForValue(alice, "doc", "conflicts", "todos", "\"aged\"", "n").path("value").asInt())
         .isEqualTo(2);
   }
 
   @Test
-  void texts_areEdited_andShownWithTheirMarks() {
-    one(alice, "doc", "insert", "todos", "{\"_id\": \"text\", \"t\": \"water the hedge\"}");
+  void spans_textWithMarks_returnsSpans() {
+    runForValue(alice, "doc", "insert", "todos", "{\"_id\": \"text\", \"t\": \"water the hedge\"}");
     String edit = "{\"$editText\": {\"t\": [{\"retain\": 5, \"attributes\": {\"bold\": true}}]}}";
-    one(alice, "doc", "update", "todos", "{\"_id\": \"text\"}", edit);
-    assertThat(all(alice, "doc", "spans", "todos", "\"text\"", "t"))
+    runForValue(alice, "doc", "update", "todos", "{\"_id\": \"text\"}", edit);
+    assertThat(runForValues(alice, "doc", "spans", "todos", "\"text\"", "t"))
         .extracting(span -> span.path("insert").asText())
         .containsExactly("water", " the hedge");
   }
 
   @Test
-  void lists_nameWhatThereIs() {
-    assertThat(one(bob, "database", "list").path("address").asText()).isEqualTo(database);
-    assertThat(one(bob, "database", "address").path("address").asText()).isEqualTo(database);
+  void listCommands_connectedNodes_listDatabasesCollectionsAndPeers() {
+    assertThat(runForValue(bob, "database", "list").path("address").asText()).isEqualTo(database);
+    assertThat(runForValue(bob, "database", "address").path("address").asText())
+        .isEqualTo(database);
     awaitEqual();
-    assertThat(all(bob, "collection", "list"))
+    assertThat(runForValues(bob, "collection", "list"))
         .extracting(c -> c.path("name").asText())
         .contains("todos");
-    assertThat(one(bob, "p2p", "info").path("peerId").asText()).isEqualTo(bob.peerId());
-    assertThat(one(bob, "p2p", "peers").path("peer").asText()).isEqualTo(alice.peerId());
-    JsonNode duty = one(bob, "p2p", "replicator", "list");
-    assertThat(duty.path("address").asText()).isEqualTo(alice.address());
-    assertThat(duty.path("connected").asBoolean()).isTrue();
+    assertThat(runForValue(bob, "p2p", "info").path("peerId").asText()).isEqualTo(bob.peerId());
+    assertThat(runForValue(bob, "p2p", "peers").path("peer").asText()).isEqualTo(alice.peerId());
+    JsonNode replicator = runForValue(bob, "p2p", "replicator", "list");
+    assertThat(replicator.path("address").asText()).isEqualTo(alice.address());
+    assertThat(replicator.path("connected").asBoolean()).isTrue();
   }
 
   @Test
-  void publishedMessages_reachWhoSubscribes_oneALine() throws InterruptedException {
-    BlockingQueue<JsonNode> heard = new LinkedBlockingQueue<>();
-    Thread ear =
+  void publish_withSubscriber_deliversOneMessagePerLine() throws InterruptedException {
+    BlockingQueue<JsonNode> received = new LinkedBlockingQueue<>();
+    Thread subscriber =
         new Thread(
             () ->
                 bob.client().stream(
-                    "p2p/pubsub/subscribe", Json.node("topic", "typing"), heard::add));
-    ear.setDaemon(true);
-    ear.setUncaughtExceptionHandler((thread, e) -> {}); // the stream fails when the node stops
-    ear.start();
-    assertThat(heard.poll(1, TimeUnit.MINUTES)).isEqualTo(Json.node("subscribed", "typing"));
+                    "p2p/pubsub/subscribe", Json.node("topic", "typing"), received::add));
+    subscriber.setDaemon(true);
+    subscriber.setUncaughtExceptionHandler(
+        (thread, e) -> {}); // the stream fails when the node stops
+    subscriber.start();
+    assertThat(received.poll(1, TimeUnit.MINUTES)).isEqualTo(Json.node("subscribed", "typing"));
     ObjectNode text = Json.node("from", alice.peerId(), "text", "water the hedge");
-    awaitMessage(heard, text, "typing", "water the hedge");
+    awaitMessage(received, text, "typing", "water the hedge");
     ObjectNode bytes = Json.node("from", alice.peerId(), "base64", "/w==");
-    awaitMessage(heard, bytes, "typing", "/w==", "--base64");
+    awaitMessage(received, bytes, "typing", "/w==", "--base64");
   }
 
   /** Publishes repeatedly until the message arrives, because a message can be lost. */
   private static void awaitMessage(
-      BlockingQueue<JsonNode> heard, JsonNode expected, String... publish)
+      BlockingQueue<JsonNode> received, JsonNode expected, String... publish)
       throws InterruptedException {
     List<String> command = new ArrayList<>(List.of("p2p", "pubsub", "publish"));
     command.addAll(List.of(publish));
     for (int i = 0; i < 60; i++) {
-      one(alice, command.toArray(String[]::new));
-      JsonNode next = heard.poll(1, TimeUnit.SECONDS);
+      runForValue(alice, command.toArray(String[]::new));
+      JsonNode next = received.poll(1, TimeUnit.SECONDS);
       while (next != null && !next.equals(expected)) {
-        next = heard.poll(1, TimeUnit.SECONDS);
+        next = received.poll(1, TimeUnit.SECONDS);
       }
       if (next != null) {
         return;
@@ -222,25 +233,26 @@ class ClientCommandsTest {
   }
 
   @Test
-  void drop_makesTheCollectionUnknown() {
+  void drop_thenFind_reportsUnknownCollection() {
     List<String> alone = List.of("--no-p2p");
     try (NodeProcess carol =
         NodeProcess.start(folder.resolve("carol"), folder.resolve("carol.log"), alone)) {
-      one(carol, "database", "create");
-      one(carol, "collection", "create", "short");
-      one(carol, "collection", "drop", "short");
-      Run gone = run(carol, "doc", "find", "short");
-      assertThat(gone.exitCode()).isEqualTo(2);
-      assertThat(gone.ownLines()).hasSize(1);
-      assertThat(gone.ownLines().get(0)).contains("short");
-      Run mute = run(carol, "p2p", "pubsub", "publish", "typing", "hedge");
-      assertThat(mute.exitCode()).isEqualTo(2);
-      assertThat(mute.ownLines().get(0)).contains("no transport of this node carries messages");
+      runForValue(carol, "database", "create");
+      runForValue(carol, "collection", "create", "short");
+      runForValue(carol, "collection", "drop", "short");
+      CommandRun afterDrop = run(carol, "doc", "find", "short");
+      assertThat(afterDrop.exitCode()).isEqualTo(2);
+      assertThat(afterDrop.commandMessages()).hasSize(1);
+      assertThat(afterDrop.commandMessages().get(0)).contains("short");
+      CommandRun publish = run(carol, "p2p", "pubsub", "publish", "typing", "hedge");
+      assertThat(publish.exitCode()).isEqualTo(2);
+      assertThat(publish.commandMessages().get(0))
+          .contains("no transport of this node carries messages");
     }
   }
 
   @Test
-  void whatCannotBe_isOneLine() {
+  void client_invalidInput_printsOneErrorLine() {
     for (String[] bad :
         new String[][] {
           {"doc", "find", "nowhere"},
@@ -260,21 +272,22 @@ class ClientCommandsTest {
           {"p2p", "pubsub", "publish", "typing", "nonsense!", "--base64"},
           {"p2p", "pubsub", "publish", "x".repeat(257), "hedge"}
         }) {
-      Run run = run(alice, bad);
+      CommandRun run = run(alice, bad);
       assertThat(run.exitCode()).as("%s: %s", String.join(" ", bad), run.messages()).isEqualTo(2);
-      assertThat(run.ownLines()).as(String.join(" ", bad)).hasSize(1);
+      assertThat(run.commandMessages()).as(String.join(" ", bad)).hasSize(1);
       assertThat(run.output()).isEmpty();
     }
   }
 
   @Test
-  void peerThatIsNotThere_isAFailureAndNotBadInput() throws IOException {
-    try (Socket held = new Socket()) { // reserves a port on which nothing listens
-      held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      String nobody = "/ip4/127.0.0.1/tcp/" + held.getLocalPort() + "/p2p/" + NOBODY;
-      Run run = run(alice, "p2p", "connect", nobody);
+  void connect_unreachablePeer_exitsWithCode1() throws IOException {
+    try (Socket reserved = new Socket()) { // reserves a port on which nothing listens
+      reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String unreachable =
+          "/ip4/127.0.0.1/tcp/" + reserved.getLocalPort() + "/p2p/" + UNKNOWN_PEER_ID;
+      CommandRun run = run(alice, "p2p", "connect", unreachable);
       assertThat(run.exitCode()).as(run.messages()).isEqualTo(1);
-      assertThat(run.ownLines()).hasSize(1);
+      assertThat(run.commandMessages()).hasSize(1);
     }
   }
 }

@@ -20,44 +20,44 @@ class ClientStreamTest {
    * Runs {@code watch} against a stub node that sends {@code response}. The connection breaks early
    * if the declared length exceeds the length of the response.
    */
-  private static Run watch(String answer, int bytesPromised) throws IOException {
+  private static CommandRun watch(String response, int declaredLength) throws IOException {
     HttpServer node =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
     node.createContext(
         "/",
         exchange -> {
-          exchange.sendResponseHeaders(200, bytesPromised);
-          exchange.getResponseBody().write(answer.getBytes(StandardCharsets.UTF_8));
+          exchange.sendResponseHeaders(200, declaredLength);
+          exchange.getResponseBody().write(response.getBytes(StandardCharsets.UTF_8));
           exchange.close();
         });
     node.start();
     try {
       String http = "127.0.0.1:" + node.getAddress().getPort();
-      return Run.of("client", "--http", http, "watch", "todos");
+      return CommandRun.of("client", "--http", http, "watch", "todos");
     } finally {
       node.stop(0);
     }
   }
 
   @Test
-  void signsOfLife_areNotPrinted() throws IOException {
-    String answer = "{}\n" + CHANGE + "{}\n";
-    assertThat(watch(answer, answer.length()).output()).isEqualTo(CHANGE);
+  void watch_heartbeats_areNotPrinted() throws IOException {
+    String response = "{}\n" + CHANGE + "{}\n";
+    assertThat(watch(response, response.length()).output()).isEqualTo(CHANGE);
   }
 
   @Test
-  void endOfTheNode_isSaidInWords() throws IOException {
-    Run run = watch(CHANGE, 1_000);
+  void watch_nodeStopsDuringResponse_printsError() throws IOException {
+    CommandRun run = watch(CHANGE, 1_000);
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(run.output()).isEqualTo(CHANGE);
-    assertThat(run.ownLines()).hasSize(1);
-    assertThat(run.ownLines().get(0)).contains("has stopped");
+    assertThat(run.commandMessages()).hasSize(1);
+    assertThat(run.commandMessages().get(0)).contains("has stopped");
   }
 
   @Test
-  void endOfTheNodeBeforeItAnswers_isSaidInWords() throws IOException {
+  void watch_nodeStopsBeforeResponse_printsError() throws IOException {
     try (ServerSocket node = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
-      Thread ending =
+      Thread closer =
           new Thread(
               () -> {
                 try {
@@ -66,10 +66,11 @@ class ClientStreamTest {
                   // The client never connected, which the assertions below detect.
                 }
               });
-      ending.start();
-      Run run = Run.of("client", "--http", "127.0.0.1:" + node.getLocalPort(), "watch", "todos");
+      closer.start();
+      CommandRun run =
+          CommandRun.of("client", "--http", "127.0.0.1:" + node.getLocalPort(), "watch", "todos");
       assertThat(run.exitCode()).isEqualTo(1);
-      assertThat(run.ownLines()).singleElement().asString().contains("has stopped");
+      assertThat(run.commandMessages()).singleElement().asString().contains("has stopped");
     }
   }
 }

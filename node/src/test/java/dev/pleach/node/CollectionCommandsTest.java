@@ -19,14 +19,14 @@ import org.junit.jupiter.api.io.TempDir;
 class CollectionCommandsTest {
   @TempDir private Path folder;
 
-  private static Run tried(NodeProcess node, String... args) {
+  private static CommandRun runUnchecked(NodeProcess node, String... args) {
     List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
     all.addAll(List.of(args));
-    return Run.of(all.toArray(String[]::new));
+    return CommandRun.of(all.toArray(String[]::new));
   }
 
-  private static Run run(NodeProcess node, String... args) {
-    Run run = tried(node, args);
+  private static CommandRun run(NodeProcess node, String... args) {
+    CommandRun run = runUnchecked(node, args);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run;
   }
@@ -42,7 +42,7 @@ class CollectionCommandsTest {
   }
 
   @Test
-  void phone_keepsAPart_asksForMore_andSaysWhenItCannotKnow() {
+  void partialSync_otherCollections_downloadOnDemandOrFailOffline() {
     try (NodeProcess server = start("server", "--listen", "/ip4/127.0.0.1/tcp/0")) {
       run(server, "database", "create");
       for (String name : List.of("h5/a", "h6/a", "jobs")) {
@@ -69,7 +69,7 @@ class CollectionCommandsTest {
     }
     try (NodeProcess phone = start("phone")) {
       assertThat(run(phone, "database", "keep").output()).contains("[\"h5/*\"]");
-      Run unknown = tried(phone, "doc", "find", "jobs", "--wait", "0");
+      CommandRun unknown = runUnchecked(phone, "doc", "find", "jobs", "--wait", "0");
       assertThat(unknown.exitCode()).isEqualTo(1);
       assertThat(unknown.messages()).contains("has not arrived", "--partial");
       run(phone, "doc", "insert", "jobs", "{\"_id\": 2}");
@@ -79,10 +79,11 @@ class CollectionCommandsTest {
       assertThat(run(phone, "collection", "drop", "jobs").messages())
           .contains("no peer or storage");
       assertThat(run(phone, "database", "keep", "--none").output()).contains("[]");
-      assertThat(tried(phone, "doc", "find", "h5/a", "--wait", "-1").exitCode()).isEqualTo(2);
-      Run unasked = tried(phone, "collection", "erase", "h5/a");
-      assertThat(unasked.exitCode()).isEqualTo(2);
-      assertThat(unasked.messages()).contains("h5/a", "--yes");
+      assertThat(runUnchecked(phone, "doc", "find", "h5/a", "--wait", "-1").exitCode())
+          .isEqualTo(2);
+      CommandRun unconfirmed = runUnchecked(phone, "collection", "erase", "h5/a");
+      assertThat(unconfirmed.exitCode()).isEqualTo(2);
+      assertThat(unconfirmed.messages()).contains("h5/a", "--yes");
       assertThat(states(phone)).contains("h5/a here");
       run(phone, "collection", "erase", "h5/a", "--yes");
       assertThat(states(phone)).noneMatch(state -> state.startsWith("h5/a"));
@@ -90,16 +91,16 @@ class CollectionCommandsTest {
   }
 
   @Test
-  void drop_asksOnlyIfNoCopyIsKnown_andNeedsAYes() {
-    JsonNode alone = Json.node("name", "jobs", "documents", 3, "copies", List.of());
-    List<String> asked = new ArrayList<>();
-    assertThatThrownBy(() -> DropWarning.confirm(alone, question -> false))
+  void drop_noKnownCopy_requiresConfirmation() {
+    JsonNode withoutCopies = Json.node("name", "jobs", "documents", 3, "copies", List.of());
+    List<String> questions = new ArrayList<>();
+    assertThatThrownBy(() -> DropWarning.confirm(withoutCopies, question -> false))
         .hasMessage("nothing was dropped");
     JsonNode copied = Json.node("name", "jobs", "documents", 3, "copies", List.of("folder:x"));
-    for (JsonNode status : List.of(alone, copied, Json.node("documents", 0))) {
-      DropWarning.confirm(status, asked::add);
+    for (JsonNode status : List.of(withoutCopies, copied, Json.node("documents", 0))) {
+      DropWarning.confirm(status, questions::add);
     }
-    assertThat(asked)
+    assertThat(questions)
         .singleElement()
         .asString()
         .contains("3 documents of 'jobs'", "lost permanently");

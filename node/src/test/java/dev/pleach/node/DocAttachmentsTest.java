@@ -46,26 +46,26 @@ class DocAttachmentsTest {
   }
 
   @AfterAll
-  static void end() {
+  static void tearDown() {
     alice.close();
   }
 
-  private static Run client(NodeProcess node, String... args) {
+  private static CommandRun client(NodeProcess node, String... args) {
     List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
     all.addAll(List.of(args));
-    return Run.of(all.toArray(String[]::new));
+    return CommandRun.of(all.toArray(String[]::new));
   }
 
-  private static Run run(NodeProcess node, String... args) {
-    Run run = client(node, args);
+  private static CommandRun run(NodeProcess node, String... args) {
+    CommandRun run = client(node, args);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run;
   }
 
-  private static Run refused(int exitCode, String... args) {
-    Run run = client(alice, args);
+  private static CommandRun runForError(int exitCode, String... args) {
+    CommandRun run = client(alice, args);
     assertThat(run.exitCode()).as(run.messages()).isEqualTo(exitCode);
-    assertThat(run.ownLines()).as(run.messages()).hasSize(1);
+    assertThat(run.commandMessages()).as(run.messages()).hasSize(1);
     assertThat(run.output()).isEmpty();
     return run;
   }
@@ -85,33 +85,34 @@ class DocAttachmentsTest {
   }
 
   @Test
-  void file_isAttached_andSaved() throws IOException {
+  void attachAndSave_variousSizes_roundTrip() throws IOException {
     insert("hedge");
     for (int length : new int[] {0, 1, 3_000_000}) {
       Path photo = file("hedge" + length + ".jpg", length);
       run(alice, "doc", "attach", "todos", "hedge", "photos.front", photo.toString());
-      JsonNode held = document("hedge").path("photos").path("front").path("$attachment");
-      assertThat(held.path("type").asText()).isEqualTo("image/jpeg");
-      assertThat(held.path("length").asInt()).isEqualTo(length);
-      Path seen = folder.resolve("seen" + length + ".jpg");
-      run(alice, "doc", "save", "todos", "hedge", "photos.front", "-o", seen.toString());
-      assertThat(seen).hasSameBinaryContentAs(photo);
+      JsonNode reference = document("hedge").path("photos").path("front").path("$attachment");
+      assertThat(reference.path("type").asText()).isEqualTo("image/jpeg");
+      assertThat(reference.path("length").asInt()).isEqualTo(length);
+      Path saved = folder.resolve("seen" + length + ".jpg");
+      run(alice, "doc", "save", "todos", "hedge", "photos.front", "-o", saved.toString());
+      assertThat(saved).hasSameBinaryContentAs(photo);
     }
     assertThat(document("hedge").path("n").asInt()).as("the other fields stay").isEqualTo(1);
   }
 
   @Test
-  void attachment_isErased_andItsRoomComesBack() throws IOException {
+  void eraseAttachment_thenCompact_freesDiskSpace() throws IOException {
     insert("gone");
     run(alice, "doc", "attach", "todos", "gone", "photo", file("gone.jpg", 2_000_000).toString());
     JsonNode before = run(alice, "status").values().get(0).path("room");
     assertThat(run(alice, "status", "--text").output()).contains("store: ", "attachments: ");
-    assertThat(refused(2, "doc", "erase-attachment", "todos", "gone", "n", "--yes").messages())
+    assertThat(runForError(2, "doc", "erase-attachment", "todos", "gone", "n", "--yes").messages())
         .contains("is not an attachment");
-    assertThat(refused(2, "doc", "erase-attachment", "todos", "gone", "photo").messages())
+    assertThat(runForError(2, "doc", "erase-attachment", "todos", "gone", "photo").messages())
         .contains("2 MB", "--yes");
     run(alice, "doc", "erase-attachment", "todos", "gone", "photo", "--yes");
-    assertThat(refused(1, "doc", "save", "todos", "gone", "photo").messages()).contains("erased");
+    assertThat(runForError(1, "doc", "save", "todos", "gone", "photo").messages())
+        .contains("erased");
     run(alice, "compact");
     JsonNode after = run(alice, "status").values().get(0).path("room");
     for (String what : List.of("store", "attachments")) {
@@ -120,10 +121,10 @@ class DocAttachmentsTest {
   }
 
   @Test
-  void roomThatIsTooSmall_refusesNothing_andStatusSaysSo() throws IOException {
-    List<String> room = List.of("--no-p2p", "--room", "0,5", "MB");
+  void attach_storeLimitExceeded_succeedsAndStatusReportsLimit() throws IOException {
+    List<String> options = List.of("--no-p2p", "--room", "0,5", "MB");
     try (NodeProcess small =
-        NodeProcess.start(folder.resolve("small"), folder.resolve("small.log"), room)) {
+        NodeProcess.start(folder.resolve("small"), folder.resolve("small.log"), options)) {
       run(small, "database", "create");
       run(small, "collection", "create", "todos");
       String photo = file("large.jpg", 600_000).toString();
@@ -134,12 +135,12 @@ class DocAttachmentsTest {
   }
 
   @Test
-  void standardInput_isAttached_andStandardOutputTakesIt() {
+  void attachAndSave_standardStreams_roundTrip() {
     InputStream before = System.in;
     try {
       System.setIn(new ByteArrayInputStream("# H\u00e4gar".getBytes(StandardCharsets.UTF_8)));
       String[] attach = {"doc", "attach", "todos", "notes", "text", "-", "--type", "text/markdown"};
-      assertThat(refused(2, attach).messages()).contains("no document \"notes\" in 'todos'");
+      assertThat(runForError(2, attach).messages()).contains("no document \"notes\" in 'todos'");
       String[] upsert = Arrays.copyOf(attach, attach.length + 1);
       upsert[attach.length] = "--upsert";
       run(alice, upsert);
@@ -153,7 +154,7 @@ class DocAttachmentsTest {
   }
 
   @Test
-  void whatStandsInTheDocument_isSavedToo() throws IOException {
+  void save_stringOrBytesField_writesValue() throws IOException {
     run(
         alice,
         "doc",
@@ -164,50 +165,50 @@ class DocAttachmentsTest {
     Path file = folder.resolve("b.bin");
     run(alice, "doc", "save", "todos", "5", "b", "-o", file.toString());
     assertThat(file).hasBinaryContent(new byte[] {(byte) 0xff});
-    assertThat(refused(2, "doc", "save", "todos", "5", "_id").messages()).contains("neither");
-    assertThat(refused(2, "doc", "save", "todos", "5", "c").messages()).contains("has no 'c'");
+    assertThat(runForError(2, "doc", "save", "todos", "5", "_id").messages()).contains("neither");
+    assertThat(runForError(2, "doc", "save", "todos", "5", "c").messages()).contains("has no 'c'");
     assertThat(client(alice, "doc", "save", "todos", "\"5\"", "t").messages())
         .contains("there is a document 5");
   }
 
   @Test
-  void fileThatIsThere_staysUnlessForced() throws IOException {
+  void save_existingFile_isReplacedOnlyWithForce() throws IOException {
     insert("lawn");
     Path photo = file("lawn.png", 70_000);
     run(alice, "doc", "attach", "todos", "lawn", "photo", photo.toString());
     Path mine = Files.writeString(folder.resolve("mine.png"), "mine");
     String[] save = {"doc", "save", "todos", "lawn", "photo", "-o", mine.toString()};
-    assertThat(refused(2, save).messages()).contains("mine.png", "--force");
+    assertThat(runForError(2, save).messages()).contains("mine.png", "--force");
     assertThat(mine).hasContent("mine");
     run(alice, "doc", "save", "todos", "lawn", "photo", "-o", mine.toString(), "--force");
     assertThat(mine).hasSameBinaryContentAs(photo);
     String nowhere = folder.resolve("none/a.png").toString();
-    refused(1, "doc", "save", "todos", "lawn", "photo", "-o", nowhere);
-    refused(2, "doc", "save", "todos", "lawn", "photo", "-o", folder.toString());
+    runForError(1, "doc", "save", "todos", "lawn", "photo", "-o", nowhere);
+    runForError(2, "doc", "save", "todos", "lawn", "photo", "-o", folder.toString());
   }
 
   @Test
-  void whatCannotBeAttached_isSaidBeforeItIsSent() throws IOException {
+  void attach_invalidArguments_failsWithoutChangingDocument() throws IOException {
     insert("rose");
     String file = file("rose.jpg", 10).toString();
-    assertThat(refused(2, "doc", "attach", "todos", "rose", "photo", file + "x").messages())
+    assertThat(runForError(2, "doc", "attach", "todos", "rose", "photo", file + "x").messages())
         .contains("rose.jpgx");
-    assertThat(refused(2, "doc", "attach", "todos", "rose", "a..b", file).messages())
+    assertThat(runForError(2, "doc", "attach", "todos", "rose", "a..b", file).messages())
         .contains("a..b");
     String[] typed = {"doc", "attach", "todos", "rose", "photo", file, "--type", "jpg"};
-    assertThat(refused(2, typed).messages()).contains("'jpg' is not a media type");
+    assertThat(runForError(2, typed).messages()).contains("'jpg' is not a media type");
     assertThat(document("rose").has("photo")).isFalse();
   }
 
   /** Attaches a photo to a new document on Alice's node, and returns the photo file. */
-  private static Path tree(String id) throws IOException {
+  private static Path attachPhoto(String id) throws IOException {
     insert(id);
     Path photo = file(id + ".jpg", 2_000_000);
     run(alice, "doc", "attach", "todos", id, "photo", photo.toString());
     return photo;
   }
 
-  private static Run save(Path data, String id, Path to, String... options) {
+  private static CommandRun save(Path data, String id, Path to, String... options) {
     try (NodeProcess node =
         NodeProcess.start(data, folder.resolve("nodes.log"), List.of(options))) {
       return client(node, "doc", "save", "todos", id, "photo", "-o", to.toString());
@@ -216,23 +217,23 @@ class DocAttachmentsTest {
 
   @Test
   @Tag("long")
-  void peer_readsWhatAnotherAttached() throws IOException {
-    Path photo = tree("ash");
-    Path seen = folder.resolve("ash-seen.jpg");
+  void save_onPeer_returnsAttachment() throws IOException {
+    Path photo = attachPhoto("ash");
+    Path saved = folder.resolve("ash-seen.jpg");
     try (NodeProcess bob =
         NodeProcess.join(folder.resolve("dave"), folder.resolve("nodes.log"), link)) {
       awaitPhoto(bob, "ash");
-      run(bob, "doc", "save", "todos", "ash", "photo", "-o", seen.toString());
+      run(bob, "doc", "save", "todos", "ash", "photo", "-o", saved.toString());
     }
-    assertThat(seen).hasSameBinaryContentAs(photo);
+    assertThat(saved).hasSameBinaryContentAs(photo);
   }
 
   @Test
   @Tag("long")
-  void peer_hasThemByItself() throws IOException {
-    Path photo = tree("oak");
+  void peer_defaultPolicy_downloadsAttachmentAutomatically() throws IOException {
+    Path photo = attachPhoto("oak");
     Path data = folder.resolve("bob");
-    Path seen = folder.resolve("oak-seen.jpg");
+    Path saved = folder.resolve("oak-seen.jpg");
     try (NodeProcess bob = NodeProcess.join(data, folder.resolve("nodes.log"), link)) {
       awaitPhoto(bob, "oak");
     }
@@ -240,7 +241,7 @@ class DocAttachmentsTest {
         .atMost(Duration.ofMinutes(2))
         .until(
             () -> {
-              if (save(data, "oak", seen, "--no-p2p").exitCode() == 0) {
+              if (save(data, "oak", saved, "--no-p2p").exitCode() == 0) {
                 return true;
               }
               // The node stopped before the attachment arrived, so the node runs once more.
@@ -250,29 +251,30 @@ class DocAttachmentsTest {
               }
               return false;
             });
-    assertThat(seen).hasSameBinaryContentAs(photo);
+    assertThat(saved).hasSameBinaryContentAs(photo);
   }
 
   @Test
   @Tag("long")
-  void peerThatKeepsWhatItIsAskedFor_bringsItThen_orSaysThatNobodyHasIt() throws IOException {
-    Path photo = tree("elm");
+  void save_onDemandPolicy_downloadsOrReportsThatNoPeerHasIt() throws IOException {
+    Path photo = attachPhoto("elm");
     Path data = folder.resolve("carol");
-    Path seen = folder.resolve("elm-seen.jpg");
-    String[] asked = {"--attachments", "asked"};
-    try (NodeProcess carol = NodeProcess.start(data, folder.resolve("nodes.log"), List.of(asked))) {
+    Path saved = folder.resolve("elm-seen.jpg");
+    String[] onDemand = {"--attachments", "asked"};
+    try (NodeProcess carol =
+        NodeProcess.start(data, folder.resolve("nodes.log"), List.of(onDemand))) {
       run(carol, "database", "join", link);
       awaitPhoto(carol, "elm");
     }
-    Run alone = save(data, "elm", seen, "--no-p2p");
+    CommandRun alone = save(data, "elm", saved, "--no-p2p");
     assertThat(alone.exitCode()).isEqualTo(1);
     assertThat(alone.messages()).contains("2000000 bytes", "none of the connected peers");
     try (Stream<Path> files = Files.list(folder)) {
       assertThat(files.map(Path::toString)).noneMatch(name -> name.contains("elm-seen"));
     }
-    Run together = save(data, "elm", seen, asked);
+    CommandRun together = save(data, "elm", saved, onDemand);
     assertThat(together.exitCode()).as(together.messages()).isZero();
-    assertThat(seen).hasSameBinaryContentAs(photo);
+    assertThat(saved).hasSameBinaryContentAs(photo);
   }
 
   private static void awaitPhoto(NodeProcess node, String id) {
@@ -292,12 +294,12 @@ class DocAttachmentsTest {
   }
 
   @Test
-  void programs_sendAndGetBytes_whichNoBrowserShows() throws IOException, InterruptedException {
+  void httpApi_putAndGet_returnsBytesAsDownload() throws IOException, InterruptedException {
     byte[] page = "<script>alert(1)</script>".getBytes(StandardCharsets.UTF_8);
     HttpResponse<byte[]> put = post("put", "text/html", page);
     assertThat(put.statusCode()).isEqualTo(200);
-    String held = new String(put.body(), StandardCharsets.UTF_8).strip();
-    byte[] call = ("{\"attachment\": " + held + "}").getBytes(StandardCharsets.UTF_8);
+    String reference = new String(put.body(), StandardCharsets.UTF_8).strip();
+    byte[] call = ("{\"attachment\": " + reference + "}").getBytes(StandardCharsets.UTF_8);
     HttpResponse<byte[]> got = post("get", "application/json", call);
     assertThat(got.statusCode()).isEqualTo(200);
     assertThat(got.body()).isEqualTo(page);
@@ -321,14 +323,14 @@ class DocAttachmentsTest {
   private static JsonNode imported(int exitCode, Path file, String... options) {
     List<String> all = new ArrayList<>(List.of("doc", "import", "todos", file.toString()));
     all.addAll(List.of(options));
-    Run run = client(alice, all.toArray(String[]::new));
+    CommandRun run = client(alice, all.toArray(String[]::new));
     assertThat(run.exitCode()).as(run.messages()).isEqualTo(exitCode);
     return run.values().get(0);
   }
 
   /** The input has the format that {@code mongoexport} writes for photos and long strings. */
   @Test
-  void whatIsTooLongForADocument_isImportedAsAnAttachment_andExportedAsItWas() throws IOException {
+  void import_oversizedValues_becomeAttachmentsAndExportUnchanged() throws IOException {
     String photo = Base64.getEncoder().encodeToString(Files.readAllBytes(file("p", 400_000)));
     String binary = "{\"$binary\":{\"base64\":\"" + photo + "\",\"subType\":\"00\"}}";
     String text = "\u00e9".repeat(140_000);
@@ -346,17 +348,18 @@ class DocAttachmentsTest {
     JsonNode again = imported(0, file);
     assertThat(again.path("unchanged").asInt()).as("the document is unchanged").isEqualTo(1);
     assertThat(again.path("attached").asInt()).isZero();
-    Run named = run(alice, "doc", "export", "todos", "--filter", "long");
-    assertThat(named.values().get(0)).isEqualTo(document("long"));
-    assertThat(named.ownLines()).hasSize(1);
-    assertThat(named.messages()).contains("of 2 attachments", "--inline-attachments");
-    Run whole = run(alice, "doc", "export", "todos", "--filter", "long", "--inline-attachments");
-    assertThat(whole.values()).isEqualTo(List.of(Json.parse("it", line)));
-    assertThat(whole.ownLines()).isEmpty();
+    CommandRun withReferences = run(alice, "doc", "export", "todos", "--filter", "long");
+    assertThat(withReferences.values().get(0)).isEqualTo(document("long"));
+    assertThat(withReferences.commandMessages()).hasSize(1);
+    assertThat(withReferences.messages()).contains("of 2 attachments", "--inline-attachments");
+    CommandRun inlined =
+        run(alice, "doc", "export", "todos", "--filter", "long", "--inline-attachments");
+    assertThat(inlined.values()).isEqualTo(List.of(Json.parse("it", line)));
+    assertThat(inlined.commandMessages()).isEmpty();
   }
 
   @Test
-  void documentOfManyParts_keepsTheShortOnes() throws IOException {
+  void import_oversizedDocument_keepsShorterValuesInline() throws IOException {
     String half = "x".repeat(140_000);
     String text =
         "[{\"_id\": 70, \"a\": \"" + half + "\", \"b\": \"" + half + "y\", \"c\": \"z\"}]";

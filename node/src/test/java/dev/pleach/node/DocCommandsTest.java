@@ -37,7 +37,7 @@ class DocCommandsTest {
   }
 
   @AfterAll
-  static void end() {
+  static void tearDown() {
     node.close();
   }
 
@@ -47,21 +47,21 @@ class DocCommandsTest {
     assertThat(client("collection", "create", plants).exitCode()).isZero();
   }
 
-  private static Run client(String... args) {
+  private static CommandRun client(String... args) {
     List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
     all.addAll(List.of(args));
-    return Run.of(all.toArray(String[]::new));
+    return CommandRun.of(all.toArray(String[]::new));
   }
 
   /** Runs {@code doc COMMAND} on the collection of this test. */
-  private Run doc(String command, String... args) {
+  private CommandRun doc(String command, String... args) {
     List<String> all = new ArrayList<>(List.of("doc", command, plants));
     all.addAll(List.of(args));
     return client(all.toArray(String[]::new));
   }
 
   private List<JsonNode> values(String command, String... args) {
-    Run run = doc(command, args);
+    CommandRun run = doc(command, args);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run.values();
   }
@@ -74,7 +74,7 @@ class DocCommandsTest {
   }
 
   @Test
-  void aggregate_groupsSortedByTwoPaths_printsThemOrNamesTheUnknownStage() {
+  void aggregate_groupAndSort_printsGroupsOrReportsUnknownStage() {
     insertThree();
     String stages =
         "[{'$group': {'_id': '$n', 'total': {'$sum': '$n'}}}, {'$sort': {'total': 1, '_id': 1}}]";
@@ -83,7 +83,7 @@ class DocCommandsTest {
   }
 
   @Test
-  void find_searchAndCollation_printsWhatHasTheWordsAsTheLanguageSorts() {
+  void find_searchWithCollation_sortsMatchesByLanguage() {
     values(
         "insert",
         "[{'_id': 1, 't': 'Zaun rot'}, {'_id': 2, 't': '\\u00c4ste rot'}, {'_id': 3, 'u': 'rot'}]"
@@ -100,19 +100,19 @@ class DocCommandsTest {
     return documents.stream().map(document -> document.path("_id").asText()).toList();
   }
 
-  private static final class EnoughSeen extends RuntimeException {
+  private static final class StopWatching extends RuntimeException {
     private static final long serialVersionUID = 1;
   }
 
   @Test
-  void erase_saysWhatGoes_andDoesNothingUnlessItIsAgreedTo() {
+  void erase_listsAffectedDocuments_andRequiresConfirmation() {
     insertThree();
     values("delete", "lawn");
 
-    Run unasked = doc("erase", "{\"n\": 2}");
+    CommandRun unconfirmed = doc("erase", "{\"n\": 2}");
 
-    assertThat(unasked.exitCode()).isEqualTo(2);
-    assertThat(unasked.messages())
+    assertThat(unconfirmed.exitCode()).isEqualTo(2);
+    assertThat(unconfirmed.messages())
         .contains("2 documents", "\"hedge\", \"lawn\"", "1 of them deleted", "--yes");
     assertThat(doc("forget-history", "lawn", "--yes").messages()).contains("erase --deleted");
     assertThat(values("history", "lawn")).hasSize(2);
@@ -125,7 +125,7 @@ class DocCommandsTest {
   }
 
   @Test
-  void forgetHistory_leavesOneCommitOfEachDocument() {
+  void forgetHistory_matchingDocuments_leavesOneCommitEach() {
     insertThree();
     values("update", "{}", "{\"$inc\": {\"n\": 1}}", "--many");
     List<JsonNode> before = values("find");
@@ -139,7 +139,7 @@ class DocCommandsTest {
   }
 
   @Test
-  void eraseOverHttp_withoutAFilterOrForAnotherCount_erasesNothing() {
+  void eraseOverHttp_missingFilterOrInvalidSafeguard_erasesNothing() {
     insertThree();
     List<ObjectNode> calls =
         List.of(
@@ -157,7 +157,7 @@ class DocCommandsTest {
   }
 
   @Test
-  void watchOfWhatIsThere_missesNothing() {
+  void watch_withExisting_returnsExistingDocumentsThenChanges() {
     insertThree();
     List<String> seen = new ArrayList<>();
     assertThatThrownBy(
@@ -170,30 +170,30 @@ class DocCommandsTest {
                       if (seen.size() == 4) { // including the initial "watching" line
                         values("insert", "{\"_id\": \"rose\"}");
                       } else if (seen.size() == 5) {
-                        throw new EnoughSeen();
+                        throw new StopWatching();
                       }
                     }))
-        .isInstanceOf(EnoughSeen.class);
+        .isInstanceOf(StopWatching.class);
     assertThat(seen).containsExactly("", "7", "hedge", "lawn", "rose");
   }
 
   @Test
-  void index_isMadeUsedAndDropped() {
+  void index_createQueryDrop_isUsedUntilDropped() {
     insertThree();
-    Run made = client("index", "create", plants, "n,at.x");
-    assertThat(made.values()).hasToString("[{\"paths\":[\"n\",\"at.x\"],\"ready\":true}]");
-    assertThat(client("index", "list", plants).values()).isEqualTo(made.values());
+    CommandRun created = client("index", "create", plants, "n,at.x");
+    assertThat(created.values()).hasToString("[{\"paths\":[\"n\",\"at.x\"],\"ready\":true}]");
+    assertThat(client("index", "list", plants).values()).isEqualTo(created.values());
     assertThat(values("find", "{\"n\": 2}", "--explain"))
         .hasToString("[{\"plan\":\"reads part of the index on n, at.x, then sorts\"}]");
     assertThat(ids(values("find", "{\"n\": 2}"))).containsExactly("hedge", "lawn");
     assertThat(client("index", "drop", plants, "n,at.x").exitCode()).isZero();
-    Run again = client("index", "drop", plants, "n,at.x");
+    CommandRun again = client("index", "drop", plants, "n,at.x");
     assertThat(again.exitCode()).isNotZero();
     assertThat(again.messages()).contains("no index on n, at.x");
   }
 
   @Test
-  void find_sortsSkipsLimits_andPrintsSomeFields() {
+  void find_sortSkipLimitAndFields_areApplied() {
     insertThree();
     assertThat(ids(values("find", "--sort", "-n,_id", "--skip", "1"))).hasSize(2);
     assertThat(ids(values("find", "--sort", "-n", "--limit", "1"))).containsExactly("7");
@@ -205,13 +205,13 @@ class DocCommandsTest {
     JsonNode part = values("find", "hedge", "--fields", "at.x").get(0);
     assertThat(part.path("at").toString()).isEqualTo("{\"x\":1}");
     assertThat(part.has("n")).isFalse();
-    Run bad = doc("find", "--limit", "many");
+    CommandRun bad = doc("find", "--limit", "many");
     assertThat(bad.exitCode()).isEqualTo(2);
-    assertThat(bad.ownLines().get(0)).contains("--limit", "'many' is not an integer");
+    assertThat(bad.commandMessages().get(0)).contains("--limit", "'many' is not an integer");
   }
 
   @Test
-  void count_andDistinct_sayWhatThereIs() {
+  void countAndDistinct_withAndWithoutFilter_returnResults() {
     insertThree();
     assertThat(values("count").get(0).path("count").asInt()).isEqualTo(3);
     assertThat(values("count", "{\"n\": 2}").get(0).path("count").asInt()).isEqualTo(2);
@@ -220,11 +220,11 @@ class DocCommandsTest {
   }
 
   @Test
-  void replace_andUpdate_insertWhereNothingMatches_ifAsked() {
+  void replaceAndUpdate_noMatch_insertOnlyWithUpsert() {
     insertThree();
     assertThat(values("replace", "nobody", "{\"n\": 1}").get(0).has("upsertedId")).isFalse();
-    JsonNode made = values("replace", "rose", "{\"n\": 1}", "--upsert").get(0);
-    assertThat(made.path("upsertedId").asText()).isEqualTo("rose");
+    JsonNode created = values("replace", "rose", "{\"n\": 1}", "--upsert").get(0);
+    assertThat(created.path("upsertedId").asText()).isEqualTo("rose");
     values("update", "rose", "{\"$inc\": {\"n\": 1}}", "--upsert");
     assertThat(values("find", "rose").get(0).path("n").asInt()).isEqualTo(2);
     values("replace", "hedge", "{\"a\": 1}");
@@ -232,44 +232,44 @@ class DocCommandsTest {
   }
 
   @Test
-  void restore_bringsBackWhatWasDeleted_asItWasLast() {
+  void restore_deletedDocument_restoresLastState() {
     insertThree();
     values("update", "hedge", "{\"$set\": {\"n\": 5}}");
     JsonNode before = values("find", "hedge").get(0);
     values("delete", "hedge");
     assertThat(values("restore", "hedge").get(0).path("restored")).isEqualTo(before);
     assertThat(values("find", "hedge")).containsExactly(before);
-    assertThat(doc("restore", "hedge").ownLines().get(0)).contains("not deleted");
-    assertThat(doc("restore", "nobody").ownLines().get(0)).contains("has no document");
+    assertThat(doc("restore", "hedge").commandMessages().get(0)).contains("not deleted");
+    assertThat(doc("restore", "nobody").commandMessages().get(0)).contains("has no document");
     values("delete", "hedge");
     assertThat(values("restore", "hedge")).hasSize(1);
   }
 
   @Test
-  void idOfTheOtherType_isPointedOut() {
+  void find_idExistsWithAnotherType_printsHint() {
     values("insert", "[{\"_id\": 7}, {\"_id\": \"8\"}]");
     assertThat(doc("find", "{\"_id\": \"7\"}").messages()).contains("there is a document 7");
     assertThat(doc("history", "8").messages()).contains("there is a document \"8\"");
     assertThat(doc("delete", "8").messages()).contains("there is a document \"8\"");
     assertThat(doc("find", "7").messages()).isEmpty();
-    for (String nobody : List.of("9", "0123456789abcdef01234567", "rose")) {
-      assertThat(doc("find", nobody).messages()).isEmpty();
+    for (String missingId : List.of("9", "0123456789abcdef01234567", "rose")) {
+      assertThat(doc("find", missingId).messages()).isEmpty();
     }
   }
 
   @Test
-  void documents_areReadFromAFile() throws IOException {
+  void insert_fileArgument_readsDocumentFromFile() throws IOException {
     Path file = folder.resolve("rose.json");
     Files.write(file, "\ufeff{\"_id\": \"röschen\"}".getBytes(StandardCharsets.UTF_16LE));
     values("insert", "@" + file);
     assertThat(values("find", "röschen")).hasSize(1);
-    Run missing = doc("insert", "@" + folder.resolve("none.json"));
+    CommandRun missing = doc("insert", "@" + folder.resolve("none.json"));
     assertThat(missing.exitCode()).isEqualTo(2);
-    assertThat(missing.ownLines().get(0)).contains("none.json");
+    assertThat(missing.commandMessages().get(0)).contains("none.json");
   }
 
   @Test
-  void textThatIsNoJson_isToldInPlainWords() {
+  void insert_invalidJson_printsReadableError() {
     String[][] faults = {
       {"{a: 1}", "'a' is not a value"},
       {"{'a': 1}", "' is where JSON needs the double quote"},
@@ -280,9 +280,9 @@ class DocCommandsTest {
       {"[".repeat(2_000), "nested too deep"}
     };
     for (String[] fault : faults) {
-      Run run = doc("insert", fault[0]);
+      CommandRun run = doc("insert", fault[0]);
       assertThat(run.exitCode()).isEqualTo(2);
-      assertThat(run.ownLines().get(0))
+      assertThat(run.commandMessages().get(0))
           .contains("not JSON", fault[1])
           .doesNotContain("token", "Stream", "CTRL", "code ");
     }
@@ -293,12 +293,12 @@ class DocCommandsTest {
   }
 
   @Test
-  void importing_takesWhatItCan_andMayBeRepeated() throws IOException {
+  void import_someInvalidLines_importsOthersAndIsRepeatable() throws IOException {
     String file = file("plants.csv", "_id,n\nhedge,1\nhedge,2\n1.5,3\nlawn,4\n");
-    Run first = doc("import", file);
+    CommandRun first = doc("import", file);
     assertThat(first.exitCode()).as(first.messages()).isEqualTo(4);
     assertThat(counts(first)).isEqualTo("2 0 0 0 2");
-    assertThat(first.ownLines()).hasSize(2);
+    assertThat(first.commandMessages()).hasSize(2);
     assertThat(first.messages())
         .contains(
             "line 3: there is another document with the _id \"hedge\"", "line 4: an _id must be");
@@ -308,7 +308,7 @@ class DocCommandsTest {
     assertThat(values("find", "hedge").get(0).path("n").asInt()).isEqualTo(2);
   }
 
-  private static String counts(Run run) {
+  private static String counts(CommandRun run) {
     JsonNode counts = run.values().get(0);
     return String.join(
         " ",
@@ -318,21 +318,21 @@ class DocCommandsTest {
   }
 
   @Test
-  void importing_withoutIds_saysThatItWouldDouble_unlessAFieldIsOne() throws IOException {
+  void import_withoutIds_warnsOfDuplicatesUnlessIdFieldIsSet() throws IOException {
     String file = file("people.json", "[{\"mail\": \"a@x\"}, {\"mail\": \"b@x\"}, {\"n\": 1}]");
     assertThat(doc("import", file).messages()).contains("3 documents had no _id", "--id");
-    Run named = doc("import", file, "--id", "mail");
+    CommandRun named = doc("import", file, "--id", "mail");
     assertThat(counts(named)).isEqualTo("2 0 0 0 1");
     assertThat(named.messages()).contains("line 1: the document has no 'mail'");
     assertThat(counts(doc("import", file, "--id", "mail"))).isEqualTo("0 2 0 0 1");
   }
 
   @Test
-  void importing_takesTheIdFromAColumn_asTheFileNamesIt() throws IOException {
+  void import_idOption_acceptsColumnNameAsWrittenInFile() throws IOException {
     String file = file("articles.csv", "Art.-Nr.;Name, Vorname\n7;x\n8;y\n");
     assertThat(counts(doc("import", file, "--id", "Art.-Nr."))).isEqualTo("2 0 0 0 0");
     assertThat(counts(doc("import", file, "--id", "Art-Nr"))).isEqualTo("0 2 0 0 0");
-    Run asText = doc("import", file, "--id", "Art.-Nr.", "--text", "Art.-Nr.,Name, Vorname");
+    CommandRun asText = doc("import", file, "--id", "Art.-Nr.", "--text", "Art.-Nr.,Name, Vorname");
     assertThat(asText.exitCode()).isEqualTo(2);
     assertThat(asText.messages()).contains("no column 'Name'");
     assertThat(
@@ -341,17 +341,17 @@ class DocCommandsTest {
   }
 
   @Test
-  void importing_whatIsWrongAsAWhole_storesNothing() throws IOException {
+  void import_malformedFile_storesNothing() throws IOException {
     String lines = "_id,t\n" + "1,x\n2,y\n".repeat(1) + "3,\"z\n";
-    Run run = doc("import", file("open.csv", lines));
+    CommandRun run = doc("import", file("open.csv", lines));
     assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.ownLines().get(0)).contains("line 4");
+    assertThat(run.commandMessages().get(0)).contains("line 4");
     assertThat(values("count").get(0).path("count").asInt()).isZero();
     assertThat(client("doc", "import", "nowhere", file("a.csv", "a\n1")).exitCode()).isEqualTo(2);
   }
 
   @Test
-  void exported_goesInAgainUnchanged() throws IOException {
+  void exportAndImport_allFormats_roundTrip() throws IOException {
     insertThree();
     values(
         "insert", "{\"_id\": \"sum\", \"t\": \"=1+1\", \"f\": 1.234, \"l\": [1, {\"a\": null}]}");
@@ -366,9 +366,9 @@ class DocCommandsTest {
     }
     assertThat(Files.readString(folder.resolve("a.csv"))).contains("\"'=1+1\"", "at.x");
     assertThat(doc("export", "--filter", "hedge").values()).hasSize(1);
-    Run nowhere = doc("export", folder.resolve("none/a.csv").toString());
+    CommandRun nowhere = doc("export", folder.resolve("none/a.csv").toString());
     assertThat(nowhere.exitCode()).isEqualTo(1);
-    assertThat(nowhere.ownLines().get(0)).contains("none/a.csv").doesNotContain("Exception");
+    assertThat(nowhere.commandMessages().get(0)).contains("none/a.csv").doesNotContain("Exception");
     assertThat(doc("export", "--format", "csv", "--decimal", ",").output()).contains(";1,2340");
   }
 }

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests the commands that open a password-encrypted data directory. */
 @Tag("integration")
 class EncryptedDirectoryTest {
-  private static final String WORD = "geheimnis";
-  private static final String THINGS = WORD + "-things";
+  private static final String MARKER = "geheimnis";
+  private static final String THINGS = MARKER + "-things";
 
   @TempDir private Path folder;
   private Path data = Path.of("");
@@ -56,8 +56,8 @@ class EncryptedDirectoryTest {
    * Creates a database with a document that contains the marker word in every kind of position.
    * Returns the raw address of the database.
    */
-  private static byte[] plant(NodeProcess node) {
-    JsonNode made = node.client().call("database/create", Json.node());
+  private static byte[] writeMarkedDocument(NodeProcess node) {
+    JsonNode created = node.client().call("database/create", Json.node());
     node.client().call("collection/create", Json.node("collection", THINGS));
     insert(
         node,
@@ -67,9 +67,9 @@ class EncryptedDirectoryTest {
             {"_id": "ID", "W": "W", "list": ["W", {"W": 1}], "map": {"W": {"deep": "W"}},
              "long": "LONG"}
             """
-                .replace("ID", WORD + "-id")
-                .replace("LONG", (WORD + " ").repeat(500))
-                .replace("W", WORD)));
+                .replace("ID", MARKER + "-id")
+                .replace("LONG", (MARKER + " ").repeat(500))
+                .replace("W", MARKER)));
     node.client()
         .call(
             "doc/update",
@@ -77,10 +77,10 @@ class EncryptedDirectoryTest {
                 "collection",
                 THINGS,
                 "filter",
-                Json.node("_id", WORD + "-id"),
+                Json.node("_id", MARKER + "-id"),
                 "update",
-                Json.node("$push", Json.node("list", WORD), "$inc", Json.node(WORD + "s", 1))));
-    return DatabaseId.parse(made.path("address").asText()).bytes();
+                Json.node("$push", Json.node("list", MARKER), "$inc", Json.node(MARKER + "s", 1))));
+    return DatabaseId.parse(created.path("address").asText()).bytes();
   }
 
   private static void insert(NodeProcess node, JsonNode document) {
@@ -103,7 +103,7 @@ class EncryptedDirectoryTest {
     return contents;
   }
 
-  private void assertNowhere(byte[]... secrets) throws IOException {
+  private void assertInNoFile(byte[]... secrets) throws IOException {
     Map<String, String> files = files();
     assertThat(files).hasSizeGreaterThan(5);
     for (byte[] secret : secrets) {
@@ -113,27 +113,28 @@ class EncryptedDirectoryTest {
   }
 
   @Test
-  void whatUsersWrite_isInNoFile_andIsThereAgain() throws IOException {
+  void encryptedDirectory_userData_isInNoFileAndSurvivesRestart() throws IOException {
     byte[] address;
     List<JsonNode> written;
     try (NodeProcess node = startEncrypted("--encrypt")) {
-      address = plant(node);
+      address = writeMarkedDocument(node);
       written = found(node);
-      assertNowhere(WORD.getBytes(StandardCharsets.UTF_8), address); // write-ahead log
+      assertInNoFile(MARKER.getBytes(StandardCharsets.UTF_8), address); // write-ahead log
     }
-    assertNowhere(WORD.getBytes(StandardCharsets.UTF_8), address); // table files
+    assertInNoFile(MARKER.getBytes(StandardCharsets.UTF_8), address); // table files
     Map<String, String> before = files();
     Path wrong = Files.writeString(folder.resolve("wrong"), "Hecke giessen");
     for (String command : List.of("start", "verify", "password")) {
-      Run refused = Run.of(command, "--data", data.toString(), "--password-file", wrong.toString());
+      CommandRun refused =
+          CommandRun.of(command, "--data", data.toString(), "--password-file", wrong.toString());
       assertThat(refused.exitCode()).isEqualTo(2);
-      assertThat(refused.ownLines())
+      assertThat(refused.commandMessages())
           .singleElement()
           .asString()
           .contains("not the password", data.toString());
-      Run unasked = Run.of(command, "--data", data.toString());
-      assertThat(unasked.exitCode()).isEqualTo(2);
-      assertThat(unasked.messages()).contains("--password-file", "PLEACH_PASSWORD");
+      CommandRun withoutPassword = CommandRun.of(command, "--data", data.toString());
+      assertThat(withoutPassword.exitCode()).isEqualTo(2);
+      assertThat(withoutPassword.messages()).contains("--password-file", "PLEACH_PASSWORD");
     }
     assertThat(files()).isEqualTo(before);
     try (NodeProcess node = startEncrypted()) {
@@ -143,36 +144,36 @@ class EncryptedDirectoryTest {
 
   @Tag("long")
   @Test
-  void directoryWithData_isEncrypted_andKeepsAll() throws IOException {
+  void encrypt_existingData_keepsAllDocuments() throws IOException {
     byte[] address;
     List<JsonNode> written;
     String peer;
     try (NodeProcess node = start()) {
-      address = plant(node);
+      address = writeMarkedDocument(node);
       written = found(node);
       peer = node.peerId();
-      Run refused =
-          Run.of("start", "--data", data.toString(), "--encrypt", "--password-file", "" + password);
+      CommandRun refused =
+          CommandRun.of(
+              "start", "--data", data.toString(), "--encrypt", "--password-file", "" + password);
       assertThat(refused.messages()).contains("is in use");
       assertThat(data.resolve("keys").resolve("store.key")).doesNotExist();
       node.kill(); // the acknowledged writes are only in the write-ahead log
     }
-    assertThat(files()).anySatisfy((name, text) -> assertThat(text).contains(WORD));
+    assertThat(files()).anySatisfy((name, text) -> assertThat(text).contains(MARKER));
     try (NodeProcess node = startEncrypted("--encrypt")) {
       assertThat(found(node)).isEqualTo(written);
       assertThat(node.peerId()).isEqualTo(peer);
     }
-    assertNowhere(WORD.getBytes(StandardCharsets.UTF_8), address);
+    assertInNoFile(MARKER.getBytes(StandardCharsets.UTF_8), address);
   }
 
   @Tag("long")
   @Test
-  void nodeIsKilledWhileItWrites_allThatWasAcknowledgedIsThere_underTheNewPasswordToo()
-      throws IOException {
+  void killDuringWrites_thenPasswordChange_keepsAcknowledgedWrites() throws IOException {
     Set<String> acknowledged = new HashSet<>();
     try (NodeProcess node = startEncrypted("--encrypt")) {
-      plant(node);
-      acknowledged.add(WORD + "-id");
+      writeMarkedDocument(node);
+      acknowledged.add(MARKER + "-id");
       Thread killer = new Thread(() -> killAt(node, acknowledged, 100));
       killer.start();
       try {
@@ -188,8 +189,8 @@ class EncryptedDirectoryTest {
       }
     }
     Path next = Files.writeString(folder.resolve("next"), "Hecke pflanzen");
-    Run changed =
-        Run.of(
+    CommandRun changed =
+        CommandRun.of(
             "password",
             "--data",
             data.toString(),
@@ -203,8 +204,8 @@ class EncryptedDirectoryTest {
       assertThat(found(node).stream().map(one -> one.path("_id").asText()))
           .containsAll(acknowledged);
     }
-    Run verified =
-        Run.of("verify", "--data", data.toString(), "--password-file", password.toString());
+    CommandRun verified =
+        CommandRun.of("verify", "--data", data.toString(), "--password-file", password.toString());
     assertThat(verified.exitCode()).as(verified.output()).isZero();
   }
 
@@ -226,7 +227,7 @@ class EncryptedDirectoryTest {
    * a key.
    */
   @Test
-  void passwordFile_isWhatItLooksLike() throws IOException {
+  void passwordFile_differentEncodings_yieldSamePassword() throws IOException {
     byte[][] same = {
       "schön\n".getBytes(StandardCharsets.UTF_8),
       "scho\u0308n".getBytes(StandardCharsets.UTF_8),
@@ -243,8 +244,8 @@ class EncryptedDirectoryTest {
     assertThat(Secrets.read(Files.write(password, key))).isEqualTo(key);
     for (byte[] bad :
         List.of(new byte[0], "\n".getBytes(StandardCharsets.UTF_8), new byte[] {-1})) {
-      Run refused =
-          Run.of(
+      CommandRun refused =
+          CommandRun.of(
               "start",
               "--data",
               data.toString(),
@@ -252,7 +253,7 @@ class EncryptedDirectoryTest {
               "--password-file",
               Files.write(password, bad).toString());
       assertThat(refused.exitCode()).isEqualTo(2);
-      assertThat(refused.ownLines()).hasSize(1);
+      assertThat(refused.commandMessages()).hasSize(1);
       assertThat(data).doesNotExist();
     }
   }

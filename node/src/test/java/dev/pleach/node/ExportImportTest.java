@@ -34,7 +34,7 @@ class ExportImportTest {
   @BeforeEach
   void write() {
     address =
-        with(
+        withPleach(
             folder.resolve("one"),
             pleach -> {
               Database database = pleach.createDatabase();
@@ -48,7 +48,7 @@ class ExportImportTest {
             });
   }
 
-  private static <T> T with(Path data, Function<Pleach, T> action) {
+  private static <T> T withPleach(Path data, Function<Pleach, T> action) {
     DataDirectory directory = DataDirectory.of(data);
     try (Store store = directory.openStore();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, directory.keys()).build())) {
@@ -57,7 +57,8 @@ class ExportImportTest {
   }
 
   private static String root(Path data) {
-    return with(data, pleach -> pleach.replica().roots().toCompletableFuture().join().toString());
+    return withPleach(
+        data, pleach -> pleach.replica().roots().toCompletableFuture().join().toString());
   }
 
   private Path archive(String... more) {
@@ -65,32 +66,34 @@ class ExportImportTest {
     String[] args = {"export", "--data", folder.resolve("one").toString(), "-o", file.toString()};
     String[] all = Arrays.copyOf(args, args.length + more.length);
     System.arraycopy(more, 0, all, args.length, more.length);
-    Run run = Run.of(all);
+    CommandRun run = CommandRun.of(all);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     assertThat(run.messages()).contains("100 %");
     assertThat(run.values()).hasSize(1);
     return file;
   }
 
-  private Run importInto(String data, Path file) {
-    return Run.of("import", "--data", folder.resolve(data).toString(), "-i", file.toString());
+  private CommandRun importInto(String data, Path file) {
+    return CommandRun.of(
+        "import", "--data", folder.resolve(data).toString(), "-i", file.toString());
   }
 
   @Test
-  void everything_comesBackWithEqualRoots_alsoTwice() {
+  void import_onceOrTwice_restoresEqualRoots() {
     Path file = archive();
     for (int round = 0; round < 2; round++) {
-      Run run = importInto("two", file);
+      CommandRun run = importInto("two", file);
       assertThat(run.exitCode()).as(run.messages()).isZero();
-      JsonNode said = run.values().get(0);
-      assertThat(said.path("databases").asInt()).isEqualTo(2);
-      assertThat(said.path("added").asLong())
-          .isEqualTo(round == 0 ? said.path("blocks").asLong() : 0);
+      JsonNode result = run.values().get(0);
+      assertThat(result.path("databases").asInt()).isEqualTo(2);
+      assertThat(result.path("added").asLong())
+          .isEqualTo(round == 0 ? result.path("blocks").asLong() : 0);
     }
     assertThat(root(folder.resolve("two"))).isEqualTo(root(folder.resolve("one")));
-    assertThat(Run.of("verify", "--data", folder.resolve("two").toString()).exitCode()).isZero();
+    assertThat(CommandRun.of("verify", "--data", folder.resolve("two").toString()).exitCode())
+        .isZero();
     List<Document> todos =
-        with(
+        withPleach(
             folder.resolve("two"),
             pleach -> {
               Database found =
@@ -104,41 +107,43 @@ class ExportImportTest {
   }
 
   @Test
-  void oneDatabase_goesAlone() {
+  void export_oneDatabase_containsOnlyThatDatabase() {
     Path file = archive("--database", address);
-    Run run = importInto("two", file);
+    CommandRun run = importInto("two", file);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     assertThat(run.values().get(0).path("databases").asInt()).isEqualTo(1);
     assertThat(run.values().get(0).path("documents").asInt()).isEqualTo(31);
   }
 
   @Test
-  void whatARunningNodeHas_isExported() {
-    Path file = with(folder.resolve("one"), pleach -> archive());
+  void export_whileNodeRuns_containsAllData() {
+    Path file = withPleach(folder.resolve("one"), pleach -> archive());
     assertThat(importInto("two", file).exitCode()).isZero();
     assertThat(root(folder.resolve("two"))).isEqualTo(root(folder.resolve("one")));
   }
 
   /** The original device and its keys are lost, and other devices are set up from its archive. */
   @Test
-  void closedDatabase_isReadAndWrittenWhereItsArchiveIsRestored_asOftenAsThatIs() {
-    String closed =
-        with(
+  void import_privateDatabase_isReadableAndWritableOnEveryRestoredDevice() {
+    String privateAddress =
+        withPleach(
             folder.resolve("one"),
             pleach -> {
               Database database = pleach.createClosedDatabase("Alice");
               database.createCollection("plans").insertOne(Document.of("_id", "hedge"));
               return database.address();
             });
-    Path first = archive("--database", closed);
+    Path first = archive("--database", privateAddress);
     Path kept = first.resolveSibling("kept.car");
     assertThat(first.toFile().renameTo(kept.toFile())).isTrue();
-    Path running = with(folder.resolve("one"), pleach -> archive("--database", closed));
+    Path running =
+        withPleach(folder.resolve("one"), pleach -> archive("--database", privateAddress));
     for (String restored : List.of("two", "three", "four")) {
-      Run run = importInto(restored, restored.equals("four") ? running : kept);
+      CommandRun run = importInto(restored, restored.equals("four") ? running : kept);
       assertThat(run.exitCode()).as(run.messages()).isZero();
-      Database database = with(folder.resolve(restored), pleach -> restored(pleach, restored));
-      assertThat(database.id().address()).isEqualTo(closed);
+      Database database =
+          withPleach(folder.resolve(restored), pleach -> restored(pleach, restored));
+      assertThat(database.id().address()).isEqualTo(privateAddress);
     }
   }
 
@@ -152,36 +157,37 @@ class ExportImportTest {
   }
 
   @Test
-  void aCutArchive_saysSoInOneLine_andTheWholeOneGoesOn() throws IOException {
+  void import_truncatedArchive_failsAndResumesWithCompleteArchive() throws IOException {
     Path file = archive();
-    byte[] whole = Files.readAllBytes(file);
-    Path cut = folder.resolve("cut.car");
-    Files.write(cut, Arrays.copyOf(whole, whole.length * 2 / 3));
-    Run refused = importInto("two", cut);
+    byte[] complete = Files.readAllBytes(file);
+    Path truncated = folder.resolve("cut.car");
+    Files.write(truncated, Arrays.copyOf(complete, complete.length * 2 / 3));
+    CommandRun refused = importInto("two", truncated);
     assertThat(refused.exitCode()).isEqualTo(2);
-    assertThat(refused.ownLines()).hasSize(1);
+    assertThat(refused.commandMessages()).hasSize(1);
     assertThat(refused.output()).isEmpty();
-    Run run = importInto("two", file);
+    CommandRun run = importInto("two", file);
     assertThat(run.exitCode()).as(run.messages()).isZero();
     assertThat(root(folder.resolve("two"))).isEqualTo(root(folder.resolve("one")));
   }
 
   @Test
-  void garbage_isRefused() throws IOException {
+  void importAndExport_invalidInput_areRejected() throws IOException {
     Path file = folder.resolve("garbage.car");
     Files.write(file, "this is no archive".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
-    Run refused = importInto("two", file);
+    CommandRun refused = importInto("two", file);
     assertThat(refused.exitCode()).isEqualTo(2);
-    assertThat(refused.ownLines()).hasSize(1);
+    assertThat(refused.commandMessages()).hasSize(1);
     assertThat(folder.resolve("two")).doesNotExist();
-    Run absent = importInto("two", folder.resolve("absent.car"));
+    CommandRun absent = importInto("two", folder.resolve("absent.car"));
     assertThat(absent.exitCode()).isEqualTo(2);
-    assertThat(absent.ownLines()).hasSize(1);
-    Run noData =
-        Run.of("export", "--data", folder.resolve("nowhere").toString(), "-o", file.toString());
+    assertThat(absent.commandMessages()).hasSize(1);
+    CommandRun noData =
+        CommandRun.of(
+            "export", "--data", folder.resolve("nowhere").toString(), "-o", file.toString());
     assertThat(noData.exitCode()).isEqualTo(2);
-    Run unknown =
-        Run.of(
+    CommandRun unknown =
+        CommandRun.of(
             "export",
             "--data",
             folder.resolve("one").toString(),
@@ -190,6 +196,6 @@ class ExportImportTest {
             "--database",
             "pleach1" + "a".repeat(53));
     assertThat(unknown.exitCode()).isEqualTo(2);
-    assertThat(unknown.ownLines()).hasSize(1);
+    assertThat(unknown.commandMessages()).hasSize(1);
   }
 }

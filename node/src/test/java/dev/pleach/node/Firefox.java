@@ -27,10 +27,10 @@ final class Firefox implements AutoCloseable {
   private final Process process;
 
   /**
-   * The BiDi session. {@link Tab} is reused because BiDi requests and responses have the same
-   * format as those of Chromium.
+   * The BiDi session. {@link BrowserTab} is reused because BiDi requests and responses have the
+   * same format as those of Chromium.
    */
-  private final Tab session;
+  private final BrowserTab session;
 
   Firefox(Path folder) throws Exception {
     assumeTrue(
@@ -48,10 +48,10 @@ final class Firefox implements AutoCloseable {
     command.environment().put("HOME", profile.toString());
     process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     try {
-      session = new Tab(URI.create(awaitAddress(log) + "/session"));
-      session.ask("session.new", with(Json.node(), "capabilities", Json.node()));
+      session = new BrowserTab(URI.create(awaitAddress(log) + "/session"));
+      session.sendCommand("session.new", with(Json.node(), "capabilities", Json.node()));
     } catch (Exception | AssertionError e) {
-      end();
+      kill();
       throw e;
     }
   }
@@ -75,43 +75,44 @@ final class Firefox implements AutoCloseable {
 
   /** Opens a page in a new tab. */
   Page open(String address) throws Exception {
-    JsonNode made = session.ask("browsingContext.create", Json.node("type", "tab"));
-    Page page = new Page(made.path("context").asText());
-    page.go(address);
+    JsonNode created = session.sendCommand("browsingContext.create", Json.node("type", "tab"));
+    Page page = new Page(created.path("context").asText());
+    page.navigate(address);
     return page;
   }
 
   /** One tab of the browser. */
-  final class Page implements Scripts {
+  final class Page implements ScriptRunner {
     private final String id;
 
     private Page(String id) {
       this.id = id;
     }
 
-    void go(String address) throws Exception {
-      session.ask(
+    void navigate(String address) throws Exception {
+      session.sendCommand(
           "browsingContext.navigate", Json.node("context", id, "url", address, "wait", "complete"));
     }
 
     void reload() throws Exception {
-      session.ask("browsingContext.reload", Json.node("context", id, "wait", "complete"));
+      session.sendCommand("browsingContext.reload", Json.node("context", id, "wait", "complete"));
     }
 
     void close() throws Exception {
-      session.ask("browsingContext.close", Json.node("context", id));
+      session.sendCommand("browsingContext.close", Json.node("context", id));
     }
 
     @Override
     public String evaluate(String promise) throws Exception {
-      ObjectNode what = Json.node("expression", promise, "awaitPromise", true);
+      ObjectNode parameters = Json.node("expression", promise, "awaitPromise", true);
       JsonNode result =
-          session.ask("script.evaluate", with(what, "target", Json.node("context", id)));
+          session.sendCommand(
+              "script.evaluate", with(parameters, "target", Json.node("context", id)));
       return result.path("result").path("value").asText(result.toString());
     }
   }
 
-  private void end() throws InterruptedException {
+  private void kill() throws InterruptedException {
     List<ProcessHandle> others = process.descendants().toList();
     process.destroyForcibly().waitFor(10, TimeUnit.SECONDS);
     others.forEach(ProcessHandle::destroyForcibly);
@@ -120,6 +121,6 @@ final class Firefox implements AutoCloseable {
   @Override
   public void close() throws InterruptedException {
     session.close();
-    end();
+    kill();
   }
 }

@@ -14,17 +14,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class Forwarder implements AutoCloseable {
   private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
   private final List<Socket> all = new CopyOnWriteArrayList<>();
-  private final List<Socket> forgotten = new CopyOnWriteArrayList<>();
+  private final List<Socket> dropped = new CopyOnWriteArrayList<>();
 
   Forwarder(int port) throws IOException {
-    begin(
+    startDaemon(
         () -> {
           while (!server.isClosed()) {
-            Socket near = server.accept();
-            Socket far = new Socket(InetAddress.getLoopbackAddress(), port);
-            all.addAll(List.of(near, far));
-            begin(() -> forward(near, far));
-            begin(() -> forward(far, near));
+            Socket clientSide = server.accept();
+            Socket serverSide = new Socket(InetAddress.getLoopbackAddress(), port);
+            all.addAll(List.of(clientSide, serverSide));
+            startDaemon(() -> forward(clientSide, serverSide));
+            startDaemon(() -> forward(serverSide, clientSide));
           }
         });
   }
@@ -33,7 +33,7 @@ final class Forwarder implements AutoCloseable {
     void run() throws IOException;
   }
 
-  private static void begin(Work work) {
+  private static void startDaemon(Work work) {
     Thread thread =
         new Thread(
             () -> {
@@ -51,11 +51,11 @@ final class Forwarder implements AutoCloseable {
     to.setTcpNoDelay(true);
     byte[] bytes = new byte[1 << 16];
     int count = from.getInputStream().read(bytes);
-    while (count >= 0 && !forgotten.contains(from)) {
+    while (count >= 0 && !dropped.contains(from)) {
       to.getOutputStream().write(bytes, 0, count);
       count = from.getInputStream().read(bytes);
     }
-    if (!forgotten.contains(from)) {
+    if (!dropped.contains(from)) {
       to.close();
     }
   }
@@ -65,8 +65,8 @@ final class Forwarder implements AutoCloseable {
   }
 
   /** Stops forwarding on the existing connections without notifying either end. */
-  void forget() {
-    forgotten.addAll(all);
+  void dropSilently() {
+    dropped.addAll(all);
   }
 
   @Override

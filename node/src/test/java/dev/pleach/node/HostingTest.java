@@ -21,14 +21,14 @@ class HostingTest {
 
   @TempDir Path folder;
 
-  private static Run run(NodeProcess node, String... words) {
-    return Run.of(
-        Stream.concat(Stream.of("client", "--http", node.http()), Stream.of(words))
+  private static CommandRun run(NodeProcess node, String... arguments) {
+    return CommandRun.of(
+        Stream.concat(Stream.of("client", "--http", node.http()), Stream.of(arguments))
             .toArray(String[]::new));
   }
 
   @Test
-  void tokens_nameTheirUser_underEachSecret() {
+  void user_tokenOfAnySecret_returnsUser() {
     HostTokens tokens = new HostTokens(List.of("a later secret of the node", " " + SECRET + "\n"));
     String token = new HostTokens(List.of(SECRET)).issue("jörg@example.org");
 
@@ -42,8 +42,9 @@ class HostingTest {
   }
 
   @Test
-  void shortSecret_isRefusedBeforeAnythingIsOpened() {
-    Run start = Run.of("start", "--data", folder.resolve("data").toString(), "--host-for", "short");
+  void start_shortSecret_failsBeforeCreatingDataDirectory() {
+    CommandRun start =
+        CommandRun.of("start", "--data", folder.resolve("data").toString(), "--host-for", "short");
 
     assertThat(start.exitCode()).isEqualTo(2);
     assertThat(start.messages()).contains("5 characters", "openssl rand");
@@ -51,8 +52,8 @@ class HostingTest {
   }
 
   @Test
-  void userWithAToken_hasADatabaseHosted() {
-    String token = Run.of("host-token", "alice", "--host-for", SECRET).output().strip();
+  void host_validToken_hostsDatabase() {
+    String token = CommandRun.of("host-token", "alice", "--host-for", SECRET).output().strip();
     List<String> hosting =
         List.of("--listen", "/ip4/127.0.0.1/tcp/0", "--host-for", SECRET, "--host-room", "5MB");
     try (NodeProcess host =

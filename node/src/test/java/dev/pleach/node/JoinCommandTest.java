@@ -33,33 +33,33 @@ class JoinCommandTest {
     client(alice, "database", "create");
     client(alice, "collection", "create", "todos");
     client(alice, "doc", "insert", "todos", "{\"_id\": \"hedge\"}");
-    Run run = client(alice, "database", "share");
+    CommandRun run = client(alice, "database", "share");
     link = run.values().get(0).path("link").asText();
     assertThat(run.output()).as("only the link").isEqualTo("{\"link\":\"" + link + "\"}\n");
-    assertThat(run.ownLines()).hasSize(1);
-    assertThat(run.ownLines().get(0)).contains("only this machine", "--listen");
+    assertThat(run.commandMessages()).hasSize(1);
+    assertThat(run.commandMessages().get(0)).contains("only this machine", "--listen");
   }
 
   @AfterAll
-  static void end() {
+  static void tearDown() {
     alice.close();
   }
 
-  private static Run client(NodeProcess node, String... args) {
+  private static CommandRun client(NodeProcess node, String... args) {
     List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
     all.addAll(List.of(args));
-    Run run = Run.of(all.toArray(String[]::new));
+    CommandRun run = CommandRun.of(all.toArray(String[]::new));
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run;
   }
 
   private static void awaitHedge(NodeProcess node) {
     String[] find = {"client", "--http", node.http(), "doc", "find", "todos"};
-    await("the document arrives").until(() -> Run.of(find).output().contains("hedge"));
+    await("the document arrives").until(() -> CommandRun.of(find).output().contains("hedge"));
   }
 
   @Test
-  void join_bringsTheDocuments_andStartGoesOnFromThere() throws IOException {
+  void join_validLink_syncsDocumentsAndStartResumes() throws IOException {
     Path data = folder.resolve("bob");
     Path log = folder.resolve("bob.log");
     try (NodeProcess bob = NodeProcess.join(data, log, link)) {
@@ -75,7 +75,7 @@ class JoinCommandTest {
 
   @Test
   @Tag("long")
-  void runningNode_joinsByTheLinkToo_andInvitesOthersToAlice() {
+  void clientJoin_runningNode_syncsAndSharesInviterAddress() {
     try (NodeProcess carol =
         NodeProcess.start(folder.resolve("carol"), folder.resolve("carol.log"), List.of())) {
       JsonNode joined = client(carol, "database", "join", " <" + link + ">\n").values().get(0);
@@ -89,14 +89,14 @@ class JoinCommandTest {
   }
 
   @Test
-  void link_mayComeByStandardInput() {
+  void join_linkOnStandardInput_isRead() {
     InputStream before = System.in;
     try {
       System.setIn(
           new ByteArrayInputStream(link.substring(1, 50).getBytes(StandardCharsets.UTF_8)));
-      Run run = Run.of("join", "--data", folder.resolve("nobody").toString(), "-");
+      CommandRun run = CommandRun.of("join", "--data", folder.resolve("nobody").toString(), "-");
       assertThat(run.exitCode()).isEqualTo(2);
-      assertThat(run.ownLines().get(0)).contains("a character is changed or missing");
+      assertThat(run.commandMessages().get(0)).contains("a character is changed or missing");
       String printed = client(alice, "database", "share").output();
       System.setIn(new ByteArrayInputStream(printed.getBytes(StandardCharsets.UTF_8)));
       assertThat(client(alice, "database", "join", "-").output()).contains("pleach1");
@@ -106,24 +106,24 @@ class JoinCommandTest {
   }
 
   @Test
-  void runningNode_takesALinkInPartsToo() {
-    Run run = client(alice, "database", "join", link.substring(0, 60), link.substring(60));
+  void clientJoin_linkInParts_isAccepted() {
+    CommandRun run = client(alice, "database", "join", link.substring(0, 60), link.substring(60));
     assertThat(run.output()).contains("pleach1");
   }
 
   @Test
-  void mistypedLink_isRefusedWithTheRemedy() {
+  void join_mistypedLink_isRejectedWithRemedy() {
     char last = link.charAt(20);
     String wrong = link.substring(0, 20) + (last == 'a' ? 'b' : 'a') + link.substring(21);
     String data = folder.resolve("nobody").toString();
-    for (Run run :
+    for (CommandRun run :
         List.of(
-            Run.of("join", "--data", data, wrong),
-            Run.of("join", "--listen", "/ip4/127.0.0.1/tcp/0", "--data", data, wrong),
-            Run.of("client", "--http", alice.http(), "database", "join", wrong))) {
+            CommandRun.of("join", "--data", data, wrong),
+            CommandRun.of("join", "--listen", "/ip4/127.0.0.1/tcp/0", "--data", data, wrong),
+            CommandRun.of("client", "--http", alice.http(), "database", "join", wrong))) {
       assertThat(run.exitCode()).isEqualTo(2);
-      assertThat(run.ownLines()).hasSize(1);
-      assertThat(run.ownLines().get(0)).contains("a character is changed or missing");
+      assertThat(run.commandMessages()).hasSize(1);
+      assertThat(run.commandMessages().get(0)).contains("a character is changed or missing");
     }
     assertThat(Path.of(data)).doesNotExist();
   }

@@ -41,7 +41,7 @@ class KillTest {
   @TempDir private Path folder;
   private final Random random = new Random(SEED);
   private final Set<String> acknowledged = new HashSet<>();
-  private final Set<String> open = new HashSet<>();
+  private final Set<String> inDoubt = new HashSet<>();
 
   @Test
   void kill9OfEitherNode_losesNothingAcknowledged() throws IOException {
@@ -72,14 +72,14 @@ class KillTest {
         next = insert(writer, next, until);
       }
       awaitEqual(writer, reader);
-      assertHolds(writer);
-      assertHolds(reader);
+      assertHasAllDocuments(writer);
+      assertHasAllDocuments(reader);
     } finally {
       writer.close();
       reader.close();
     }
-    assertSound("writer");
-    assertSound("reader");
+    assertVerifies("writer");
+    assertVerifies("reader");
   }
 
   private NodeProcess writer(int port) {
@@ -139,8 +139,8 @@ class KillTest {
       while (next < until) {
         next = insertBatch(node, next, until);
       }
-    } catch (RuntimeException gone) {
-      open.addAll(ids(next, Math.min(until, next + BATCH)));
+    } catch (RuntimeException nodeDied) {
+      inDoubt.addAll(ids(next, Math.min(until, next + BATCH)));
     }
     return next;
   }
@@ -157,7 +157,7 @@ class KillTest {
     } catch (Failures.BadInputException e) {
       // The killed node had stored the batch durably without acknowledging it, so the ids already
       // exist, as expected.
-      assertThat(open).as(e.getMessage()).containsAll(ids(from, to));
+      assertThat(inDoubt).as(e.getMessage()).containsAll(ids(from, to));
     }
     acknowledged.addAll(ids(from, to));
     return to;
@@ -190,7 +190,7 @@ class KillTest {
     return status.path("stateRoot").asText() + " " + status.path("contentHash").asText();
   }
 
-  private void assertHolds(NodeProcess node) {
+  private void assertHasAllDocuments(NodeProcess node) {
     Set<String> found = new HashSet<>();
     node.client().stream(
         "doc/find",
@@ -199,7 +199,7 @@ class KillTest {
     assertThat(found).containsAll(acknowledged).hasSize(DOCUMENTS);
   }
 
-  private void assertSound(String name) {
+  private void assertVerifies(String name) {
     assertThat(Main.execute("verify", "--data", folder.resolve(name).toString())).isZero();
   }
 }

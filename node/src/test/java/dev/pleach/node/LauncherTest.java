@@ -28,7 +28,7 @@ class LauncherTest {
   @TempDir private Path tree;
 
   @BeforeEach
-  void seemBuilt() throws IOException {
+  void createStubBuild() throws IOException {
     for (String script : List.of("pleach", "dist/src/launcher/jvm.sh")) {
       Files.createDirectories(tree.resolve(script).getParent());
       Files.copy(Path.of(System.getProperty("pleach.root"), script), tree.resolve(script));
@@ -44,7 +44,7 @@ class LauncherTest {
   }
 
   @Test
-  void collectorAndHeap_giveWayToThoseOfTheUser() throws IOException {
+  void launcher_userSetsCollectorOrHeap_omitsDefaults() throws IOException {
     assertThat(options("-Dsome=thing")).contains(SERIAL, "-Xms32m");
     assertThat(options("-Xmx24m")).contains(SERIAL, "-Xmx24m").doesNotContain("-Xms32m");
     assertThat(options("@file")).contains("@file").doesNotContain(SERIAL, "-Xms32m");
@@ -52,14 +52,14 @@ class LauncherTest {
   }
 
   @Test
-  void keptClasses_areLeftOutOnceAJarIsNewer() throws IOException {
+  void launcher_jarNewerThanClassArchive_omitsArchive() throws IOException {
     assertThat(options("")).anyMatch(option -> option.endsWith("pleach.jsa"));
     file("node/target/lib/bcprov-1.jar", 5);
     assertThat(options("")).contains("start").noneMatch(option -> option.endsWith("pleach.jsa"));
   }
 
   @Test
-  void pageDemo_buildsTheMissingWebAssembly() throws IOException {
+  void launcher_pageDemo_buildsMissingWebAssembly() throws IOException {
     Path maven = Files.writeString(file("mvnw", 1), "#!/bin/sh\necho \"mvnw $*\"\nexit 1\n");
     assertThat(maven.toFile().setExecutable(true)).isTrue();
     assertThat(output("", "demo", "--page")).anyMatch(line -> line.contains("-pl browser"));
@@ -78,17 +78,17 @@ class LauncherTest {
     return FileTime.fromMillis(number * 86_400_000L);
   }
 
-  private List<String> options(String given) throws IOException {
-    return output(given, "start");
+  private List<String> options(String userOptions) throws IOException {
+    return output(userOptions, "start");
   }
 
-  private List<String> output(String given, String... arguments) throws IOException {
+  private List<String> output(String userOptions, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("bash", tree.resolve("pleach").toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder launcher = new ProcessBuilder(command).redirectErrorStream(true);
     launcher.environment().keySet().retainAll(List.of("PATH"));
     launcher.environment().put("JAVA_HOME", tree.toString());
-    launcher.environment().put("PLEACH_OPTS", given);
+    launcher.environment().put("PLEACH_OPTS", userOptions);
     return new String(launcher.start().getInputStream().readAllBytes(), UTF_8).lines().toList();
   }
 }

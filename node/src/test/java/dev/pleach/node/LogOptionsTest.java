@@ -29,7 +29,7 @@ class LogOptionsTest {
   }
 
   @Test
-  void withoutOptions_theLogHasLines_andMessagesStayPlain() throws IOException {
+  void log_noOptions_writesLinesAndPlainMessages() throws IOException {
     assertThat(log(List.of(), ""))
         .satisfiesExactly(
             up -> assertThat(up).matches("\\d{4}-\\S+ INFO StartCommand - the node is up: .*"),
@@ -37,18 +37,18 @@ class LogOptionsTest {
   }
 
   @Test
-  void level_leavesOutMessagesToo() throws IOException {
+  void logLevel_warn_alsoSuppressesCommandMessages() throws IOException {
     assertThat(log(List.of(), "--log-level warn")).isEmpty();
   }
 
   @Test
-  void propertiesOfTheSimpleLogger_goOnWorking() throws IOException {
+  void log_simpleLoggerProperties_areApplied() throws IOException {
     assertThat(log(List.of("-Dorg.slf4j.simpleLogger.levelInBrackets=true"), ""))
         .anyMatch(line -> line.contains("[INFO] StartCommand - the node is up"));
   }
 
   @Test
-  void levelOfOneLogger_holdsWithAFormat() throws IOException {
+  void logFormat_withLevelForOneLogger_appliesLevel() throws IOException {
     List<String> quiet = List.of("-Dorg.slf4j.simpleLogger.log.dev.pleach.node=off");
     assertThat(log(quiet, "--log-format=lines"))
         .singleElement()
@@ -57,7 +57,7 @@ class LogOptionsTest {
   }
 
   @Test
-  void badSetting_isToldInTheChosenFormat() throws IOException {
+  void invalidSetting_withLogFormat_isReportedInThatFormat() throws IOException {
     Path file = Files.writeString(folder.resolve("node.conf"), "lisen = x\nlog-format = json");
     assertThatThrownBy(() -> log(List.of(), "--config " + file))
         .hasMessageContaining("did not start");

@@ -18,14 +18,14 @@ import org.junit.jupiter.api.io.TempDir;
 class NamedDatabasesTest {
   @TempDir private Path folder;
 
-  private static Run run(NodeProcess node, String... args) {
+  private static CommandRun run(NodeProcess node, String... args) {
     List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
     all.addAll(List.of(args));
-    return Run.of(all.toArray(String[]::new));
+    return CommandRun.of(all.toArray(String[]::new));
   }
 
   @Test
-  void name_standsForTheAddress_andAnUnknownOneCreatesNothing() throws IOException {
+  void databaseName_replacesAddress_andUnknownNameCreatesNothing() throws IOException {
     Path data = Files.createDirectory(folder.resolve("data"));
     Files.writeString(data.resolve("pleach.properties"), "no-p2p = true\n");
     try (NodeProcess node = NodeProcess.start(data, folder.resolve("log"), List.of())) {

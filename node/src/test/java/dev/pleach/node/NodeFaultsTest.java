@@ -74,10 +74,10 @@ class NodeFaultsTest {
 
   @Tag("long")
   @Test
-  void sigterm_whileBeingWritten_endsInOrderAndKeepsWhatWasAcknowledged() throws Exception {
+  void sigterm_duringWrites_stopsCleanlyAndKeepsAcknowledgedWrites() throws Exception {
     NodeProcess node = start();
     List<String> acknowledged = new ArrayList<>();
-    CountDownLatch underWay = new CountDownLatch(50);
+    CountDownLatch inProgress = new CountDownLatch(50);
     Thread writer =
         new Thread(
             () -> {
@@ -85,19 +85,19 @@ class NodeFaultsTest {
                 for (int i = 0; ; i++) {
                   insert(node, "d" + i, "small");
                   acknowledged.add("d" + i);
-                  underWay.countDown();
+                  inProgress.countDown();
                 }
-              } catch (RuntimeException ended) {
+              } catch (RuntimeException nodeStopped) {
                 // The node has stopped, as requested.
               }
             });
     writer.start();
-    underWay.await();
+    inProgress.await();
     assertThat(node.end()).contains(0);
     writer.join();
     assertThat(verify()).isZero();
-    try (NodeProcess again = start()) {
-      assertThat(found(again)).containsAll(acknowledged);
+    try (NodeProcess restarted = start()) {
+      assertThat(found(restarted)).containsAll(acknowledged);
     }
   }
 
@@ -107,7 +107,7 @@ class NodeFaultsTest {
    */
   @Test
   @Tag("long")
-  void sigterm_whileManyCount_answersAllThatItCarriesOut() throws Exception {
+  void sigterm_duringConcurrentIncrements_acknowledgesEveryExecutedRequest() throws Exception {
     NodeProcess node = start();
     insert(node, "counter", "");
     ObjectNode increment =
@@ -119,35 +119,35 @@ class NodeFaultsTest {
             "update",
             Json.node("$inc", Json.node("times", 1)));
     AtomicInteger answered = new AtomicInteger();
-    CountDownLatch underWay = new CountDownLatch(200);
+    CountDownLatch inProgress = new CountDownLatch(200);
     Runnable counting =
         () -> {
           try {
             while (node.client().call("doc/update", increment).path("modifiedCount").asInt() == 1) {
               answered.incrementAndGet();
-              underWay.countDown();
+              inProgress.countDown();
             }
-          } catch (RuntimeException ended) {
+          } catch (RuntimeException nodeStopped) {
             // The request was not executed.
           }
         };
     List<Thread> clients = Stream.generate(() -> new Thread(counting)).limit(32).toList();
     clients.forEach(Thread::start);
-    underWay.await();
+    inProgress.await();
     assertThat(node.end()).contains(0);
     for (Thread client : clients) {
       client.join();
     }
-    try (NodeProcess again = start()) {
+    try (NodeProcess restarted = start()) {
       JsonNode counter =
-          again.client().call("doc/find", Json.node("collection", "things")).path("times");
+          restarted.client().call("doc/find", Json.node("collection", "things")).path("times");
       assertThat(counter.asInt()).isEqualTo(answered.get());
     }
   }
 
   /** A limit on the file size simulates a full disk and needs no root privileges. */
   @Test
-  void fullDisk_isSaid_losesNothingAcknowledged_andHealsByRestart() throws Exception {
+  void fullDisk_isReported_keepsAcknowledgedWrites_andRecoversOnRestart() throws Exception {
     List<String> acknowledged = new ArrayList<>();
     try (NodeProcess node = start()) {
       limitFiles(node);
@@ -169,16 +169,16 @@ class NodeFaultsTest {
       assertThat(node.end()).isPresent();
     }
     assertThat(verify()).isZero();
-    try (NodeProcess again = start()) {
-      assertThat(found(again)).containsAll(acknowledged);
-      insert(again, "afterwards", "small");
-      assertThat(found(again)).contains("afterwards");
+    try (NodeProcess restarted = start()) {
+      assertThat(found(restarted)).containsAll(acknowledged);
+      insert(restarted, "afterwards", "small");
+      assertThat(found(restarted)).contains("afterwards");
     }
   }
 
   @Tag("long")
   @Test
-  void fullDisk_isInTheStatus_andTheNodeWritesAgainOnceThereIsRoom() throws Exception {
+  void fullDisk_isInStatus_andWritesResumeWhenSpaceIsFree() throws Exception {
     try (NodeProcess node = start()) {
       assertThat(status(node).has("writesRefused")).isFalse();
       limitFiles(node);
@@ -191,13 +191,14 @@ class NodeFaultsTest {
               })
           .isInstanceOf(Failures.FailedException.class);
       assertThat(status(node).path("writesRefused").asText()).contains("File too large");
-      Watched watched = Watched.in(folder.resolve("node.log"));
-      assertThat(watched.get("/health")).startsWith("503 writes_refused: ");
+      OperatorClient operatorClient = OperatorClient.fromLog(folder.resolve("node.log"));
+      assertThat(operatorClient.get("/health")).startsWith("503 writes_refused: ");
       List<String> before = found(node);
       limitFiles(node, "unlimited:");
       awaitInsert(node);
-      watched.await("/health", "200 ok");
-      assertThat(watched.get("/metrics")).containsPattern("\npleach_write_errors_total [1-9]");
+      operatorClient.await("/health", "200 ok");
+      assertThat(operatorClient.get("/metrics"))
+          .containsPattern("\npleach_write_errors_total [1-9]");
       assertThat(found(node)).containsAll(before).contains("afterwards");
       assertThat(status(node).has("writesRefused")).isFalse();
     }
@@ -233,10 +234,10 @@ class NodeFaultsTest {
 
   @Tag("long")
   @Test
-  void storeInMemory_forgets() {
-    List<String> forgetful = List.of("--no-p2p", "--store", "memory");
+  void memoryStore_afterRestart_isEmpty() {
+    List<String> options = List.of("--no-p2p", "--store", "memory");
     for (int i = 0; i < 2; i++) {
-      try (NodeProcess node = NodeProcess.start(data(), folder.resolve("node.log"), forgetful)) {
+      try (NodeProcess node = NodeProcess.start(data(), folder.resolve("node.log"), options)) {
         JsonNode status = node.client().call("status", Json.node());
         assertThat(status.path("scopes").asInt()).isZero();
         node.client().call("database/create", Json.node());
@@ -245,27 +246,27 @@ class NodeFaultsTest {
   }
 
   @Test
-  void placeThatCannotBeWritten_isNamed() {
+  void start_unwritableDirectory_reportsPath() {
     Path nowhere = Path.of("/proc/pleach");
     assumeTrue(Files.isDirectory(Path.of("/proc/self")), "skipped: no /proc to fail to write to");
-    Run run = Run.of("start", "--data", nowhere.toString());
-    assertThat(run.ownLines()).hasSize(1);
-    assertThat(run.ownLines().get(0)).contains(nowhere.toString());
+    CommandRun run = CommandRun.of("start", "--data", nowhere.toString());
+    assertThat(run.commandMessages()).hasSize(1);
+    assertThat(run.commandMessages().get(0)).contains(nowhere.toString());
     assertThat(run.exitCode()).isEqualTo(1);
   }
 
   @Test
   @Tag("long")
-  void flippedByteInTheStore_failsVerifyInOneLine() throws IOException {
+  void verify_corruptByteInStore_failsWithOneLine() throws IOException {
     try (NodeProcess node = start()) {
       for (int i = 0; i < 20; i++) {
         insert(node, "d" + i, "text " + i);
       }
     }
     flipInTheMiddle(largestFile());
-    Run run = Run.of("verify", "--data", data().toString());
+    CommandRun run = CommandRun.of("verify", "--data", data().toString());
     assertThat(run.exitCode()).as(run.messages()).isEqualTo(1);
-    assertThat(run.ownLines()).as(run.messages()).hasSizeLessThanOrEqualTo(1);
+    assertThat(run.commandMessages()).as(run.messages()).hasSizeLessThanOrEqualTo(1);
   }
 
   private Path largestFile() throws IOException {

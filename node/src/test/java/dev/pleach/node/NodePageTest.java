@@ -22,9 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("interop")
 @Timeout(180)
 class NodePageTest {
-  private static final Path PICTURES =
+  private static final Path SCREENSHOTS =
       Path.of(System.getProperty("pleach.root", "..")).resolve("node/target");
-  private static final String EVIL = "<img src=x onerror=document.title='run'>";
+  private static final String HTML_INJECTION = "<img src=x onerror=document.title='run'>";
 
   @TempDir private Path folder;
 
@@ -44,7 +44,7 @@ class NodePageTest {
             "doc/update",
             Json.node(
                 "collection", "todos",
-                "filter", Json.node("_id", EVIL),
+                "filter", Json.node("_id", HTML_INJECTION),
                 "update", Json.parse("an update", update)));
   }
 
@@ -53,69 +53,74 @@ class NodePageTest {
    * from the documents.
    */
   @Test
-  void graph_showsWhoWroteWhatApart_asItHappens() throws Exception {
+  void commitGraph_concurrentEdits_updatesLive() throws Exception {
     try (NodeProcess alice = start("alice");
         NodeProcess bob = start("bob");
         Chromium browser = Chromium.start(folder);
-        Tab tab = browser.open("http://" + alice.http() + "/")) {
-      tab.awaitSeen(text("state"), "no peer is connected");
-      tab.awaitSeen("document.querySelectorAll('#collections a').length", "0");
+        BrowserTab tab = browser.open("http://" + alice.http() + "/")) {
+      tab.awaitValue(text("state"), "no peer is connected");
+      tab.awaitValue("document.querySelectorAll('#collections a').length", "0");
       JsonNode database = alice.client().call("database/create", Json.node());
       alice.client().call("collection/create", Json.node("collection", "todos"));
       alice
           .client()
           .call(
               "doc/insert",
-              Json.node("collection", "todos", "document", Json.node("_id", EVIL, "t", EVIL)));
+              Json.node(
+                  "collection",
+                  "todos",
+                  "document",
+                  Json.node("_id", HTML_INJECTION, "t", HTML_INJECTION)));
       bob.client().call("database/join", Json.node("address", database.path("address")));
       alice.client().call("p2p/replicator/add", Json.node("address", bob.address()));
-      tab.awaitSeen(text("state"), "1 peer · in sync");
-      tab.see("document.querySelector('#collections a').click()");
-      tab.awaitSeen("document.querySelectorAll('#documents a').length", "1");
-      tab.see("document.querySelector('#documents a').click()");
-      tab.awaitSeen("document.querySelectorAll('#commits button').length", "1");
+      tab.awaitValue(text("state"), "1 peer · in sync");
+      tab.evaluateToString("document.querySelector('#collections a').click()");
+      tab.awaitValue("document.querySelectorAll('#documents a').length", "1");
+      tab.evaluateToString("document.querySelector('#documents a').click()");
+      tab.awaitValue("document.querySelectorAll('#commits button').length", "1");
 
       alice.client().call("p2p/replicator/pause", Json.node("address", bob.address()));
       update(alice, "{\"$set\": {\"a\": 1}}");
       update(bob, "{\"$set\": {\"b\": 2}}");
       alice.client().call("p2p/replicator/resume", Json.node("address", bob.address()));
-      tab.awaitSeen("document.querySelectorAll('#commits button').length", "3");
-      tab.awaitSeen("document.getElementById('branches').innerText.slice(0, 10)", "2 branches");
+      tab.awaitValue("document.querySelectorAll('#commits button').length", "3");
+      tab.awaitValue("document.getElementById('branches').innerText.slice(0, 10)", "2 branches");
       update(alice, "{\"$set\": {\"c\": 3}}");
       // The time of an edit may appear between the two parts, in the browser's own format.
-      tab.awaitSeen(
+      tab.awaitValue(
           "/^edit 3 · (.* · )?joins 2 branches$/.test("
               + "document.querySelector('#commits small').innerText.trim())",
           "true");
-      assertThat(tab.see(text("text"))).contains("\"a\" : 1", "\"b\" : 2", "\"c\" : 3", EVIL);
-      tab.see("[...document.querySelectorAll('#commits button')].at(-1).click()");
-      tab.awaitSeen(text("text") + ".includes('\"a\"')", "false");
-      assertThat(tab.see("document.title")).isEqualTo("Pleach node");
-      assertThat(tab.see("document.documentElement.outerHTML"))
+      assertThat(tab.evaluateToString(text("text")))
+          .contains("\"a\" : 1", "\"b\" : 2", "\"c\" : 3", HTML_INJECTION);
+      tab.evaluateToString("[...document.querySelectorAll('#commits button')].at(-1).click()");
+      tab.awaitValue(text("text") + ".includes('\"a\"')", "false");
+      assertThat(tab.evaluateToString("document.title")).isEqualTo("Pleach node");
+      assertThat(tab.evaluateToString("document.documentElement.outerHTML"))
           .doesNotContain(database.path("address").asText());
-      tab.picture(PICTURES.resolve("node-page.png"));
+      tab.saveScreenshot(SCREENSHOTS.resolve("node-page.png"));
     }
   }
 
   @Test
-  void nodeWithAToken_isShownToWhoHasIt() throws Exception {
+  void page_nodeWithToken_requiresToken() throws Exception {
     try (NodeProcess node = start("locked", "--http-token", "open sesame");
         Chromium browser = Chromium.start(folder);
-        Tab tab = browser.open("http://" + node.http() + "/")) {
-      tab.awaitSeen(text("state"), "locked");
-      assertThat(tab.see(text("self"))).isEmpty();
+        BrowserTab tab = browser.open("http://" + node.http() + "/")) {
+      tab.awaitValue(text("state"), "locked");
+      assertThat(tab.evaluateToString(text("self"))).isEmpty();
       enter(tab, "wrong");
-      tab.awaitSeen(text("error"), "Wrong token.");
+      tab.awaitValue(text("error"), "Wrong token.");
       enter(tab, "open sesame");
-      tab.awaitSeen(text("self"), node.peerId());
-      tab.see("location.reload()");
-      tab.awaitSeen(text("self"), node.peerId());
-      assertThat(tab.see("location.href")).isEqualTo("http://" + node.http() + "/");
+      tab.awaitValue(text("self"), node.peerId());
+      tab.evaluateToString("location.reload()");
+      tab.awaitValue(text("self"), node.peerId());
+      assertThat(tab.evaluateToString("location.href")).isEqualTo("http://" + node.http() + "/");
     }
   }
 
-  private static void enter(Tab tab, String token) throws Exception {
-    tab.see(
+  private static void enter(BrowserTab tab, String token) throws Exception {
+    tab.evaluateToString(
         "(document.getElementById('token').value = '"
             + token
             + "', document.getElementById('enter').requestSubmit())");
@@ -125,11 +130,11 @@ class NodePageTest {
    * The status for the page contains neither the address nor the topic, which would allow joining.
    */
   @Test
-  void statusForThePage_holdsNoSecret() throws Exception {
+  void pageStatus_withWebRtcTopic_containsNoSecret() throws Exception {
     assumeTrue(WebRtcTransports.missing().isEmpty(), "WebRTC skipped: it is missing here");
-    try (Socket held = new Socket()) { // reserves a port on which nothing listens
-      held.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      String signal = "ws://127.0.0.1:" + held.getLocalPort();
+    try (Socket reserved = new Socket()) { // reserves a port on which nothing listens
+      reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      String signal = "ws://127.0.0.1:" + reserved.getLocalPort();
       try (NodeProcess node = start("alice", "--topic", "tell nobody", "--signal", signal)) {
         JsonNode database = node.client().call("database/create", Json.node());
         JsonNode status = node.client().call("page/status", Json.node());

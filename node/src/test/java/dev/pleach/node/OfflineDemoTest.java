@@ -13,8 +13,9 @@ class OfflineDemoTest {
 
   @Tag("long")
   @Test
-  void neverBothOnline_theyAreEqualInTheEnd() {
-    Run run = Run.of("demo", "--offline", "--data", folder.resolve("demo").toString());
+  void offlineDemo_nodesNeverOnlineTogether_converge() {
+    CommandRun run =
+        CommandRun.of("demo", "--offline", "--data", folder.resolve("demo").toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();
   }
 }

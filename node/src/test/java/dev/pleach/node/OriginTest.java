@@ -22,7 +22,7 @@ class OriginTest {
   @TempDir private Path folder;
 
   @Test
-  void pages_ofOtherOrigins_areRefused_andTheLogSaysSo() throws IOException {
+  void connect_otherOrigin_isRejectedAndLogged() throws IOException {
     Path log = folder.resolve("node.log");
     List<String> options =
         List.of(

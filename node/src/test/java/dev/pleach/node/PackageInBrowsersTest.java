@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class PackageInBrowsersTest {
   private static final String REOPEN =
-      Site.OPEN + "\nwindow.todos = (await pleach.databases())[0].collection('todos')";
+      TestSite.OPEN + "\nwindow.todos = (await pleach.databases())[0].collection('todos')";
 
   /**
    * A script that inserts documents until an insert fails. {@code written} counts the acknowledged
@@ -40,56 +40,57 @@ class PackageInBrowsersTest {
 
   @TempDir private Path folder;
 
-  private static void awaitAtNode(Site site, long documents) {
+  private static void awaitAtNode(TestSite site, long documents) {
     await("the documents arrive at the node")
         .atMost(Duration.ofMinutes(5))
         .until(() -> site.todos().countDocuments() >= documents);
   }
 
-  private static void limit(Tab tab, Site site, int bytes) throws Exception {
-    tab.ask(
+  private static void setQuota(BrowserTab tab, TestSite site, int bytes) throws Exception {
+    tab.sendCommand(
         "Storage.overrideQuotaForOrigin", Json.node("origin", site.origin(), "quotaSize", bytes));
   }
 
   @Test
-  void firefox_syncsWithANode_andKeepsDocuments_acrossTabsAndReloads() throws Exception {
-    try (Site site = new Site(folder);
+  void firefox_syncsWithNode_andKeepsDocumentsAcrossTabsAndReloads() throws Exception {
+    try (TestSite site = new TestSite(folder);
         Firefox browser = new Firefox(folder)) {
       site.todos().insertOne(Document.of("title", "eggs"));
       Firefox.Page first = browser.open(site.origin());
-      first.run(Site.OPEN);
+      first.run(TestSite.OPEN);
       first.run(site.join(site.nodePort()));
-      first.await(Site.TITLES, "eggs");
+      first.await(TestSite.TITLES, "eggs");
 
       Firefox.Page second = browser.open(site.origin());
       second.run(REOPEN);
       second.run("await todos.insertOne({ title: 'hedge' })");
-      assertThat(first.run("return " + Site.TITLES)).isEqualTo("eggs,hedge");
+      assertThat(first.run("return " + TestSite.TITLES)).isEqualTo("eggs,hedge");
       awaitAtNode(site, 2);
 
-      site.endNode(); // from now on, the data comes from the browser's files
+      site.stopNode(); // from now on, the data comes from the browser's files
       first.close();
-      second.await(Site.TITLES, "eggs,hedge");
+      second.await(TestSite.TITLES, "eggs,hedge");
       second.run("await todos.insertOne({ title: 'milk' })");
       second.reload();
       second.run(REOPEN);
-      assertThat(second.run("return " + Site.TITLES)).isEqualTo("eggs,hedge,milk");
+      assertThat(second.run("return " + TestSite.TITLES)).isEqualTo("eggs,hedge,milk");
     }
   }
 
   @Test
-  void fullDisk_isTold_losesNothing_andWritingGoesOnOnceThereIsRoom() throws Exception {
-    try (Site site = new Site(folder);
+  void quotaExceeded_isReported_losesNoData_andWritesResume() throws Exception {
+    try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        Tab tab = browser.open(site)) {
-      limit(tab, site, 1_000);
+        BrowserTab tab = browser.open(site)) {
+      setQuota(tab, site, 1_000);
       assertThat(
-              tab.run("try { " + Site.OPEN + " } catch (e) { return `${e.kind}: ${e.message}` }"))
+              tab.run(
+                  "try { " + TestSite.OPEN + " } catch (e) { return `${e.kind}: ${e.message}` }"))
           .startsWith("Store: ")
           .contains("storage quota", "free up space");
 
-      limit(tab, site, 6 << 20);
-      tab.run(Site.OPEN);
+      setQuota(tab, site, 6 << 20);
+      tab.run(TestSite.OPEN);
       tab.run(site.join(site.nodePort()));
 
       assertThat(tab.run(FILL)).startsWith("Store: ").contains("storage quota", "free up space");
@@ -99,7 +100,7 @@ class PackageInBrowsersTest {
       awaitAtNode(site, written);
       site.todos().insertOne(Document.of("title", "eggs", "bytes", new byte[200_000]));
 
-      limit(tab, site, 100 << 20);
+      setQuota(tab, site, 100 << 20);
       tab.run("await todos.insertOne({ _id: written })");
       String all = String.valueOf(written + 2);
       tab.await("todos.countDocuments()", all);
@@ -113,18 +114,18 @@ class PackageInBrowsersTest {
 
   /** The attachment is larger than one file write, and larger than the store's log. */
   @Test
-  void largeAttachment_isTheSame_inTheNextWorker() throws Exception {
-    try (Site site = new Site(folder);
+  void largeAttachment_afterReopen_isUnchanged() throws Exception {
+    try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        Tab tab = browser.open(site)) {
-      tab.run(Site.OPEN);
+        BrowserTab tab = browser.open(site)) {
+      tab.run(TestSite.OPEN);
       tab.run(
           """
           window.encodedLength = new Uint8Array(3000001).map(() => 256 * Math.random())
           window.photo = await pleach.putAttachment(bytes)
           pleach.close()
           """);
-      tab.run(Site.OPEN);
+      tab.run(TestSite.OPEN);
       String same =
           """
           const again = new Uint8Array(await (await pleach.getAttachment(photo)).arrayBuffer())
@@ -136,12 +137,12 @@ class PackageInBrowsersTest {
 
   /** The values have a higher compression ratio than a peer accepts. */
   @Test
-  void repetitiveValues_goBothWays() throws Exception {
-    try (Site site = new Site(folder);
+  void sync_highlyCompressibleValues_worksInBothDirections() throws Exception {
+    try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        Tab tab = browser.open(site)) {
+        BrowserTab tab = browser.open(site)) {
       site.todos().insertOne(Document.of("bytes", new byte[100_001]));
-      tab.run(Site.OPEN);
+      tab.run(TestSite.OPEN);
       tab.run(site.join(site.nodePort()));
       tab.run("await todos.insertOne({ bytes: new Uint8Array(100000) })");
       tab.await(
@@ -156,10 +157,10 @@ class PackageInBrowsersTest {
    * the owner.
    */
   @Test
-  void closedDatabaseOfAPage_reachesAReader_onceTheNodeHasJoined() throws Exception {
-    try (Site site = new Site(folder);
+  void privateDatabaseOfPage_afterNodeJoins_reachesReader() throws Exception {
+    try (TestSite site = new TestSite(folder);
         Chromium browser = Chromium.start(folder);
-        Tab tab = browser.open(site)) {
+        BrowserTab tab = browser.open(site)) {
       String link =
           tab.run(
               """
@@ -197,20 +198,20 @@ class PackageInBrowsersTest {
   }
 
   @Test
-  void page_leavesASilentConnection_whenItsWindowIsOnlineAgain() throws Exception {
-    try (Site site = new Site(folder);
+  void page_onlineEvent_replacesDeadConnection() throws Exception {
+    try (TestSite site = new TestSite(folder);
         Forwarder router = new Forwarder(site.nodePort());
         Chromium browser = Chromium.start(folder);
-        Tab tab = browser.open(site)) {
-      tab.run(Site.OPEN);
+        BrowserTab tab = browser.open(site)) {
+      tab.run(TestSite.OPEN);
       tab.run(site.join(router.port()));
 
-      router.forget();
+      router.dropSilently();
       site.todos().insertOne(Document.of("title", "eggs"));
       tab.run("await todos.insertOne({ title: 'hedge' })");
       tab.run("dispatchEvent(new Event('online'))");
 
-      tab.await(Site.TITLES, "eggs,hedge");
+      tab.await(TestSite.TITLES, "eggs,hedge");
       awaitAtNode(site, 2);
     }
   }

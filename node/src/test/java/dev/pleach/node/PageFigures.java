@@ -28,13 +28,13 @@ class PageFigures {
     void run() throws Exception;
   }
 
-  private static void measure(String what, Chromium browser, Work work) throws Exception {
+  private static void measure(String label, Chromium browser, Work work) throws Exception {
     long cpu = browser.cpuMillis();
     long begin = System.nanoTime();
     work.run();
     long millis = (System.nanoTime() - begin) / 1_000_000;
     System.out.printf(
-        "%s: %d ms, %d ms of processor time%n", what, millis, browser.cpuMillis() - cpu);
+        "%s: %d ms, %d ms of processor time%n", label, millis, browser.cpuMillis() - cpu);
   }
 
   /** Waits until the browser has finished its own startup work. */
@@ -58,15 +58,15 @@ class PageFigures {
 
   @Test
   void firstSync() throws Exception {
-    try (Site site = new Site(folder)) {
+    try (TestSite site = new TestSite(folder)) {
       for (int n = 0; n < DOCUMENTS; n += 500) {
         site.todos().insertMany(IntStream.range(n, n + 500).mapToObj(PageFigures::todo).toList());
       }
       for (int run = 0; run < RUNS; run++) {
         try (Chromium browser = start(run);
-            Tab tab = browser.open(site)) {
+            BrowserTab tab = browser.open(site)) {
           awaitIdle(browser);
-          measure("open(), first visit", browser, () -> tab.run(Site.OPEN));
+          measure("open(), first visit", browser, () -> tab.run(TestSite.OPEN));
           measure(
               DOCUMENTS + " documents",
               browser,
@@ -75,9 +75,9 @@ class PageFigures {
                 tab.await("todos.countDocuments()", String.valueOf(DOCUMENTS));
               });
           tab.run("pleach.close()");
-          try (Tab again = browser.open(site)) {
+          try (BrowserTab again = browser.open(site)) {
             awaitIdle(browser);
-            measure("open(), with the documents", browser, () -> again.run(Site.OPEN));
+            measure("open(), with the documents", browser, () -> again.run(TestSite.OPEN));
           }
         }
       }
@@ -90,15 +90,15 @@ class PageFigures {
    */
   @Test
   void wakingUp() throws Exception {
-    try (Site site = new Site(folder);
+    try (TestSite site = new TestSite(folder);
         Forwarder router = new Forwarder(site.nodePort())) {
       for (int run = 0; run < 2 * RUNS; run++) {
         try (Chromium browser = start(run);
-            Tab tab = browser.open(site)) {
-          tab.run(Site.OPEN);
+            BrowserTab tab = browser.open(site)) {
+          tab.run(TestSite.OPEN);
           tab.run(site.join(router.port()));
           awaitIdle(browser);
-          router.forget();
+          router.dropSilently();
           site.todos().insertOne(todo(run));
           if (run % 2 == 0) {
             browser.signal("STOP");
@@ -119,7 +119,7 @@ class PageFigures {
     }
   }
 
-  private static void awaitAll(Site site, Tab tab) throws Exception {
+  private static void awaitAll(TestSite site, BrowserTab tab) throws Exception {
     tab.await("todos.countDocuments()", String.valueOf(site.todos().countDocuments()));
   }
 }

@@ -41,58 +41,58 @@ class PagesAsPeersTest {
 
   @TempDir private Path folder;
 
-  private static void add(Tab tab, String title) throws Exception {
-    tab.see(
+  private static void add(BrowserTab tab, String title) throws Exception {
+    tab.evaluateToString(
         "(document.getElementById('title').value='"
             + title
             + "', document.getElementById('add').requestSubmit())");
   }
 
   /** Returns the number of inserts that were acknowledged to the page. */
-  private static int written(Tab tab) throws Exception {
-    String seen = tab.see("window.written");
+  private static int written(BrowserTab tab) throws Exception {
+    String seen = tab.evaluateToString("window.written");
     assertThat(seen)
         .matches("undefined|\\d+"); // any other value is the error that stopped the script
     return seen.equals("undefined") ? 0 : Integer.parseInt(seen);
   }
 
   @Test
-  void pages_goOnWithoutTheirNode_andLoseNothing_whenOneIsKilledWhileItWrites() throws Exception {
+  void pages_nodeStoppedAndOnePageKilled_keepSyncingAndLoseNoWrites() throws Exception {
     assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
     try (PageDemo demo =
             new PageDemo(folder.resolve("demo"), InetAddress.getLoopbackAddress(), PACKAGE);
         Chromium one = Chromium.start(Files.createDirectory(folder.resolve("one")));
-        Tab ann = one.open(demo.link())) {
+        BrowserTab ann = one.open(demo.link())) {
       String link = demo.link();
       int last;
       Path profile = Files.createDirectory(folder.resolve("other"));
       try (Chromium other = Chromium.start(profile);
-          Tab bob = other.open(link)) {
-        ann.awaitSeen("document.getElementById('share').hidden", "false");
+          BrowserTab bob = other.open(link)) {
+        ann.awaitValue("document.getElementById('share').hidden", "false");
         add(ann, "hedge");
-        bob.awaitSeen(TITLES, "hedge");
+        bob.awaitValue(TITLES, "hedge");
         add(bob, "eggs");
-        ann.awaitSeen(TITLES, "eggs,hedge");
-        ann.awaitSeen("document.getElementById('state').textContent", "with 2 others");
+        ann.awaitValue(TITLES, "eggs,hedge");
+        ann.awaitValue("document.getElementById('state').textContent", "with 2 others");
 
         demo.leavePagesAlone();
         add(bob, "milk");
-        ann.awaitSeen(TITLES, "eggs,hedge,milk");
+        ann.awaitValue(TITLES, "eggs,hedge,milk");
 
-        bob.see("(() => { " + WRITE + " })()");
+        bob.evaluateToString("(() => { " + WRITE + " })()");
         await("the page has written 20 documents").until(() -> written(bob) >= 20);
         last = written(bob);
         other.kill();
       }
       try (Chromium again = Chromium.start(profile);
-          Tab bob =
+          BrowserTab bob =
               again.open(link)) { // the web server has stopped, so the page loads from its cache
-        bob.awaitSeen(TITLES + ".includes('milk')", "true");
-        String titles = bob.see(TITLES);
+        bob.awaitValue(TITLES + ".includes('milk')", "true");
+        String titles = bob.evaluateToString(TITLES);
         for (int i = 0; i < last; i++) {
           assertThat(titles.split(",")).contains("n" + i);
         }
-        ann.awaitSeen(TITLES, titles);
+        ann.awaitValue(TITLES, titles);
       }
     }
   }

@@ -30,7 +30,7 @@ class PostgresNodesTest {
 
   @Tag("long")
   @Test
-  void twoNodesOnOneDatabaseAndOneOnRocksDb_areKilledInTurnAndEndEqual() throws IOException {
+  void postgresAndRocksDbNodes_killedOneAfterAnother_converge() throws IOException {
     try (EmbeddedPostgres server = server()) {
       String url = server.getJdbcUrl("postgres", "postgres");
       List<NodeProcess> nodes = new ArrayList<>();
@@ -46,14 +46,14 @@ class PostgresNodesTest {
         }
         TreeSet<String> written = new TreeSet<>();
         for (int round = 0; round < ROUNDS; round++) {
-          meet(nodes);
+          connectAll(nodes);
           for (int i = 0; i < nodes.size(); i++) {
             written.add(insert(nodes.get(i), NAMES.get(i) + "-" + round));
           }
           nodes.get(round).kill();
           nodes.set(round, start(NAMES.get(round), url));
         }
-        meet(nodes);
+        connectAll(nodes);
         nodes.forEach(node -> awaitIds(node, written));
       } finally {
         nodes.forEach(NodeProcess::close);
@@ -77,7 +77,7 @@ class PostgresNodesTest {
     return NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), options);
   }
 
-  private static void meet(List<NodeProcess> nodes) {
+  private static void connectAll(List<NodeProcess> nodes) {
     for (NodeProcess node : nodes) {
       for (NodeProcess other : nodes) {
         if (node != other) {

@@ -49,14 +49,14 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests failover between active and standby nodes for shards on one PostgreSQL server. */
 @Tag("long")
 class PostgresStandbyTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final String WAITS = "waiting as its standby";
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String STANDBY_MESSAGE = "waiting as its standby";
   private static final String THINGS = "things";
   private static final int WRITES = 20;
 
   @TempDir private Path folder;
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final AtomicBoolean isOver = new AtomicBoolean();
+  private final AtomicBoolean isFinished = new AtomicBoolean();
   private EmbeddedPostgres server;
   private List<ProcessHandle> before = List.of();
 
@@ -76,8 +76,8 @@ class PostgresStandbyTest {
    * standby has no {@code NodeProcess} and can be found only as a child process.
    */
   @AfterEach
-  void endAll() throws IOException {
-    isOver.set(true);
+  void tearDown() throws IOException {
+    isFinished.set(true);
     List<ProcessHandle> nodes =
         ProcessHandle.current().children().filter(child -> !before.contains(child)).toList();
     nodes.forEach(ProcessHandle::destroyForcibly);
@@ -98,11 +98,11 @@ class PostgresStandbyTest {
     return NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), options);
   }
 
-  private long waitsOf(String name) {
+  private long standbyMessageCount(String name) {
     Path log = folder.resolve(name + ".log");
     try {
       return Files.exists(log)
-          ? Files.readAllLines(log).stream().filter(line -> line.contains(WAITS)).count()
+          ? Files.readAllLines(log).stream().filter(line -> line.contains(STANDBY_MESSAGE)).count()
           : 0;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -146,23 +146,23 @@ class PostgresStandbyTest {
   /** Writes continuously from a device, and records the writes that the node has confirmed. */
   private Future<?> write(NodeRuntime device, String link, List<String> confirmed) {
     Database database = device.join(Invite.parse(link));
-    Collection things = database.awaitCollection(THINGS, PATIENCE);
+    Collection things = database.awaitCollection(THINGS, TIMEOUT);
     return threads.submit(
         () -> {
-          while (!isOver.get()) {
+          while (!isFinished.get()) {
             String id = "device-" + confirmed.size();
             WriteResult write = things.insertOne(Document.of("_id", id));
-            assertThat(database.awaitPeers(write, 1, PATIENCE)).isTrue();
+            assertThat(database.awaitPeers(write, 1, TIMEOUT)).isTrue();
             confirmed.add(id);
           }
         });
   }
 
   /** Writes over HTTP until the node dies, into a database that no device could restore. */
-  private Future<?> call(NodeProcess node, String database, List<String> acknowledged) {
+  private Future<?> writeOverHttp(NodeProcess node, String database, List<String> acknowledged) {
     return threads.submit(
         () -> {
-          while (!isOver.get()) {
+          while (!isFinished.get()) {
             insert(node, database, "call-" + acknowledged.size());
             acknowledged.add("call-" + acknowledged.size());
           }
@@ -180,53 +180,61 @@ class PostgresStandbyTest {
     }
     Future<NodeProcess> standby =
         threads.submit(() -> start("standby", schema, "--listen", listen));
-    await("the standby waits").atMost(PATIENCE).until(() -> waitsOf("standby") > 0);
+    await("the standby waits").atMost(TIMEOUT).until(() -> standbyMessageCount("standby") > 0);
     return standby;
   }
 
   @Test
-  void nodeOfOneShardIsKilled_itsStandbyTakesOver_andNothingAcknowledgedIsLost() throws Exception {
+  void activeNodeKilled_standbyTakesOver_andKeepsAcknowledgedWrites() throws Exception {
     NodeProcess north = start("north", "north", "--listen", "/ip4/127.0.0.1/tcp/0");
     NodeProcess south = start("south", "south", "--listen", "/ip4/127.0.0.1/tcp/0");
     Future<NodeProcess> standby = standbyOf("north", "north", north.address().split("/p2p/", 2)[0]);
-    String ofAnn = create(north);
-    String ofCalls = create(north);
-    String ofBen = create(south);
-    List<String> byAnn = new CopyOnWriteArrayList<>();
-    List<String> byCalls = new CopyOnWriteArrayList<>();
-    List<String> byBen = new CopyOnWriteArrayList<>();
+    String annDatabase = create(north);
+    String httpDatabase = create(north);
+    String benDatabase = create(south);
+    List<String> annWrites = new CopyOnWriteArrayList<>();
+    List<String> httpWrites = new CopyOnWriteArrayList<>();
+    List<String> benWrites = new CopyOnWriteArrayList<>();
     try (NodeRuntime ann = device("ann");
         NodeRuntime ben = device("ben")) {
       List<Future<?>> devices =
-          List.of(write(ann, link(north, ofAnn), byAnn), write(ben, link(south, ofBen), byBen));
-      Future<?> calls = call(north, ofCalls, byCalls);
+          List.of(
+              write(ann, link(north, annDatabase), annWrites),
+              write(ben, link(south, benDatabase), benWrites));
+      Future<?> calls = writeOverHttp(north, httpDatabase, httpWrites);
       await("all write")
-          .atMost(PATIENCE)
-          .until(() -> Stream.of(byAnn, byBen, byCalls).allMatch(by -> by.size() > WRITES));
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  Stream.of(annWrites, benWrites, httpWrites)
+                      .allMatch(writes -> writes.size() > WRITES));
       assertThat(standby).isNotDone();
 
       long killed = System.nanoTime();
       north.kill();
-      int ofAnnBefore = byAnn.size() + 1; // a confirmation may be in transit
-      int ofBenBefore = byBen.size();
-      NodeProcess next = standby.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-      say("killed: the standby serves", killed);
-      await("the device is back").atMost(PATIENCE).until(() -> byAnn.size() > ofAnnBefore);
-      say("killed: it confirms a device's write", killed);
+      int annWritesBefore = annWrites.size() + 1; // a confirmation may be in transit
+      int benWritesBefore = benWrites.size();
+      NodeProcess next = standby.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      printElapsed("killed: the standby serves", killed);
+      await("the device is back").atMost(TIMEOUT).until(() -> annWrites.size() > annWritesBefore);
+      printElapsed("killed: it confirms a device's write", killed);
       await("all devices continue to write")
-          .atMost(PATIENCE)
-          .until(() -> byAnn.size() > ofAnnBefore + WRITES && byBen.size() > ofBenBefore + WRITES);
-      isOver.set(true);
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  annWrites.size() > annWritesBefore + WRITES
+                      && benWrites.size() > benWritesBefore + WRITES);
+      isFinished.set(true);
       for (Future<?> device : devices) {
         device.get();
       }
 
       assertThatThrownBy(calls::get).hasCauseInstanceOf(Failures.FailedException.class);
       assertThat(next.address()).isEqualTo(north.address());
-      assertThat(ids(next, ofCalls)).containsAll(byCalls);
-      assertThat(ids(next, ofAnn)).containsExactlyInAnyOrderElementsOf(byAnn);
-      assertThat(ids(south, ofBen)).containsExactlyInAnyOrderElementsOf(byBen);
-      assertMovesTo(south, link(next, ofAnn), ofAnn, byAnn);
+      assertThat(ids(next, httpDatabase)).containsAll(httpWrites);
+      assertThat(ids(next, annDatabase)).containsExactlyInAnyOrderElementsOf(annWrites);
+      assertThat(ids(south, benDatabase)).containsExactlyInAnyOrderElementsOf(benWrites);
+      assertMovesTo(south, link(next, annDatabase), annDatabase, annWrites);
     }
   }
 
@@ -238,12 +246,12 @@ class PostgresStandbyTest {
     node.client().call("database/join", Json.node("address", link));
     node.client().call("collection/create", things(database));
     await("the other shard has it all")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> ids(node, database).containsAll(all));
   }
 
-  private static void say(String what, long sinceNanos) {
-    System.out.printf("%s after %d ms%n", what, (System.nanoTime() - sinceNanos) / 1_000_000);
+  private static void printElapsed(String label, long sinceNanos) {
+    System.out.printf("%s after %d ms%n", label, (System.nanoTime() - sinceNanos) / 1_000_000);
   }
 
   /**
@@ -251,7 +259,7 @@ class PostgresStandbyTest {
    * resumes.
    */
   @Test
-  void nodeFreezes_losesItsShard_writesNothingWhenItWakes_andWaitsInTurn() throws Exception {
+  void frozenNode_losesShard_writesNothingOnResume_andBecomesStandby() throws Exception {
     NodeProcess node = start("node", "north", "--no-p2p");
     String database = create(node);
     insert(node, database, "before");
@@ -260,13 +268,13 @@ class PostgresStandbyTest {
     signal("STOP", node);
     Future<?> late = threads.submit(() -> insert(node, database, "late"));
     Store other = takeOver("north");
-    say("frozen: the lock is taken", frozen);
+    printElapsed("frozen: the lock is taken", frozen);
     signal("CONT", node);
     assertThatThrownBy(late::get).isInstanceOf(ExecutionException.class);
-    await("the node waits").atMost(PATIENCE).until(() -> waitsOf("node") == 1);
+    await("the node waits").atMost(TIMEOUT).until(() -> standbyMessageCount("node") == 1);
     other.close();
 
-    await("the node is back").atMost(PATIENCE).until(() -> isAnswering(node));
+    await("the node is back").atMost(TIMEOUT).until(() -> isResponding(node));
     insert(node, database, "after");
     assertThat(ids(node, database)).containsExactly("after", "before");
 
@@ -274,8 +282,8 @@ class PostgresStandbyTest {
     other = takeOver("north");
     signal("CONT", node);
     await("the node waits again, though nothing was written")
-        .atMost(PATIENCE)
-        .until(() -> waitsOf("node") == 2);
+        .atMost(TIMEOUT)
+        .until(() -> standbyMessageCount("node") == 2);
     assertThat(node.end()).as("exit code after a stop while waiting").contains(0);
     other.close();
   }
@@ -285,7 +293,7 @@ class PostgresStandbyTest {
         .open(Settings.NONE.with("url", url()).with("schema", schema).with("standby", "true"));
   }
 
-  private static boolean isAnswering(NodeProcess node) {
+  private static boolean isResponding(NodeProcess node) {
     try {
       return node.client().call("status", Json.node()).has("peerId");
     } catch (Failures.FailedException e) {

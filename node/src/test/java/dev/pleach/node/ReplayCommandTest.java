@@ -23,7 +23,7 @@ class ReplayCommandTest {
    */
   @ParameterizedTest
   @ValueSource(strings = {"merge", "ops", "stream"})
-  void aTraceThatBeginsWithAPastedBook(String mode) throws IOException {
+  void replay_concurrentTraceWithLargePaste_succeeds(String mode) throws IOException {
     String book = "hedge ".repeat(30_000);
     String trace =
         """
@@ -38,14 +38,14 @@ class ReplayCommandTest {
     try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(file))) {
       out.write(trace.getBytes(StandardCharsets.UTF_8));
     }
-    Run run = Run.of("replay", "--mode", mode, file.toString());
+    CommandRun run = CommandRun.of("replay", "--mode", mode, file.toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();
     assertThat(run.output()).contains("\"ok\":true");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"blocks", "merge"})
-  void aTraceThatStartsWithTextAndPastesAMegabyte(String mode) throws IOException {
+  void replay_initialTextAndMegabytePaste_succeeds(String mode) throws IOException {
     String start = "\uD83C\uDF33".repeat(70_000);
     String pasted = "\u00e9t\u00e9 ".repeat(200_000);
     String trace =
@@ -55,7 +55,7 @@ class ReplayCommandTest {
         """
             .formatted(pasted, start, pasted);
     Path file = Files.writeString(folder.resolve("pasted.json"), trace);
-    Run run = Run.of("replay", "--mode", mode, file.toString());
+    CommandRun run = CommandRun.of("replay", "--mode", mode, file.toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();
   }
 }

@@ -35,15 +35,15 @@ class ReplicatorCommandsTest {
   }
 
   @AfterAll
-  static void end() {
+  static void tearDown() {
     alice.close();
     bob.close();
   }
 
-  private static Run run(NodeProcess node, String... args) {
+  private static CommandRun run(NodeProcess node, String... args) {
     List<String> all = new ArrayList<>(List.of("client", "--http", node.http()));
     all.addAll(List.of(args));
-    Run run = Run.of(all.toArray(String[]::new));
+    CommandRun run = CommandRun.of(all.toArray(String[]::new));
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run;
   }
@@ -60,9 +60,9 @@ class ReplicatorCommandsTest {
   }
 
   @Test
-  void collection_isReplicatedAlone_pausedAndResumed() {
-    String there = bob.address();
-    run(alice, "p2p", "replicator", "add", there, "--collection", "todos");
+  void replicator_oneCollection_syncsPausesAndResumes() {
+    String bobAddress = bob.address();
+    run(alice, "p2p", "replicator", "add", bobAddress, "--collection", "todos");
     await("the todos arrive").until(() -> isAtBob("todos"));
     await("the two agree").until(() -> run(alice, "status", "--text").output().contains("in sync"));
     assertThat(isAtBob("photos")).isFalse();
@@ -70,47 +70,47 @@ class ReplicatorCommandsTest {
     assertThat(run(alice, "status", "--text").output())
         .contains("direct, in sync, connected since", "only todos, connected");
 
-    run(alice, "p2p", "replicator", "pause", there);
+    run(alice, "p2p", "replicator", "pause", bobAddress);
     run(alice, "doc", "insert", "todos", "{\"_id\": 2}");
     assertThat(replicator().path("paused").asBoolean()).isTrue();
     assertThat(replicator().path("behind").asInt()).isEqualTo(1);
-    run(alice, "p2p", "replicator", "resume", there);
+    run(alice, "p2p", "replicator", "resume", bobAddress);
     await("the pause ends").until(() -> run(bob, "doc", "find", "todos").values().size() == 2);
     assertThat(isAtBob("photos")).isFalse();
 
-    run(alice, "p2p", "replicator", "add", there, "--collection", "todos", "--pull-only");
+    run(alice, "p2p", "replicator", "add", bobAddress, "--collection", "todos", "--pull-only");
     run(alice, "doc", "insert", "todos", "{\"_id\": 3}");
     run(bob, "doc", "insert", "todos", "{\"_id\": 4}");
     await("it is pulled").until(() -> run(alice, "doc", "find", "todos").values().size() == 4);
     assertThat(run(bob, "doc", "find", "todos").values()).hasSize(3);
     assertThat(replicator().path("direction").asText()).isEqualTo("pull");
     assertThat(run(alice, "status", "--text").output()).contains("only todos, pull-only");
-    Run both =
-        Run.of(
+    CommandRun both =
+        CommandRun.of(
             "client",
             "--http",
             alice.http(),
             "p2p",
             "replicator",
             "add",
-            there,
+            bobAddress,
             "--pull-only",
             "--push-only");
     assertThat(both.messages()).contains("pull-only or push-only");
   }
 
   @Test
-  void changeOfAReplicatorThatIsNotThere_saysWhy() {
+  void pauseResumeRemove_unknownReplicator_reportReason() {
     for (String change : List.of("pause", "resume", "remove")) {
-      JsonNode answer = run(bob, "p2p", "replicator", change, alice.address()).values().get(0);
-      assertThat(answer.path(change + "d").asBoolean()).isFalse();
-      assertThat(answer.path("why").asText()).contains("replicator list");
+      JsonNode response = run(bob, "p2p", "replicator", change, alice.address()).values().get(0);
+      assertThat(response.path(change + "d").asBoolean()).isFalse();
+      assertThat(response.path("why").asText()).contains("replicator list");
     }
   }
 
   /** Without a terminal, the status is one line of JSON, which programs depend on. */
   @Test
-  void status_isJsonWhereNobodyReadsAlong() {
+  void status_withoutTerminal_printsJson() {
     List<JsonNode> status = run(alice, "status").values();
     assertThat(status).hasSize(1);
     assertThat(status.get(0).path("peerId").asText()).isEqualTo(alice.peerId());

@@ -22,7 +22,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void fileAsNotepadSavesIt_isRead_andFlagsOverruleIt() throws IOException {
+  void settings_savedByNotepad_areReadAndOverriddenByFlags() throws IOException {
     String text =
         """
         \ufeff# mine
@@ -51,7 +51,7 @@ class SettingsFileTest {
   }
 
   @Test
-  void paths_areRelativeToTheFile() throws IOException {
+  void settings_relativePath_isResolvedAgainstFile() throws IOException {
     Path file = Files.writeString(folder.resolve("node.conf"), "data = here");
     assertThat(parsed("start", "--config", file.toString()).matchedOptionValue("--data", folder))
         .isEqualTo(folder.resolve("here"));
@@ -70,10 +70,14 @@ class SettingsFileTest {
         "store = rocksdb | already set in line 1",
         "data = x | --config"
       })
-  void badLine_isRefusedWithItsPlace(String line, String remedy) throws IOException {
+  void settings_invalidLine_isRejectedWithLineNumber(String line, String remedy)
+      throws IOException {
     Path file = Files.writeString(folder.resolve("pleach.properties"), "store = memory\n" + line);
-    Run run = Run.of("start", "--data", folder.toString());
+    CommandRun run = CommandRun.of("start", "--data", folder.toString());
     assertThat(run.exitCode()).isEqualTo(2);
-    assertThat(run.ownLines()).singleElement().asString().contains(file + "', line 2: ", remedy);
+    assertThat(run.commandMessages())
+        .singleElement()
+        .asString()
+        .contains(file + "', line 2: ", remedy);
   }
 }

@@ -62,11 +62,11 @@ class StandbyAlertTest {
 
   @Test
   void startsSlowly_standby_firesOnlyIfTheTakeoverIsSlow() throws Exception {
-    String promtool = Watched.program("promtool", "prometheus");
-    Files.copy(Watched.document("alerts.yml"), folder.resolve("alerts.yml"));
+    String promtool = OperatorClient.program("promtool", "prometheus");
+    Files.copy(OperatorClient.docsFile("alerts.yml"), folder.resolve("alerts.yml"));
     Path test = Files.writeString(folder.resolve("test.yml"), RULE_TEST);
 
-    assertThat(Watched.run(new ProcessBuilder(promtool, "test", "rules", test.toString())))
+    assertThat(OperatorClient.run(new ProcessBuilder(promtool, "test", "rules", test.toString())))
         .contains("SUCCESS");
   }
 

@@ -33,8 +33,8 @@ class TodoPageTest {
 
   private static final String ERROR = "document.getElementById('error').textContent";
 
-  private static void add(Tab tab, String title) throws Exception {
-    tab.see(
+  private static void add(BrowserTab tab, String title) throws Exception {
+    tab.evaluateToString(
         "(document.getElementById('title').value='"
             + title
             + "', document.getElementById('add').requestSubmit())");
@@ -42,95 +42,96 @@ class TodoPageTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"libp2p", "webrtc"})
-  void twoPages_shareOneList(String transport) throws Exception {
+  void twoPages_editedOnlineAndOffline_showSameList(String transport) throws Exception {
     Optional<String> missing =
         transport.equals("webrtc") ? WebRtcTransports.missing() : Optional.empty();
     assumeTrue(missing.isEmpty(), () -> "WebRTC skipped: " + missing.orElse(""));
     try (Chromium browser = Chromium.start(folder);
         WebDemo demo = new WebDemo(folder.resolve("demo"), WebDemo.host(Optional.empty()))) {
       demo.startTwo(transport, List.of());
-      try (Tab alice = browser.open(demo.pages().get(0).link());
-          Tab bob = browser.open(demo.pages().get(1).link())) {
-        alice.awaitSeen(STATE, "1 peer · in sync");
+      try (BrowserTab alice = browser.open(demo.pages().get(0).link());
+          BrowserTab bob = browser.open(demo.pages().get(1).link())) {
+        alice.awaitValue(STATE, "1 peer · in sync");
         add(alice, "water the hedge");
-        bob.awaitSeen(TITLES, "water the hedge");
-        bob.see("document.querySelector('li input[type=checkbox]').click()");
-        alice.awaitSeen("document.querySelector('li').className", "done");
+        bob.awaitValue(TITLES, "water the hedge");
+        bob.evaluateToString("document.querySelector('li input[type=checkbox]').click()");
+        alice.awaitValue("document.querySelector('li').className", "done");
 
-        bob.see("document.getElementById('line').click()");
-        bob.awaitSeen(STATE, "offline, edits stay here until later");
+        bob.evaluateToString("document.getElementById('line').click()");
+        bob.awaitValue(STATE, "offline, edits stay here until later");
         add(alice, "fix the gate");
         add(bob, "call grandmother");
         rename(bob, "pleach the hedge");
-        bob.awaitSeen(TITLES, "call grandmother,pleach the hedge");
-        alice.awaitSeen(TITLES, "fix the gate,water the hedge");
-        bob.see("document.getElementById('line').click()");
-        for (Tab tab : List.of(alice, bob)) {
-          tab.awaitSeen(TITLES, "call grandmother,fix the gate,pleach the hedge");
-          tab.awaitSeen(STATE, "1 peer · in sync");
+        bob.awaitValue(TITLES, "call grandmother,pleach the hedge");
+        alice.awaitValue(TITLES, "fix the gate,water the hedge");
+        bob.evaluateToString("document.getElementById('line').click()");
+        for (BrowserTab tab : List.of(alice, bob)) {
+          tab.awaitValue(TITLES, "call grandmother,fix the gate,pleach the hedge");
+          tab.awaitValue(STATE, "1 peer · in sync");
         }
-        bob.see("document.querySelector('li button').click()");
-        alice.awaitSeen("document.querySelectorAll('li').length", "2");
-        assertThat(alice.see("document.querySelector('#qr svg path') !== null")).isEqualTo("true");
-        picture(alice, transport);
+        bob.evaluateToString("document.querySelector('li button').click()");
+        alice.awaitValue("document.querySelectorAll('li').length", "2");
+        assertThat(alice.evaluateToString("document.querySelector('#qr svg path') !== null"))
+            .isEqualTo("true");
+        saveScreenshot(alice, transport);
       }
     }
   }
 
   /** No typed input is lost while the page's node is temporarily unreachable. */
   @Test
-  void pageWhoseNodeDoesNotAnswer_keepsWhatWasTypedAndRecovers() throws Exception {
+  void page_requestsFail_keepsInputAndRecovers() throws Exception {
     try (Chromium browser = Chromium.start(folder);
         WebDemo demo = new WebDemo(folder.resolve("demo"), WebDemo.host(Optional.empty()))) {
       demo.startTwo("libp2p", List.of());
-      try (Tab alice = browser.open(demo.pages().get(0).link());
-          Tab bob = browser.open(demo.pages().get(1).link())) {
-        alice.awaitSeen(STATE, "1 peer · in sync");
-        bob.awaitSeen(STATE, "1 peer · in sync");
-        alice.see(
+      try (BrowserTab alice = browser.open(demo.pages().get(0).link());
+          BrowserTab bob = browser.open(demo.pages().get(1).link())) {
+        alice.awaitValue(STATE, "1 peer · in sync");
+        bob.awaitValue(STATE, "1 peer · in sync");
+        alice.evaluateToString(
             "(window.kept = window.fetch,"
                 + " window.fetch = () => Promise.reject(new TypeError('cut off')))");
         add(alice, "water the hedge");
-        alice.awaitSeen(ERROR, "cut off");
+        alice.awaitValue(ERROR, "cut off");
         add(bob, "fix the gate"); // completes the page's pending long poll
-        alice.awaitSeen(STATE, "this node does not answer");
-        assertThat(alice.see("document.getElementById('title').value"))
+        alice.awaitValue(STATE, "this node does not answer");
+        assertThat(alice.evaluateToString("document.getElementById('title').value"))
             .isEqualTo("water the hedge");
-        alice.see("window.fetch = window.kept");
-        alice.awaitSeen(STATE, "1 peer · in sync");
-        alice.awaitSeen(ERROR, "");
-        alice.see("document.getElementById('add').requestSubmit()");
-        bob.awaitSeen(TITLES, "fix the gate,water the hedge");
-        alice.awaitSeen("document.getElementById('title').value", "");
+        alice.evaluateToString("window.fetch = window.kept");
+        alice.awaitValue(STATE, "1 peer · in sync");
+        alice.awaitValue(ERROR, "");
+        alice.evaluateToString("document.getElementById('add').requestSubmit()");
+        bob.awaitValue(TITLES, "fix the gate,water the hedge");
+        alice.awaitValue("document.getElementById('title').value", "");
       }
     }
   }
 
   /** Simulates a phone that has left the network: the page's requests neither complete nor fail. */
   @Test
-  void pageWhoseNodeIsOutOfReach_saysSoAndRecovers() throws Exception {
+  void page_requestsHang_reportsTimeoutAndRecovers() throws Exception {
     try (Chromium browser = Chromium.start(folder);
         WebDemo demo = new WebDemo(folder.resolve("demo"), WebDemo.host(Optional.empty()))) {
       demo.startTwo("libp2p", List.of());
-      try (Tab alice = browser.open(demo.pages().get(0).link());
-          Tab bob = browser.open(demo.pages().get(1).link())) {
-        alice.awaitSeen(STATE, "1 peer · in sync");
-        bob.awaitSeen(STATE, "1 peer · in sync");
-        alice.see(
+      try (BrowserTab alice = browser.open(demo.pages().get(0).link());
+          BrowserTab bob = browser.open(demo.pages().get(1).link())) {
+        alice.awaitValue(STATE, "1 peer · in sync");
+        bob.awaitValue(STATE, "1 peer · in sync");
+        alice.evaluateToString(
             "(window.kept = window.fetch, window.fetch = (path, { signal }) =>"
                 + " new Promise((_, end) => signal?.addEventListener('abort',"
                 + " () => end(signal.reason))))");
         add(bob, "fix the gate"); // completes the last poll that gets a response
-        alice.awaitSeen(TITLES, "fix the gate");
-        alice.awaitSeen(STATE, "this node does not answer");
-        alice.see("window.fetch = window.kept");
-        alice.awaitSeen(STATE, "1 peer · in sync");
+        alice.awaitValue(TITLES, "fix the gate");
+        alice.awaitValue(STATE, "this node does not answer");
+        alice.evaluateToString("window.fetch = window.kept");
+        alice.awaitValue(STATE, "1 peer · in sync");
       }
     }
   }
 
-  private static void rename(Tab tab, String title) throws Exception {
-    tab.see(
+  private static void rename(BrowserTab tab, String title) throws Exception {
+    tab.evaluateToString(
         "((x) => (x.value='"
             + title
             + "', x.dispatchEvent(new Event('change'))))"
@@ -138,11 +139,11 @@ class TodoPageTest {
   }
 
   /** Saves a phone-sized screenshot with the invite open, for manual inspection. */
-  private static void picture(Tab tab, String transport) throws Exception {
-    tab.ask(
+  private static void saveScreenshot(BrowserTab tab, String transport) throws Exception {
+    tab.sendCommand(
         "Emulation.setDeviceMetricsOverride",
         Json.node("width", 390, "height", 844, "deviceScaleFactor", 2, "mobile", true));
-    tab.see("document.getElementById('share').open = true");
-    tab.picture(ROOT.resolve("node/target/todo-" + transport + ".png"));
+    tab.evaluateToString("document.getElementById('share').open = true");
+    tab.saveScreenshot(ROOT.resolve("node/target/todo-" + transport + ".png"));
   }
 }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WebDemoTest {
   private final List<String> closed = new ArrayList<>();
 
-  private AutoCloseable part(String name, Exception failure) {
+  private AutoCloseable failingResource(String name, Exception failure) {
     return () -> {
       closed.add(name);
       throw failure;
@@ -34,13 +34,13 @@ class WebDemoTest {
   }
 
   @Test
-  void partsThatFailToClose_keepNoOtherOpen() {
+  void close_someResourcesFail_closesAllInReverseOrder() {
     WebDemo demo = new WebDemo(Path.of("unused"), WebDemo.host(Optional.empty()));
     IOException checked = new IOException("the first");
     RuntimeException unchecked = new IllegalStateException("the last");
-    demo.keep(part("first", checked));
+    demo.keep(failingResource("first", checked));
     demo.keep(() -> closed.add("middle"));
-    demo.keep(part("last", unchecked));
+    demo.keep(failingResource("last", unchecked));
     assertThatThrownBy(demo::close)
         .hasSuppressedException(checked)
         .hasSuppressedException(unchecked);
@@ -52,11 +52,14 @@ class WebDemoTest {
   /** The test timeout is shorter than the demo's timeout for joining. */
   @Test
   @Timeout(60)
-  void close_wakesWhoeverWaitsForAList(@TempDir Path folder) throws IOException {
+  void close_threadWaitsForList_wakesThread(@TempDir Path folder) throws IOException {
     WebDemo demo = new WebDemo(folder, WebDemo.host(Optional.empty()));
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String peer =
-          "/ip4/127.0.0.1/tcp/" + silent.getLocalPort() + "/p2p/" + ClientCommandsTest.NOBODY;
+          "/ip4/127.0.0.1/tcp/"
+              + silent.getLocalPort()
+              + "/p2p/"
+              + ClientCommandsTest.UNKNOWN_PEER_ID;
       DatabaseId database = DatabaseId.of(new byte[32]);
       Invite invite = new Invite(database, List.of(new PeerAddress(peer)));
       CompletableFuture<Void> joining =

@@ -20,7 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Serves an empty page and the npm package, and runs a node with the collection {@code todos}. */
-final class Site implements AutoCloseable {
+final class TestSite implements AutoCloseable {
   static final Path PACKAGE =
       Path.of(System.getProperty("pleach.root", "..")).resolve("browser/target/npm");
 
@@ -39,7 +39,7 @@ final class Site implements AutoCloseable {
   private final Database database;
   private final Collection todos;
 
-  Site(Path folder) throws IOException {
+  TestSite(Path folder) throws IOException {
     assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
     NodeParts parts =
         new NodeParts(
@@ -56,11 +56,11 @@ final class Site implements AutoCloseable {
     database = node.pleach().createDatabase();
     todos = database.createCollection("todos");
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
-    server.createContext("/", Site::answer);
+    server.createContext("/", TestSite::handle);
     server.start();
   }
 
-  private static void answer(HttpExchange exchange) throws IOException {
+  private static void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String name = exchange.getRequestURI().getPath().substring(1);
       boolean isFile = name.matches("\\w+\\.(js|wasm)");
@@ -105,7 +105,7 @@ final class Site implements AutoCloseable {
     return node.pleach().join(Invite.parse(link));
   }
 
-  void endNode() {
+  void stopNode() {
     node.close();
   }
 

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(900)
 @Tag("integration")
-class RoomTest {
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
+class SignallingRoomTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final String TOPIC = "the hedge behind the house";
   private static final String THINGS = "things";
   private static final int LONG_CHARS = 250_000;
@@ -45,15 +45,15 @@ class RoomTest {
   private static final long WINDOW_MILLIS = 3_000;
 
   @TempDir private Path folder;
-  private final List<AutoCloseable> parts = new ArrayList<>();
+  private final List<AutoCloseable> resources = new ArrayList<>();
 
   /** Runs {@code pleach signal} in a child process. */
-  private final class Signalling implements AutoCloseable {
+  private final class SignalProcess implements AutoCloseable {
     private final Process process;
     private final JsonNode first;
     private final String url;
 
-    Signalling(String... options) throws IOException {
+    SignalProcess(String... options) throws IOException {
       List<String> command =
           new ArrayList<>(
               List.of(
@@ -70,7 +70,7 @@ class RoomTest {
               .redirectError(folder.resolve("signal.log").toFile())
               .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
               .start();
-      parts.add(this);
+      resources.add(this);
       BufferedReader out = process.inputReader();
       first = Json.parse("the first line", String.valueOf(out.readLine()));
       url = first.path("url").asText();
@@ -80,7 +80,7 @@ class RoomTest {
       return Integer.parseInt(url.substring(url.lastIndexOf(':') + 1));
     }
 
-    int end() throws InterruptedException {
+    int stop() throws InterruptedException {
       process.destroy();
       assertThat(process.waitFor(60, TimeUnit.SECONDS)).as("ends on SIGTERM").isTrue();
       return process.exitValue();
@@ -104,15 +104,15 @@ class RoomTest {
 
   @AfterEach
   void stop() throws Exception {
-    for (AutoCloseable part : parts) {
-      part.close();
+    for (AutoCloseable resource : resources) {
+      resource.close();
     }
   }
 
   private NodeProcess node(String name, String... options) {
     NodeProcess node =
         NodeProcess.start(folder.resolve(name), folder.resolve(name + ".log"), List.of(options));
-    parts.add(node);
+    resources.add(node);
     return node;
   }
 
@@ -134,7 +134,7 @@ class RoomTest {
 
   private static void awaitEqual(NodeProcess... nodes) {
     for (NodeProcess node : nodes) {
-      await("all in sync").atMost(PATIENCE).until(() -> root(node).equals(root(nodes[0])));
+      await("all in sync").atMost(TIMEOUT).until(() -> root(node).equals(root(nodes[0])));
     }
   }
 
@@ -172,25 +172,25 @@ class RoomTest {
 
   @Test
   @Tag("long")
-  void withoutTheTokenThatIsAskedFor_theLogSaysSo() throws Exception {
+  void joinRoom_requiredTokenMissing_isLogged() throws Exception {
     Path key = Files.write(folder.resolve("signal.key"), new byte[32]);
-    Signalling signal = new Signalling("--key", key.toString());
+    SignalProcess signal = new SignalProcess("--key", key.toString());
     inRoom("alice", signal.url);
     await("the token error is logged")
-        .atMost(PATIENCE)
+        .atMost(TIMEOUT)
         .until(() -> log("alice").matches("(?s).*of --topic no. 1: [^\\n]*token.*"));
     assertThat(log("alice")).doesNotContain(TOPIC);
   }
 
   @Test
-  void counters_areWhereTheFirstLineSays() throws Exception {
-    Signalling signal = new Signalling("--metrics", "127.0.0.1:0");
+  void metrics_urlInFirstLine_servesMetrics() throws Exception {
+    SignalProcess signal = new SignalProcess("--metrics", "127.0.0.1:0");
     String counters = signal.first.path("metrics").asText();
     try (InputStream text = URI.create(counters).toURL().openStream()) {
       assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8))
           .contains("pleach_signal_connections 0");
     }
-    assertThat(signal.end()).isZero();
+    assertThat(signal.stop()).isZero();
   }
 
   private String log(String node) {
@@ -208,18 +208,18 @@ class RoomTest {
    */
   @Tag("long")
   @Test
-  void threeNodes_convergeRestAndOutliveTheServer() throws Exception {
-    Signalling first = new Signalling();
+  void threeNodes_convergeBecomeIdleAndSurviveServerRestart() throws Exception {
+    SignalProcess first = new SignalProcess();
     NodeProcess alice = inRoom("alice", first.url);
     NodeProcess bob = inRoom("bob", first.url);
     NodeProcess carol = inRoom("carol", first.url);
     join(create(alice), bob, carol);
-    await("a full mesh").atMost(PATIENCE).until(() -> connected(alice) == 2 && connected(bob) == 2);
+    await("a full mesh").atMost(TIMEOUT).until(() -> connected(alice) == 2 && connected(bob) == 2);
     insert(alice, "a", "short");
     insert(alice, "long", "x".repeat(LONG_CHARS));
     awaitEqual(alice, bob, carol);
     for (NodeProcess node : List.of(alice, bob, carol)) {
-      assertRests(node);
+      assertIdle(node);
     }
 
     first.kill();
@@ -232,23 +232,23 @@ class RoomTest {
     assertThat(alone.end()).hasValue(0);
     insert(alice, "meanwhile", "a");
 
-    Signalling second = new Signalling("--listen", "127.0.0.1:" + first.port());
+    SignalProcess second = new SignalProcess("--listen", "127.0.0.1:" + first.port());
     NodeProcess back = inRoom("carol", second.url);
-    await("carol has found both again").atMost(PATIENCE).until(() -> connected(back) == 2);
+    await("carol has found both again").atMost(TIMEOUT).until(() -> connected(back) == 2);
     awaitEqual(alice, bob, back);
     for (NodeProcess node : List.of(alice, bob, back)) {
       assertThat(ids(node))
           .containsExactlyInAnyOrder("a", "long", "without a server", "offline", "meanwhile");
     }
-    assertThat(second.end()).as("exit code after SIGTERM").isZero();
+    assertThat(second.stop()).as("exit code after SIGTERM").isZero();
   }
 
   @Test
   @Tag("long")
   void ywebrtc43_severalSignallingServers_anyOneIsEnough() throws Exception {
-    Signalling dead = new Signalling();
+    SignalProcess dead = new SignalProcess();
     dead.kill();
-    Signalling alive = new Signalling();
+    SignalProcess alive = new SignalProcess();
     NodeProcess alice = inRoom("alice", dead.url, alive.url);
     NodeProcess bob = inRoom("bob", alive.url, dead.url);
     join(create(alice), bob);
@@ -260,16 +260,16 @@ class RoomTest {
    * Asserts that a node is idle. Uses the minimum CPU usage of several time windows, because load
    * on the machine does not affect all windows.
    */
-  private static void assertRests(NodeProcess node) {
-    double least = 1;
-    for (int i = 0; i < WINDOWS_MAX && least >= 0.01; i++) {
+  private static void assertIdle(NodeProcess node) {
+    double minimum = 1;
+    for (int i = 0; i < WINDOWS_MAX && minimum >= 0.01; i++) {
       long cpu = node.cpuMillis();
       long from = System.nanoTime();
       Pause.millis(WINDOW_MILLIS);
       double millis = (System.nanoTime() - from) / 1e6;
-      least = Math.min(least, (node.cpuMillis() - cpu) / millis);
+      minimum = Math.min(minimum, (node.cpuMillis() - cpu) / millis);
     }
-    System.err.printf("a node in sync: %.2f %% of a core%n", 100 * least);
-    assertThat(least).as("fraction of a core while in sync").isLessThan(0.01);
+    System.err.printf("a node in sync: %.2f %% of a core%n", 100 * minimum);
+    assertThat(minimum).as("fraction of a core while in sync").isLessThan(0.01);
   }
 }

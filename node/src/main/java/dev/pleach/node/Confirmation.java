@@ -5,11 +5,11 @@ import dev.pleach.node.internal.text.Terminal;
 import picocli.CommandLine.Option;
 
 /** Provides the {@code --yes} option, and asks the user to confirm an irreversible operation. */
-final class Consent {
+final class Confirmation {
   @Option(
       names = {"--yes", "-y"},
       description = "Does not ask for confirmation. Required if there is no terminal.")
-  private boolean isGiven;
+  private boolean isConfirmed;
 
   /**
    * Prints a description of the operation, and returns if the user confirms the operation.
@@ -17,9 +17,9 @@ final class Consent {
    * @throws Failures.BadInputException if the user declines, or if there is no terminal and {@code
    *     --yes} is missing
    */
-  void require(String what) {
-    System.err.println(what);
-    if (isGiven) {
+  void require(String description) {
+    System.err.println(description);
+    if (isConfirmed) {
       return;
     }
     if (!Terminal.isThere()) {

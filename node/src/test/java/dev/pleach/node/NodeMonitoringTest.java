@@ -27,12 +27,12 @@ import org.junit.jupiter.api.io.TempDir;
  * log.
  */
 @Tag("integration")
-class WatchedNodeTest {
+class NodeMonitoringTest {
   private static final Pattern METRIC = Pattern.compile("\\b(pleach|process)_[a-z_]+");
 
   @TempDir private static Path folder;
   private static NodeProcess node;
-  private static Watched watched;
+  private static OperatorClient operatorClient;
 
   @BeforeAll
   static void start() throws IOException {
@@ -47,14 +47,14 @@ class WatchedNodeTest {
         """);
     List<String> options = List.of("--config", folder.resolve("node.conf").toString());
     node = NodeProcess.start(folder.resolve("a\"node"), folder.resolve("node.log"), options);
-    watched = Watched.in(folder.resolve("node.log"));
+    operatorClient = OperatorClient.fromLog(folder.resolve("node.log"));
     client("database", "create");
     client("collection", "create", "secrets");
     client("doc", "insert", "secrets", "{}");
   }
 
   @AfterAll
-  static void end() throws IOException {
+  static void tearDown() throws IOException {
     node.close();
     assertThat(events())
         .last()
@@ -62,10 +62,10 @@ class WatchedNodeTest {
         .isEqualTo("stopping");
   }
 
-  private static Run client(String... words) {
+  private static CommandRun client(String... arguments) {
     List<String> all = new ArrayList<>(List.of("client", "--http", "http://" + node.http()));
-    all.addAll(List.of(words));
-    Run run = Run.of(all.toArray(String[]::new));
+    all.addAll(List.of(arguments));
+    CommandRun run = CommandRun.of(all.toArray(String[]::new));
     assertThat(run.exitCode()).as(run.messages()).isZero();
     return run;
   }
@@ -79,15 +79,15 @@ class WatchedNodeTest {
   }
 
   private static String metrics() throws IOException {
-    return watched.await("/metrics", "pleach_peers ").substring("200 ".length());
+    return operatorClient.await("/metrics", "pleach_peers ").substring("200 ".length());
   }
 
-  private static List<String> named(String text) {
+  private static List<String> metricNames(String text) {
     return METRIC.matcher(text).results().map(MatchResult::group).toList();
   }
 
   @Test
-  void firstLineAndInvites_nameWhatIsAnnounced() {
+  void announce_firstLineAndInvites_containAnnouncedAddresses() {
     String id = "/p2p/" + node.peerId();
     assertThat(node.address()).isEqualTo("/dns/node.example/tcp/443/wss" + id);
     String link = client("database", "share").values().get(0).path("link").asText();
@@ -97,7 +97,7 @@ class WatchedNodeTest {
   }
 
   @Test
-  void log_isJson_withTheMessagesOfTheCommand() throws IOException {
+  void log_jsonFormat_includesCommandMessages() throws IOException {
     assertThat(events()).allMatch(event -> event.has("time"));
     assertThat(events())
         .map(event -> event.path("level").asText() + " " + event.path("message").asText())
@@ -107,13 +107,13 @@ class WatchedNodeTest {
   }
 
   @Test
-  void health_isOk_andNothingElseIsThere() throws IOException {
-    assertThat(watched.get("/health")).isEqualTo("200 ok\n");
-    assertThat(watched.get("/v1/status")).startsWith("404 ");
+  void metricsAddress_servesHealthButNotApi() throws IOException {
+    assertThat(operatorClient.get("/health")).isEqualTo("200 ok\n");
+    assertThat(operatorClient.get("/v1/status")).startsWith("404 ");
   }
 
   @Test
-  void metrics_countWrites_andNameNothing() throws IOException {
+  void metrics_afterWrite_countWritesAndRevealNoNames() throws IOException {
     assertThat(metrics())
         .containsPattern("\npleach_document_writes_total [1-9]")
         .containsPattern("\npleach_call_duration_seconds_count [1-9]")
@@ -123,36 +123,36 @@ class WatchedNodeTest {
 
   @Test
   @EnabledOnOs(OS.LINUX)
-  void metricsOfThePageAndTheAlerts_areThoseOfTheNode() throws IOException {
+  void metrics_inDocsAndAlerts_matchNodeMetrics() throws IOException {
     String metrics = metrics();
-    List<String> families = named(metrics.replaceAll("(?m)^(?!# TYPE).*", ""));
-    assertThat(named(Files.readString(Watched.document("OPERATING.md"))))
+    List<String> families = metricNames(metrics.replaceAll("(?m)^(?!# TYPE).*", ""));
+    assertThat(metricNames(Files.readString(OperatorClient.docsFile("OPERATING.md"))))
         .hasSameElementsAs(families);
-    assertThat(named(Files.readString(Watched.document("alerts.yml"))))
+    assertThat(metricNames(Files.readString(OperatorClient.docsFile("alerts.yml"))))
         .isNotEmpty()
-        .isSubsetOf(named(metrics));
+        .isSubsetOf(metricNames(metrics));
     assertThat(
             Pattern.compile("(kind|reason)!?=(\"\\w+\")")
-                .matcher(Files.readString(Watched.document("alerts.yml")))
+                .matcher(Files.readString(OperatorClient.docsFile("alerts.yml")))
                 .results())
         .allMatch(label -> metrics.contains(label.group(1) + "=" + label.group(2)));
   }
 
   @Test
   void promtool_acceptsMetricsAndAlerts() throws Exception {
-    String promtool = Watched.program("promtool", "prometheus");
+    String promtool = OperatorClient.program("promtool", "prometheus");
     Path page = Files.writeString(folder.resolve("metrics.txt"), metrics());
     assertThat(
-            Watched.run(
+            OperatorClient.run(
                 new ProcessBuilder(promtool, "check", "metrics").redirectInput(page.toFile())))
         .isEmpty();
-    String rules = Watched.document("alerts.yml").toString();
-    assertThat(Watched.run(new ProcessBuilder(promtool, "check", "rules", rules)))
+    String rules = OperatorClient.docsFile("alerts.yml").toString();
+    assertThat(OperatorClient.run(new ProcessBuilder(promtool, "check", "rules", rules)))
         .contains("SUCCESS");
   }
 
   @Test
-  void status_tellsOfTheProcess_alsoInWords() {
+  void status_jsonAndText_includeProcessFigures() {
     JsonNode status = client("status", "--json").values().get(0);
     assertThat(status.path("version").asText()).isNotEmpty();
     assertThat(status.path("uptimeSeconds").isIntegralNumber()).isTrue();

@@ -12,12 +12,12 @@ import picocli.CommandLine.ParameterException;
  * Parses the value of a size option into bytes. The value is one argument, or two arguments as in
  * {@code --room 2 GB}.
  */
-final class GivenSize implements IParameterConsumer {
+final class SizeOptionParser implements IParameterConsumer {
   @Override
-  public void consumeParameters(Stack<String> words, ArgSpec option, CommandSpec command) {
-    String size = words.isEmpty() ? "" : words.pop();
-    if (!words.isEmpty() && Sizes.isUnit(words.peek())) {
-      size += " " + words.pop();
+  public void consumeParameters(Stack<String> arguments, ArgSpec option, CommandSpec command) {
+    String size = arguments.isEmpty() ? "" : arguments.pop();
+    if (!arguments.isEmpty() && Sizes.isUnit(arguments.peek())) {
+      size += " " + arguments.pop();
     }
     try {
       option.setValue(Sizes.parse(size));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that is queried from the command line.
  */
 @Tag("integration")
-class SameEverywhereTest {
+class OperatorConsistencyTest {
   private static final List<String> BASES =
       List.of(
           "{}",
@@ -101,7 +101,7 @@ class SameEverywhereTest {
     List<String> find(String filter);
   }
 
-  private static List<String> answer(Supplier<List<Document>> call) {
+  private static List<String> result(Supplier<List<Document>> call) {
     try {
       return call.get().stream().map(Document::toJson).toList();
     } catch (RuntimeException e) {
@@ -110,10 +110,10 @@ class SameEverywhereTest {
   }
 
   /** Calls the library directly. */
-  private record Called(Collection collection) implements Caller {
+  private record LibraryCaller(Collection collection) implements Caller {
     @Override
     public List<String> insert(String document) {
-      return answer(
+      return result(
           () -> {
             collection.insertOne(Document.parse(document));
             return List.of();
@@ -122,7 +122,7 @@ class SameEverywhereTest {
 
     @Override
     public List<String> update(String filter, String update) {
-      return answer(
+      return result(
           () -> {
             collection.updateMany(
                 Filter.parse(Document.parse(filter)), Update.parse(Document.parse(update)));
@@ -132,18 +132,18 @@ class SameEverywhereTest {
 
     @Override
     public List<String> find(String filter) {
-      return answer(() -> collection.find(Document.parse(filter)).toList());
+      return result(() -> collection.find(Document.parse(filter)).toList());
     }
   }
 
   /** Writes to a node through the HTTP API, and reads through the command line. */
-  private record Typed(NodeProcess node) implements Caller {
+  private record NodeCaller(NodeProcess node) implements Caller {
     private List<String> call(String path, String... namesAndJson) {
       ObjectNode arguments = Json.node("collection", "c");
       for (int i = 0; i < namesAndJson.length; i += 2) {
         arguments.set(namesAndJson[i], Json.parse(namesAndJson[i], namesAndJson[i + 1]));
       }
-      return answer(
+      return result(
           () -> {
             node.client().call(path, arguments);
             return List.of();
@@ -162,53 +162,53 @@ class SameEverywhereTest {
 
     @Override
     public List<String> find(String filter) {
-      Run run = Run.of("client", "--http", node.http(), "doc", "find", "c", filter);
+      CommandRun run = CommandRun.of("client", "--http", node.http(), "doc", "find", "c", filter);
       return run.exitCode() == 0
           ? run.values().stream().map(one -> Document.parse(one.toString()).toJson()).toList()
           : List.of("refused");
     }
   }
 
-  private static List<List<String>> answers(Caller caller) {
-    List<List<String>> answers = new ArrayList<>();
+  private static List<List<String>> results(Caller caller) {
+    List<List<String>> results = new ArrayList<>();
     for (int base = 0; base < BASES.size(); base++) {
       for (int update = 0; update < UPDATES.size(); update++) {
         String id = "'_id': '%02d-%02d'".formatted(base, update);
         String fields = BASES.get(base).substring(1);
         String document = "{" + id + (fields.equals("}") ? "" : ", ") + fields;
-        answers.add(caller.insert(json(document)));
-        answers.add(caller.update(json("{" + id + "}"), json(UPDATES.get(update))));
+        results.add(caller.insert(json(document)));
+        results.add(caller.update(json("{" + id + "}"), json(UPDATES.get(update))));
       }
     }
-    FILTERS.forEach(filter -> answers.add(caller.find(json(filter))));
-    return answers;
+    FILTERS.forEach(filter -> results.add(caller.find(json(filter))));
+    return results;
   }
 
   private static String json(String text) {
     return text.replace('\'', '"');
   }
 
-  private static List<List<String>> answers(Store store) {
+  private static List<List<String>> results(Store store) {
     try (store;
         Pleach pleach = Pleach.open(PleachOptions.builder(store, InMemKeyStore.create()).build())) {
-      return answers(new Called(pleach.createDatabase().createCollection("c")));
+      return results(new LibraryCaller(pleach.createDatabase().createCollection("c")));
     }
   }
 
   @Tag("long")
   @Test
   void everyOperatorAndType_isTheSame_inMemory_inRocksDb_andAtANode() {
-    List<List<String>> inMemory = answers(InMemStore.create());
+    List<List<String>> inMemory = results(InMemStore.create());
     assertThat(inMemory.get(inMemory.size() - FILTERS.size()))
         .hasSize(BASES.size() * UPDATES.size());
-    assertThat(answers(RocksStores.open(RocksStoreOptions.of(folder.resolve("store")))))
+    assertThat(results(RocksStores.open(RocksStoreOptions.of(folder.resolve("store")))))
         .isEqualTo(inMemory);
     try (NodeProcess node =
         NodeProcess.start(
             folder.resolve("data"), folder.resolve("node.log"), List.of("--no-p2p"))) {
-      Run.of("client", "--http", node.http(), "database", "create");
-      Run.of("client", "--http", node.http(), "collection", "create", "c");
-      assertThat(answers(new Typed(node))).isEqualTo(inMemory);
+      CommandRun.of("client", "--http", node.http(), "database", "create");
+      CommandRun.of("client", "--http", node.http(), "collection", "create", "c");
+      assertThat(results(new NodeCaller(node))).isEqualTo(inMemory);
     }
   }
 }

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @EnabledOnOs(OS.LINUX)
 @Tag("integration")
-class LettersTest {
+class NonAsciiWithoutLocaleTest {
   private static final String ZOE = "$(printf 'Zo\\303\\253')";
   private static final String ZOUE = "$(printf 'Zo\\303\\274')";
 
@@ -43,14 +43,14 @@ class LettersTest {
   }
 
   @AfterAll
-  static void end() {
+  static void tearDown() {
     node.close();
   }
 
   /** The result of a shell script in which {@code pleach} runs the program. */
-  private record Told(int exitCode, String output) {}
+  private record ShellResult(int exitCode, String output) {}
 
-  private static Told shell(String script) throws IOException, InterruptedException {
+  private static ShellResult shell(String script) throws IOException, InterruptedException {
     String program =
         "pleach() { \"$JAVA\" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp \"$CP\" "
             + Main.class.getName()
@@ -66,29 +66,28 @@ class LettersTest {
     Process process = shell.start();
     process.getOutputStream().close();
     byte[] output = process.getInputStream().readAllBytes();
-    return new Told(process.waitFor(), new String(output, StandardCharsets.UTF_8));
+    return new ShellResult(process.waitFor(), new String(output, StandardCharsets.UTF_8));
   }
 
-  private static Told client(String arguments) throws IOException, InterruptedException {
+  private static ShellResult client(String arguments) throws IOException, InterruptedException {
     return shell("pleach client --http $HTTP doc " + arguments);
   }
 
   @Test
-  void argument_keepsItsLetters() throws IOException, InterruptedException {
-    Told inserted = client("insert notes '{\"_id\":\"'\"" + ZOE + "\"'\"}'");
+  void argument_utf8_isPreserved() throws IOException, InterruptedException {
+    ShellResult inserted = client("insert notes '{\"_id\":\"'\"" + ZOE + "\"'\"}'");
     assertThat(inserted.output()).contains("[\"Zo\u00eb\"]");
-    Told deleted = client("delete notes '{\"_id\":\"'\"" + ZOUE + "\"'\"}'");
+    ShellResult deleted = client("delete notes '{\"_id\":\"'\"" + ZOUE + "\"'\"}'");
     assertThat(deleted.output()).contains("\"deletedCount\":0");
     assertThat(client("find notes").output()).isEqualTo("{\"_id\":\"Zo\u00eb\"}\n");
   }
 
   @Test
-  void argumentAndInput_ofACodePage_areRefusedWithTheirPlace()
-      throws IOException, InterruptedException {
-    Told argument = client("insert notes \"$(printf '{\"_id\":\"Zo\\353\"}')\"");
+  void argumentAndInput_notUtf8_areRejectedWithPosition() throws IOException, InterruptedException {
+    ShellResult argument = client("insert notes \"$(printf '{\"_id\":\"Zo\\353\"}')\"");
     assertThat(argument.exitCode()).as(argument.output()).isEqualTo(2);
     assertThat(argument.output()).contains("0xeb at line 1, column 11").hasLineCount(1);
-    Told input =
+    ShellResult input =
         shell("printf '{\\n\"_id\":\"Zo\\353\"}' | pleach client --http $HTTP doc insert notes -");
     assertThat(input.exitCode()).as(input.output()).isEqualTo(2);
     assertThat(input.output()).contains("0xeb at line 2, column 10").hasLineCount(1);
@@ -96,7 +95,8 @@ class LettersTest {
 
   /** With a Java argument file, the Linux command line contains only the name of the file. */
   @Test
-  void argumentsThatJavaTakesFromAFile_areKeptOrRefused() throws IOException, InterruptedException {
+  void arguments_fromJavaArgumentFile_arePreservedOrRejected()
+      throws IOException, InterruptedException {
     String script =
         "printf '%s\\n' -cp \"\\\"$CP\\\"\" "
             + Main.class.getName()
@@ -112,14 +112,14 @@ class LettersTest {
    * folder.
    */
   @Test
-  void folder_thatJavaCannotName_isRefused() throws IOException, InterruptedException {
+  void dataDirectory_nameNotEncodable_isRejected() throws IOException, InterruptedException {
     for (String script :
         List.of(
             "pleach start --no-p2p --data \"" + ZOE + "\"",
             "mkdir \"" + ZOE + "\"; cd \"" + ZOE + "\"; pleach start --no-p2p --data x")) {
-      Told told = shell(script);
-      assertThat(told.exitCode()).as(told.output()).isEqualTo(2);
-      assertThat(told.output()).contains("LC_ALL=C.UTF-8").hasLineCount(1);
+      ShellResult result = shell(script);
+      assertThat(result.exitCode()).as(result.output()).isEqualTo(2);
+      assertThat(result.output()).contains("LC_ALL=C.UTF-8").hasLineCount(1);
     }
     try (Stream<Path> all = Files.list(folder)) {
       assertThat(all.filter(path -> path.toString().contains("??"))).isEmpty();
@@ -132,35 +132,35 @@ class LettersTest {
    */
   @Tag("long")
   @Test
-  void dataThatAnEarlierReleasePutBeside_isOpenedThere() throws IOException, InterruptedException {
-    Path beside = Files.createDirectories(folder.resolve("old/Zo??"));
-    Store store = RocksStores.open(RocksStoreOptions.of(beside.resolve("x")));
+  void dataDirectory_misplacedByEarlierRelease_isFound() throws IOException, InterruptedException {
+    Path misplaced = Files.createDirectories(folder.resolve("old/Zo??"));
+    Store store = RocksStores.open(RocksStoreOptions.of(misplaced.resolve("x")));
     store.close();
     for (String script :
         List.of(
             "export LC_ALL=C.UTF-8; pleach verify --data \"old/" + ZOE + "/x\"",
             "mkdir \"old/" + ZOE + "\"; cd \"old/" + ZOE + "\"; pleach verify --data x")) {
-      Told told = shell(script);
-      assertThat(told.exitCode()).as(told.output()).isZero();
-      assertThat(told.output()).contains("the data is in '" + beside.toRealPath() + "/x'");
+      ShellResult result = shell(script);
+      assertThat(result.exitCode()).as(result.output()).isZero();
+      assertThat(result.output()).contains("the data is in '" + misplaced.toRealPath() + "/x'");
     }
     shell("mkdir \"old/" + ZOE + "/x\""); // data at the correct path takes precedence
-    Told told = shell("export LC_ALL=C.UTF-8; pleach verify --data \"old/" + ZOE + "/x\"");
-    assertThat(told.output()).contains("is not the data directory of a node").hasLineCount(1);
+    ShellResult result = shell("export LC_ALL=C.UTF-8; pleach verify --data \"old/" + ZOE + "/x\"");
+    assertThat(result.output()).contains("is not the data directory of a node").hasLineCount(1);
   }
 
   /**
    * The launcher runs the Java in {@code JAVA_HOME}, which here is a stub that prints its locale.
    */
   @Test
-  void launcher_withoutALocale_givesJavaOneOfUtf8() throws IOException, InterruptedException {
+  void launcher_withoutLocale_setsUtf8Locale() throws IOException, InterruptedException {
     String tree =
         "mkdir -p t/node/target t/java/bin; touch t/pom.xml; cp \"$ROOT/pleach\" t\n"
             + "mkdir -p t/dist/src; cp -R \"$ROOT/dist/src/launcher\" t/dist/src\n"
             + "touch t/node/target/pleach-node.jar t/node/target/pleach-built\n"
             + "printf '#!/bin/sh\\nlocale charmap' > t/java/bin/java; chmod +x t/java/bin/java\n";
     String root = "ROOT=" + System.getProperty("pleach.root") + "\n";
-    Told told = shell(root + tree + "JAVA_HOME=$PWD/t/java ./t/pleach start");
-    assertThat(told.output()).isEqualTo("UTF-8\n");
+    ShellResult result = shell(root + tree + "JAVA_HOME=$PWD/t/java ./t/pleach start");
+    assertThat(result.output()).isEqualTo("UTF-8\n");
   }
 }

@@ -26,17 +26,17 @@ import java.util.Optional;
  * Imports documents into a collection of a running node, and reports the progress on standard
  * error.
  */
-final class NodeTarget implements ImportTarget, ImportListener {
+final class NodeImportTarget implements ImportTarget, ImportListener {
   private static final List<String> COUNTS =
       List.of("inserted", "unchanged", "replaced", "skipped");
 
   private final NodeClient node;
   private final String collection;
-  private final boolean isWatched = Terminal.isThere();
+  private final boolean hasTerminal = Terminal.isThere();
   private final ObjectNode total = Json.node();
   private boolean hasBegun;
 
-  NodeTarget(NodeClient node, String collection) {
+  NodeImportTarget(NodeClient node, String collection) {
     this.node = node;
     this.collection = collection;
     COUNTS.forEach(count -> total.put(count, 0L));
@@ -50,7 +50,7 @@ final class NodeTarget implements ImportTarget, ImportListener {
     documents.forEach(document -> sent.addRawValue(new RawValue(document.toJson())));
     hasBegun |= !documents.isEmpty();
     ObjectNode answer = Json.node();
-    node.stream("doc/import", call, said -> answer.setAll((ObjectNode) said));
+    node.stream("doc/import", call, value -> answer.setAll((ObjectNode) value));
     COUNTS.forEach(
         count -> total.put(count, total.path(count).asLong() + answer.path(count).asLong()));
     List<ImportResult.Refusal> refused = new ArrayList<>();
@@ -73,15 +73,15 @@ final class NodeTarget implements ImportTarget, ImportListener {
 
   @Override
   public Attachment attach(byte[] bytes, String mediaType) {
-    var held =
-        node.connected().putAttachment(new ByteArrayInputStream(bytes), bytes.length, mediaType);
-    return Attachment.of(dev.pleach.docdb.Json.parse(held.toString())).orElseThrow();
+    var reference =
+        node.adminClient().putAttachment(new ByteArrayInputStream(bytes), bytes.length, mediaType);
+    return Attachment.of(dev.pleach.docdb.Json.parse(reference.toString())).orElseThrow();
   }
 
   @Override
   public byte[] read(Attachment attachment) throws IOException {
-    Value held = Document.of("it", attachment).get("it").orElseThrow();
-    try (InputStream in = node.connected().getAttachment(held)) {
+    Value reference = Document.of("it", attachment).get("it").orElseThrow();
+    try (InputStream in = node.adminClient().getAttachment(reference)) {
       return in.readAllBytes();
     } catch (Failures.FailedException e) {
       throw new IOException(e.getMessage(), e);
@@ -96,18 +96,18 @@ final class NodeTarget implements ImportTarget, ImportListener {
   @Override
   public void refused(ImportResult.Refusal refusal) {
     System.err.println(
-        (isWatched ? "\r" : "") + "pleach: line " + refusal.line() + ": " + refusal.why());
+        (hasTerminal ? "\r" : "") + "pleach: line " + refusal.line() + ": " + refusal.why());
   }
 
   @Override
   public void progress(long percent) {
-    if (isWatched) {
+    if (hasTerminal) {
       System.err.print("\r" + percent + " %, " + total.path("inserted").asLong() + " inserted ");
     }
   }
 
   /** Reports what was imported before a failure. */
-  void stopped() {
+  void reportFailure() {
     if (hasBegun) {
       System.err.println(
           "pleach: the import stopped; documents that were already imported are kept: " + total);
@@ -115,8 +115,8 @@ final class NodeTarget implements ImportTarget, ImportListener {
   }
 
   /** Prints notes about the completed import, and returns the JSON result of the command. */
-  ObjectNode ended(ImportResult result) {
-    if (isWatched) {
+  ObjectNode reportCompletion(ImportResult result) {
+    if (hasTerminal) {
       System.err.println();
     }
     if (result.withoutId() > 0) {

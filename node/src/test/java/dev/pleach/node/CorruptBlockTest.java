@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests two node processes, one of which has a corrupt byte in the middle of a stored block. */
 @Tag("integration")
-class DamagedBlockTest {
+class CorruptBlockTest {
   private static final int DOCUMENTS = 80;
   private static final String THINGS = "things";
   private static final int TEXT_CHARS = 12_000;
@@ -37,7 +37,7 @@ class DamagedBlockTest {
 
   @TempDir private Path folder;
   private final Random random = new Random(20_261_121L);
-  private final List<String> texts = List.of(letters(TEXT_CHARS), letters(TEXT_CHARS));
+  private final List<String> texts = List.of(randomString(TEXT_CHARS), randomString(TEXT_CHARS));
   private int starts;
 
   private NodeProcess start(String name) {
@@ -52,7 +52,7 @@ class DamagedBlockTest {
   }
 
   /** Returns random characters that compress poorly, so that the string can be found in a file. */
-  private String letters(int count) {
+  private String randomString(int count) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < count; i++) {
       text.append((char) ('!' + random.nextInt(90)));
@@ -82,7 +82,7 @@ class DamagedBlockTest {
    * Increments the first intact document. Documents next to the corrupt byte may be corrupt too,
    * and an update of such a document reports the corruption.
    */
-  private static void incrementOneThatIsWhole(NodeProcess node) {
+  private static void incrementIntactDocument(NodeProcess node) {
     for (int i = 1; ; i++) {
       try {
         increment(node, "d" + i);
@@ -181,19 +181,19 @@ class DamagedBlockTest {
     }
   }
 
-  private void assertSound(String name) {
+  private void assertVerifies(String name) {
     assertThat(Main.execute("verify", "--data", folder.resolve(name).toString())).isZero();
   }
 
   @Tag("long")
   @Test
-  void damagedBlock_harmsNoOtherDocument_andComesBackFromThePeer() throws IOException {
+  void corruptBlock_affectsNoOtherDocument_andIsRepairedFromPeer() throws IOException {
     try (NodeProcess alice = start("alice");
         NodeProcess bob = start("bob")) {
       String address = alice.client().call("database/create", Json.node()).path("address").asText();
       alice.client().call("collection/create", Json.node("collection", THINGS));
       for (int i = 0; i < DOCUMENTS; i++) {
-        insert(alice, "d" + i, letters(200));
+        insert(alice, "d" + i, randomString(200));
       }
       // Inserted last, so that only other documents are next to them in the tables.
       insert(alice, "z0", texts.get(0));
@@ -206,30 +206,30 @@ class DamagedBlockTest {
     String victim = "z" + number;
     flip(folder.resolve("alice"), middle(texts.get(number)));
     try (NodeProcess alice = start("alice")) {
-      incrementOneThatIsWhole(alice);
+      incrementIntactDocument(alice);
       insert(alice, "fresh", "written beside the damage");
-      assertMarked(status(alice));
+      assertReportsCorruption(status(alice));
       assertThat(ids(alice)).contains("fresh").doesNotContain(victim);
     }
     try (NodeProcess bob = start("bob");
         NodeProcess alice = start("alice")) {
-      assertMarked(status(alice));
+      assertReportsCorruption(status(alice));
       assertThat(messages("alice")).filteredOn(line -> line.contains("still corrupt")).isNotEmpty();
       increment(bob, "d1");
       increment(bob, "d2");
       increment(bob, victim);
       alice.client().call("p2p/connect", Json.node("address", bob.address()));
       awaitEqual(alice, bob);
-      assertHealed(alice, bob, number);
+      assertRepaired(alice, bob, number);
     }
     try (NodeProcess alice = start("alice")) {
       assertThat(status(alice).path("damaged")).as("after another start").isEmpty();
       assertThat(ids(alice)).hasSize(DOCUMENTS + 3);
     }
-    assertSound("bob"); // alice's files still contain the old corrupt bytes
+    assertVerifies("bob"); // alice's files still contain the old corrupt bytes
   }
 
-  private static void assertMarked(JsonNode status) {
+  private static void assertReportsCorruption(JsonNode status) {
     assertThat(status.path("damaged").size()).isBetween(1, 10);
     JsonNode first = status.path("damaged").path(0);
     assertThat(first.path("document").asText()).hasSize(64);
@@ -237,7 +237,7 @@ class DamagedBlockTest {
     assertThat(status.path("damage").asText()).contains("block bafyrei");
   }
 
-  private void assertHealed(NodeProcess alice, NodeProcess bob, int number) throws IOException {
+  private void assertRepaired(NodeProcess alice, NodeProcess bob, int number) throws IOException {
     assertThat(status(alice).path("damaged")).isEmpty();
     assertThat(ids(alice)).hasSize(DOCUMENTS + 3);
     assertThat(all(alice))

@@ -23,43 +23,44 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 
 /** Controls a tab of a running Chromium through the DevTools protocol. */
-final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
+final class BrowserTab implements ScriptRunner, WebSocket.Listener, AutoCloseable {
   private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
-  private final Map<Integer, CompletableFuture<JsonNode>> asked = new ConcurrentHashMap<>();
+  private final Map<Integer, CompletableFuture<JsonNode>> pending = new ConcurrentHashMap<>();
   private final AtomicInteger ids = new AtomicInteger();
   private final StringBuilder partial = new StringBuilder();
   private final WebSocket socket;
 
-  Tab(URI debugger) {
+  BrowserTab(URI debugger) {
     socket = CLIENT.newWebSocketBuilder().buildAsync(debugger, this).join();
   }
 
   /** Opens a page in a new tab of the browser with the given debugging port. */
-  static Tab open(int port, String page) throws IOException, InterruptedException {
+  static BrowserTab open(int port, String page) throws IOException, InterruptedException {
     HttpRequest request =
         HttpRequest.newBuilder(
                 URI.create("http://127.0.0.1:" + port + "/json/new?" + page.replace("#", "%23")))
             .PUT(HttpRequest.BodyPublishers.noBody())
             .build();
-    String answer = CLIENT.send(request, HttpResponse.BodyHandlers.ofString()).body();
-    return new Tab(URI.create(Json.parse("the tab", answer).path("webSocketDebuggerUrl").asText()));
+    String response = CLIENT.send(request, HttpResponse.BodyHandlers.ofString()).body();
+    return new BrowserTab(
+        URI.create(Json.parse("the tab", response).path("webSocketDebuggerUrl").asText()));
   }
 
-  JsonNode ask(String method, ObjectNode parameters) throws Exception {
+  JsonNode sendCommand(String method, ObjectNode parameters) throws Exception {
     int id = ids.incrementAndGet();
-    CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-    asked.put(id, answer);
+    CompletableFuture<JsonNode> response = new CompletableFuture<>();
+    pending.put(id, response);
     ObjectNode message = Json.node("id", id, "method", method);
     message.set("params", parameters);
     socket.sendText(message.toString(), true).get(30, TimeUnit.SECONDS);
-    return answer.get(150, TimeUnit.SECONDS).path("result");
+    return response.get(150, TimeUnit.SECONDS).path("result");
   }
 
   /** Evaluates an expression and returns the result as a string. */
-  String see(String expression) throws Exception {
+  String evaluateToString(String expression) throws Exception {
     JsonNode result =
-        ask(
+        sendCommand(
             "Runtime.evaluate",
             Json.node("expression", "String(" + expression + ")", "awaitPromise", true));
     return result.path("result").path("value").asText();
@@ -68,19 +69,21 @@ final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
   @Override
   public String evaluate(String promise) throws Exception {
     JsonNode result =
-        ask("Runtime.evaluate", Json.node("expression", promise, "awaitPromise", true));
+        sendCommand("Runtime.evaluate", Json.node("expression", promise, "awaitPromise", true));
     return result.path("result").path("value").asText(result.toString());
   }
 
   /** Waits until an expression evaluates to the expected string. */
-  void awaitSeen(String expression, String expected) throws Exception {
+  void awaitValue(String expression, String expected) throws Exception {
     Awaitility.await()
-        .untilAsserted(() -> assertThat(see(expression)).as(expression).isEqualTo(expected));
+        .untilAsserted(
+            () -> assertThat(evaluateToString(expression)).as(expression).isEqualTo(expected));
   }
 
   /** Saves a screenshot for manual inspection. */
-  void picture(Path file) throws Exception {
-    String png = ask("Page.captureScreenshot", Json.node("format", "png")).path("data").asText();
+  void saveScreenshot(Path file) throws Exception {
+    String png =
+        sendCommand("Page.captureScreenshot", Json.node("format", "png")).path("data").asText();
     Files.createDirectories(file.toAbsolutePath().getParent());
     Files.write(file, Base64.getDecoder().decode(png));
   }
@@ -91,9 +94,9 @@ final class Tab implements Scripts, WebSocket.Listener, AutoCloseable {
     if (last) {
       JsonNode message = Json.parse("a message", partial.toString());
       partial.setLength(0);
-      CompletableFuture<JsonNode> answer = asked.remove(message.path("id").asInt());
-      if (answer != null) {
-        answer.complete(message);
+      CompletableFuture<JsonNode> response = pending.remove(message.path("id").asInt());
+      if (response != null) {
+        response.complete(message);
       }
     }
     from.request(1);

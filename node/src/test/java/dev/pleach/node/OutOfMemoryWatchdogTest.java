@@ -23,23 +23,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a process that runs out of memory exits, and prints the cause and a remedy. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 @Tag("integration")
-class HeapWatchTest {
-  private static final String LAST_WORDS =
+class OutOfMemoryWatchdogTest {
+  private static final String MESSAGE_PATTERN =
       "pleach: out of memory: \\d+ MiB are not enough\\..* PLEACH_OPTS=-Xmx\\d+m .*";
 
   @TempDir private Path folder;
 
   @Test
-  void clearingAfterALongQuiet_endsNothing_unlessTheHeapIsFull() {
+  void isOutOfMemory_clearedAfterLongTimeWithoutGc_isTrueOnlyIfHeapIsFull() {
     long max = 6L << 30;
-    assertThat(HeapWatch.isWant(200, 40 << 20, max)).isFalse();
-    assertThat(HeapWatch.isWant(200, max - (1 << 20), max)).isTrue();
-    assertThat(HeapWatch.isWant(0, 40 << 20, max)).isTrue();
+    assertThat(OutOfMemoryWatchdog.isOutOfMemory(200, 40 << 20, max)).isFalse();
+    assertThat(OutOfMemoryWatchdog.isOutOfMemory(200, max - (1 << 20), max)).isTrue();
+    assertThat(OutOfMemoryWatchdog.isOutOfMemory(0, 40 << 20, max)).isTrue();
   }
 
   @Tag("long")
   @Test
-  void sortOfMoreThanMemoryHolds_endsWithOneLineAndLosesNothing() throws IOException {
+  void sort_largerThanHeap_exitsWithOneLineAndLosesNoData() throws IOException {
     Path data = folder.resolve("data");
     Path log = folder.resolve("node.log");
     List<String> stored = new ArrayList<>();
@@ -53,7 +53,7 @@ class HeapWatchTest {
         .filteredOn(line -> !line.contains("the node is up"))
         .singleElement()
         .asString()
-        .matches(LAST_WORDS);
+        .matches(MESSAGE_PATTERN);
     try (NodeProcess node = NodeProcess.start(data, log, List.of("--no-p2p"))) {
       List<String> found = new ArrayList<>();
       node.client().stream(
@@ -90,18 +90,18 @@ class HeapWatchTest {
   }
 
   @Test
-  void errorThatNobodyLooksAt_endsTheProcess() throws Exception {
+  void outOfMemoryError_swallowed_haltsProcess() throws Exception {
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx40m",
                 "-cp",
                 System.getProperty("java.class.path"),
-                Swallower.class.getName())
+                ErrorSwallowingMain.class.getName())
             .start();
     try {
       String messages = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-      assertThat(messages.lines()).singleElement().asString().matches(LAST_WORDS);
+      assertThat(messages.lines()).singleElement().asString().matches(MESSAGE_PATTERN);
       assertThat(process.waitFor()).isEqualTo(Failures.OUT_OF_MEMORY);
     } finally {
       process.destroyForcibly();
@@ -109,11 +109,11 @@ class HeapWatchTest {
   }
 
   /** Causes the error in a pool thread whose result is never read, and then waits forever. */
-  static final class Swallower {
-    private Swallower() {}
+  static final class ErrorSwallowingMain {
+    private ErrorSwallowingMain() {}
 
     public static void main(String[] args) throws InterruptedException {
-      HeapWatch.start();
+      OutOfMemoryWatchdog.start();
       CompletableFuture<byte[]> ignored =
           CompletableFuture.supplyAsync(() -> new byte[Integer.MAX_VALUE / 2]);
       new CountDownLatch(1).await();

@@ -21,35 +21,35 @@ import java.nio.charset.StandardCharsets;
  * time without a garbage collection, one second per free MiB, if two collections occur before the
  * reference is used again. That case does not indicate a lack of memory.
  */
-final class HeapWatch {
+final class OutOfMemoryWatchdog {
   private static final long MIB = 1 << 20;
 
-  private static final long USED_EACH_MILLIS = 1_000;
+  private static final long USE_INTERVAL_MILLIS = 1_000;
 
   /**
    * The number of reference uses without a garbage collection after which the reference may be
    * cleared because of its age.
    */
-  private static final long QUIET_USES = 5;
+  private static final long USES_WITHOUT_GC_MIN = 5;
 
   /** The message is built in advance, while memory is available. */
-  private static final String LAST_WORDS = lastWords(Runtime.getRuntime().maxMemory() / MIB);
+  private static final String MESSAGE = message(Runtime.getRuntime().maxMemory() / MIB);
 
-  private static final byte[] LAST_LINE = bytes("pleach: " + LAST_WORDS + "\n");
+  private static final byte[] MESSAGE_LINE = bytes("pleach: " + MESSAGE + "\n");
 
   /** The JSON log event has no timestamp, because formatting a timestamp needs memory. */
-  private static final byte[] LAST_EVENT =
-      bytes("{\"level\":\"ERROR\",\"logger\":\"pleach\",\"message\":\"" + LAST_WORDS + "\"}\n");
+  private static final byte[] MESSAGE_JSON =
+      bytes("{\"level\":\"ERROR\",\"logger\":\"pleach\",\"message\":\"" + MESSAGE + "\"}\n");
 
-  private static final FileOutputStream MESSAGES = new FileOutputStream(FileDescriptor.err);
+  private static final FileOutputStream STANDARD_ERROR = new FileOutputStream(FileDescriptor.err);
 
-  private HeapWatch() {}
+  private OutOfMemoryWatchdog() {}
 
-  private static String lastWords(long heapMib) {
-    String more = "-Xmx" + 2 * heapMib + "m";
+  private static String message(long heapMib) {
+    String heapOption = "-Xmx" + 2 * heapMib + "m";
     return ("out of memory: %s MiB are not enough. Restart with a larger heap:"
             + " PLEACH_OPTS=%s pleach ..., or java %s -jar ...; acknowledged writes are safe")
-        .formatted(heapMib, more, more);
+        .formatted(heapMib, heapOption, heapOption);
   }
 
   private static byte[] bytes(String line) {
@@ -59,15 +59,15 @@ final class HeapWatch {
   /** Starts monitoring the heap for the lifetime of the process. */
   static void start() {
     boolean unused = Log.isJson(); // loads the log classes while memory is available
-    Thread.setDefaultUncaughtExceptionHandler(HeapWatch::uncaught);
-    Thread thread = new Thread(HeapWatch::watch, "pleach-heap-watch");
+    Thread.setDefaultUncaughtExceptionHandler(OutOfMemoryWatchdog::uncaught);
+    Thread thread = new Thread(OutOfMemoryWatchdog::watch, "pleach-heap-watch");
     thread.setDaemon(true);
     thread.start();
   }
 
   private static void uncaught(Thread thread, Throwable failure) {
     if (failure instanceof OutOfMemoryError) {
-      end();
+      halt();
     }
     Log.uncaught(thread, failure);
   }
@@ -75,14 +75,15 @@ final class HeapWatch {
   private static void watch() {
     Runtime runtime = Runtime.getRuntime();
     try {
-      long quiet;
+      long usesWithoutGc;
       do {
-        quiet = awaitClearing();
-      } while (!isWant(quiet, runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory()));
+        usesWithoutGc = awaitClearing();
+      } while (!isOutOfMemory(
+          usesWithoutGc, runtime.totalMemory() - runtime.freeMemory(), runtime.maxMemory()));
     } catch (InterruptedException | OutOfMemoryError e) {
       // No code interrupts this thread, so both exceptions are treated as out of memory.
     }
-    end();
+    halt();
   }
 
   /**
@@ -93,27 +94,27 @@ final class HeapWatch {
     ReferenceQueue<Object> cleared = new ReferenceQueue<>();
     SoftReference<Object> canary = new SoftReference<>(new Object(), cleared);
     WeakReference<Object> uncollected = new WeakReference<>(new Object());
-    long quiet = 0;
-    while (cleared.remove(USED_EACH_MILLIS) == null) {
+    long usesWithoutGc = 0;
+    while (cleared.remove(USE_INTERVAL_MILLIS) == null) {
       boolean isCollected = uncollected.get() == null;
       if (canary.get() == null) {
         break;
       }
-      quiet = isCollected ? 0 : quiet + 1;
+      usesWithoutGc = isCollected ? 0 : usesWithoutGc + 1;
       uncollected = isCollected ? new WeakReference<>(new Object()) : uncollected;
     }
-    return quiet;
+    return usesWithoutGc;
   }
 
   /** Returns true if the soft reference was cleared because memory ran out. */
-  static boolean isWant(long quietUses, long usedBytes, long maxBytes) {
-    return quietUses < QUIET_USES || usedBytes > maxBytes / 4 * 3;
+  static boolean isOutOfMemory(long usesWithoutGc, long usedBytes, long maxBytes) {
+    return usesWithoutGc < USES_WITHOUT_GC_MIN || usedBytes > maxBytes / 4 * 3;
   }
 
   /** Halts the process without running shutdown hooks, because there may be no memory for them. */
-  static synchronized void end() {
+  static synchronized void halt() {
     try {
-      MESSAGES.write(Log.isJson() ? LAST_EVENT : LAST_LINE);
+      STANDARD_ERROR.write(Log.isJson() ? MESSAGE_JSON : MESSAGE_LINE);
     } catch (IOException e) {
       // Standard error is closed, so the message cannot be delivered.
     }

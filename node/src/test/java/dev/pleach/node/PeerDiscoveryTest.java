@@ -19,12 +19,12 @@ import org.junit.jupiter.api.io.TempDir;
  * address of one node.
  */
 @Tag("integration")
-class FindingPeersTest {
+class PeerDiscoveryTest {
   @TempDir private Path folder;
   private final List<NodeProcess> nodes = new ArrayList<>();
 
   @AfterEach
-  void end() {
+  void tearDown() {
     nodes.forEach(NodeProcess::close);
   }
 
@@ -50,7 +50,7 @@ class FindingPeersTest {
 
   @Tag("long")
   @Test
-  void peersOfADatabase_findEachOther_andAgainAfterKill9() {
+  void databasePeers_findEachOther_alsoAfterKill9() {
     NodeProcess alice = start("alice");
     JsonNode database = alice.client().call("database/create", Json.node());
     NodeProcess bob = start("bob", "--peer", alice.address());
@@ -67,7 +67,7 @@ class FindingPeersTest {
   /** Neither node can be dialled directly, and neither node knows the address of the other. */
   @Test
   @Tag("long")
-  void peersOfADatabase_atOneRelay_findEachOther() {
+  void databasePeers_behindSameRelay_findEachOther() {
     String relay = start("relay", "--relay").address() + "/p2p-circuit";
     NodeProcess alice = startAt(relay, "alice");
     JsonNode database = alice.client().call("database/create", Json.node());
@@ -79,7 +79,7 @@ class FindingPeersTest {
 
   @Tag("long")
   @Test
-  void peersOfATopic_findEachOther_overLibp2pAlone() {
+  void topicPeers_libp2pOnly_findEachOther() {
     NodeProcess alice = start("alice", "--topic", "hedge");
     NodeProcess bob = start("bob", "--topic", "hedge", "--peer", alice.address());
     start("carol", "--topic", "hedge", "--peer", alice.address());

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The folders of formats 3 and 4 contain a packed text: 120,000 characters that were pasted twice,
  * and 100 edits.
  */
-class FormerFormatsTest {
+class OldFormatsTest {
   @TempDir private Path folder;
 
   @BeforeEach
@@ -49,7 +49,7 @@ class FormerFormatsTest {
   }
 
   private void unpack(String name) throws IOException {
-    InputStream packed = Objects.requireNonNull(FormerFormatsTest.class.getResourceAsStream(name));
+    InputStream packed = Objects.requireNonNull(OldFormatsTest.class.getResourceAsStream(name));
     try (ZipInputStream zip = new ZipInputStream(packed)) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         if (entry.isDirectory()) {
@@ -81,43 +81,46 @@ class FormerFormatsTest {
     }
   }
 
-  private void assertSound(String data) {
-    Run run = Run.of("verify", "--data", folder.resolve(data).toString());
+  private void assertVerifies(String data) {
+    CommandRun run = CommandRun.of("verify", "--data", folder.resolve(data).toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();
   }
 
-  private void takeIn(String data, Path archive) {
-    Run run = Run.of("import", "--data", folder.resolve(data).toString(), "-i", archive.toString());
+  private void importArchive(String data, Path archive) {
+    CommandRun run =
+        CommandRun.of(
+            "import", "--data", folder.resolve(data).toString(), "-i", archive.toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();
   }
 
   @Test
-  void documentThatFormat1Hid_isThereAfterTheFirstStart_andWholeOnceBothHaveMet() {
-    assertSound("alice");
+  void format1_hiddenDocument_isVisibleAfterStartAndCompleteAfterMerge() {
+    assertVerifies("alice");
     for (int start = 0; start < 2; start++) {
       assertWeek("alice", "monday", "wednesday");
       assertWeek("bob", "monday", "tuesday");
     }
     Path archive = folder.resolve("bob.car");
-    Run run =
-        Run.of("export", "--data", folder.resolve("bob").toString(), "-o", archive.toString());
+    CommandRun run =
+        CommandRun.of(
+            "export", "--data", folder.resolve("bob").toString(), "-o", archive.toString());
     assertThat(run.exitCode()).as(run.messages()).isZero();
-    takeIn("alice", archive);
+    importArchive("alice", archive);
     assertWeek("alice", "monday", "tuesday", "wednesday");
-    assertSound("alice");
-    assertSound("bob");
+    assertVerifies("alice");
+    assertVerifies("bob");
   }
 
   @Test
-  void archiveOfFormat1_isTakenIn_withItsHiddenBlocks() {
-    takeIn("new", folder.resolve("archive.car"));
+  void format1_archive_importsHiddenBlocks() {
+    importArchive("new", folder.resolve("archive.car"));
     assertWeek("new", "monday", "wednesday");
-    assertSound("new");
+    assertVerifies("new");
   }
 
   @Test
   @Tag("long")
-  void longDocumentOfFormat2_showsTheSame_andTakesLessRoomOnceItWasRead() {
+  void format2_longDocument_isUnchangedAndPackedAfterFirstRead() {
     Document diary = Document.of("_id", "diary").with("last", "entry 199");
     for (int start = 0; start < 3; start++) {
       DataDirectory directory = DataDirectory.of(folder.resolve("dave"));
@@ -130,19 +133,19 @@ class FormerFormatsTest {
         assertThat(todos.find(Filter.eq("_id", "diary")).toList()).containsExactly(diary);
         assertThat(todos.history("diary")).hasSizeGreaterThan(200);
       }
-      assertSound("dave");
+      assertVerifies("dave");
     }
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"format-3", "format-4"})
-  void packedText_showsTheSameFromItsHistory_andGoesOn(String data) {
+  void formats3And4_packedText_isUnchangedAndEditable(String data) {
     Random random = new Random(1);
     StringBuilder pasted = new StringBuilder();
     for (int i = 0; i < 120_000; i++) {
       pasted.append((char) ('a' + random.nextInt(26)));
     }
-    assertSound(data);
+    assertVerifies(data);
     for (int start = 1; start <= 2; start++) {
       DataDirectory directory = DataDirectory.of(folder.resolve(data));
       try (Store store = directory.openStore();
@@ -152,7 +155,7 @@ class FormerFormatsTest {
         assertThat(notes.findById("book").orElseThrow().text("text"))
             .contains("!".repeat(start) + ".".repeat(100) + pasted + pasted);
       }
-      assertSound(data);
+      assertVerifies(data);
     }
   }
 }

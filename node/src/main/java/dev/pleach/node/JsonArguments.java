@@ -23,45 +23,45 @@ import java.util.regex.Pattern;
  * for standard input, or {@code @FILE} for a file. A filter can also be the plain {@code _id} of
  * one document.
  */
-final class GivenJson {
+final class JsonArguments {
   static final String HELP = "JSON, @FILE to read a file, or - to read standard input.";
   static final String ID_HELP = "The document's _id: a plain string, a number, or JSON.";
   static final String FILTER_HELP =
       "A filter as JSON, @FILE or -. Alternatively, the _id of one document.";
 
-  private static final String FROM_FILE = "@";
+  private static final String FILE_PREFIX = "@";
   private static final Pattern OBJECT_ID = Pattern.compile("\\p{XDigit}{24}");
   private static final Pattern UUID =
       Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-  private static final Pattern WHOLE = Pattern.compile("0|-?[1-9]\\d{0,18}");
+  private static final Pattern INTEGER = Pattern.compile("0|-?[1-9]\\d{0,18}");
 
-  private GivenJson() {}
+  private JsonArguments() {}
 
   /**
    * Escapes the {@code @FILE} arguments of {@code doc}, so that picocli does not expand them as
    * argument files.
    */
-  static String[] withOwnFiles(String[] arguments) {
-    String[] kept = arguments.clone();
+  static String[] escapeFileArguments(String[] arguments) {
+    String[] escaped = arguments.clone();
     int doc = Arrays.asList(arguments).indexOf("doc");
-    for (int i = doc + 1; doc >= 0 && i < kept.length; i++) {
-      if (kept[i].startsWith(FROM_FILE) && !kept[i].startsWith("@@")) {
-        kept[i] = FROM_FILE + kept[i]; // picocli removes one @
+    for (int i = doc + 1; doc >= 0 && i < escaped.length; i++) {
+      if (escaped[i].startsWith(FILE_PREFIX) && !escaped[i].startsWith("@@")) {
+        escaped[i] = FILE_PREFIX + escaped[i]; // picocli removes one @
       }
     }
-    return kept;
+    return escaped;
   }
 
-  static JsonNode read(String what, String given) {
-    if (given.equals("-")) {
-      return Json.parse(what, TextDecoder.standardInput(AdminServer.BODY_BYTES_MAX));
+  static JsonNode read(String description, String argument) {
+    if (argument.equals("-")) {
+      return Json.parse(description, TextDecoder.standardInput(AdminServer.BODY_BYTES_MAX));
     }
-    return given.startsWith(FROM_FILE)
-        ? Json.parse("'" + given.substring(1) + "'", file(given.substring(1)))
-        : Json.parse(what, given);
+    return argument.startsWith(FILE_PREFIX)
+        ? Json.parse("'" + argument.substring(1) + "'", readFile(argument.substring(1)))
+        : Json.parse(description, argument);
   }
 
-  private static String file(String name) {
+  private static String readFile(String name) {
     Path file = TextDecoder.readable(name);
     try {
       if (Files.size(file) > AdminServer.BODY_BYTES_MAX) {
@@ -79,19 +79,19 @@ final class GivenJson {
    * Parses an {@code _id}. An argument that is not an integer and does not start like JSON is a
    * plain string.
    */
-  static JsonNode id(String given) {
-    if (given.isEmpty()) {
+  static JsonNode id(String argument) {
+    if (argument.isEmpty()) {
       throw new Failures.BadInputException("the _id is empty");
     }
-    if (given.equals("-") || "\"{[".indexOf(given.charAt(0)) >= 0) {
-      return read("the _id", given);
+    if (argument.equals("-") || "\"{[".indexOf(argument.charAt(0)) >= 0) {
+      return read("the _id", argument);
     }
-    return wholeNumber(given).orElseGet(() -> TextNode.valueOf(given));
+    return parseInteger(argument).orElseGet(() -> TextNode.valueOf(argument));
   }
 
-  private static Optional<JsonNode> wholeNumber(String text) {
+  private static Optional<JsonNode> parseInteger(String text) {
     try {
-      return WHOLE.matcher(text).matches()
+      return INTEGER.matcher(text).matches()
           ? Optional.of(LongNode.valueOf(Long.parseLong(text)))
           : Optional.empty();
     } catch (NumberFormatException e) { // the number exceeds 64 bits
@@ -100,13 +100,13 @@ final class GivenJson {
   }
 
   /** Parses a filter. The argument can also be the {@code _id} of one document. */
-  static JsonNode filter(String given) {
+  static JsonNode filter(String argument) {
     boolean isJson =
-        given.isBlank()
-            || given.equals("-")
-            || given.startsWith(FROM_FILE)
-            || given.stripLeading().startsWith("{");
-    return isJson ? read("the filter", given) : byId(id(given));
+        argument.isBlank()
+            || argument.equals("-")
+            || argument.startsWith(FILE_PREFIX)
+            || argument.stripLeading().startsWith("{");
+    return isJson ? read("the filter", argument) : byId(id(argument));
   }
 
   private static ObjectNode byId(JsonNode id) {
@@ -124,7 +124,7 @@ final class GivenJson {
    * Returns the ids of other types that the user may have meant. A number is easily confused with
    * the string of its digits, and a string with the ObjectId or UUID that has the same digits.
    */
-  static List<JsonNode> twins(JsonNode id) {
+  static List<JsonNode> similarIds(JsonNode id) {
     if (id.isIntegralNumber()) {
       return List.of(TextNode.valueOf(id.asText()));
     }
@@ -137,6 +137,6 @@ final class GivenJson {
     }
     return UUID.matcher(text).matches()
         ? List.of(Json.node("$uuid", text))
-        : wholeNumber(text).stream().toList();
+        : parseInteger(text).stream().toList();
   }
 }

@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** Runs a command in this process, and holds its exit code, standard output and standard error. */
-record Run(int exitCode, String output, String messages) {
-  static Run of(String... args) {
+record CommandRun(int exitCode, String output, String messages) {
+  static CommandRun of(String... args) {
     PrintStream outBefore = System.out;
     PrintStream errBefore = System.err;
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -18,7 +18,7 @@ record Run(int exitCode, String output, String messages) {
     System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
     try {
       int exitCode = Main.execute(args);
-      return new Run(
+      return new CommandRun(
           exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
     } finally {
       System.setOut(outBefore);
@@ -27,7 +27,7 @@ record Run(int exitCode, String output, String messages) {
   }
 
   /** Returns the command's own messages on standard error, without the log lines. */
-  List<String> ownLines() {
+  List<String> commandMessages() {
     return messages.lines().filter(line -> line.startsWith("pleach:")).toList();
   }
 

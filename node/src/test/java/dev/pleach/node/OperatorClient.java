@@ -20,9 +20,9 @@ import org.awaitility.Awaitility;
  * Queries a node like an operator, at the {@code --metrics} address from the node's log. Also finds
  * and runs operator tools.
  */
-record Watched(String address) {
-  static Watched in(Path log) throws IOException {
-    return new Watched(
+record OperatorClient(String address) {
+  static OperatorClient fromLog(Path log) throws IOException {
+    return new OperatorClient(
         Pattern.compile("the node is up: .*metrics at ([0-9.:]+)")
             .matcher(Files.readString(log))
             .results()
@@ -44,14 +44,14 @@ record Watched(String address) {
   /** Waits until a response contains the given string, and returns the response. */
   String await(String path, String text) throws IOException {
     return Awaitility.await(path + " contains " + text)
-        .until(() -> get(path), answer -> answer.contains(text));
+        .until(() -> get(path), response -> response.contains(text));
   }
 
   /**
    * Returns the path of a file in {@code docs}. Tests can run in the module directory or in its
    * parent.
    */
-  static Path document(String name) {
+  static Path docsFile(String name) {
     Path here = Path.of("docs", name);
     return Files.exists(here) ? here : Path.of("..").resolve(here);
   }
@@ -71,8 +71,8 @@ record Watched(String address) {
   /** Runs a program, asserts that the program succeeds, and returns its output. */
   static String run(ProcessBuilder program) throws IOException, InterruptedException {
     Process process = program.redirectErrorStream(true).start();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    assertThat(process.waitFor()).as(said).isZero();
-    return said;
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
+    return output;
   }
 }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a node whose PostgreSQL server is stopped and restarted. */
 @Tag("integration")
-class PostgresAwayTest {
+class PostgresOutageTest {
   @TempDir private Path folder;
   private int port;
 
@@ -81,8 +81,7 @@ class PostgresAwayTest {
 
   @Tag("long")
   @Test
-  void serverIsStopped_theStatusSaysSo_andCallsGoOnOnceItIsBack_orFailWhenTheNodeEnds()
-      throws IOException {
+  void serverStopped_isInStatus_andRequestsResumeOrFailOnNodeStop() throws IOException {
     EmbeddedPostgres server = startServer();
     try (NodeProcess node = startNode()) {
       node.client().call("database/create", Json.node());
@@ -92,12 +91,12 @@ class PostgresAwayTest {
       server.close();
       CompletableFuture<Void> waiting = insertLater(node, "meanwhile");
       assertThat(status(node).path("writesRefused").asText()).contains("unreachable since");
-      Watched watched = Watched.in(folder.resolve("node.log"));
-      watched.await("/health", "503 store_away: ");
-      assertThat(watched.get("/metrics")).contains("{reason=\"store_away\"} 1");
+      OperatorClient operatorClient = OperatorClient.fromLog(folder.resolve("node.log"));
+      operatorClient.await("/health", "503 store_away: ");
+      assertThat(operatorClient.get("/metrics")).contains("{reason=\"store_away\"} 1");
       server = startServer();
       waiting.join();
-      watched.await("/health", "200 ok");
+      operatorClient.await("/health", "200 ok");
       assertThat(found(node)).containsExactlyInAnyOrder("before", "meanwhile");
       assertThat(status(node).has("writesRefused")).isFalse();
 
@@ -110,8 +109,8 @@ class PostgresAwayTest {
           .hasCauseInstanceOf(Failures.FailedException.class);
       server = startServer();
     }
-    try (NodeProcess again = startNode()) {
-      assertThat(found(again)).containsExactlyInAnyOrder("before", "meanwhile");
+    try (NodeProcess restarted = startNode()) {
+      assertThat(found(restarted)).containsExactlyInAnyOrder("before", "meanwhile");
     } finally {
       server.close();
     }

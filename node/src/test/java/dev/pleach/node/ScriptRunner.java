@@ -6,7 +6,7 @@ import java.time.Duration;
 import org.awaitility.Awaitility;
 
 /** Runs JavaScript in a page of any browser. */
-interface Scripts {
+interface ScriptRunner {
   /** Evaluates an expression that yields a promise, and returns the resolved string. */
   String evaluate(String promise) throws Exception;
 
