@@ -2,9 +2,9 @@ package dev.pleach.node;
 
 import dev.pleach.docdb.Invite;
 import dev.pleach.node.internal.demo.AccessDemo;
-import dev.pleach.node.internal.demo.Demo;
 import dev.pleach.node.internal.demo.OfflineDemo;
 import dev.pleach.node.internal.demo.PageDemo;
+import dev.pleach.node.internal.demo.TodoDemo;
 import dev.pleach.node.internal.demo.WebDemo;
 import dev.pleach.node.internal.runtime.NodeParts;
 import dev.pleach.node.internal.text.Failures;
@@ -138,7 +138,7 @@ final class DemoCommand implements Callable<Integer> {
         return 0;
       }
     }
-    try (Demo demo = new Demo(folder())) {
+    try (TodoDemo demo = new TodoDemo(folder())) {
       return demo.run() ? 0 : 1;
     }
   }

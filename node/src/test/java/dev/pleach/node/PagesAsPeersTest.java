@@ -75,7 +75,7 @@ class PagesAsPeersTest {
         ann.awaitValue(TITLES, "eggs,hedge");
         ann.awaitValue("document.getElementById('state').textContent", "with 2 others");
 
-        demo.leavePagesAlone();
+        demo.stopNodeAndWebServer();
         add(bob, "milk");
         ann.awaitValue(TITLES, "eggs,hedge,milk");
 

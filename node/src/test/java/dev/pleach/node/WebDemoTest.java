@@ -38,9 +38,9 @@ class WebDemoTest {
     WebDemo demo = new WebDemo(Path.of("unused"), WebDemo.host(Optional.empty()));
     IOException checked = new IOException("the first");
     RuntimeException unchecked = new IllegalStateException("the last");
-    demo.keep(failingResource("first", checked));
-    demo.keep(() -> closed.add("middle"));
-    demo.keep(failingResource("last", unchecked));
+    demo.register(failingResource("first", checked));
+    demo.register(() -> closed.add("middle"));
+    demo.register(failingResource("last", unchecked));
     assertThatThrownBy(demo::close)
         .hasSuppressedException(checked)
         .hasSuppressedException(unchecked);

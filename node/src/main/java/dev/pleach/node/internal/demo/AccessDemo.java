@@ -23,14 +23,14 @@ public final class AccessDemo implements AutoCloseable {
    * A string that the relay stores in its own database. Finding this string proves that the search
    * in the relay's files works.
    */
-  private static final String OWN = "the relay's own shopping list";
+  private static final String RELAY_OWN_TEXT = "the relay's own shopping list";
 
   private final Path folder;
-  private final Stage stage;
+  private final DemoRunner runner;
 
   public AccessDemo(Path folder) {
     this.folder = folder;
-    this.stage = new Stage(folder);
+    this.runner = new DemoRunner(folder);
   }
 
   /**
@@ -39,76 +39,80 @@ public final class AccessDemo implements AutoCloseable {
    * @throws Failures.FailedException if a step does not have the described result
    */
   public void run() {
-    stage.say("Four nodes, each a process with its own data directory and keys, on this machine.");
-    NodeProcess alice = stage.start("alice");
+    runner.printStep(
+        "Four nodes, each a process with its own data directory and keys, on this machine.");
+    NodeProcess alice = runner.start("alice");
     ObjectNode closed = Json.node("closed", true, "name", "Alice");
     String database = alice.client().call("database/create", closed).path("address").asText();
     alice.client().call("collection/create", Json.node("collection", PLANS));
     insert(alice, "treasure", TREASURE);
-    stage.detail(
+    runner.detail(
         "alice created a private database. Invited members may do what their roles allow.");
-    stage.detail("Nobody else has access, even with the address of the database.");
-    relay(alice, database);
+    runner.detail("Nobody else has access, even with the address of the database.");
+    demonstrateRelay(alice, database);
 
-    stage.say("alice invites bob, who may write, and carol, who may read.");
-    NodeProcess bob = stage.start("bob");
+    runner.printStep("alice invites bob, who may write, and carol, who may read.");
+    NodeProcess bob = runner.start("bob");
     join(bob, invite(alice, "write", "Bob"));
-    NodeProcess carol = stage.start("carol");
+    NodeProcess carol = runner.start("carol");
     join(carol, invite(alice, "read", "Carol"));
     insert(bob, "gate", "fix the gate");
     awaitText("bob's plan is there", carol, "gate", "fix the gate");
-    show("carol reads:", carol);
-    refuse(carol);
-    revoke(alice, bob, carol);
-    stage.say("Done after " + stage.millis() + " ms; every step was checked.");
-    stage.detail("The data is in " + folder);
-    stage.detail("  pleach start --data " + stage.data("alice") + " --http 127.0.0.1:8090");
-    stage.detail("  pleach client --http 127.0.0.1:8090 database members");
+    printPlans("carol reads:", carol);
+    demonstrateRejectedWrite(carol);
+    demonstrateRevocation(alice, bob, carol);
+    runner.printStep("Done after " + runner.millis() + " ms; every step was checked.");
+    runner.detail("The data is in " + folder);
+    runner.detail("  pleach start --data " + runner.data("alice") + " --http 127.0.0.1:8090");
+    runner.detail("  pleach client --http 127.0.0.1:8090 database members");
   }
 
-  private void relay(NodeProcess alice, String database) {
-    stage.say(
+  private void demonstrateRelay(NodeProcess alice, String database) {
+    runner.printStep(
         "A relay joins. The relay stores everything for offline members, but cannot"
             + " read the data.");
-    NodeProcess relay = stage.start("relay");
+    NodeProcess relay = runner.start("relay");
     accept(relay, invite(alice, "relay", "Relay"));
-    stage.await("the relay has all that alice has", () -> hasAll(relay, alice));
+    runner.await("the relay has all that alice has", () -> hasAll(relay, alice));
     String own = relay.client().call("database/create", Json.node()).path("address").asText();
     relay.client().call("collection/create", Json.node("database", own, "collection", "own"));
     ObjectNode list = Json.node("database", own, "collection", "own");
-    relay.client().call("doc/insert", list.set("document", Json.node("_id", OWN)));
-    List<Path> files = files(stage.data("relay"));
-    Stage.require(holds(files, OWN), "the search finds what the relay wrote for itself");
+    relay.client().call("doc/insert", list.set("document", Json.node("_id", RELAY_OWN_TEXT)));
+    List<Path> files = files(runner.data("relay"));
+    DemoRunner.require(
+        contains(files, RELAY_OWN_TEXT), "the search finds what the relay wrote for itself");
     for (String secret : List.of(TREASURE, "treasure", PLANS)) {
-      Stage.require(!holds(files, secret), "'" + secret + "' is nowhere in the relay's files");
+      DemoRunner.require(
+          !contains(files, secret), "'" + secret + "' is nowhere in the relay's files");
     }
-    stage.detail(
+    runner.detail(
         "The relay has %s documents. Its %s files do not contain \"%s\""
-            .formatted(Stage.status(relay).path("documents"), files.size(), TREASURE));
-    stage.detail("or the name of the collection. The same search does find the relay's own data.");
+            .formatted(DemoRunner.status(relay).path("documents"), files.size(), TREASURE));
+    runner.detail("or the name of the collection. The same search does find the relay's own data.");
     String reason =
-        refusal(relay, "doc/find", Json.node("database", database, "collection", PLANS));
-    stage.detail("A query for the plans on the relay fails: " + reason);
+        expectRejection(relay, "doc/find", Json.node("database", database, "collection", PLANS));
+    runner.detail("A query for the plans on the relay fails: " + reason);
   }
 
   private static boolean hasAll(NodeProcess relay, NodeProcess alice) {
-    JsonNode there = Stage.status(relay);
-    JsonNode here = Stage.status(alice);
-    return there.path("stateRoot").equals(here.path("stateRoot"));
+    JsonNode relayStatus = DemoRunner.status(relay);
+    JsonNode aliceStatus = DemoRunner.status(alice);
+    return relayStatus.path("stateRoot").equals(aliceStatus.path("stateRoot"));
   }
 
-  private void refuse(NodeProcess carol) {
-    stage.say(
+  private void demonstrateRejectedWrite(NodeProcess carol) {
+    runner.printStep(
         "carol tries to write. Her own node rejects the write, and so would all other nodes.");
     JsonNode plan = Json.node("_id", "carol", "text", "sell the garden");
-    stage.detail(refusal(carol, "doc/insert", Json.node("collection", PLANS, "document", plan)));
-    Stage.require(text(carol, "carol").isEmpty(), "what carol tried to write is not there");
+    runner.detail(
+        expectRejection(carol, "doc/insert", Json.node("collection", PLANS, "document", plan)));
+    DemoRunner.require(text(carol, "carol").isEmpty(), "what carol tried to write is not there");
   }
 
-  private void revoke(NodeProcess alice, NodeProcess online, NodeProcess carol) {
-    stage.say("bob goes offline. Meanwhile alice removes him, but he keeps writing.");
+  private void demonstrateRevocation(NodeProcess alice, NodeProcess online, NodeProcess carol) {
+    runner.printStep("bob goes offline. Meanwhile alice removes him, but he keeps writing.");
     online.close();
-    NodeProcess offline = stage.startOffline("bob");
+    NodeProcess offline = runner.startOffline("bob");
     alice.client().call("database/revoke", Json.node("member", "Bob"));
     insert(offline, "pond", "dig a pond");
     ObjectNode change =
@@ -117,28 +121,29 @@ public final class AccessDemo implements AutoCloseable {
             "filter", Json.node("_id", "gate"),
             "update", Json.node("$set", Json.node("text", "tear down the gate")));
     offline.client().call("doc/update", change);
-    show("bob sees, offline:", offline);
+    printPlans("bob sees, offline:", offline);
     offline.close();
 
-    stage.say("bob is back. The others keep what he wrote before, and see nothing he wrote since.");
-    NodeProcess bob = stage.start("bob");
-    stage.await("bob's node learns that he was removed", () -> role(bob).isEmpty());
+    runner.printStep(
+        "bob is back. The others keep what he wrote before, and see nothing he wrote since.");
+    NodeProcess bob = runner.start("bob");
+    runner.await("bob's node learns that he was removed", () -> role(bob).isEmpty());
     for (NodeProcess node : List.of(alice, carol)) {
       awaitText("his earlier plan is present", node, "gate", "fix the gate");
       awaitText("his later plan is absent", node, "pond", "");
     }
-    show("alice and carol see:", alice);
+    printPlans("alice and carol see:", alice);
     awaitText("what he wrote stays", bob, "pond", "dig a pond");
-    show("on his own device bob still has what he wrote:", bob);
+    printPlans("on his own device bob still has what he wrote:", bob);
 
-    stage.say("alice grants bob the role again, and all his writes take effect.");
+    runner.printStep("alice grants bob the role again, and all his writes take effect.");
     alice.client().call("database/grant", Json.node("member", "Bob", "role", "write"));
-    stage.await("bob's node learns that he may write", () -> role(bob).equals("write"));
+    runner.await("bob's node learns that he may write", () -> role(bob).equals("write"));
     for (NodeProcess node : List.of(alice, carol, bob)) {
       awaitText("his later plan is there", node, "pond", "dig a pond");
       awaitText("his later change is there", node, "gate", "tear down the gate");
     }
-    show("alice, carol and bob see:", alice);
+    printPlans("alice, carol and bob see:", alice);
   }
 
   private static String role(NodeProcess node) {
@@ -152,7 +157,7 @@ public final class AccessDemo implements AutoCloseable {
 
   private void accept(NodeProcess node, String link) {
     node.client().call("database/join", Json.node("address", link));
-    stage.await("the members know the new device", () -> !role(node).isEmpty());
+    runner.await("the members know the new device", () -> !role(node).isEmpty());
   }
 
   private void join(NodeProcess node, String link) {
@@ -161,27 +166,27 @@ public final class AccessDemo implements AutoCloseable {
   }
 
   private static void insert(NodeProcess node, String id, String text) {
-    Stage.insert(node, PLANS, Json.node("_id", id, "text", text));
+    DemoRunner.insert(node, PLANS, Json.node("_id", id, "text", text));
   }
 
-  private void awaitText(String what, NodeProcess node, String id, String text) {
-    stage.await(what + ", at " + stage.name(node), () -> text(node, id).equals(text));
+  private void awaitText(String description, NodeProcess node, String id, String text) {
+    runner.await(description + ", at " + runner.name(node), () -> text(node, id).equals(text));
   }
 
   /** Returns the text of a plan, or an empty string if the plan does not exist. */
   private static String text(NodeProcess node, String id) {
-    return Stage.find(node, PLANS, Json.node("_id", id)).stream()
+    return DemoRunner.find(node, PLANS, Json.node("_id", id)).stream()
         .map(plan -> plan.path("text").asText())
         .collect(Collectors.joining());
   }
 
-  private void show(String title, NodeProcess node) {
-    stage.detail(title);
-    Stage.find(node, PLANS, Json.node())
-        .forEach(plan -> stage.detail("  - " + plan.path("text").asText()));
+  private void printPlans(String title, NodeProcess node) {
+    runner.detail(title);
+    DemoRunner.find(node, PLANS, Json.node())
+        .forEach(plan -> runner.detail("  - " + plan.path("text").asText()));
   }
 
-  private static String refusal(NodeProcess node, String path, ObjectNode arguments) {
+  private static String expectRejection(NodeProcess node, String path, ObjectNode arguments) {
     try {
       node.client().stream(path, arguments, value -> {});
     } catch (Failures.BadInputException e) {
@@ -198,13 +203,13 @@ public final class AccessDemo implements AutoCloseable {
     }
   }
 
-  private static boolean holds(List<Path> files, String words) {
-    return files.stream().anyMatch(file -> holds(file, words));
+  private static boolean contains(List<Path> files, String text) {
+    return files.stream().anyMatch(file -> contains(file, text));
   }
 
-  private static boolean holds(Path file, String words) {
+  private static boolean contains(Path file, String text) {
     try {
-      return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).contains(words);
+      return new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).contains(text);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + file + ": " + e.getMessage(), e);
     }
@@ -212,6 +217,6 @@ public final class AccessDemo implements AutoCloseable {
 
   @Override
   public void close() {
-    stage.close();
+    runner.close();
   }
 }

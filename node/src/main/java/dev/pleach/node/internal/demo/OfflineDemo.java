@@ -18,12 +18,12 @@ public final class OfflineDemo implements AutoCloseable {
 
   private final Path folder;
   private final Path shared;
-  private final Stage stage;
+  private final DemoRunner runner;
 
   public OfflineDemo(Path folder) {
     this.folder = folder;
     this.shared = folder.resolve("shared");
-    this.stage = new Stage(folder);
+    this.runner = new DemoRunner(folder);
   }
 
   /**
@@ -32,42 +32,44 @@ public final class OfflineDemo implements AutoCloseable {
    * @throws Failures.FailedException if a step does not have the described result
    */
   public void run() {
-    makeShared();
-    stage.say("Two nodes that never connect to each other, and a folder that both can use.");
-    stage.detail("It could be a folder that Dropbox or Syncthing syncs, or a USB stick.");
+    createSharedFolder();
+    runner.printStep("Two nodes that never connect to each other, and a folder that both can use.");
+    runner.detail("It could be a folder that Dropbox or Syncthing syncs, or a USB stick.");
 
-    stage.say("alice writes, and stops.");
-    NodeProcess alice = stage.startVia("alice", shared);
+    runner.printStep("alice writes, and stops.");
+    NodeProcess alice = runner.startVia("alice", shared);
     String address = alice.client().call("database/create", Json.node()).path("address").asText();
     alice.client().call("collection/create", Json.node("collection", TODOS));
     insert(alice, "milk", "buy milk");
     alice.close();
 
-    stage.say("bob starts, reads, writes, and stops.");
-    NodeProcess bob = stage.startVia("bob", shared);
+    runner.printStep("bob starts, reads, writes, and stops.");
+    NodeProcess bob = runner.startVia("bob", shared);
     bob.client().call("database/join", Json.node("address", address));
-    stage.await("alice's entry is there", () -> texts(bob).contains("buy milk"));
+    runner.await("alice's entry is there", () -> texts(bob).contains("buy milk"));
     insert(bob, "bread", "bake bread");
-    show("bob sees:", bob);
-    JsonNode bobs = Stage.status(bob).path("stateRoot");
+    printTodos("bob sees:", bob);
+    JsonNode bobRoot = DemoRunner.status(bob).path("stateRoot");
     bob.close();
 
-    stage.say("alice starts again.");
-    NodeProcess again = stage.startVia("alice", shared);
-    stage.await("she has what bob has", () -> Stage.status(again).path("stateRoot").equals(bobs));
-    show("alice sees:", again);
-    again.close();
+    runner.printStep("alice starts again.");
+    NodeProcess restartedAlice = runner.startVia("alice", shared);
+    runner.await(
+        "she has what bob has",
+        () -> DemoRunner.status(restartedAlice).path("stateRoot").equals(bobRoot));
+    printTodos("alice sees:", restartedAlice);
+    restartedAlice.close();
 
-    stage.say(
+    runner.printStep(
         "Both have the same documents, and were never online together, after "
-            + stage.millis()
+            + runner.millis()
             + " ms.");
-    stage.detail("state root " + bobs.asText());
-    stage.detail("The data is in " + folder);
-    stage.detail("  pleach start --data " + stage.data("alice") + " --via folder:" + shared);
+    runner.detail("state root " + bobRoot.asText());
+    runner.detail("The data is in " + folder);
+    runner.detail("  pleach start --data " + runner.data("alice") + " --via folder:" + shared);
   }
 
-  private void makeShared() {
+  private void createSharedFolder() {
     try {
       Files.createDirectories(shared);
     } catch (IOException e) {
@@ -76,22 +78,22 @@ public final class OfflineDemo implements AutoCloseable {
   }
 
   private static void insert(NodeProcess node, String id, String text) {
-    Stage.insert(node, TODOS, Json.node("_id", id, "text", text));
+    DemoRunner.insert(node, TODOS, Json.node("_id", id, "text", text));
   }
 
   private static List<String> texts(NodeProcess node) {
-    return Stage.find(node, TODOS, Json.node()).stream()
+    return DemoRunner.find(node, TODOS, Json.node()).stream()
         .map(entry -> entry.path("text").asText())
         .toList();
   }
 
-  private void show(String title, NodeProcess node) {
-    stage.detail(title);
-    texts(node).forEach(text -> stage.detail("  - " + text));
+  private void printTodos(String title, NodeProcess node) {
+    runner.detail(title);
+    texts(node).forEach(text -> runner.detail("  - " + text));
   }
 
   @Override
   public void close() {
-    stage.close();
+    runner.close();
   }
 }

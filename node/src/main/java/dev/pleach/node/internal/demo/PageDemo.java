@@ -45,7 +45,7 @@ public final class PageDemo implements AutoCloseable {
     try {
       node = NodeRuntime.open(folder.resolve("node"), parts(host), List.of());
     } catch (RuntimeException e) {
-      endWithoutNode();
+      closeServers();
       throw e;
     }
     list = node.pleach().createDatabase();
@@ -66,12 +66,12 @@ public final class PageDemo implements AutoCloseable {
   }
 
   /** Stops the node and the web server. The open pages continue to sync with each other. */
-  public void leavePagesAlone() {
+  public void stopNodeAndWebServer() {
     node.close();
     pages.close();
   }
 
-  private void endWithoutNode() {
+  private void closeServers() {
     pages.close();
     signals.close();
   }
@@ -81,7 +81,7 @@ public final class PageDemo implements AutoCloseable {
     try {
       node.close();
     } finally {
-      endWithoutNode();
+      closeServers();
     }
   }
 }

@@ -27,7 +27,7 @@ final class PageServer implements AutoCloseable {
    * The preferred port. The port stays the same between demos, because a browser stores a separate
    * list for each host and port.
    */
-  private static final int USUAL_PORT = 8765;
+  private static final int PREFERRED_PORT = 8765;
 
   private static final String RESOURCES = "/dev/pleach/node/web/page/";
   private static final String PACKAGE = "/pleach/";
@@ -90,18 +90,18 @@ final class PageServer implements AutoCloseable {
               + "; build the engine with './mvnw -pl browser -am -Dmaven.test.skip package'");
     }
     PageServer page = new PageServer(bind(host), npmPackage, signals);
-    page.server.createContext("/", page::answer);
+    page.server.createContext("/", page::handle);
     page.server.start();
     return page;
   }
 
   private static HttpServer bind(InetAddress host) {
     try {
-      return HttpServer.create(new InetSocketAddress(host, USUAL_PORT), 0);
+      return HttpServer.create(new InetSocketAddress(host, PREFERRED_PORT), 0);
     } catch (BindException e) {
       System.err.println(
           "port "
-              + USUAL_PORT
+              + PREFERRED_PORT
               + " is in use; the page is served on another port, where the page starts with a"
               + " new list");
     } catch (IOException e) {
@@ -118,11 +118,11 @@ final class PageServer implements AutoCloseable {
   String url() {
     InetAddress host = server.getAddress().getAddress();
     String name = host.getHostAddress();
-    String shown = name.contains(":") ? "[" + name + "]" : name;
-    return "http://" + shown + ":" + server.getAddress().getPort() + "/";
+    String urlHost = name.contains(":") ? "[" + name + "]" : name;
+    return "http://" + urlHost + ":" + server.getAddress().getPort() + "/";
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       Optional<byte[]> file = file(exchange.getRequestURI().getPath());
       if (file.isEmpty()) {
@@ -130,9 +130,9 @@ final class PageServer implements AutoCloseable {
         return;
       }
       String name = exchange.getRequestURI().getPath();
-      String end = name.endsWith("/") ? "html" : name.substring(name.lastIndexOf('.') + 1);
+      String extension = name.endsWith("/") ? "html" : name.substring(name.lastIndexOf('.') + 1);
       Headers headers = exchange.getResponseHeaders();
-      headers.set("Content-Type", TYPES.getOrDefault(end, "application/octet-stream"));
+      headers.set("Content-Type", TYPES.getOrDefault(extension, "application/octet-stream"));
       headers.set("Content-Security-Policy", POLICY);
       headers.set("Cache-Control", "no-cache");
       headers.set("X-Content-Type-Options", "nosniff");
@@ -142,8 +142,8 @@ final class PageServer implements AutoCloseable {
   }
 
   private Optional<byte[]> file(String path) throws IOException {
-    boolean isOfPackage = path.startsWith(PACKAGE);
-    String name = path.substring(isOfPackage ? PACKAGE.length() : 1);
+    boolean isPackageFile = path.startsWith(PACKAGE);
+    String name = path.substring(isPackageFile ? PACKAGE.length() : 1);
     if (name.isEmpty()) {
       name = "index.html";
     }
@@ -153,7 +153,7 @@ final class PageServer implements AutoCloseable {
     if (path.equals("/settings.json")) {
       return Optional.of(settings);
     }
-    if (isOfPackage) {
+    if (isPackageFile) {
       Path file = npmPackage.resolve(name);
       return Files.exists(file) ? Optional.of(Files.readAllBytes(file)) : Optional.empty();
     }

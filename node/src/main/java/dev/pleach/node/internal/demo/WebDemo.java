@@ -34,11 +34,11 @@ import java.util.Set;
 /** Demonstrates in-process nodes that share a todo list. Each node serves a web page. */
 public final class WebDemo implements AutoCloseable {
   private static final String TODOS = "todos";
-  private static final Duration JOIN_LIMIT = Duration.ofMinutes(2);
+  private static final Duration JOIN_TIMEOUT = Duration.ofMinutes(2);
 
   private final Path folder;
   private final InetAddress host;
-  private final List<AutoCloseable> parts = new ArrayList<>();
+  private final List<AutoCloseable> resources = new ArrayList<>();
   private final List<TodoPage> pages = new ArrayList<>();
 
   public WebDemo(Path folder, InetAddress host) {
@@ -86,12 +86,12 @@ public final class WebDemo implements AutoCloseable {
             }
           }
         };
-    try (Subscription heard = pool.subscribe(listener)) {
-      return database.awaitCollection(TODOS, JOIN_LIMIT);
+    try (Subscription subscription = pool.subscribe(listener)) {
+      return database.awaitCollection(TODOS, JOIN_TIMEOUT);
     } catch (UnknownCollectionException e) {
       throw new Failures.FailedException(
           "no peer delivered the list within "
-              + JOIN_LIMIT.toSeconds()
+              + JOIN_TIMEOUT.toSeconds()
               + " s; check that a node with the list is running and reachable. "
               + String.join("; ", reasons));
     }
@@ -103,7 +103,7 @@ public final class WebDemo implements AutoCloseable {
             SignalOptions.on(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)),
             SystemPorts.entropy(),
             () -> Instant.now().getEpochSecond());
-    keep(server);
+    register(server);
     return server.url();
   }
 
@@ -119,7 +119,7 @@ public final class WebDemo implements AutoCloseable {
             List.of(new NodeParts.Choice(transport, settings)),
             isWebRtc ? List.of() : List.of(new PeerAddress(family + address + "/tcp/0")));
     NodeRuntime node = NodeRuntime.open(folder.resolve(name), chosen, List.of());
-    keep(node);
+    register(node);
     return node;
   }
 
@@ -132,7 +132,7 @@ public final class WebDemo implements AutoCloseable {
     TodoPage page =
         TodoPage.start(
             new InetSocketAddress(host, 0), name, todos, pool, invite, SystemPorts.entropy());
-    keep(page);
+    register(page);
     pages.add(page);
   }
 
@@ -145,13 +145,13 @@ public final class WebDemo implements AutoCloseable {
    * Registers a resource that is closed with the demo. Resources are closed in reverse order of
    * registration.
    */
-  public synchronized void keep(AutoCloseable part) {
-    parts.add(part);
+  public synchronized void register(AutoCloseable resource) {
+    resources.add(resource);
   }
 
-  private synchronized List<AutoCloseable> takeParts() {
-    List<AutoCloseable> taken = new ArrayList<>(parts);
-    parts.clear();
+  private synchronized List<AutoCloseable> removeResources() {
+    List<AutoCloseable> taken = new ArrayList<>(resources);
+    resources.clear();
     Collections.reverse(taken);
     return taken;
   }
@@ -168,9 +168,9 @@ public final class WebDemo implements AutoCloseable {
   @Override
   public void close() {
     IllegalStateException failed = new IllegalStateException("closing the demo failed");
-    for (AutoCloseable part : takeParts()) {
+    for (AutoCloseable resource : removeResources()) {
       try {
-        part.close();
+        resource.close();
       } catch (Exception e) {
         failed.addSuppressed(e); // the remaining resources are still closed
       }

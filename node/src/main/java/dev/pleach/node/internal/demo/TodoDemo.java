@@ -11,93 +11,94 @@ import java.util.List;
 /**
  * Runs the default demo of {@code DemoCommand}, in which three node processes share one todo list.
  */
-public final class Demo implements AutoCloseable {
+public final class TodoDemo implements AutoCloseable {
   private static final String TODOS = "todos";
 
   private final Path folder;
-  private final Stage stage;
+  private final DemoRunner runner;
 
-  public Demo(Path folder) {
+  public TodoDemo(Path folder) {
     this.folder = folder;
-    this.stage = new Stage(folder);
+    this.runner = new DemoRunner(folder);
   }
 
   /** Runs the demo, and returns true if all three nodes have the same state at the end. */
   public boolean run() {
-    stage.say(
+    runner.printStep(
         "Three nodes, each a process with its own data directory and keys, all on this machine.");
-    NodeProcess alice = stage.start("alice");
+    NodeProcess alice = runner.start("alice");
     String database = alice.client().call("database/create", Json.node()).path("address").asText();
     alice.client().call("collection/create", Json.node("collection", TODOS));
-    stage.detail(
+    runner.detail(
         "alice (process "
             + alice.pid()
             + ") created a database. Other nodes can join with its address:");
-    stage.detail(database.substring(0, 24) + "…");
+    runner.detail(database.substring(0, 24) + "…");
 
-    NodeProcess bob = stage.start("bob");
+    NodeProcess bob = runner.start("bob");
     join(bob, database, alice);
-    stage.say(
+    runner.printStep(
         "bob (process " + bob.pid() + ") joined over libp2p (TCP, Noise, yamux). Both write.");
     insert(alice, "buy bread", "bread");
     insert(alice, "water the hedge", "hedge");
     insert(bob, "call grandmother", "call");
     awaitEqual("alice and bob agree", alice, bob);
-    show(bob);
+    printTodos(bob);
 
-    stage.say(
+    runner.printStep(
         "The nodes are disconnected. Both keep working offline, and both change the"
             + " same todo.");
-    cut(bob, alice);
+    disconnect(bob, alice);
     update(alice, "hedge", "{\"$set\":{\"title\":\"pleach the hedge\"},\"$inc\":{\"votes\":1}}");
     update(
         bob,
         "hedge",
         "{\"$set\":{\"done\":true},\"$inc\":{\"votes\":1},\"$push\":{\"notes\":\"by bob\"}}");
     insert(bob, "fix the gate", "gate");
-    stage.detail("alice sees: " + find(alice, "hedge"));
-    stage.detail("bob sees:   " + find(bob, "hedge"));
+    runner.detail("alice sees: " + find(alice, "hedge"));
+    runner.detail("bob sees:   " + find(bob, "hedge"));
 
-    stage.say(
+    runner.printStep(
         "bob is killed (kill -9) in the middle of the work, and restarted with the same data.");
     bob.kill();
-    bob = stage.start("bob");
-    Stage.require(
+    bob = runner.start("bob");
+    DemoRunner.require(
         find(bob, "gate").path("title").asText().equals("fix the gate"), "bob kept his edit");
-    stage.detail("no acknowledged write of bob is lost: " + find(bob, "gate"));
+    runner.detail("no acknowledged write of bob is lost: " + find(bob, "gate"));
 
-    stage.say(
+    runner.printStep(
         "The nodes reconnect. After one exchange of heads, each node has the missing changes.");
     long before = System.nanoTime();
     bob.client().call("p2p/replicator/add", Json.node("address", alice.address()));
     awaitEqual("alice and bob agree again", alice, bob);
-    stage.detail("after " + Stage.millisSince(before) + " ms: " + find(alice, "hedge"));
-    Stage.require(find(alice, "hedge").path("votes").asInt() == 2, "both votes count");
-    Stage.require(find(alice, "hedge").path("done").asBoolean(), "bob's todo is marked as done");
+    runner.detail("after " + DemoRunner.millisSince(before) + " ms: " + find(alice, "hedge"));
+    DemoRunner.require(find(alice, "hedge").path("votes").asInt() == 2, "both votes count");
+    DemoRunner.require(
+        find(alice, "hedge").path("done").asBoolean(), "bob's todo is marked as done");
 
-    stage.say(
+    runner.printStep(
         "carol joins late and knows only bob. She receives all changes, signed by their"
             + " authors.");
-    NodeProcess carol = stage.start("carol");
+    NodeProcess carol = runner.start("carol");
     join(carol, database, bob);
     insert(carol, "say hello", "hello");
     awaitEqual("alice, bob and carol agree", alice, bob, carol);
-    show(carol);
+    printTodos(carol);
     return finish(alice, bob, carol);
   }
 
   private boolean finish(NodeProcess... nodes) {
     boolean isEqual = isEqual(nodes);
-    stage.say(
-        (isEqual ? "Done" : "FAILED: the nodes differ") + " after " + stage.millis() + " ms.");
-    stage.detail("The data is in " + folder);
-    stage.detail("  pleach verify --data " + folder.resolve("alice/data"));
-    stage.detail(
+    runner.printStep(
+        (isEqual ? "Done" : "FAILED: the nodes differ") + " after " + runner.millis() + " ms.");
+    runner.detail("The data is in " + folder);
+    runner.detail("  pleach verify --data " + folder.resolve("alice/data"));
+    runner.detail(
         "  pleach start --data " + folder.resolve("alice/data") + " --http 127.0.0.1:8090");
-    stage.detail("  pleach client --http 127.0.0.1:8090 doc find todos");
+    runner.detail("  pleach client --http 127.0.0.1:8090 doc find todos");
     for (NodeProcess node : nodes) {
-      stage.print(
-          "stateRoot " + node.peerId() + " " + Stage.status(node).path("stateRoot").asText());
+      runner.print(
+          "stateRoot " + node.peerId() + " " + DemoRunner.status(node).path("stateRoot").asText());
     }
     return isEqual;
   }
@@ -105,7 +106,7 @@ public final class Demo implements AutoCloseable {
   private void join(NodeProcess node, String database, NodeProcess other) {
     node.client().call("database/join", Json.node("address", database));
     node.client().call("p2p/replicator/add", Json.node("address", other.address()));
-    stage.await("the collection arrives", () -> hasTodos(node));
+    runner.await("the collection arrives", () -> hasTodos(node));
   }
 
   private static boolean hasTodos(NodeProcess node) {
@@ -114,13 +115,14 @@ public final class Demo implements AutoCloseable {
     return names.contains(TODOS);
   }
 
-  private void cut(NodeProcess node, NodeProcess other) {
+  private void disconnect(NodeProcess node, NodeProcess other) {
     node.client().call("p2p/replicator/remove", Json.node("address", other.address()));
-    stage.await("the nodes are disconnected", () -> Stage.status(node).path("peers").isEmpty());
+    runner.await(
+        "the nodes are disconnected", () -> DemoRunner.status(node).path("peers").isEmpty());
   }
 
   private static void insert(NodeProcess node, String title, String id) {
-    Stage.insert(
+    DemoRunner.insert(
         node,
         TODOS,
         Json.node("_id", id, "title", title, "done", false, "votes", 0, "notes", List.of()));
@@ -132,26 +134,26 @@ public final class Demo implements AutoCloseable {
   }
 
   private static JsonNode find(NodeProcess node, String id) {
-    return Stage.find(node, TODOS, Json.node("_id", id)).get(0);
+    return DemoRunner.find(node, TODOS, Json.node("_id", id)).get(0);
   }
 
-  private void show(NodeProcess node) {
-    for (JsonNode todo : Stage.find(node, TODOS, Json.node())) {
-      stage.detail(
+  private void printTodos(NodeProcess node) {
+    for (JsonNode todo : DemoRunner.find(node, TODOS, Json.node())) {
+      runner.detail(
           (todo.path("done").asBoolean() ? "[x] " : "[ ] ")
               + todo.path("title").asText()
               + (todo.path("votes").asInt() > 0 ? "  +" + todo.path("votes") : ""));
     }
   }
 
-  private void awaitEqual(String what, NodeProcess... nodes) {
-    stage.await(what, () -> isEqual(nodes));
+  private void awaitEqual(String description, NodeProcess... nodes) {
+    runner.await(description, () -> isEqual(nodes));
   }
 
   private static boolean isEqual(NodeProcess... nodes) {
-    JsonNode first = Stage.status(nodes[0]);
+    JsonNode first = DemoRunner.status(nodes[0]);
     for (NodeProcess node : nodes) {
-      JsonNode other = Stage.status(node);
+      JsonNode other = DemoRunner.status(node);
       if (!other.path("stateRoot").equals(first.path("stateRoot"))
           || !other.path("contentHash").equals(first.path("contentHash"))) {
         return false;
@@ -162,6 +164,6 @@ public final class Demo implements AutoCloseable {
 
   @Override
   public void close() {
-    stage.close();
+    runner.close();
   }
 }

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.function.BooleanSupplier;
 
 /** Starts the node processes of a demo and prints the demo's numbered steps. */
-final class Stage implements AutoCloseable {
-  private static final Duration LIMIT = Duration.ofSeconds(30);
+final class DemoRunner implements AutoCloseable {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final List<String> ONLINE = List.of("--listen", "/ip4/127.0.0.1/tcp/0");
 
   private final Path folder;
@@ -26,7 +26,7 @@ final class Stage implements AutoCloseable {
   private final Map<NodeProcess, String> processes = new LinkedHashMap<>();
   private int step;
 
-  Stage(Path folder) {
+  DemoRunner(Path folder) {
     this.folder = folder;
   }
 
@@ -64,8 +64,8 @@ final class Stage implements AutoCloseable {
     return node.client().call("status", Json.node());
   }
 
-  void await(String what, BooleanSupplier condition) {
-    Pause.until(what + "; logs are in " + folder, LIMIT, condition);
+  void await(String description, BooleanSupplier condition) {
+    Pause.until(description + "; logs are in " + folder, TIMEOUT, condition);
   }
 
   static void insert(NodeProcess node, String collection, ObjectNode document) {
@@ -84,14 +84,14 @@ final class Stage implements AutoCloseable {
     return found;
   }
 
-  static void require(boolean condition, String what) {
+  static void require(boolean condition, String description) {
     if (!condition) {
-      throw new Failures.FailedException("the demo expected: " + what);
+      throw new Failures.FailedException("the demo expected: " + description);
     }
   }
 
   /** Prints the heading of the next step. */
-  void say(String text) {
+  void printStep(String text) {
     step++;
     print("");
     print(step + ". " + text);
