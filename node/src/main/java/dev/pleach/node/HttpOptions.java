@@ -1,7 +1,7 @@
 package dev.pleach.node;
 
+import dev.pleach.node.internal.http.AccessPolicy;
 import dev.pleach.node.internal.http.AdminServer;
-import dev.pleach.node.internal.http.Gate;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
@@ -50,12 +50,12 @@ final class HttpOptions {
                 + urls.get(0)
                 + " needs an --http address for the proxy to forward to, such as 127.0.0.1:8001");
       }
-      Gate unused = accessPolicy();
+      AccessPolicy unused = accessPolicy();
     }
   }
 
-  private Gate accessPolicy() {
-    return new Gate(Optional.ofNullable(httpToken), urls);
+  private AccessPolicy accessPolicy() {
+    return new AccessPolicy(Optional.ofNullable(httpToken), urls);
   }
 
   /**

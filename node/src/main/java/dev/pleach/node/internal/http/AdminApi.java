@@ -42,28 +42,28 @@ import java.util.function.Function;
 
 /**
  * Collects the HTTP handlers of a node, and implements the status and network endpoints. {@link
- * DocApi} implements the database endpoints.
+ * DatabaseApi} implements the database endpoints.
  */
 public final class AdminApi {
   /** The maximum number of collections that the status lists as over the collection limit. */
-  private static final int LEFT_OUT_MAX = 1_000;
+  private static final int OVER_LIMIT_LISTED_MAX = 1_000;
 
   private final NodeRuntime node;
   private final Replica replica;
-  private final DocApi documents;
+  private final DatabaseApi documents;
   private final ErasureApi erasures;
   private final AttachmentApi attachments;
 
   public AdminApi(NodeRuntime node) {
     this.node = node;
     this.replica = node.replica();
-    this.documents = new DocApi(node);
+    this.documents = new DatabaseApi(node);
     this.erasures = new ErasureApi(node.pleach(), documents);
     this.attachments = new AttachmentApi(node.pleach().attachments());
   }
 
-  Map<String, AdminServer.Taker> takers() {
-    return attachments.takers();
+  Map<String, AdminServer.UploadHandler> uploadHandlers() {
+    return attachments.uploadHandlers();
   }
 
   Map<String, AdminServer.Handler> handlers() {
@@ -73,7 +73,7 @@ public final class AdminApi {
     handlers.putAll(new IndexApi(documents::collection).handlers());
     handlers.putAll(new CollectionApi(node, documents::database).handlers());
     handlers.putAll(attachments.handlers());
-    handlers.putAll(new PageApi(node, this::standing).handlers());
+    handlers.putAll(new PageApi(node, this::statusWithoutRoots).handlers());
     handlers.putAll(erasures.handlers());
     handlers.putAll(new PubsubApi(node.pleach()).handlers());
     handlers.putAll(new MembersApi(node, documents::database).handlers());
@@ -101,7 +101,7 @@ public final class AdminApi {
   }
 
   /** Returns a required string argument. */
-  static String text(JsonNode arguments, String name) {
+  static String requiredString(JsonNode arguments, String name) {
     JsonNode value = arguments.path(name);
     if (!value.isTextual() || value.asText().isEmpty()) {
       throw new Failures.BadInputException(
@@ -111,18 +111,18 @@ public final class AdminApi {
   }
 
   /** Returns an argument that is a list of strings, or an empty list if the argument is missing. */
-  static List<String> texts(JsonNode arguments, String name) {
-    List<String> texts = new ArrayList<>();
+  static List<String> stringList(JsonNode arguments, String name) {
+    List<String> strings = new ArrayList<>();
     JsonNode list = arguments.path(name);
-    list.forEach(item -> texts.add(item.asText()));
+    list.forEach(item -> strings.add(item.asText()));
     if (!list.isMissingNode() && !list.isArray()) {
       throw new Failures.BadInputException("'" + name + "' must be a list of strings");
     }
-    return texts;
+    return strings;
   }
 
   private static PeerAddress address(JsonNode arguments) {
-    return new PeerAddress(text(arguments, "address"));
+    return new PeerAddress(requiredString(arguments, "address"));
   }
 
   private PeerAddress dialable(JsonNode arguments) {
@@ -135,19 +135,19 @@ public final class AdminApi {
    * queried in that case.
    */
   private ObjectNode status(JsonNode arguments) {
-    Optional<String> trouble = node.storeTrouble();
-    if (trouble.isPresent()) {
-      ObjectNode json = info().put("storeAway", true).put("writesRefused", trouble.get());
+    Optional<String> storeFailure = node.storeTrouble();
+    if (storeFailure.isPresent()) {
+      ObjectNode json = info().put("storeAway", true).put("writesRefused", storeFailure.get());
       return json.setAll(ProcessStatus.of(node));
     }
     ObjectNode json = arguments.path("roots").asBoolean(true) ? roots() : Json.node();
-    json.setAll(standing());
+    json.setAll(statusWithoutRoots());
     json.setAll(ProcessStatus.of(node));
     return json;
   }
 
   /** Returns the status without the hashes, which require reading every document. */
-  private ObjectNode standing() {
+  private ObjectNode statusWithoutRoots() {
     ReplicaStatus status = await(replica.status());
     ObjectNode json =
         Json.node(
@@ -175,11 +175,11 @@ public final class AdminApi {
             status.convicted(),
             "lag",
             status.peers().stream().filter(peer -> !peer.isInSync()).count());
-    node.writesRefused().ifPresent(why -> json.put("writesRefused", why));
+    node.writesRefused().ifPresent(reason -> json.put("writesRefused", reason));
     if (node.isWaitingForRoom()) {
       json.put("attachmentsWait", true);
     }
-    room().ifPresent(room -> json.set("room", room));
+    diskUsage().ifPresent(usage -> json.set("room", usage));
     ArrayNode peers = json.putArray("peers");
     status.peers().forEach(peer -> peers.add(peer(peer)));
     ArrayNode replicators = json.putArray("replicators");
@@ -194,15 +194,15 @@ public final class AdminApi {
     status.pinned().forEach(document -> pinned.add(document.hex()));
     ArrayNode former = json.putArray("formerAuthors");
     status.formerAuthors().forEach(author -> former.add(author.hex()));
-    ArrayNode leftOut = json.putArray("collectionsLeftOut");
+    ArrayNode overLimit = json.putArray("collectionsLeftOut");
     LentDatabases.loaded(node.pleach()).stream()
         .flatMap(database -> database.collectionsLeftOut().stream())
-        .limit(LEFT_OUT_MAX)
-        .forEach(leftOut::add);
+        .limit(OVER_LIMIT_LISTED_MAX)
+        .forEach(overLimit::add);
     ArrayNode closed = json.putArray("closedDatabases");
     LentDatabases.loaded(node.pleach()).stream()
         .filter(Database::isClosed)
-        .forEach(database -> closed.add(MembersApi.shown(replica, database)));
+        .forEach(database -> closed.add(MembersApi.toJson(replica, database)));
     ArrayNode damaged = json.putArray("damaged");
     status.damaged().forEach(document -> damaged.add(damaged(document)));
     erasures.addTo(json);
@@ -213,16 +213,16 @@ public final class AdminApi {
    * Returns the disk usage, or empty if the store fails. The rest of the status is especially
    * useful after such a failure.
    */
-  private Optional<ObjectNode> room() {
+  private Optional<ObjectNode> diskUsage() {
     try {
-      RoomUsage room = node.pleach().usage();
+      RoomUsage usage = node.pleach().usage();
       return Optional.of(
           Json.node(
-              "store", room.store().stream().boxed().findAny(),
-              "attachments", room.attachments(),
-              "unnamed", room.unnamed(),
-              "limit", room.limit().stream().boxed().findAny(),
-              "overLimit", room.isOverLimit()));
+              "store", usage.store().stream().boxed().findAny(),
+              "attachments", usage.attachments(),
+              "unnamed", usage.unnamed(),
+              "limit", usage.limit().stream().boxed().findAny(),
+              "overLimit", usage.isOverLimit()));
     } catch (StoreException e) {
       return Optional.empty();
     }
@@ -295,14 +295,14 @@ public final class AdminApi {
           "stateRoot", StateRoot.text(roots.stateRoot()),
           "contentHash", StateRoot.text(roots.contentHash()));
     } catch (CompletionException e) {
-      if (e.getCause() instanceof StoreException damage) {
+      if (e.getCause() instanceof StoreException storeFailure) {
         return Json.node(
             "stateRoot",
             Optional.empty(),
             "contentHash",
             Optional.empty(),
             "damage",
-            String.valueOf(damage.getMessage()));
+            String.valueOf(storeFailure.getMessage()));
       }
       throw e;
     }
@@ -363,26 +363,30 @@ public final class AdminApi {
         replicator.behind().stream().boxed().findAny());
   }
 
-  private void disconnect(JsonNode arguments, AdminServer.Lines answer) throws IOException {
-    PeerId peer = PeerId.parse(text(arguments, "peer"));
+  private void disconnect(JsonNode arguments, AdminServer.ResponseWriter answer)
+      throws IOException {
+    PeerId peer = PeerId.parse(requiredString(arguments, "peer"));
     answer.send(Json.node("disconnected", await(replica.disconnect(peer))));
   }
 
-  private void addReplicator(JsonNode arguments, AdminServer.Lines answer) throws IOException {
+  private void addReplicator(JsonNode arguments, AdminServer.ResponseWriter answer)
+      throws IOException {
     PeerAddress address = dialable(arguments);
-    List<String> collections = texts(arguments, "collections");
+    List<String> collections = stringList(arguments, "collections");
     boolean isPull = arguments.path("pullOnly").asBoolean();
     boolean isPush = arguments.path("pushOnly").asBoolean();
-    Direction way = isPull ? Direction.PULL : Direction.PUSH;
+    Direction direction = isPull ? Direction.PULL : Direction.PUSH;
     if (isPull && isPush) {
       throw new Failures.BadInputException(
           "a replicator can be pull-only or push-only, but not both; omit both options to"
               + " sync in both directions");
     } else if (collections.isEmpty()) {
       await(
-          isPull || isPush ? replica.addReplicator(address, way) : replica.addReplicator(address));
+          isPull || isPush
+              ? replica.addReplicator(address, direction)
+              : replica.addReplicator(address));
     } else if (isPull || isPush) {
-      documents.database(arguments).addReplicator(address, collections, way);
+      documents.database(arguments).addReplicator(address, collections, direction);
     } else {
       documents.database(arguments).addReplicator(address, collections);
     }
@@ -394,10 +398,10 @@ public final class AdminApi {
    * the response contains the reason.
    */
   private static AdminServer.Handler change(
-      String done, Function<PeerAddress, CompletionStage<Boolean>> change) {
+      String resultField, Function<PeerAddress, CompletionStage<Boolean>> change) {
     return (in, out) -> {
       boolean isDone = await(change.apply(address(in)));
-      ObjectNode answer = Json.node(done, isDone);
+      ObjectNode answer = Json.node(resultField, isDone);
       if (!isDone) {
         answer.put(
             "why",

@@ -39,9 +39,9 @@ import javax.net.ssl.SSLHandshakeException;
  */
 public final class AdminClient {
   /** The media type for content of an unknown type. */
-  public static final String UNKNOWN_TYPE = LongBody.UNKNOWN;
+  public static final String UNKNOWN_TYPE = MediaTypes.UNKNOWN;
 
-  private static final Duration CONNECT_LIMIT = Duration.ofSeconds(5);
+  private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
   private static final int OK = 200;
   private static final int UNAUTHORIZED = 401;
   private static final int BAD_GATEWAY = 502;
@@ -79,16 +79,16 @@ public final class AdminClient {
    * node ends the response.
    */
   public void stream(String path, ObjectNode arguments, Consumer<JsonNode> consumer) {
-    InputStream answer = send(path, arguments);
-    try (BufferedReader lines = lines(answer)) {
+    InputStream response = send(path, arguments);
+    try (BufferedReader lines = lines(response)) {
       lines.lines().forEach(line -> accept(line, consumer));
     } catch (UncheckedIOException | IOException e) {
-      throw lost();
+      throw connectionLost();
     }
   }
 
-  private static BufferedReader lines(InputStream answer) {
-    return new BufferedReader(new InputStreamReader(answer, StandardCharsets.UTF_8));
+  private static BufferedReader lines(InputStream response) {
+    return new BufferedReader(new InputStreamReader(response, StandardCharsets.UTF_8));
   }
 
   /**
@@ -100,11 +100,12 @@ public final class AdminClient {
    */
   public JsonNode putAttachment(InputStream bytes, long length, String mediaType) {
     String type = URLEncoder.encode(mediaType, StandardCharsets.UTF_8);
-    InputStream answer = send(AttachmentApi.PUT + "?type=" + type, LongBody.UNKNOWN, bytes, length);
-    try (BufferedReader lines = lines(answer)) {
+    InputStream response =
+        send(AttachmentApi.PUT + "?type=" + type, MediaTypes.UNKNOWN, bytes, length);
+    try (BufferedReader lines = lines(response)) {
       return Json.parse("the node's response", lines.readLine());
     } catch (IOException e) {
-      throw lost();
+      throw connectionLost();
     }
   }
 
@@ -122,13 +123,13 @@ public final class AdminClient {
         try {
           return super.read(into, from, length);
         } catch (IOException e) {
-          throw lost();
+          throw connectionLost();
         }
       }
     };
   }
 
-  private Failures.FailedException lost() {
+  private Failures.FailedException connectionLost() {
     return new Failures.FailedException(
         "the node at " + address + " has stopped, or the connection was lost");
   }
@@ -150,7 +151,7 @@ public final class AdminClient {
       if (call.getResponseCode() != OK) {
         throw failure(call);
       }
-      return new WholeAnswer(call);
+      return new LengthCheckedResponse(call);
     } catch (ConnectException | NoRouteToHostException e) {
       throw new Failures.FailedException(
           "no node answers at " + address + "; is the node running?");
@@ -166,7 +167,7 @@ public final class AdminClient {
               + " 'keytool -importcert', and set PLEACH_OPTS='-Djavax.net.ssl.trustStore=FILE"
               + " -Djavax.net.ssl.trustStorePassword=PASSWORD'");
     } catch (SocketException e) {
-      throw lost();
+      throw connectionLost();
     } catch (IOException e) {
       throw new UncheckedIOException("the request to " + address + " failed: " + e.getMessage(), e);
     }
@@ -177,9 +178,9 @@ public final class AdminClient {
    * is lost, but never resends a streamed request.
    */
   private HttpURLConnection open(String path, String contentType, long length) throws IOException {
-    URI place = URI.create(address + AdminServer.PREFIX + path);
-    HttpURLConnection call = (HttpURLConnection) place.toURL().openConnection();
-    call.setConnectTimeout((int) CONNECT_LIMIT.toMillis());
+    URI uri = URI.create(address + AdminServer.PREFIX + path);
+    HttpURLConnection call = (HttpURLConnection) uri.toURL().openConnection();
+    call.setConnectTimeout((int) CONNECT_TIMEOUT.toMillis());
     call.setInstanceFollowRedirects(false);
     call.setDoOutput(true);
     call.setRequestProperty("Content-Type", contentType);
@@ -215,9 +216,9 @@ public final class AdminClient {
                     : ": is this the address of a node? Behind a proxy,"
                         + " use the complete --http-url,"
                         + " including its path");
-    InputStream answer = call.getErrorStream();
-    if (answer != null) { // there is no error stream if the token was rejected
-      try (BufferedReader lines = lines(answer)) {
+    InputStream response = call.getErrorStream();
+    if (response != null) { // there is no error stream if the token was rejected
+      try (BufferedReader lines = lines(response)) {
         String line = lines.lines().findFirst().orElse("");
         message = Json.parse("the node's response", line).path("error").asText(message);
       } catch (Failures.BadInputException e) {

@@ -41,10 +41,10 @@ import org.slf4j.LoggerFactory;
  * Origin}, that have a foreign {@code Host} (DNS rebinding), or that lack {@code Content-Type:
  * application/json}, which a page cannot send across origins without a preflight. The server
  * requires a token if it is bound to an address other than loopback or is behind a proxy ({@link
- * Gate}).
+ * AccessPolicy}).
  *
- * <p>A few paths accept a binary body of any length instead of JSON ({@link Taker}), or return a
- * binary body ({@link Lines#bytes}).
+ * <p>A few paths accept a binary body of any length instead of JSON ({@link UploadHandler}), or
+ * return a binary body ({@link ResponseWriter#bytes}).
  *
  * <p>{@code GET /} serves the node's own page. That page is the only page that may send requests,
  * under the same rules, and only to the read-only paths that start with {@link #PAGE}. The page
@@ -64,13 +64,13 @@ public final class AdminServer implements AutoCloseable {
   public static final int BODY_BYTES_MAX = 16 << 20;
 
   /** The maximum number of bytes of a rejected body that are read before the response is sent. */
-  private static final long PASSED_OVER_BYTES_MAX = 4L * BODY_BYTES_MAX;
+  private static final long DISCARDED_BYTES_MAX = 4L * BODY_BYTES_MAX;
 
   /**
    * The maximum total size of the request bodies in memory. A request that would exceed the limit
    * is asked to retry later.
    */
-  static final int BODIES_BYTES_MAX = 64 << 20;
+  static final int TOTAL_BODY_BYTES_MAX = 64 << 20;
 
   /**
    * The maximum number of concurrent requests, including streams. Further requests are rejected.
@@ -80,10 +80,10 @@ public final class AdminServer implements AutoCloseable {
   /**
    * The timeout for receiving a request without a binary body, and for each read of a binary body.
    */
-  private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
 
   /** The time that active requests get to complete when the node stops. */
-  private static final Duration LAST_ANSWERS_MAX = Duration.ofSeconds(5);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(5);
 
   static final String WRONG_TOKEN =
       "the token is missing or wrong: pass the node's --http-token with --token or"
@@ -99,16 +99,16 @@ public final class AdminServer implements AutoCloseable {
     System.setProperty("sun.net.httpserver.nodelay", "true");
   }
 
-  private final Semaphore bodyBytes = new Semaphore(BODIES_BYTES_MAX);
+  private final Semaphore bodyBytes = new Semaphore(TOTAL_BODY_BYTES_MAX);
   private final HttpServer server;
-  private final Workers workers = new Workers(REQUESTS_MAX, WAIT_MAX);
-  private final OpenRequests requests = new OpenRequests();
+  private final RequestExecutor workers = new RequestExecutor(REQUESTS_MAX, READ_TIMEOUT);
+  private final ActiveRequests requests = new ActiveRequests();
   private final Map<String, Handler> handlers;
-  private final Map<String, Taker> takers;
+  private final Map<String, UploadHandler> uploadHandlers;
   private final HostPort bound;
   private final boolean isLoopback;
   private final AtomicBoolean hasWarnedOfProxy = new AtomicBoolean();
-  private final Gate gate;
+  private final AccessPolicy accessPolicy;
   private final Counters counters;
 
   /** Handles the JSON requests for one path. */
@@ -119,33 +119,34 @@ public final class AdminServer implements AutoCloseable {
      *
      * @throws IOException if the client has disconnected
      */
-    void handle(JsonNode arguments, Lines answer) throws IOException;
+    void handle(JsonNode arguments, ResponseWriter response) throws IOException;
   }
 
   /** Handles requests that have a binary body of any length. */
   @FunctionalInterface
-  interface Taker {
+  interface UploadHandler {
     /**
      * Reads the body as a stream, and writes the response.
      *
      * @param mediaType the media type that the client declared
      * @throws IOException if the client has disconnected
      */
-    void take(String mediaType, InputStream body, Lines answer) throws IOException;
+    void handleUpload(String mediaType, InputStream body, ResponseWriter response)
+        throws IOException;
   }
 
   /** Writes a response, one JSON value at a time. */
-  interface Lines {
+  interface ResponseWriter {
     /** Sends one value as a line. */
     void send(JsonNode value) throws IOException;
 
     /**
      * Sends one line for each element without buffering, because there can be millions of elements.
      */
-    default <T> void sendEach(Iterable<T> all, Function<? super T, ? extends JsonNode> shown)
+    default <T> void sendEach(Iterable<T> all, Function<? super T, ? extends JsonNode> toJson)
         throws IOException {
       for (T one : all) {
-        send(shown.apply(one));
+        send(toJson.apply(one));
       }
     }
 
@@ -161,22 +162,22 @@ public final class AdminServer implements AutoCloseable {
      * Marks this response as endless. When the node stops, the server interrupts the thread of the
      * response instead of waiting for the response.
      */
-    void goOn();
+    void markEndless();
   }
 
   private AdminServer(
       HttpServer server,
       HostPort bound,
       Map<String, Handler> handlers,
-      Map<String, Taker> takers,
-      Gate gate,
+      Map<String, UploadHandler> uploadHandlers,
+      AccessPolicy accessPolicy,
       Counters counters) {
     this.server = server;
     this.bound = bound;
     this.handlers = Map.copyOf(handlers);
-    this.takers = Map.copyOf(takers);
+    this.uploadHandlers = Map.copyOf(uploadHandlers);
     this.isLoopback = server.getAddress().getAddress().isLoopbackAddress();
-    this.gate = gate;
+    this.accessPolicy = accessPolicy;
     this.counters = counters;
   }
 
@@ -185,9 +186,9 @@ public final class AdminServer implements AutoCloseable {
    *
    * @throws Failures.FailedException if the address cannot be bound or requires a token
    */
-  public static AdminServer start(HostPort address, NodeRuntime node, Gate gate) {
+  public static AdminServer start(HostPort address, NodeRuntime node, AccessPolicy accessPolicy) {
     AdminApi api = new AdminApi(node);
-    return start(address, api.handlers(), api.takers(), gate, node.counters());
+    return start(address, api.handlers(), api.uploadHandlers(), accessPolicy, node.counters());
   }
 
   /**
@@ -198,14 +199,15 @@ public final class AdminServer implements AutoCloseable {
   static AdminServer start(
       HostPort address,
       Map<String, Handler> handlers,
-      Map<String, Taker> takers,
-      Gate gate,
+      Map<String, UploadHandler> uploadHandlers,
+      AccessPolicy accessPolicy,
       Counters counters) {
-    gate.requireFor(address);
+    accessPolicy.requireTokenUnlessLoopback(address);
     HttpServer server = bind("--http", address);
     HostPort bound = new HostPort(address.host(), server.getAddress().getPort());
-    AdminServer admin = new AdminServer(server, bound, handlers, takers, gate, counters);
-    server.createContext("/", admin::answer);
+    AdminServer admin =
+        new AdminServer(server, bound, handlers, uploadHandlers, accessPolicy, counters);
+    server.createContext("/", admin::handleExchange);
     server.setExecutor(admin.workers);
     server.start();
     return admin;
@@ -230,13 +232,13 @@ public final class AdminServer implements AutoCloseable {
 
   @Override
   public void close() {
-    close(LAST_ANSWERS_MAX);
+    close(SHUTDOWN_TIMEOUT);
   }
 
   /** Stops the server, and aborts the responses that do not complete within the given time. */
-  public void close(Duration lastAnswersMax) {
+  public void close(Duration timeout) {
     try {
-      requests.finish(lastAnswersMax);
+      requests.shutDown(timeout);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -244,17 +246,17 @@ public final class AdminServer implements AutoCloseable {
     workers.shutdownNow();
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handleExchange(HttpExchange exchange) throws IOException {
     if (!requests.begin()) {
       try (exchange) {
-        passOver(exchange);
+        discardBody(exchange);
         error(exchange, 503, "the node is stopping");
       }
       return;
     }
     long began = System.nanoTime();
     try {
-      answerBegun(exchange);
+      handleActiveRequest(exchange);
     } finally {
       if (exchange.getRequestMethod().equals("POST")) {
         count(exchange.getResponseCode(), began);
@@ -273,14 +275,14 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private void answerBegun(HttpExchange exchange) {
+  private void handleActiveRequest(HttpExchange exchange) {
     try (exchange) {
-      Optional<Refusal> refusal = refusal(exchange);
-      if (refusal.isPresent()) {
-        error(exchange, refusal.get().status(), refusal.get().message());
+      Optional<Rejection> rejection = checkRequest(exchange);
+      if (rejection.isPresent()) {
+        error(exchange, rejection.get().status(), rejection.get().message());
         return;
       }
-      if (isForThePage(exchange)) {
+      if (isStaticFileRequest(exchange)) {
         StaticPage.send(exchange);
       } else {
         dispatch(exchange);
@@ -292,52 +294,52 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private record Refusal(int status, String message) {}
+  private record Rejection(int status, String message) {}
 
-  private static boolean isForThePage(HttpExchange exchange) {
+  private static boolean isStaticFileRequest(HttpExchange exchange) {
     return exchange.getRequestMethod().equals("GET")
         && StaticPage.has(exchange.getRequestURI().getPath());
   }
 
-  private Optional<Refusal> refusal(HttpExchange exchange) {
-    if (isLoopback && !gate.isOurHost(exchange.getRequestHeaders())) {
+  private Optional<Rejection> checkRequest(HttpExchange exchange) {
+    if (isLoopback && !accessPolicy.isAllowedHost(exchange.getRequestHeaders())) {
       return Optional.of(
-          new Refusal(
+          new Rejection(
               403,
               "the Host header does not match this node; behind a proxy, start the node with"
                   + " --http-url and --http-token"));
     }
-    if (isForThePage(exchange)) {
+    if (isStaticFileRequest(exchange)) {
       return Optional.empty();
     }
     if (!exchange.getRequestMethod().equals("POST")) {
-      return Optional.of(new Refusal(405, "POST is needed; see 'pleach client --help'"));
+      return Optional.of(new Rejection(405, "POST is needed; see 'pleach client --help'"));
     }
     // Such a request is not rejected, because the proxy may do its own authentication and some
     // programs use HTTP/1.0.
-    if (gate.isPublishedWithoutToken(exchange) && !hasWarnedOfProxy.getAndSet(true)) {
+    if (accessPolicy.isPublishedWithoutToken(exchange) && !hasWarnedOfProxy.getAndSet(true)) {
       LOG.warn(
           "a request seems to have come through a proxy, and this node has no"
               + " --http-token: anyone who passes the proxy can read and write all databases");
     }
-    if (exchange.getRequestHeaders().containsKey("Origin") && !isOfOurPage(exchange)) {
+    if (exchange.getRequestHeaders().containsKey("Origin") && !isFromOwnPage(exchange)) {
       return Optional.of(
-          new Refusal(
+          new Rejection(
               403,
               "requests from web pages are rejected; to serve its own page behind a proxy,"
                   + " the node needs --http-url"));
     }
     Optional<String> wrongType =
-        find(takers, exchange).isPresent()
-            ? LongBody.refusal(exchange)
+        find(uploadHandlers, exchange).isPresent()
+            ? MediaTypes.validate(exchange)
             : Optional.of("Content-Type: application/json is needed")
-                .filter(refusal -> !isJson(exchange));
+                .filter(rejection -> !isJson(exchange));
     if (wrongType.isPresent()) {
-      return Optional.of(new Refusal(415, wrongType.get()));
+      return Optional.of(new Rejection(415, wrongType.get()));
     }
-    return gate.hasToken(exchange.getRequestHeaders())
+    return accessPolicy.hasToken(exchange.getRequestHeaders())
         ? Optional.empty()
-        : Optional.of(new Refusal(401, WRONG_TOKEN));
+        : Optional.of(new Rejection(401, WRONG_TOKEN));
   }
 
   private static boolean isJson(HttpExchange exchange) {
@@ -352,15 +354,15 @@ public final class AdminServer implements AutoCloseable {
         : Optional.empty();
   }
 
-  private boolean isOfOurPage(HttpExchange exchange) {
+  private boolean isFromOwnPage(HttpExchange exchange) {
     return exchange.getRequestURI().getPath().startsWith(PREFIX + PAGE)
-        && gate.isOurOrigin(exchange.getRequestHeaders());
+        && accessPolicy.isAllowedOrigin(exchange.getRequestHeaders());
   }
 
   private void dispatch(HttpExchange exchange) throws IOException {
-    Optional<Taker> taker = find(takers, exchange);
-    if (taker.isPresent()) {
-      take(exchange, taker.get());
+    Optional<UploadHandler> uploadHandler = find(uploadHandlers, exchange);
+    if (uploadHandler.isPresent()) {
+      handleUpload(exchange, uploadHandler.get());
       return;
     }
     Optional<Handler> handler = find(handlers, exchange);
@@ -370,10 +372,10 @@ public final class AdminServer implements AutoCloseable {
     }
     int bytes = declaredBytes(exchange);
     if (bytes > BODY_BYTES_MAX) {
-      passOver(exchange);
+      discardBody(exchange);
       error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
     } else if (!bodyBytes.tryAcquire(bytes)) {
-      passOver(exchange);
+      discardBody(exchange);
       error(exchange, 503, "too many requests at the same time: try again");
     } else {
       try {
@@ -384,16 +386,16 @@ public final class AdminServer implements AutoCloseable {
     }
   }
 
-  private void take(HttpExchange exchange, Taker taker) throws IOException {
-    Answer answer = new Answer(exchange);
-    InputStream body = workers.longBody(exchange.getRequestBody());
+  private void handleUpload(HttpExchange exchange, UploadHandler uploadHandler) throws IOException {
+    ExchangeResponseWriter response = new ExchangeResponseWriter(exchange);
+    InputStream body = workers.withReadTimeout(exchange.getRequestBody());
     try {
-      taker.take(LongBody.mediaType(exchange), body, answer);
-      answer.end();
+      uploadHandler.handleUpload(MediaTypes.mediaType(exchange), body, response);
+      response.end();
     } catch (RuntimeException e) {
       // Drains the body, because a client that is still sending would miss the response.
       long unused = body.transferTo(OutputStream.nullOutputStream());
-      answer.fail(e);
+      response.fail(e);
     }
   }
 
@@ -401,9 +403,9 @@ public final class AdminServer implements AutoCloseable {
    * Reads and discards the request body, up to a limit. A client that is still sending would
    * otherwise miss the response.
    */
-  private static void passOver(HttpExchange exchange) throws IOException {
+  private static void discardBody(HttpExchange exchange) throws IOException {
     byte[] part = new byte[8_192];
-    long left = PASSED_OVER_BYTES_MAX;
+    long left = DISCARDED_BYTES_MAX;
     int read = 0;
     while (left > 0 && read >= 0) {
       read = exchange.getRequestBody().read(part);
@@ -432,15 +434,15 @@ public final class AdminServer implements AutoCloseable {
       error(exchange, 413, "a request must not exceed " + BODY_BYTES_MAX + " bytes");
       return;
     }
-    workers.received();
-    Answer answer = new Answer(exchange);
+    workers.markReceived();
+    ExchangeResponseWriter response = new ExchangeResponseWriter(exchange);
     LentDatabases.beginCall();
     try {
       String text = TextDecoder.decode("the request", body, charset(exchange));
-      handler.handle(text.isBlank() ? Json.node() : Json.parse("the request", text), answer);
-      answer.end();
+      handler.handle(text.isBlank() ? Json.node() : Json.parse("the request", text), response);
+      response.end();
     } catch (RuntimeException e) {
-      answer.fail(e);
+      response.fail(e);
     } finally {
       LentDatabases.endCall();
     }
@@ -465,7 +467,7 @@ public final class AdminServer implements AutoCloseable {
   private void error(HttpExchange exchange, int status, String message) throws IOException {
     byte[] body = bytes(Json.object("error", message) + "\n");
     exchange.getResponseHeaders().set("Content-Type", JSON);
-    sendHead(exchange, status, body.length);
+    sendHeaders(exchange, status, body.length);
     exchange.getResponseBody().write(body);
   }
 
@@ -473,8 +475,8 @@ public final class AdminServer implements AutoCloseable {
    * Sends the response headers. While the node is stopping, the response also closes the
    * connection.
    */
-  private void sendHead(HttpExchange exchange, int status, long length) throws IOException {
-    if (requests.isEnding()) {
+  private void sendHeaders(HttpExchange exchange, int status, long length) throws IOException {
+    if (requests.isShuttingDown()) {
       exchange.getResponseHeaders().set("Connection", "close");
     }
     exchange.sendResponseHeaders(status, length);
@@ -488,12 +490,12 @@ public final class AdminServer implements AutoCloseable {
    * Writes a response to an HTTP exchange. The status is sent with the first value, so that an
    * early failure can still set an error status.
    */
-  private final class Answer implements Lines {
+  private final class ExchangeResponseWriter implements ResponseWriter {
     private final HttpExchange exchange;
-    private boolean begun;
-    private boolean isBytes;
+    private boolean hasStarted;
+    private boolean isBinary;
 
-    Answer(HttpExchange exchange) {
+    ExchangeResponseWriter(HttpExchange exchange) {
       this.exchange = exchange;
     }
 
@@ -507,27 +509,27 @@ public final class AdminServer implements AutoCloseable {
 
     @Override
     public OutputStream bytes(String mediaType, long length) throws IOException {
-      begun = true;
-      isBytes = true;
+      hasStarted = true;
+      isBinary = true;
       Headers headers = exchange.getResponseHeaders();
-      headers.set("Content-Type", LongBody.safe(mediaType));
+      headers.set("Content-Type", MediaTypes.sanitize(mediaType));
       headers.set("X-Content-Type-Options", "nosniff");
       headers.set("Content-Disposition", "attachment");
-      sendHead(exchange, 200, length == 0 ? -1 : length);
+      sendHeaders(exchange, 200, length == 0 ? -1 : length);
       return exchange.getResponseBody();
     }
 
     @Override
-    public void goOn() {
+    public void markEndless() {
       exchange.getResponseHeaders().set("X-Accel-Buffering", "no"); // nginx would buffer the stream
-      requests.goOn();
+      requests.markEndless();
     }
 
     private void begin() throws IOException {
-      if (!begun) {
-        begun = true;
+      if (!hasStarted) {
+        hasStarted = true;
         exchange.getResponseHeaders().set("Content-Type", "application/x-ndjson");
-        sendHead(exchange, 200, 0);
+        sendHeaders(exchange, 200, 0);
       }
     }
 
@@ -545,15 +547,15 @@ public final class AdminServer implements AutoCloseable {
       if (!isInput) {
         LOG.warn("{}: {}", exchange.getRequestURI(), message);
         LOG.debug("stack trace of the failure", cause);
-        counters.add(Count.CALL_ERRORS, begun ? 1 : 0); // else counted by its status
+        counters.add(Count.CALL_ERRORS, hasStarted ? 1 : 0); // else counted by its status
       }
-      if (isBytes) {
+      if (isBinary) {
         // JDK 25 buffers the headers and the body, and discards the buffer of an incomplete
         // response.
         exchange.getResponseBody().flush();
         throw new IOException(message); // closes the connection to signal an incomplete body
       }
-      if (begun) {
+      if (hasStarted) {
         send(Json.node(FAILURE, message));
       } else {
         error(exchange, Failures.isRefusal(cause) ? 403 : isInput ? 400 : 500, message);

@@ -26,11 +26,11 @@ final class AttachmentApi {
    * The maximum number of concurrent uploads from clients, and separately of concurrent downloads
    * from peers. Each transfer uses a few megabytes of memory. Further transfers wait.
    */
-  private static final int AT_ONE_TIME_MAX = 16;
+  private static final int CONCURRENT_TRANSFERS_MAX = 16;
 
   private final Attachments attachments;
-  private final Semaphore fromClients = new Semaphore(AT_ONE_TIME_MAX, true);
-  private final Semaphore fromPeers = new Semaphore(AT_ONE_TIME_MAX, true);
+  private final Semaphore uploadPermits = new Semaphore(CONCURRENT_TRANSFERS_MAX, true);
+  private final Semaphore downloadPermits = new Semaphore(CONCURRENT_TRANSFERS_MAX, true);
 
   AttachmentApi(Attachments attachments) {
     this.attachments = attachments;
@@ -40,25 +40,26 @@ final class AttachmentApi {
     return Map.of(GET, this::get, ERASE, this::erase);
   }
 
-  Map<String, AdminServer.Taker> takers() {
+  Map<String, AdminServer.UploadHandler> uploadHandlers() {
     return Map.of(PUT, this::put);
   }
 
   /** Stores an attachment, and responds with the reference to store in a document. */
-  private void put(String mediaType, InputStream body, AdminServer.Lines out) throws IOException {
+  private void put(String mediaType, InputStream body, AdminServer.ResponseWriter out)
+      throws IOException {
     Attachment attachment;
-    fromClients.acquireUninterruptibly();
+    uploadPermits.acquireUninterruptibly();
     try {
       attachment = attachments.put(body, mediaType);
     } catch (IOException e) {
       throw new Failures.FailedException("the attachment was not stored: " + e.getMessage());
     } finally {
-      fromClients.release();
+      uploadPermits.release();
     }
-    out.send(DocApi.json(Document.of(ATTACHMENT, attachment)).path(ATTACHMENT));
+    out.send(DatabaseApi.json(Document.of(ATTACHMENT, attachment)).path(ATTACHMENT));
   }
 
-  private static Attachment given(JsonNode in) {
+  private static Attachment attachmentArgument(JsonNode in) {
     return Document.parse(Json.object(ATTACHMENT, in.path(ATTACHMENT)))
         .attachment(ATTACHMENT)
         .orElseThrow(
@@ -68,9 +69,9 @@ final class AttachmentApi {
                         + " {\"$attachment\": {...}}"));
   }
 
-  private void erase(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void erase(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     try {
-      attachments.erase(given(in));
+      attachments.erase(attachmentArgument(in));
     } catch (StorageException e) {
       throw new Failures.FailedException(
           "the attachment was erased on this node, but not in a remote storage; try again: "
@@ -83,8 +84,8 @@ final class AttachmentApi {
    * Sends the content of an attachment. The complete attachment is downloaded before the response
    * starts, so that missing content can be reported as an error.
    */
-  private void get(JsonNode in, AdminServer.Lines out) throws IOException {
-    Attachment attachment = given(in);
+  private void get(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    Attachment attachment = attachmentArgument(in);
     try (InputStream bytes = attachments.open(attachment)) { // not evicted while it is open
       fetch(attachment);
       long unused = bytes.transferTo(out.bytes(attachment.mediaType(), attachment.length()));
@@ -95,13 +96,13 @@ final class AttachmentApi {
     if (attachments.isHere(attachment)) {
       return;
     }
-    fromPeers.acquireUninterruptibly();
+    downloadPermits.acquireUninterruptibly();
     try {
       attachments.fetch(attachment);
     } catch (IOException e) {
       throw new Failures.FailedException(String.valueOf(e.getMessage()));
     } finally {
-      fromPeers.release();
+      downloadPermits.release();
     }
   }
 }

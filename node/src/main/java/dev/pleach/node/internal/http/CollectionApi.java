@@ -38,7 +38,7 @@ final class CollectionApi {
 
   Map<String, AdminServer.Handler> handlers() {
     return Map.of(
-        "database/keep", this::keep,
+        "database/keep", this::syncedCollections,
         "collection/list", this::list,
         "collection/status", (in, out) -> out.send(status(in)),
         "collection/drop", this::drop);
@@ -48,8 +48,8 @@ final class CollectionApi {
    * Returns the collection of a request after its initial sync, or immediately if the request sets
    * {@code partial}.
    */
-  static Collection arrived(Database database, JsonNode in) {
-    String name = AdminApi.text(in, "collection");
+  static Collection awaitCollection(Database database, JsonNode in) {
+    String name = AdminApi.requiredString(in, "collection");
     int seconds = waitSeconds(in);
     if (!in.path("partial").asBoolean() && !database.awaitHere(name, Duration.ofSeconds(seconds))) {
       throw new Failures.FailedException(
@@ -64,8 +64,8 @@ final class CollectionApi {
 
   private static int waitSeconds(JsonNode in) {
     JsonNode wait = in.path("wait");
-    boolean isFit = wait.isInt() && wait.asInt() >= 0 && wait.asInt() <= WAIT_SECONDS_MAX;
-    if (!wait.isMissingNode() && !isFit) {
+    boolean isValid = wait.isInt() && wait.asInt() >= 0 && wait.asInt() <= WAIT_SECONDS_MAX;
+    if (!wait.isMissingNode() && !isValid) {
       throw new Failures.BadInputException(
           "'wait' must be an integer number of seconds from 0 to "
               + WAIT_SECONDS_MAX
@@ -75,29 +75,29 @@ final class CollectionApi {
     return wait.asInt(WAIT_SECONDS);
   }
 
-  private void keep(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void syncedCollections(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = databases.apply(in);
     if (in.has("patterns")) {
-      database.keep(AdminApi.texts(in, "patterns"));
+      database.keep(AdminApi.stringList(in, "patterns"));
     }
     out.send(Json.node("kept", database.kept()));
   }
 
-  private void list(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void list(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = databases.apply(in);
-    List<String> here = database.collectionsHere();
-    Set<String> joined = new HashSet<>(here);
+    List<String> local = database.collectionsHere();
+    Set<String> joined = new HashSet<>(local);
     out.sendEach(
-        in.path("here").asBoolean() ? here : database.collectionNames(),
+        in.path("here").asBoolean() ? local : database.collectionNames(),
         name ->
-            shown(
+            toJson(
                 name,
                 joined.contains(name)
                     ? database.collectionState(name)
                     : CollectionState.ELSEWHERE));
   }
 
-  private static ObjectNode shown(String name, CollectionState state) {
+  private static ObjectNode toJson(String name, CollectionState state) {
     return Json.node("name", name, "state", state.name().toLowerCase(Locale.ROOT));
   }
 
@@ -107,8 +107,8 @@ final class CollectionApi {
    */
   private ObjectNode status(JsonNode in) {
     Database database = databases.apply(in);
-    String name = AdminApi.text(in, "collection");
-    ObjectNode json = shown(name, database.collectionState(name));
+    String name = AdminApi.requiredString(in, "collection");
+    ObjectNode json = toJson(name, database.collectionState(name));
     ScopeId scope = database.scope(name).scopeId();
     json.put("documents", AdminApi.await(node.replica().documentCount(scope)));
     return json.setAll(Json.node("copies", copies(scope)));
@@ -135,9 +135,9 @@ final class CollectionApi {
         && storage.trouble().isEmpty();
   }
 
-  private void drop(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void drop(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     ObjectNode before = status(in);
-    String name = AdminApi.text(in, "collection");
+    String name = AdminApi.requiredString(in, "collection");
     databases.apply(in).dropCollection(name);
     out.send(Json.node("dropped", name).setAll(before.retain("documents", "copies")));
   }

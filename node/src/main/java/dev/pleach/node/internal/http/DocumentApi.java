@@ -48,7 +48,7 @@ final class DocumentApi {
         "doc/distinct",
             (in, out) ->
                 out.sendEach(
-                    collection(in).distinct(AdminApi.text(in, "path"), filter(in)),
+                    collection(in).distinct(AdminApi.requiredString(in, "path"), filter(in)),
                     value -> Json.parse("a value", dev.pleach.docdb.Json.write(value))),
         "doc/update", this::update,
         "doc/replace", this::replace,
@@ -71,7 +71,7 @@ final class DocumentApi {
     return Filter.parse(in.has("filter") ? document(in, "filter") : Document.EMPTY);
   }
 
-  private void insert(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void insert(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     List<Document> documents = new ArrayList<>();
     JsonNode given = in.path("document");
     if (given.isArray()) {
@@ -82,9 +82,9 @@ final class DocumentApi {
     // An insert must work offline, so it does not wait for the existing documents to be downloaded.
     InsertManyResult result =
         collection(((ObjectNode) in).put("partial", true)).insertMany(documents);
-    ObjectNode answer = Json.node("commits", DocApi.texts(result.commits()));
+    ObjectNode answer = Json.node("commits", DatabaseApi.toStrings(result.commits()));
     var ids = answer.putArray("insertedIds");
-    result.insertedIds().forEach(id -> ids.add(DocApi.json(id)));
+    result.insertedIds().forEach(id -> ids.add(DatabaseApi.json(id)));
     out.send(answer);
   }
 
@@ -92,29 +92,29 @@ final class DocumentApi {
    * Inserts documents like {@code insert}, but a rejected document does not prevent the others from
    * being stored.
    */
-  private void importAll(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void importAll(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     JsonNode documents = in.path("documents");
     if (!documents.isArray()) {
       throw new Failures.BadInputException("'documents' is required and must be a JSON array");
     }
     out.send(
-        ImportCall.take(
+        ImportEndpoint.importBatch(
             files.target(collection(in)), in.path("existing").asText("refuse"), documents));
   }
 
-  private void find(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void find(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Find find = collection(in).find(filter(in));
     if (in.has("sort")) {
       Sort sort = Sort.parse(in.path("sort").toString());
       find = find.sort(language(in).map(sort::in).orElse(sort));
     }
     if (in.has("skip")) {
-      find = find.skip(wholeNumber(in, "skip"));
+      find = find.skip(integerArgument(in, "skip"));
     }
     if (in.has("limit")) {
-      find = find.limit(wholeNumber(in, "limit"));
+      find = find.limit(integerArgument(in, "limit"));
     }
-    List<String> fields = AdminApi.texts(in, "fields");
+    List<String> fields = AdminApi.stringList(in, "fields");
     if (!fields.isEmpty()) {
       find = projected(find, fields);
     }
@@ -123,11 +123,11 @@ final class DocumentApi {
       return;
     }
     try (Stream<Document> found = find.stream()) {
-      out.sendEach(found::iterator, DocApi::json);
+      out.sendEach(found::iterator, DatabaseApi::json);
     }
   }
 
-  private void aggregate(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void aggregate(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     if (!in.path("stages").isArray()) {
       throw new Failures.BadInputException("'stages' is required and must be a JSON array");
     }
@@ -138,7 +138,7 @@ final class DocumentApi {
       return;
     }
     try (Stream<Document> found = aggregation.stream()) {
-      out.sendEach(found::iterator, DocApi::json);
+      out.sendEach(found::iterator, DatabaseApi::json);
     }
   }
 
@@ -169,25 +169,25 @@ final class DocumentApi {
 
   /** Applies a projection. A leading minus excludes a field. */
   private static Find projected(Find find, List<String> fields) {
-    String[] left =
+    String[] excluded =
         fields.stream()
             .filter(field -> field.startsWith("-"))
             .map(field -> field.substring(1))
             .toArray(String[]::new);
-    if (left.length == 0) {
+    if (excluded.length == 0) {
       return find.only(fields.toArray(String[]::new));
     }
-    if (left.length < fields.size()) {
+    if (excluded.length < fields.size()) {
       throw new Failures.BadInputException(
           "fields "
               + fields
               + ": cannot mix included and excluded fields; put -"
               + " before every field or before none");
     }
-    return find.without(left);
+    return find.without(excluded);
   }
 
-  private static long wholeNumber(JsonNode in, String name) {
+  private static long integerArgument(JsonNode in, String name) {
     JsonNode value = in.path(name);
     if (!value.isIntegralNumber() || !value.canConvertToLong()) {
       throw new Failures.BadInputException("'" + name + "' must be an integer, got " + value);
@@ -195,7 +195,7 @@ final class DocumentApi {
     return value.longValue();
   }
 
-  private void update(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void update(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Filter filter = Filter.parse(document(in, "filter"));
     Update update = Update.parse(document(in, "update"));
     Collection collection = collection(in);
@@ -210,7 +210,7 @@ final class DocumentApi {
                 : collection.updateOne(filter, update, options(in))));
   }
 
-  private void replace(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void replace(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Filter filter = Filter.parse(document(in, "filter"));
     Document document = document(in, "document");
     out.send(json(collection(in).replaceOne(filter, document, options(in))));
@@ -228,18 +228,21 @@ final class DocumentApi {
             "modifiedCount",
             result.modifiedCount(),
             "commits",
-            DocApi.texts(result.commits()));
-    result.upsertedId().ifPresent(id -> answer.set("upsertedId", DocApi.json(id)));
+            DatabaseApi.toStrings(result.commits()));
+    result.upsertedId().ifPresent(id -> answer.set("upsertedId", DatabaseApi.json(id)));
     return answer;
   }
 
-  private void delete(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void delete(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Filter filter = Filter.parse(document(in, "filter"));
     Collection collection = collection(in);
     DeleteResult result =
         in.path("many").asBoolean() ? collection.deleteMany(filter) : collection.deleteOne(filter);
     out.send(
         Json.node(
-            "deletedCount", result.deletedCount(), "commits", DocApi.texts(result.commits())));
+            "deletedCount",
+            result.deletedCount(),
+            "commits",
+            DatabaseApi.toStrings(result.commits())));
   }
 }

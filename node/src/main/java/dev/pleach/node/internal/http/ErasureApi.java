@@ -36,21 +36,21 @@ import java.util.stream.Stream;
  */
 final class ErasureApi {
   /** The maximum number of document ids that a dry run lists. */
-  private static final int NAMED_MAX = 10;
+  private static final int LISTED_IDS_MAX = 10;
 
   /** The number of documents that are erased between two progress reports. */
-  private static final int PART = 2_048;
+  private static final int BATCH_SIZE = 2_048;
 
   /** The request fields that all erasure endpoints accept. */
   private static final List<String> FIELDS =
       List.of("database", "collection", "wait", "partial", "dryRun", "expect");
 
   private final Pleach pleach;
-  private final DocApi documents;
+  private final DatabaseApi databaseApi;
 
-  ErasureApi(Pleach pleach, DocApi documents) {
+  ErasureApi(Pleach pleach, DatabaseApi databaseApi) {
     this.pleach = pleach;
-    this.documents = documents;
+    this.databaseApi = databaseApi;
   }
 
   Map<String, AdminServer.Handler> handlers() {
@@ -58,7 +58,7 @@ final class ErasureApi {
         "doc/erase",
         this::erase,
         "doc/forget-history",
-        this::forgetHistory,
+        this::purgeHistory,
         "collection/erase",
         this::eraseCollection);
   }
@@ -75,50 +75,50 @@ final class ErasureApi {
     return Filter.parse(Document.parse(in.path("filter").toString()));
   }
 
-  private static List<Value> shown(Collection collection, Filter filter) {
+  private static List<Value> matchingIds(Collection collection, Filter filter) {
     try (Stream<Document> found = collection.find(filter).only(Document.ID).stream()) {
       return found.map(document -> document.id().orElseThrow()).toList();
     }
   }
 
-  private void erase(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void erase(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     check(in, "filter", "deleted");
     Filter filter = filter(in);
-    Collection collection = documents.collection(in);
+    Collection collection = databaseApi.collection(in);
     List<Value> deleted = collection.deletedIds(filter);
     List<Value> ids = new ArrayList<>();
     if (!isSet(in, "deleted")) {
-      ids.addAll(shown(collection, filter));
+      ids.addAll(matchingIds(collection, filter));
     }
     ids.addAll(deleted);
     if (isSet(in, "dryRun")) {
-      out.send(named(ids).put("deleted", deleted.size()));
+      out.send(dryRunResult(ids).put("deleted", deleted.size()));
     } else {
-      inParts(in, out, ids, "erasedCount", collection::eraseByIds);
+      eraseInBatches(in, out, ids, "erasedCount", collection::eraseByIds);
     }
   }
 
-  private void forgetHistory(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void purgeHistory(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     check(in, "filter");
     Filter filter = filter(in);
-    Collection collection = documents.collection(in);
-    List<Value> ids = shown(collection, filter);
+    Collection collection = databaseApi.collection(in);
+    List<Value> ids = matchingIds(collection, filter);
     if (isSet(in, "dryRun")) {
-      out.send(named(ids).put("deleted", collection.deletedIds(filter).size()));
+      out.send(dryRunResult(ids).put("deleted", collection.deletedIds(filter).size()));
     } else {
-      inParts(
+      eraseInBatches(
           in,
           out,
           ids,
           "forgottenCount",
-          part -> collection.forgetHistory(Filter.in(Document.ID, part.toArray())));
+          batch -> collection.forgetHistory(Filter.in(Document.ID, batch.toArray())));
     }
   }
 
-  private void eraseCollection(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void eraseCollection(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     check(in);
-    Database database = documents.database(in);
-    String name = AdminApi.text(in, "collection");
+    Database database = databaseApi.database(in);
+    String name = AdminApi.requiredString(in, "collection");
     long count = AdminApi.await(pleach.replica().documentCount(database.scope(name).scopeId()));
     if (isSet(in, "dryRun")) {
       out.send(Json.node("count", count, "state", state(database, name)));
@@ -145,8 +145,8 @@ final class ErasureApi {
    * Rejects a request with an unknown field, which could be a misspelled safeguard such as {@code
    * dryRun}. Also rejects the request if this device may not erase.
    */
-  private void check(JsonNode in, String... more) {
-    List<String> known = Stream.concat(FIELDS.stream(), Stream.of(more)).toList();
+  private void check(JsonNode in, String... extraFields) {
+    List<String> known = Stream.concat(FIELDS.stream(), Stream.of(extraFields)).toList();
     for (Map.Entry<String, JsonNode> field : in.properties()) {
       if (!known.contains(field.getKey())) {
         throw new Failures.BadInputException(
@@ -154,7 +154,7 @@ final class ErasureApi {
                 .formatted(field.getKey(), String.join(", ", known)));
       }
     }
-    Database database = documents.database(in);
+    Database database = databaseApi.database(in);
     Optional<Role> role =
         database.isClosed() ? database.members().self().flatMap(Member::role) : Optional.empty();
     if (role.isPresent() && !role.get().mayInvite()) {
@@ -176,10 +176,10 @@ final class ErasureApi {
     return in.path(field).asBoolean();
   }
 
-  private static ObjectNode named(List<Value> ids) {
+  private static ObjectNode dryRunResult(List<Value> ids) {
     ObjectNode answer = Json.node("count", ids.size());
     ArrayNode some = answer.putArray("ids");
-    ids.stream().limit(NAMED_MAX).forEach(id -> some.add(DocApi.json(id)));
+    ids.stream().limit(LISTED_IDS_MAX).forEach(id -> some.add(DatabaseApi.json(id)));
     return answer;
   }
 
@@ -192,22 +192,22 @@ final class ErasureApi {
     }
   }
 
-  private static void inParts(
+  private static void eraseInBatches(
       JsonNode in,
-      AdminServer.Lines out,
+      AdminServer.ResponseWriter out,
       List<Value> ids,
-      String counted,
+      String countField,
       ToLongFunction<List<Value>> work)
       throws IOException {
     requireExpected(in, ids.size());
     long count = 0;
-    for (int from = 0; from < ids.size(); from += PART) {
+    for (int from = 0; from < ids.size(); from += BATCH_SIZE) {
       if (from > 0) {
         out.send(Json.node("documents", from, "of", ids.size()));
       }
-      count += work.applyAsLong(ids.subList(from, Math.min(ids.size(), from + PART)));
+      count += work.applyAsLong(ids.subList(from, Math.min(ids.size(), from + BATCH_SIZE)));
     }
-    out.send(Json.node(counted, count));
+    out.send(Json.node(countField, count));
   }
 
   /**
@@ -216,8 +216,9 @@ final class ErasureApi {
    */
   void addTo(ObjectNode status) {
     Erasures erasures = pleach.replica().erasures();
-    ArrayNode keeping = status.putArray("peersKeepingErased");
-    AdminApi.await(erasures.peersThatKeep()).forEach(peer -> keeping.add(peer.toString()));
+    ArrayNode peersWithoutErasure = status.putArray("peersKeepingErased");
+    AdminApi.await(erasures.peersThatKeep())
+        .forEach(peer -> peersWithoutErasure.add(peer.toString()));
     ArrayNode lost = status.putArray("lostEdits");
     Map<ScopeId, Optional<String>> names = new HashMap<>();
     for (LostEdits one : AdminApi.await(erasures.lostEdits())) {
@@ -226,7 +227,7 @@ final class ErasureApi {
               "collection",
               names.computeIfAbsent(
                   one.scope(),
-                  scope -> documents.collectionsOf(Set.of(scope)).stream().findFirst()),
+                  scope -> databaseApi.collectionsOf(Set.of(scope)).stream().findFirst()),
               "commits",
               one.commits(),
               "at",

@@ -17,7 +17,7 @@ import java.util.function.Function;
 
 /** Implements the HTTP endpoints that manage the indexes of a collection on this node. */
 final class IndexApi {
-  private static final int BEAT_SECONDS = 1;
+  private static final int PROGRESS_INTERVAL_SECONDS = 1;
 
   private final Function<JsonNode, Collection> collections;
 
@@ -34,7 +34,7 @@ final class IndexApi {
   }
 
   private static Index index(JsonNode in) {
-    List<String> paths = AdminApi.texts(in, "paths");
+    List<String> paths = AdminApi.stringList(in, "paths");
     return in.path("text").asBoolean() ? Index.text(paths.toArray(String[]::new)) : Index.of(paths);
   }
 
@@ -42,26 +42,26 @@ final class IndexApi {
    * Creates an index, and streams the progress until the index is ready. The build continues if the
    * client disconnects.
    */
-  private void create(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void create(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Collection collection = collections.apply(in);
     Index index = index(in);
     CompletableFuture<Void> ready = collection.createIndexAsync(index).toCompletableFuture();
-    while (!isOver(ready)) {
+    while (!awaitReady(ready)) {
       send(collection, index, out);
     }
     send(collection, index, out);
   }
 
-  private static boolean isOver(CompletableFuture<Void> ready) {
+  private static boolean awaitReady(CompletableFuture<Void> ready) {
     try {
-      ready.copy().completeOnTimeout(null, BEAT_SECONDS, TimeUnit.SECONDS).join();
+      ready.copy().completeOnTimeout(null, PROGRESS_INTERVAL_SECONDS, TimeUnit.SECONDS).join();
       return ready.isDone();
     } catch (CompletionException e) {
       throw e.getCause() instanceof RuntimeException cause ? cause : e;
     }
   }
 
-  private static void send(Collection collection, Index index, AdminServer.Lines out)
+  private static void send(Collection collection, Index index, AdminServer.ResponseWriter out)
       throws IOException {
     for (IndexStatus status : collection.indexes()) {
       if (status.index().equals(index)) {
@@ -70,7 +70,7 @@ final class IndexApi {
     }
   }
 
-  private void drop(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void drop(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Index index = index(in);
     if (!collections.apply(in).dropIndex(index)) {
       throw new Failures.BadInputException(

@@ -49,7 +49,7 @@ final class MembersApi {
     return Map.of(
         "database/invite", this::invite,
         "database/members", (in, out) -> out.sendEach(members(in).list(), MembersApi::json),
-        "database/uncounted", this::uncounted,
+        "database/uncounted", this::revokedWrites,
         "database/grant", this::grant,
         "database/revoke", this::revoke);
   }
@@ -94,16 +94,16 @@ final class MembersApi {
    * Returns the address of a database. For a private database, also returns the membership of this
    * device.
    */
-  static ObjectNode shown(Replica replica, Database database) {
+  static ObjectNode toJson(Replica replica, Database database) {
     ObjectNode json = Json.node("address", database.address());
-    return database.isClosed() ? json.setAll(standing(replica, database)) : json;
+    return database.isClosed() ? json.setAll(membership(replica, database)) : json;
   }
 
   /**
    * Returns the role of this device in a private database, or the reason why the device has no
    * role.
    */
-  static ObjectNode standing(Replica replica, Database database) {
+  static ObjectNode membership(Replica replica, Database database) {
     MemberState state =
         AdminApi.await(replica.members(database.id()).thenCompose(MembersHandle::state));
     PublicKey self = replica.peerId().key();
@@ -112,7 +112,7 @@ final class MembersApi {
     if (state.hasKeyPerCollection()) {
       json.put("keyPerCollection", true);
     }
-    String limit = state.readsOnly(self).isEmpty() ? "writesOnly" : "readsOnly";
+    String restrictionField = state.readsOnly(self).isEmpty() ? "writesOnly" : "readsOnly";
     if (role.isEmpty()) {
       json.put(
           "waiting",
@@ -121,21 +121,21 @@ final class MembersApi {
               : MemberWords.waiting(!state.members().isEmpty(), database.members().trouble()));
     }
     if (role.isPresent()) {
-      database.members().trouble().ifPresent(trouble -> json.put("waiting", trouble));
+      database.members().trouble().ifPresent(joinFailure -> json.put("waiting", joinFailure));
     }
     if (role.equals(Optional.of(Role.OWNER)) && state.ownerDevices().size() == 1) {
       json.put("onlyOwner", true);
     }
-    ObjectNode uncounted = uncounted(replica, database);
-    if (!uncounted.isEmpty()) {
-      json.set("uncounted", uncounted);
+    ObjectNode revokedWrites = revokedWrites(replica, database);
+    if (!revokedWrites.isEmpty()) {
+      json.set("uncounted", revokedWrites);
     }
     database
         .members()
         .self()
         .map(Member::collections)
         .filter(only -> !only.isEmpty())
-        .ifPresent(only -> only.forEach(json.putArray(limit)::add));
+        .ifPresent(only -> only.forEach(json.putArray(restrictionField)::add));
     return json;
   }
 
@@ -143,7 +143,7 @@ final class MembersApi {
    * Returns, for each collection, the number of documents with local changes that have no effect on
    * other devices.
    */
-  private static ObjectNode uncounted(Replica replica, Database database) {
+  private static ObjectNode revokedWrites(Replica replica, Database database) {
     Map<ScopeId, List<DocumentId>> found =
         AdminApi.await(replica.members(database.id()).thenCompose(MembersHandle::ownUncounted));
     ObjectNode json = Json.node();
@@ -158,14 +158,14 @@ final class MembersApi {
     return json;
   }
 
-  private void uncounted(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void revokedWrites(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     ObjectNode answer = Json.node();
     members(in)
         .ownUncounted()
         .forEach(
             (collection, ids) -> {
               ArrayNode all = answer.putArray(collection);
-              ids.forEach(id -> all.add(DocApi.json(id)));
+              ids.forEach(id -> all.add(DatabaseApi.json(id)));
             });
     out.send(answer);
   }
@@ -180,32 +180,32 @@ final class MembersApi {
     return database.members();
   }
 
-  private void invite(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void invite(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Members members = members(in);
     Optional<Duration> expires =
         in.hasNonNull("expires")
-            ? MemberWords.expires(AdminApi.text(in, "expires"))
+            ? MemberWords.expires(AdminApi.requiredString(in, "expires"))
             : Optional.of(InviteTerms.USUAL);
     Invite invite =
         flag(in, "ownDevice")
             ? members.inviteOwnDevice(expires)
             : members.invite(
                 new InviteTerms(
-                    MemberWords.role(AdminApi.text(in, "role")),
+                    MemberWords.role(AdminApi.requiredString(in, "role")),
                     in.path("name").asText("").strip(),
                     expires,
                     collections(in)));
-    out.send(shown(node, node.withSignals(invite), List.of()));
+    out.send(toJson(node, node.withSignals(invite), List.of()));
   }
 
   /** Returns the response with the invite link, and with a warning if the link may not work. */
-  static ObjectNode shown(NodeRuntime node, Invite invite, List<String> warnings) {
+  static ObjectNode toJson(NodeRuntime node, Invite invite, List<String> warnings) {
     List<String> all = new ArrayList<>(warnings);
-    boolean isAlone = invite.peers().isEmpty() && invite.signals().isEmpty();
-    boolean isReachable = !isAlone && !invite.isForThisMachineOnly();
+    boolean hasNoAddress = invite.peers().isEmpty() && invite.signals().isEmpty();
+    boolean isReachable = !hasNoAddress && !invite.isForThisMachineOnly();
     if (!isReachable && node.storages().isEmpty()) {
       all.add(
-          (isAlone ? "nobody" : "only this machine")
+          (hasNoAddress ? "nobody" : "only this machine")
               + " can reach this node: to invite others, start the node with a --listen address"
               + " that they can reach, such as /ip4/0.0.0.0/tcp/4001, or an address at a relay;"
               + " behind a proxy, add --announce");
@@ -215,7 +215,7 @@ final class MembersApi {
   }
 
   private static List<String> collections(JsonNode in) {
-    return AdminApi.texts(in, "collections").stream().map(String::strip).toList();
+    return AdminApi.stringList(in, "collections").stream().map(String::strip).toList();
   }
 
   private static ObjectNode json(Member member) {
@@ -240,23 +240,23 @@ final class MembersApi {
     return json;
   }
 
-  private void grant(JsonNode in, AdminServer.Lines out) throws IOException {
-    String member = AdminApi.text(in, "member");
-    Role role = MemberWords.role(AdminApi.text(in, "role"));
+  private void grant(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    String member = AdminApi.requiredString(in, "member");
+    Role role = MemberWords.role(AdminApi.requiredString(in, "role"));
     members(in).grant(member, role, collections(in));
     out.send(Json.node("member", member, "role", MemberWords.name(role)));
   }
 
-  private void revoke(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void revoke(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     if (in.hasNonNull("member") == in.hasNonNull("device")) {
       throw new Failures.BadInputException("specify either a member or a single device to remove");
     }
     if (in.hasNonNull("device")) {
-      PeerId device = PeerId.parse(AdminApi.text(in, "device").strip());
+      PeerId device = PeerId.parse(AdminApi.requiredString(in, "device").strip());
       members(in).removeDevice(device);
       out.send(Json.node("revoked", device.toString()));
     } else {
-      String member = AdminApi.text(in, "member");
+      String member = AdminApi.requiredString(in, "member");
       members(in).revoke(member);
       out.send(Json.node("revoked", member));
     }

@@ -20,10 +20,10 @@ public final class MetricsServer implements AutoCloseable {
   /** The maximum number of concurrent requests. Further requests are rejected. */
   private static final int REQUESTS_MAX = 32;
 
-  private static final Duration REQUEST_MAX = Duration.ofSeconds(10);
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
   private final HttpServer server;
-  private final Workers workers = new Workers(REQUESTS_MAX, REQUEST_MAX);
+  private final RequestExecutor workers = new RequestExecutor(REQUESTS_MAX, REQUEST_TIMEOUT);
   private final Monitor monitor;
   private final HostPort bound;
 
@@ -40,7 +40,7 @@ public final class MetricsServer implements AutoCloseable {
    */
   public static MetricsServer start(HostPort address, Monitor monitor) {
     MetricsServer metrics = new MetricsServer(address, monitor);
-    metrics.server.createContext("/", metrics::answer);
+    metrics.server.createContext("/", metrics::handle);
     metrics.server.setExecutor(metrics.workers);
     metrics.server.start();
     return metrics;
@@ -50,7 +50,7 @@ public final class MetricsServer implements AutoCloseable {
     return bound;
   }
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
       if (!exchange.getRequestMethod().matches("GET|HEAD")) {
@@ -58,8 +58,8 @@ public final class MetricsServer implements AutoCloseable {
         send(
             exchange, 405, TEXT, "GET is needed; 'pleach client' must use the address of --http\n");
       } else if ("/health".equals(path)) {
-        Optional<String> complaint = monitor.complaint();
-        send(exchange, complaint.isEmpty() ? 200 : 503, TEXT, complaint.orElse("ok\n"));
+        Optional<String> failure = monitor.complaint();
+        send(exchange, failure.isEmpty() ? 200 : 503, TEXT, failure.orElse("ok\n"));
       } else if ("/metrics".equals(path)) {
         send(exchange, 200, PrometheusText.MEDIA_TYPE, monitor.metrics());
       } else {

@@ -81,7 +81,7 @@ final class PageApi {
       ObjectNode one = databases.addObject().put("key", key(database));
       database.name().ifPresent(name -> one.put("databaseName", name));
       if (database.isClosed()) {
-        one.setAll(MembersApi.standing(replica, database));
+        one.setAll(MembersApi.membership(replica, database));
       }
       ArrayNode collections = one.putArray("collections");
       for (String name : database.collectionsHere()) {
@@ -97,7 +97,7 @@ final class PageApi {
   }
 
   private Database database(JsonNode in) {
-    String key = AdminApi.text(in, "database");
+    String key = AdminApi.requiredString(in, "database");
     return node.pleach().databases().stream()
         .filter(database -> key(database).equals(key))
         .findFirst()
@@ -106,43 +106,44 @@ final class PageApi {
   }
 
   private Collection collection(JsonNode in) {
-    return database(in).collection(AdminApi.text(in, "collection"));
+    return database(in).collection(AdminApi.requiredString(in, "collection"));
   }
 
   /**
    * Sends one page of the documents whose JSON contains the search string, and the total number of
    * documents. An empty search string matches all documents.
    */
-  private void documents(JsonNode in, AdminServer.Lines out) throws IOException {
-    String sought = in.path("sought").asText().toLowerCase(Locale.ROOT);
+  private void documents(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    String searchString = in.path("sought").asText().toLowerCase(Locale.ROOT);
     Collection collection = collection(in);
     ObjectNode answer = Json.node("total", collection.countDocuments(Filter.all()));
-    ArrayNode shown = answer.putArray("documents");
+    ArrayNode result = answer.putArray("documents");
     try (Stream<Document> all = collection.find().stream()) {
-      all.filter(document -> holds(document, sought))
+      all.filter(document -> matches(document, searchString))
           .skip(Math.max(0, in.path("skip").asLong()))
           .limit(DOCUMENTS_MAX + 1L)
-          .forEach(document -> shown.add(preview(document)));
+          .forEach(document -> result.add(preview(document)));
     }
-    answer.put("more", shown.size() > DOCUMENTS_MAX);
-    if (shown.size() > DOCUMENTS_MAX) {
-      shown.remove(DOCUMENTS_MAX);
+    answer.put("more", result.size() > DOCUMENTS_MAX);
+    if (result.size() > DOCUMENTS_MAX) {
+      result.remove(DOCUMENTS_MAX);
     }
     out.send(answer);
   }
 
-  private static boolean holds(Document document, String sought) {
-    return sought.isEmpty() || document.toJson().toLowerCase(Locale.ROOT).contains(sought);
+  private static boolean matches(Document document, String searchString) {
+    return searchString.isEmpty()
+        || document.toJson().toLowerCase(Locale.ROOT).contains(searchString);
   }
 
   private static ObjectNode preview(Document document) {
     String rest = document.without(Document.ID).toJson();
     return Json.node(
-        "id", DocApi.json(document).path(Document.ID).toString(), "text", beginning(rest));
+        "id", DatabaseApi.json(document).path(Document.ID).toString(), "text", truncate(rest));
   }
 
   /** Truncates a string by code points, so that no surrogate pair is split. */
-  private static String beginning(String text) {
+  private static String truncate(String text) {
     return text.codePointCount(0, text.length()) > PREVIEW_CHARS_MAX
         ? text.substring(0, text.offsetByCodePoints(0, PREVIEW_CHARS_MAX)) + "…"
         : text;
@@ -154,19 +155,19 @@ final class PageApi {
    */
   private static Value id(JsonNode in) {
     ObjectNode holder = Json.node();
-    holder.set("id", Json.parse("the id", AdminApi.text(in, "id")));
-    return DocApi.id(holder);
+    holder.set("id", Json.parse("the id", AdminApi.requiredString(in, "id")));
+    return DatabaseApi.id(holder);
   }
 
-  private static Optional<String> shown(Optional<Document> document) {
-    return document.map(DocApi::json).map(JsonNode::toPrettyString);
+  private static Optional<String> prettyJson(Optional<Document> document) {
+    return document.map(DatabaseApi::json).map(JsonNode::toPrettyString);
   }
 
   /**
    * Sends the newest commits of a document, oldest first. Omits the commits if the heads have not
    * changed since the page's last request.
    */
-  private void history(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void history(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Value id = id(in);
     Collection collection = collection(in);
     List<Cid> heads = collection.heads(id);
@@ -180,7 +181,7 @@ final class PageApi {
       Function<Revision, List<String>> changes = changes(database(in), collection.name(), id);
       revisions.subList(older, revisions.size()).forEach(one -> commits.add(commit(one, changes)));
       answer.put("branches", heads.size());
-      answer.put("document", shown(collection.findById(id)).orElse(""));
+      answer.put("document", prettyJson(collection.findById(id)).orElse(""));
     }
     out.send(answer);
   }
@@ -191,27 +192,29 @@ final class PageApi {
     Map<Cid, Block> blocks = new HashMap<>();
     AdminApi.await(replica.history(document)).forEach(block -> blocks.put(block.cid(), block));
     return revision ->
-        Optional.ofNullable(blocks.get(revision.commit())).map(CommitWords::of).orElse(List.of());
+        Optional.ofNullable(blocks.get(revision.commit()))
+            .map(CommitFormatter::of)
+            .orElse(List.of());
   }
 
   private ObjectNode commit(Revision revision, Function<Revision, List<String>> changes) {
     AuthorId author = revision.author();
-    ObjectNode shown =
+    ObjectNode result =
         Json.node(
             "commit", revision.commit().toString(),
             "author", author.hex(),
             "isOurs", author.equals(replica.authorId()),
             "seq", revision.seq(),
-            "parents", DocApi.texts(revision.parents()),
+            "parents", DatabaseApi.toStrings(revision.parents()),
             "changes", changes.apply(revision));
-    revision.time().ifPresent(time -> shown.put("time", time.toString()));
-    return shown;
+    revision.time().ifPresent(time -> result.put("time", time.toString()));
+    return result;
   }
 
   /** Sends the document as it was at a commit. */
-  private void at(JsonNode in, AdminServer.Lines out) throws IOException {
-    Cid commit = Cid.parse(AdminApi.text(in, "commit"));
-    Optional<Document> then = collection(in).at(id(in), List.of(commit));
-    out.send(Json.node("document", shown(then).orElse("")));
+  private void at(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    Cid commit = Cid.parse(AdminApi.requiredString(in, "commit"));
+    Optional<Document> revision = collection(in).at(id(in), List.of(commit));
+    out.send(Json.node("document", prettyJson(revision).orElse("")));
   }
 }

@@ -29,7 +29,7 @@ final class PubsubApi {
    */
   private static final int QUEUE_MAX = 1_024;
 
-  private static final long BEAT_SECONDS = 15;
+  private static final long HEARTBEAT_SECONDS = 15;
 
   private final Pleach pleach;
 
@@ -46,10 +46,10 @@ final class PubsubApi {
    * the members of that database.
    */
   private MessageTopic topic(JsonNode in) {
-    String name = AdminApi.text(in, "topic");
+    String name = AdminApi.requiredString(in, "topic");
     MessageTopic topic =
         in.hasNonNull("database")
-            ? NamedDatabases.find(pleach, AdminApi.text(in, "database")).topic(name)
+            ? NamedDatabases.find(pleach, AdminApi.requiredString(in, "database")).topic(name)
             : pleach.topic(name);
     if (!topic.isCarried()) {
       throw new Failures.BadInputException(
@@ -59,13 +59,13 @@ final class PubsubApi {
     return topic;
   }
 
-  private void publish(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void publish(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     byte[] message =
         in.hasNonNull("base64")
             ? bytes(in.path("base64").asText())
             : in.path("text").asText().getBytes(StandardCharsets.UTF_8);
     topic(in).publish(message);
-    out.send(Json.node("topic", AdminApi.text(in, "topic"), "bytes", message.length));
+    out.send(Json.node("topic", AdminApi.requiredString(in, "topic"), "bytes", message.length));
   }
 
   private static byte[] bytes(String base64) {
@@ -80,14 +80,14 @@ final class PubsubApi {
    * Streams each message as it arrives. A periodic empty object detects a client that has
    * disconnected.
    */
-  private void subscribe(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void subscribe(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     BlockingQueue<ObjectNode> messages = new LinkedBlockingQueue<>(QUEUE_MAX);
     Watch watch = topic(in).subscribe((from, message) -> messages.offer(json(from, message)));
     try (watch) {
-      out.goOn();
-      out.send(Json.node("subscribed", AdminApi.text(in, "topic")));
+      out.markEndless();
+      out.send(Json.node("subscribed", AdminApi.requiredString(in, "topic")));
       while (true) {
-        ObjectNode message = messages.poll(BEAT_SECONDS, TimeUnit.SECONDS);
+        ObjectNode message = messages.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS);
         out.send(message == null ? Json.node() : message);
       }
     } catch (InterruptedException e) {

@@ -36,8 +36,8 @@ class AdminServerTest {
   private static final String TYPE = "Content-Type: application/json\r\n";
   private static final String HOST = "Host: 127.0.0.1\r\n";
 
-  private static final Gate OPEN = new Gate(Optional.empty(), List.of());
-  private static final Duration FOR_EVER = Duration.ofDays(1);
+  private static final AccessPolicy NO_TOKEN = new AccessPolicy(Optional.empty(), List.of());
+  private static final Duration LONG_TIMEOUT = Duration.ofDays(1);
 
   /** On JDK 25 the default executor is the common pool, which has one thread on two cores. */
   private static final Executor NEW_THREAD = task -> new Thread(task).start();
@@ -45,10 +45,10 @@ class AdminServerTest {
   private AdminServer server = start(Optional.empty());
 
   private static AdminServer start(Optional<String> token) {
-    return start(new Gate(token, List.of()), new Counters());
+    return start(new AccessPolicy(token, List.of()), new Counters());
   }
 
-  private static AdminServer start(Gate gate, Counters counters) {
+  private static AdminServer start(AccessPolicy gate, Counters counters) {
     return AdminServer.start(
         HostPort.parse("127.0.0.1:0"),
         Map.of(
@@ -104,13 +104,13 @@ class AdminServerTest {
             + body);
   }
 
-  private static void assertStatus(String answer, int status) {
-    assertThat(answer).startsWith("HTTP/1.1 " + status + " ");
+  private static void assertStatus(String response, int status) {
+    assertThat(response).startsWith("HTTP/1.1 " + status + " ");
   }
 
   /** Earlier releases and other programs may have written any field name. */
   @Test
-  void documentWithAFieldNamedAsAFailure_isNone() {
+  void client_documentWithFailureField_isNotTreatedAsFailure() {
     AdminClient client = new AdminClient(server.address(), Optional.empty());
     var document = Json.node("_id", 1, AdminServer.FAILURE, "x");
     assertThat(client.call("echo", document).toString()).isEqualTo(document.toString());
@@ -120,7 +120,7 @@ class AdminServerTest {
   }
 
   @Test
-  void body_isReadInItsCharset() throws IOException {
+  void request_declaredCharset_isUsedForDecoding() throws IOException {
     String text = "{\"a\":\"Zo\u00c3\u00ab\"}"; // the two UTF-8 bytes of an e with diaeresis
     String latin = HOST + "Content-Type: application/json; Charset=\"iso-8859-1\"\r\n";
     assertThat(post("echo", latin, "{\"a\":\"Zo\u00eb\"}")).contains(text);
@@ -133,32 +133,32 @@ class AdminServerTest {
   }
 
   @Test
-  void call_isAnswered() throws IOException {
-    String answer = post("echo", HOST + TYPE, "{\"a\": \"\u00e9\"}");
-    assertStatus(answer, 200);
-    assertThat(answer).contains("{\"a\":\"\u00e9\"}\n");
+  void request_valid_returns200() throws IOException {
+    String response = post("echo", HOST + TYPE, "{\"a\": \"\u00e9\"}");
+    assertStatus(response, 200);
+    assertThat(response).contains("{\"a\":\"\u00e9\"}\n");
   }
 
   @Test
-  void numbers_goOnAsTheyWereWritten() throws IOException {
-    String answer = post("echo", HOST + TYPE, "{\"a\": 1.0, \"b\": 1, \"c\": 9007199254740993}");
-    assertThat(answer).contains("{\"a\":1.0,\"b\":1,\"c\":9007199254740993}\n");
+  void request_numbers_arePreservedAsWritten() throws IOException {
+    String response = post("echo", HOST + TYPE, "{\"a\": 1.0, \"b\": 1, \"c\": 9007199254740993}");
+    assertThat(response).contains("{\"a\":1.0,\"b\":1,\"c\":9007199254740993}\n");
   }
 
   @Test
-  void get_isRefused() throws IOException {
+  void request_getMethod_returns405() throws IOException {
     assertStatus(send("GET /v1/echo HTTP/1.1\r\nConnection: close\r\n" + HOST + "\r\n"), 405);
   }
 
   @Test
-  void l13_webPage_isRefused() throws IOException {
+  void l13_requestFromWebPage_isRejected() throws IOException {
     assertStatus(post("echo", HOST + TYPE + "Origin: http://127.0.0.1\r\n", "{}"), 403);
     assertStatus(post("echo", HOST + "Content-Type: text/plain\r\n", "{}"), 415);
     assertStatus(post("echo", HOST, "{}"), 415);
   }
 
   @Test
-  void bytes_areTaken_butNotWhatAWebPageCouldSend() throws IOException {
+  void upload_isAccepted_unlessAWebPageCouldSendIt() throws IOException {
     String photo = HOST + "Content-Type: image/jpeg\r\n";
     assertThat(post("bytes", photo, "abc")).contains("{\"type\":\"image/jpeg\",\"length\":3}");
     assertStatus(post("bytes", HOST, "abc"), 415);
@@ -171,12 +171,12 @@ class AdminServerTest {
   }
 
   @Test
-  void bytesThatEndEarly_areNotTakenForWhole() throws IOException {
-    String answer = post("cut", HOST + TYPE, "{}");
-    assertThat(answer.toLowerCase(Locale.ROOT))
+  void binaryResponse_failsMidway_isShorterThanDeclaredLength() throws IOException {
+    String response = post("cut", HOST + TYPE, "{}");
+    assertThat(response.toLowerCase(Locale.ROOT))
         .contains("content-length: 10", "content-type: application/octet-stream")
         .doesNotContain("set-cookie", "broken");
-    assertThat(answer).endsWith("\r\n\r\n\0\0\0\0");
+    assertThat(response).endsWith("\r\n\r\n\0\0\0\0");
   }
 
   private String get(String path, String headers) throws IOException {
@@ -184,7 +184,7 @@ class AdminServerTest {
   }
 
   @Test
-  void ourPage_mayAskForItsOwnPathsAlone() throws IOException {
+  void ownOrigin_mayRequestOnlyPagePaths() throws IOException {
     String host = "Host: 127.0.0.1:8001\r\n" + TYPE;
     String ours = host + "Origin: http://127.0.0.1:8001\r\n";
     assertStatus(post("page/echo", ours, "{}"), 200);
@@ -199,7 +199,7 @@ class AdminServerTest {
   }
 
   @Test
-  void page_isGivenWithoutATokenAndHoldsNothing_butToOurHostAlone() throws IOException {
+  void staticPage_needsNoToken_butRequiresAllowedHost() throws IOException {
     server.close();
     server = start(Optional.of("secret"));
     String page = get("/", HOST);
@@ -212,10 +212,10 @@ class AdminServerTest {
   }
 
   @Test
-  void behindAProxy_itsNameAndItsPageAreLetIn_andNoOthers() throws IOException {
+  void proxyUrl_allowsOnlyItsHostAndOrigin() throws IOException {
     server.close();
     List<NodeUrl> urls = List.of(NodeUrl.parse("https://Node.example:8443/admin/"));
-    server = start(new Gate(Optional.of("secret"), urls), new Counters());
+    server = start(new AccessPolicy(Optional.of("secret"), urls), new Counters());
     String host = "Host: node.example\r\n";
     String call = TYPE + "X-Forwarded-For: 203.0.113.7\r\nAuthorization: Bearer secret\r\n";
     String ours = "Origin: https://node.example:8443\r\n";
@@ -230,9 +230,9 @@ class AdminServerTest {
   }
 
   @Test
-  void withoutAToken_whatAProxyPassesOnToLoopback_isAnswered() throws IOException {
-    for (String sign : List.of("Forwarded", "x-forwarded-for", "X-Real-IP", "Via")) {
-      assertStatus(post("echo", HOST + TYPE + sign + ": x\r\n", "{}"), 200);
+  void proxiedRequest_loopbackHostWithoutToken_isAccepted() throws IOException {
+    for (String proxyHeader : List.of("Forwarded", "x-forwarded-for", "X-Real-IP", "Via")) {
+      assertStatus(post("echo", HOST + TYPE + proxyHeader + ": x\r\n", "{}"), 200);
     }
     assertStatus(
         send("POST /v1/echo HTTP/1.0\r\nContent-Length: 0\r\n" + HOST + TYPE + "\r\n"), 200);
@@ -240,10 +240,10 @@ class AdminServerTest {
   }
 
   @Test
-  void calls_areCountedByHowTheyEnd() throws IOException {
+  void counters_countRequestsByResult() throws IOException {
     server.close();
     Counters counters = new Counters();
-    server = start(OPEN, counters);
+    server = start(NO_TOKEN, counters);
     for (String path : List.of("echo", "nothing", "broken", "twice")) {
       post(path, HOST + TYPE, "{}");
     }
@@ -254,7 +254,7 @@ class AdminServerTest {
   }
 
   @Test
-  void l13_rebinding_isRefused() throws IOException {
+  void l13_dnsRebinding_isRejected() throws IOException {
     assertStatus(post("echo", "Host: evil.example\r\n" + TYPE, "{}"), 403);
     assertStatus(post("echo", "Host: 127.0.0.1.evil.example\r\n" + TYPE, "{}"), 403);
     assertStatus(post("echo", "Host: 127.evil.example:80\r\n" + TYPE, "{}"), 403);
@@ -264,31 +264,31 @@ class AdminServerTest {
   }
 
   @Test
-  void badJson_isRefusedWithWhereItIsBad() throws IOException {
+  void request_invalidJson_returns400() throws IOException {
     for (String body :
         new String[] {"{\"a\":", "{} {}", "{\"a\":1,\"a\":2}", "[".repeat(100_000), "nonsense"}) {
-      String answer = post("echo", HOST + TYPE, body);
-      assertStatus(answer, 400);
-      assertThat(answer).contains("not JSON");
+      String response = post("echo", HOST + TYPE, body);
+      assertStatus(response, 400);
+      assertThat(response).contains("not JSON");
     }
   }
 
   @Test
-  void bodyOverTheLimit_isRefused() throws IOException {
+  void request_bodyOverLimit_returns413() throws IOException {
     String blanks = " ".repeat(AdminServer.BODY_BYTES_MAX + 1);
     assertStatus(post("echo", HOST + TYPE, blanks), 413);
   }
 
   @Test
-  void bodiesBeyondWhatMemoryHolds_areToldToWait() throws IOException {
+  void request_totalBodyLimitReached_returns503() throws IOException {
     int length = AdminServer.BODY_BYTES_MAX;
     List<Socket> slow = new ArrayList<>();
     try {
-      for (int i = 0; i < AdminServer.BODIES_BYTES_MAX / length; i++) {
-        slow.add(begin(length));
+      for (int i = 0; i < AdminServer.TOTAL_BODY_BYTES_MAX / length; i++) {
+        slow.add(sendIncompleteRequest(length));
       }
-      String answer = post("echo", HOST + TYPE, " ".repeat(1_000));
-      assertStatus(answer, 503);
+      String response = post("echo", HOST + TYPE, " ".repeat(1_000));
+      assertStatus(response, 503);
     } finally {
       for (Socket socket : slow) {
         socket.close();
@@ -300,7 +300,7 @@ class AdminServerTest {
    * Sends a request except for its last byte. The server has started to handle the request when
    * this method returns.
    */
-  private Socket begin(int length) throws IOException {
+  private Socket sendIncompleteRequest(int length) throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.address().port());
     String head =
         "POST /v1/echo HTTP/1.1\r\nContent-Length: " + length + "\r\n" + HOST + TYPE + "\r\n";
@@ -310,14 +310,14 @@ class AdminServerTest {
   }
 
   @Test
-  void unknownPath_isNamed() throws IOException {
-    String answer = post("nothing", HOST + TYPE, "{}");
-    assertStatus(answer, 404);
-    assertThat(answer).contains("/v1/nothing");
+  void request_unknownPath_returns404WithPath() throws IOException {
+    String response = post("nothing", HOST + TYPE, "{}");
+    assertStatus(response, 404);
+    assertThat(response).contains("/v1/nothing");
   }
 
   @Test
-  void failure_isAStatusBeforeTheFirstValueAndALineAfterIt() throws IOException {
+  void failure_beforeOrAfterFirstValue_isStatusOrLastLine() throws IOException {
     String atOnce = post("broken", HOST + TYPE, "{}");
     assertStatus(atOnce, 500);
     assertThat(atOnce).contains("broken at once");
@@ -327,13 +327,13 @@ class AdminServerTest {
   }
 
   @Test
-  void garbage_harmsNobody() throws IOException {
+  void malformedRequest_doesNotAffectLaterRequests() throws IOException {
     send("\u0000\u0001\u0002 garbage \r\n\r\n");
     assertStatus(post("echo", HOST + TYPE, "{}"), 200);
   }
 
   @Test
-  void token_isNeeded() throws IOException {
+  void request_missingOrWrongToken_returns401() throws IOException {
     server.close();
     server = start(Optional.of("secret"));
     String refusal = post("echo", HOST + TYPE, "{}");
@@ -344,15 +344,15 @@ class AdminServerTest {
   }
 
   /** Signals when a request arrives, and responds only after the test releases the handler. */
-  private static final class Slow implements AdminServer.Handler {
-    final CountDownLatch asked = new CountDownLatch(1);
-    final CountDownLatch let = new CountDownLatch(1);
+  private static final class BlockingHandler implements AdminServer.Handler {
+    final CountDownLatch requested = new CountDownLatch(1);
+    final CountDownLatch released = new CountDownLatch(1);
 
     @Override
-    public void handle(JsonNode in, AdminServer.Lines out) throws IOException {
-      asked.countDown();
+    public void handle(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+      requested.countDown();
       try {
-        let.await();
+        released.await();
       } catch (InterruptedException e) {
         throw new IllegalStateException("interrupted", e);
       }
@@ -364,11 +364,15 @@ class AdminServerTest {
     server.close();
     server =
         AdminServer.start(
-            HostPort.parse("127.0.0.1:0"), Map.of("slow", handler), Map.of(), OPEN, new Counters());
+            HostPort.parse("127.0.0.1:0"),
+            Map.of("slow", handler),
+            Map.of(),
+            NO_TOKEN,
+            new Counters());
   }
 
   /** Sends a request on a keep-alive connection. */
-  private CompletableFuture<String> ask() {
+  private CompletableFuture<String> requestAsync() {
     return CompletableFuture.supplyAsync(
         () -> {
           try {
@@ -381,53 +385,53 @@ class AdminServerTest {
   }
 
   @Test
-  void close_waitsForWhatIsBeingAnswered_whileOthersAreToldToGo() throws Exception {
-    Slow slow = new Slow();
+  void close_activeRequest_waitsAndRejectsNewRequests() throws Exception {
+    BlockingHandler slow = new BlockingHandler();
     serve(slow);
-    CompletableFuture<String> begun = ask();
-    slow.asked.await();
+    CompletableFuture<String> activeResponse = requestAsync();
+    slow.requested.await();
     CompletableFuture<Void> closed =
-        CompletableFuture.runAsync(() -> server.close(FOR_EVER), NEW_THREAD);
+        CompletableFuture.runAsync(() -> server.close(LONG_TIMEOUT), NEW_THREAD);
     String other = "";
     while (!other.startsWith("HTTP/1.1 503 ")) { // until the shutdown has started
       other = send("GET / HTTP/1.1\r\n" + HOST + "\r\n");
     }
     assertThat(other).containsIgnoringCase("connection: close").contains("the node is stopping");
     assertThat(closed).isNotDone();
-    slow.let.countDown();
-    assertStatus(begun.join(), 200);
-    assertThat(begun.join()).containsIgnoringCase("connection: close").contains("{}");
+    slow.released.countDown();
+    assertStatus(activeResponse.join(), 200);
+    assertThat(activeResponse.join()).containsIgnoringCase("connection: close").contains("{}");
     closed.join();
   }
 
   @Test
-  void close_doesNotWaitForAnswersWithoutAnEnd() throws Exception {
-    Slow slow = new Slow();
+  void close_endlessResponse_doesNotWait() throws Exception {
+    BlockingHandler slow = new BlockingHandler();
     serve(
         (in, out) -> {
-          out.goOn();
+          out.markEndless();
           slow.handle(in, out);
         });
-    CompletableFuture<String> begun = ask();
-    slow.asked.await();
-    server.close(FOR_EVER);
-    assertThat(begun.join()).doesNotContain("{}");
+    CompletableFuture<String> activeResponse = requestAsync();
+    slow.requested.await();
+    server.close(LONG_TIMEOUT);
+    assertThat(activeResponse.join()).doesNotContain("{}");
   }
 
   @Test
-  void close_cutsOffWhatTakesTooLong() throws Exception {
-    Slow slow = new Slow();
+  void close_timeoutExpires_abortsResponse() throws Exception {
+    BlockingHandler slow = new BlockingHandler();
     serve(slow);
-    CompletableFuture<String> begun = ask();
-    slow.asked.await();
+    CompletableFuture<String> activeResponse = requestAsync();
+    slow.requested.await();
     server.close(Duration.ofMillis(1));
-    assertThat(begun.join()).doesNotContain("{}");
+    assertThat(activeResponse.join()).doesNotContain("{}");
   }
 
   @Test
-  void addressInUse_isNamed() {
+  void start_addressInUse_reportsAddress() {
     assertThatThrownBy(
-            () -> AdminServer.start(server.address(), Map.of(), Map.of(), OPEN, new Counters()))
+            () -> AdminServer.start(server.address(), Map.of(), Map.of(), NO_TOKEN, new Counters()))
         .isInstanceOf(Failures.FailedException.class)
         .hasMessageContaining(server.address().toString());
   }

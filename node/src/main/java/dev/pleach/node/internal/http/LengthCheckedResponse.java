@@ -8,11 +8,11 @@ import java.net.HttpURLConnection;
  * Reads a response body, and throws if the connection is lost before the end of the body. {@link
  * HttpURLConnection} detects this case only for a response without a declared length.
  */
-final class WholeAnswer extends FilterInputStream {
+final class LengthCheckedResponse extends FilterInputStream {
   private final long length;
   private long read;
 
-  WholeAnswer(HttpURLConnection call) throws IOException {
+  LengthCheckedResponse(HttpURLConnection call) throws IOException {
     super(call.getInputStream());
     this.length = call.getContentLengthLong();
   }
@@ -25,18 +25,18 @@ final class WholeAnswer extends FilterInputStream {
 
   @Override
   public int read(byte[] into, int from, int count) throws IOException {
-    int here = super.read(into, from, count);
-    if (here < 0 && read < length) {
+    int transferred = super.read(into, from, count);
+    if (transferred < 0 && read < length) {
       throw new IOException("the connection was lost after " + read + " of " + length + " bytes");
     }
-    read += Math.max(0, here);
-    return here;
+    read += Math.max(0, transferred);
+    return transferred;
   }
 
   @Override
   public long skip(long count) throws IOException {
-    long here = super.skip(count);
-    read += here;
-    return here;
+    long transferred = super.skip(count);
+    read += transferred;
+    return transferred;
   }
 }

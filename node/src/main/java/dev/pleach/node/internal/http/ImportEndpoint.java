@@ -16,10 +16,10 @@ import java.util.Locale;
 /**
  * Implements the endpoint {@code doc/import}, which imports one batch of the documents of a file.
  */
-final class ImportCall {
+final class ImportEndpoint {
   private static final List<String> CHOICES = List.of("refuse", "skip", "replace");
 
-  private ImportCall() {}
+  private ImportEndpoint() {}
 
   /**
    * Imports the documents. Returns the counts, and the {@code index} and {@code why} of each
@@ -28,7 +28,7 @@ final class ImportCall {
    * @param existing the action for a document whose {@code _id} already exists with different
    *     fields
    */
-  static ObjectNode take(ImportTarget target, String existing, JsonNode given) {
+  static ObjectNode importBatch(ImportTarget target, String existing, JsonNode given) {
     if (!CHOICES.contains(existing)) {
       throw new Failures.BadInputException(
           "'existing' must be one of " + String.join(", ", CHOICES) + ", got '" + existing + "'");
@@ -44,17 +44,17 @@ final class ImportCall {
         refused.add(Json.node("index", i, "why", String.valueOf(e.getMessage())));
       }
     }
-    ImportResult taken =
+    ImportResult result =
         target.take(documents, Existing.valueOf(existing.toUpperCase(Locale.ROOT)));
-    for (ImportResult.Refusal one : taken.refused()) {
+    for (ImportResult.Refusal one : result.refused()) {
       refused.add(Json.node("index", indexes.get((int) one.line()), "why", one.why()));
     }
     ObjectNode answer =
         Json.node(
-            "inserted", taken.inserted(),
-            "unchanged", taken.unchanged(),
-            "replaced", taken.replaced(),
-            "skipped", taken.skipped());
+            "inserted", result.inserted(),
+            "unchanged", result.unchanged(),
+            "replaced", result.replaced(),
+            "skipped", result.skipped());
     answer.set("refused", refused);
     return answer;
   }

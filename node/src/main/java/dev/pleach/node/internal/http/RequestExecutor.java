@@ -21,60 +21,61 @@ import java.util.concurrent.TimeUnit;
  * <p>The timeout of the JDK's server ({@code sun.net.httpserver.maxReqTime}) applies to the
  * complete request, and would abort the upload of large files.
  */
-final class Workers extends ThreadPoolExecutor {
-  private final long limitNanos;
+final class RequestExecutor extends ThreadPoolExecutor {
+  private final long timeoutNanos;
 
   /** The time at which each thread started to wait for its client. */
-  private final Map<Thread, Long> waiting = new ConcurrentHashMap<>();
+  private final Map<Thread, Long> waitingSince = new ConcurrentHashMap<>();
 
-  private final ScheduledExecutorService watch;
+  private final ScheduledExecutorService watchdog;
 
   /**
    * Creates the pool. Worker threads are created on demand.
    *
-   * @param most the maximum number of concurrent requests; further requests are rejected
-   * @param limit the timeout for receiving a request without a binary body, and for each read of a
-   *     binary body
+   * @param requestsMax the maximum number of concurrent requests; further requests are rejected
+   * @param timeout the timeout for receiving a request without a binary body, and for each read of
+   *     a binary body
    */
-  Workers(int most, Duration limit) {
+  RequestExecutor(int requestsMax, Duration timeout) {
     super(
         0,
-        most,
+        requestsMax,
         30,
         TimeUnit.SECONDS,
         new SynchronousQueue<>(),
         new DefaultThreadFactory("pleach-http", true));
-    this.limitNanos = limit.toNanos();
-    this.watch =
+    this.timeoutNanos = timeout.toNanos();
+    this.watchdog =
         Executors.newSingleThreadScheduledExecutor(
             new DefaultThreadFactory("pleach-http-watch", true));
-    long period = Math.max(1, limit.toMillis() / 3);
+    long period = Math.max(1, timeout.toMillis() / 3);
     var unused =
-        watch.scheduleWithFixedDelay(this::interruptLate, period, period, TimeUnit.MILLISECONDS);
+        watchdog.scheduleWithFixedDelay(
+            this::interruptTimedOut, period, period, TimeUnit.MILLISECONDS);
   }
 
   @Override
   protected void beforeExecute(Thread thread, Runnable task) {
-    waiting.put(thread, System.nanoTime());
+    waitingSince.put(thread, System.nanoTime());
   }
 
   @Override
   protected void afterExecute(Runnable task, Throwable failure) {
-    waiting.remove(Thread.currentThread());
+    waitingSince.remove(Thread.currentThread());
   }
 
   @Override
   protected void terminated() {
-    watch.shutdownNow();
+    watchdog.shutdownNow();
   }
 
-  private void interruptLate() {
+  private void interruptTimedOut() {
     long now = System.nanoTime();
-    for (Thread each : waiting.keySet()) {
-      waiting.computeIfPresent(
+    for (Thread each : waitingSince.keySet()) {
+      waitingSince.computeIfPresent(
           each,
           (thread, since) -> {
-            if (now - since < limitNanos) {
+            if (now - since < timeoutNanos) {
               return since;
             }
             thread.interrupt();
@@ -87,8 +88,8 @@ final class Workers extends ThreadPoolExecutor {
    * Records that the request of the current thread has been received completely. The timeout no
    * longer applies to the request.
    */
-  void received() {
-    if (waiting.remove(Thread.currentThread()) == null) {
+  void markReceived() {
+    if (waitingSince.remove(Thread.currentThread()) == null) {
       boolean unused = Thread.interrupted(); // the request arrived just before the interrupt
     }
   }
@@ -97,8 +98,8 @@ final class Workers extends ThreadPoolExecutor {
    * Wraps a body of any length, so that the timeout applies to each read instead of the complete
    * body.
    */
-  InputStream longBody(InputStream body) {
-    received();
+  InputStream withReadTimeout(InputStream body) {
+    markReceived();
     return new FilterInputStream(body) {
       @Override
       public int read() throws IOException {
@@ -108,11 +109,11 @@ final class Workers extends ThreadPoolExecutor {
 
       @Override
       public int read(byte[] into, int from, int length) throws IOException {
-        waiting.put(Thread.currentThread(), System.nanoTime());
+        waitingSince.put(Thread.currentThread(), System.nanoTime());
         try {
           return super.read(into, from, length);
         } finally {
-          received();
+          markReceived();
         }
       }
     };

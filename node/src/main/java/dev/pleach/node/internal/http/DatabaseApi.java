@@ -47,14 +47,14 @@ import java.util.stream.Stream;
  * Implements the HTTP endpoints for managing databases, creating and watching collections, and
  * reading the history of documents.
  */
-final class DocApi {
+final class DatabaseApi {
   /**
    * The maximum number of changes that are queued for a slow watcher. One more change ends the
    * response.
    */
   private static final int WATCH_QUEUE_MAX = 65_536;
 
-  private static final long WATCH_BEAT_SECONDS = 15;
+  private static final long HEARTBEAT_SECONDS = 15;
 
   /**
    * The request field for the local name of a database. The field "name" is the name of a member.
@@ -64,7 +64,7 @@ final class DocApi {
   private final NodeRuntime node;
   private final Pleach pleach;
 
-  DocApi(NodeRuntime node) {
+  DatabaseApi(NodeRuntime node) {
     this.node = node;
     this.pleach = node.pleach();
   }
@@ -74,15 +74,17 @@ final class DocApi {
         Map.entry("database/create", this::create),
         Map.entry(
             "database/rename",
-            (in, out) -> out.send(shown(database(in).setName(AdminApi.text(in, NAME))))),
+            (in, out) ->
+                out.send(databaseJson(database(in).setName(AdminApi.requiredString(in, NAME))))),
         Map.entry("database/join", this::join),
         Map.entry("database/leave", this::leave),
         Map.entry("database/share", this::share),
-        Map.entry("database/address", (in, out) -> out.send(shown(database(in)))),
+        Map.entry("database/address", (in, out) -> out.send(databaseJson(database(in)))),
         Map.entry("database/list", (in, out) -> list(out)),
         Map.entry("database/host", this::host),
         Map.entry(
-            "database/users", (in, out) -> out.sendEach(pleach.hostedUsers(), DocApi::shownUser)),
+            "database/users",
+            (in, out) -> out.sendEach(pleach.hostedUsers(), DatabaseApi::userJson)),
         Map.entry("collection/create", this::createCollection),
         Map.entry("doc/history", this::history),
         Map.entry("doc/diff", this::diff),
@@ -93,51 +95,57 @@ final class DocApi {
             "doc/spans",
             (in, out) ->
                 out.sendEach(
-                    collection(in).spans(id(in), AdminApi.text(in, "path")), DocApi::json)),
+                    collection(in).spans(id(in), AdminApi.requiredString(in, "path")),
+                    DatabaseApi::json)),
         Map.entry("watch", this::watch));
   }
 
-  private ObjectNode shown(Database database) {
-    ObjectNode shown = MembersApi.shown(pleach.replica(), database);
-    database.name().ifPresent(name -> shown.put(NAME, name));
-    return shown;
+  private ObjectNode databaseJson(Database database) {
+    ObjectNode json = MembersApi.toJson(pleach.replica(), database);
+    database.name().ifPresent(name -> json.put(NAME, name));
+    return json;
   }
 
   /**
    * Lists the databases. Databases that are not in memory are not loaded, so their membership is
    * omitted.
    */
-  private void list(AdminServer.Lines out) throws IOException {
+  private void list(AdminServer.ResponseWriter out) throws IOException {
     Set<DatabaseId> loaded =
         pleach.loadedDatabases().stream().map(Database::id).collect(Collectors.toSet());
     out.sendEach(
         pleach.databases(),
-        one -> loaded.contains(LentDatabases.lend(one).id()) ? shown(one) : shownUnloaded(one));
+        one ->
+            loaded.contains(LentDatabases.lend(one).id())
+                ? databaseJson(one)
+                : unloadedDatabaseJson(one));
   }
 
-  private static ObjectNode shownUnloaded(Database database) {
-    ObjectNode shown = Json.node("address", database.address());
-    database.name().ifPresent(name -> shown.put(NAME, name));
-    return database.isClosed() ? shown.put("closed", true) : shown;
+  private static ObjectNode unloadedDatabaseJson(Database database) {
+    ObjectNode json = Json.node("address", database.address());
+    database.name().ifPresent(name -> json.put(NAME, name));
+    return database.isClosed() ? json.put("closed", true) : json;
   }
 
-  private void leave(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void leave(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = database(in);
     pleach.leaveDatabase(database.id());
     out.send(Json.node("left", database.address()));
   }
 
-  private void host(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void host(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     PeerAddress host =
-        NodeRuntime.dialable(node.replica(), new PeerAddress(AdminApi.text(in, "address")));
+        NodeRuntime.dialable(
+            node.replica(), new PeerAddress(AdminApi.requiredString(in, "address")));
     try {
-      out.send(shownUser(database(in).hostAt(host.text(), AdminApi.text(in, "hostToken"))));
+      out.send(
+          userJson(database(in).hostAt(host.text(), AdminApi.requiredString(in, "hostToken"))));
     } catch (NotHostedException e) {
       throw new Failures.FailedException(String.valueOf(e.getMessage()));
     }
   }
 
-  private static ObjectNode shownUser(HostedUser user) {
+  private static ObjectNode userJson(HostedUser user) {
     return Json.node(
         "user", user.name(),
         "databases", user.databases(),
@@ -147,11 +155,12 @@ final class DocApi {
   }
 
   private static Optional<String> name(JsonNode in) {
-    return in.hasNonNull(NAME) ? Optional.of(AdminApi.text(in, NAME)) : Optional.empty();
+    return in.hasNonNull(NAME) ? Optional.of(AdminApi.requiredString(in, NAME)) : Optional.empty();
   }
 
-  private void create(JsonNode in, AdminServer.Lines out) throws IOException {
-    out.send(shown(NamedDatabases.create(pleach, name(in), () -> MembersApi.create(pleach, in))));
+  private void create(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    out.send(
+        databaseJson(NamedDatabases.create(pleach, name(in), () -> MembersApi.create(pleach, in))));
   }
 
   /**
@@ -160,7 +169,7 @@ final class DocApi {
    */
   Database database(JsonNode in) {
     if (in.hasNonNull("database")) {
-      return NamedDatabases.find(pleach, AdminApi.text(in, "database"));
+      return NamedDatabases.find(pleach, AdminApi.requiredString(in, "database"));
     }
     int count = pleach.databaseCount();
     if (count != 1) {
@@ -202,7 +211,7 @@ final class DocApi {
   Collection collection(JsonNode in) {
     Database database = database(in);
     try {
-      return CollectionApi.arrived(database, in);
+      return CollectionApi.awaitCollection(database, in);
     } catch (NotAMemberException e) {
       throw new NotAllowedException(
           database.members().trouble().orElse(String.valueOf(e.getMessage())));
@@ -226,18 +235,21 @@ final class DocApi {
         .orElseThrow(() -> new Failures.BadInputException("'id' is required, as a JSON value"));
   }
 
-  static List<String> texts(List<Cid> cids) {
+  static List<String> toStrings(List<Cid> cids) {
     return cids.stream().map(Cid::toString).toList();
   }
 
-  private void join(JsonNode in, AdminServer.Lines out) throws IOException {
-    Optional<List<String>> kept =
-        in.has("patterns") ? Optional.of(AdminApi.texts(in, "patterns")) : Optional.empty();
-    Invite invite = Invite.parse(AdminApi.text(in, "address"));
-    out.send(shown(NamedDatabases.join(pleach, name(in), invite, () -> node.join(invite, kept))));
+  private void join(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    Optional<List<String>> syncedCollections =
+        in.has("patterns") ? Optional.of(AdminApi.stringList(in, "patterns")) : Optional.empty();
+    Invite invite = Invite.parse(AdminApi.requiredString(in, "address"));
+    out.send(
+        databaseJson(
+            NamedDatabases.join(
+                pleach, name(in), invite, () -> node.join(invite, syncedCollections))));
   }
 
-  private void share(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void share(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Database database = database(in);
     List<String> warnings =
         database.isClosed()
@@ -245,63 +257,65 @@ final class DocApi {
                 "this link grants no rights, because the database is private: use 'pleach"
                     + " client database invite' to create a link that grants a role")
             : List.of();
-    out.send(MembersApi.shown(node, node.invite(database), warnings));
+    out.send(MembersApi.toJson(node, node.invite(database), warnings));
   }
 
-  private void createCollection(JsonNode in, AdminServer.Lines out) throws IOException {
-    Collection collection = database(in).createCollection(AdminApi.text(in, "collection"));
+  private void createCollection(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
+    Collection collection =
+        database(in).createCollection(AdminApi.requiredString(in, "collection"));
     out.send(Json.node("name", collection.name()));
   }
 
   private static ObjectNode json(Revision revision) {
-    ObjectNode shown =
+    ObjectNode json =
         Json.node(
             "commit", revision.commit().toString(),
             "author", revision.author().hex(),
             "seq", revision.seq(),
             "height", revision.height(),
             "ops", revision.opCount(),
-            "parents", texts(revision.parents()));
+            "parents", toStrings(revision.parents()));
     if (!revision.member().isEmpty()) {
-      shown.put("member", revision.member());
+      json.put("member", revision.member());
     }
-    revision.time().ifPresent(time -> shown.put("time", time.toString()));
-    return revision.counts() ? shown : shown.put("counts", false);
+    revision.time().ifPresent(time -> json.put("time", time.toString()));
+    return revision.counts() ? json : json.put("counts", false);
   }
 
   /**
    * Sends all commits of a document. If the request has a path, sends only the commits that changed
    * that field, each with the new value.
    */
-  private void history(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void history(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     if (in.has("path")) {
-      out.sendEach(collection(in).history(id(in), AdminApi.text(in, "path")), DocApi::json);
+      out.sendEach(
+          collection(in).history(id(in), AdminApi.requiredString(in, "path")), DatabaseApi::json);
     } else {
-      out.sendEach(collection(in).history(id(in)), DocApi::json);
+      out.sendEach(collection(in).history(id(in)), DatabaseApi::json);
     }
   }
 
   private static ObjectNode json(FieldRevision change) {
-    ObjectNode shown = json(change.revision());
-    change.value().ifPresent(value -> shown.set("value", json(value)));
-    return shown;
+    ObjectNode json = json(change.revision());
+    change.value().ifPresent(value -> json.set("value", json(value)));
+    return json;
   }
 
   /**
    * Sends the differences between two revisions. Without "to", the second revision is the current
    * revision.
    */
-  private void diff(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void diff(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Collection collection = collection(in);
     List<Cid> to = in.has("to") ? commits(in, "to") : collection.heads(id(in));
-    out.sendEach(collection.diff(id(in), commits(in, "from"), to), DocApi::json);
+    out.sendEach(collection.diff(id(in), commits(in, "from"), to), DatabaseApi::json);
   }
 
   private static ObjectNode json(FieldChange change) {
-    ObjectNode shown = Json.node("path", change.path());
-    change.before().ifPresent(value -> shown.set("before", json(value)));
-    change.after().ifPresent(value -> shown.set("after", json(value)));
-    return shown;
+    ObjectNode json = Json.node("path", change.path());
+    change.before().ifPresent(value -> json.set("before", json(value)));
+    change.after().ifPresent(value -> json.set("after", json(value)));
+    return json;
   }
 
   private static List<Cid> commits(JsonNode in, String name) {
@@ -314,7 +328,7 @@ final class DocApi {
     return commits;
   }
 
-  private void at(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void at(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     List<Cid> heads = new ArrayList<>();
     in.path("heads").forEach(head -> heads.add(Cid.parse(head.asText())));
     Optional<Document> found = collection(in).at(id(in), heads);
@@ -327,15 +341,15 @@ final class DocApi {
    * Sends the values of one field if the request has a path. Otherwise sends each conflict of one
    * document or of the whole collection.
    */
-  private void conflicts(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void conflicts(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Collection collection = collection(in);
     if (in.has("path")) {
       out.sendEach(
-          collection.conflicts(id(in), AdminApi.text(in, "path")),
+          collection.conflicts(id(in), AdminApi.requiredString(in, "path")),
           value -> json(Document.of("value", value)));
     } else {
-      Filter wanted = in.has("id") ? Filter.eq(Document.ID, id(in)) : Filter.all();
-      try (Stream<Conflict> found = collection.conflicts(wanted)) {
+      Filter filter = in.has("id") ? Filter.eq(Document.ID, id(in)) : Filter.all();
+      try (Stream<Conflict> found = collection.conflicts(filter)) {
         out.sendEach(
             found::iterator,
             one ->
@@ -346,7 +360,7 @@ final class DocApi {
     }
   }
 
-  private void restore(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void restore(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     Collection collection = collection(in);
     Value id = id(in);
     if (collection.findById(id).isPresent()) {
@@ -363,7 +377,7 @@ final class DocApi {
                         "this node has no document %s in '%s', not even a deleted document"
                             .formatted(json(id), collection.name())));
     List<Cid> commits = collection.insertOne(before).commits();
-    ObjectNode answer = Json.node("commits", texts(commits));
+    ObjectNode answer = Json.node("commits", toStrings(commits));
     out.send(answer.set("restored", json(before)));
   }
 
@@ -391,7 +405,7 @@ final class DocApi {
    * Streams each change as it occurs. A periodic empty object detects a client that has
    * disconnected.
    */
-  private void watch(JsonNode in, AdminServer.Lines out) throws IOException {
+  private void watch(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     BlockingQueue<ChangeEvent> changes = new LinkedBlockingQueue<>(WATCH_QUEUE_MAX);
     boolean[] overflow = {false};
     Collection collection = collection(in);
@@ -399,15 +413,15 @@ final class DocApi {
         collection.watch(
             Filter.all(), WatchStart.NOW, change -> overflow[0] |= !changes.offer(change));
     try (watch) {
-      out.goOn();
-      out.send(Json.node("watching", AdminApi.text(in, "collection")));
+      out.markEndless();
+      out.send(Json.node("watching", AdminApi.requiredString(in, "collection")));
       if (in.path("existing").asBoolean()) {
         try (Stream<Document> all = collection.find().stream()) {
-          out.sendEach(all::iterator, DocApi::existing);
+          out.sendEach(all::iterator, DatabaseApi::existing);
         }
       }
       while (!overflow[0]) {
-        ChangeEvent change = changes.poll(WATCH_BEAT_SECONDS, TimeUnit.SECONDS);
+        ChangeEvent change = changes.poll(HEARTBEAT_SECONDS, TimeUnit.SECONDS);
         out.send(change == null ? Json.node() : json(change));
       }
       throw new IllegalStateException(

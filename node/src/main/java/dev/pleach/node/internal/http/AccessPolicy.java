@@ -21,17 +21,17 @@ import java.util.stream.Stream;
  * @param token the token that callers must present
  * @param urls the URLs at which a proxy publishes the API
  */
-public record Gate(Optional<String> token, List<NodeUrl> urls) {
+public record AccessPolicy(Optional<String> token, List<NodeUrl> urls) {
   private static final Set<String> LOOPBACK_NAMES = Set.of("localhost", "[::1]");
 
   /**
    * Matches only a complete numeric address, because a name such as {@code 127.somebody.example}
    * can belong to an attacker.
    */
-  private static final Pattern LOOPBACK_NUMBERS = Pattern.compile("127(\\.\\d{1,3}){3}");
+  private static final Pattern LOOPBACK_IPV4 = Pattern.compile("127(\\.\\d{1,3}){3}");
 
   /** Rejects a token that no client could send, and rejects proxy URLs without a token. */
-  public Gate {
+  public AccessPolicy {
     urls = List.copyOf(urls);
     if (token.filter(String::isEmpty).isPresent()) {
       throw new Failures.BadInputException("--http-token must not be empty");
@@ -48,7 +48,7 @@ public record Gate(Optional<String> token, List<NodeUrl> urls) {
   }
 
   /** Rejects a listen address other than loopback if there is no token. */
-  void requireFor(HostPort address) {
+  void requireTokenUnlessLoopback(HostPort address) {
     if (!address.resolve().getAddress().isLoopbackAddress() && token.isEmpty()) {
       throw new Failures.BadInputException(
           "--http " + address + " is not a loopback address: set --http-token, or use 127.0.0.1");
@@ -59,14 +59,14 @@ public record Gate(Optional<String> token, List<NodeUrl> urls) {
    * Returns true if the {@code Host} header is a loopback name or the host of a proxy URL. An
    * attacker may have pointed any other name at loopback (DNS rebinding).
    */
-  boolean isOurHost(Headers request) {
+  boolean isAllowedHost(Headers request) {
     String header = request.getFirst("Host");
     if (header == null) {
       return false;
     }
     String name = header.replaceFirst(":\\d+$", "").toLowerCase(Locale.ROOT);
     return LOOPBACK_NAMES.contains(name)
-        || LOOPBACK_NUMBERS.matcher(name).matches()
+        || LOOPBACK_IPV4.matcher(name).matches()
         || urls.stream().anyMatch(url -> url.host().equals(name));
   }
 
@@ -74,7 +74,7 @@ public record Gate(Optional<String> token, List<NodeUrl> urls) {
    * Returns true if the {@code Origin} header is the origin of this server or of a proxy URL. Pages
    * of other local servers have a different port, and therefore a different origin.
    */
-  boolean isOurOrigin(Headers request) {
+  boolean isAllowedOrigin(Headers request) {
     String origin = request.getFirst("Origin");
     String host = request.getFirst("Host");
     return ("http://" + host).equals(origin)
@@ -88,16 +88,18 @@ public record Gate(Optional<String> token, List<NodeUrl> urls) {
    * is the only indication of such a proxy.
    */
   boolean isPublishedWithoutToken(HttpExchange exchange) {
-    Stream<String> signs = Stream.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
+    Stream<String> proxyHeaders = Stream.of("Forwarded", "X-Forwarded-For", "X-Real-IP", "Via");
     return token.isEmpty()
         && (exchange.getProtocol().equals("HTTP/1.0")
-            || signs.anyMatch(exchange.getRequestHeaders()::containsKey));
+            || proxyHeaders.anyMatch(exchange.getRequestHeaders()::containsKey));
   }
 
   boolean hasToken(Headers request) {
     String given = request.getFirst("Authorization");
     return token
-        .map(ours -> given != null && MessageDigest.isEqual(bytes("Bearer " + ours), bytes(given)))
+        .map(
+            expected ->
+                given != null && MessageDigest.isEqual(bytes("Bearer " + expected), bytes(given)))
         .orElse(true);
   }
 

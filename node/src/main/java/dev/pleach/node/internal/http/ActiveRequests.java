@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * <p>Thread-safe.
  */
-final class OpenRequests {
+final class ActiveRequests {
   /**
    * The time after a response during which the client's next request may be in transit. That
    * request must get an explicit rejection. Otherwise the client would not know whether the request
@@ -20,29 +20,29 @@ final class OpenRequests {
   private static final long NEXT_REQUEST_NANOS = 250_000_000;
 
   /** The threads that are handling a request. */
-  private final Set<Thread> open = new HashSet<>();
+  private final Set<Thread> active = new HashSet<>();
 
-  /** The threads in {@link #open} whose responses are endless. */
+  /** The threads in {@link #active} whose responses are endless. */
   private final Set<Thread> endless = new HashSet<>();
 
-  private boolean isEnding;
-  private long lastAnswer = System.nanoTime() - NEXT_REQUEST_NANOS;
+  private boolean isShuttingDown;
+  private long lastResponseNanos = System.nanoTime() - NEXT_REQUEST_NANOS;
 
   /**
    * Registers a request on the current thread. Returns false if the server is shutting down, in
    * which case the request must not be handled.
    */
   synchronized boolean begin() {
-    return !isEnding && open.add(Thread.currentThread());
+    return !isShuttingDown && active.add(Thread.currentThread());
   }
 
   /**
    * Marks the response of the current thread as endless. The response continues until the thread is
    * interrupted.
    */
-  synchronized void goOn() {
+  synchronized void markEndless() {
     endless.add(Thread.currentThread());
-    if (isEnding) {
+    if (isShuttingDown) {
       Thread.currentThread().interrupt();
     }
   }
@@ -55,31 +55,31 @@ final class OpenRequests {
   /** Records that the request of the current thread is complete. */
   synchronized void end() {
     endless.remove(Thread.currentThread());
-    open.remove(Thread.currentThread());
-    lastAnswer = System.nanoTime();
+    active.remove(Thread.currentThread());
+    lastResponseNanos = System.nanoTime();
     notifyAll();
   }
 
-  synchronized boolean isEnding() {
-    return isEnding;
+  synchronized boolean isShuttingDown() {
+    return isShuttingDown;
   }
 
   /** Rejects new requests, interrupts the endless responses, and waits for the other responses. */
-  synchronized void finish(Duration most) throws InterruptedException {
-    isEnding = true;
+  synchronized void shutDown(Duration timeout) throws InterruptedException {
+    isShuttingDown = true;
     endless.forEach(Thread::interrupt);
-    long deadline = System.nanoTime() + most.toNanos();
-    while (!open.isEmpty() && awaitNews(deadline)) {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!active.isEmpty() && awaitChange(deadline)) {
       // A request has completed. Check again.
     }
-    while (awaitNews(lastAnswer + NEXT_REQUEST_NANOS)) {
+    while (awaitChange(lastResponseNanos + NEXT_REQUEST_NANOS)) {
       // The grace period has not expired yet.
     }
   }
 
   /** Waits for a state change. Returns false if the deadline has already passed. */
-  private boolean awaitNews(long nanos) throws InterruptedException {
-    long millis = (nanos - System.nanoTime()) / 1_000_000;
+  private boolean awaitChange(long deadlineNanos) throws InterruptedException {
+    long millis = (deadlineNanos - System.nanoTime()) / 1_000_000;
     if (millis > 0) {
       wait(millis);
     }

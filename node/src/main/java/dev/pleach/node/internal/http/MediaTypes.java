@@ -14,11 +14,11 @@ import java.util.regex.Pattern;
  * Content-Type}. For {@code text/plain} and similar types, which web pages may send across origins
  * without a preflight, the client must use the query parameter {@code ?type=} instead.
  */
-final class LongBody {
+final class MediaTypes {
   static final String UNKNOWN = "application/octet-stream";
 
   /** The media types that the Fetch standard lists as safe for web pages to send. */
-  private static final Set<String> OF_PAGES =
+  private static final Set<String> CORS_SAFELISTED_TYPES =
       Set.of("text/plain", "multipart/form-data", "application/x-www-form-urlencoded");
 
   private static final Pattern TYPE = Pattern.compile("(?:^|&)type=([^&]*)");
@@ -29,13 +29,13 @@ final class LongBody {
 
   private static final int TYPE_CHARS_MAX = 255;
 
-  private LongBody() {}
+  private MediaTypes() {}
 
   /** Returns the reason for rejecting a request, or empty if the media type is acceptable. */
-  static Optional<String> refusal(HttpExchange exchange) {
+  static Optional<String> validate(HttpExchange exchange) {
     String header = header(exchange);
     String type = header.replaceFirst(";.*", "").strip().toLowerCase(Locale.ROOT);
-    if (type.isEmpty() || OF_PAGES.contains(type)) {
+    if (type.isEmpty() || CORS_SAFELISTED_TYPES.contains(type)) {
       return Optional.of(
           "Content-Type must state the type of the content, such as image/jpeg; for"
               + " text/plain and form data, send "
@@ -69,7 +69,7 @@ final class LongBody {
    * Returns an untrusted media type if the type is safe to put in a header, and {@link #UNKNOWN}
    * otherwise.
    */
-  static String safe(String mediaType) {
+  static String sanitize(String mediaType) {
     return isMediaType(mediaType) ? mediaType : UNKNOWN;
   }
 }

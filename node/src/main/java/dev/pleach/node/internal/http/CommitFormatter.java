@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** Formats the changes of a commit as short human-readable lines. */
-final class CommitWords {
+final class CommitFormatter {
   /** The maximum number of changes that are listed for one commit. */
   private static final int CHANGES_MAX = 8;
 
   private static final int CHARS_MAX = 160;
 
-  private CommitWords() {}
+  private CommitFormatter() {}
 
   /**
    * Returns one line for each change. If there are too many changes, the last line indicates that
@@ -38,8 +38,8 @@ final class CommitWords {
         lines.add("and more");
         return lines;
       }
-      if (isForPeople(op)) {
-        String line = words(op);
+      if (isDisplayed(op)) {
+        String line = describe(op);
         lines.add(line.length() > CHARS_MAX ? line.substring(0, CHARS_MAX) + "…" : line);
       }
     }
@@ -52,24 +52,24 @@ final class CommitWords {
    * follows the write that it applies to. A removal without a key is a nonce. A skip op only
    * defines how indexes are interpreted.
    */
-  private static boolean isForPeople(Op op) {
+  private static boolean isDisplayed(Op op) {
     boolean isNonce =
         op.kind() == OpKind.REMOVE
             && op.container().equals(ContainerRef.ROOT)
             && !(op.values().get(0) instanceof Value.Text);
-    boolean isOfNode =
+    boolean isInTreeNode =
         op.container()
             .parent()
             .map(parent -> parent.type() == ContainerType.TREE.number())
             .orElse(false);
     return switch (op.kind()) {
       case OpKind.MAKE, OpKind.AT_LEAST, OpKind.AT_MOST, OpKind.SKIP, OpKind.TIME -> false;
-      case OpKind.CLEAR -> !isOfNode;
+      case OpKind.CLEAR -> !isInTreeNode;
       default -> !isNonce;
     };
   }
 
-  private static String words(Op op) {
+  private static String describe(Op op) {
     String path = path(op.container());
     String at = path + "[" + op.position() + "]";
     return switch (op.kind()) {
@@ -89,7 +89,7 @@ final class CommitWords {
       case OpKind.INSERT, OpKind.INSERT_ONCE ->
           path
               + " + "
-              + op.values().stream().map(CommitWords::json).collect(Collectors.joining(", "));
+              + op.values().stream().map(CommitFormatter::json).collect(Collectors.joining(", "));
       default -> path + " changed";
     };
   }
@@ -103,12 +103,12 @@ final class CommitWords {
     if (container.parent().isEmpty()) {
       return "";
     }
-    String above = path(container.parent().get());
+    String parentPath = path(container.parent().get());
     if (container.parent().get().type() == ContainerType.REGISTER.number()) {
-      return above; // a string and its editable text have the same path for a reader
+      return parentPath; // a string and its editable text have the same path for a reader
     }
-    String step = container.key().map(CommitWords::plain).orElse("[…]");
-    return above.isEmpty() ? step : above + "." + step;
+    String step = container.key().map(CommitFormatter::plain).orElse("[…]");
+    return parentPath.isEmpty() ? step : parentPath + "." + step;
   }
 
   private static String plain(Value key) {

@@ -11,67 +11,67 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the read timeout of {@link Workers}. */
-class WorkersTest {
-  private final Workers workers = new Workers(2, Duration.ofMillis(20));
+/** Tests the read timeout of {@link RequestExecutor}. */
+class RequestExecutorTest {
+  private final RequestExecutor executor = new RequestExecutor(2, Duration.ofMillis(20));
 
   @AfterEach
   void close() {
-    workers.shutdownNow();
+    executor.shutdownNow();
   }
 
   /** Blocks until the thread is interrupted, and then completes the future with true. */
-  private static void awaitInterrupt(CompletableFuture<Boolean> seen) {
+  private static void awaitInterrupt(CompletableFuture<Boolean> interrupted) {
     try {
       new CountDownLatch(1).await();
     } catch (InterruptedException e) {
-      seen.complete(true);
+      interrupted.complete(true);
     }
   }
 
   @Test
-  void requestThatDoesNotCome_isGivenUp() {
-    CompletableFuture<Boolean> seen = new CompletableFuture<>();
-    workers.execute(() -> awaitInterrupt(seen));
-    assertThat(seen.join()).isTrue();
+  void execute_requestNeverArrives_isInterrupted() {
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    executor.execute(() -> awaitInterrupt(interrupted));
+    assertThat(interrupted.join()).isTrue();
   }
 
   @Test
-  void requestThatHasCome_mayTakeItsTime_whileAnotherIsGivenUp() {
+  void execute_requestReceived_isNotInterrupted() {
     CompletableFuture<Boolean> slow = new CompletableFuture<>();
     CompletableFuture<Boolean> stuck = new CompletableFuture<>();
-    workers.execute(
+    executor.execute(
         () -> {
-          workers.received();
+          executor.markReceived();
           slow.complete(!stuck.join() || Thread.currentThread().isInterrupted());
         });
-    workers.execute(() -> awaitInterrupt(stuck));
+    executor.execute(() -> awaitInterrupt(stuck));
     assertThat(slow.join()).as("it was interrupted").isFalse();
   }
 
   @Test
-  void longBody_isGivenUp_onlyWhereNothingMoreComes() {
-    CompletableFuture<Boolean> seen = new CompletableFuture<>();
+  void withReadTimeout_interruptsOnlyWhenDataStops() {
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
     InputStream body =
         new ByteArrayInputStream(new byte[3]) {
           @Override
           public synchronized int read(byte[] into, int from, int length) {
             if (available() == 0) {
-              awaitInterrupt(seen);
+              awaitInterrupt(interrupted);
             }
             return super.read(into, from, 1);
           }
         };
     CompletableFuture<Integer> read = new CompletableFuture<>();
-    workers.execute(
+    executor.execute(
         () -> {
-          try (InputStream in = workers.longBody(body)) {
+          try (InputStream in = executor.withReadTimeout(body)) {
             read.complete(in.readAllBytes().length);
           } catch (IOException e) {
             read.completeExceptionally(e);
           }
         });
     assertThat(read.join()).isEqualTo(3);
-    assertThat(seen.join()).isTrue();
+    assertThat(interrupted.join()).isTrue();
   }
 }
