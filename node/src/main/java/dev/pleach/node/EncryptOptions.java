@@ -36,7 +36,7 @@ final class EncryptOptions extends PasswordOptions {
                       new Failures.BadInputException(
                           "--encrypt needs a password: " + PASSWORD_REMEDY));
       DataDirectory encrypted = directory.withPassword(password);
-      Log.say(
+      Log.report(
           Level.WARN,
           "'"
               + directory.path()
@@ -44,7 +44,7 @@ final class EncryptOptions extends PasswordOptions {
       return encrypted;
     }
     if (Secrets.isInEnvironment("PLEACH_PASSWORD")) {
-      Log.say(
+      Log.report(
           Level.WARN,
           "PLEACH_PASSWORD is set, but '"
               + directory.path()

@@ -44,7 +44,7 @@ final class JoinProgress {
                 () -> isJoining ? lastMessage : MemberWords.waiting(!all.isEmpty(), joinFailure));
     if (!message.equals(lastMessage)) {
       lastMessage = message;
-      Log.say(Level.INFO, message);
+      Log.report(Level.INFO, message);
     }
   }
 

@@ -35,8 +35,8 @@ final class LogOptions {
 
   /** Configures the log from the logging options in the arguments. */
   static void apply(List<String> arguments) {
-    find(arguments, FORMAT, Log.Format.values()).ifPresent(Log::choose);
-    find(arguments, LEVEL, Level.values()).ifPresent(Log::choose);
+    find(arguments, FORMAT, Log.Format.values()).ifPresent(Log::configure);
+    find(arguments, LEVEL, Level.values()).ifPresent(Log::configure);
   }
 
   private static <T extends Enum<T>> Optional<T> find(

@@ -69,7 +69,7 @@ final class OutOfMemoryWatchdog {
     if (failure instanceof OutOfMemoryError) {
       halt();
     }
-    Log.uncaught(thread, failure);
+    Log.reportUncaught(thread, failure);
   }
 
   private static void watch() {

@@ -144,14 +144,14 @@ final class PeerOptions {
           "--relay needs a --listen address that other peers can reach");
     }
     if (!signals.isEmpty() && topics.isEmpty() && peers.isEmpty()) {
-      Log.say(Level.WARN, "--signal finds no peers without a --topic");
+      Log.report(Level.WARN, "--signal finds no peers without a --topic");
     }
     if (!origins.isEmpty() && listen.stream().noneMatch(PeerOptions::isWebSocket)) {
-      Log.say(Level.WARN, "--origin has no effect without a --listen address with /ws or /wss");
+      Log.report(Level.WARN, "--origin has no effect without a --listen address with /ws or /wss");
     }
     for (PeerAddress address : announced) {
       if (listen.stream().noneMatch(own -> isWebSocket(own) == isWebSocket(address.text()))) {
-        Log.say(
+        Log.report(
             Level.WARN,
             "--announce "
                 + address

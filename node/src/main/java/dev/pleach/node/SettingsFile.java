@@ -64,7 +64,7 @@ final class SettingsFile {
     if (arguments.length == 0 || !Set.of("start", "join").contains(arguments[0])) {
       return arguments;
     }
-    Log.begin();
+    Log.initialize();
     LogOptions.apply(List.of(arguments));
     ParseResult parsedArguments;
     try {
@@ -108,7 +108,7 @@ final class SettingsFile {
             .map(key -> key.getKey() + " (line " + key.getValue() + ")")
             .collect(Collectors.joining(", "));
     if (!applied.isEmpty()) {
-      Log.say(Level.INFO, "'" + file + "' sets " + applied);
+      Log.report(Level.INFO, "'" + file + "' sets " + applied);
     }
     return arguments;
   }

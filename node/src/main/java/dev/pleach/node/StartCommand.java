@@ -103,7 +103,7 @@ class StartCommand implements Callable<Integer> {
       metrics.open(counters);
       StopReason stopReason = serve(directory, topics, invite, stopRequest);
       while (stopReason.isToRestart()) {
-        Log.say(Level.INFO, stopReason.restart().orElseThrow());
+        Log.report(Level.INFO, stopReason.restart().orElseThrow());
         stopReason = serve(directory, topics, Optional.empty(), stopRequest);
       }
       isCleanStop.set(true);
@@ -174,7 +174,7 @@ class StartCommand implements Callable<Integer> {
         reason = stopReason.get();
         metrics.unwatch(!reason.isToRestart());
         if (!reason.isToRestart()) {
-          Log.say(Level.INFO, "stopping");
+          Log.report(Level.INFO, "stopping");
         }
       } catch (InterruptedException | RuntimeException e) {
         throw e;
@@ -217,7 +217,7 @@ class StartCommand implements Callable<Integer> {
       Runtime.getRuntime().halt(0);
     }
     if (!isClosedInTime(closed)) {
-      Log.say(
+      Log.report(
           Level.WARN,
           "the node did not stop in time and is terminated; acknowledged writes are safe");
     }
@@ -252,7 +252,7 @@ class StartCommand implements Callable<Integer> {
     Database database =
         NamedDatabases.join(
             node.pleach(), databaseName(), invite, () -> node.join(invite, syncedCollections()));
-    Log.say(
+    Log.report(
         Level.INFO,
         (database.isClosed() ? "looking" : "joined, and looking")
             + " for peers; the data is in '"
@@ -262,7 +262,7 @@ class StartCommand implements Callable<Integer> {
         && invite.signals().isEmpty()
         && network.peers().isEmpty()
         && storeOptions.storages().isEmpty()) {
-      Log.say(
+      Log.report(
           Level.WARN,
           "the invite contains no peer address: specify a peer with --peer or a remote"
               + " storage with --via, or let a peer dial this node");
@@ -276,7 +276,7 @@ class StartCommand implements Callable<Integer> {
             .awaitInSync()
             .thenRun(
                 () ->
-                    Log.say(
+                    Log.report(
                         Level.INFO,
                         "up to date; collections: "
                             + String.join(", ", database.collectionsHere())));

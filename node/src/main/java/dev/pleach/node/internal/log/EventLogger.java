@@ -20,26 +20,27 @@ final class EventLogger extends LegacyAbstractLogger {
    * The minimum level. The level is resolved on first use, because a logger can be created before
    * the settings are read.
    */
-  private volatile int least = UNKNOWN;
+  private volatile int minimumLevel = UNKNOWN;
 
   EventLogger(String name) {
     this.name = name;
   }
 
   private boolean isEnabled(Level level) {
-    int known = least;
+    int known = minimumLevel;
     if (known == UNKNOWN) {
       known = rank(levelName());
-      least = known;
+      minimumLevel = known;
     }
     return level.toInt() >= known;
   }
 
   private String levelName() {
     for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
-      String own = System.getProperty(LogProvider.SIMPLE + "log." + name.substring(0, end));
-      if (own != null) {
-        return own;
+      String configured =
+          System.getProperty(LogProvider.SIMPLE_LOGGER_PREFIX + "log." + name.substring(0, end));
+      if (configured != null) {
+        return configured;
       }
     }
     // Libraries log at INFO or above, because their details would swamp Pleach's log and may
@@ -47,7 +48,8 @@ final class EventLogger extends LegacyAbstractLogger {
     return Log.chosenLevel()
         .map(level -> name.startsWith("dev.pleach.") ? level : atLeastInfo(level))
         .map(Level::name)
-        .orElseGet(() -> System.getProperty(LogProvider.SIMPLE + "defaultLogLevel", "info"));
+        .orElseGet(
+            () -> System.getProperty(LogProvider.SIMPLE_LOGGER_PREFIX + "defaultLogLevel", "info"));
   }
 
   private static Level atLeastInfo(Level level) {

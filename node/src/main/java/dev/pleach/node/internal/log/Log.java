@@ -18,7 +18,7 @@ public final class Log {
   private static final String LEVEL = "pleach.log.level";
 
   /** The prefix of the command's own messages, unless a format was chosen. */
-  private static final String OWN = "pleach";
+  private static final String COMMAND_NAME = "pleach";
 
   private Log() {}
 
@@ -31,23 +31,23 @@ public final class Log {
   }
 
   /** Initializes the log of a node. Must be called before the first logger is created. */
-  public static void begin() {
-    if (!LogProvider.isAnotherWanted()) {
+  public static void initialize() {
+    if (!LogProvider.hasUserConfiguration()) {
       LogProvider.install();
     }
   }
 
   /** Uses the given format for all further output, including the command's own messages. */
-  public static void choose(Format format) {
+  public static void configure(Format format) {
     System.setProperty(FORMAT, format.name());
     LogProvider.install();
-    if (format == Format.JSON && !(System.err instanceof StrayLines)) {
-      System.setErr(new StrayLines(System.err));
+    if (format == Format.JSON && !(System.err instanceof JsonErrorStream)) {
+      System.setErr(new JsonErrorStream(System.err));
     }
   }
 
   /** Sets the minimum level that is logged. */
-  public static void choose(Level level) {
+  public static void configure(Level level) {
     System.setProperty(LEVEL, level.name());
     LogProvider.install();
   }
@@ -60,22 +60,22 @@ public final class Log {
   /**
    * Prints a message of the command, as {@code pleach: ...} or as an event if a format was chosen.
    */
-  public static void say(Level level, String message) {
+  public static void report(Level level, String message) {
     if (level.toInt() < chosenLevel().orElse(Level.INFO).toInt()) {
       return;
     }
     if (System.getProperty(FORMAT) == null) {
-      System.err.println(OWN + ": " + LogEvent.escaped(message));
+      System.err.println(COMMAND_NAME + ": " + LogEvent.escaped(message));
     } else {
-      write(level, OWN, message, Optional.empty());
+      write(level, COMMAND_NAME, message, Optional.empty());
     }
   }
 
   /** Logs an exception that has terminated a thread. */
-  public static void uncaught(Thread thread, Throwable failure) {
+  public static void reportUncaught(Thread thread, Throwable failure) {
     String message = "Exception in thread \"" + thread.getName() + "\"";
     if (LogProvider.isInstalled()) {
-      write(Level.ERROR, OWN, message, Optional.of(failure));
+      write(Level.ERROR, COMMAND_NAME, message, Optional.of(failure));
     } else {
       System.err.print(message + " ");
       failure.printStackTrace();
@@ -91,8 +91,8 @@ public final class Log {
     LogEvent event =
         new LogEvent(OffsetDateTime.now(ZoneId.systemDefault()), level, logger, message, failure);
     PrintStream out = System.err;
-    if (out instanceof StrayLines json) {
-      json.event(event);
+    if (out instanceof JsonErrorStream json) {
+      json.printEvent(event);
     } else {
       out.println(event.line());
     }

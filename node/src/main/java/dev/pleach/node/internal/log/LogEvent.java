@@ -50,25 +50,25 @@ record LogEvent(
 
   /** Escapes line breaks and terminal control characters in JSON notation. */
   static String escaped(String text) {
-    StringBuilder plain = new StringBuilder();
+    StringBuilder result = new StringBuilder();
     text.codePoints()
         .forEach(
-            letter -> {
-              if (letter == '\n' || letter == '\t') {
-                plain.append(letter == '\n' ? "\\n" : "\\t");
-              } else if (isUnseen(letter)) {
-                for (char half : Character.toChars(letter)) {
-                  plain.append(String.format(Locale.ROOT, "\\u%04x", (int) half));
+            codePoint -> {
+              if (codePoint == '\n' || codePoint == '\t') {
+                result.append(codePoint == '\n' ? "\\n" : "\\t");
+              } else if (isInvisible(codePoint)) {
+                for (char codeUnit : Character.toChars(codePoint)) {
+                  result.append(String.format(Locale.ROOT, "\\u%04x", (int) codeUnit));
                 }
               } else {
-                plain.appendCodePoint(letter);
+                result.appendCodePoint(codePoint);
               }
             });
-    return plain.toString();
+    return result.toString();
   }
 
-  private static boolean isUnseen(int letter) {
-    int type = Character.getType(letter);
+  private static boolean isInvisible(int codePoint) {
+    int type = Character.getType(codePoint);
     return type == Character.CONTROL
         || type == Character.FORMAT
         || type == Character.LINE_SEPARATOR

@@ -21,12 +21,12 @@ import org.slf4j.spi.SLF4JServiceProvider;
  */
 public final class LogProvider implements SLF4JServiceProvider {
   /** The prefix of the properties of slf4j-simple, which is the logger of all other commands. */
-  static final String SIMPLE = "org.slf4j.simpleLogger.";
+  static final String SIMPLE_LOGGER_PREFIX = "org.slf4j.simpleLogger.";
 
   private static final String PROVIDER = "slf4j.provider";
 
   /** A key that appears only in the {@code simplelogger.properties} of this module. */
-  private static final String OUR_FILE = "pleach.defaults";
+  private static final String DEFAULTS_MARKER_KEY = "pleach.defaults";
 
   private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
   private final IMarkerFactory markers = new BasicMarkerFactory();
@@ -43,22 +43,22 @@ public final class LogProvider implements SLF4JServiceProvider {
   }
 
   /** Returns true if the user has configured slf4j-simple or has supplied another logger. */
-  static boolean isAnotherWanted() {
+  static boolean hasUserConfiguration() {
     return System.getProperties().stringPropertyNames().stream()
-            .anyMatch(name -> name.startsWith(SIMPLE) || name.equals(PROVIDER))
-        || hasOthersFile()
+            .anyMatch(name -> name.startsWith(SIMPLE_LOGGER_PREFIX) || name.equals(PROVIDER))
+        || hasCustomPropertiesFile()
         || ServiceLoader.load(SLF4JServiceProvider.class).stream()
             .anyMatch(one -> !one.type().getName().startsWith("org.slf4j.simple."));
   }
 
-  private static boolean hasOthersFile() {
+  private static boolean hasCustomPropertiesFile() {
     try (InputStream in = LogProvider.class.getResourceAsStream("/simplelogger.properties")) {
       if (in == null) {
         return false;
       }
       Properties settings = new Properties();
       settings.load(in);
-      return !settings.containsKey(OUR_FILE);
+      return !settings.containsKey(DEFAULTS_MARKER_KEY);
     } catch (IOException e) {
       return false;
     }

@@ -53,7 +53,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
     File misplaced = new File(questionMarks(whole.toString()));
     boolean isElsewhere = !TextDecoder.isAscii(whole.toString()) && !Files.exists(whole);
     if ((isLost || isElsewhere) && misplaced.exists()) {
-      Log.say(
+      Log.report(
           Level.WARN,
           ("the data is in '%s', where an earlier release put it because no locale was"
                   + " set: stop the node and move the data to the intended directory")

@@ -73,7 +73,7 @@ public final class Failures {
   }
 
   public static int badInput(RuntimeException e) {
-    Log.say(Level.ERROR, oneLine(String.valueOf(e.getMessage())));
+    Log.report(Level.ERROR, oneLine(String.valueOf(e.getMessage())));
     return BAD_USAGE;
   }
 
@@ -91,7 +91,7 @@ public final class Failures {
             || cause instanceof UncheckedIOException
             || cause instanceof FileSystemException;
     String message = message(cause);
-    Log.say(Level.ERROR, oneLine(isKnown ? message : cause.toString()));
+    Log.report(Level.ERROR, oneLine(isKnown ? message : cause.toString()));
     if (!isKnown) {
       LOG.debug("unexpected failure", cause);
     }

@@ -22,17 +22,17 @@ class LogEventTest {
   private static final OffsetDateTime NOON = OffsetDateTime.parse("2026-01-31T12:00:00+01:00");
 
   @Property(tries = 200)
-  void whateverAStrangerSays_isOneLine_andJsonGivesItBack(
+  void format_untrustedMessage_isOneLineAndJsonRoundTrips(
       @ForAll
           @StringLength(max = 40)
           @CharRange(from = 0, to = 0xff)
           @Chars({0x2028, 0x2029, 0x202e, 0xd83d, 0xde00})
-          String words) {
-    Optional<Throwable> failure = Optional.of(new IllegalStateException(words));
-    LogEvent event = new LogEvent(NOON, Level.WARN, "a.B", words, failure);
+          String message) {
+    Optional<Throwable> failure = Optional.of(new IllegalStateException(message));
+    LogEvent event = new LogEvent(NOON, Level.WARN, "a.B", message, failure);
     assertThat(event.line() + event.json()).doesNotContainPattern("[\\p{Cc}\\p{Cf}\\p{Zl}\\p{Zp}]");
     JsonNode read = Json.parse("the event", event.json());
-    assertThat(read.path("message").asText()).isEqualTo(words);
+    assertThat(read.path("message").asText()).isEqualTo(message);
     assertThat(read.path("exception").asText()).contains("IllegalStateException", "\tat ");
   }
 
@@ -43,10 +43,10 @@ class LogEventTest {
   }
 
   @Example
-  void whatALibraryPrints_becomesEvents() {
+  void standardError_libraryOutput_becomesJsonEvents() {
     PrintStream before = System.err;
     ByteArrayOutputStream written = new ByteArrayOutputStream();
-    System.setErr(new StrayLines(new PrintStream(written, true, StandardCharsets.UTF_8)));
+    System.setErr(new JsonErrorStream(new PrintStream(written, true, StandardCharsets.UTF_8)));
     try {
       System.err.print("Jörg ");
       System.err.println("\"one\"\ntwo");

@@ -11,22 +11,22 @@ import org.slf4j.event.Level;
  * Replaces standard error while the log format is JSON, and converts each line that a library
  * prints into a warning event.
  */
-final class StrayLines extends PrintStream {
+final class JsonErrorStream extends PrintStream {
   /** The maximum length of a line. A longer line is split into several events. */
   private static final int LINE_BYTES_MAX = 65_536;
 
   private final PrintStream target;
 
-  StrayLines(PrintStream target) {
-    super(new Lines(), false, StandardCharsets.UTF_8);
+  JsonErrorStream(PrintStream target) {
+    super(new LineSplitter(), false, StandardCharsets.UTF_8);
     this.target = target;
   }
 
-  void event(LogEvent event) {
+  void printEvent(LogEvent event) {
     target.println(event.json());
   }
 
-  private static final class Lines extends OutputStream {
+  private static final class LineSplitter extends OutputStream {
     private final ByteArrayOutputStream line = new ByteArrayOutputStream();
 
     @Override
@@ -37,9 +37,9 @@ final class StrayLines extends PrintStream {
     }
 
     @Override
-    public void write(int letter) {
-      line.write(letter);
-      if (letter == '\n' || line.size() >= LINE_BYTES_MAX) {
+    public void write(int value) {
+      line.write(value);
+      if (value == '\n' || line.size() >= LINE_BYTES_MAX) {
         String text = line.toString(StandardCharsets.UTF_8).stripTrailing();
         line.reset();
         if (!text.isEmpty()) {
