@@ -48,7 +48,7 @@ final class MetricsOptions {
   }
 
   void unwatch(boolean isStopping) {
-    monitor.ifPresent(one -> one.leave(isStopping));
+    monitor.ifPresent(one -> one.unwatch(isStopping));
   }
 
   void close() {

@@ -83,7 +83,7 @@ class StandbyAlertTest {
       try (Store active = Provider.named(StoreProvider.class, "postgres").open(store.settings())) {
         standby = CompletableFuture.supplyAsync(() -> open(store, counters));
         await().until(() -> monitor.metrics().contains("\npleach_standby 1\n"));
-        assertThat(monitor.complaint().orElseThrow()).startsWith("starting: ");
+        assertThat(monitor.unhealthyReason().orElseThrow()).startsWith("starting: ");
       }
 
       standby.join().close();

@@ -58,7 +58,7 @@ public final class MetricsServer implements AutoCloseable {
         send(
             exchange, 405, TEXT, "GET is needed; 'pleach client' must use the address of --http\n");
       } else if ("/health".equals(path)) {
-        Optional<String> failure = monitor.complaint();
+        Optional<String> failure = monitor.unhealthyReason();
         send(exchange, failure.isEmpty() ? 200 : 503, TEXT, failure.orElse("ok\n"));
       } else if ("/metrics".equals(path)) {
         send(exchange, 200, PrometheusText.MEDIA_TYPE, monitor.metrics());

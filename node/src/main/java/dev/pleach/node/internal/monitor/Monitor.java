@@ -23,13 +23,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class Monitor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Monitor.class);
-  private static final long BEAT_MILLIS = 1_000;
+  private static final long PROBE_INTERVAL_MILLIS = 1_000;
 
   /**
    * The timeout for the metrics of the engine, the store and the disk. After the timeout, the
    * response omits these metrics.
    */
-  private static final long FIGURES_MILLIS_MAX = 2_000;
+  private static final long SLOW_METRICS_MILLIS_MAX = 2_000;
 
   private final Counters counters;
   private final Ticker ticker;
@@ -39,59 +39,62 @@ public final class Monitor implements AutoCloseable {
   private final ScheduledExecutorService threads =
       Executors.newScheduledThreadPool(2, new DefaultThreadFactory("pleach-monitor", true));
 
-  private volatile Optional<Pulse> pulse = Optional.empty();
+  private volatile Optional<HealthProbe> healthProbe = Optional.empty();
   private volatile boolean isStopping;
-  private CompletableFuture<String> figures = CompletableFuture.completedFuture("");
+  private CompletableFuture<String> slowMetrics = CompletableFuture.completedFuture("");
 
   public Monitor(Counters counters, Ticker ticker) {
     this.counters = counters;
     this.ticker = ticker;
     var unused =
-        threads.scheduleWithFixedDelay(this::beat, BEAT_MILLIS, BEAT_MILLIS, TimeUnit.MILLISECONDS);
+        threads.scheduleWithFixedDelay(
+            this::runProbe, PROBE_INTERVAL_MILLIS, PROBE_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   /** Starts monitoring a node that has been opened. */
   public void watch(NodeRuntime node) {
-    pulse = Optional.of(new Pulse(node, ticker, waits));
+    healthProbe = Optional.of(new HealthProbe(node, ticker, waits));
   }
 
   /** Stops monitoring the node, which is about to be closed permanently or for a restart. */
-  public void leave(boolean isForGood) {
-    isStopping = isForGood;
-    pulse = Optional.empty();
+  public void unwatch(boolean isPermanent) {
+    isStopping = isPermanent;
+    healthProbe = Optional.empty();
   }
 
-  void beat() {
+  void runProbe() {
     try {
-      pulse.ifPresent(Pulse::beat);
+      healthProbe.ifPresent(HealthProbe::probe);
     } catch (RuntimeException e) { // an exception would cancel the periodic probe
       LOG.debug("the health probe failed", e);
     }
   }
 
-  private Optional<Trouble> trouble() {
-    Optional<Pulse> now = pulse;
-    return now.isPresent()
-        ? now.get().trouble()
-        : Optional.of(isStopping ? Trouble.STOPPING : Trouble.STARTING);
+  private Optional<HealthFailure> healthFailure() {
+    Optional<HealthProbe> probe = healthProbe;
+    return probe.isPresent()
+        ? probe.get().failure()
+        : Optional.of(isStopping ? HealthFailure.STOPPING : HealthFailure.STARTING);
   }
 
   /** Returns a line that explains why the node is unhealthy, or empty if the node is healthy. */
-  public Optional<String> complaint() {
-    return trouble().map(Trouble::line);
+  public Optional<String> unhealthyReason() {
+    return healthFailure().map(HealthFailure::line);
   }
 
   /** Returns the metrics in the Prometheus text format. */
   public String metrics() {
     String slow =
-        pulse
-            .map(now -> figures(now.node()).copy())
+        healthProbe
+            .map(probe -> slowMetrics(probe.node()).copy())
             .map(
-                soon ->
-                    soon.completeOnTimeout("", FIGURES_MILLIS_MAX, TimeUnit.MILLISECONDS).join())
+                future ->
+                    future
+                        .completeOnTimeout("", SLOW_METRICS_MILLIS_MAX, TimeUnit.MILLISECONDS)
+                        .join())
             .orElse("");
     PrometheusText page = new PrometheusText();
-    NodeMetrics.health(page, trouble(), waits);
+    NodeMetrics.health(page, healthFailure(), waits);
     NodeMetrics.counters(page, counters);
     NodeMetrics.process(page, counters);
     return page + slow;
@@ -101,14 +104,14 @@ public final class Monitor implements AutoCloseable {
    * Starts collecting the slow metrics. Concurrent scrapes share one collection, so that requests
    * do not pile up if the engine hangs.
    */
-  private synchronized CompletableFuture<String> figures(NodeRuntime node) {
-    if (figures.isDone()) {
-      figures = CompletableFuture.supplyAsync(() -> ask(node), threads);
+  private synchronized CompletableFuture<String> slowMetrics(NodeRuntime node) {
+    if (slowMetrics.isDone()) {
+      slowMetrics = CompletableFuture.supplyAsync(() -> collectSlowMetrics(node), threads);
     }
-    return figures;
+    return slowMetrics;
   }
 
-  private static String ask(NodeRuntime node) {
+  private static String collectSlowMetrics(NodeRuntime node) {
     PrometheusText page = new PrometheusText();
     try {
       NodeMetrics.disk(page, node);

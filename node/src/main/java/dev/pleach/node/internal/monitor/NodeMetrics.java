@@ -20,10 +20,10 @@ import java.util.Optional;
 final class NodeMetrics {
   private NodeMetrics() {}
 
-  static void health(PrometheusText page, Optional<Trouble> trouble, Durations waits) {
+  static void health(PrometheusText page, Optional<HealthFailure> failure, Durations waits) {
     Map<String, Integer> reasons = new LinkedHashMap<>();
-    for (Trouble each : Trouble.values()) {
-      reasons.put(each.reason(), trouble.equals(Optional.of(each)) ? 1 : 0);
+    for (HealthFailure each : HealthFailure.values()) {
+      reasons.put(each.reason(), failure.equals(Optional.of(each)) ? 1 : 0);
     }
     page.gauge("pleach_unhealthy", "1 for the reason that /health reports.", "reason", reasons);
     page.gauge(
@@ -75,23 +75,24 @@ final class NodeMetrics {
    * that all Prometheus clients use.
    */
   static void process(PrometheusText page, Counters counters) {
-    page.gauge("pleach_heap_used_bytes", "Heap in use, including garbage.", Resources.heapBytes());
+    page.gauge(
+        "pleach_heap_used_bytes", "Heap in use, including garbage.", ProcessResources.heapBytes());
     page.gauge(
         "pleach_heap_kept_bytes",
         "Heap in use after garbage collection.",
-        Resources.heapBytesKept());
-    page.gauge("pleach_heap_max_bytes", "Maximum heap size.", Resources.heapBytesMax());
+        ProcessResources.heapBytesAfterGc());
+    page.gauge("pleach_heap_max_bytes", "Maximum heap size.", ProcessResources.heapBytesMax());
     page.gauge(
         "process_start_time_seconds",
         "When the node started, in Unix time.",
         counters.started().getEpochSecond());
-    Resources.processorSeconds()
+    ProcessResources.processorSeconds()
         .ifPresent(time -> page.counter("process_cpu_seconds_total", "Processor time.", time));
-    Resources.residentBytes()
+    ProcessResources.residentBytes()
         .ifPresent(bytes -> page.gauge("process_resident_memory_bytes", "Resident memory.", bytes));
-    Resources.openFiles()
+    ProcessResources.openFiles()
         .ifPresent(count -> page.gauge("process_open_fds", "Open files and sockets.", count));
-    Resources.openFilesMax()
+    ProcessResources.openFilesMax()
         .ifPresent(
             count ->
                 page.gauge("process_max_fds", "Maximum number of open files and sockets.", count));
@@ -99,7 +100,7 @@ final class NodeMetrics {
 
   /** Adds the disk metrics. May block on the disk. */
   static void disk(PrometheusText page, NodeRuntime node) {
-    Resources.disk(node.folder())
+    ProcessResources.disk(node.folder())
         .ifPresent(
             disk -> {
               page.gauge(

@@ -20,10 +20,10 @@ public final class ProcessStatus {
     json.set(
         "memory",
         Json.node(
-            "heap", Resources.heapBytes(),
-            "heapMax", Resources.heapBytesMax(),
-            "resident", Resources.residentBytes()));
-    Resources.disk(node.folder())
+            "heap", ProcessResources.heapBytes(),
+            "heapMax", ProcessResources.heapBytesMax(),
+            "resident", ProcessResources.residentBytes()));
+    ProcessResources.disk(node.folder())
         .ifPresent(disk -> json.set("disk", Json.node("free", disk.free(), "total", disk.total())));
     json.set(
         "counters",

@@ -21,46 +21,51 @@ import org.junit.jupiter.api.io.TempDir;
 class MonitorTest {
   @TempDir private Path folder;
   private final AtomicLong nanos = new AtomicLong();
-  private final Scheduler lane = Scheduler.onOwnThread("engine", Throwable::printStackTrace);
+  private final Scheduler engineThread =
+      Scheduler.onOwnThread("engine", Throwable::printStackTrace);
 
   private NodeRuntime open() {
     NodeParts parts = new NodeParts(NodeParts.Choice.parse("", "memory"), List.of(), List.of());
     return NodeRuntime.open(
-        DataDirectory.of(folder), parts, List.of(), List.of(), options -> options.scheduler(lane));
+        DataDirectory.of(folder),
+        parts,
+        List.of(),
+        List.of(),
+        options -> options.scheduler(engineThread));
   }
 
   @Test
-  void health_followsTheLifeOfTheNode() {
+  void health_followsNodeLifecycle() {
     try (Monitor monitor = new Monitor(new Counters(), nanos::get);
         NodeRuntime node = open()) {
-      assertThat(monitor.complaint().orElseThrow()).startsWith("starting: ");
+      assertThat(monitor.unhealthyReason().orElseThrow()).startsWith("starting: ");
       monitor.watch(node);
-      assertThat(monitor.complaint()).isEmpty();
-      monitor.leave(true);
-      assertThat(monitor.complaint().orElseThrow()).startsWith("stopping: ");
+      assertThat(monitor.unhealthyReason()).isEmpty();
+      monitor.unwatch(true);
+      assertThat(monitor.unhealthyReason().orElseThrow()).startsWith("stopping: ");
       assertThat(monitor.metrics()).contains("pleach_unhealthy{reason=\"stopping\"} 1\n");
     }
   }
 
   @Test
   @Tag("long")
-  void engineThatHangs_isTold_andHoldsUpNoAnswer() {
+  void health_engineHangs_isReportedWithoutBlocking() {
     CompletableFuture<Void> release = new CompletableFuture<>();
     try (Monitor monitor = new Monitor(new Counters(), nanos::get);
         NodeRuntime node = open()) {
-      lane.run(release::join);
+      engineThread.run(release::join);
       monitor.watch(node);
-      monitor.beat();
-      nanos.set(Pulse.SILENCE_MAX.toNanos() - 1);
-      assertThat(monitor.complaint()).isEmpty();
+      monitor.runProbe();
+      nanos.set(HealthProbe.ENGINE_TIMEOUT.toNanos() - 1);
+      assertThat(monitor.unhealthyReason()).isEmpty();
       nanos.incrementAndGet();
-      assertThat(monitor.complaint().orElseThrow()).startsWith("engine_silent: ");
+      assertThat(monitor.unhealthyReason().orElseThrow()).startsWith("engine_silent: ");
       assertThat(monitor.metrics())
           .contains("pleach_unhealthy{reason=\"engine_silent\"} 1\n", "pleach_heap_used_bytes")
           .doesNotContain("pleach_peers");
       release.complete(null);
       node.replica().status().toCompletableFuture().join();
-      assertThat(monitor.complaint()).isEmpty();
+      assertThat(monitor.unhealthyReason()).isEmpty();
       assertThat(monitor.metrics()).contains("pleach_engine_wait_seconds_sum 10\n");
     }
   }

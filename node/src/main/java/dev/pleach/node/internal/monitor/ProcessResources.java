@@ -20,12 +20,12 @@ import java.util.stream.Stream;
  * Measures the memory, processor time, files and disk space that this process uses. A method
  * returns empty if the operating system does not provide the value.
  */
-final class Resources {
+final class ProcessResources {
   private static final Path SELF = Path.of("/proc/self");
   private static final Pattern RESIDENT = Pattern.compile("VmRSS:\\s*(\\d{1,15}) kB");
   private static final Pattern FILES_MAX = Pattern.compile("Max open files\\s+(\\d{1,18})");
 
-  private Resources() {}
+  private ProcessResources() {}
 
   /** The free and the total space of a disk, in bytes. */
   record Disk(long free, long total) {}
@@ -39,7 +39,7 @@ final class Resources {
   }
 
   /** Returns the heap usage after the last garbage collection, summed over all heap pools. */
-  static long heapBytesKept() {
+  static long heapBytesAfterGc() {
     return ManagementFactory.getMemoryPoolMXBeans().stream()
         .filter(pool -> pool.getType() == MemoryType.HEAP)
         .map(MemoryPoolMXBean::getCollectionUsage)

@@ -6,7 +6,7 @@ import java.util.Locale;
  * The reason why a node is unhealthy. The messages are fixed, because the error message of a store
  * may reveal paths and servers.
  */
-enum Trouble {
+enum HealthFailure {
   STARTING("the node is starting"),
   STOPPING("the node is stopping"),
   STORE_AWAY("the server of the store is unreachable; see 'pleach client status' for details"),
@@ -15,10 +15,10 @@ enum Trouble {
           + " client status' for details"),
   ENGINE_SILENT("the engine does not respond; check the disk, the memory and the log");
 
-  private final String words;
+  private final String message;
 
-  Trouble(String words) {
-    this.words = words;
+  HealthFailure(String message) {
+    this.message = message;
   }
 
   /** Returns the machine-readable name of the reason. */
@@ -27,6 +27,6 @@ enum Trouble {
   }
 
   String line() {
-    return reason() + ": " + words + "\n";
+    return reason() + ": " + message + "\n";
   }
 }

@@ -12,20 +12,20 @@ import java.util.Optional;
  *
  * <p>Thread-safe.
  */
-final class Pulse {
+final class HealthProbe {
   /** The time that a probe task may wait for the engine before the node is unhealthy. */
-  static final Duration SILENCE_MAX = Duration.ofSeconds(10);
+  static final Duration ENGINE_TIMEOUT = Duration.ofSeconds(10);
 
   private final NodeRuntime node;
   private final Ticker ticker;
   private final Durations waits;
 
   /** The submission time of the probe task that is still waiting, if any. */
-  private volatile Optional<Long> asked = Optional.empty();
+  private volatile Optional<Long> pendingSince = Optional.empty();
 
-  private volatile boolean isStoreAway;
+  private volatile boolean isStoreUnreachable;
 
-  Pulse(NodeRuntime node, Ticker ticker, Durations waits) {
+  HealthProbe(NodeRuntime node, Ticker ticker, Durations waits) {
     this.node = node;
     this.ticker = ticker;
     this.waits = waits;
@@ -35,31 +35,31 @@ final class Pulse {
     return node;
   }
 
-  synchronized void beat() {
-    if (asked.isEmpty()) {
+  synchronized void probe() {
+    if (pendingSince.isEmpty()) {
       long began = ticker.nanos();
-      asked = Optional.of(began);
+      pendingSince = Optional.of(began);
       var unused =
           node.replica()
               .state("node/pulse")
               .whenComplete(
                   (nothing, failure) -> {
                     waits.add(ticker.nanos() - began);
-                    asked = Optional.empty();
+                    pendingSince = Optional.empty();
                   });
     }
-    isStoreAway = node.storeTrouble().isPresent();
+    isStoreUnreachable = node.storeTrouble().isPresent();
   }
 
-  Optional<Trouble> trouble() {
-    if (isStoreAway) {
-      return Optional.of(Trouble.STORE_AWAY);
+  Optional<HealthFailure> failure() {
+    if (isStoreUnreachable) {
+      return Optional.of(HealthFailure.STORE_AWAY);
     }
     if (node.writesRefused().isPresent()) {
-      return Optional.of(Trouble.WRITES_REFUSED);
+      return Optional.of(HealthFailure.WRITES_REFUSED);
     }
-    return asked
-        .filter(since -> ticker.nanos() - since >= SILENCE_MAX.toNanos())
-        .map(since -> Trouble.ENGINE_SILENT);
+    return pendingSince
+        .filter(since -> ticker.nanos() - since >= ENGINE_TIMEOUT.toNanos())
+        .map(since -> HealthFailure.ENGINE_SILENT);
   }
 }
