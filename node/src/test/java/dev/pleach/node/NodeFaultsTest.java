@@ -93,7 +93,7 @@ class NodeFaultsTest {
             });
     writer.start();
     inProgress.await();
-    assertThat(node.end()).contains(0);
+    assertThat(node.stop()).contains(0);
     writer.join();
     assertThat(verify()).isZero();
     try (NodeProcess restarted = start()) {
@@ -134,7 +134,7 @@ class NodeFaultsTest {
     List<Thread> clients = Stream.generate(() -> new Thread(counting)).limit(32).toList();
     clients.forEach(Thread::start);
     inProgress.await();
-    assertThat(node.end()).contains(0);
+    assertThat(node.stop()).contains(0);
     for (Thread client : clients) {
       client.join();
     }
@@ -166,7 +166,7 @@ class NodeFaultsTest {
           .as("what failed once is never acknowledged later")
           .isInstanceOf(Failures.FailedException.class);
       assertThat(found(node)).as("the node still serves reads").containsAll(acknowledged);
-      assertThat(node.end()).isPresent();
+      assertThat(node.stop()).isPresent();
     }
     assertThat(verify()).isZero();
     try (NodeProcess restarted = start()) {

@@ -47,7 +47,7 @@ class OutOfMemoryWatchdogTest {
         NodeProcess.start(List.of("-Xmx48m", "-XX:+UseSerialGC"), data, log, List.of("--no-p2p"))) {
       fill(node, stored);
       assertThatThrownBy(() -> sort(node)).isInstanceOf(RuntimeException.class);
-      assertThat(node.end()).contains(Failures.OUT_OF_MEMORY);
+      assertThat(node.stop()).contains(Failures.OUT_OF_MEMORY);
     }
     assertThat(Files.readAllLines(log))
         .filteredOn(line -> !line.contains("the node is up"))

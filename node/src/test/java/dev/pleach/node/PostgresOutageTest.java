@@ -103,7 +103,7 @@ class PostgresOutageTest {
       server.close();
       CompletableFuture<Void> lost = insertLater(node, "never");
       await("the node refuses writes").until(() -> status(node).has("writesRefused"));
-      assertThat(node.end()).contains(0);
+      assertThat(node.stop()).contains(0);
       assertThatThrownBy(lost::join)
           .isInstanceOf(CompletionException.class)
           .hasCauseInstanceOf(Failures.FailedException.class);

@@ -284,7 +284,7 @@ class PostgresStandbyTest {
     await("the node waits again, though nothing was written")
         .atMost(TIMEOUT)
         .until(() -> standbyMessageCount("node") == 2);
-    assertThat(node.end()).as("exit code after a stop while waiting").contains(0);
+    assertThat(node.stop()).as("exit code after a stop while waiting").contains(0);
     other.close();
   }
 

@@ -226,10 +226,10 @@ class SignallingRoomTest {
     insert(bob, "without a server", "b");
     awaitEqual(alice, bob, carol);
 
-    assertThat(carol.end()).hasValue(0);
+    assertThat(carol.stop()).hasValue(0);
     NodeProcess alone = node("carol", "--no-p2p");
     insert(alone, "offline", "c");
-    assertThat(alone.end()).hasValue(0);
+    assertThat(alone.stop()).hasValue(0);
     insert(alice, "meanwhile", "a");
 
     SignalProcess second = new SignalProcess("--listen", "127.0.0.1:" + first.port());

@@ -19,20 +19,21 @@ import java.util.concurrent.TimeUnit;
 /** Runs a node in a child process that uses the class path of this program. */
 public final class NodeProcess implements AutoCloseable {
   private static final String MAIN = "dev.pleach.node.Main";
-  private static final long STOP_LIMIT_SECONDS = 10;
+  private static final long STOP_TIMEOUT_SECONDS = 10;
 
   /** The JVM options for a short-lived process, which favour startup time over peak performance. */
-  private static final List<String> SHORT_LIFE =
+  private static final List<String> SHORT_LIVED_JVM_OPTIONS =
       List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private final Process process;
-  private final JsonNode greeting;
+  private final JsonNode firstLine;
   private final AdminClient client;
 
-  private NodeProcess(Process process, JsonNode greeting) {
+  private NodeProcess(Process process, JsonNode firstLine) {
     this.process = process;
-    this.greeting = greeting;
-    this.client = new AdminClient(HostPort.parse(greeting.path("http").asText()), Optional.empty());
+    this.firstLine = firstLine;
+    this.client =
+        new AdminClient(HostPort.parse(firstLine.path("http").asText()), Optional.empty());
   }
 
   /**
@@ -44,7 +45,7 @@ public final class NodeProcess implements AutoCloseable {
    *     the log
    */
   public static NodeProcess start(Path data, Path log, List<String> options) {
-    return start(SHORT_LIFE, data, log, options);
+    return start(SHORT_LIVED_JVM_OPTIONS, data, log, options);
   }
 
   /** Starts a node with the JVM options of a long-running process, for measurements. */
@@ -70,7 +71,7 @@ public final class NodeProcess implements AutoCloseable {
   public static NodeProcess join(Path data, Path log, String link, List<String> options) {
     List<String> all = new ArrayList<>(options);
     all.add(link);
-    return run("join", SHORT_LIFE, data, log, all);
+    return run("join", SHORT_LIVED_JVM_OPTIONS, data, log, all);
   }
 
   private static NodeProcess run(
@@ -92,13 +93,13 @@ public final class NodeProcess implements AutoCloseable {
               .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
               .start();
       process.getOutputStream().close(); // no input; Windows has no /dev/null
-      return new NodeProcess(process, greeting(process, log));
+      return new NodeProcess(process, readFirstLine(process, log));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start a node: " + e.getMessage(), e);
     }
   }
 
-  private static JsonNode greeting(Process process, Path log) throws IOException {
+  private static JsonNode readFirstLine(Process process, Path log) throws IOException {
     BufferedReader out =
         new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
     String line = out.readLine();
@@ -110,17 +111,17 @@ public final class NodeProcess implements AutoCloseable {
   }
 
   public String peerId() {
-    return greeting.path("peerId").asText();
+    return firstLine.path("peerId").asText();
   }
 
   /** Returns the address at which peers dial this node, including the peer id. */
   public String address() {
-    return greeting.path("listen").path(0).asText();
+    return firstLine.path("listen").path(0).asText();
   }
 
   /** Returns the HOST:PORT of the node's HTTP API. */
   public String http() {
-    return greeting.path("http").asText();
+    return firstLine.path("http").asText();
   }
 
   public AdminClient client() {
@@ -134,7 +135,7 @@ public final class NodeProcess implements AutoCloseable {
   /** Kills the process without letting the process clean up, like a power failure. */
   public void kill() {
     process.destroyForcibly();
-    await();
+    awaitExit();
   }
 
   /** Returns the user and system time that the process has used so far, in milliseconds. */
@@ -146,22 +147,22 @@ public final class NodeProcess implements AutoCloseable {
    * Asks the process to terminate, and waits. Returns the exit code, or empty if the process did
    * not exit in time.
    */
-  public Optional<Integer> end() {
+  public Optional<Integer> stop() {
     process.destroy();
-    return await() ? Optional.of(process.exitValue()) : Optional.empty();
+    return awaitExit() ? Optional.of(process.exitValue()) : Optional.empty();
   }
 
   /** Asks the process to terminate, and kills the process if it does not exit in time. */
   @Override
   public void close() {
-    if (end().isEmpty()) {
+    if (stop().isEmpty()) {
       kill();
     }
   }
 
-  private boolean await() {
+  private boolean awaitExit() {
     try {
-      return process.waitFor(STOP_LIMIT_SECONDS, TimeUnit.SECONDS);
+      return process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -21,12 +21,15 @@ public final class Pause {
    *
    * @throws Failures.FailedException if the condition is not true within the timeout
    */
-  public static void until(String what, Duration most, BooleanSupplier condition) {
+  public static void until(String description, Duration timeout, BooleanSupplier condition) {
     long from = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - from > most.toNanos()) {
+      if (System.nanoTime() - from > timeout.toNanos()) {
         throw new Failures.FailedException(
-            "timed out after " + most.toSeconds() + " s waiting for the condition: " + what);
+            "timed out after "
+                + timeout.toSeconds()
+                + " s waiting for the condition: "
+                + description);
       }
       millis(20);
     }
