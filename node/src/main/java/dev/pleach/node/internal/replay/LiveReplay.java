@@ -33,7 +33,7 @@ import java.util.function.Consumer;
  * second process receives the blocks over libp2p on loopback.
  */
 public final class LiveReplay {
-  private static final Duration LIMIT = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final String COLLECTION = "replay";
   private static final String ID = "trace";
   private static final Path TEXT = Path.of("text");
@@ -58,24 +58,24 @@ public final class LiveReplay {
   private ObjectNode run() {
     List<PeerAddress> loopback = List.of(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
     try (ScratchFolder folder = new ScratchFolder("pleach-live-");
-        NodeRuntime here =
+        NodeRuntime local =
             NodeRuntime.open(folder.path().resolve("here"), NodeParts.usual(loopback), List.of());
-        NodeProcess there =
+        NodeProcess remote =
             NodeProcess.startToMeasure(
                 folder.path().resolve("there"),
                 folder.path().resolve("there.log"),
                 List.of("--listen", "/ip4/127.0.0.1/tcp/0"))) {
-      return type(here, there);
+      return replay(local, remote);
     }
   }
 
-  private ObjectNode type(NodeRuntime here, NodeProcess there) {
-    DatabaseId database = here.createDatabase(COLLECTION);
-    Replica replica = here.replica();
-    there.client().call("database/join", Json.node("address", database.address()));
+  private ObjectNode replay(NodeRuntime local, NodeProcess remote) {
+    DatabaseId database = local.createDatabase(COLLECTION);
+    Replica replica = local.replica();
+    remote.client().call("database/join", Json.node("address", database.address()));
     String address = replica.listenAddresses().get(0).text();
-    there.client().call("p2p/replicator/add", Json.node("address", address));
-    Pause.until("the second process joins", LIMIT, () -> hasCollection(there));
+    remote.client().call("p2p/replicator/add", Json.node("address", address));
+    Pause.until("the second process joins", TIMEOUT, () -> hasCollection(remote));
 
     DocumentName document = document(database);
     long wireBefore = wireBytes(replica);
@@ -91,15 +91,15 @@ public final class LiveReplay {
                         edit(
                             replica, document, editor -> PatchGroups.apply(editor, TEXT, patches)));
     long committedMillis = (System.nanoTime() - started) / 1_000_000;
-    Pause.until("the second process has all blocks", LIMIT, () -> isEqual(replica, there));
+    Pause.until("the second process has all blocks", TIMEOUT, () -> isEqual(replica, remote));
     long wallMillis = (System.nanoTime() - started) / 1_000_000;
     long cpuMillis = (ProcessCpu.nanos() - cpuBefore) / 1_000_000;
     long wireBytes = wireBytes(replica) - wireBefore;
-    String own =
+    String localValue =
         AdminApi.await(replica.read(document.documentId()))
             .flatMap(snapshot -> snapshot.text(TEXT))
             .orElse("");
-    String theirs = theirText(there);
+    String remoteText = readRemoteText(remote);
     String expected = ReplayRun.sha256(trace.endContent());
     return Json.node(
         "trace",
@@ -111,11 +111,12 @@ public final class LiveReplay {
         "blocks",
         blocks,
         "ok",
-        ReplayRun.sha256(own).equals(expected) && ReplayRun.sha256(theirs).equals(expected),
+        ReplayRun.sha256(localValue).equals(expected)
+            && ReplayRun.sha256(remoteText).equals(expected),
         "sha256",
-        ReplayRun.sha256(own),
+        ReplayRun.sha256(localValue),
         "peerSha256",
-        ReplayRun.sha256(theirs),
+        ReplayRun.sha256(remoteText),
         "wireBytes",
         wireBytes,
         "wireBytesPerEdit",
@@ -127,7 +128,7 @@ public final class LiveReplay {
         "cpuMillis",
         cpuMillis,
         "peerCpuMillis",
-        there.cpuMillis());
+        remote.cpuMillis());
   }
 
   private static DocumentName document(DatabaseId database) {
@@ -160,14 +161,19 @@ public final class LiveReplay {
     return found[0];
   }
 
-  private static boolean isEqual(Replica replica, NodeProcess there) {
-    String own = StateRoot.text(AdminApi.await(replica.roots()).stateRoot());
-    return there.client().call("status", Json.node()).path("stateRoot").asText().equals(own);
+  private static boolean isEqual(Replica replica, NodeProcess remote) {
+    String localValue = StateRoot.text(AdminApi.await(replica.roots()).stateRoot());
+    return remote
+        .client()
+        .call("status", Json.node())
+        .path("stateRoot")
+        .asText()
+        .equals(localValue);
   }
 
-  private static String theirText(NodeProcess there) {
+  private static String readRemoteText(NodeProcess remote) {
     JsonNode document =
-        there
+        remote
             .client()
             .call("doc/find", Json.node("collection", COLLECTION, "filter", Json.node("_id", ID)));
     return document.path("text").asText();

@@ -53,7 +53,7 @@ public final class ReplayRun {
   public ObjectNode run(int runs) {
     List<Outcome> outcomes = new ArrayList<>();
     for (int i = 0; i < runs; i++) {
-      outcomes.add(once());
+      outcomes.add(runOnce());
     }
     Outcome last = outcomes.get(runs - 1);
     ObjectNode result =
@@ -77,35 +77,35 @@ public final class ReplayRun {
     return result;
   }
 
-  private Outcome once() {
+  private Outcome runOnce() {
     return switch (mode) {
       case BLOCKS -> StoredReplay.run(trace, opsPerBlock);
-      case OPS -> merged(true, true);
-      case STREAM -> merged(false, true);
-      case MERGE -> merged(false, false);
+      case OPS -> replayInMemory(true, true);
+      case STREAM -> replayInMemory(false, true);
+      case MERGE -> replayInMemory(false, false);
     };
   }
 
   /**
    * Replays the trace in memory.
    *
-   * @param timesMaking whether the measured time includes creating the blocks
+   * @param measuresBlockCreation whether the measured time includes creating the blocks
    * @param oneByOne whether each block is merged before the next block is read
    */
-  private Outcome merged(boolean timesMaking, boolean oneByOne) {
+  private Outcome replayInMemory(boolean measuresBlockCreation, boolean oneByOne) {
     TraceGraph source = new TraceGraph(trace);
     long started = cpuNanos();
     List<Block> blocks = new ArrayList<>();
     EventGraph<Payload> graph = new EventGraph<>();
     DocumentState state = TEXT.empty();
-    if (!timesMaking) {
+    if (!measuresBlockCreation) {
       while (source.hasNext()) {
         blocks.add(source.next());
       }
       started = cpuNanos();
     }
     for (int i = 0; i < trace.transactions().size(); i++) {
-      Block block = timesMaking ? source.next() : blocks.get(i);
+      Block block = measuresBlockCreation ? source.next() : blocks.get(i);
       graph.append(block, Payload.of(block));
       if (oneByOne) {
         state = TEXT.advance(state, graph, i);

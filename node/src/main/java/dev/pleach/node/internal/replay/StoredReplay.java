@@ -39,7 +39,7 @@ final class StoredReplay {
    * rest to the next start. With this ticker all blocks are packed, so the measured size is the
    * size of an idle store, however busy the machine is.
    */
-  private static final Ticker STANDING = () -> 0;
+  private static final Ticker FROZEN_TICKER = () -> 0;
 
   private StoredReplay() {}
 
@@ -51,7 +51,7 @@ final class StoredReplay {
       long cpuMillis = (ProcessCpu.nanos() - cpu) / 1_000_000;
       long bytes = folder.bytes() - emptyBytes();
       long loading = System.nanoTime();
-      Read read = with(folder.path(), keys, StoredReplay::read);
+      Read read = withReplica(folder.path(), keys, StoredReplay::read);
       long loadMillis = (System.nanoTime() - loading) / 1_000_000;
       Cost cost = new Cost(bytes, loadMillis, read.micros());
       return new ReplayRun.Outcome(read.text(), blocks, cpuMillis, Optional.of(cost));
@@ -83,7 +83,7 @@ final class StoredReplay {
   }
 
   private static long write(Path folder, KeyStore keys, Trace trace, int opsPerBlock) {
-    return with(
+    return withReplica(
         folder,
         keys,
         replica -> {
@@ -115,7 +115,7 @@ final class StoredReplay {
     return snapshot.text(dev.pleach.crdt.Path.ROOT);
   }
 
-  private static <T> T with(Path folder, KeyStore keys, Function<Replica, T> work) {
+  private static <T> T withReplica(Path folder, KeyStore keys, Function<Replica, T> work) {
     ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
     try (Store store = RocksStores.open(RocksStoreOptions.of(folder));
         SerialScheduler scheduler = SerialScheduler.over(executor);
@@ -131,7 +131,7 @@ final class StoredReplay {
         store,
         keys,
         scheduler,
-        STANDING,
+        FROZEN_TICKER,
         SystemPorts.wallClock(),
         SystemPorts.entropy(),
         List.of());

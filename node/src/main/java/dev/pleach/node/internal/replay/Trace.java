@@ -102,7 +102,7 @@ public record Trace(
       if (!startContent.isEmpty()) {
         pasteStart();
       }
-      return new Trace(isConcurrent, agents, ShortTransactions.of(transactions), endContent);
+      return new Trace(isConcurrent, agents, TransactionSplitter.split(transactions), endContent);
     }
 
     private void pasteStart() {

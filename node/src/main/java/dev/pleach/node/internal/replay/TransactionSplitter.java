@@ -8,7 +8,7 @@ import java.util.List;
  * Splits the transactions of a trace so that each transaction fits into a block. For example, a
  * recording may start by pasting an entire book.
  */
-final class ShortTransactions {
+final class TransactionSplitter {
   /**
    * The maximum number of code points in one part of a patch. A code point has at most four bytes,
    * so the part also fits the byte limit of a block.
@@ -18,33 +18,33 @@ final class ShortTransactions {
   /** The overhead of a patch for its op kinds, positions and lengths, counted in code points. */
   private static final int PATCH_WEIGHT = 6;
 
-  private final List<Trace.Transaction> cut = new ArrayList<>();
+  private final List<Trace.Transaction> splitTransactions = new ArrayList<>();
 
   /** The index of the last part of each recorded transaction. */
-  private final List<Integer> lastOf = new ArrayList<>();
+  private final List<Integer> lastPartIndexes = new ArrayList<>();
 
-  private ShortTransactions() {}
+  private TransactionSplitter() {}
 
-  static List<Trace.Transaction> of(List<Trace.Transaction> recorded) {
-    ShortTransactions all = new ShortTransactions();
+  static List<Trace.Transaction> split(List<Trace.Transaction> recorded) {
+    TransactionSplitter all = new TransactionSplitter();
     recorded.forEach(all::add);
-    return all.cut;
+    return all.splitTransactions;
   }
 
   private void add(Trace.Transaction transaction) {
     List<Integer> parents = new ArrayList<>();
     for (int parent : transaction.parents()) {
       if (parents.size() == Block.LINKS_MAX) {
-        parents = new ArrayList<>(end(transaction, parents, List.of()));
+        parents = new ArrayList<>(completePart(transaction, parents, List.of()));
       }
-      parents.add(lastOf.get(parent));
+      parents.add(lastPartIndexes.get(parent));
     }
     List<Trace.Patch> part = new ArrayList<>();
     int size = 0;
     for (Trace.Patch patch : transaction.patches()) {
-      for (Trace.Patch piece : pieces(patch)) {
+      for (Trace.Patch piece : splitPatch(patch)) {
         if (size > 0 && size + PATCH_WEIGHT + piece.opCount() > Block.OPS_MAX) {
-          parents = end(transaction, parents, part);
+          parents = completePart(transaction, parents, part);
           part = new ArrayList<>();
           size = 0;
         }
@@ -52,18 +52,18 @@ final class ShortTransactions {
         size += PATCH_WEIGHT + piece.opCount();
       }
     }
-    end(transaction, parents, part);
-    lastOf.add(cut.size() - 1);
+    completePart(transaction, parents, part);
+    lastPartIndexes.add(splitTransactions.size() - 1);
   }
 
   /** Completes a part, and returns the parents for the next part. */
-  private List<Integer> end(
+  private List<Integer> completePart(
       Trace.Transaction transaction, List<Integer> parents, List<Trace.Patch> part) {
-    cut.add(new Trace.Transaction(transaction.agent(), parents, part));
-    return List.of(cut.size() - 1);
+    splitTransactions.add(new Trace.Transaction(transaction.agent(), parents, part));
+    return List.of(splitTransactions.size() - 1);
   }
 
-  private static List<Trace.Patch> pieces(Trace.Patch patch) {
+  private static List<Trace.Patch> splitPatch(Trace.Patch patch) {
     if (patch.opCount() <= PART_MAX) {
       return List.of(patch);
     }
