@@ -6,7 +6,7 @@ import dev.pleach.node.internal.demo.OfflineDemo;
 import dev.pleach.node.internal.demo.PageDemo;
 import dev.pleach.node.internal.demo.TodoDemo;
 import dev.pleach.node.internal.demo.WebDemo;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.node.web.TodoPage;
@@ -144,8 +144,8 @@ final class DemoCommand implements Callable<Integer> {
   }
 
   private int runWebDemo() throws InterruptedException {
-    String kind = Objects.requireNonNullElse(transport, NodeParts.TRANSPORT);
-    if (!List.of(NodeParts.TRANSPORT, NodeParts.WEBRTC).contains(kind)) {
+    String kind = Objects.requireNonNullElse(transport, NodeAdapters.TRANSPORT);
+    if (!List.of(NodeAdapters.TRANSPORT, NodeAdapters.WEBRTC).contains(kind)) {
       throw new Failures.BadInputException("--transport must be libp2p or webrtc, got " + kind);
     }
     CountDownLatch stopRequested = new CountDownLatch(1);

@@ -64,7 +64,7 @@ final class ExportCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    DataDirectory.Opened opened = passwordOptions.open(data).openBesideNode();
+    DataDirectory.Opened opened = passwordOptions.open(data).openStoreOrSnapshot();
     try (Store store = opened.store();
         Pleach pleach = Pleach.open(PleachOptions.builder(store, opened.keys()).build())) {
       BackupResult result =

@@ -69,7 +69,7 @@ final class HttpOptions {
     AdminServer server = AdminServer.start(http, node, accessPolicy());
     http = server.address(); // a restarted node must use the same port
     return () -> {
-      if (node.storeTrouble().isPresent()) {
+      if (node.storeFailure().isPresent()) {
         server.close(Duration.ZERO); // requests that wait for the store cannot complete
       } else {
         server.close();

@@ -39,7 +39,7 @@ final class PasswordCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     DataDirectory directory =
-        currentPassword.open(Optional.ofNullable(data).orElseGet(DataDirectory::usual));
+        currentPassword.open(Optional.ofNullable(data).orElseGet(DataDirectory::defaultPath));
     FileKeyStore keys =
         directory.keyStore().orElseThrow(() -> PasswordOptions.notEncrypted(directory));
     byte[] password =

@@ -4,7 +4,7 @@ import dev.pleach.adapter.libp2p.Libp2pOptions;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.PleachOptions;
 import dev.pleach.node.internal.log.Log;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.port.PeerAddress;
@@ -85,7 +85,7 @@ final class PeerOptions {
       paramLabel = "NAME[,KEY=VALUE...]",
       description =
           "The transport for peer connections (default: "
-              + NodeParts.TRANSPORT
+              + NodeAdapters.TRANSPORT
               + "). Can be repeated. Other adapters on the class path are selected by the name"
               + " of their TransportProvider.")
   private List<String> transports = new ArrayList<>();
@@ -189,42 +189,42 @@ final class PeerOptions {
     return options.findsPeers(!noPubsub);
   }
 
-  List<NodeParts.Choice> transports() {
+  List<NodeAdapters.AdapterSpec> transports() {
     if (noP2p) {
       return List.of();
     }
-    List<NodeParts.Choice> chosen = new ArrayList<>();
-    for (String text : transports.isEmpty() ? List.of(NodeParts.TRANSPORT) : transports) {
-      chosen.add(NodeParts.Choice.parse("--transport", text));
+    List<NodeAdapters.AdapterSpec> chosen = new ArrayList<>();
+    for (String text : transports.isEmpty() ? List.of(NodeAdapters.TRANSPORT) : transports) {
+      chosen.add(NodeAdapters.AdapterSpec.parse("--transport", text));
     }
     if (relay) {
-      set(chosen, NodeParts.TRANSPORT, "RELAY", "true");
+      set(chosen, NodeAdapters.TRANSPORT, "RELAY", "true");
     }
     if (noPubsub) {
-      set(chosen, NodeParts.TRANSPORT, "GOSSIP", "false");
+      set(chosen, NodeAdapters.TRANSPORT, "GOSSIP", "false");
     }
     if (!origins.isEmpty()) {
       set(
           chosen,
-          NodeParts.TRANSPORT,
+          NodeAdapters.TRANSPORT,
           "ORIGIN",
           origins.stream().map(WebOrigin::text).collect(Collectors.joining("|")));
     }
     if (!announced.isEmpty()) {
       chosen.replaceAll(
-          one -> one.name().equals(NodeParts.TRANSPORT) ? withAnnouncedAddresses(one) : one);
+          one -> one.name().equals(NodeAdapters.TRANSPORT) ? withAnnouncedAddresses(one) : one);
     }
     if (!signals.isEmpty()) {
-      if (chosen.stream().noneMatch(one -> one.name().equals(NodeParts.WEBRTC))) {
-        chosen.add(new NodeParts.Choice(NodeParts.WEBRTC, Settings.NONE));
+      if (chosen.stream().noneMatch(one -> one.name().equals(NodeAdapters.WEBRTC))) {
+        chosen.add(new NodeAdapters.AdapterSpec(NodeAdapters.WEBRTC, Settings.NONE));
       }
-      set(chosen, NodeParts.WEBRTC, "SIGNAL", String.join("|", signals));
+      set(chosen, NodeAdapters.WEBRTC, "SIGNAL", String.join("|", signals));
     }
     return chosen;
   }
 
   private static void set(
-      List<NodeParts.Choice> chosen, String transport, String setting, String value) {
+      List<NodeAdapters.AdapterSpec> chosen, String transport, String setting, String value) {
     chosen.replaceAll(one -> one.name().equals(transport) ? one.with(setting, value) : one);
   }
 
@@ -232,9 +232,9 @@ final class PeerOptions {
    * Adds the announced addresses to the libp2p settings. Behind a proxy, all peers have the same IP
    * address, so the relay's limit per IP address is lifted unless the user has set the limit.
    */
-  private NodeParts.Choice withAnnouncedAddresses(NodeParts.Choice libp2p) {
+  private NodeAdapters.AdapterSpec withAnnouncedAddresses(NodeAdapters.AdapterSpec libp2p) {
     List<String> texts = announced.stream().map(PeerAddress::text).toList();
-    NodeParts.Choice chosen = libp2p.with("ANNOUNCE", String.join("|", texts));
+    NodeAdapters.AdapterSpec chosen = libp2p.with("ANNOUNCE", String.join("|", texts));
     String perIp = Libp2pOptions.Limit.RELAY_RESERVATIONS_PER_IP_MAX.name();
     boolean isBehindProxy =
         texts.stream().anyMatch(PeerOptions::isSecure)

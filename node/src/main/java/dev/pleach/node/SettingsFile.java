@@ -78,7 +78,10 @@ final class SettingsFile {
     Optional<Path> configFile = path(parsedArguments, "--config");
     Path file =
         configFile.orElseGet(
-            () -> path(parsedArguments, "--data").orElseGet(DataDirectory::usual).resolve(NAME));
+            () ->
+                path(parsedArguments, "--data")
+                    .orElseGet(DataDirectory::defaultPath)
+                    .resolve(NAME));
     if (configFile.isEmpty() && !Files.exists(file)) {
       return arguments;
     }

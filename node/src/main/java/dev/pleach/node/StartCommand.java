@@ -7,7 +7,7 @@ import dev.pleach.node.internal.log.Log;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.DataDirectory;
 import dev.pleach.node.internal.runtime.NamedDatabases;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.Failures;
@@ -162,11 +162,11 @@ class StartCommand implements Callable<Integer> {
                 }
                 stopReason.complete(new StopReason(Optional.of(error), Optional.empty()));
               });
-      node.roomAgain().thenRun(() -> stopReason.complete(StopReason.DISK_SPACE_RECOVERED));
-      node.storeGivenUp().thenRun(() -> stopReason.complete(StopReason.STORE_RELEASED));
+      node.diskSpaceRecovered().thenRun(() -> stopReason.complete(StopReason.DISK_SPACE_RECOVERED));
+      node.storeReleased().thenRun(() -> stopReason.complete(StopReason.STORE_RELEASED));
       hosting.terms().ifPresent(node.pleach()::hostFor);
       invite.ifPresent(link -> join(node, link));
-      storeOptions.storages().forEach(node::via);
+      storeOptions.storages().forEach(node::syncThrough);
       StopReason reason;
       try (AutoCloseable httpServer = http.open(node)) {
         metrics.watch(node);
@@ -230,12 +230,12 @@ class StartCommand implements Callable<Integer> {
     return storeOptions.applyTo(network.applyTo(options));
   }
 
-  private NodeParts parts() {
-    return new NodeParts(storeOptions.store(), network.transports(), network.listen());
+  private NodeAdapters parts() {
+    return new NodeAdapters(storeOptions.store(), network.transports(), network.listen());
   }
 
   private Path folder() {
-    return Optional.ofNullable(data).orElseGet(DataDirectory::usual);
+    return Optional.ofNullable(data).orElseGet(DataDirectory::defaultPath);
   }
 
   /** Returns the patterns of the collections to sync from the joined database. */

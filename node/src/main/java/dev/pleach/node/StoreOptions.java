@@ -1,7 +1,7 @@
 package dev.pleach.node;
 
 import dev.pleach.docdb.PleachOptions;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,13 +13,13 @@ final class StoreOptions {
   @Option(
       names = "--store",
       paramLabel = "NAME[,KEY=VALUE...]",
-      defaultValue = NodeParts.STORE,
+      defaultValue = NodeAdapters.STORE,
       description =
           "The store for documents (default: "
-              + NodeParts.STORE
+              + NodeAdapters.STORE
               + "). 'memory' keeps documents only while the node runs. Other adapters on the"
               + " class path are selected by the name of their StoreProvider.")
-  private String store = NodeParts.STORE;
+  private String store = NodeAdapters.STORE;
 
   @Option(
       names = "--via",
@@ -66,8 +66,8 @@ final class StoreOptions {
     ASKED
   }
 
-  NodeParts.Choice store() {
-    return NodeParts.Choice.parse("--store", store);
+  NodeAdapters.AdapterSpec store() {
+    return NodeAdapters.AdapterSpec.parse("--store", store);
   }
 
   List<String> storages() {

@@ -13,7 +13,7 @@ import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.WriteResult;
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -135,10 +135,10 @@ class PostgresStandbyTest {
   }
 
   private NodeRuntime device(String name) {
-    NodeParts parts =
-        new NodeParts(
-            NodeParts.Choice.parse("--store", "memory"),
-            List.of(NodeParts.Choice.parse("--transport", "libp2p,MDNS=false")),
+    NodeAdapters parts =
+        new NodeAdapters(
+            NodeAdapters.AdapterSpec.parse("--store", "memory"),
+            List.of(NodeAdapters.AdapterSpec.parse("--transport", "libp2p,MDNS=false")),
             List.of());
     return NodeRuntime.open(folder.resolve(name), parts, List.of());
   }

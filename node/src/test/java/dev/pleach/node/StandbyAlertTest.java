@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assumptions.abort;
 import dev.pleach.node.internal.monitor.Monitor;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.Provider;
 import dev.pleach.port.Store;
@@ -76,8 +76,8 @@ class StandbyAlertTest {
     Counters counters = new Counters();
     try (EmbeddedPostgres server = startServer();
         Monitor monitor = new Monitor(counters, Ticker.system())) {
-      NodeParts.Choice store =
-          NodeParts.Choice.parse("--store", "postgres,standby=true")
+      NodeAdapters.AdapterSpec store =
+          NodeAdapters.AdapterSpec.parse("--store", "postgres,standby=true")
               .with("url", server.getJdbcUrl("postgres", "postgres"));
       CompletableFuture<NodeRuntime> standby;
       try (Store active = Provider.named(StoreProvider.class, "postgres").open(store.settings())) {
@@ -92,8 +92,8 @@ class StandbyAlertTest {
     }
   }
 
-  private NodeRuntime open(NodeParts.Choice store, Counters counters) {
-    NodeParts parts = new NodeParts(store, List.of(), List.of());
+  private NodeRuntime open(NodeAdapters.AdapterSpec store, Counters counters) {
+    NodeAdapters parts = new NodeAdapters(store, List.of(), List.of());
     return NodeRuntime.open(
         DataDirectory.of(folder), parts, List.of(), List.of(), options -> options, counters);
   }

@@ -9,7 +9,7 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.PeerAddress;
 import dev.pleach.port.Settings;
@@ -41,10 +41,10 @@ final class TestSite implements AutoCloseable {
 
   TestSite(Path folder) throws IOException {
     assumeTrue(Files.exists(PACKAGE.resolve("pleach.wasm")), "skipped: the page is not built");
-    NodeParts parts =
-        new NodeParts(
-            new NodeParts.Choice(NodeParts.STORE, Settings.NONE),
-            List.of(new NodeParts.Choice(NodeParts.TRANSPORT, Settings.NONE)),
+    NodeAdapters parts =
+        new NodeAdapters(
+            new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE),
+            List.of(new NodeAdapters.AdapterSpec(NodeAdapters.TRANSPORT, Settings.NONE)),
             List.of(new PeerAddress("/ip4/127.0.0.1/tcp/0/ws")));
     node =
         NodeRuntime.open(

@@ -2,7 +2,7 @@ package dev.pleach.node.internal.demo;
 
 import dev.pleach.adapter.inmem.SystemPorts;
 import dev.pleach.docdb.Database;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.signal.SignalOptions;
 import dev.pleach.node.signal.SignalServer;
@@ -52,11 +52,11 @@ public final class PageDemo implements AutoCloseable {
     list.createCollection("todos");
   }
 
-  private static NodeParts parts(InetAddress host) {
+  private static NodeAdapters parts(InetAddress host) {
     String family = host.getHostAddress().contains(":") ? "/ip6/" : "/ip4/";
-    return new NodeParts(
-        new NodeParts.Choice(NodeParts.STORE, Settings.NONE),
-        List.of(new NodeParts.Choice(NodeParts.TRANSPORT, Settings.NONE)),
+    return new NodeAdapters(
+        new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE),
+        List.of(new NodeAdapters.AdapterSpec(NodeAdapters.TRANSPORT, Settings.NONE)),
         List.of(new PeerAddress(family + host.getHostAddress() + "/tcp/0/ws")));
   }
 

@@ -5,7 +5,7 @@ import dev.pleach.docdb.Collection;
 import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Invite;
 import dev.pleach.docdb.UnknownCollectionException;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
@@ -49,7 +49,9 @@ public final class WebDemo implements AutoCloseable {
   /** Starts two nodes that connect to each other over the named transport. */
   public void startTwo(String transport, List<String> servers) {
     List<String> signals =
-        transport.equals(NodeParts.WEBRTC) && servers.isEmpty() ? List.of(signalServer()) : servers;
+        transport.equals(NodeAdapters.WEBRTC) && servers.isEmpty()
+            ? List.of(signalServer())
+            : servers;
     NodeRuntime alice = node("alice", transport, signals);
     Database database = alice.pleach().createDatabase();
     Collection todos = database.createCollection(TODOS);
@@ -64,7 +66,7 @@ public final class WebDemo implements AutoCloseable {
     NodeRuntime node =
         node(
             name,
-            invite.signals().isEmpty() ? NodeParts.TRANSPORT : NodeParts.WEBRTC,
+            invite.signals().isEmpty() ? NodeAdapters.TRANSPORT : NodeAdapters.WEBRTC,
             invite.signals());
     Database database = node.pleach().joinDatabase(invite.database());
     ReplicationPool pool = pool(node, invite, invite.peers());
@@ -108,15 +110,15 @@ public final class WebDemo implements AutoCloseable {
   }
 
   private NodeRuntime node(String name, String transport, List<String> signals) {
-    boolean isWebRtc = transport.equals(NodeParts.WEBRTC);
+    boolean isWebRtc = transport.equals(NodeAdapters.WEBRTC);
     Settings settings =
         isWebRtc ? Settings.NONE.with("SIGNAL", String.join("|", signals)) : Settings.NONE;
     String address = host.getHostAddress();
     String family = address.contains(":") ? "/ip6/" : "/ip4/";
-    NodeParts chosen =
-        new NodeParts(
-            new NodeParts.Choice(NodeParts.STORE, Settings.NONE),
-            List.of(new NodeParts.Choice(transport, settings)),
+    NodeAdapters chosen =
+        new NodeAdapters(
+            new NodeAdapters.AdapterSpec(NodeAdapters.STORE, Settings.NONE),
+            List.of(new NodeAdapters.AdapterSpec(transport, settings)),
             isWebRtc ? List.of() : List.of(new PeerAddress(family + address + "/tcp/0")));
     NodeRuntime node = NodeRuntime.open(folder.resolve(name), chosen, List.of());
     register(node);

@@ -8,8 +8,8 @@ import dev.pleach.dag.block.StateRoot;
 import dev.pleach.docdb.Database;
 import dev.pleach.files.DocumentFiles;
 import dev.pleach.node.internal.monitor.ProcessStatus;
-import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.PeerAddress;
@@ -135,7 +135,7 @@ public final class AdminApi {
    * queried in that case.
    */
   private ObjectNode status(JsonNode arguments) {
-    Optional<String> storeFailure = node.storeTrouble();
+    Optional<String> storeFailure = node.storeFailure();
     if (storeFailure.isPresent()) {
       ObjectNode json = info().put("storeAway", true).put("writesRefused", storeFailure.get());
       return json.setAll(ProcessStatus.of(node));
@@ -176,7 +176,7 @@ public final class AdminApi {
             "lag",
             status.peers().stream().filter(peer -> !peer.isInSync()).count());
     node.writesRefused().ifPresent(reason -> json.put("writesRefused", reason));
-    if (node.isWaitingForRoom()) {
+    if (node.isWaitingForDiskSpace()) {
       json.put("attachmentsWait", true);
     }
     diskUsage().ifPresent(usage -> json.set("room", usage));
@@ -195,12 +195,12 @@ public final class AdminApi {
     ArrayNode former = json.putArray("formerAuthors");
     status.formerAuthors().forEach(author -> former.add(author.hex()));
     ArrayNode overLimit = json.putArray("collectionsLeftOut");
-    LentDatabases.loaded(node.pleach()).stream()
+    RequestDatabases.loaded(node.pleach()).stream()
         .flatMap(database -> database.collectionsLeftOut().stream())
         .limit(OVER_LIMIT_LISTED_MAX)
         .forEach(overLimit::add);
     ArrayNode closed = json.putArray("closedDatabases");
-    LentDatabases.loaded(node.pleach()).stream()
+    RequestDatabases.loaded(node.pleach()).stream()
         .filter(Database::isClosed)
         .forEach(database -> closed.add(MembersApi.toJson(replica, database)));
     ArrayNode damaged = json.putArray("damaged");

@@ -6,8 +6,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
-import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.HostPort;
 import dev.pleach.node.internal.text.Json;
@@ -436,7 +436,7 @@ public final class AdminServer implements AutoCloseable {
     }
     workers.markReceived();
     ExchangeResponseWriter response = new ExchangeResponseWriter(exchange);
-    LentDatabases.beginCall();
+    RequestDatabases.beginRequest();
     try {
       String text = TextDecoder.decode("the request", body, charset(exchange));
       handler.handle(text.isBlank() ? Json.node() : Json.parse("the request", text), response);
@@ -444,7 +444,7 @@ public final class AdminServer implements AutoCloseable {
     } catch (RuntimeException e) {
       response.fail(e);
     } finally {
-      LentDatabases.endCall();
+      RequestDatabases.endRequest();
     }
   }
 

@@ -22,9 +22,9 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.docdb.Revision;
 import dev.pleach.docdb.Watch;
 import dev.pleach.docdb.WatchStart;
-import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NamedDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.port.PeerAddress;
@@ -116,7 +116,7 @@ final class DatabaseApi {
     out.sendEach(
         pleach.databases(),
         one ->
-            loaded.contains(LentDatabases.lend(one).id())
+            loaded.contains(RequestDatabases.track(one).id())
                 ? databaseJson(one)
                 : unloadedDatabaseJson(one));
   }
@@ -180,7 +180,7 @@ final class DatabaseApi {
                   + count
                   + " databases: select one by its name or address (--database)");
     }
-    return LentDatabases.lend(pleach.databases().get(0));
+    return RequestDatabases.track(pleach.databases().get(0));
   }
 
   /** Returns the sorted names of the collections that have one of the given scopes. */
@@ -188,7 +188,7 @@ final class DatabaseApi {
     if (scopes.isEmpty()) {
       return List.of();
     }
-    return LentDatabases.loaded(pleach).stream()
+    return RequestDatabases.loaded(pleach).stream()
         .flatMap(
             database ->
                 database.collectionsHere().stream()
@@ -199,7 +199,7 @@ final class DatabaseApi {
 
   /** Returns the number of local collections in the databases that are in memory. */
   int collectionCount() {
-    return LentDatabases.loaded(pleach).stream()
+    return RequestDatabases.loaded(pleach).stream()
         .mapToInt(one -> one.collectionsHere().size())
         .sum();
   }

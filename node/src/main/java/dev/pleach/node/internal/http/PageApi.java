@@ -16,8 +16,8 @@ import dev.pleach.docdb.Database;
 import dev.pleach.docdb.Document;
 import dev.pleach.docdb.Filter;
 import dev.pleach.docdb.Revision;
-import dev.pleach.node.internal.runtime.LentDatabases;
 import dev.pleach.node.internal.runtime.NodeRuntime;
+import dev.pleach.node.internal.runtime.RequestDatabases;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
 import dev.pleach.replica.Replica;
@@ -68,7 +68,7 @@ final class PageApi {
   }
 
   private ObjectNode status() {
-    node.storeTrouble()
+    node.storeFailure()
         .ifPresent(
             why -> {
               throw new Failures.FailedException(why);
@@ -77,7 +77,7 @@ final class PageApi {
     all.remove("closedDatabases");
     all.path("pools").forEach(pool -> ((ObjectNode) pool).remove("topic"));
     ArrayNode databases = all.putArray("databases");
-    for (Database database : LentDatabases.loaded(node.pleach())) {
+    for (Database database : RequestDatabases.loaded(node.pleach())) {
       ObjectNode one = databases.addObject().put("key", key(database));
       database.name().ifPresent(name -> one.put("databaseName", name));
       if (database.isClosed()) {
@@ -101,7 +101,7 @@ final class PageApi {
     return node.pleach().databases().stream()
         .filter(database -> key(database).equals(key))
         .findFirst()
-        .map(LentDatabases::lend)
+        .map(RequestDatabases::track)
         .orElseThrow(() -> new Failures.BadInputException("the node has left this database"));
   }
 

@@ -1,6 +1,6 @@
 package dev.pleach.node.internal.monitor;
 
-import dev.pleach.node.internal.runtime.Durations;
+import dev.pleach.node.internal.runtime.DurationHistogram;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.Ticker;
 import java.time.Duration;
@@ -18,14 +18,14 @@ final class HealthProbe {
 
   private final NodeRuntime node;
   private final Ticker ticker;
-  private final Durations waits;
+  private final DurationHistogram waits;
 
   /** The submission time of the probe task that is still waiting, if any. */
   private volatile Optional<Long> pendingSince = Optional.empty();
 
   private volatile boolean isStoreUnreachable;
 
-  HealthProbe(NodeRuntime node, Ticker ticker, Durations waits) {
+  HealthProbe(NodeRuntime node, Ticker ticker, DurationHistogram waits) {
     this.node = node;
     this.ticker = ticker;
     this.waits = waits;
@@ -48,7 +48,7 @@ final class HealthProbe {
                     pendingSince = Optional.empty();
                   });
     }
-    isStoreUnreachable = node.storeTrouble().isPresent();
+    isStoreUnreachable = node.storeFailure().isPresent();
   }
 
   Optional<HealthFailure> failure() {

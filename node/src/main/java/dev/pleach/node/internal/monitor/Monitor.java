@@ -1,7 +1,7 @@
 package dev.pleach.node.internal.monitor;
 
 import dev.pleach.node.internal.runtime.Counters;
-import dev.pleach.node.internal.runtime.Durations;
+import dev.pleach.node.internal.runtime.DurationHistogram;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.PrometheusText;
 import dev.pleach.port.Ticker;
@@ -33,7 +33,7 @@ public final class Monitor implements AutoCloseable {
 
   private final Counters counters;
   private final Ticker ticker;
-  private final Durations waits = new Durations();
+  private final DurationHistogram waits = new DurationHistogram();
 
   /** One thread runs the health probe, and one thread collects the slow metrics. */
   private final ScheduledExecutorService threads =
@@ -115,7 +115,7 @@ public final class Monitor implements AutoCloseable {
     PrometheusText page = new PrometheusText();
     try {
       NodeMetrics.disk(page, node);
-      if (node.storeTrouble().isEmpty()) {
+      if (node.storeFailure().isEmpty()) {
         NodeMetrics.engine(page, node);
       }
     } catch (RuntimeException e) {

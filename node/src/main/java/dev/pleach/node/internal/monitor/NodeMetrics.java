@@ -3,7 +3,7 @@ package dev.pleach.node.internal.monitor;
 import dev.pleach.docdb.HostedUser;
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.Counters.Count;
-import dev.pleach.node.internal.runtime.Durations;
+import dev.pleach.node.internal.runtime.DurationHistogram;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.runtime.Version;
 import dev.pleach.node.internal.text.PrometheusText;
@@ -20,7 +20,8 @@ import java.util.Optional;
 final class NodeMetrics {
   private NodeMetrics() {}
 
-  static void health(PrometheusText page, Optional<HealthFailure> failure, Durations waits) {
+  static void health(
+      PrometheusText page, Optional<HealthFailure> failure, DurationHistogram waits) {
     Map<String, Integer> reasons = new LinkedHashMap<>();
     for (HealthFailure each : HealthFailure.values()) {
       reasons.put(each.reason(), failure.equals(Optional.of(each)) ? 1 : 0);

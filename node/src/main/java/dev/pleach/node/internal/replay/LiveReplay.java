@@ -16,7 +16,7 @@ import dev.pleach.node.internal.process.NodeProcess;
 import dev.pleach.node.internal.process.Pause;
 import dev.pleach.node.internal.process.ProcessCpu;
 import dev.pleach.node.internal.process.ScratchFolder;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
@@ -59,7 +59,8 @@ public final class LiveReplay {
     List<PeerAddress> loopback = List.of(new PeerAddress("/ip4/127.0.0.1/tcp/0"));
     try (ScratchFolder folder = new ScratchFolder("pleach-live-");
         NodeRuntime local =
-            NodeRuntime.open(folder.path().resolve("here"), NodeParts.usual(loopback), List.of());
+            NodeRuntime.open(
+                folder.path().resolve("here"), NodeAdapters.defaults(loopback), List.of());
         NodeProcess remote =
             NodeProcess.startToMeasure(
                 folder.path().resolve("there"),

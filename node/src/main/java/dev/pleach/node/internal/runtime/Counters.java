@@ -41,20 +41,20 @@ public final class Counters {
   private final long startedNanos = System.nanoTime();
   private final AtomicLongArray counts = new AtomicLongArray(Count.values().length);
   private final AtomicLongArray problems = new AtomicLongArray(Problem.Kind.values().length);
-  private final Durations commits = new Durations();
-  private final Durations calls = new Durations();
+  private final DurationHistogram commits = new DurationHistogram();
+  private final DurationHistogram calls = new DurationHistogram();
   private volatile boolean isStandby;
 
-  public void add(Count what, long count) {
-    counts.addAndGet(what.ordinal(), count);
+  public void add(Count counter, long count) {
+    counts.addAndGet(counter.ordinal(), count);
   }
 
   void add(Problem problem) {
     problems.addAndGet(problem.kind().ordinal(), problem.count());
   }
 
-  public long get(Count what) {
-    return counts.get(what.ordinal());
+  public long get(Count counter) {
+    return counts.get(counter.ordinal());
   }
 
   /** Returns the number of problems of each kind, keyed by the lower-case name of the kind. */
@@ -75,11 +75,11 @@ public final class Counters {
     return isStandby;
   }
 
-  public Durations commits() {
+  public DurationHistogram commits() {
     return commits;
   }
 
-  public Durations calls() {
+  public DurationHistogram calls() {
     return calls;
   }
 

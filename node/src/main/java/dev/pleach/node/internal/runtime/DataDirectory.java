@@ -34,8 +34,8 @@ import org.slf4j.event.Level;
  */
 public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   private static final String NAME = "pleach";
-  private static final long SPARE_BYTES = 2L << 30;
-  private static final int SPARE_PART = 10;
+  private static final long RESERVE_BYTES = 2L << 30;
+  private static final int RESERVE_DIVISOR = 10;
   private static final Set<PosixFilePermission> OTHERS_WRITE =
       Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE);
 
@@ -47,12 +47,12 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * that name. This method finds the data there.
    */
   public static DataDirectory of(Path path) {
-    Path whole = path.toAbsolutePath().normalize();
+    Path full = path.toAbsolutePath().normalize();
     String folder = path.isAbsolute() ? "" : System.getProperty("user.dir", "");
-    boolean isLost = TextDecoder.isDamaged(folder) || !TextDecoder.isNameable(folder);
-    File misplaced = new File(questionMarks(whole.toString()));
-    boolean isElsewhere = !TextDecoder.isAscii(whole.toString()) && !Files.exists(whole);
-    if ((isLost || isElsewhere) && misplaced.exists()) {
+    boolean isUndecodable = TextDecoder.isDamaged(folder) || !TextDecoder.isNameable(folder);
+    File misplaced = new File(questionMarks(full.toString()));
+    boolean mayBeMisplaced = !TextDecoder.isAscii(full.toString()) && !Files.exists(full);
+    if ((isUndecodable || mayBeMisplaced) && misplaced.exists()) {
       Log.report(
           Level.WARN,
           ("the data is in '%s', where an earlier release put it because no locale was"
@@ -60,13 +60,13 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
               .formatted(misplaced));
       return new DataDirectory(misplaced.toPath(), Optional.empty());
     }
-    if (isLost) {
+    if (isUndecodable) {
       throw new Failures.BadInputException(
           ("Java cannot encode the name of the working directory in this locale, so '%s'"
                   + " cannot be resolved; %s")
               .formatted(path, TextDecoder.LOCALE_REMEDY));
     }
-    return new DataDirectory(whole, Optional.empty());
+    return new DataDirectory(full, Optional.empty());
   }
 
   /**
@@ -75,14 +75,15 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    *
    * @throws Failures.BadInputException if the user has no home directory
    */
-  public static Path usual() {
-    return usual(
+  public static Path defaultPath() {
+    return defaultPath(
         System.getProperty("os.name", ""),
         System.getProperty("user.home", ""),
         name -> Optional.ofNullable(System.getenv(name)));
   }
 
-  static Path usual(String system, String home, Function<String, Optional<String>> environment) {
+  static Path defaultPath(
+      String system, String home, Function<String, Optional<String>> environment) {
     if (!Path.of(home).isAbsolute()) { // Java reports "?" if the home is unknown
       throw new Failures.BadInputException(
           "this user has no home folder: specify a data directory with --data");
@@ -112,7 +113,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * directory can replace the store and the keys. A drive without permissions is accepted, because
    * write access cannot be restricted there.
    */
-  void requireOwn() {
+  void requireNotWritableByOthers() {
     try {
       if (Files.isDirectory(path) && mayOthersWrite(path) && !ignoresPermissions()) {
         throw new Failures.FailedException(
@@ -143,17 +144,17 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * Returns true if the disk has enough free space to download the attachments of peers and still
    * leave space for documents. The reserve is 2 GiB, or a tenth of a small disk.
    */
-  boolean hasRoomToSpare() {
+  boolean hasSpaceForAttachments() {
     try {
       FileStore disk = Files.getFileStore(path);
-      return isRoomToSpare(disk.getUsableSpace(), disk.getTotalSpace());
+      return exceedsReserve(disk.getUsableSpace(), disk.getTotalSpace());
     } catch (IOException e) {
       return true; // a write will reveal whether there is space
     }
   }
 
-  static boolean isRoomToSpare(long free, long whole) {
-    return free >= Math.min(SPARE_BYTES, whole / SPARE_PART);
+  static boolean exceedsReserve(long free, long full) {
+    return free >= Math.min(RESERVE_BYTES, full / RESERVE_DIVISOR);
   }
 
   /** Returns true if a password is needed to open the directory. */
@@ -176,7 +177,7 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
               + " or export the documents and import the archive into an encrypted directory");
     }
     if (!isEncrypted() && Files.isDirectory(path.resolve("store"))) {
-      requireOwn();
+      requireNotWritableByOthers();
       openStore().close(); // detects a running node or corruption before any change
     }
     return new DataDirectory(path, Optional.of(FileKeyStore.in(path, password)));
@@ -223,14 +224,14 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * Opens the store like {@link #openExistingStore}. If a running node uses the store, opens a
    * snapshot of the current contents.
    */
-  public Opened openBesideNode() {
+  public Opened openStoreOrSnapshot() {
     try {
-      return new Opened(openExistingStore(), Files.isWritable(path) ? keys() : keysToRead());
+      return new Opened(openExistingStore(), Files.isWritable(path) ? keys() : snapshotKeys());
     } catch (StoreInUseException e) {
       if (isInSqlite()) {
         throw e;
       }
-      return new Opened(RocksStores.openSnapshot(options()), keysToRead());
+      return new Opened(RocksStores.openSnapshot(options()), snapshotKeys());
     }
   }
 
@@ -242,13 +243,13 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
    * Returns the keys for a snapshot. Writes to a snapshot use a new author key that is used nowhere
    * else.
    */
-  private KeyStore keysToRead() {
-    KeyStore own = keys();
+  private KeyStore snapshotKeys() {
+    KeyStore deviceKeys = keys();
     KeyStore fresh = InMemKeyStore.create();
     return new KeyStore() {
       @Override
       public SigningKey peerKey() {
-        return own.peerKey();
+        return deviceKeys.peerKey();
       }
 
       @Override

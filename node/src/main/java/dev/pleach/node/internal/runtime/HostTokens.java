@@ -70,8 +70,8 @@ public final class HostTokens {
   }
 
   /** Returns the user of the token that a peer presents, or empty if the token is invalid. */
-  public Optional<String> user(PeerId peer, String shown) {
-    String token = shown.strip();
+  public Optional<String> user(PeerId peer, String presented) {
+    String token = presented.strip();
     if (secrets.stream().anyMatch(secret -> areEqual(secret, token))) {
       return Optional.of(peer.toString());
     }
@@ -80,8 +80,8 @@ public final class HostTokens {
         .filter(user -> secrets.stream().anyMatch(secret -> areEqual(token(secret, user), token)));
   }
 
-  private static boolean areEqual(String known, String shown) {
-    return MessageDigest.isEqual(bytes(shown), bytes(known));
+  private static boolean areEqual(String expected, String presented) {
+    return MessageDigest.isEqual(bytes(presented), bytes(expected));
   }
 
   private static byte[] bytes(String text) {

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /** Finds, creates and joins the databases of a node by their local names. */
 public final class NamedDatabases {
-  private static final int NAMES_SHOWN = 100;
+  private static final int LISTED_NAMES_MAX = 100;
 
   private NamedDatabases() {}
 
@@ -19,31 +19,31 @@ public final class NamedDatabases {
    * Returns the database with the given name or address. Unlike the library call, this method never
    * creates a database.
    */
-  public static Database find(Pleach pleach, String given) {
-    return named(pleach, given)
-        .orElseGet(() -> LentDatabases.lend(pleach.database(address(pleach, given))));
+  public static Database find(Pleach pleach, String nameOrAddress) {
+    return named(pleach, nameOrAddress)
+        .orElseGet(() -> RequestDatabases.track(pleach.database(address(pleach, nameOrAddress))));
   }
 
   private static Optional<Database> named(Pleach pleach, String name) {
-    return pleach.findDatabase(name).map(LentDatabases::lend);
+    return pleach.findDatabase(name).map(RequestDatabases::track);
   }
 
-  private static DatabaseId address(Pleach pleach, String given) {
+  private static DatabaseId address(Pleach pleach, String nameOrAddress) {
     try {
-      return DatabaseId.parse(given);
+      return DatabaseId.parse(nameOrAddress);
     } catch (IllegalArgumentException e) {
-      if (given.strip().matches("(?is)pleach[1:].*")) {
+      if (nameOrAddress.strip().matches("(?is)pleach[1:].*")) {
         throw e;
       }
       List<String> names =
           pleach.databases().stream()
-              .flatMap(one -> LentDatabases.lend(one).name().stream())
-              .limit(NAMES_SHOWN)
+              .flatMap(one -> RequestDatabases.track(one).name().stream())
+              .limit(LISTED_NAMES_MAX)
               .sorted()
               .toList();
       throw new Failures.BadInputException(
           "no database has the name or address '"
-              + given
+              + nameOrAddress
               + "' on this node; "
               + (names.isEmpty()
                   ? "no database has a name, and 'client database list' shows the addresses"
@@ -53,8 +53,8 @@ public final class NamedDatabases {
 
   /** Creates a database with an optional name. If the name cannot be set, no database remains. */
   public static Database create(Pleach pleach, Optional<String> name, Supplier<Database> create) {
-    name.ifPresent(wanted -> requireFree(pleach, wanted, Optional.empty()));
-    Database database = LentDatabases.lend(create.get());
+    name.ifPresent(requested -> requireUnusedName(pleach, requested, Optional.empty()));
+    Database database = RequestDatabases.track(create.get());
     try {
       return name.map(database::setName).orElse(database);
     } catch (IllegalArgumentException e) {
@@ -66,12 +66,13 @@ public final class NamedDatabases {
   /** Joins a database with an optional name. Fails if another database already has the name. */
   public static Database join(
       Pleach pleach, Optional<String> name, Invite invite, Supplier<Database> join) {
-    name.ifPresent(wanted -> requireFree(pleach, wanted, Optional.of(invite.database())));
-    Database database = LentDatabases.lend(join.get());
+    name.ifPresent(
+        requested -> requireUnusedName(pleach, requested, Optional.of(invite.database())));
+    Database database = RequestDatabases.track(join.get());
     return name.map(database::setName).orElse(database);
   }
 
-  private static void requireFree(Pleach pleach, String name, Optional<DatabaseId> own) {
+  private static void requireUnusedName(Pleach pleach, String name, Optional<DatabaseId> own) {
     if (named(pleach, name).filter(one -> !own.equals(Optional.of(one.id()))).isPresent()) {
       throw new Failures.BadInputException(
           "a database named '"

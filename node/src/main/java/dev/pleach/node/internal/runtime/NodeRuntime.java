@@ -42,7 +42,7 @@ public final class NodeRuntime implements AutoCloseable {
 
   private final Path folder;
   private final Counters counters;
-  private final WatchedStore store;
+  private final WriteMonitoringStore store;
   private final PleachOptions options;
   private final Pleach pleach;
   private final List<ReplicationPool> pools;
@@ -52,7 +52,7 @@ public final class NodeRuntime implements AutoCloseable {
   private NodeRuntime(
       Path folder,
       Counters counters,
-      WatchedStore store,
+      WriteMonitoringStore store,
       PleachOptions options,
       Pleach pleach,
       List<ReplicationPool> pools,
@@ -71,8 +71,8 @@ public final class NodeRuntime implements AutoCloseable {
    *
    * @param peers the peers that the node stays connected to while the node runs
    */
-  public static NodeRuntime open(Path data, NodeParts parts, List<PeerAddress> peers) {
-    return open(data, parts, peers, List.of());
+  public static NodeRuntime open(Path data, NodeAdapters adapters, List<PeerAddress> peers) {
+    return open(data, adapters, peers, List.of());
   }
 
   /**
@@ -81,22 +81,22 @@ public final class NodeRuntime implements AutoCloseable {
    * @param topics the topics whose peers the node replicates with while the node runs
    */
   public static NodeRuntime open(
-      Path data, NodeParts parts, List<PeerAddress> peers, List<Topic> topics) {
-    return open(DataDirectory.of(data), parts, peers, topics, UnaryOperator.identity());
+      Path data, NodeAdapters adapters, List<PeerAddress> peers, List<Topic> topics) {
+    return open(DataDirectory.of(data), adapters, peers, topics, UnaryOperator.identity());
   }
 
   /**
    * Opens a node on a data directory.
    *
-   * @param choices applies the user's other options
+   * @param customizer applies the user's other options
    */
   public static NodeRuntime open(
       DataDirectory directory,
-      NodeParts parts,
+      NodeAdapters adapters,
       List<PeerAddress> peers,
       List<Topic> topics,
-      UnaryOperator<PleachOptions.Builder> choices) {
-    return open(directory, parts, peers, topics, choices, new Counters());
+      UnaryOperator<PleachOptions.Builder> customizer) {
+    return open(directory, adapters, peers, topics, customizer, new Counters());
   }
 
   /**
@@ -105,30 +105,31 @@ public final class NodeRuntime implements AutoCloseable {
    */
   public static NodeRuntime open(
       DataDirectory directory,
-      NodeParts parts,
+      NodeAdapters adapters,
       List<PeerAddress> peers,
       List<Topic> topics,
-      UnaryOperator<PleachOptions.Builder> choices,
+      UnaryOperator<PleachOptions.Builder> customizer,
       Counters counters) {
-    parts.checkAddresses();
-    directory.requireOwn();
-    WatchedStore store =
-        new WatchedStore(parts.openStore(directory, counters::setStandby), directory.path());
+    adapters.checkAddresses();
+    directory.requireNotWritableByOthers();
+    WriteMonitoringStore store =
+        new WriteMonitoringStore(
+            adapters.openStore(directory, counters::setStandby), directory.path());
     try {
       KeyStore keys = directory.keys();
       PleachOptions.Builder options =
-          choices.apply(PleachOptions.builder(new CountedStore(store, counters), keys));
-      if (parts.isInDirectory()) {
-        options.roomForAttachments(directory::hasRoomToSpare);
+          customizer.apply(PleachOptions.builder(new CountingStore(store, counters), keys));
+      if (adapters.isInDirectory()) {
+        options.roomForAttachments(directory::hasSpaceForAttachments);
       }
-      List<Transport> transports = parts.transports(keys);
+      List<Transport> transports = adapters.transports(keys);
       if (!topics.isEmpty() && transports.stream().noneMatch(NodeRuntime::findsPeers)) {
         throw new Failures.BadInputException(
             "--topic needs a transport that finds peers: libp2p"
                 + " without --no-pubsub, or WebRTC, which"
                 + " --signal URL adds");
       }
-      transports.forEach(one -> options.transport(new CountedTransport(one, counters)));
+      transports.forEach(one -> options.transport(new CountingTransport(one, counters)));
       PleachOptions chosen = options.build();
       Pleach pleach = Pleach.open(chosen);
       try {
@@ -140,8 +141,8 @@ public final class NodeRuntime implements AutoCloseable {
             store,
             chosen,
             pleach,
-            gather(pleach.replica(), topics),
-            parts.signals());
+            replicate(pleach.replica(), topics),
+            adapters.signals());
       } catch (RuntimeException e) {
         pleach.close();
         throw e;
@@ -176,9 +177,9 @@ public final class NodeRuntime implements AutoCloseable {
     return peer;
   }
 
-  private static List<ReplicationPool> gather(Replica replica, List<Topic> topics) {
+  private static List<ReplicationPool> replicate(Replica replica, List<Topic> topics) {
     return IntStream.range(0, topics.size())
-        .mapToObj(i -> gather(replica, topics.get(i), i + 1))
+        .mapToObj(i -> replicate(replica, topics.get(i), i + 1))
         .toList();
   }
 
@@ -187,14 +188,14 @@ public final class NodeRuntime implements AutoCloseable {
    * would appear only in {@code client status}. A topic can be a secret, so the log identifies the
    * topic by its position on the command line.
    */
-  private static ReplicationPool gather(Replica replica, Topic topic, int number) {
+  private static ReplicationPool replicate(Replica replica, Topic topic, int number) {
     ReplicationPool pool = replica.replicate(topic, PoolOptions.defaults());
     pool.subscribe(
         new PoolListener() {
           @Override
           public void failed(Optional<PeerId> peer, String reason) {
             if (peer.isEmpty()) { // `client status` reports the failures of single peers
-              LOG.info("looking for peers of --topic no. {}: {}", number, shortened(reason));
+              LOG.info("looking for peers of --topic no. {}: {}", number, sanitize(reason));
             }
           }
         });
@@ -205,7 +206,7 @@ public final class NodeRuntime implements AutoCloseable {
    * Removes control characters from a reason and truncates the reason, which can come from an
    * untrusted peer.
    */
-  private static String shortened(String reason) {
+  private static String sanitize(String reason) {
     String line = reason.replaceAll("\\p{Cntrl}", " ");
     return line.substring(0, Math.min(line.length(), REASON_CHARS_MAX));
   }
@@ -247,16 +248,18 @@ public final class NodeRuntime implements AutoCloseable {
   }
 
   /** Joins the database of an invite, and sets the patterns of the collections to sync. */
-  public Database join(Invite invite, Optional<List<String>> kept) {
-    boolean isNobodyDialled = invite.peers().stream().noneMatch(replica()::canDial);
-    if (isNobodyDialled && !invite.signals().isEmpty() && signals.isEmpty()) {
+  public Database join(Invite invite, Optional<List<String>> syncedCollections) {
+    boolean hasNoDialablePeer = invite.peers().stream().noneMatch(replica()::canDial);
+    if (hasNoDialablePeer && !invite.signals().isEmpty() && signals.isEmpty()) {
       throw new Failures.BadInputException(
           "the peers of this invite are reached over WebRTC, which this node"
               + " does not use: use 'pleach join', or"
               + " start the node with --signal "
               + invite.signals().get(0));
     }
-    return kept.isPresent() ? pleach.join(invite, "", kept.get()) : pleach.join(invite);
+    return syncedCollections.isPresent()
+        ? pleach.join(invite, "", syncedCollections.get())
+        : pleach.join(invite);
   }
 
   /**
@@ -264,7 +267,7 @@ public final class NodeRuntime implements AutoCloseable {
    *
    * @throws Failures.BadInputException if the address cannot be used
    */
-  public void via(String address) {
+  public void syncThrough(String address) {
     try {
       storages.add(pleach.via(address));
     } catch (IllegalArgumentException | StorageException e) {
@@ -284,14 +287,14 @@ public final class NodeRuntime implements AutoCloseable {
 
   /** Returns the reason why the store rejects all writes, or empty if the store accepts writes. */
   public Optional<String> writesRefused() {
-    return store.refusal();
+    return store.writeFailure();
   }
 
   /**
    * Returns the reason why the store currently can neither read nor write, for example because a
    * database server is unreachable. Returns empty if the store is available.
    */
-  public Optional<String> storeTrouble() {
+  public Optional<String> storeFailure() {
     return store.trouble();
   }
 
@@ -304,7 +307,7 @@ public final class NodeRuntime implements AutoCloseable {
    * Returns true if the node is configured to download the attachments of peers but lacks the disk
    * space.
    */
-  public boolean isWaitingForRoom() {
+  public boolean isWaitingForDiskSpace() {
     return options.keepsAttachments() && !options.roomForAttachments().getAsBoolean();
   }
 
@@ -312,8 +315,8 @@ public final class NodeRuntime implements AutoCloseable {
    * Returns a stage that completes when a full disk has free space again. The node accepts writes
    * again after it is reopened on the same directory.
    */
-  public CompletionStage<Void> roomAgain() {
-    return store.roomAgain();
+  public CompletionStage<Void> diskSpaceRecovered() {
+    return store.diskSpaceRecovered();
   }
 
   /** Returns the data directory. */
@@ -329,7 +332,7 @@ public final class NodeRuntime implements AutoCloseable {
    * Returns a stage that completes if a standby may have taken over the store. See {@link
    * dev.pleach.port.Store#givenUp}.
    */
-  public CompletionStage<String> storeGivenUp() {
+  public CompletionStage<String> storeReleased() {
     return store.givenUp();
   }
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.node.internal.runtime.Counters;
 import dev.pleach.node.internal.runtime.DataDirectory;
-import dev.pleach.node.internal.runtime.NodeParts;
+import dev.pleach.node.internal.runtime.NodeAdapters;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.port.Scheduler;
 import java.nio.file.Path;
@@ -25,7 +25,8 @@ class MonitorTest {
       Scheduler.onOwnThread("engine", Throwable::printStackTrace);
 
   private NodeRuntime open() {
-    NodeParts parts = new NodeParts(NodeParts.Choice.parse("", "memory"), List.of(), List.of());
+    NodeAdapters parts =
+        new NodeAdapters(NodeAdapters.AdapterSpec.parse("", "memory"), List.of(), List.of());
     return NodeRuntime.open(
         DataDirectory.of(folder),
         parts,

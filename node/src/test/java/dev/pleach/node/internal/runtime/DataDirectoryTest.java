@@ -19,41 +19,43 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the default path, the disk reserve and the SQLite support of {@link DataDirectory}. */
 class DataDirectoryTest {
-  private static Path usual(String system, Map<String, String> environment) {
-    return DataDirectory.usual(
+  private static Path defaultPath(String system, Map<String, String> environment) {
+    return DataDirectory.defaultPath(
         system, "/home/ann", name -> Optional.ofNullable(environment.get(name)));
   }
 
   @Test
-  void usualPlace_isWhereTheSystemKeepsDataOfPrograms() {
-    assertThat(usual("Linux", Map.of())).isEqualTo(Path.of("/home/ann/.local/share/pleach"));
-    assertThat(usual("Linux", Map.of("XDG_DATA_HOME", "/data"))).isEqualTo(Path.of("/data/pleach"));
-    assertThat(usual("Linux", Map.of("XDG_DATA_HOME", "data")))
+  void defaultPath_followsOperatingSystemConvention() {
+    assertThat(defaultPath("Linux", Map.of())).isEqualTo(Path.of("/home/ann/.local/share/pleach"));
+    assertThat(defaultPath("Linux", Map.of("XDG_DATA_HOME", "/data")))
+        .isEqualTo(Path.of("/data/pleach"));
+    assertThat(defaultPath("Linux", Map.of("XDG_DATA_HOME", "data")))
         .isEqualTo(Path.of("/home/ann/.local/share/pleach"));
-    assertThat(usual("Mac OS X", Map.of()))
+    assertThat(defaultPath("Mac OS X", Map.of()))
         .isEqualTo(Path.of("/home/ann/Library/Application Support/pleach"));
-    assertThat(usual("Windows 11", Map.of("LOCALAPPDATA", "/local")))
+    assertThat(defaultPath("Windows 11", Map.of("LOCALAPPDATA", "/local")))
         .isEqualTo(Path.of("/local/pleach"));
-    assertThat(usual("Windows 11", Map.of())).isEqualTo(Path.of("/home/ann/AppData/Local/pleach"));
+    assertThat(defaultPath("Windows 11", Map.of()))
+        .isEqualTo(Path.of("/home/ann/AppData/Local/pleach"));
   }
 
   @Test
-  void userWithoutAHome_isAskedForADirectory() {
-    assertThatThrownBy(() -> DataDirectory.usual("Linux", "?", name -> Optional.empty()))
+  void defaultPath_userWithoutHome_suggestsDataOption() {
+    assertThatThrownBy(() -> DataDirectory.defaultPath("Linux", "?", name -> Optional.empty()))
         .isInstanceOf(Failures.BadInputException.class)
         .hasMessageContaining("--data");
   }
 
   @Test
-  void attachmentsOfOthers_leaveRoomForDocuments() {
+  void exceedsReserve_requires2GiBOrATenthOfTheDisk() {
     long gibibyte = 1L << 30;
-    assertThat(DataDirectory.isRoomToSpare(3 * gibibyte, 500 * gibibyte)).isTrue();
-    assertThat(DataDirectory.isRoomToSpare(gibibyte, 500 * gibibyte)).isFalse();
-    assertThat(DataDirectory.isRoomToSpare(gibibyte, 8 * gibibyte)).isTrue();
+    assertThat(DataDirectory.exceedsReserve(3 * gibibyte, 500 * gibibyte)).isTrue();
+    assertThat(DataDirectory.exceedsReserve(gibibyte, 500 * gibibyte)).isFalse();
+    assertThat(DataDirectory.exceedsReserve(gibibyte, 8 * gibibyte)).isTrue();
   }
 
   @Test
-  void folderOfAProgram_opensWithItsDocumentsAndIsNotEncrypted(@TempDir Path folder) {
+  void sqliteDirectory_opensWithDocumentsAndCannotBeEncrypted(@TempDir Path folder) {
     try (Store store = SqliteStore.open(folder.resolve("pleach.db"));
         Pleach program =
             Pleach.open(PleachOptions.builder(store, FileKeyStore.in(folder)).build())) {
@@ -62,7 +64,7 @@ class DataDirectoryTest {
 
     assertThatThrownBy(() -> DataDirectory.of(folder).withPassword(new byte[] {1}))
         .hasMessageContaining("SQLite");
-    try (NodeRuntime node = NodeRuntime.open(folder, NodeParts.usual(List.of()), List.of())) {
+    try (NodeRuntime node = NodeRuntime.open(folder, NodeAdapters.defaults(List.of()), List.of())) {
       assertThat(node.pleach().database("garden").collection("todos").countDocuments()).isOne();
     }
     DataDirectory.of(folder).openExistingStore().close();

@@ -2,7 +2,7 @@ package dev.pleach.node.internal.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.pleach.node.internal.runtime.Durations;
+import dev.pleach.node.internal.runtime.DurationHistogram;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,7 +20,7 @@ class PrometheusTextTest {
 
   @Test
   void bucket_countsAllUpToItsBound() {
-    Durations durations = new Durations();
+    DurationHistogram durations = new DurationHistogram();
     durations.add(500_000_000L);
     durations.add(1_000_000_000L);
     durations.add(60_000_000_000L);

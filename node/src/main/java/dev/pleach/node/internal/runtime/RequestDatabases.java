@@ -11,26 +11,26 @@ import java.util.Optional;
  * request ends. A node with very many databases therefore does not keep every requested database in
  * memory.
  */
-public final class LentDatabases {
-  private static final ThreadLocal<List<Database>> LENT = new ThreadLocal<>();
+public final class RequestDatabases {
+  private static final ThreadLocal<List<Database>> IN_USE = new ThreadLocal<>();
 
-  private LentDatabases() {}
+  private RequestDatabases() {}
 
-  public static void beginCall() {
-    LENT.set(new ArrayList<>());
+  public static void beginRequest() {
+    IN_USE.set(new ArrayList<>());
   }
 
-  public static void endCall() {
-    Optional.ofNullable(LENT.get()).ifPresent(all -> all.forEach(Database::release));
-    LENT.remove();
+  public static void endRequest() {
+    Optional.ofNullable(IN_USE.get()).ifPresent(all -> all.forEach(Database::release));
+    IN_USE.remove();
   }
 
   /**
    * Registers a database for release at the end of the request, and returns the database. Outside a
    * request, the database is never released.
    */
-  public static Database lend(Database database) {
-    Optional.ofNullable(LENT.get()).ifPresent(all -> all.add(database));
+  public static Database track(Database database) {
+    Optional.ofNullable(IN_USE.get()).ifPresent(all -> all.add(database));
     return database;
   }
 
@@ -39,6 +39,6 @@ public final class LentDatabases {
    * many.
    */
   public static List<Database> loaded(Pleach pleach) {
-    return pleach.loadedDatabases().stream().map(LentDatabases::lend).toList();
+    return pleach.loadedDatabases().stream().map(RequestDatabases::track).toList();
   }
 }

@@ -6,18 +6,18 @@ import java.lang.reflect.Method;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that {@link CountedTransport} and its nested wrappers delegate every method. */
-class CountedTransportTest {
+/** Tests that {@link CountingTransport} and its nested wrappers delegate every method. */
+class CountingTransportTest {
   /** The compiler does not report a missing override when a port gains a default method. */
   @ParameterizedTest
   @ValueSource(
       classes = {
-        CountedTransport.class,
-        CountedTransport.Arrivals.class,
-        CountedTransport.Sent.class,
-        CountedTransport.Received.class
+        CountingTransport.class,
+        CountingTransport.CountingTransportListener.class,
+        CountingTransport.CountingConnection.class,
+        CountingTransport.CountingConnectionListener.class
       })
-  void everyMethodOfThePort_isPassedOn(Class<?> wrapper) {
+  void wrappers_overrideEveryDefaultMethod(Class<?> wrapper) {
     assertThat(wrapper.getMethods()).filteredOn(Method::isDefault).isEmpty();
   }
 }

@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
  * Wraps a transport to count connections and transferred bytes. The engine's own counts are per
  * peer and are lost when the peer disconnects.
  */
-record CountedTransport(Transport inner, Counters counters) implements Transport {
+record CountingTransport(Transport inner, Counters counters) implements Transport {
   @Override
   public void start(TransportListener listener) {
-    inner.start(new Arrivals(listener, counters));
+    inner.start(new CountingTransportListener(listener, counters));
   }
 
   @Override
@@ -64,11 +64,13 @@ record CountedTransport(Transport inner, Counters counters) implements Transport
     inner.close();
   }
 
-  record Arrivals(TransportListener inner, Counters counters) implements TransportListener {
+  record CountingTransportListener(TransportListener inner, Counters counters)
+      implements TransportListener {
     @Override
     public ConnectionListener connected(Connection connection) {
       counters.add(Count.CONNECTIONS, 1);
-      return new Received(inner.connected(new Sent(connection, counters)), counters);
+      return new CountingConnectionListener(
+          inner.connected(new CountingConnection(connection, counters)), counters);
     }
 
     @Override
@@ -77,7 +79,7 @@ record CountedTransport(Transport inner, Counters counters) implements Transport
     }
   }
 
-  record Sent(Connection inner, Counters counters) implements Connection {
+  record CountingConnection(Connection inner, Counters counters) implements Connection {
     @Override
     public boolean send(byte[] frame) {
       counters.add(Count.BYTES_OUT, frame.length);
@@ -115,7 +117,8 @@ record CountedTransport(Transport inner, Counters counters) implements Transport
     }
   }
 
-  record Received(ConnectionListener inner, Counters counters) implements ConnectionListener {
+  record CountingConnectionListener(ConnectionListener inner, Counters counters)
+      implements ConnectionListener {
     @Override
     public void frame(byte[] frame) {
       counters.add(Count.BYTES_IN, frame.length);

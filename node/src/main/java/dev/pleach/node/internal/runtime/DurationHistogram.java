@@ -7,19 +7,19 @@ import dev.pleach.node.internal.text.PrometheusText;
  *
  * <p>Thread-safe.
  */
-public final class Durations {
-  private static final double[] SECONDS = {
+public final class DurationHistogram {
+  private static final double[] BUCKET_SECONDS = {
     0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30
   };
 
-  private final long[] counts = new long[SECONDS.length + 1];
+  private final long[] counts = new long[BUCKET_SECONDS.length + 1];
   private double sum;
 
   /** Records a duration in nanoseconds. */
   public synchronized void add(long nanos) {
     double seconds = nanos / 1e9;
     int bucket = 0;
-    while (bucket < SECONDS.length && seconds > SECONDS[bucket]) {
+    while (bucket < BUCKET_SECONDS.length && seconds > BUCKET_SECONDS[bucket]) {
       bucket++;
     }
     counts[bucket]++;
@@ -28,6 +28,6 @@ public final class Durations {
 
   /** Adds the histogram to a metrics page. The name must end with {@code _seconds}. */
   public synchronized void addTo(PrometheusText page, String name, String help) {
-    page.histogram(name, help, SECONDS, counts, sum);
+    page.histogram(name, help, BUCKET_SECONDS, counts, sum);
   }
 }

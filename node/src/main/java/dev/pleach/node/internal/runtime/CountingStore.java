@@ -7,7 +7,7 @@ import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
 
 /** Wraps a store to count commits and measure their duration. */
-record CountedStore(Store inner, Counters counters) implements ForwardingStore {
+record CountingStore(Store inner, Counters counters) implements ForwardingStore {
   @Override
   public CommitResult commit(Batch batch) {
     long began = System.nanoTime();

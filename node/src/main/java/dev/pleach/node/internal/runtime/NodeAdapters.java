@@ -20,22 +20,25 @@ import java.util.stream.Stream;
  * @param transports the transports for peer connections; empty for a node without peers
  * @param listen the addresses that peers can dial, each in the format of one of the transports
  */
-public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress> listen) {
+public record NodeAdapters(
+    AdapterSpec store, List<AdapterSpec> transports, List<PeerAddress> listen) {
   public static final String STORE = "rocksdb";
   public static final String TRANSPORT = "libp2p";
   public static final String WEBRTC = "webrtc";
   private static final String SQLITE = "sqlite";
 
   /** Copies the lists. */
-  public NodeParts {
+  public NodeAdapters {
     transports = List.copyOf(transports);
     listen = List.copyOf(listen);
   }
 
   /** Returns the default adapters, which are RocksDB and libp2p. */
-  public static NodeParts usual(List<PeerAddress> listen) {
-    return new NodeParts(
-        new Choice(STORE, Settings.NONE), List.of(new Choice(TRANSPORT, Settings.NONE)), listen);
+  public static NodeAdapters defaults(List<PeerAddress> listen) {
+    return new NodeAdapters(
+        new AdapterSpec(STORE, Settings.NONE),
+        List.of(new AdapterSpec(TRANSPORT, Settings.NONE)),
+        listen);
   }
 
   /**
@@ -44,9 +47,9 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
    * @param name the name of a provider on the class path
    * @param settings the settings that the user chose
    */
-  public record Choice(String name, Settings settings) {
+  public record AdapterSpec(String name, Settings settings) {
     /** Parses an option value of the form {@code NAME[,KEY=VALUE...]}. */
-    public static Choice parse(String option, String text) {
+    public static AdapterSpec parse(String option, String text) {
       String[] parts = text.split(",", -1);
       Settings settings = Settings.NONE;
       for (int i = 1; i < parts.length; i++) {
@@ -57,12 +60,12 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
         }
         settings = settings.with(parts[i].substring(0, equals), parts[i].substring(equals + 1));
       }
-      return new Choice(parts[0], settings);
+      return new AdapterSpec(parts[0], settings);
     }
 
     /** Returns a copy with one additional setting. */
-    public Choice with(String key, String value) {
-      return new Choice(name, settings.with(key, value));
+    public AdapterSpec with(String key, String value) {
+      return new AdapterSpec(name, settings.with(key, value));
     }
   }
 
@@ -83,15 +86,15 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
   /** Returns the signalling servers of the WebRTC transport. */
   List<String> signals() {
     return transports.stream()
-        .filter(choice -> choice.name().equals(WEBRTC))
-        .flatMap(choice -> choice.settings().find("SIGNAL").stream())
+        .filter(spec -> spec.name().equals(WEBRTC))
+        .flatMap(spec -> spec.settings().find("SIGNAL").stream())
         .flatMap(servers -> Stream.of(servers.split("\\|")))
         .toList();
   }
 
   private List<TransportProvider> providers() {
     return transports.stream()
-        .map(choice -> Provider.named(TransportProvider.class, choice.name()))
+        .map(spec -> Provider.named(TransportProvider.class, spec.name()))
         .toList();
   }
 
@@ -102,8 +105,8 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
 
   Store openStore(DataDirectory directory, StoreProvider.StandbyListener listener) {
     Settings plain = store.settings().with(StoreProvider.DIRECTORY, directory.path().toString());
-    boolean isOfProgram = store.name().equals(STORE) && directory.isInSqlite();
-    return Provider.named(StoreProvider.class, isOfProgram ? SQLITE : store.name())
+    boolean hasSqliteStore = store.name().equals(STORE) && directory.isInSqlite();
+    return Provider.named(StoreProvider.class, hasSqliteStore ? SQLITE : store.name())
         .open(
             directory
                 .keyStore()
@@ -113,11 +116,11 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
   }
 
   List<Transport> transports(KeyStore keys) {
-    return transports.stream().map(choice -> transport(choice, keys)).toList();
+    return transports.stream().map(spec -> transport(spec, keys)).toList();
   }
 
-  private Transport transport(Choice choice, KeyStore keys) {
-    TransportProvider provider = Provider.named(TransportProvider.class, choice.name());
+  private Transport transport(AdapterSpec spec, KeyStore keys) {
+    TransportProvider provider = Provider.named(TransportProvider.class, spec.name());
     return provider.create(
         new TransportProvider.Setup(
             keys.peerKey(),
@@ -125,6 +128,6 @@ public record NodeParts(Choice store, List<Choice> transports, List<PeerAddress>
             "pleach/" + Version.text(),
             SystemPorts.entropy(),
             SystemPorts.ticker(),
-            choice.settings()));
+            spec.settings()));
   }
 }

@@ -24,24 +24,24 @@ import java.util.concurrent.TimeUnit;
  * again. Like every store after a failure, the store keeps rejecting writes even then. The caller
  * must reopen the store to continue.
  */
-final class WatchedStore implements ForwardingStore {
-  private static final Batch NOTHING = new Batch(List.of(), List.of(), List.of(), List.of());
+final class WriteMonitoringStore implements ForwardingStore {
+  private static final Batch EMPTY_BATCH = new Batch(List.of(), List.of(), List.of(), List.of());
 
-  private static final long LOOK_AGAIN_SECONDS = 2;
+  private static final long POLL_SECONDS = 2;
 
   /**
    * The free space that lets the store continue for a while. On a small disk, a fraction of the
    * disk is enough.
    */
-  private static final long ROOM_BYTES = 64L << 20;
+  private static final long FREE_BYTES_MIN = 64L << 20;
 
-  private static final int ROOM_PART = 20;
+  private static final int FREE_SPACE_DIVISOR = 20;
   private static final int PROBE_BYTES = 1 << 20;
 
   private final Store store;
   private final Path directory;
-  private final CompletableFuture<Void> roomAgain = new CompletableFuture<>();
-  private volatile Optional<String> refusal = Optional.empty();
+  private final CompletableFuture<Void> diskSpaceRecovered = new CompletableFuture<>();
+  private volatile Optional<String> writeFailure = Optional.empty();
   private volatile boolean isClosed;
 
   /**
@@ -51,22 +51,22 @@ final class WatchedStore implements ForwardingStore {
   private volatile long usableMin = -1;
 
   /** Wraps a store whose data is on the disk of the given directory. */
-  WatchedStore(Store store, Path directory) {
+  WriteMonitoringStore(Store store, Path directory) {
     this.store = store;
     this.directory = directory;
   }
 
   /** Returns the reason why the store rejects all writes, or empty if the store accepts writes. */
-  Optional<String> refusal() {
-    return refusal;
+  Optional<String> writeFailure() {
+    return writeFailure;
   }
 
   /**
    * Returns a stage that completes when there is free space again, if a write failed because the
    * disk was full.
    */
-  CompletionStage<Void> roomAgain() {
-    return roomAgain;
+  CompletionStage<Void> diskSpaceRecovered() {
+    return diskSpaceRecovered;
   }
 
   @Override
@@ -78,12 +78,13 @@ final class WatchedStore implements ForwardingStore {
   public CommitResult commit(Batch batch) {
     try {
       CommitResult result = store.commit(batch);
-      if (refusal.isPresent()) { // the store was unreachable during the check and has recovered
-        refusal = Optional.empty();
+      if (writeFailure
+          .isPresent()) { // the store was unreachable during the check and has recovered
+        writeFailure = Optional.empty();
       }
       return result;
     } catch (StoreException e) {
-      noteIfItRefusesAll();
+      checkIfAllWritesFail();
       throw e;
     }
   }
@@ -93,19 +94,19 @@ final class WatchedStore implements ForwardingStore {
    * one of its rows is corrupt, in which case the store accepts other batches. A store that was
    * only unreachable recovers automatically.
    */
-  private synchronized void noteIfItRefusesAll() {
-    if (isClosed || refusal.isPresent()) {
+  private synchronized void checkIfAllWritesFail() {
+    if (isClosed || writeFailure.isPresent()) {
       return;
     }
     try {
-      CommitResult unused = store.commit(NOTHING);
+      CommitResult unused = store.commit(EMPTY_BATCH);
     } catch (StoreException e) {
       if (store.trouble().isPresent()) {
         return;
       }
       Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-      refusal = Optional.of(e.getMessage() + " (since " + now + ")");
-      var unused = CompletableFuture.runAsync(this::awaitRoom);
+      writeFailure = Optional.of(e.getMessage() + " (since " + now + ")");
+      var unused = CompletableFuture.runAsync(this::startPollingFreeSpace);
     }
   }
 
@@ -114,24 +115,24 @@ final class WatchedStore implements ForwardingStore {
    * for the engine's write or the disk itself needs attention. In that case, the free space must
    * grow before the disk is considered recovered.
    */
-  private void awaitRoom() {
-    usableMin = hasRoom() ? usableBytes() + roomBytes() : 0;
-    lookAgain();
+  private void startPollingFreeSpace() {
+    usableMin = hasFreeSpace() ? usableBytes() + requiredFreeBytes() : 0;
+    pollFreeSpace();
   }
 
-  boolean isWatchingForRoom() {
+  boolean isPollingFreeSpace() {
     return usableMin >= 0;
   }
 
-  private void lookAgain() {
+  private void pollFreeSpace() {
     if (isClosed) {
       return;
     }
-    if (usableBytes() >= usableMin && hasRoom()) {
-      roomAgain.complete(null);
+    if (usableBytes() >= usableMin && hasFreeSpace()) {
+      diskSpaceRecovered.complete(null);
     } else {
-      CompletableFuture.delayedExecutor(LOOK_AGAIN_SECONDS, TimeUnit.SECONDS)
-          .execute(this::lookAgain);
+      CompletableFuture.delayedExecutor(POLL_SECONDS, TimeUnit.SECONDS)
+          .execute(this::pollFreeSpace);
     }
   }
 
@@ -147,11 +148,12 @@ final class WatchedStore implements ForwardingStore {
     }
   }
 
-  private long roomBytes() {
+  private long requiredFreeBytes() {
     try {
-      return Math.min(ROOM_BYTES, Files.getFileStore(directory).getTotalSpace() / ROOM_PART);
+      return Math.min(
+          FREE_BYTES_MIN, Files.getFileStore(directory).getTotalSpace() / FREE_SPACE_DIVISOR);
     } catch (IOException e) {
-      return ROOM_BYTES;
+      return FREE_BYTES_MIN;
     }
   }
 
@@ -159,12 +161,12 @@ final class WatchedStore implements ForwardingStore {
    * Returns true if the data directory still exists and a test file can be written. A removed drive
    * may leave an empty folder behind, in which no new store must be created.
    */
-  boolean hasRoom() {
+  boolean hasFreeSpace() {
     if (!Files.isDirectory(directory.resolve("keys"))) {
       return false;
     }
     Path probe = directory.resolve("room.probe");
-    if (usableBytes() < roomBytes()) {
+    if (usableBytes() < requiredFreeBytes()) {
       return false;
     }
     try (FileChannel file =

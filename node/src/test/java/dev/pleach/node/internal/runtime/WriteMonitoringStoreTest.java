@@ -19,30 +19,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests how {@link WatchedStore} detects write failures and recovered disk space. */
+/** Tests how {@link WriteMonitoringStore} detects write failures and recovered disk space. */
 @Tag("integration")
-class WatchedStoreTest {
-  private static final Batch NOTHING = Batch.ofStates(List.of());
+class WriteMonitoringStoreTest {
+  private static final Batch EMPTY_BATCH = Batch.ofStates(List.of());
 
   @TempDir private Path folder;
 
   @Test
-  void storeThatTakesNothing_saysWhyAndSinceWhen() {
+  void commit_storeRejectsAllWrites_recordsReasonAndTime() {
     Store closed = InMemStore.create();
     closed.close();
-    try (WatchedStore store = new WatchedStore(closed, folder)) {
-      assertThat(store.refusal()).isEmpty();
-      assertThatThrownBy(() -> store.commit(NOTHING)).isInstanceOf(StoreException.class);
-      assertThat(store.refusal()).hasValueSatisfying(why -> assertThat(why).contains("(since 20"));
+    try (WriteMonitoringStore store = new WriteMonitoringStore(closed, folder)) {
+      assertThat(store.writeFailure()).isEmpty();
+      assertThatThrownBy(() -> store.commit(EMPTY_BATCH)).isInstanceOf(StoreException.class);
+      assertThat(store.writeFailure())
+          .hasValueSatisfying(reason -> assertThat(reason).contains("(since 20"));
     }
   }
 
   @Test
-  void folderThatAPulledDriveLeaves_isNoPlaceToBeginAnew() throws IOException {
-    try (WatchedStore store = new WatchedStore(InMemStore.create(), folder)) {
-      assertThat(store.hasRoom()).isFalse();
+  void hasFreeSpace_emptyFolderOfRemovedDrive_returnsFalse() throws IOException {
+    try (WriteMonitoringStore store = new WriteMonitoringStore(InMemStore.create(), folder)) {
+      assertThat(store.hasFreeSpace()).isFalse();
       Files.createDirectory(folder.resolve("keys"));
-      assertThat(store.hasRoom()).isTrue();
+      assertThat(store.hasFreeSpace()).isTrue();
     }
   }
 
@@ -52,19 +53,19 @@ class WatchedStoreTest {
    */
   @Test
   @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-  void diskThatWasFullWithSomeRoomLeft_hasRoomAgainOnceThereIsMore() throws Exception {
+  void diskSpaceRecovered_someSpaceWasFree_completesOnlyWhenSpaceGrows() throws Exception {
     assumeTrue(
         run("mount", "-t", "tmpfs", "-o", "size=40m", "pleach", folder.toString()),
         "a full disk skipped: no disk can be mounted here, which needs Linux and root");
     Store closed = InMemStore.create();
     closed.close();
-    try (WatchedStore store = new WatchedStore(closed, folder)) {
+    try (WriteMonitoringStore store = new WriteMonitoringStore(closed, folder)) {
       Files.createDirectory(folder.resolve("keys"));
-      assertThatThrownBy(() -> store.commit(NOTHING)).isInstanceOf(StoreException.class);
-      await("the store watches the free space").until(store::isWatchingForRoom);
-      assertThat(store.roomAgain().toCompletableFuture()).isNotDone();
+      assertThatThrownBy(() -> store.commit(EMPTY_BATCH)).isInstanceOf(StoreException.class);
+      await("the store watches the free space").until(store::isPollingFreeSpace);
+      assertThat(store.diskSpaceRecovered().toCompletableFuture()).isNotDone();
       assertThat(run("mount", "-o", "remount,size=400m", folder.toString())).isTrue();
-      store.roomAgain().toCompletableFuture().get(1, TimeUnit.MINUTES);
+      store.diskSpaceRecovered().toCompletableFuture().get(1, TimeUnit.MINUTES);
     } finally {
       assertThat(run("umount", folder.toString())).isTrue();
     }
