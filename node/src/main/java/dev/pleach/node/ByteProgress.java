@@ -9,7 +9,7 @@ import dev.pleach.node.internal.text.Terminal;
 final class ByteProgress {
   private static final long MEGABYTE = 1_000_000;
 
-  private final boolean hasTerminal = Terminal.isThere();
+  private final boolean hasTerminal = Terminal.isAvailable();
   private final long length;
   private long bytes;
   private long lastPrintedStep = -1;

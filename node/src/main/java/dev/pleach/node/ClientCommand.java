@@ -3,7 +3,7 @@ package dev.pleach.node;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.pleach.node.internal.http.AdminServer;
 import dev.pleach.node.internal.text.Json;
-import dev.pleach.node.internal.text.StatusText;
+import dev.pleach.node.internal.text.StatusFormatter;
 import dev.pleach.node.internal.text.Terminal;
 import dev.pleach.node.internal.text.TextDecoder;
 import java.time.Instant;
@@ -63,7 +63,7 @@ final class ClientCommand extends CommandGroup {
                   "Omits the hashes that show whether two nodes have the same documents. The node"
                       + " must read all its documents to compute the hashes.")
           boolean isWithoutRoots) {
-    boolean printsText = isText || !isJson && Terminal.isThere();
+    boolean printsText = isText || !isJson && Terminal.isAvailable();
     boolean hasRoots = !printsText && !isWithoutRoots;
     CompletableFuture<Void> answered = new CompletableFuture<>();
     if (hasRoots) {
@@ -77,7 +77,7 @@ final class ClientCommand extends CommandGroup {
         status -> {
           answered.complete(null);
           if (printsText) {
-            StatusText.of(status, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
+            StatusFormatter.of(status, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
           } else {
             Json.print(status);
           }
@@ -164,10 +164,10 @@ final class ClientCommand extends CommandGroup {
                 names = {"--yes", "-y"},
                 description = "Does not ask for confirmation.")
             boolean isConfirmed) {
-      if (!isConfirmed && Terminal.isThere()) {
+      if (!isConfirmed && Terminal.isAvailable()) {
         List<JsonNode> status = new ArrayList<>();
         client().stream("collection/status", Json.node("collection", name), status::add);
-        DropWarning.confirm(status.get(0), Terminal::agrees);
+        DropWarning.confirm(status.get(0), Terminal::confirm);
       }
       client().stream(
           "collection/drop",

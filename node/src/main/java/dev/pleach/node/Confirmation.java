@@ -22,10 +22,10 @@ final class Confirmation {
     if (isConfirmed) {
       return;
     }
-    if (!Terminal.isThere()) {
+    if (!Terminal.isAvailable()) {
       throw new Failures.BadInputException("nothing was done: add --yes to confirm");
     }
-    if (!Terminal.agrees("This cannot be undone. Continue?")) {
+    if (!Terminal.confirm("This cannot be undone. Continue?")) {
       throw new Failures.BadInputException("nothing was done");
     }
   }

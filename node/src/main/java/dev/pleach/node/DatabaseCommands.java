@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
-import dev.pleach.node.internal.text.MemberWords;
+import dev.pleach.node.internal.text.MemberFormatter;
 import dev.pleach.node.internal.text.QrCode;
-import dev.pleach.node.internal.text.StatusText;
+import dev.pleach.node.internal.text.StatusFormatter;
 import dev.pleach.node.internal.text.Terminal;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -77,7 +77,11 @@ final class DatabaseCommands extends CommandGroup {
   private static void printCreated(JsonNode answer) {
     Json.print(answer);
     if (answer.path("onlyOwner").asBoolean()) {
-      System.err.println("pleach: " + StatusText.ONLY_OWNER + "; " + StatusText.ANOTHER_OWNER);
+      System.err.println(
+          "pleach: "
+              + StatusFormatter.SINGLE_OWNER_WARNING
+              + "; "
+              + StatusFormatter.SINGLE_OWNER_REMEDY);
     }
   }
 
@@ -241,13 +245,13 @@ final class DatabaseCommands extends CommandGroup {
   void members(
       @Option(names = "--text", description = "Always prints text.") boolean isText,
       @Option(names = "--json", description = "Always prints JSON.") boolean isJson) {
-    if (!isText && (isJson || !Terminal.isThere())) {
+    if (!isText && (isJson || !Terminal.isAvailable())) {
       call("database/members");
       return;
     }
     List<JsonNode> members = new ArrayList<>();
     client().stream("database/members", Json.node(), members::add);
-    MemberWords.list(members, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
+    MemberFormatter.list(members, Instant.now(), ZoneId.systemDefault()).forEach(Json::print);
   }
 
   @Command(

@@ -48,7 +48,7 @@ final class DocEraseAttachmentCommand extends NodeCommand implements Callable<In
             .attachment(path)
             .orElseThrow(() -> new Failures.BadInputException(location + " is not an attachment"));
     confirmation.require(
-        "This erases the %s at %s.".formatted(Sizes.text(attachment.length()), location));
+        "This erases the %s at %s.".formatted(Sizes.format(attachment.length()), location));
     String call = Document.of("attachment", attachment).toJson();
     node.call("attachment/erase", (ObjectNode) Json.parse("an attachment", call));
     return 0;

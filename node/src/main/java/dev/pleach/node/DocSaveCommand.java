@@ -61,7 +61,7 @@ final class DocSaveCommand extends NodeCommand implements Callable<Integer> {
         Optional.ofNullable(output).filter(name -> !name.equals("-")).map(TextDecoder::path);
     if (file.isPresent()) {
       requireWritableTarget(file.get());
-    } else if (output == null && Terminal.isThere()) {
+    } else if (output == null && Terminal.isAvailable()) {
       throw new Failures.BadInputException(
           "-o FILE is needed, because the file would otherwise be printed on the terminal");
     }

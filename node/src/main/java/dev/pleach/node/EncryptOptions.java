@@ -30,7 +30,7 @@ final class EncryptOptions extends PasswordOptions {
     if (encrypt) {
       byte[] password =
           configuredPassword()
-              .or(() -> Secrets.askTwice("New password for '" + directory.path() + "': "))
+              .or(() -> Secrets.promptTwice("New password for '" + directory.path() + "': "))
               .orElseThrow(
                   () ->
                       new Failures.BadInputException(

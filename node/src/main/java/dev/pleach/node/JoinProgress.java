@@ -6,7 +6,7 @@ import dev.pleach.docdb.Member;
 import dev.pleach.docdb.Members;
 import dev.pleach.docdb.Watch;
 import dev.pleach.node.internal.log.Log;
-import dev.pleach.node.internal.text.MemberWords;
+import dev.pleach.node.internal.text.MemberFormatter;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.event.Level;
@@ -41,7 +41,10 @@ final class JoinProgress {
             .findFirst()
             .map(JoinProgress::describe)
             .orElseGet(
-                () -> isJoining ? lastMessage : MemberWords.waiting(!all.isEmpty(), joinFailure));
+                () ->
+                    isJoining
+                        ? lastMessage
+                        : MemberFormatter.waitingReason(!all.isEmpty(), joinFailure));
     if (!message.equals(lastMessage)) {
       lastMessage = message;
       Log.report(Level.INFO, message);
@@ -50,7 +53,7 @@ final class JoinProgress {
 
   private static String describe(Member self) {
     return self.role()
-        .map(role -> "this device is a member and may " + MemberWords.rights(role))
+        .map(role -> "this device is a member and may " + MemberFormatter.rights(role))
         .orElse("the member that owns this device was removed from the database");
   }
 }

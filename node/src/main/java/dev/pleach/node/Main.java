@@ -59,7 +59,7 @@ public final class Main implements Runnable {
   static int execute(String... args) {
     try {
       String[] arguments = JsonArguments.escapeFileArguments(TextDecoder.arguments(args));
-      TextDecoder.requirePlainFiles(arguments);
+      TextDecoder.requireDecodableArgumentFiles(arguments);
       String[] all = SettingsFile.addTo(arguments, Main::commandLine);
       return commandLine(all).execute(all);
     } catch (Failures.BadInputException e) {

@@ -32,7 +32,7 @@ final class NodeImportTarget implements ImportTarget, ImportListener {
 
   private final NodeClient node;
   private final String collection;
-  private final boolean hasTerminal = Terminal.isThere();
+  private final boolean hasTerminal = Terminal.isAvailable();
   private final ObjectNode total = Json.node();
   private boolean hasBegun;
 

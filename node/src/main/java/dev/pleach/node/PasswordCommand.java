@@ -45,7 +45,7 @@ final class PasswordCommand implements Callable<Integer> {
     byte[] password =
         Optional.ofNullable(newPasswordFile)
             .map(Secrets::read)
-            .or(() -> Secrets.askTwice("New password: "))
+            .or(() -> Secrets.promptTwice("New password: "))
             .orElseThrow(
                 () ->
                     new Failures.BadInputException(

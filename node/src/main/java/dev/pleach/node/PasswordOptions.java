@@ -49,7 +49,7 @@ class PasswordOptions {
   /** Returns the password of an encrypted directory, and prompts for the password if necessary. */
   private byte[] password(DataDirectory directory) {
     return configuredPassword()
-        .or(() -> Secrets.ask("Password of '" + directory.path() + "': "))
+        .or(() -> Secrets.prompt("Password of '" + directory.path() + "': "))
         .orElseThrow(
             () ->
                 new Failures.BadInputException(

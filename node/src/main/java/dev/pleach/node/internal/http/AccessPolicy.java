@@ -36,7 +36,7 @@ public record AccessPolicy(Optional<String> token, List<NodeUrl> urls) {
     if (token.filter(String::isEmpty).isPresent()) {
       throw new Failures.BadInputException("--http-token must not be empty");
     }
-    if (token.filter(TextDecoder::isDamaged).isPresent()) {
+    if (token.filter(TextDecoder::hasReplacementCharacter).isPresent()) {
       throw new Failures.BadInputException(
           "--http-token contains characters that Java cannot read in this locale: use"
               + " only ASCII characters");

@@ -543,7 +543,7 @@ public final class AdminServer implements AutoCloseable {
         cause = cause.getCause();
       }
       String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
-      boolean isInput = Failures.isInput(cause);
+      boolean isInput = Failures.isUserError(cause);
       if (!isInput) {
         LOG.warn("{}: {}", exchange.getRequestURI(), message);
         LOG.debug("stack trace of the failure", cause);
@@ -558,7 +558,7 @@ public final class AdminServer implements AutoCloseable {
       if (hasStarted) {
         send(Json.node(FAILURE, message));
       } else {
-        error(exchange, Failures.isRefusal(cause) ? 403 : isInput ? 400 : 500, message);
+        error(exchange, Failures.isPermissionDenied(cause) ? 403 : isInput ? 400 : 500, message);
       }
     }
   }

@@ -17,7 +17,7 @@ import dev.pleach.docdb.Pleach;
 import dev.pleach.node.internal.runtime.NodeRuntime;
 import dev.pleach.node.internal.text.Failures;
 import dev.pleach.node.internal.text.Json;
-import dev.pleach.node.internal.text.MemberWords;
+import dev.pleach.node.internal.text.MemberFormatter;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.MembersHandle;
 import dev.pleach.replica.Replica;
@@ -108,7 +108,7 @@ final class MembersApi {
         AdminApi.await(replica.members(database.id()).thenCompose(MembersHandle::state));
     PublicKey self = replica.peerId().key();
     Optional<Role> role = state.role(self);
-    ObjectNode json = Json.node("closed", true, "role", role.map(MemberWords::name));
+    ObjectNode json = Json.node("closed", true, "role", role.map(MemberFormatter::name));
     if (state.hasKeyPerCollection()) {
       json.put("keyPerCollection", true);
     }
@@ -118,7 +118,8 @@ final class MembersApi {
           "waiting",
           state.member(self).isPresent()
               ? "this device was removed; a member who may invite others can add the device again"
-              : MemberWords.waiting(!state.members().isEmpty(), database.members().trouble()));
+              : MemberFormatter.waitingReason(
+                  !state.members().isEmpty(), database.members().trouble()));
     }
     if (role.isPresent()) {
       database.members().trouble().ifPresent(joinFailure -> json.put("waiting", joinFailure));
@@ -184,14 +185,14 @@ final class MembersApi {
     Members members = members(in);
     Optional<Duration> expires =
         in.hasNonNull("expires")
-            ? MemberWords.expires(AdminApi.requiredString(in, "expires"))
+            ? MemberFormatter.expires(AdminApi.requiredString(in, "expires"))
             : Optional.of(InviteTerms.USUAL);
     Invite invite =
         flag(in, "ownDevice")
             ? members.inviteOwnDevice(expires)
             : members.invite(
                 new InviteTerms(
-                    MemberWords.role(AdminApi.requiredString(in, "role")),
+                    MemberFormatter.role(AdminApi.requiredString(in, "role")),
                     in.path("name").asText("").strip(),
                     expires,
                     collections(in)));
@@ -223,7 +224,7 @@ final class MembersApi {
         Json.node(
             "id", member.id(),
             "name", member.name(),
-            "role", member.role().map(MemberWords::name),
+            "role", member.role().map(MemberFormatter::name),
             "collections", member.collections(),
             "expires", member.expires().map(Instant::toString),
             "self", member.isSelf(),
@@ -242,9 +243,9 @@ final class MembersApi {
 
   private void grant(JsonNode in, AdminServer.ResponseWriter out) throws IOException {
     String member = AdminApi.requiredString(in, "member");
-    Role role = MemberWords.role(AdminApi.requiredString(in, "role"));
+    Role role = MemberFormatter.role(AdminApi.requiredString(in, "role"));
     members(in).grant(member, role, collections(in));
-    out.send(Json.node("member", member, "role", MemberWords.name(role)));
+    out.send(Json.node("member", member, "role", MemberFormatter.name(role)));
   }
 
   private void revoke(JsonNode in, AdminServer.ResponseWriter out) throws IOException {

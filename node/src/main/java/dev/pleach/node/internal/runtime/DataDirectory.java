@@ -49,7 +49,8 @@ public record DataDirectory(Path path, Optional<FileKeyStore> keyStore) {
   public static DataDirectory of(Path path) {
     Path full = path.toAbsolutePath().normalize();
     String folder = path.isAbsolute() ? "" : System.getProperty("user.dir", "");
-    boolean isUndecodable = TextDecoder.isDamaged(folder) || !TextDecoder.isNameable(folder);
+    boolean isUndecodable =
+        TextDecoder.hasReplacementCharacter(folder) || !TextDecoder.isEncodableFileName(folder);
     File misplaced = new File(questionMarks(full.toString()));
     boolean mayBeMisplaced = !TextDecoder.isAscii(full.toString()) && !Files.exists(full);
     if ((isUndecodable || mayBeMisplaced) && misplaced.exists()) {

@@ -82,9 +82,9 @@ public final class Failures {
     while (cause instanceof CompletionException && cause.getCause() != null) {
       cause = cause.getCause();
     }
-    boolean isInput = isInput(cause);
+    boolean isUserError = isUserError(cause);
     boolean isKnown =
-        isInput
+        isUserError
             || cause instanceof FailedException
             || cause instanceof StoreException
             || cause instanceof TransportException
@@ -95,7 +95,7 @@ public final class Failures {
     if (!isKnown) {
       LOG.debug("unexpected failure", cause);
     }
-    return isInput ? BAD_USAGE : FAILED;
+    return isUserError ? BAD_USAGE : FAILED;
   }
 
   /**
@@ -120,13 +120,13 @@ public final class Failures {
    * Returns true if the failure means that this device lacks the required right in a private
    * database.
    */
-  public static boolean isRefusal(Throwable cause) {
+  public static boolean isPermissionDenied(Throwable cause) {
     return cause instanceof NotAllowedException || cause instanceof NotAMemberException;
   }
 
   /** Returns true if the failure was caused by the user's input or by a missing right. */
-  public static boolean isInput(Throwable cause) {
-    return isRefusal(cause)
+  public static boolean isUserError(Throwable cause) {
+    return isPermissionDenied(cause)
         || cause instanceof BadInputException
         || cause instanceof InvalidFileException
         || cause instanceof WrongPasswordException

@@ -29,7 +29,7 @@ public final class Json {
           .build();
 
   /** The byte-order mark, which {@code "$(cat file)"} can include in an argument. */
-  private static final String MARK = "\ufeff";
+  private static final String BYTE_ORDER_MARK = "\ufeff";
 
   private Json() {}
 
@@ -77,16 +77,17 @@ public final class Json {
    *
    * @throws Failures.BadInputException if the input is not valid JSON
    */
-  public static JsonNode parse(String what, String given) {
-    String text = given.startsWith(MARK) ? given.substring(1) : given;
+  public static JsonNode parse(String description, String input) {
+    String text = input.startsWith(BYTE_ORDER_MARK) ? input.substring(1) : input;
     try {
       JsonNode node = MAPPER.readTree(text);
       if (node == null || node.isMissingNode()) {
-        throw new Failures.BadInputException(what + " is empty, JSON is needed");
+        throw new Failures.BadInputException(description + " is empty, JSON is needed");
       }
       return node;
     } catch (JsonProcessingException e) {
-      throw new Failures.BadInputException(what + " is not JSON" + JsonFault.of(text).orElse(""));
+      throw new Failures.BadInputException(
+          description + " is not JSON" + JsonFault.of(text).orElse(""));
     }
   }
 }

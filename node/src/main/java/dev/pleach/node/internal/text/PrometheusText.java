@@ -17,29 +17,29 @@ public final class PrometheusText {
 
   /** Adds a gauge, which is a value that can increase and decrease. */
   public void gauge(String name, String help, Number value) {
-    head(name, "gauge", help);
+    header(name, "gauge", help);
     sample(name, value);
   }
 
   /** Adds a gauge with one sample for each value of a label. */
   public void gauge(String name, String help, String label, Map<String, ? extends Number> values) {
-    head(name, "gauge", help);
-    values.forEach((which, value) -> sample(name + label(label, which), value));
+    header(name, "gauge", help);
+    values.forEach((labelValue, value) -> sample(name + label(label, labelValue), value));
   }
 
   /**
    * Adds a counter, which is a value that only increases. The name must end with {@code _total}.
    */
   public void counter(String name, String help, Number value) {
-    head(name, "counter", help);
+    header(name, "counter", help);
     sample(name, value);
   }
 
   /** Adds a counter with one sample for each value of a label. */
   public void counter(
       String name, String help, String label, Map<String, ? extends Number> values) {
-    head(name, "counter", help);
-    values.forEach((which, value) -> sample(name + label(label, which), value));
+    header(name, "counter", help);
+    values.forEach((labelValue, value) -> sample(name + label(label, labelValue), value));
   }
 
   /**
@@ -50,7 +50,7 @@ public final class PrometheusText {
    *     above all bounds
    */
   public void histogram(String name, String help, double[] bounds, long[] counts, double sum) {
-    head(name, "histogram", help);
+    header(name, "histogram", help);
     long count = 0;
     for (int i = 0; i < counts.length; i++) {
       count += counts[i];
@@ -60,7 +60,7 @@ public final class PrometheusText {
     sample(name + "_count", count);
   }
 
-  private void head(String name, String type, String help) {
+  private void header(String name, String type, String help) {
     text.append("# HELP ").append(name).append(' ').append(escaped(help)).append('\n');
     text.append("# TYPE ").append(name).append(' ').append(type).append('\n');
   }
@@ -73,8 +73,8 @@ public final class PrometheusText {
     return "{" + name + "=\"" + escaped(value).replace("\"", "\\\"") + "\"}";
   }
 
-  private static String escaped(String words) {
-    return words.replace("\\", "\\\\").replace("\n", "\\n");
+  private static String escaped(String value) {
+    return value.replace("\\", "\\\\").replace("\n", "\\n");
   }
 
   private static String plain(Number value) {

@@ -46,9 +46,10 @@ public final class Secrets {
       throw new Failures.BadInputException(
           "the password file '" + file + "' has more than " + FILE_BYTES_MAX + " bytes");
     }
-    String what = "the password file '" + file + "'";
+    String description = "the password file '" + file + "'";
     try {
-      return password(what, TextDecoder.decode(what, bytes).replaceFirst("[\r\n]+$", ""));
+      return password(
+          description, TextDecoder.decode(description, bytes).replaceFirst("[\r\n]+$", ""));
     } catch (Failures.BadInputException e) {
       if (bytes.length < KEY_FILE_BYTES_MIN) {
         throw e;
@@ -71,9 +72,9 @@ public final class Secrets {
   }
 
   /** Prompts for a password on the terminal without echo. Returns empty if there is no terminal. */
-  public static Optional<byte[]> ask(String question) {
+  public static Optional<byte[]> prompt(String question) {
     Console console = System.console();
-    if (console == null || !Terminal.isThere()) {
+    if (console == null || !Terminal.isAvailable()) {
       return Optional.empty();
     }
     char[] typed = console.readPassword("%s", question);
@@ -85,22 +86,22 @@ public final class Secrets {
    *
    * @throws Failures.BadInputException if the two entries differ
    */
-  public static Optional<byte[]> askTwice(String question) {
-    Optional<byte[]> first = ask(question);
+  public static Optional<byte[]> promptTwice(String question) {
+    Optional<byte[]> first = prompt(question);
     if (first.isPresent()
-        && !Arrays.equals(first.get(), ask("Repeat the password: ").orElseThrow())) {
+        && !Arrays.equals(first.get(), prompt("Repeat the password: ").orElseThrow())) {
       throw new Failures.BadInputException("the passwords do not match; nothing was changed");
     }
     return first;
   }
 
-  private static byte[] password(String what, String text) {
+  private static byte[] password(String description, String text) {
     if (text.isEmpty()) {
-      throw new Failures.BadInputException(what + " is empty");
+      throw new Failures.BadInputException(description + " is empty");
     }
-    if (TextDecoder.isDamaged(text)) {
+    if (TextDecoder.hasReplacementCharacter(text)) {
       throw new Failures.BadInputException(
-          what
+          description
               + " contains characters that Java cannot read in this locale; "
               + TextDecoder.LOCALE_REMEDY);
     }

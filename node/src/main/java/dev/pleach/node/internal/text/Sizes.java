@@ -58,14 +58,14 @@ public final class Sizes {
   }
 
   /** Formats a size with two or three digits and a unit. */
-  public static String text(long bytes) {
+  public static String format(long bytes) {
     double number = (double) bytes;
     int unit = 0;
     for (; number >= 999.5 && unit < UNITS.size() - 1; unit++) {
       number /= 1_000;
     }
-    BigDecimal shown =
+    BigDecimal rounded =
         BigDecimal.valueOf(number).setScale(number < 10 ? 1 : 0, RoundingMode.HALF_UP);
-    return shown.stripTrailingZeros().toPlainString() + " " + UNITS.get(unit);
+    return rounded.stripTrailingZeros().toPlainString() + " " + UNITS.get(unit);
   }
 }

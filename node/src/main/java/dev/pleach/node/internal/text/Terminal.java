@@ -8,12 +8,12 @@ import java.util.Objects;
  */
 public final class Terminal {
   /** The assumed width of a terminal that does not report its width. */
-  private static final int COLUMNS = 80;
+  private static final int DEFAULT_COLUMNS = 80;
 
   private Terminal() {}
 
   /** Returns true if standard input and output are a terminal. */
-  public static boolean isThere() {
+  public static boolean isAvailable() {
     Console console = System.console();
     if (console == null) {
       return false;
@@ -27,7 +27,7 @@ public final class Terminal {
   }
 
   /** Asks a yes/no question, and returns true if the answer is yes. Requires a terminal. */
-  public static boolean agrees(String question) {
+  public static boolean confirm(String question) {
     String answer = Objects.requireNonNull(System.console()).readLine("%s [y/N] ", question);
     return answer != null && answer.strip().matches("(?i)y|yes");
   }
@@ -37,8 +37,8 @@ public final class Terminal {
    * {@code COLUMNS} if the shell exports that variable.
    */
   public static boolean hasColumns(int columns) {
-    String known = System.getenv().getOrDefault("COLUMNS", "");
-    int wide = known.matches("\\d{1,6}") ? Integer.parseInt(known) : COLUMNS;
-    return columns <= wide && isThere();
+    String variable = System.getenv().getOrDefault("COLUMNS", "");
+    int width = variable.matches("\\d{1,6}") ? Integer.parseInt(variable) : DEFAULT_COLUMNS;
+    return columns <= width && isAvailable();
   }
 }

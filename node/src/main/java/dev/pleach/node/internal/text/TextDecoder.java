@@ -33,7 +33,7 @@ import picocli.CommandLine.TypeConversionException;
 public final class TextDecoder {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
   private static final String LOCALE_ENCODING = "sun.jnu.encoding";
-  private static final char DAMAGED = '\ufffd';
+  private static final char REPLACEMENT_CHARACTER = '\ufffd';
   private static final String REMEDY =
       "save it as UTF-8, or convert it: iconv -f CP1252 -t UTF-8 (CP1250 for Central European"
           + " Windows)";
@@ -63,19 +63,19 @@ public final class TextDecoder {
   /**
    * Decodes UTF-8, or the encoding that a byte-order mark indicates.
    *
-   * @param what the name of the input in error messages
+   * @param description the name of the input in error messages
    * @throws Failures.BadInputException if the input is not valid text; the message contains the
    *     first invalid byte and its position
    */
-  public static String decode(String what, byte[] bytes) {
-    return decode(what, bytes, StandardCharsets.UTF_8);
+  public static String decode(String description, byte[] bytes) {
+    return decode(description, bytes, StandardCharsets.UTF_8);
   }
 
   /**
    * Decodes like {@link #decode(String, byte[])}, but uses the declared charset if there is no
    * byte-order mark.
    */
-  public static String decode(String what, byte[] bytes, Charset declared) {
+  public static String decode(String description, byte[] bytes, Charset declared) {
     Optional<ByteOrderMark> mark = ByteOrderMark.of(bytes);
     Charset charset = mark.map(ByteOrderMark::charset).orElse(declared);
     ByteBuffer in = ByteBuffer.wrap(bytes);
@@ -85,17 +85,18 @@ public final class TextDecoder {
     String text = out.flip().toString();
     int nul = text.indexOf('\0'); // only UTF-16 without a byte-order mark has NULs
     if (nul >= 0 || result.isError()) {
-      String wrong =
+      String problem =
           nul >= 0
-              ? "byte 0x00 at " + end(text.substring(0, nul)) + "; " + UTF_16_REMEDY
-              : String.format("byte 0x%02x at %s; ", bytes[in.position()], end(text)) + REMEDY;
-      throw new Failures.BadInputException(what + " is not " + charset + ": " + wrong);
+              ? "byte 0x00 at " + positionAfter(text.substring(0, nul)) + "; " + UTF_16_REMEDY
+              : String.format("byte 0x%02x at %s; ", bytes[in.position()], positionAfter(text))
+                  + REMEDY;
+      throw new Failures.BadInputException(description + " is not " + charset + ": " + problem);
     }
     return text;
   }
 
   /** Returns the line and the column after the end of a string, both counted from 1. */
-  private static String end(String text) {
+  private static String positionAfter(String text) {
     long line = 1 + text.chars().filter(c -> c == '\n').count();
     int column = text.codePointCount(text.lastIndexOf('\n') + 1, text.length()) + 1;
     return "line " + line + ", column " + column;
@@ -109,8 +110,8 @@ public final class TextDecoder {
     PushbackInputStream stream = new PushbackInputStream(in, ByteOrderMark.LENGTH_MAX);
     byte[] first = stream.readNBytes(ByteOrderMark.LENGTH_MAX);
     Optional<ByteOrderMark> mark = ByteOrderMark.of(first);
-    int marked = mark.map(ByteOrderMark::length).orElse(0);
-    stream.unread(first, marked, first.length - marked);
+    int markLength = mark.map(ByteOrderMark::length).orElse(0);
+    stream.unread(first, markLength, first.length - markLength);
     return new BufferedReader(
         new InputStreamReader(
             stream, mark.map(ByteOrderMark::charset).orElse(StandardCharsets.UTF_8)));
@@ -130,7 +131,7 @@ public final class TextDecoder {
     if (Arrays.stream(given).allMatch(TextDecoder::isAscii)) {
       return given;
     }
-    return decoded(given);
+    return recoverArguments(given);
   }
 
   /**
@@ -138,16 +139,16 @@ public final class TextDecoder {
    *
    * @throws Failures.BadInputException if picocli would decode a file incorrectly
    */
-  public static void requirePlainFiles(String[] arguments) {
+  public static void requireDecodableArgumentFiles(String[] arguments) {
     Arrays.stream(arguments)
         .filter(argument -> argument.startsWith("@") && !argument.startsWith("@@"))
-        .forEach(argument -> requirePlain(argument.substring(1)));
+        .forEach(argument -> requireDecodable(argument.substring(1)));
   }
 
   /**
    * Checks that a file is encoded in Java's default charset, which picocli uses to read the file.
    */
-  private static void requirePlain(String name) {
+  private static void requireDecodable(String name) {
     File file = new File(name);
     if (!file.isFile() || !file.canRead()) {
       return; // picocli uses the argument literally
@@ -165,21 +166,23 @@ public final class TextDecoder {
     }
   }
 
-  private static String[] decoded(String[] decoded) {
+  private static String[] recoverArguments(String[] decoded) {
     List<byte[]> raw = commandLine();
     int before = raw.size() - decoded.length;
     Charset locale = Charset.forName(System.getProperty(LOCALE_ENCODING, "UTF-8"));
     String[] arguments = new String[decoded.length];
     for (int i = 0; i < decoded.length; i++) {
-      String what = "argument " + (i + 1);
+      String description = "argument " + (i + 1);
       byte[] bytes = before < 0 ? new byte[0] : raw.get(before + i);
       if (new String(bytes, locale).equals(decoded[i])) { // differs if Java read an argument file
-        arguments[i] = decode(what, bytes);
-      } else if (!isDamaged(decoded[i])) {
+        arguments[i] = decode(description, bytes);
+      } else if (!hasReplacementCharacter(decoded[i])) {
         arguments[i] = decoded[i];
       } else {
         throw new Failures.BadInputException(
-            what + " contains characters that Java cannot read in this locale; " + LOCALE_REMEDY);
+            description
+                + " contains characters that Java cannot read in this locale; "
+                + LOCALE_REMEDY);
       }
     }
     return arguments;
@@ -190,25 +193,25 @@ public final class TextDecoder {
    * empty list if the command line is unavailable.
    */
   private static List<byte[]> commandLine() {
-    List<byte[]> words = new ArrayList<>();
+    List<byte[]> rawArguments = new ArrayList<>();
     try {
       byte[] all = Files.readAllBytes(COMMAND_LINE);
       int from = 0;
       for (int i = 0; i < all.length; i++) {
         if (all[i] == 0) {
-          words.add(Arrays.copyOfRange(all, from, i));
+          rawArguments.add(Arrays.copyOfRange(all, from, i));
           from = i + 1;
         }
       }
     } catch (IOException e) {
       // The operating system is not Linux.
     }
-    return words;
+    return rawArguments;
   }
 
   /** Converts a file name to a path. Rejects a name that Java cannot encode correctly. */
   public static Path path(String text) {
-    if (!isNameable(text)) {
+    if (!isEncodableFileName(text)) {
       throw new TypeConversionException(
           "Java cannot open '" + text + "' in this locale; " + LOCALE_REMEDY);
     }
@@ -232,7 +235,7 @@ public final class TextDecoder {
    * Returns true if Java can open a file of this name. On Unix, Java encodes file names with the
    * charset of the startup locale, and replaces unsupported characters with question marks.
    */
-  public static boolean isNameable(String name) {
+  public static boolean isEncodableFileName(String name) {
     return File.separatorChar != '/'
         || isAscii(name)
         || "UTF-8".equalsIgnoreCase(System.getProperty(LOCALE_ENCODING));
@@ -242,8 +245,8 @@ public final class TextDecoder {
    * Returns true if a string contains U+FFFD, which Java inserts for characters that the locale
    * does not support.
    */
-  public static boolean isDamaged(String text) {
-    return text.indexOf(DAMAGED) >= 0;
+  public static boolean hasReplacementCharacter(String text) {
+    return text.indexOf(REPLACEMENT_CHARACTER) >= 0;
   }
 
   public static boolean isAscii(String text) {

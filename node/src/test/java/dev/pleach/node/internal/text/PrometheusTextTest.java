@@ -19,7 +19,7 @@ class PrometheusTextTest {
   }
 
   @Test
-  void bucket_countsAllUpToItsBound() {
+  void histogram_bucketCounts_areCumulative() {
     DurationHistogram durations = new DurationHistogram();
     durations.add(500_000_000L);
     durations.add(1_000_000_000L);

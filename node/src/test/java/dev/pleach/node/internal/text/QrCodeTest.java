@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the size and the rendering of a {@link QrCode}. */
 class QrCodeTest {
   @Test
-  void code_growsWithTheTextUpToItsBound() {
+  void of_longerString_growsUpToLimit() {
     assertThat(QrCode.of("x").size()).isEqualTo(21);
     assertThat(QrCode.of("x".repeat(17)).size()).isEqualTo(21);
     assertThat(QrCode.of("x".repeat(18)).size()).isEqualTo(25);
@@ -19,7 +19,7 @@ class QrCodeTest {
 
   /** The expected capacities are from ISO/IEC 18004, table 7. */
   @Test
-  void capitals_takeLessRoom() {
+  void of_upperCaseString_needsSmallerCode() {
     assertThat(QrCode.of("X".repeat(25)).size()).isEqualTo(21);
     assertThat(QrCode.of("X".repeat(26)).size()).isEqualTo(25);
     assertThat(QrCode.of("X".repeat(154)).size()).isEqualTo(37);
@@ -29,7 +29,7 @@ class QrCodeTest {
   }
 
   @Test
-  void code_hasThePatternsThatReadersLookFor() {
+  void of_anyString_hasFinderPatterns() {
     for (String text : new String[] {"pleach:abc", "PLEACH:ABC"}) {
       QrCode code = QrCode.of(text);
       int far = code.size() - 7;
@@ -46,15 +46,15 @@ class QrCodeTest {
   }
 
   @Test
-  void terminalPicture_showsEachModule() {
+  void terminal_rendersEveryModule() {
     QrCode code = QrCode.of("PLEACH:ABC");
     String[] lines = code.terminal().replaceAll("\u001b\\[[0-9;]*m", "").split("\n");
     assertThat(lines).allMatch(line -> line.length() == code.columns());
     for (int y = 0; y < code.size(); y++) {
       for (int x = 0; x < code.size(); x++) {
-        char shown = lines[(y + 2) / 2].charAt(x + 2);
+        char character = lines[(y + 2) / 2].charAt(x + 2);
         String dark = y % 2 == 0 ? "\u2588\u2580" : "\u2588\u2584";
-        assertThat(dark.indexOf(shown) >= 0).as("%s %s", x, y).isEqualTo(code.isDark(x, y));
+        assertThat(dark.indexOf(character) >= 0).as("%s %s", x, y).isEqualTo(code.isDark(x, y));
       }
     }
   }

@@ -20,19 +20,19 @@ class SizesTest {
         "0.125g = 125000000",
         "999999999 TB = 9223372036854775807"
       })
-  void size_isReadAsPeopleTypeIt(String text, long bytes) {
+  void parse_validSize_returnsBytes(String text, long bytes) {
     assertThat(Sizes.parse(text)).isEqualTo(bytes);
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "2", "GB", "-1GB", "0MB", "1,500 MB", "1.500 MB", "2 GBit", "1e3m"})
-  void whatIsNoSizeOrTwo_isRefusedByName(String text) {
+  void parse_invalidOrAmbiguousSize_throwsWithValue(String text) {
     assertThatThrownBy(() -> Sizes.parse(text)).hasMessageContaining("'" + text + "'");
   }
 
   @ParameterizedTest
   @CsvSource({"0, 0 bytes", "999, 999 bytes", "1250, 1.3 KB", "999600, 1 MB", "120400000, 120 MB"})
-  void size_isToldShortly(long bytes, String text) {
-    assertThat(Sizes.text(bytes)).isEqualTo(text);
+  void format_roundsToTwoOrThreeDigits(long bytes, String text) {
+    assertThat(Sizes.format(bytes)).isEqualTo(text);
   }
 }

@@ -21,7 +21,7 @@ class TextDecoderTest {
   private static final String TEXT = "{\"_id\":\n \"Zo\u00eb \ud83c\udf33\"}";
 
   @Test
-  void decode_utf8AndWhatAMarkSays_isTheSameText() {
+  void decode_utf8OrByteOrderMark_returnsSameString() {
     assertThat(TextDecoder.decode("it", TEXT.getBytes(StandardCharsets.UTF_8))).isEqualTo(TEXT);
     for (Charset charset :
         new Charset[] {
@@ -33,7 +33,7 @@ class TextDecoderTest {
   }
 
   @Test
-  void decode_bytesOfACodePage_areRefusedWithTheirPlace() {
+  void decode_legacyCodePage_throwsWithPosition() {
     for (String codePage : new String[] {"windows-1250", "windows-1252", "IBM852"}) {
       byte[] bytes = "{\"_id\":\n \"Zo\u00eb\"}".getBytes(Charset.forName(codePage));
       assertThatThrownBy(() -> TextDecoder.decode("notes.json", bytes))
@@ -46,9 +46,9 @@ class TextDecoderTest {
   }
 
   @Test
-  void decode_cutOffOrWithoutItsMark_isRefused() {
-    byte[] cut = {'"', (byte) 0xc3};
-    assertThatThrownBy(() -> TextDecoder.decode("it", cut))
+  void decode_truncatedOrUtf16WithoutByteOrderMark_throws() {
+    byte[] truncated = {'"', (byte) 0xc3};
+    assertThatThrownBy(() -> TextDecoder.decode("it", truncated))
         .hasMessageContaining("0xc3 at line 1, column 2");
     byte[] unmarked = TEXT.getBytes(StandardCharsets.UTF_16LE);
     assertThatThrownBy(() -> TextDecoder.decode("it", unmarked))
@@ -56,7 +56,7 @@ class TextDecoderTest {
   }
 
   @Test
-  void decode_declaredCharset_countsUnlessAMarkSaysOtherwise() {
+  void decode_declaredCharset_isUsedUnlessByteOrderMarkIsPresent() {
     Charset latin = StandardCharsets.ISO_8859_1;
     assertThat(TextDecoder.decode("it", "\u00eb".getBytes(latin), latin)).isEqualTo("\u00eb");
     byte[] marked = "\ufeff\u00eb".getBytes(StandardCharsets.UTF_8);
@@ -77,7 +77,7 @@ class TextDecoderTest {
    * are replaced with U+FFFD.
    */
   @Property(tries = 2_000)
-  void decode_anyBytes_losesNothing(@ForAll("inputs") List<Integer> input) {
+  void decode_anyBytes_isLosslessOrThrows(@ForAll("inputs") List<Integer> input) {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     input.forEach(bytes::write);
     String text;
@@ -91,7 +91,7 @@ class TextDecoderTest {
   }
 
   @Test
-  void lines_ofUtf16_areRead() throws IOException {
+  void lines_utf16_areDecoded() throws IOException {
     byte[] marked = "\ufeffa0\r\na1".getBytes(StandardCharsets.UTF_16LE);
     assertThat(TextDecoder.lines(new ByteArrayInputStream(marked)).lines())
         .containsExactly("a0", "a1");

@@ -28,7 +28,7 @@ class WindowsArgumentsTest {
   }
 
   @Test
-  void restore_letterReplacedBySimilarLetter_returnsTheTypedLetter() {
+  void restore_characterReplacedBySimilarOne_returnsTheTypedCharacter() {
     assertThat(withLauncher("vioară", "vioara")).containsExactly("vioară");
   }
 

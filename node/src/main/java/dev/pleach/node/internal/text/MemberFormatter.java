@@ -18,11 +18,11 @@ import java.util.stream.StreamSupport;
  * Parses the roles and invite durations that users enter, and formats the members of a private
  * database for display.
  */
-public final class MemberWords {
+public final class MemberFormatter {
   private static final Pattern TIME =
       Pattern.compile("(\\d{1,6})\\s*([mhdw])", Pattern.CASE_INSENSITIVE);
 
-  private MemberWords() {}
+  private MemberFormatter() {}
 
   /**
    * Parses a role, ignoring case.
@@ -40,7 +40,7 @@ public final class MemberWords {
   }
 
   private static List<String> roles() {
-    return Arrays.stream(Role.values()).map(MemberWords::name).toList();
+    return Arrays.stream(Role.values()).map(MemberFormatter::name).toList();
   }
 
   /** Returns the name of a role in the form that commands accept. */
@@ -54,11 +54,11 @@ public final class MemberWords {
    * @throws Failures.BadInputException if the string is not a duration
    */
   public static Optional<Duration> expires(String text) {
-    String wanted = text.strip();
-    if (wanted.equalsIgnoreCase("never")) {
+    String stripped = text.strip();
+    if (stripped.equalsIgnoreCase("never")) {
       return Optional.empty();
     }
-    Matcher time = TIME.matcher(wanted);
+    Matcher time = TIME.matcher(stripped);
     long count = time.matches() ? Long.parseLong(time.group(1)) : 0;
     if (count == 0) {
       throw new Failures.BadInputException(
@@ -96,12 +96,12 @@ public final class MemberWords {
   /**
    * Returns the reason why this device has no rights yet in a private database.
    *
-   * @param hasMet whether this device has received the list of members
-   * @param trouble the reason why the device's invite failed, if any
+   * @param knowsMembers whether this device has received the list of members
+   * @param joinFailure the reason why the device's invite failed, if any
    */
-  public static String waiting(boolean hasMet, Optional<String> trouble) {
-    return hasMet
-        ? trouble.orElse(
+  public static String waitingReason(boolean knowsMembers, Optional<String> joinFailure) {
+    return knowsMembers
+        ? joinFailure.orElse(
             "not a member yet; a device that was not invited needs a link that a member"
                 + " creates with 'pleach client database invite'")
         : "waiting for a member or a relay of the database; if no peer responds at the"
@@ -118,8 +118,8 @@ public final class MemberWords {
   public static List<String> list(List<JsonNode> members, Instant now, ZoneId zone) {
     List<String> lines = new ArrayList<>();
     for (JsonNode member : members) {
-      String name = StatusText.plain(member.path("name"));
-      lines.add((name.isEmpty() ? "(no name)" : name) + ", " + standing(member));
+      String name = StatusFormatter.sanitize(member.path("name"));
+      lines.add((name.isEmpty() ? "(no name)" : name) + ", " + describeRole(member));
       lines.add("  id " + member.path("id").asText());
       for (JsonNode device : member.path("devices")) {
         lines.add(
@@ -138,13 +138,13 @@ public final class MemberWords {
         lines.add(
             "  invited"
                 + (member.hasNonNull("expires")
-                    ? " until " + StatusText.time(member.path("expires"), now, zone)
+                    ? " until " + StatusFormatter.time(member.path("expires"), now, zone)
                     : ""));
       }
     }
-    if (members.stream().mapToLong(MemberWords::ownerDevices).sum() == 1) {
+    if (members.stream().mapToLong(MemberFormatter::ownerDevices).sum() == 1) {
       lines.add("One owner, one device: if the device is lost, nobody can ever remove it");
-      lines.add("  → " + StatusText.ANOTHER_OWNER);
+      lines.add("  → " + StatusFormatter.SINGLE_OWNER_REMEDY);
     }
     return lines;
   }
@@ -157,12 +157,12 @@ public final class MemberWords {
         : 0;
   }
 
-  private static String standing(JsonNode member) {
+  private static String describeRole(JsonNode member) {
     if (!member.hasNonNull("role")) {
       return "removed";
     }
-    JsonNode only = member.path("collections");
+    JsonNode collections = member.path("collections");
     return member.path("role").asText()
-        + (only.isEmpty() ? "" : " only in " + StatusText.names(only));
+        + (collections.isEmpty() ? "" : " only in " + StatusFormatter.names(collections));
   }
 }

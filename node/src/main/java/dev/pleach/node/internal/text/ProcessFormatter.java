@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.StringJoiner;
 
 /** Formats the version, memory, disk and counters of a node's status for display. */
-final class ProcessWords {
+final class ProcessFormatter {
   private static final long MINUTE = 60;
   private static final long HOUR = 60 * MINUTE;
   private static final long DAY = 24 * HOUR;
 
-  private ProcessWords() {}
+  private ProcessFormatter() {}
 
   /**
    * Returns the formatted lines, or an empty list for a node of an earlier release that does not
@@ -24,7 +24,7 @@ final class ProcessWords {
     List<String> lines = new ArrayList<>();
     lines.add(
         "  version "
-            + StatusText.plain(status.path("version"))
+            + StatusFormatter.sanitize(status.path("version"))
             + ", up for "
             + duration(status.path("uptimeSeconds").asLong()));
     JsonNode memory = status.path("memory");
@@ -39,42 +39,42 @@ final class ProcessWords {
     if (!disk.isMissingNode()) {
       lines.add("  disk: " + size(disk, "free") + " of " + size(disk, "total") + " free");
     }
-    lines.add("  since the start: " + counted(status.path("counters")));
+    lines.add("  since the start: " + formatCounters(status.path("counters")));
     return lines;
   }
 
-  private static String counted(JsonNode counters) {
-    StringJoiner words = new StringJoiner(", ");
-    words.add(StatusText.count(counters.path("writes").asLong(), "write"));
+  private static String formatCounters(JsonNode counters) {
+    StringJoiner parts = new StringJoiner(", ");
+    parts.add(StatusFormatter.count(counters.path("writes").asLong(), "write"));
     long errors = counters.path("writeErrors").asLong();
     long failed = counters.path("callErrors").asLong();
-    words.add(errors == 0 ? "no write errors" : StatusText.count(errors, "write error"));
+    parts.add(errors == 0 ? "no write errors" : StatusFormatter.count(errors, "write error"));
     if (failed > 0) {
-      words.add(StatusText.count(failed, "failed call"));
+      parts.add(StatusFormatter.count(failed, "failed call"));
     }
     long problems = 0;
     for (JsonNode count : counters.path("problems")) {
       problems += count.asLong();
     }
     if (problems > 0) {
-      words.add(StatusText.count(problems, "problem") + " in the background");
+      parts.add(StatusFormatter.count(problems, "problem") + " in the background");
     }
-    return words.toString();
+    return parts.toString();
   }
 
   private static String duration(long seconds) {
     if (seconds >= 2 * DAY) {
-      return StatusText.count(seconds / DAY, "day");
+      return StatusFormatter.count(seconds / DAY, "day");
     }
     if (seconds >= 2 * HOUR) {
-      return StatusText.count(seconds / HOUR, "hour");
+      return StatusFormatter.count(seconds / HOUR, "hour");
     }
     return seconds >= 2 * MINUTE
-        ? StatusText.count(seconds / MINUTE, "minute")
-        : StatusText.count(seconds, "second");
+        ? StatusFormatter.count(seconds / MINUTE, "minute")
+        : StatusFormatter.count(seconds, "second");
   }
 
   private static String size(JsonNode sizes, String name) {
-    return Sizes.text(sizes.path(name).asLong());
+    return Sizes.format(sizes.path(name).asLong());
   }
 }

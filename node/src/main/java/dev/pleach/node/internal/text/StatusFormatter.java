@@ -17,25 +17,25 @@ import java.util.StringJoiner;
  * Formats the JSON status of a node as human-readable text: the connected peers, the sync progress,
  * problems, and remedies. Fields that a node of an earlier release does not report are omitted.
  */
-public final class StatusText {
+public final class StatusFormatter {
   /** The warning for a private database that has only one device with the owner role. */
-  public static final String ONLY_OWNER =
+  public static final String SINGLE_OWNER_WARNING =
       "no other device belongs to an owner: if this device is lost, nobody can ever" + " remove it";
 
-  /** The remedy for {@link #ONLY_OWNER}. */
-  public static final String ANOTHER_OWNER =
+  /** The remedy for {@link #SINGLE_OWNER_WARNING}. */
+  public static final String SINGLE_OWNER_REMEDY =
       "invite another of your devices with 'client database invite --own-device', or"
           + " create such a link with '--expires never' and keep the link on paper";
 
   private static final int REASON_CHARS_MAX = 500;
-  private static final int NAMED_MAX = 10;
+  private static final int LISTED_MAX = 10;
 
   private final JsonNode status;
   private final Instant now;
   private final ZoneId zone;
   private final List<String> lines = new ArrayList<>();
 
-  private StatusText(JsonNode status, Instant now, ZoneId zone) {
+  private StatusFormatter(JsonNode status, Instant now, ZoneId zone) {
     this.status = status;
     this.now = now;
     this.zone = zone;
@@ -47,17 +47,17 @@ public final class StatusText {
    * @param now the current time; times of the current day are printed without the date
    */
   public static List<String> of(JsonNode status, Instant now, ZoneId zone) {
-    StatusText text = new StatusText(status, now, zone);
+    StatusFormatter text = new StatusFormatter(status, now, zone);
     text.node();
     text.process();
-    text.room();
-    text.closedDatabases();
+    text.diskUsage();
+    text.privateDatabases();
     text.peers();
     text.replicators();
     text.topics();
     text.storages();
     text.erasures();
-    text.troubles();
+    text.problems();
     return text.lines;
   }
 
@@ -73,7 +73,7 @@ public final class StatusText {
     if (status.path("pending").asLong() > 0) {
       lines.add("  " + count(status.path("pending"), "block") + " waiting for earlier ones");
     }
-    if (status.path("scopes").asLong() == 0 && !isAway()) {
+    if (status.path("scopes").asLong() == 0 && !isStoreUnreachable()) {
       remedy(
           "create a database with 'client database create', or join"
               + " one with 'client database join'");
@@ -81,50 +81,50 @@ public final class StatusText {
   }
 
   private void process() {
-    List<String> words = ProcessWords.of(status);
-    if (!words.isEmpty()) {
+    List<String> processLines = ProcessFormatter.of(status);
+    if (!processLines.isEmpty()) {
       title("Process");
-      lines.addAll(words);
+      lines.addAll(processLines);
     }
   }
 
-  private void room() {
-    JsonNode room = status.path("room");
-    if (!room.hasNonNull("store")
-        && !room.hasNonNull("limit")
-        && room.path("attachments").asLong() == 0) {
+  private void diskUsage() {
+    JsonNode usage = status.path("room");
+    if (!usage.hasNonNull("store")
+        && !usage.hasNonNull("limit")
+        && usage.path("attachments").asLong() == 0) {
       return;
     }
     title("Disk usage");
-    if (room.hasNonNull("store")) {
-      lines.add("  store: " + size(room.path("store")));
+    if (usage.hasNonNull("store")) {
+      lines.add("  store: " + size(usage.path("store")));
     }
-    if (room.path("attachments").asLong() > 0) {
-      JsonNode unnamed = room.path("unnamed");
+    if (usage.path("attachments").asLong() > 0) {
+      JsonNode unreferenced = usage.path("unnamed");
       lines.add(
           "  attachments: "
-              + size(room.path("attachments"))
-              + (unnamed.asLong() == 0
+              + size(usage.path("attachments"))
+              + (unreferenced.asLong() == 0
                   ? ""
-                  : ", " + size(unnamed) + " of which no document references"));
+                  : ", " + size(unreferenced) + " of which no document references"));
     }
-    if (room.hasNonNull("limit")) {
-      lines.add("  limit: " + size(room.path("limit")));
+    if (usage.hasNonNull("limit")) {
+      lines.add("  limit: " + size(usage.path("limit")));
     }
-    if (room.path("overLimit").asBoolean()) {
+    if (usage.path("overLimit").asBoolean()) {
       lines.add(
           "    the limit is exceeded: documents and locally added attachments need more space");
       remedy("raise --room, or free space with 'client collection drop' and 'client compact'");
-    } else if (room.path("store").asLong() > room.path("limit").asLong(Long.MAX_VALUE)) {
+    } else if (usage.path("store").asLong() > usage.path("limit").asLong(Long.MAX_VALUE)) {
       remedy("the excess is the store's log and deleted data: 'client compact' frees that space");
     }
   }
 
   private static String size(JsonNode bytes) {
-    return Sizes.text(bytes.asLong());
+    return Sizes.format(bytes.asLong());
   }
 
-  private void closedDatabases() {
+  private void privateDatabases() {
     JsonNode databases = status.path("closedDatabases");
     if (!databases.isEmpty()) {
       title("Private databases");
@@ -132,29 +132,29 @@ public final class StatusText {
     for (JsonNode database : databases) {
       lines.add("  " + database.path("address").asText());
       String role = database.path("role").asText("");
-      JsonNode only = database.path("writesOnly");
-      JsonNode reads = database.path("readsOnly");
+      JsonNode writable = database.path("writesOnly");
+      JsonNode readable = database.path("readsOnly");
       if (role.isEmpty() || !database.hasNonNull("waiting")) {
         lines.add(
             "    this device may "
-                + MemberWords.rights(role)
-                + (only.isEmpty() ? "" : ", but write only in " + names(only))
-                + (reads.isEmpty() ? "" : " only " + names(reads)));
+                + MemberFormatter.rights(role)
+                + (writable.isEmpty() ? "" : ", but write only in " + names(writable))
+                + (readable.isEmpty() ? "" : " only " + names(readable)));
       }
       if (database.hasNonNull("waiting")) {
-        lines.add("    " + plain(database.path("waiting")));
+        lines.add("    " + sanitize(database.path("waiting")));
       }
-      uncounted(database.path("uncounted"));
+      revokedWrites(database.path("uncounted"));
       if (database.path("onlyOwner").asBoolean()) {
-        lines.add("    " + ONLY_OWNER);
-        remedy(ANOTHER_OWNER);
+        lines.add("    " + SINGLE_OWNER_WARNING);
+        remedy(SINGLE_OWNER_REMEDY);
       }
     }
   }
 
-  private void uncounted(JsonNode documents) {
+  private void revokedWrites(JsonNode documents) {
     for (Map.Entry<String, JsonNode> each : documents.properties()) {
-      String collection = plain(TextNode.valueOf(each.getKey()));
+      String collection = sanitize(TextNode.valueOf(each.getKey()));
       lines.add(
           ("    %s of '%s' with changes of this device that nobody else accepts, made"
                   + " before the device learned that it may not write there")
@@ -168,55 +168,57 @@ public final class StatusText {
   }
 
   private void erasures() {
-    JsonNode keeping = status.path("peersKeepingErased");
+    JsonNode peersWithoutErasure = status.path("peersKeepingErased");
     JsonNode lost = status.path("lostEdits");
-    if (!keeping.isEmpty() || !lost.isEmpty()) {
+    if (!peersWithoutErasure.isEmpty() || !lost.isEmpty()) {
       title("Erasures");
     }
-    for (JsonNode peer : keeping) {
+    for (JsonNode peer : peersWithoutErasure) {
       lines.add(
           "  "
               + peer.asText()
               + " keeps erased data, because its release does not support erasure");
       remedy("update that peer; the peer erases the data at its next start");
     }
-    for (int i = Math.max(0, lost.size() - NAMED_MAX); i < lost.size(); i++) {
+    for (int i = Math.max(0, lost.size() - LISTED_MAX); i < lost.size(); i++) {
       JsonNode one = lost.path(i);
       lines.add(
           ("  %s: a document%s was erased with %s of this device that the erasing device"
                   + " had not seen")
               .formatted(
                   time(one.path("at")),
-                  one.hasNonNull("collection") ? " of '" + plain(one.path("collection")) + "'" : "",
+                  one.hasNonNull("collection")
+                      ? " of '" + sanitize(one.path("collection")) + "'"
+                      : "",
                   count(one.path("commits"), "edit")));
     }
   }
 
   /** Returns true if the store is unreachable. The node then reports no other sync status. */
-  private boolean isAway() {
+  private boolean isStoreUnreachable() {
     return status.path("storeAway").asBoolean();
   }
 
   private void peers() {
-    if (isAway()) {
+    if (isStoreUnreachable()) {
       return;
     }
     JsonNode peers = status.path("peers");
     title("Peers");
     for (JsonNode peer : peers) {
       lines.add("  " + peer.path("peer").asText());
-      StringJoiner how = new StringJoiner(", ");
+      StringJoiner details = new StringJoiner(", ");
       String route = peer.path("route").asText();
       if (route.equals("direct")) {
-        how.add("direct");
+        details.add("direct");
       } else if (route.equals("relayed")) {
-        how.add("through a relay");
+        details.add("through a relay");
       }
-      how.add(state(peer));
+      details.add(state(peer));
       if (peer.has("since")) {
-        how.add("connected since " + time(peer.path("since")));
+        details.add("connected since " + time(peer.path("since")));
       }
-      lines.add("    " + how);
+      lines.add("    " + details);
     }
     if (peers.isEmpty()) {
       lines.add("  no peer is connected");
@@ -245,23 +247,23 @@ public final class StatusText {
       title("Replicators");
     }
     for (JsonNode one : replicators) {
-      String address = plain(one.path("address"));
+      String address = sanitize(one.path("address"));
       lines.add("  " + address);
-      StringJoiner how = new StringJoiner(", ");
+      StringJoiner details = new StringJoiner(", ");
       if (!one.path("collections").isEmpty()) {
-        how.add("only " + names(one.path("collections")));
+        details.add("only " + names(one.path("collections")));
       }
       String direction = one.path("direction").asText("both");
       if (!direction.equals("both")) {
-        how.add(direction + "-only");
+        details.add(direction + "-only");
       }
       boolean isConnected = one.path("connected").asBoolean();
       boolean isPaused = one.path("paused").asBoolean();
-      how.add(isPaused ? "paused" : isConnected ? "connected" : "not connected");
+      details.add(isPaused ? "paused" : isConnected ? "connected" : "not connected");
       if (one.path("behind").asLong() > 0) {
-        how.add(count(one.path("behind"), "document") + " behind");
+        details.add(count(one.path("behind"), "document") + " behind");
       }
-      lines.add("    " + how);
+      lines.add("    " + details);
       if (isPaused) {
         remedy("continue with 'client p2p replicator resume " + address + "'");
       } else if (one.hasNonNull("lastError")) {
@@ -272,11 +274,11 @@ public final class StatusText {
 
   private void error(JsonNode replicator, boolean isConnected) {
     String at = replicator.hasNonNull("lastErrorAt") ? time(replicator.path("lastErrorAt")) : "";
-    String what =
+    String phrase =
         isConnected
             ? "the peer shares no collection with this node yet"
-            : plain(replicator.path("lastError"));
-    lines.add("    " + (at.isEmpty() ? "" : at + ": ") + what);
+            : sanitize(replicator.path("lastError"));
+    lines.add("    " + (at.isEmpty() ? "" : at + ": ") + phrase);
     remedy(
         isConnected
             ? "on the peer, run 'client database join' with the address that 'client database"
@@ -296,7 +298,7 @@ public final class StatusText {
               .formatted(
                   number++, count(pool.path("connected"), "peer"), pool.path("inSync").asLong()));
       if (pool.hasNonNull("unreachable")) {
-        lines.add("    peers cannot be found: " + plain(pool.path("unreachable")));
+        lines.add("    peers cannot be found: " + sanitize(pool.path("unreachable")));
       }
     }
   }
@@ -307,45 +309,45 @@ public final class StatusText {
       title("Remote storages");
     }
     for (JsonNode storage : storages) {
-      lines.add("  " + plain(storage.path("address")));
-      StringJoiner how = new StringJoiner(", ");
-      how.add(
+      lines.add("  " + sanitize(storage.path("address")));
+      StringJoiner details = new StringJoiner(", ");
+      details.add(
           storage.hasNonNull("lastSync")
               ? "read and written at " + time(storage.path("lastSync"))
               : "not read yet");
       if (storage.path("unwritten").asLong() > 0) {
-        how.add(count(storage.path("unwritten"), "change") + " not written yet");
+        details.add(count(storage.path("unwritten"), "change") + " not written yet");
       }
       if (storage.path("busy").asBoolean()) {
-        how.add(
+        details.add(
             String.format(
                 Locale.ROOT,
                 "busy, %,d blocks read and %,d written so far",
                 storage.path("blocksIn").asLong(),
                 storage.path("blocksOut").asLong()));
       }
-      lines.add("    " + how);
+      lines.add("    " + details);
       if (storage.hasNonNull("trouble")) {
-        lines.add("    " + plain(storage.path("trouble")));
+        lines.add("    " + sanitize(storage.path("trouble")));
         remedy("the node retries every 30 seconds, and no data is lost");
       }
       for (JsonNode finding : storage.path("findings")) {
         String log =
             finding.hasNonNull("writer")
                 ? "the log that " + finding.path("writer").asText() + " writes"
-                : plain(finding.path("log"));
-        lines.add("    " + log + " is " + plain(finding.path("text")));
+                : sanitize(finding.path("log"));
+        lines.add("    " + log + " is " + sanitize(finding.path("text")));
       }
     }
   }
 
-  private void troubles() {
+  private void problems() {
     JsonNode damaged = status.path("damaged");
-    JsonNode leftOut = status.path("collectionsLeftOut");
+    JsonNode overLimit = status.path("collectionsLeftOut");
     JsonNode offenders = status.path("offenders");
     boolean isReadOnly = status.has("writesRefused");
     if (damaged.isEmpty()
-        && leftOut.isEmpty()
+        && overLimit.isEmpty()
         && offenders.isEmpty()
         && !status.has("damage")
         && !status.has("attachmentsWait")
@@ -354,8 +356,8 @@ public final class StatusText {
     }
     title("Problems");
     if (isReadOnly) {
-      lines.add("  nothing can be written: " + plain(status.path("writesRefused")));
-      if (!isAway()) { // that message contains its own remedy
+      lines.add("  nothing can be written: " + sanitize(status.path("writesRefused")));
+      if (!isStoreUnreachable()) { // that message contains its own remedy
         remedy("when a full disk has free space again, the node resumes automatically");
       }
     } else if (status.has("attachmentsWait")) {
@@ -366,11 +368,11 @@ public final class StatusText {
       lines.add("  " + count(damaged.size(), "document") + " cannot be read from the disk");
       remedy("connect to a peer that has the documents, and they are repaired automatically");
     } else if (status.has("damage")) {
-      lines.add("  " + plain(status.path("damage")));
+      lines.add("  " + sanitize(status.path("damage")));
     }
-    if (!leftOut.isEmpty()) {
+    if (!overLimit.isEmpty()) {
       lines.add(
-          "  not synced, because this node has reached its collection limit: " + names(leftOut));
+          "  not synced, because this node has reached its collection limit: " + names(overLimit));
       remedy("remove collections with 'client collection drop', or start with --collections-max");
     }
     for (JsonNode offender : offenders) {
@@ -380,7 +382,7 @@ public final class StatusText {
               + " violated the protocol "
               + count(offender.path("faults"), "time")
               + ", last: "
-              + plain(offender.path("lastFault")));
+              + sanitize(offender.path("lastFault")));
     }
   }
 
@@ -389,33 +391,33 @@ public final class StatusText {
     lines.add(title);
   }
 
-  private void remedy(String what) {
-    lines.add("    → " + what);
+  private void remedy(String phrase) {
+    lines.add("    → " + phrase);
   }
 
   static String names(JsonNode list) {
     StringJoiner names = new StringJoiner(", ");
-    for (int i = 0; i < Math.min(list.size(), NAMED_MAX); i++) {
-      names.add(plain(list.path(i)));
+    for (int i = 0; i < Math.min(list.size(), LISTED_MAX); i++) {
+      names.add(sanitize(list.path(i)));
     }
-    return list.size() > NAMED_MAX
-        ? names + " and " + (list.size() - NAMED_MAX) + " more"
+    return list.size() > LISTED_MAX
+        ? names + " and " + (list.size() - LISTED_MAX) + " more"
         : names.toString();
   }
 
-  private static String count(JsonNode number, String what) {
-    return count(number.asLong(), what);
+  private static String count(JsonNode number, String phrase) {
+    return count(number.asLong(), phrase);
   }
 
-  static String count(long number, String what) {
-    return String.format(Locale.ROOT, "%,d %s%s", number, what, number == 1 ? "" : "s");
+  static String count(long number, String phrase) {
+    return String.format(Locale.ROOT, "%,d %s%s", number, phrase, number == 1 ? "" : "s");
   }
 
   /**
    * Removes control characters and truncates the string, so that untrusted input cannot control the
    * terminal.
    */
-  static String plain(JsonNode text) {
+  static String sanitize(JsonNode text) {
     String line = text.asText().replaceAll("[\\p{Cntrl}\\p{Cf}]", " ");
     return line.substring(0, Math.min(line.length(), REASON_CHARS_MAX));
   }
@@ -431,7 +433,7 @@ public final class StatusText {
       return DateTimeFormatter.ofPattern(isToday ? "HH:mm" : "yyyy-MM-dd HH:mm", Locale.ROOT)
           .format(then);
     } catch (DateTimeException e) {
-      return plain(text);
+      return sanitize(text);
     }
   }
 }

@@ -15,43 +15,44 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests the parsing of roles and durations and the formatting of members in {@link MemberWords}.
+ * Tests the parsing of roles and durations and the formatting of members in {@link
+ * MemberFormatter}.
  */
-class MemberWordsTest {
+class MemberFormatterTest {
   @ParameterizedTest
   @ValueSource(strings = {"write", "WRITE", " Write\n"})
-  void role_isReadInAnyLetterCase(String text) {
-    assertThat(MemberWords.role(text)).isEqualTo(Role.WRITE);
+  void role_anyCase_isParsed(String text) {
+    assertThat(MemberFormatter.role(text)).isEqualTo(Role.WRITE);
   }
 
   @Test
-  void unknownRole_isNamedWithAllThereAre() {
-    assertThatThrownBy(() -> MemberWords.role("writer"))
+  void role_unknownName_listsValidRoles() {
+    assertThatThrownBy(() -> MemberFormatter.role("writer"))
         .isInstanceOf(Failures.BadInputException.class)
         .hasMessageContainingAll("'writer'", "relay, read, write, admin, owner");
   }
 
   @ParameterizedTest
   @CsvSource({"30m, PT30M", "12h, PT12H", " 7 D , P7D", "4w, P28D", "999999w, P6999993D"})
-  void time_isReadAsPeopleTypeIt(String text, Duration time) {
-    assertThat(MemberWords.expires(text)).contains(time);
+  void expires_validDuration_isParsed(String text, Duration time) {
+    assertThat(MemberFormatter.expires(text)).contains(time);
   }
 
   @Test
-  void never_isNoTime() {
-    assertThat(MemberWords.expires(" Never ")).isEmpty();
+  void expires_never_returnsEmpty() {
+    assertThat(MemberFormatter.expires(" Never ")).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"0d", "-1d", "7", "d", "", "1.5h", "7 days", "1000000w", "٧d"})
-  void whatIsNoTime_isNamedWithTheRemedy(String text) {
-    assertThatThrownBy(() -> MemberWords.expires(text))
+  void expires_invalidDuration_throwsWithRemedy(String text) {
+    assertThatThrownBy(() -> MemberFormatter.expires(text))
         .isInstanceOf(Failures.BadInputException.class)
         .hasMessageContainingAll("'" + text + "'", "7d", "never");
   }
 
   @Test
-  void list_saysWhoMayWhat_byWhichDevices() {
+  void list_printsRolesAndDevices() {
     List<JsonNode> members =
         List.of(
             json(
@@ -66,7 +67,7 @@ class MemberWordsTest {
                  'expires': '2030-05-13T12:00:00Z', 'devices': []}
                 """),
             json("{'id': '33', 'name': '', 'role': null, 'devices': [{'peer': 'C1'}]}"));
-    assertThat(MemberWords.list(members, Instant.parse("2030-05-06T12:00:00Z"), ZoneOffset.UTC))
+    assertThat(MemberFormatter.list(members, Instant.parse("2030-05-06T12:00:00Z"), ZoneOffset.UTC))
         .containsExactly(
             "Alice, owner",
             "  id 11",
@@ -79,7 +80,7 @@ class MemberWordsTest {
             "  id 33",
             "  device C1",
             "One owner, one device: if the device is lost, nobody can ever remove it",
-            "  → " + StatusText.ANOTHER_OWNER);
+            "  → " + StatusFormatter.SINGLE_OWNER_REMEDY);
   }
 
   private static JsonNode json(String text) {

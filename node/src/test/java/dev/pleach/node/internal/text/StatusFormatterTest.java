@@ -8,17 +8,17 @@ import java.time.ZoneOffset;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Tests the text that {@link StatusText} produces from the JSON status of a node. */
-class StatusTextTest {
+/** Tests the text that {@link StatusFormatter} produces from the JSON status of a node. */
+class StatusFormatterTest {
   private static final Instant NOW = Instant.parse("2030-05-06T12:00:00Z");
 
   private static List<String> text(String json) {
     JsonNode status = Json.parse("the status", json.replace('\'', '"'));
-    return StatusText.of(status, NOW, ZoneOffset.UTC);
+    return StatusFormatter.of(status, NOW, ZoneOffset.UTC);
   }
 
   @Test
-  void status_saysWhoHowSinceWhenAndHowFarBehind() {
+  void of_peersAndReplicators_printsRouteTimeAndLag() {
     assertThat(
             text(
                 """
@@ -61,7 +61,7 @@ class StatusTextTest {
   }
 
   @Test
-  void nodeWithNothing_saysHowToBegin() {
+  void of_emptyNode_suggestsFirstSteps() {
     assertThat(text("{'peerId': 'ME', 'scopes': 0}"))
         .contains("  no peer is connected")
         .filteredOn(line -> line.contains("→"))
@@ -69,7 +69,7 @@ class StatusTextTest {
   }
 
   @Test
-  void closedDatabases_areNamed_withWhatThisDeviceMay_orWaitsFor() {
+  void of_privateDatabases_printsRightsOrWaitingReason() {
     assertThat(
             text(
                 """
@@ -85,8 +85,8 @@ class StatusTextTest {
             "    this device may read and write",
             "  pleach1c",
             "    this device may do everything",
-            "    " + StatusText.ONLY_OWNER,
-            "    → " + StatusText.ANOTHER_OWNER,
+            "    " + StatusFormatter.SINGLE_OWNER_WARNING,
+            "    → " + StatusFormatter.SINGLE_OWNER_REMEDY,
             "  pleach1b",
             "    this device may do nothing",
             "    nobody met",
@@ -95,7 +95,7 @@ class StatusTextTest {
   }
 
   @Test
-  void trouble_isNamedAndTopicsAreNot() {
+  void of_problemsAndTopics_printsProblemsButNoTopicNames() {
     List<String> lines =
         text(
             """
@@ -113,7 +113,7 @@ class StatusTextTest {
   }
 
   @Test
-  void storeThatTakesNothing_isTrouble() {
+  void of_writesRejected_printsProblem() {
     assertThat(text("{'writesRefused': 'the disk is full'}"))
         .contains(
             "Problems",
@@ -122,13 +122,13 @@ class StatusTextTest {
   }
 
   @Test
-  void storeThatIsAway_isAllThatIsTold() {
+  void of_storeUnreachable_printsOnlyThatProblem() {
     assertThat(text("{'peerId': 'ME', 'storeAway': true, 'writesRefused': 'the server is away'}"))
         .containsExactly("Node ME", "", "Problems", "  nothing can be written: the server is away");
   }
 
   @Test
-  void attachmentsWaitForRoom_isTrouble() {
+  void of_attachmentsWaitForDiskSpace_printsProblem() {
     assertThat(text("{'attachmentsWait': true}"))
         .contains(
             "Problems",
@@ -137,7 +137,7 @@ class StatusTextTest {
   }
 
   @Test
-  void storageThatIsBusy_saysHowFarItHasCome() {
+  void of_busyRemoteStorage_printsProgress() {
     assertThat(
             text(
                 """
