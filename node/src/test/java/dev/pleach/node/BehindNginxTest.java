@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.pleach.node.internal.process.NodeProcess;
-import dev.pleach.node.signal.SelfSigned;
+import dev.pleach.node.signal.SelfSignedCertificate;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -77,7 +77,7 @@ class BehindNginxTest {
    * minimal {@code proxy_pass}.
    */
   private void startNginx(NodeProcess node) throws Exception {
-    SelfSigned certificate = SelfSigned.make(folder);
+    SelfSignedCertificate certificate = SelfSignedCertificate.generate(folder);
     String server =
         blocks("nginx")
             .get(0)
@@ -123,7 +123,7 @@ class BehindNginxTest {
     return List.of(
         "-XX:TieredStopAtLevel=1",
         "-Djavax.net.ssl.trustStore=" + folder.resolve("store.p12"),
-        "-Djavax.net.ssl.trustStorePassword=" + SelfSigned.PASSWORD);
+        "-Djavax.net.ssl.trustStorePassword=" + SelfSignedCertificate.PASSWORD);
   }
 
   private String client(String... words) throws Exception {

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 final class Metrics {
   int connections;
   int rooms;
-  long arrived;
+  long accepted;
   long joins;
   long messages;
   long signals;
@@ -31,7 +31,7 @@ final class Metrics {
     PrometheusText page = new PrometheusText();
     page.gauge("pleach_signal_connections", "Connected clients.", connections);
     page.gauge("pleach_signal_rooms", "Rooms with at least one client.", rooms);
-    page.counter("pleach_signal_arrivals_total", "Accepted client connections.", arrived);
+    page.counter("pleach_signal_arrivals_total", "Accepted client connections.", accepted);
     page.counter("pleach_signal_joins_total", "Room joins.", joins);
     page.counter("pleach_signal_messages_total", "Messages received from clients.", messages);
     page.counter("pleach_signal_signals_total", "Forwarded signals.", signals);

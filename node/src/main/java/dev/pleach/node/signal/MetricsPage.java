@@ -24,9 +24,9 @@ final class MetricsPage extends SimpleChannelInboundHandler<FullHttpRequest> {
   protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
     String path = request.uri().replaceFirst("\\?.*$", "");
     if (request.method().equals(HttpMethod.GET) && path.equals(PATH)) {
-      PlainAnswer.send(context, HttpResponseStatus.OK, metrics.get().text());
+      PlainTextResponse.send(context, HttpResponseStatus.OK, metrics.get().text());
     } else {
-      PlainAnswer.send(context, HttpResponseStatus.NOT_FOUND, "counters: GET " + PATH + "\n");
+      PlainTextResponse.send(context, HttpResponseStatus.NOT_FOUND, "counters: GET " + PATH + "\n");
     }
   }
 

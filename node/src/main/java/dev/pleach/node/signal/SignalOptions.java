@@ -173,12 +173,12 @@ public record SignalOptions(
   }
 
   /** Returns true if pages of this origin may connect. */
-  boolean mayCome(String origin) {
-    boolean isOpen = origins.isEmpty() && (key.isPresent() || isOfThisMachine(origin));
-    return isOpen || origins.contains("*") || origins.contains(origin);
+  boolean allowsOrigin(String origin) {
+    boolean isAllowedByDefault = origins.isEmpty() && (key.isPresent() || isLocalOrigin(origin));
+    return isAllowedByDefault || origins.contains("*") || origins.contains(origin);
   }
 
-  private static boolean isOfThisMachine(String origin) {
+  private static boolean isLocalOrigin(String origin) {
     return origin.matches("https?://(localhost|127\\.0\\.0\\.1|\\[::1])(:\\d+)?");
   }
 

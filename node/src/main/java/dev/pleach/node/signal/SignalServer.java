@@ -48,13 +48,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class SignalServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SignalServer.class);
-  private static final int HEAD_BYTES_MAX = 8_192;
+  private static final int HEADER_BYTES_MAX = 8_192;
   private static final String GUARD = "guard";
 
   private final SignalOptions options;
   private final MultiThreadIoEventLoopGroup group;
-  private final Lobby lobby;
-  private final Doorway doorway;
+  private final SignalProtocol protocol;
+  private final HandshakeLimiter handshakeLimiter;
   private final Optional<SslContext> tls;
   private final Channel listening;
   private final Optional<Channel> metrics;
@@ -62,14 +62,14 @@ public final class SignalServer implements AutoCloseable {
   private SignalServer(SignalOptions options, Entropy entropy, LongSupplier unixSeconds) {
     this.options = options;
     this.tls = options.tls().map(SignalServer::tls);
-    this.lobby = new Lobby(options, System::nanoTime, unixSeconds, entropy);
-    this.doorway = new Doorway(options);
+    this.protocol = new SignalProtocol(options, System::nanoTime, unixSeconds, entropy);
+    this.handshakeLimiter = new HandshakeLimiter(options);
     this.group =
         new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("pleach-signal", true), NioIoHandler.newFactory());
     try {
-      listening = listen(options.listen(), new Setup());
-      metrics = options.metrics().map(address -> listen(address, new MetricsSetup()));
+      listening = listen(options.listen(), new ClientChannelInitializer());
+      metrics = options.metrics().map(address -> listen(address, new MetricsChannelInitializer()));
     } catch (RuntimeException | Error e) {
       var unused = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
       throw e;
@@ -78,7 +78,7 @@ public final class SignalServer implements AutoCloseable {
     var unused =
         listening
             .eventLoop()
-            .scheduleAtFixedRate(lobby::sweep, sweep, sweep, TimeUnit.MILLISECONDS);
+            .scheduleAtFixedRate(protocol::disconnectInactive, sweep, sweep, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -94,7 +94,7 @@ public final class SignalServer implements AutoCloseable {
     return new SignalServer(options, entropy, unixSeconds);
   }
 
-  private Channel listen(InetSocketAddress address, ChannelInitializer<Channel> setup) {
+  private Channel listen(InetSocketAddress address, ChannelInitializer<Channel> initializer) {
     try {
       return new ServerBootstrap()
           .group(group)
@@ -105,7 +105,7 @@ public final class SignalServer implements AutoCloseable {
               ChannelOption.WRITE_BUFFER_WATER_MARK,
               new WriteBufferWaterMark(
                   options.limit(Limit.UNSENT_BYTES_MAX) / 2, options.limit(Limit.UNSENT_BYTES_MAX)))
-          .childHandler(setup)
+          .childHandler(initializer)
           .bind(address)
           .syncUninterruptibly()
           .channel();
@@ -149,19 +149,19 @@ public final class SignalServer implements AutoCloseable {
   public void close() {
     listening.close().syncUninterruptibly();
     if (!group.isShuttingDown()) {
-      group.next().submit(lobby::bye).syncUninterruptibly();
+      group.next().submit(protocol::shutDown).syncUninterruptibly();
     }
     group.shutdownGracefully(200, 2_000, TimeUnit.MILLISECONDS).syncUninterruptibly();
   }
 
-  private final class Setup extends ChannelInitializer<Channel> {
+  private final class ClientChannelInitializer extends ChannelInitializer<Channel> {
     @Override
     protected void initChannel(Channel channel) {
-      ChannelPipeline line = channel.pipeline();
-      line.addLast(GUARD, doorway.guard(place(channel)));
-      tls.ifPresent(context -> line.addLast(context.newHandler(channel.alloc())));
-      addHttp(line);
-      line.addLast(new Gate());
+      ChannelPipeline pipeline = channel.pipeline();
+      pipeline.addLast(GUARD, handshakeLimiter.guard(addressKey(channel)));
+      tls.ifPresent(context -> pipeline.addLast(context.newHandler(channel.alloc())));
+      addHttp(pipeline);
+      pipeline.addLast(new UpgradeHandler());
     }
   }
 
@@ -169,25 +169,25 @@ public final class SignalServer implements AutoCloseable {
    * Initializes a metrics connection. Metrics sockets have their own limits, so that waiting
    * sockets on one address do not block the other address.
    */
-  private final class MetricsSetup extends ChannelInitializer<Channel> {
-    private final Doorway own = new Doorway(options);
+  private final class MetricsChannelInitializer extends ChannelInitializer<Channel> {
+    private final HandshakeLimiter metricsLimiter = new HandshakeLimiter(options);
 
     @Override
     protected void initChannel(Channel channel) {
-      ChannelPipeline line = channel.pipeline();
-      line.addLast(GUARD, own.guard(place(channel)));
-      addHttp(line);
-      line.addLast(new MetricsPage(lobby::metrics));
+      ChannelPipeline pipeline = channel.pipeline();
+      pipeline.addLast(GUARD, metricsLimiter.guard(addressKey(channel)));
+      addHttp(pipeline);
+      pipeline.addLast(new MetricsPage(protocol::metrics));
     }
   }
 
-  private static void addHttp(ChannelPipeline line) {
-    line.addLast(new HttpServerCodec(4_096, HEAD_BYTES_MAX, HEAD_BYTES_MAX));
-    line.addLast(new HttpObjectAggregator(HEAD_BYTES_MAX));
+  private static void addHttp(ChannelPipeline pipeline) {
+    pipeline.addLast(new HttpServerCodec(4_096, HEADER_BYTES_MAX, HEADER_BYTES_MAX));
+    pipeline.addLast(new HttpObjectAggregator(HEADER_BYTES_MAX));
   }
 
   /** Upgrades WebSocket requests, and responds to all other HTTP requests with an error. */
-  private final class Gate extends SimpleChannelInboundHandler<FullHttpRequest> {
+  private final class UpgradeHandler extends SimpleChannelInboundHandler<FullHttpRequest> {
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
       String path = request.uri().replaceFirst("\\?.*$", "");
@@ -196,40 +196,40 @@ public final class SignalServer implements AutoCloseable {
       if (isUpgrade && path.equals("/")) {
         upgrade(context, request);
       } else {
-        PlainAnswer.send(
+        PlainTextResponse.send(
             context, HttpResponseStatus.NOT_FOUND, "a signalling server: WebSocket at /\n");
       }
     }
 
     private void upgrade(ChannelHandlerContext context, FullHttpRequest request) {
       String origin = request.headers().get(HttpHeaderNames.ORIGIN);
-      if (origin != null && !options.mayCome(origin)) {
-        lobby.metrics().refused("origin");
-        PlainAnswer.send(
+      if (origin != null && !options.allowsOrigin(origin)) {
+        protocol.metrics().refused("origin");
+        PlainTextResponse.send(
             context,
             HttpResponseStatus.FORBIDDEN,
             "pages of this origin may not connect unless --origin allows the origin\n");
         return;
       }
-      ChannelPipeline line = context.pipeline();
-      int longest = options.limit(Limit.MESSAGE_BYTES_MAX);
-      Talk talk = new Talk(place(context.channel(), request));
-      line.addLast(
-          new FrameGate(
-              options.limit(Limit.FRAMES_PER_SECOND_MAX), System::nanoTime, talk::refuse));
-      line.addLast(
+      ChannelPipeline pipeline = context.pipeline();
+      int messageBytesMax = options.limit(Limit.MESSAGE_BYTES_MAX);
+      ClientHandler handler = new ClientHandler(addressKey(context.channel(), request));
+      pipeline.addLast(
+          new FrameRateLimiter(
+              options.limit(Limit.FRAMES_PER_SECOND_MAX), System::nanoTime, handler::refuse));
+      pipeline.addLast(
           new WebSocketServerProtocolHandler(
               WebSocketServerProtocolConfig.newBuilder()
                   .websocketPath("/")
                   .checkStartsWith(true)
-                  .maxFramePayloadLength(longest)
+                  .maxFramePayloadLength(messageBytesMax)
                   .handleCloseFrames(true)
                   .forceCloseTimeoutMillis(options.limit(Limit.CLOSE_MILLIS_MAX))
                   .build()));
-      line.addLast(new WebSocketFrameAggregator(longest));
-      line.addLast(talk);
+      pipeline.addLast(new WebSocketFrameAggregator(messageBytesMax));
+      pipeline.addLast(handler);
       context.fireChannelRead(request.retain());
-      line.remove(this);
+      pipeline.remove(this);
     }
 
     @Override
@@ -241,35 +241,35 @@ public final class SignalServer implements AutoCloseable {
     }
   }
 
-  private String place(Channel channel, FullHttpRequest request) {
-    String direct = place(channel);
+  private String addressKey(Channel channel, FullHttpRequest request) {
+    String direct = addressKey(channel);
     return options.trustsForwarded()
-        ? ClientPlace.forwarded(request.headers().getAll("X-Forwarded-For"), direct)
+        ? ClientAddressKey.forwarded(request.headers().getAll("X-Forwarded-For"), direct)
         : direct;
   }
 
-  private static String place(Channel channel) {
+  private static String addressKey(Channel channel) {
     return channel.remoteAddress() instanceof InetSocketAddress remote
-        ? ClientPlace.of(remote.getAddress())
+        ? ClientAddressKey.of(remote.getAddress())
         : ""; // already disconnected
   }
 
   /** Connects the WebSocket of one client to the signalling protocol. */
-  private final class Talk extends SimpleChannelInboundHandler<WebSocketFrame>
-      implements Lobby.Wire {
-    private final String place;
+  private final class ClientHandler extends SimpleChannelInboundHandler<WebSocketFrame>
+      implements SignalProtocol.ClientConnection {
+    private final String addressKey;
     private @Nullable Channel channel;
-    private Optional<Lobby.Client> client = Optional.empty();
+    private Optional<SignalProtocol.Client> client = Optional.empty();
 
-    Talk(String place) {
-      this.place = place;
+    ClientHandler(String addressKey) {
+      this.addressKey = addressKey;
     }
 
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
       if (event instanceof WebSocketServerProtocolHandler.HandshakeComplete) {
         channel = context.channel();
-        client = lobby.connect(this, place);
+        client = protocol.connect(this, addressKey);
         if (client.isPresent()) {
           context.pipeline().remove(GUARD); // a rejected socket stays counted until it closes
         }
@@ -279,9 +279,11 @@ public final class SignalServer implements AutoCloseable {
     @Override
     protected void channelRead0(ChannelHandlerContext context, WebSocketFrame frame) {
       if (frame instanceof TextWebSocketFrame text) {
-        client.ifPresent(who -> lobby.text(who, text.text()));
+        client.ifPresent(connectedClient -> protocol.text(connectedClient, text.text()));
       } else {
-        client.ifPresent(who -> lobby.text(who, "")); // binary frames violate the protocol
+        client.ifPresent(
+            connectedClient ->
+                protocol.text(connectedClient, "")); // binary frames violate the protocol
       }
     }
 
@@ -296,8 +298,8 @@ public final class SignalServer implements AutoCloseable {
     }
 
     /** Disconnects the client, and ignores any further input from the client. */
-    void refuse(Refusal refusal) {
-      client.ifPresent(who -> lobby.end(who, refusal));
+    void refuse(Rejection refusal) {
+      client.ifPresent(connectedClient -> protocol.disconnect(connectedClient, refusal));
     }
 
     @Override
@@ -312,17 +314,17 @@ public final class SignalServer implements AutoCloseable {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-      client.ifPresent(lobby::gone);
+      client.ifPresent(protocol::onSocketClosed);
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
       LOG.debug(
           "the connection of a client from {} failed: {}",
-          place,
+          addressKey,
           String.valueOf(cause.getMessage()));
       if (cause instanceof TooLongFrameException && client.isPresent()) {
-        refuse(Refusal.TOO_LONG);
+        refuse(Rejection.TOO_LONG);
         return;
       }
       var unused = context.close();

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class SignalServerTest {
   private static final InetSocketAddress ANY = new InetSocketAddress("127.0.0.1", 0);
-  private static final SignalOptions COUNTED = SignalOptions.on(ANY).withMetrics(ANY);
+  private static final SignalOptions WITH_METRICS = SignalOptions.on(ANY).withMetrics(ANY);
   private static final TokenKey KEY = TokenKey.of(new byte[32]);
   private static final PeerAddress ROOM = new PeerAddress("/pleach-room/the-room");
 
@@ -55,7 +55,7 @@ class SignalServerTest {
         options, new SecureRandom()::nextBytes, () -> Instant.now().getEpochSecond());
   }
 
-  private static final class Heard implements WebSocket.Listener {
+  private static final class RecordingListener implements WebSocket.Listener {
     final BlockingQueue<String> texts = new LinkedBlockingQueue<>();
     final CompletableFuture<Integer> closed = new CompletableFuture<>();
 
@@ -77,29 +77,30 @@ class SignalServerTest {
     }
   }
 
-  private static WebSocket open(SignalServer server, Heard heard, String... headers) {
+  private static WebSocket open(
+      SignalServer server, RecordingListener listener, String... headers) {
     var builder = HttpClient.newHttpClient().newWebSocketBuilder();
     for (int i = 0; i < headers.length; i += 2) {
       builder.header(headers[i], headers[i + 1]);
     }
-    return builder.buildAsync(URI.create(server.url()), heard).join();
+    return builder.buildAsync(URI.create(server.url()), listener).join();
   }
 
   @Test
-  void client_isWelcomedAndBadInputEndsItAlone() throws Exception {
+  void invalidMessage_disconnectsOnlyItsSender() throws Exception {
     try (SignalServer server = start(SignalOptions.on(ANY))) {
-      Heard alice = new Heard();
+      RecordingListener alice = new RecordingListener();
       WebSocket socket = open(server, alice);
       assertThat(alice.next()).contains("welcome");
-      Heard mallory = new Heard();
+      RecordingListener mallory = new RecordingListener();
       open(server, mallory).sendText("{\"type\":[]}", true).join();
       assertThat(mallory.next()).contains("welcome");
       assertThat(mallory.next()).contains("bad-message");
       assertThat(mallory.closed.get(30, TimeUnit.SECONDS)).isEqualTo(4400);
-      Heard binary = new Heard();
+      RecordingListener binary = new RecordingListener();
       open(server, binary).sendBinary(java.nio.ByteBuffer.allocate(9), true).join();
       assertThat(binary.closed.get(30, TimeUnit.SECONDS)).isEqualTo(4400);
-      Heard tooLong = new Heard();
+      RecordingListener tooLong = new RecordingListener();
       open(server, tooLong).sendText("x".repeat(20_000), true).join();
       assertThat(tooLong.closed.get(30, TimeUnit.SECONDS)).isEqualTo(1009);
       socket.sendText("{\"type\":\"ping\"}", true).join();
@@ -112,26 +113,27 @@ class SignalServerTest {
    * allowed.
    */
   @Test
-  void withoutAKey_onlyPagesOfThisMachineMayCome() throws IOException, InterruptedException {
-    try (SignalServer server = start(COUNTED)) {
-      open(server, new Heard(), "Origin", "http://127.0.0.1:8080");
-      open(server, new Heard(), "Origin", "http://localhost");
+  void connect_serverWithoutKey_allowsOnlyLocalOrigins() throws IOException, InterruptedException {
+    try (SignalServer server = start(WITH_METRICS)) {
+      open(server, new RecordingListener(), "Origin", "http://127.0.0.1:8080");
+      open(server, new RecordingListener(), "Origin", "http://localhost");
       for (String foreign : java.util.List.of("https://other.example", "null")) {
-        assertThatThrownBy(() -> open(server, new Heard(), "Origin", foreign))
+        assertThatThrownBy(() -> open(server, new RecordingListener(), "Origin", foreign))
             .isInstanceOf(CompletionException.class);
       }
     }
-    try (SignalServer server = start(COUNTED.withOrigins(java.util.List.of("*")))) {
-      open(server, new Heard(), "Origin", "https://other.example");
+    try (SignalServer server = start(WITH_METRICS.withOrigins(java.util.List.of("*")))) {
+      open(server, new RecordingListener(), "Origin", "https://other.example");
     }
   }
 
   @Test
-  void pagesOfOtherOrigins_mayNotCome() throws IOException, InterruptedException {
-    SignalOptions options = COUNTED.withOrigins(java.util.List.of("https://ours.example"));
+  void connect_otherOrigin_isRejected() throws IOException, InterruptedException {
+    SignalOptions options = WITH_METRICS.withOrigins(java.util.List.of("https://ours.example"));
     try (SignalServer server = start(options)) {
-      open(server, new Heard(), "Origin", "https://ours.example");
-      assertThatThrownBy(() -> open(server, new Heard(), "Origin", "https://other.example"))
+      open(server, new RecordingListener(), "Origin", "https://ours.example");
+      assertThatThrownBy(
+              () -> open(server, new RecordingListener(), "Origin", "https://other.example"))
           .isInstanceOf(CompletionException.class);
       assertThat(metrics(server))
           .contains(
@@ -140,9 +142,9 @@ class SignalServerTest {
   }
 
   @Test
-  void socketsThatAreNoClientsYet_areBounded() throws IOException, InterruptedException {
-    SignalOptions options = COUNTED.withLimit(SignalOptions.Limit.UPGRADING_MAX, 2);
-    byte[] asks =
+  void socketsBeforeHandshake_areLimited() throws IOException, InterruptedException {
+    SignalOptions options = WITH_METRICS.withLimit(SignalOptions.Limit.UPGRADING_MAX, 2);
+    byte[] request =
         "GET /other HTTP/1.1\r\nHost: here\r\n\r\n"
             .getBytes(java.nio.charset.StandardCharsets.US_ASCII);
     try (SignalServer server = start(options);
@@ -152,7 +154,7 @@ class SignalServerTest {
       assertThat(third.getInputStream().read()).as("the socket over the limit").isEqualTo(-1);
       assertThat(metrics(server)).as("elsewhere").contains("pleach_signal_connections 0\n");
       for (Socket one : java.util.List.of(first, second)) {
-        one.getOutputStream().write(asks);
+        one.getOutputStream().write(request);
         assertThat(
                 new String(
                     one.getInputStream().readNBytes(12),
@@ -163,7 +165,7 @@ class SignalServerTest {
   }
 
   /** Opens a raw WebSocket that reads nothing after the handshake response. */
-  private static Socket mute(SignalServer server) throws IOException {
+  private static Socket openNonReadingSocket(SignalServer server) throws IOException {
     Socket socket = socket(server);
     socket
         .getOutputStream()
@@ -198,25 +200,25 @@ class SignalServerTest {
   }
 
   @Test
-  void counters_areServedOnAnAddressOfTheirOwnAlone() throws Exception {
-    try (SignalServer server = start(COUNTED)) {
+  void metrics_areServedOnlyOnMetricsAddress() throws Exception {
+    try (SignalServer server = start(WITH_METRICS)) {
       String counters = server.metricsUrl().orElseThrow();
       assertThat(get(counters).body()).contains("pleach_signal_connections 0\n");
       assertThat(get(counters + "?x").statusCode()).isEqualTo(200);
       assertThat(get(counters.replace("/metrics", "/")).statusCode()).isEqualTo(404);
-      HttpResponse<String> whereClientsCome =
+      HttpResponse<String> onClientAddress =
           get(server.url().replace("ws://", "http://") + "/metrics");
-      assertThat(whereClientsCome.statusCode()).isEqualTo(404);
-      assertThat(whereClientsCome.body()).doesNotContain("pleach_signal_");
+      assertThat(onClientAddress.statusCode()).isEqualTo(404);
+      assertThat(onClientAddress.body()).doesNotContain("pleach_signal_");
       URI socket = URI.create(counters.replace("http://", "ws://").replace("/metrics", "/"));
       var builder = HttpClient.newHttpClient().newWebSocketBuilder();
-      assertThatThrownBy(() -> builder.buildAsync(socket, new Heard()).join())
+      assertThatThrownBy(() -> builder.buildAsync(socket, new RecordingListener()).join())
           .isInstanceOf(CompletionException.class);
     }
   }
 
   @Test
-  void counters_areNotServedUnlessAskedFor() throws Exception {
+  void metrics_notConfigured_areNotServed() throws Exception {
     try (SignalServer server = start(SignalOptions.on(ANY))) {
       assertThat(server.metricsUrl()).isEmpty();
       assertThat(get(server.url().replace("ws://", "http://") + "/metrics").statusCode())
@@ -225,37 +227,37 @@ class SignalServerTest {
   }
 
   @Test
-  void counters_areGoneWithTheServer() throws Exception {
-    SignalServer server = start(COUNTED);
+  void metrics_afterClose_areNotServed() throws Exception {
+    SignalServer server = start(WITH_METRICS);
     String counters = server.metricsUrl().orElseThrow();
     server.close();
     assertThatThrownBy(() -> get(counters)).isInstanceOf(IOException.class);
   }
 
   @Test
-  void clientThatReadsNothing_isCutThoughItsLastWordCannotBeSent() throws Exception {
+  void slowClient_neverReads_isDisconnectedWithoutCloseFrame() throws Exception {
     try (SignalServer server = start(withSlowClosedIn(100));
-        Socket mute = mute(server)) {
-      makeSlow(server, mute);
+        Socket nonReading = openNonReadingSocket(server)) {
+      makeSlow(server, nonReading);
       await("the slow client is disconnected")
           .untilAsserted(
               () -> assertThat(metrics(server)).contains("pleach_signal_connections 1\n"));
-      assertThat(rest(mute)).doesNotEndWith("slow");
+      assertThat(readLastChunk(nonReading)).doesNotEndWith("slow");
     }
   }
 
   @Test
-  void clientThatReadsLate_isToldWhyAndCountsUntilThen() throws Exception {
+  void slowClient_readsLate_receivesReasonAndIsCountedUntilThen() throws Exception {
     try (SignalServer server = start(withSlowClosedIn(60_000));
-        Socket mute = mute(server)) {
-      makeSlow(server, mute);
+        Socket nonReading = openNonReadingSocket(server)) {
+      makeSlow(server, nonReading);
       assertThat(metrics(server)).contains("pleach_signal_connections 2\n");
-      assertThat(rest(mute)).endsWith("slow");
+      assertThat(readLastChunk(nonReading)).endsWith("slow");
     }
   }
 
   private static SignalOptions withSlowClosedIn(int millis) {
-    return COUNTED
+    return WITH_METRICS
         .withLimit(SignalOptions.Limit.UNSENT_BYTES_MAX, 32_768)
         .withLimit(SignalOptions.Limit.MESSAGES_PER_SECOND_MAX, 1 << 20)
         .withLimit(SignalOptions.Limit.FRAMES_PER_SECOND_MAX, 1 << 20)
@@ -263,14 +265,14 @@ class SignalServerTest {
         .withLimit(SignalOptions.Limit.CLOSE_MILLIS_MAX, millis);
   }
 
-  private static void makeSlow(SignalServer server, Socket mute) throws Exception {
-    Heard alice = new Heard();
+  private static void makeSlow(SignalServer server, Socket nonReading) throws Exception {
+    RecordingListener alice = new RecordingListener();
     WebSocket socket = open(server, alice);
     String join = "{\"type\":\"join\",\"room\":\"the-room\"}";
     socket.sendText(join, true).join();
     alice.next();
     alice.next();
-    sendFrame(mute, 1, join);
+    sendFrame(nonReading, 1, join);
     String id = alice.next().replaceAll(".*\"id\":\"([a-z2-7]+)\".*", "$1");
     String signal =
         "{\"type\":\"signal\",\"room\":\"the-room\",\"to\":\""
@@ -285,7 +287,7 @@ class SignalServerTest {
   }
 
   /** Reads a socket to its end, and returns the last chunk of data. */
-  private static String rest(Socket socket) throws IOException {
+  private static String readLastChunk(Socket socket) throws IOException {
     byte[] last = {};
     try {
       byte[] next = socket.getInputStream().readNBytes(1 << 16);
@@ -301,16 +303,16 @@ class SignalServerTest {
 
   /** Netty answers pings automatically, so pings never reach the message limit. */
   @Test
-  void clientThatPingsWithoutEnd_isCut() throws Exception {
+  void pingFlood_disconnectsClient() throws Exception {
     SignalOptions options =
         SignalOptions.on(ANY).withLimit(SignalOptions.Limit.FRAMES_PER_SECOND_MAX, 100);
     try (SignalServer server = start(options);
-        Socket mute = mute(server)) {
+        Socket nonReading = openNonReadingSocket(server)) {
       for (int i = 0; i < 2_000; i++) {
-        sendFrame(mute, 9, "ping");
+        sendFrame(nonReading, 9, "ping");
       }
-      assertThat(rest(mute)).contains("too-many-messages");
-      Heard alice = new Heard();
+      assertThat(readLastChunk(nonReading)).contains("too-many-messages");
+      RecordingListener alice = new RecordingListener();
       WebSocket socket = open(server, alice);
       for (int i = 0; i < 50; i++) {
         socket.sendPing(java.nio.ByteBuffer.allocate(9)).join();
@@ -326,7 +328,7 @@ class SignalServerTest {
   }
 
   @Test
-  void portThatIsTaken_isNamed() {
+  void start_portInUse_reportsPort() {
     try (SignalServer server = start(SignalOptions.on(ANY))) {
       assertThatThrownBy(() -> start(SignalOptions.on(server.address())))
           .isInstanceOf(TransportException.class)
@@ -338,7 +340,7 @@ class SignalServerTest {
   }
 
   @Test
-  void missingCertificate_isNamed() {
+  void start_missingCertificate_reportsFile() {
     SignalOptions.TlsFiles files =
         new SignalOptions.TlsFiles(
             java.nio.file.Path.of("no-certificate.pem"), java.nio.file.Path.of("no-key.pem"));
@@ -397,7 +399,7 @@ class SignalServerTest {
   }
 
   @Test
-  void peersMeetOverARealServer_andComeBackAfterItsRestart() {
+  void peers_connectThroughServer_andReconnectAfterItsRestart() {
     needsWebRtc();
     SignalServer first =
         start(SignalOptions.on(ANY, KEY).withLimit(SignalOptions.Limit.RECONNECT_MILLIS_MAX, 500));
@@ -419,15 +421,15 @@ class SignalServerTest {
 
   @Test
   @Tag("long")
-  void serverWithACertificateOfItsOwn_isTrustedByThoseWhoKnowIt(@TempDir Path folder)
+  void selfSignedCertificate_isAcceptedOnlyByPeersThatTrustIt(@TempDir Path folder)
       throws Exception {
     needsWebRtc();
-    SelfSigned own = SelfSigned.make(folder);
-    try (SignalServer server = start(SignalOptions.on(ANY).withTls(own.files()))) {
+    SelfSignedCertificate certificate = SelfSignedCertificate.generate(folder);
+    try (SignalServer server = start(SignalOptions.on(ANY).withTls(certificate.files()))) {
       assertThat(server.url()).startsWith("wss://");
       WebRtcOptions options = WebRtcOptions.defaults().withServers(URI.create(server.url()));
-      try (Transport alice = peer(1, options.withTrusted(own.certificate()));
-          Transport bob = peer(2, options.withTrusted(own.certificate()));
+      try (Transport alice = peer(1, options.withTrusted(certificate.certificate()));
+          Transport bob = peer(2, options.withTrusted(certificate.certificate()));
           Transport mallory = peer(3, options)) {
         assertThat(dial(alice, bob)).isEqualTo(bob.self());
         assertThatThrownBy(
@@ -440,9 +442,9 @@ class SignalServerTest {
   /** The peer has more join messages than the server accepts per second. */
   @Test
   @Tag("long")
-  void peerInManyRooms_isNotCutOffForSayingSo() throws Exception {
+  void peer_joinsManyRooms_isNotRateLimited() throws Exception {
     needsWebRtc();
-    try (SignalServer server = start(COUNTED)) {
+    try (SignalServer server = start(WITH_METRICS)) {
       WebRtcOptions options = WebRtcOptions.defaults().withServers(URI.create(server.url()));
       try (Transport alice = peer(1, options)) {
         CountDownLatch reached = new CountDownLatch(60);
@@ -477,7 +479,7 @@ class SignalServerTest {
 
   @Test
   @Tag("long")
-  void dialWithoutAToken_saysWhy() {
+  void dial_withoutToken_reportsReason() {
     needsWebRtc();
     try (SignalServer server = start(SignalOptions.on(ANY, KEY));
         Transport alice = peer(1, WebRtcOptions.defaults().withServers(URI.create(server.url())));

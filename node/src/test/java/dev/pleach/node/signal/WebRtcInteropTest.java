@@ -51,7 +51,7 @@ class WebRtcInteropTest implements ConnectionListener {
   private static final String ROOM = "interop-room";
 
   /** The timeout is long, because a browser can be slow on a loaded machine. */
-  private static final int PATIENCE_MILLIS = 90_000;
+  private static final int TIMEOUT_MILLIS = 90_000;
 
   @TempDir private Path folder;
 
@@ -59,7 +59,7 @@ class WebRtcInteropTest implements ConnectionListener {
    * The lines that the remote peer reports. The queues below contain the events of the local
    * transport.
    */
-  private final BlockingQueue<String> said = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> reports = new LinkedBlockingQueue<>();
 
   private final BlockingQueue<byte[]> frames = new LinkedBlockingQueue<>();
   private final BlockingQueue<Connection> connections = new LinkedBlockingQueue<>();
@@ -69,7 +69,7 @@ class WebRtcInteropTest implements ConnectionListener {
    * Delays the responses to the page's reports until the latch is released, as can happen on a
    * loaded machine.
    */
-  private final CountDownLatch answers = new CountDownLatch(1);
+  private final CountDownLatch responsesReleased = new CountDownLatch(1);
 
   private final ExecutorService pool = Executors.newCachedThreadPool();
   private final SecureRandom random = new SecureRandom();
@@ -93,8 +93,8 @@ class WebRtcInteropTest implements ConnectionListener {
             WebRtcOptions.defaults()
                 .withServers(URI.create(server.url()))
                 .withListen(new PeerAddress("/pleach-room/" + ROOM))
-                .withLimit(WebRtcOptions.Limit.FIND_MILLIS_MAX, PATIENCE_MILLIS)
-                .withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, PATIENCE_MILLIS),
+                .withLimit(WebRtcOptions.Limit.FIND_MILLIS_MAX, TIMEOUT_MILLIS)
+                .withLimit(WebRtcOptions.Limit.SET_UP_MILLIS_MAX, TIMEOUT_MILLIS),
             random::nextBytes,
             System::nanoTime);
     transport.start(
@@ -114,8 +114,8 @@ class WebRtcInteropTest implements ConnectionListener {
         InputStream in = exchange.getRequestBody()) {
       String path = exchange.getRequestURI().getPath();
       if (path.equals("/tell")) {
-        said.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
-        answers.await();
+        reports.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+        responsesReleased.await();
         exchange.sendResponseHeaders(204, -1);
       } else if (List.of("/page.html", "/pleach-peer.mjs").contains(path)) {
         byte[] file = Files.readAllBytes(FIXTURE.resolve(path.substring(1)));
@@ -137,7 +137,7 @@ class WebRtcInteropTest implements ConnectionListener {
     if (server == null) {
       return;
     }
-    answers.countDown();
+    responsesReleased.countDown();
     transport.close();
     for (Process process : processes) {
       process.descendants().forEach(ProcessHandle::destroy);
@@ -205,9 +205,9 @@ class WebRtcInteropTest implements ConnectionListener {
         new Thread(
             () -> {
               try (BufferedReader out = process.inputReader()) {
-                out.lines().forEach(said::add);
+                out.lines().forEach(reports::add);
               } catch (IOException | java.io.UncheckedIOException e) {
-                said.add("ended");
+                reports.add("ended");
               }
             },
             "werift");
@@ -215,18 +215,18 @@ class WebRtcInteropTest implements ConnectionListener {
     reader.start();
   }
 
-  private String awaitSaid(String begin) throws InterruptedException {
+  private String awaitReport(String prefix) throws InterruptedException {
     while (true) {
-      String next = said.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-      assertThat(next).as("waiting for '" + begin + "'").isNotNull().doesNotStartWith("fault");
-      if (next.startsWith(begin)) {
-        return next.substring(begin.length()).strip();
+      String next = reports.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+      assertThat(next).as("waiting for '" + prefix + "'").isNotNull().doesNotStartWith("fault");
+      if (next.startsWith(prefix)) {
+        return next.substring(prefix.length()).strip();
       }
     }
   }
 
   private Connection awaitConnection() throws InterruptedException {
-    Connection connection = connections.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    Connection connection = connections.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     assertThat(connection).as("an authenticated connection").isNotNull();
     return connection;
   }
@@ -240,70 +240,70 @@ class WebRtcInteropTest implements ConnectionListener {
       byte[] frame = new byte[length];
       random.nextBytes(frame);
       connection.send(frame.clone());
-      assertThat(frames.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS))
+      assertThat(frames.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS))
           .as(length + " bytes")
           .isEqualTo(frame);
     }
   }
 
   @Test
-  void chromiumPage_isDialledProvenAndEchoes() throws Exception {
+  void chromiumPage_dialled_authenticatesAndEchoes() throws Exception {
     chromium("");
     assertPageIsDialledAndEchoes();
   }
 
   @Test
-  void chromiumPage_whoseChannelDropsEarlyMessages_isProvenAndEchoes() throws Exception {
+  void chromiumPage_dropsEarlyMessages_authenticatesAndEchoes() throws Exception {
     chromium("&drop=1");
     assertPageIsDialledAndEchoes();
   }
 
   private void assertPageIsDialledAndEchoes() throws Exception {
-    String peer = awaitSaid("peer");
+    String peer = awaitReport("peer");
     PeerId reached =
         transport
             .dial(addressOf(peer))
             .toCompletableFuture()
-            .get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+            .get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     assertThat(reached).isEqualTo(PeerId.parse(peer));
-    assertThat(awaitSaid("proven")).isEqualTo(transport.self().toString());
+    assertThat(awaitReport("proven")).isEqualTo(transport.self().toString());
     assertEchoes(awaitConnection());
   }
 
   @Test
-  void chromiumPage_dialsUsAndSendsInBulk() throws Exception {
-    answers.countDown();
+  void chromiumPage_dialsTransport_sendsBulkData() throws Exception {
+    responsesReleased.countDown();
     chromium("&dial=1&bulk=32");
     Connection connection = awaitConnection();
     assertThat(connection.isDialler()).isFalse();
     long bytes = 0;
     while (bytes < 2 * 32L * 16 * 65_532) {
-      byte[] frame = frames.poll(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+      byte[] frame = frames.poll(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       assertThat(frame).isNotNull();
       bytes += frame.length;
     }
     for (int i = 0; i < 2; i++) {
-      System.out.println("Chromium to JVM, message bytes and MiB/s: " + awaitSaid("bulk"));
+      System.out.println("Chromium to JVM, message bytes and MiB/s: " + awaitReport("bulk"));
     }
   }
 
   @Test
-  void werift_isDialledProvenAndEchoes() throws Exception {
+  void werift_dialled_authenticatesAndEchoes() throws Exception {
     werift();
-    String peer = awaitSaid("peer");
+    String peer = awaitReport("peer");
     transport
         .dial(addressOf(peer))
         .toCompletableFuture()
-        .get(PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-    assertThat(awaitSaid("proven")).isEqualTo(transport.self().toString());
+        .get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+    assertThat(awaitReport("proven")).isEqualTo(transport.self().toString());
     Connection connection = awaitConnection();
     assertEchoes(connection);
     connection.close("done");
-    awaitSaid("closed");
+    awaitReport("closed");
   }
 
   @Test
-  void werift_dialsUs() throws Exception {
+  void werift_dialsTransport_echoes() throws Exception {
     werift("dial");
     Connection connection = awaitConnection();
     assertThat(connection.isDialler()).isFalse();

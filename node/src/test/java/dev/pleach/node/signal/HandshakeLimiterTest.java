@@ -10,23 +10,23 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** Tests the limits on sockets that have not completed the WebSocket handshake. */
-class DoorwayTest {
+class HandshakeLimiterTest {
   private static final SignalOptions OPTIONS =
       SignalOptions.on(new InetSocketAddress("127.0.0.1", 0))
           .withLimit(Limit.UPGRADING_MAX, 3)
           .withLimit(Limit.CONNECTIONS_PER_IP_MAX, 2);
 
-  private static EmbeddedChannel comes(Doorway doorway, String place) {
+  private static EmbeddedChannel connect(HandshakeLimiter limiter, String addressKey) {
     EmbeddedChannel channel = new EmbeddedChannel();
     channel.freezeTime();
-    channel.pipeline().addLast("guard", doorway.guard(place));
+    channel.pipeline().addLast("guard", limiter.guard(addressKey));
     channel.runPendingTasks();
     return channel;
   }
 
   @Test
-  void socketThatDripsBytes_isClosedInTimeAllTheSame() {
-    EmbeddedChannel slow = comes(new Doorway(OPTIONS), "a");
+  void socket_sendsBytesSlowly_isClosedAtDeadline() {
+    EmbeddedChannel slow = connect(new HandshakeLimiter(OPTIONS), "a");
     for (int i = 0; i < 4; i++) {
       slow.advanceTimeBy(2_400, TimeUnit.MILLISECONDS);
       slow.writeInbound(Unpooled.wrappedBuffer(new byte[1]));
@@ -40,8 +40,8 @@ class DoorwayTest {
   }
 
   @Test
-  void socketThatBecameAClient_stays() {
-    EmbeddedChannel client = comes(new Doorway(OPTIONS), "a");
+  void socket_handshakeComplete_staysOpen() {
+    EmbeddedChannel client = connect(new HandshakeLimiter(OPTIONS), "a");
     client.pipeline().remove("guard");
     client.advanceTimeBy(60, TimeUnit.SECONDS);
     client.runScheduledPendingTasks();
@@ -49,19 +49,19 @@ class DoorwayTest {
   }
 
   @Test
-  void socketsAreCountedFromTheirBeginning_inAllAndByPlace() {
-    Doorway doorway = new Doorway(OPTIONS);
-    EmbeddedChannel first = comes(doorway, "a");
-    EmbeddedChannel second = comes(doorway, "a");
-    assertThat(comes(doorway, "a").isOpen()).as("limit per address").isFalse();
-    EmbeddedChannel third = comes(doorway, "b");
-    assertThat(comes(doorway, "c").isOpen()).as("total limit").isFalse();
+  void sockets_fromAccept_areLimitedInTotalAndPerAddress() {
+    HandshakeLimiter limiter = new HandshakeLimiter(OPTIONS);
+    EmbeddedChannel first = connect(limiter, "a");
+    EmbeddedChannel second = connect(limiter, "a");
+    assertThat(connect(limiter, "a").isOpen()).as("limit per address").isFalse();
+    EmbeddedChannel third = connect(limiter, "b");
+    assertThat(connect(limiter, "c").isOpen()).as("total limit").isFalse();
     assertThat(first.isOpen() && second.isOpen() && third.isOpen()).isTrue();
 
     first.pipeline().remove("guard");
-    assertThat(comes(doorway, "c").isOpen()).isTrue();
+    assertThat(connect(limiter, "c").isOpen()).isTrue();
     var unused = second.close();
-    assertThat(comes(doorway, "a").isOpen()).isTrue();
-    assertThat(comes(doorway, "a").isOpen()).isFalse();
+    assertThat(connect(limiter, "a").isOpen()).isTrue();
+    assertThat(connect(limiter, "a").isOpen()).isFalse();
   }
 }

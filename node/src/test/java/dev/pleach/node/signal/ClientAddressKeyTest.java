@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
  * Tests that clients are identified by their real address, regardless of the headers that the
  * clients send.
  */
-class ClientPlaceTest {
+class ClientAddressKeyTest {
   private static String forwarded(String... headers) {
-    return ClientPlace.forwarded(List.of(headers), "proxy");
+    return ClientAddressKey.forwarded(List.of(headers), "proxy");
   }
 
   private static String direct(String address) throws UnknownHostException {
-    return ClientPlace.of(InetAddress.getByName(address));
+    return ClientAddressKey.of(InetAddress.getByName(address));
   }
 
   @Test
-  void whatTheProxySaw_standsLast() throws UnknownHostException {
+  void forwarded_severalEntries_usesLastEntry() throws UnknownHostException {
     String real = direct("203.0.113.7");
     assertThat(forwarded("203.0.113.7")).isEqualTo(real);
     assertThat(forwarded("1.1.1.1, 203.0.113.7")).isEqualTo(real);
@@ -30,7 +30,7 @@ class ClientPlaceTest {
   }
 
   @Test
-  void network_isOnePlaceByAProxyToo() throws UnknownHostException {
+  void forwarded_sameIpv6Network_returnsSameKey() throws UnknownHostException {
     String real = direct("2001:db8:1:2::1");
     assertThat(forwarded("2001:db8:1:2:ffff::9")).isEqualTo(real);
     assertThat(forwarded("[2001:db8:1:2:ffff::9]:5555")).isEqualTo(real);
@@ -38,7 +38,7 @@ class ClientPlaceTest {
   }
 
   @Test
-  void whatIsNoAddress_isThePlaceOfTheProxy() {
+  void forwarded_invalidAddress_returnsProxyKey() {
     assertThat(forwarded()).isEqualTo("proxy");
     for (String bad : List.of("", "unknown", "host.example", "x".repeat(8_000), "1.2.3", "[::1")) {
       assertThat(forwarded(bad)).as(bad).isEqualTo("proxy");

@@ -16,19 +16,19 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Not thread-safe.
  */
-final class Doorway {
+final class HandshakeLimiter {
   private static final int UPGRADE_SECONDS_MAX = 10;
 
   private final int socketsMax;
-  private final int perPlaceMax;
-  private final Map<String, Integer> places = new HashMap<>();
+  private final int perAddressMax;
+  private final Map<String, Integer> socketsByAddress = new HashMap<>();
   private int sockets;
 
-  Doorway(SignalOptions options) {
+  HandshakeLimiter(SignalOptions options) {
     socketsMax = options.limit(Limit.UPGRADING_MAX);
     // Behind a proxy, all sockets have the same address. The forwarded address is known only from
     // the upgrade request.
-    perPlaceMax =
+    perAddressMax =
         options.trustsForwarded() ? socketsMax : options.limit(Limit.CONNECTIONS_PER_IP_MAX);
   }
 
@@ -37,34 +37,34 @@ final class Doorway {
    * socket becomes a client. The handler closes a socket that exceeds a limit or does not become a
    * client in time.
    */
-  ChannelHandler guard(String place) {
-    return new Guard(place);
+  ChannelHandler guard(String addressKey) {
+    return new Guard(addressKey);
   }
 
   private final class Guard extends ChannelInboundHandlerAdapter {
-    private final String place;
+    private final String addressKey;
     private Optional<Future<?>> deadline = Optional.empty();
 
-    Guard(String place) {
-      this.place = place;
+    Guard(String addressKey) {
+      this.addressKey = addressKey;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-      if (sockets >= socketsMax || places.getOrDefault(place, 0) >= perPlaceMax) {
+      if (sockets >= socketsMax || socketsByAddress.getOrDefault(addressKey, 0) >= perAddressMax) {
         var unused = context.close();
         return;
       }
       sockets++;
-      places.merge(place, 1, Integer::sum);
+      socketsByAddress.merge(addressKey, 1, Integer::sum);
       deadline =
           Optional.of(
               context
                   .executor()
-                  .schedule(() -> late(context), UPGRADE_SECONDS_MAX, TimeUnit.SECONDS));
+                  .schedule(() -> onTimeout(context), UPGRADE_SECONDS_MAX, TimeUnit.SECONDS));
     }
 
-    private void late(ChannelHandlerContext context) {
+    private void onTimeout(ChannelHandlerContext context) {
       var unused = context.close();
     }
 
@@ -75,7 +75,7 @@ final class Doorway {
         deadline.get().cancel(false);
         deadline = Optional.empty();
         sockets--;
-        places.computeIfPresent(place, (key, n) -> n == 1 ? null : n - 1);
+        socketsByAddress.computeIfPresent(addressKey, (key, n) -> n == 1 ? null : n - 1);
       }
     }
   }

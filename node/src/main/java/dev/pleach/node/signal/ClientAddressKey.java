@@ -11,12 +11,12 @@ import java.util.regex.Pattern;
  * Derives the key under which the per-address limits count a client. The key is an IPv4 address, or
  * the /64 network of an IPv6 address.
  */
-final class ClientPlace {
+final class ClientAddressKey {
   private static final int IP6_NETWORK_BYTES = 8;
   private static final Pattern WITH_PORT =
       Pattern.compile("(\\d{1,3}(?:\\.\\d{1,3}){3}):\\d{1,5}|\\[([^\\]]{1,64})\\](?::\\d{1,5})?");
 
-  private ClientPlace() {}
+  private ClientAddressKey() {}
 
   static String of(InetAddress address) {
     return of(address.getAddress());
@@ -33,12 +33,12 @@ final class ClientPlace {
       return proxy;
     }
     String last = headers.get(headers.size() - 1);
-    String said = last.substring(last.lastIndexOf(',') + 1).strip();
-    Matcher matcher = WITH_PORT.matcher(said);
+    String address = last.substring(last.lastIndexOf(',') + 1).strip();
+    Matcher matcher = WITH_PORT.matcher(address);
     if (matcher.matches()) {
-      said = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
+      address = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
     }
-    byte[] bytes = NetUtil.createByteArrayFromIpAddressString(said);
+    byte[] bytes = NetUtil.createByteArrayFromIpAddressString(address);
     return bytes == null ? proxy : of(bytes);
   }
 

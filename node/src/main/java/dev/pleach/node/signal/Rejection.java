@@ -4,7 +4,7 @@ package dev.pleach.node.signal;
  * The reason for rejecting a client or a request. Each reason has a protocol error code, a
  * WebSocket close code and a message.
  */
-enum Refusal {
+enum Rejection {
   BAD_MESSAGE("bad-message", 4400, "a message against the protocol"),
   TOO_LONG("too-long", 1009, "a message is too long"),
   FLOOD("too-many-messages", 4429, "too many messages or bytes"),
@@ -25,7 +25,7 @@ enum Refusal {
   private final int closeCode;
   private final String text;
 
-  Refusal(String code, int closeCode, String text) {
+  Rejection(String code, int closeCode, String text) {
     this.code = code;
     this.closeCode = closeCode;
     this.text = text;

@@ -11,8 +11,8 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
 /** Sends a plain-text HTTP response and then closes the socket. */
-final class PlainAnswer {
-  private PlainAnswer() {}
+final class PlainTextResponse {
+  private PlainTextResponse() {}
 
   static void send(ChannelHandlerContext context, HttpResponseStatus status, String text) {
     FullHttpResponse response =

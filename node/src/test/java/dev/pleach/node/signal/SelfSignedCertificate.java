@@ -16,10 +16,10 @@ import java.util.Base64;
  * @param files the PEM files of the certificate and the private key
  * @param certificate the certificate
  */
-public record SelfSigned(SignalOptions.TlsFiles files, X509Certificate certificate) {
+public record SelfSignedCertificate(SignalOptions.TlsFiles files, X509Certificate certificate) {
   public static final String PASSWORD = "pleach-test";
 
-  public static SelfSigned make(Path folder) throws Exception {
+  public static SelfSignedCertificate generate(Path folder) throws Exception {
     Path store = folder.resolve("store.p12");
     Process keytool =
         new ProcessBuilder(
@@ -48,17 +48,17 @@ public record SelfSigned(SignalOptions.TlsFiles files, X509Certificate certifica
     }
     X509Certificate certificate = (X509Certificate) keys.getCertificate("signal");
     byte[] key = keys.getKey("signal", PASSWORD.toCharArray()).getEncoded();
-    return new SelfSigned(
+    return new SelfSignedCertificate(
         new SignalOptions.TlsFiles(
             pem(folder.resolve("certificate.pem"), "CERTIFICATE", certificate.getEncoded()),
             pem(folder.resolve("key.pem"), "PRIVATE KEY", key)),
         certificate);
   }
 
-  private static Path pem(Path file, String what, byte[] bytes) throws Exception {
+  private static Path pem(Path file, String label, byte[] bytes) throws Exception {
     String text =
         Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII)).encodeToString(bytes);
     return Files.writeString(
-        file, "-----BEGIN " + what + "-----\n" + text + "\n-----END " + what + "-----\n");
+        file, "-----BEGIN " + label + "-----\n" + text + "\n-----END " + label + "-----\n");
   }
 }

@@ -43,9 +43,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe.
  */
-final class Lobby {
+final class SignalProtocol {
   static final int VERSION = 1;
-  private static final Logger LOG = LoggerFactory.getLogger(Lobby.class);
+  private static final Logger LOG = LoggerFactory.getLogger(SignalProtocol.class);
   private static final int DEPTH_MAX = 8;
   private static final int ID_BYTES = 16;
   private static final int CONNECTION_CHARS_MAX = 64;
@@ -65,13 +65,13 @@ final class Lobby {
           .build();
 
   /** The connection to one client. */
-  interface Wire {
+  interface ClientConnection {
     /** Sends a message. Returns false if too much output is waiting to be sent. */
     boolean send(String text);
 
     /**
-     * Sends a close frame and closes the connection. {@link Lobby#gone} is called when the socket
-     * is closed.
+     * Sends a close frame and closes the connection. {@link SignalProtocol#onSocketClosed} is
+     * called when the socket is closed.
      */
     void close(int code, String reason);
   }
@@ -83,18 +83,19 @@ final class Lobby {
   private final Metrics metrics = new Metrics();
   private final Map<String, Map<String, Client>> rooms = new HashMap<>();
   private final Set<Client> clients = new LinkedHashSet<>();
-  private final Map<String, Place> places = new LinkedHashMap<>();
+  private final Map<String, AddressState> addresses = new LinkedHashMap<>();
   private final Map<String, Integer> tokenUses = new HashMap<>();
-  private final ArrayDeque<Client> slow = new ArrayDeque<>();
-  private final FaultLog ends;
-  private boolean settling;
+  private final ArrayDeque<Client> slowClients = new ArrayDeque<>();
+  private final FaultLog disconnectLog;
+  private boolean isDisconnectingSlow;
 
-  Lobby(SignalOptions options, LongSupplier nanos, LongSupplier unixSeconds, Entropy entropy) {
+  SignalProtocol(
+      SignalOptions options, LongSupplier nanos, LongSupplier unixSeconds, Entropy entropy) {
     this.options = options;
     this.nanos = nanos;
     this.unixSeconds = unixSeconds;
     this.entropy = entropy;
-    this.ends = new FaultLog(nanos::getAsLong, LOG::info);
+    this.disconnectLog = new FaultLog(nanos::getAsLong, LOG::info);
   }
 
   Metrics metrics() {
@@ -104,7 +105,7 @@ final class Lobby {
   }
 
   /** The connection counts of one client address. */
-  private static final class Place {
+  private static final class AddressState {
     private int connections;
     private int arrivals;
     private long windowNanos;
@@ -112,34 +113,34 @@ final class Lobby {
 
   /** A connected client. */
   final class Client {
-    private final Wire wire;
-    private final String place;
+    private final ClientConnection connection;
+    private final String source;
     private final String id;
     private final long sinceNanos;
     private final Map<String, Optional<String>> joined = new LinkedHashMap<>();
     private boolean hasJoined;
 
     /** True if the client has left all rooms, and its socket is closed or closing. */
-    private boolean ended;
+    private boolean isDisconnecting;
 
     /**
      * True if the socket is closed. Until then, the client is included in the connection limits.
      */
-    private boolean gone;
+    private boolean isSocketClosed;
 
     private boolean isSlow;
-    private long heardNanos;
+    private long lastReceivedNanos;
     private long secondNanos;
     private int messages;
     private long minuteNanos;
     private long bytes;
 
-    private Client(Wire wire, String place, String id) {
-      this.wire = wire;
-      this.place = place;
+    private Client(ClientConnection connection, String source, String id) {
+      this.connection = connection;
+      this.source = source;
       this.id = id;
       this.sinceNanos = nanos.getAsLong();
-      this.heardNanos = sinceNanos;
+      this.lastReceivedNanos = sinceNanos;
       this.secondNanos = sinceNanos;
       this.minuteNanos = sinceNanos;
     }
@@ -149,9 +150,9 @@ final class Lobby {
     }
 
     private void send(String text) {
-      if (!ended && !isSlow && !wire.send(text)) {
+      if (!isDisconnecting && !isSlow && !connection.send(text)) {
         isSlow = true;
-        slow.add(this);
+        slowClients.add(this);
       }
     }
   }
@@ -160,40 +161,40 @@ final class Lobby {
    * Registers a client and sends the welcome message. If the client is rejected, sends the reason
    * and returns empty.
    */
-  Optional<Client> connect(Wire wire, String address) {
-    Optional<Refusal> refusal = admit(address);
+  Optional<Client> connect(ClientConnection connection, String address) {
+    Optional<Rejection> refusal = admit(address);
     if (refusal.isPresent()) {
-      refuse(wire, refusal.get(), refusal.get().text());
+      refuse(connection, refusal.get(), refusal.get().text());
       return Optional.empty();
     }
     byte[] random = new byte[ID_BYTES];
     entropy.fill(random);
-    Client client = new Client(wire, address, Multibase.base32(random));
+    Client client = new Client(connection, address, Multibase.base32(random));
     clients.add(client);
-    metrics.arrived++;
+    metrics.accepted++;
     client.send(welcome(client));
-    settle();
+    disconnectSlowClients();
     return Optional.of(client);
   }
 
-  private Optional<Refusal> admit(String address) {
+  private Optional<Rejection> admit(String address) {
     if (clients.size() >= options.limit(Limit.CONNECTIONS_MAX)) {
-      return Optional.of(Refusal.FULL);
+      return Optional.of(Rejection.FULL);
     }
-    Place place = places.computeIfAbsent(address, key -> new Place());
-    if (places.size() > options.limit(Limit.PLACES_MAX)) {
-      places.values().removeIf(one -> one.connections == 0 && one != place);
+    AddressState source = addresses.computeIfAbsent(address, key -> new AddressState());
+    if (addresses.size() > options.limit(Limit.PLACES_MAX)) {
+      addresses.values().removeIf(one -> one.connections == 0 && one != source);
     }
     long now = nanos.getAsLong();
-    if (place.arrivals == 0 || now - place.windowNanos > MINUTE) {
-      place.arrivals = 0;
-      place.windowNanos = now;
+    if (source.arrivals == 0 || now - source.windowNanos > MINUTE) {
+      source.arrivals = 0;
+      source.windowNanos = now;
     }
-    if (++place.arrivals > options.limit(Limit.ARRIVALS_PER_IP_PER_MINUTE_MAX)
-        || place.connections >= options.limit(Limit.CONNECTIONS_PER_IP_MAX)) {
-      return Optional.of(Refusal.TOO_MANY_FROM_ADDRESS);
+    if (++source.arrivals > options.limit(Limit.ARRIVALS_PER_IP_PER_MINUTE_MAX)
+        || source.connections >= options.limit(Limit.CONNECTIONS_PER_IP_MAX)) {
+      return Optional.of(Rejection.TOO_MANY_FROM_ADDRESS);
     }
-    place.connections++;
+    source.connections++;
     return Optional.empty();
   }
 
@@ -232,31 +233,31 @@ final class Lobby {
 
   /** Handles a text message from a client. */
   void text(Client client, String text) {
-    if (!client.ended) {
-      hear(client, text);
-      settle();
+    if (!client.isDisconnecting) {
+      receive(client, text);
+      disconnectSlowClients();
     }
   }
 
-  private void hear(Client client, String text) {
+  private void receive(Client client, String text) {
     long now = nanos.getAsLong();
-    client.heardNanos = now;
+    client.lastReceivedNanos = now;
     metrics.messages++;
     int length = text.getBytes(StandardCharsets.UTF_8).length;
-    Optional<Refusal> refusal = count(client, length, now);
+    Optional<Rejection> refusal = checkRateLimits(client, length, now);
     if (refusal.isPresent()) {
-      end(client, refusal.get());
+      disconnect(client, refusal.get());
       return;
     }
     try {
-      take(client, parse(text));
-    } catch (BadMessage bad) {
-      metrics.refused(Refusal.BAD_MESSAGE.code());
-      end(client, Refusal.BAD_MESSAGE, String.valueOf(bad.getMessage()));
+      dispatch(client, parse(text));
+    } catch (BadMessageException bad) {
+      metrics.refused(Rejection.BAD_MESSAGE.code());
+      disconnect(client, Rejection.BAD_MESSAGE, String.valueOf(bad.getMessage()));
     }
   }
 
-  private Optional<Refusal> count(Client client, int length, long now) {
+  private Optional<Rejection> checkRateLimits(Client client, int length, long now) {
     if (now - client.secondNanos >= SECOND) {
       client.secondNanos = now;
       client.messages = 0;
@@ -268,64 +269,65 @@ final class Lobby {
     client.messages++;
     client.bytes += length;
     if (length > options.limit(Limit.MESSAGE_BYTES_MAX)) {
-      return Optional.of(Refusal.TOO_LONG);
+      return Optional.of(Rejection.TOO_LONG);
     }
     boolean isFlood =
         client.messages > options.limit(Limit.MESSAGES_PER_SECOND_MAX)
             || client.bytes > options.limit(Limit.BYTES_PER_MINUTE_MAX);
-    return isFlood ? Optional.of(Refusal.FLOOD) : Optional.empty();
+    return isFlood ? Optional.of(Rejection.FLOOD) : Optional.empty();
   }
 
   /** Signals a protocol violation. The client receives the reason and is disconnected. */
-  private static final class BadMessage extends Exception {
+  private static final class BadMessageException extends Exception {
     private static final long serialVersionUID = 1;
 
-    BadMessage(String what) {
-      super(what, null, false, false);
+    BadMessageException(String reason) {
+      super(reason, null, false, false);
     }
   }
 
-  private static ObjectNode parse(String text) throws BadMessage {
+  private static ObjectNode parse(String text) throws BadMessageException {
     try {
       if (MAPPER.readTree(text) instanceof ObjectNode object) {
         return object;
       }
     } catch (JsonProcessingException e) {
-      throw new BadMessage("not JSON");
+      throw new BadMessageException("not JSON");
     }
-    throw new BadMessage("not a JSON object");
+    throw new BadMessageException("not a JSON object");
   }
 
-  private void take(Client client, ObjectNode message) throws BadMessage {
+  private void dispatch(Client client, ObjectNode message) throws BadMessageException {
     if (message.has("from")) {
-      throw new BadMessage("'from' is the server's to say");
+      throw new BadMessageException("'from' is the server's to say");
     }
     switch (text(message, "type", 32)) {
       case "join" -> join(client, message);
       case "leave" -> leave(client, room(message));
       case "signal" -> signal(client, message);
       case "ping" -> client.send(message("pong"));
-      default -> throw new BadMessage("unknown type");
+      default -> throw new BadMessageException("unknown type");
     }
   }
 
-  private static String text(ObjectNode message, String field, int charsMax) throws BadMessage {
+  private static String text(ObjectNode message, String field, int charsMax)
+      throws BadMessageException {
     JsonNode value = message.path(field);
     if (!value.isTextual() || value.textValue().length() > charsMax) {
-      throw new BadMessage("'" + field + "' is needed, as text of at most " + charsMax);
+      throw new BadMessageException("'" + field + "' is needed, as text of at most " + charsMax);
     }
     return value.textValue();
   }
 
-  private static String room(ObjectNode message) throws BadMessage {
+  private static String room(ObjectNode message) throws BadMessageException {
     String room = text(message, "room", 99);
     if (!TokenKey.isRoom(room)) {
-      throw new BadMessage("a room is 6 to 99 characters of A-Z a-z 0-9 _ -");
+      throw new BadMessageException("a room is 6 to 99 characters of A-Z a-z 0-9 _ -");
     }
     return room;
   }
 
-  private void join(Client client, ObjectNode message) throws BadMessage {
+  private void join(Client client, ObjectNode message) throws BadMessageException {
     String room = room(message);
     if (client.joined.containsKey(room)) {
       client.send(joined(client, room)); // joining twice is harmless
@@ -333,62 +335,62 @@ final class Lobby {
     }
     Optional<String> token =
         message.has("token") ? Optional.of(text(message, "token", 512)) : Optional.empty();
-    Optional<String> use = Optional.empty();
-    Optional<Refusal> refusal = crowded(client, room);
+    Optional<String> tokenId = Optional.empty();
+    Optional<Rejection> refusal = checkRoomLimits(client, room);
     if (refusal.isEmpty() && options.key().isPresent()) {
       Optional<TokenKey.Claim> claim = token.flatMap(options.key().get()::check);
-      refusal = judge(claim, room);
-      use = claim.map(TokenKey.Claim::id);
+      refusal = validateToken(claim, room);
+      tokenId = claim.map(TokenKey.Claim::id);
     }
     if (refusal.isPresent()) {
       error(client, refusal.get(), Optional.of(room));
       return;
     }
     client.hasJoined = true;
-    client.joined.put(room, use);
-    use.ifPresent(id -> tokenUses.merge(id, 1, Integer::sum));
+    client.joined.put(room, tokenId);
+    tokenId.ifPresent(id -> tokenUses.merge(id, 1, Integer::sum));
     enter(client, room);
   }
 
   private void enter(Client client, String room) {
-    tell("peer-joined", client, room);
+    notifyRoom("peer-joined", client, room);
     rooms.computeIfAbsent(room, key -> new LinkedHashMap<>()).put(client.id, client);
     metrics.joins++;
     client.send(joined(client, room));
   }
 
-  private void tell(String type, Client about, String room) {
-    ObjectNode news = message(type);
-    news.put("room", room);
-    news.put("id", about.id);
-    String text = news.toString();
+  private void notifyRoom(String type, Client subject, String room) {
+    ObjectNode event = message(type);
+    event.put("room", room);
+    event.put("id", subject.id);
+    String text = event.toString();
     rooms.getOrDefault(room, Map.of()).values().forEach(member -> member.send(text));
   }
 
-  private Optional<Refusal> crowded(Client client, String room) {
+  private Optional<Rejection> checkRoomLimits(Client client, String room) {
     Map<String, Client> members = rooms.getOrDefault(room, Map.of());
     if (client.joined.size() >= options.limit(Limit.ROOMS_PER_PEER_MAX)) {
-      return Optional.of(Refusal.TOO_MANY_ROOMS);
+      return Optional.of(Rejection.TOO_MANY_ROOMS);
     }
     if (members.size() >= options.limit(Limit.PEERS_PER_ROOM_MAX)) {
-      return Optional.of(Refusal.ROOM_FULL);
+      return Optional.of(Rejection.ROOM_FULL);
     }
-    boolean isOneTooMany =
+    boolean exceedsRoomLimit =
         members.isEmpty()
             && !rooms.containsKey(room)
             && rooms.size() >= options.limit(Limit.ROOMS_MAX);
-    return isOneTooMany ? Optional.of(Refusal.FULL) : Optional.empty();
+    return exceedsRoomLimit ? Optional.of(Rejection.FULL) : Optional.empty();
   }
 
-  private Optional<Refusal> judge(Optional<TokenKey.Claim> claim, String room) {
+  private Optional<Rejection> validateToken(Optional<TokenKey.Claim> claim, String room) {
     if (claim.isEmpty() || !claim.get().room().equals(room)) {
-      return Optional.of(Refusal.TOKEN_WRONG);
+      return Optional.of(Rejection.TOKEN_WRONG);
     }
     if (claim.get().expiry() < unixSeconds.getAsLong()) {
-      return Optional.of(Refusal.TOKEN_EXPIRED);
+      return Optional.of(Rejection.TOKEN_EXPIRED);
     }
     boolean isUsed = tokenUses.getOrDefault(claim.get().id(), 0) >= claim.get().uses();
-    return isUsed ? Optional.of(Refusal.TOKEN_IN_USE) : Optional.empty();
+    return isUsed ? Optional.of(Rejection.TOKEN_IN_USE) : Optional.empty();
   }
 
   private ObjectNode joined(Client client, String room) {
@@ -402,11 +404,11 @@ final class Lobby {
   }
 
   private void leave(Client client, String room) {
-    Optional<String> use = client.joined.remove(room);
-    if (use == null) {
+    Optional<String> tokenId = client.joined.remove(room);
+    if (tokenId == null) {
       return;
     }
-    use.ifPresent(id -> tokenUses.computeIfPresent(id, (key, n) -> n == 1 ? null : n - 1));
+    tokenId.ifPresent(id -> tokenUses.computeIfPresent(id, (key, n) -> n == 1 ? null : n - 1));
     Map<String, Client> members = rooms.get(room);
     if (members == null || members.remove(client.id) == null) {
       return;
@@ -414,29 +416,29 @@ final class Lobby {
     if (members.isEmpty()) {
       rooms.remove(room);
     }
-    tell("peer-left", client, room);
+    notifyRoom("peer-left", client, room);
   }
 
-  private void signal(Client client, ObjectNode message) throws BadMessage {
+  private void signal(Client client, ObjectNode message) throws BadMessageException {
     String room = room(message);
     String to = text(message, "to", CONNECTION_CHARS_MAX);
     String connection = text(message, "connection", CONNECTION_CHARS_MAX);
     if (!(message.path("data") instanceof ObjectNode data)) {
-      throw new BadMessage("'data' is needed, as an object");
+      throw new BadMessageException("'data' is needed, as an object");
     }
     Client target = rooms.getOrDefault(room, Map.of()).get(to);
     if (!client.joined.containsKey(room) || target == null || target == client) {
-      error(client, Refusal.NO_SUCH_PEER, Optional.of(room));
+      error(client, Rejection.NO_SUCH_PEER, Optional.of(room));
       return;
     }
-    ObjectNode stamped = message("signal");
-    stamped.put("room", room);
-    stamped.put("from", client.id);
-    stamped.put("connection", connection);
-    stamped.set("data", data);
-    String text = stamped.toString();
+    ObjectNode forwarded = message("signal");
+    forwarded.put("room", room);
+    forwarded.put("from", client.id);
+    forwarded.put("connection", connection);
+    forwarded.set("data", data);
+    String text = forwarded.toString();
     if (ByteBufUtil.utf8Bytes(text) > options.limit(Limit.MESSAGE_BYTES_MAX)) {
-      end(client, Refusal.TOO_LONG); // the sender id and expanded numbers add bytes
+      disconnect(client, Rejection.TOO_LONG); // the sender id and expanded numbers add bytes
       return;
     }
     metrics.signals++;
@@ -445,13 +447,13 @@ final class Lobby {
 
   // ---- rejections and disconnects
 
-  private void error(Client client, Refusal refusal, Optional<String> room) {
+  private void error(Client client, Rejection refusal, Optional<String> room) {
     metrics.refused(refusal.code());
     LOG.debug("client {}: {}", client.id, refusal.text());
     client.send(error(refusal, refusal.text(), room));
   }
 
-  private static ObjectNode error(Refusal refusal, String text, Optional<String> room) {
+  private static ObjectNode error(Rejection refusal, String text, Optional<String> room) {
     ObjectNode error = message("error");
     error.put("code", refusal.code());
     error.put(
@@ -460,97 +462,97 @@ final class Lobby {
     return error;
   }
 
-  private void refuse(Wire wire, Refusal refusal, String text) {
+  private void refuse(ClientConnection connection, Rejection refusal, String text) {
     metrics.refused(refusal.code());
-    boolean unused = wire.send(error(refusal, text, Optional.empty()).toString());
-    wire.close(refusal.closeCode(), refusal.code());
+    boolean unused = connection.send(error(refusal, text, Optional.empty()).toString());
+    connection.close(refusal.closeCode(), refusal.code());
   }
 
   /** Sends the reason to a client and disconnects the client. */
-  void end(Client client, Refusal refusal) {
+  void disconnect(Client client, Rejection refusal) {
     metrics.refused(refusal.code());
-    end(client, refusal, refusal.text());
-    settle();
+    disconnect(client, refusal, refusal.text());
+    disconnectSlowClients();
   }
 
-  private void end(Client client, Refusal refusal, String text) {
-    if (client.ended) {
+  private void disconnect(Client client, Rejection refusal, String text) {
+    if (client.isDisconnecting) {
       return;
     }
-    ends.say(
+    disconnectLog.say(
         "client %s from %s is closed: %s: %s"
-            .formatted(client.id, client.place, refusal.code(), text));
-    if (refusal != Refusal.SLOW) {
-      boolean unused = client.wire.send(error(refusal, text, Optional.empty()).toString());
+            .formatted(client.id, client.source, refusal.code(), text));
+    if (refusal != Rejection.SLOW) {
+      boolean unused = client.connection.send(error(refusal, text, Optional.empty()).toString());
     }
-    depart(client);
-    client.wire.close(refusal.closeCode(), refusal.code());
+    leaveAllRooms(client);
+    client.connection.close(refusal.closeCode(), refusal.code());
   }
 
-  private void depart(Client client) {
-    client.ended = true;
+  private void leaveAllRooms(Client client) {
+    client.isDisconnecting = true;
     List.copyOf(client.joined.keySet()).forEach(room -> leave(client, room));
   }
 
-  private void settle() {
-    if (settling) {
+  private void disconnectSlowClients() {
+    if (isDisconnectingSlow) {
       return;
     }
-    settling = true;
+    isDisconnectingSlow = true;
     try {
-      while (!slow.isEmpty()) {
-        end(slow.remove(), Refusal.SLOW); // does not recurse, because of the flag
+      while (!slowClients.isEmpty()) {
+        disconnect(slowClients.remove(), Rejection.SLOW); // does not recurse, because of the flag
       }
     } finally {
-      settling = false;
+      isDisconnectingSlow = false;
     }
   }
 
   /** Removes a client whose socket is closed. Repeated calls have no effect. */
-  void gone(Client client) {
-    if (client.gone) {
+  void onSocketClosed(Client client) {
+    if (client.isSocketClosed) {
       return;
     }
-    client.gone = true;
-    depart(client);
+    client.isSocketClosed = true;
+    leaveAllRooms(client);
     clients.remove(client);
-    Place place = places.get(client.place);
-    if (place != null
-        && --place.connections == 0
-        && nanos.getAsLong() - place.windowNanos > MINUTE) {
-      places.remove(client.place);
+    AddressState source = addresses.get(client.source);
+    if (source != null
+        && --source.connections == 0
+        && nanos.getAsLong() - source.windowNanos > MINUTE) {
+      addresses.remove(client.source);
     }
-    settle();
+    disconnectSlowClients();
   }
 
   /**
    * Disconnects the clients that have not joined a room in time or have been silent for too long.
    */
-  void sweep() {
+  void disconnectInactive() {
     long now = nanos.getAsLong();
     List<Client> silent = new ArrayList<>();
     List<Client> idle = new ArrayList<>();
     for (Client client : clients) {
-      if (client.ended) {
+      if (client.isDisconnecting) {
         continue;
       }
-      if (now - client.heardNanos > options.limit(Limit.SILENCE_MILLIS_MAX) * MILLI) {
+      if (now - client.lastReceivedNanos > options.limit(Limit.SILENCE_MILLIS_MAX) * MILLI) {
         silent.add(client);
       } else if (!client.hasJoined
           && now - client.sinceNanos > options.limit(Limit.FIRST_JOIN_MILLIS_MAX) * MILLI) {
         idle.add(client);
       }
     }
-    silent.forEach(client -> end(client, Refusal.SILENT));
-    idle.forEach(client -> end(client, Refusal.NO_JOIN));
-    places.values().removeIf(one -> one.connections == 0 && now - one.windowNanos > MINUTE);
-    settle();
+    silent.forEach(client -> disconnect(client, Rejection.SILENT));
+    idle.forEach(client -> disconnect(client, Rejection.NO_JOIN));
+    addresses.values().removeIf(one -> one.connections == 0 && now - one.windowNanos > MINUTE);
+    disconnectSlowClients();
   }
 
   /** Asks all clients to reconnect after a random delay, and closes their connections. */
-  void bye() {
+  void shutDown() {
     for (Client client : List.copyOf(clients)) {
-      if (client.ended) {
+      if (client.isDisconnecting) {
         continue;
       }
       byte[] random = new byte[4];
@@ -561,8 +563,8 @@ final class Lobby {
           Math.floorMod(
               ByteBuffer.wrap(random).getInt(), options.limit(Limit.RECONNECT_MILLIS_MAX)));
       client.send(bye);
-      depart(client);
-      client.wire.close(Refusal.ENDING.closeCode(), Refusal.ENDING.code());
+      leaveAllRooms(client);
+      client.connection.close(Rejection.ENDING.closeCode(), Rejection.ENDING.code());
     }
   }
 }

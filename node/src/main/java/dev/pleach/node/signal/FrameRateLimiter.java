@@ -12,20 +12,20 @@ import java.util.function.LongSupplier;
  * assemble messages, which have no limits of their own. A client is disconnected if the client
  * sends too many frames in a second, or sends a frame while earlier output is still unread.
  */
-final class FrameGate extends ChannelInboundHandlerAdapter {
+final class FrameRateLimiter extends ChannelInboundHandlerAdapter {
   private static final long SECOND_NANOS = 1_000_000_000L;
 
   private final int perSecondMax;
   private final LongSupplier nanos;
-  private final Consumer<Refusal> end;
+  private final Consumer<Rejection> disconnect;
   private long windowNanos;
   private int frames;
-  private boolean shut;
+  private boolean isClosed;
 
-  FrameGate(int perSecondMax, LongSupplier nanos, Consumer<Refusal> end) {
+  FrameRateLimiter(int perSecondMax, LongSupplier nanos, Consumer<Rejection> disconnect) {
     this.perSecondMax = perSecondMax;
     this.nanos = nanos;
-    this.end = end;
+    this.disconnect = disconnect;
     this.windowNanos = nanos.getAsLong();
   }
 
@@ -41,11 +41,11 @@ final class FrameGate extends ChannelInboundHandlerAdapter {
       frames = 0;
     }
     frames++;
-    if (shut || frames > perSecondMax || !context.channel().isWritable()) {
+    if (isClosed || frames > perSecondMax || !context.channel().isWritable()) {
       ReferenceCountUtil.release(message);
-      if (!shut) {
-        shut = true;
-        end.accept(frames > perSecondMax ? Refusal.FLOOD : Refusal.SLOW);
+      if (!isClosed) {
+        isClosed = true;
+        disconnect.accept(frames > perSecondMax ? Rejection.FLOOD : Rejection.SLOW);
       }
       return;
     }
