@@ -41,14 +41,14 @@ public record Invite(String database, String topic, List<String> signals, List<S
 
   /** Returns the link. */
   public String link() {
-    StringBuilder link = new StringBuilder("pleach://join?database=").append(coded(database));
-    link.append("&topic=").append(coded(topic));
-    signals.forEach(signal -> link.append("&signal=").append(coded(signal)));
-    peers.forEach(peer -> link.append("&peer=").append(coded(peer)));
+    StringBuilder link = new StringBuilder("pleach://join?database=").append(urlEncode(database));
+    link.append("&topic=").append(urlEncode(topic));
+    signals.forEach(signal -> link.append("&signal=").append(urlEncode(signal)));
+    peers.forEach(peer -> link.append("&peer=").append(urlEncode(peer)));
     return link.toString();
   }
 
-  private static String coded(String text) {
+  private static String urlEncode(String text) {
     return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
   }
 }

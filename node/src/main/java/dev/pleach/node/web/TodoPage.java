@@ -111,7 +111,7 @@ public final class TodoPage implements AutoCloseable {
             new SynchronousQueue<>(),
             new DefaultThreadFactory("pleach-todo-page", true));
     server.setExecutor(workers);
-    server.createContext("/", this::answer);
+    server.createContext("/", this::handle);
     server.start();
     watch = todos.watch(change -> changed());
     var unused =
@@ -210,7 +210,7 @@ public final class TodoPage implements AutoCloseable {
 
   // ---- request handling
 
-  private void answer(HttpExchange exchange) throws IOException {
+  private void handle(HttpExchange exchange) throws IOException {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
       if (FILES.containsKey(path)) {
@@ -218,9 +218,9 @@ public final class TodoPage implements AutoCloseable {
       } else if (!isAllowed(exchange)) {
         send(exchange, 403, error("open the page with its complete link"));
       } else if (path.equals("/api/state")) {
-        send(exchange, 200, state(seen(exchange.getRequestURI())));
+        send(exchange, 200, state(seenVersion(exchange.getRequestURI())));
       } else if (path.equals("/api/do") && exchange.getRequestMethod().equals("POST")) {
-        act(exchange);
+        edit(exchange);
       } else {
         send(exchange, 404, error("not found"));
       }
@@ -267,17 +267,17 @@ public final class TodoPage implements AutoCloseable {
     return MAPPER.createObjectNode().put("error", message);
   }
 
-  private static long seen(URI uri) {
+  private static long seenVersion(URI uri) {
     String query = Objects.requireNonNullElse(uri.getQuery(), "");
     return query.matches("seen=\\d{1,18}") ? Long.parseLong(query.substring(5)) : 0;
   }
 
-  private ObjectNode state(long seen) {
+  private ObjectNode state(long seenVersion) {
     long now;
     synchronized (version) {
       long deadline = System.nanoTime() + WAIT_MILLIS_MAX * 1_000_000;
       long left = WAIT_MILLIS_MAX;
-      while (version.get() == seen && left > 0) {
+      while (version.get() == seenVersion && left > 0) {
         try {
           version.wait(left);
         } catch (InterruptedException e) {
@@ -300,7 +300,7 @@ public final class TodoPage implements AutoCloseable {
     state.put("pending", pending);
     state.put("invite", invite);
     state.put("qr", qr);
-    List<Document> all = shownTodos();
+    List<Document> all = visibleTodos();
     int older = Math.max(0, all.size() - TODOS_MAX);
     state.put("older", older);
     addTodos(state.putArray("todos"), all.subList(older, all.size()));
@@ -312,15 +312,15 @@ public final class TodoPage implements AutoCloseable {
   }
 
   /** Returns the todos to display, oldest first. */
-  private List<Document> shownTodos() {
+  private List<Document> visibleTodos() {
     return todos.find().stream()
         .filter(todo -> todo.text(Document.ID).isPresent()) // the page needs a string id
         .sorted(Comparator.comparing((Document todo) -> todo.int64("at").orElse(0)))
         .toList();
   }
 
-  private static void addTodos(ArrayNode list, List<Document> some) {
-    for (Document todo : some) {
+  private static void addTodos(ArrayNode list, List<Document> documents) {
+    for (Document todo : documents) {
       ObjectNode one = list.addObject();
       one.put("id", todo.text(Document.ID).orElse(""));
       one.put("title", todo.text("title").orElse(""));
@@ -330,33 +330,33 @@ public final class TodoPage implements AutoCloseable {
 
   // ---- editing
 
-  private void act(HttpExchange exchange) throws IOException {
+  private void edit(HttpExchange exchange) throws IOException {
     byte[] body = exchange.getRequestBody().readNBytes(BODY_BYTES_MAX + 1);
     try {
       if (body.length > BODY_BYTES_MAX) {
         throw new IllegalArgumentException("the request is too long");
       }
-      act(MAPPER.readTree(body));
+      edit(MAPPER.readTree(body));
       send(exchange, 200, MAPPER.createObjectNode());
     } catch (IllegalArgumentException | CompletionException | IOException e) {
       send(exchange, 400, error(String.valueOf(e.getMessage())));
     }
   }
 
-  private void act(JsonNode ask) {
-    String id = ask.path("id").asText();
+  private void edit(JsonNode request) {
+    String id = request.path("id").asText();
     Filter one = Filter.eq(Document.ID, id);
-    switch (ask.path("do").asText()) {
+    switch (request.path("do").asText()) {
       case "add" ->
           todos.insertOne(
               Document.builder()
                   .put(Document.ID, random())
-                  .put("title", title(ask))
+                  .put("title", title(request))
                   .put("done", false)
                   .put("at", System.currentTimeMillis())
                   .build());
-      case "tick" -> todos.updateOne(one, Update.set("done", ask.path("done").asBoolean()));
-      case "rename" -> todos.updateOne(one, Update.set("title", title(ask)));
+      case "tick" -> todos.updateOne(one, Update.set("done", request.path("done").asBoolean()));
+      case "rename" -> todos.updateOne(one, Update.set("title", title(request)));
       case "delete" -> todos.deleteOne(one);
       case "offline" -> pool.pause().toCompletableFuture().join();
       case "online" -> pool.resume().toCompletableFuture().join();
@@ -367,9 +367,9 @@ public final class TodoPage implements AutoCloseable {
     changed();
   }
 
-  private static String title(JsonNode ask) {
+  private static String title(JsonNode request) {
     Optional<String> title =
-        Optional.of(ask.path("title").asText().strip()).filter(text -> !text.isEmpty());
+        Optional.of(request.path("title").asText().strip()).filter(text -> !text.isEmpty());
     return title
         .filter(text -> text.length() <= TITLE_CHARS_MAX)
         .orElseThrow(() -> new IllegalArgumentException("a title must have 1 to 500 characters"));

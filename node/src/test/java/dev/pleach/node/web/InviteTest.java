@@ -18,7 +18,7 @@ class InviteTest {
           List.of("/ip4/127.0.0.1/tcp/4001/p2p/12D3KooW"));
 
   @Test
-  void invite_isReadFromItsLink() {
+  void parse_roundTripsLinkAndRejectsInvalidLinks() {
     assertThat(Invite.parse(INVITE.link())).isEqualTo(INVITE);
     for (String bad :
         List.of("", "http://x", "pleach://join?topic=x", "pleach://join?database=a&database=b")) {

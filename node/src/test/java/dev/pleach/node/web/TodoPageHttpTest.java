@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the HTTP responses of the todo page's server, without a browser. */
 @Tag("integration")
-class TodoPageAnswersTest {
+class TodoPageHttpTest {
   private static final Topic TOPIC = new Topic("hedge");
 
   private final ExecutorService thread = Executors.newSingleThreadExecutor();
@@ -73,7 +73,7 @@ class TodoPageAnswersTest {
         SystemPorts.entropy());
   }
 
-  private static HttpResponse<String> ask(TodoPage page, String path, String key, String body)
+  private static HttpResponse<String> request(TodoPage page, String path, String key, String body)
       throws IOException, InterruptedException {
     HttpRequest.Builder request =
         HttpRequest.newBuilder(URI.create(page.link()).resolve(path)).header("X-Key", key);
@@ -84,71 +84,71 @@ class TodoPageAnswersTest {
   }
 
   @Test
-  void callWithoutTheKeyOfTheLink_isRefused() throws Exception {
+  void request_wrongKey_returns403() throws Exception {
     try (TodoPage page = page("127.0.0.1")) {
       String add = "{\"do\":\"add\",\"title\":\"water the hedge\"}";
       for (String path : List.of("/api/state", "/api/do")) {
-        assertThat(ask(page, path, "another", add).statusCode()).isEqualTo(403);
+        assertThat(request(page, path, "another", add).statusCode()).isEqualTo(403);
       }
       assertThat(todos.find().toList()).isEmpty();
       String key = URI.create(page.link()).getFragment();
-      assertThat(ask(page, "/api/do", key, add).statusCode()).isEqualTo(200);
-      assertThat(ask(page, "/api/state", key, "").body()).contains("water the hedge");
+      assertThat(request(page, "/api/do", key, add).statusCode()).isEqualTo(200);
+      assertThat(request(page, "/api/state", key, "").body()).contains("water the hedge");
     }
   }
 
   @Test
-  void linkToAnIp6Address_canBeOpened() throws Exception {
+  void link_ipv6Address_servesPage() throws Exception {
     try (TodoPage page = page("::1")) {
-      assertThat(ask(page, "/", "", "").body()).contains("<title>Shared list</title>");
+      assertThat(request(page, "/", "", "").body()).contains("<title>Shared list</title>");
     }
   }
 
   /** Other programs can insert any document, but the page can refer only to string ids. */
   @Test
-  void documentWhoseIdIsNoText_isNotShown() throws Exception {
+  void state_nonStringId_omitsDocument() throws Exception {
     todos.insertOne(Document.of("_id", 7).with("title", "a number"));
     todos.insertOne(Document.of("_id", "seven").with("title", "a text"));
     try (TodoPage page = page("127.0.0.1")) {
       String key = URI.create(page.link()).getFragment();
-      assertThat(ask(page, "/api/state", key, "").body())
+      assertThat(request(page, "/api/state", key, "").body())
           .contains("a text")
           .doesNotContain("a number");
     }
   }
 
   @Test
-  void longList_showsTheNewestAndSaysHowManyItDoesNot() throws Exception {
+  void state_longList_returnsNewestAndOmittedCount() throws Exception {
     todos.insertMany(
         IntStream.rangeClosed(1, 1_002)
             .mapToObj(i -> Document.of("_id", "t" + i).with("title", "no. " + i).with("at", i))
             .toList());
     try (TodoPage page = page("127.0.0.1")) {
       String key = URI.create(page.link()).getFragment();
-      assertThat(ask(page, "/api/state", key, "").body())
+      assertThat(request(page, "/api/state", key, "").body())
           .contains("\"older\":2", "\"no. 3\"", "\"no. 1002\"")
           .doesNotContain("\"no. 2\"");
     }
   }
 
   @Test
-  void peerThatHasNotTheList_isNotCountedAsInSync() throws Exception {
-    CountDownLatch met = new CountDownLatch(1);
+  void state_peerWithoutTheList_isNotCounted() throws Exception {
+    CountDownLatch discovered = new CountDownLatch(1);
     pool.subscribe(
         new PoolListener() {
           @Override
           public void changed(PoolPeer peer) {
             if (peer.state() == PoolPeer.State.NOTHING_SHARED) {
-              met.countDown();
+              discovered.countDown();
             }
           }
         });
-    try (Pleach stranger = open();
-        ReplicationPool theirs = replicate(stranger);
+    try (Pleach otherPeer = open();
+        ReplicationPool otherPool = replicate(otherPeer);
         TodoPage page = page("127.0.0.1")) {
-      assertThat(met.await(30, TimeUnit.SECONDS)).as(theirs.topic().text()).isTrue();
+      assertThat(discovered.await(30, TimeUnit.SECONDS)).as(otherPool.topic().text()).isTrue();
       String key = URI.create(page.link()).getFragment();
-      assertThat(ask(page, "/api/state", key, "").body()).contains("\"peers\":0");
+      assertThat(request(page, "/api/state", key, "").body()).contains("\"peers\":0");
     }
   }
 }
