@@ -60,8 +60,8 @@ public record Settings(Map<String, String> values) {
    * @throws IllegalArgumentException if the value is not such an integer; the message contains the
    *     name and the value
    */
-  public int number(String name, int preset) {
-    long value = findLong(name).orElse((long) preset);
+  public int number(String name, int defaultValue) {
+    long value = findLong(name).orElse((long) defaultValue);
     if (value > Integer.MAX_VALUE) {
       throw new IllegalArgumentException(name + " is at most 2147483647, got " + value);
     }
@@ -73,8 +73,8 @@ public record Settings(Map<String, String> values) {
    *
    * @throws IllegalArgumentException if the value is neither {@code true} nor {@code false}
    */
-  public boolean isOn(String name, boolean preset) {
-    String value = find(name).orElse(String.valueOf(preset));
+  public boolean isOn(String name, boolean defaultValue) {
+    String value = find(name).orElse(String.valueOf(defaultValue));
     if (!value.equals("true") && !value.equals("false")) {
       throw new IllegalArgumentException(name + " is true or false, got '" + value + "'");
     }

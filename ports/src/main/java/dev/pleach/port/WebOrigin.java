@@ -34,14 +34,15 @@ public record WebOrigin(String text) {
       return lower;
     }
     if (lower.startsWith("file:")) {
-      throw wrong(address, "'null', which stands for pages from files and for frames of any page");
+      throw invalidOrigin(
+          address, "'null', which stands for pages from files and for frames of any page");
     }
     if (lower.startsWith("ws://") || lower.startsWith("wss://")) {
-      throw wrong(address, "the address of the page, 'http" + lower.substring(2) + "'");
+      throw invalidOrigin(address, "the address of the page, 'http" + lower.substring(2) + "'");
     }
     Matcher parts = ADDRESS.matcher(lower);
     if (!parts.matches()) {
-      throw wrong(address, remedy(lower));
+      throw invalidOrigin(address, remedy(lower));
     }
     String origin = parts.group(1) + "://" + parts.group(2);
     String port = parts.group(3);
@@ -49,9 +50,9 @@ public record WebOrigin(String text) {
   }
 
   private static String withPort(String origin, int port) {
-    boolean isUsual =
+    boolean isDefaultPort =
         (port == 80 && origin.startsWith("http:")) || (port == 443 && origin.startsWith("https:"));
-    return isUsual ? origin : origin + ":" + port;
+    return isDefaultPort ? origin : origin + ":" + port;
   }
 
   private static String remedy(String address) {
@@ -60,18 +61,19 @@ public record WebOrigin(String text) {
     }
     // The IDN class of the JDK follows an older standard than browsers and converts some names
     // differently.
-    return address.chars().allMatch(letter -> letter < 128)
+    return address.chars().allMatch(character -> character < 128)
         ? "one, such as 'https://example.org', or '*' for all"
         : "the name in ASCII, as browsers do: 'xn--...'";
   }
 
-  private static IllegalArgumentException wrong(String address, String remedy) {
+  private static IllegalArgumentException invalidOrigin(String address, String remedy) {
     return new IllegalArgumentException("'" + address + "' is not a web origin: write " + remedy);
   }
 
   /** Returns true if this origin matches the {@code Origin} header that a browser has sent. */
-  public boolean includes(String sent) {
-    return text.equals("*") || text.equals(sent.startsWith("file:") ? "null" : sent);
+  public boolean includes(String originHeader) {
+    return text.equals("*")
+        || text.equals(originHeader.startsWith("file:") ? "null" : originHeader);
   }
 
   @Override

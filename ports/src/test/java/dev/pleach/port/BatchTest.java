@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the argument validation of {@link Batch} and {@link StateRecord}. */
 class BatchTest {
   @Test
-  void twoMovesOfOneDocument_areRefused() {
+  void batch_twoHeadUpdatesOfOneDocument_isRejected() {
     HeadMove one = new HeadMove(document(1), Frontier.EMPTY, Frontier.EMPTY);
     HeadMove other = new HeadMove(document(2), Frontier.EMPTY, Frontier.EMPTY);
     assertThat(heads(one, other).headMoves()).containsExactly(one, other);
@@ -19,7 +19,7 @@ class BatchTest {
   }
 
   @Test
-  void namesOfStateRecords_areBoundedAndWholeText() {
+  void stateRecord_emptyOverlongOrMalformedName_isRejected() {
     assertThat(StateRecord.delete("\uD83C\uDF3F").name()).isEqualTo("\uD83C\uDF3F");
     for (String name : new String[] {"", "\uD83C", "\uDF3F\uD83C", "x".repeat(513)}) {
       assertThatThrownBy(() -> StateRecord.delete(name))

@@ -19,7 +19,7 @@ class SettingsTest {
   }
 
   @Test
-  void whatIsWrong_isNamed() {
+  void invalidSetting_errorMessageContainsItsName() {
     assertThatThrownBy(() -> settings.require("nothing"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'nothing'");
@@ -35,12 +35,12 @@ class SettingsTest {
   }
 
   @Test
-  void text_showsNoValue() {
+  void toString_omitsTheValues() {
     assertThat(new Settings(Map.of("token", "secret")).toString()).isEqualTo("Settings[token]");
   }
 
   @Test
-  void providerThatIsNotThere_isNamedWithThoseThatAre() {
+  void named_unknownProvider_errorListsTheAvailableProviders() {
     assertThatThrownBy(() -> Provider.named(StoreProvider.class, "paper"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("no store 'paper'; on the class path: none");

@@ -38,7 +38,7 @@ class WebOriginTest {
         "*",
         "null"
       })
-  void otherOrigins_differ_andStayAsBrowsersWriteThem(String origin) {
+  void otherOrigins_differAndKeepTheBrowserForm(String origin) {
     assertThat(new WebOrigin(origin))
         .hasToString(origin)
         .isNotEqualTo(new WebOrigin("https://example.org"));
@@ -63,7 +63,7 @@ class WebOriginTest {
         "https://https://example.org | write one",
         "\"\" | write one"
       })
-  void whatTellsNoOrigin_isNamed_withWhatToWrite(String address, String remedy) {
+  void invalidOrigin_errorContainsTheAddressAndARemedy(String address, String remedy) {
     assertThatThrownBy(() -> new WebOrigin(address))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("'" + address + "' is not a web origin: write ")
@@ -82,7 +82,8 @@ class WebOriginTest {
     "*, https://example.org, true",
     "*, null, true"
   })
-  void includes_pagesOfTheOrigin(String origin, String sent, boolean isIncluded) {
-    assertThat(new WebOrigin(origin).includes(sent)).isEqualTo(isIncluded);
+  void includes_matchesOnlyPagesOfTheOrigin(
+      String origin, String originHeader, boolean isIncluded) {
+    assertThat(new WebOrigin(origin).includes(originHeader)).isEqualTo(isIncluded);
   }
 }
