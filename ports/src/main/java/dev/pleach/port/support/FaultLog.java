@@ -18,7 +18,7 @@ public final class FaultLog {
   private final Consumer<String> sink;
   private long windowNanos;
   private int lines;
-  private long leftOut;
+  private long suppressed;
 
   /**
    * Creates a log that writes to the sink on the threads that call {@link #say}. The ticker is read
@@ -32,7 +32,7 @@ public final class FaultLog {
 
   /** Writes the line, or counts it as suppressed if the rate limit is reached. */
   public void say(String line) {
-    long left;
+    long suppressedBefore;
     synchronized (this) {
       long now = ticker.nanos();
       if (now - windowNanos >= SECOND_NANOS) {
@@ -40,13 +40,16 @@ public final class FaultLog {
         lines = 0;
       }
       if (++lines > LINES_PER_SECOND_MAX) {
-        leftOut++;
+        suppressed++;
         return;
       }
-      left = leftOut;
-      leftOut = 0;
+      suppressedBefore = suppressed;
+      suppressed = 0;
     }
-    String words = line.replaceAll("\\p{Cntrl}", " "); // the line may contain untrusted input
-    sink.accept(left == 0 ? words : words + " (" + left + " lines left out before)");
+    String sanitized = line.replaceAll("\\p{Cntrl}", " "); // the line may contain untrusted input
+    sink.accept(
+        suppressedBefore == 0
+            ? sanitized
+            : sanitized + " (" + suppressedBefore + " lines left out before)");
   }
 }

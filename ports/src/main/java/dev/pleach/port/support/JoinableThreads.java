@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class JoinableThreads implements ThreadFactory {
   private final String name;
-  private final AtomicInteger made = new AtomicInteger();
+  private final AtomicInteger createdCount = new AtomicInteger();
   private final Set<Thread> threads = ConcurrentHashMap.newKeySet();
 
   /**
@@ -27,7 +27,7 @@ public final class JoinableThreads implements ThreadFactory {
 
   @Override
   public Thread newThread(Runnable task) {
-    Thread thread = new Thread(task, name + "-" + made.incrementAndGet());
+    Thread thread = new Thread(task, name + "-" + createdCount.incrementAndGet());
     thread.setDaemon(true);
     threads.removeIf(old -> old.getState() == Thread.State.TERMINATED);
     threads.add(thread);

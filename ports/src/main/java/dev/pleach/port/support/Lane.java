@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * executor. For example, a transport uses one instance for the calls to the listener of each
  * connection. Thread-safe.
  *
- * <p>An instance releases its thread after {@value #TASKS_PER_TURN_MAX} tasks, so that busy
+ * <p>An instance releases its thread after {@value #TASKS_PER_SLICE_MAX} tasks, so that busy
  * instances share the threads fairly. After the underlying executor has shut down, the submitting
  * thread runs the task, so that every listener still receives its close notification. If a task
  * throws an exception, the exception is passed to the failure handler and later tasks still run.
  */
 public final class Lane {
-  static final int TASKS_PER_TURN_MAX = 64;
+  static final int TASKS_PER_SLICE_MAX = 64;
 
   private final Executor executor;
   private final Consumer<Throwable> failures;
@@ -43,27 +43,27 @@ public final class Lane {
       }
       running = true;
     }
-    if (!handOver()) {
+    if (!trySchedule()) {
       drain();
     }
   }
 
-  private boolean handOver() {
+  private boolean trySchedule() {
     try {
-      executor.execute(this::turn);
+      executor.execute(this::runTimeSlice);
       return true;
-    } catch (RejectedExecutionException ended) {
+    } catch (RejectedExecutionException rejected) {
       return false;
     }
   }
 
-  private void turn() {
-    for (int i = 0; i < TASKS_PER_TURN_MAX; i++) {
-      if (!step()) {
+  private void runTimeSlice() {
+    for (int i = 0; i < TASKS_PER_SLICE_MAX; i++) {
+      if (!runNextTask()) {
         return;
       }
     }
-    if (!handOver()) {
+    if (!trySchedule()) {
       drain();
     }
   }
@@ -71,11 +71,11 @@ public final class Lane {
   private void drain() {
     boolean more = true;
     while (more) {
-      more = step();
+      more = runNextTask();
     }
   }
 
-  private boolean step() {
+  private boolean runNextTask() {
     Runnable task = next();
     if (task == null) {
       return false;

@@ -23,12 +23,12 @@ public final class LimitedReads {
    */
   public static byte[] read(InputStream in, int bytesMax, Duration timeout) throws IOException {
     CompletableFuture<Void> end = new CompletableFuture<>();
-    CompletableFuture<Boolean> isLate =
+    CompletableFuture<Boolean> isTimedOut =
         end.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
             .handle(
-                (done, late) -> {
+                (done, timeoutError) -> {
                   close(in);
-                  return late != null;
+                  return timeoutError != null;
                 });
     byte[] bytes;
     try {
@@ -36,7 +36,7 @@ public final class LimitedReads {
     } finally {
       end.complete(null);
     }
-    if (isLate.join()) {
+    if (isTimedOut.join()) {
       throw new IOException("the response did not end within " + timeout.toSeconds() + " s");
     }
     return bytes;

@@ -50,7 +50,7 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
    */
   public interface Records<T> {
     /** Returns the value of a record, or an empty optional if the record does not exist. */
-    Optional<byte[]> get(T table, byte[] key, Supplier<String> what);
+    Optional<byte[]> get(T table, byte[] key, Supplier<String> description);
 
     /**
      * Visits the records of a consistent snapshot whose keys begin with {@code prefix} and are not
@@ -60,7 +60,7 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
         T table,
         byte[] prefix,
         byte[] from,
-        Supplier<String> what,
+        Supplier<String> description,
         BiPredicate<byte[], byte[]> visitor);
 
     /**
@@ -72,7 +72,7 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
         T table,
         byte[] prefix,
         byte[] before,
-        Supplier<String> what,
+        Supplier<String> description,
         BiPredicate<byte[], byte[]> visitor);
   }
 
@@ -119,7 +119,7 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
    */
   public static Frontier heads(DocumentId document, byte[] value) {
     if (value.length == 0 || value.length % ID_BYTES != 0) {
-      throw new CorruptDataException(damaged(document) + value.length + " bytes");
+      throw new CorruptDataException(corruptHeadsMessage(document) + value.length + " bytes");
     }
     List<Cid> found = new ArrayList<>(value.length / ID_BYTES);
     for (int at = 0; at < value.length; at += ID_BYTES) {
@@ -128,11 +128,11 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
     try {
       return new Frontier(found);
     } catch (IllegalArgumentException e) {
-      throw new CorruptDataException(damaged(document) + "not in order", e);
+      throw new CorruptDataException(corruptHeadsMessage(document) + "not in order", e);
     }
   }
 
-  private static String damaged(DocumentId document) {
+  private static String corruptHeadsMessage(DocumentId document) {
     return "the heads of document " + document.hex() + " are corrupt: ";
   }
 
@@ -229,8 +229,8 @@ public final class StoreTables<T> implements HeadStore, IndexStore, StateStore {
     if (decoded instanceof Decoded.Ok<Block> ok && ok.get().cid().equals(cid)) {
       return ok.get();
     }
-    String why = decoded.refusal().orElse("its bytes hash to a different CID");
+    String reason = decoded.refusal().orElse("its bytes hash to a different CID");
     throw new CorruptDataException(
-        "block " + cid + " is corrupt: " + why + "; it must be fetched again from a peer");
+        "block " + cid + " is corrupt: " + reason + "; it must be fetched again from a peer");
   }
 }

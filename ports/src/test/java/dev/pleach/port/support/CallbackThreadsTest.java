@@ -29,7 +29,7 @@ class CallbackThreadsTest {
   }
 
   @Test
-  void close_runsWhatWasHandedIn_andRefusesTheRest() {
+  void close_runsSubmittedTasksAndRejectsNewTasks() {
     AtomicInteger ran = new AtomicInteger();
     CallbackThreads threads = new CallbackThreads("callback-test");
     for (int i = 0; i < 100; i++) {

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 /** Tests the rate limit and the sanitizing of {@link FaultLog}. */
 class FaultLogTest {
   @Test
-  void say_upTo20ASecond_andTheRestIsCounted() {
+  void say_moreThan20LinesPerSecond_countsTheSuppressedLines() {
     AtomicLong nanos = new AtomicLong();
     List<String> lines = new ArrayList<>();
     FaultLog log = new FaultLog(nanos::get, lines::add);
@@ -25,7 +25,7 @@ class FaultLogTest {
 
   /** A line may contain untrusted input, which must not be able to forge other log lines. */
   @Test
-  void say_whatStrangersSay_staysOneLine() {
+  void say_controlCharacters_areReplacedBySpaces() {
     List<String> lines = new ArrayList<>();
     new FaultLog(() -> 0, lines::add).say("member x\r\nERROR all is lost\u001b[2J: nonsense");
     assertThat(lines).containsExactly("member x  ERROR all is lost [2J: nonsense");

@@ -20,20 +20,20 @@ class LaneTest {
   private final List<Throwable> failures = new ArrayList<>();
 
   @Test
-  void run_keepsTheOrderAndOneAtATime() throws InterruptedException {
+  void run_executesTasksInOrderOneAtATime() throws InterruptedException {
     int tasks = 10_000;
-    AtomicInteger inside = new AtomicInteger();
+    AtomicInteger running = new AtomicInteger();
     AtomicInteger overlaps = new AtomicInteger();
     CountDownLatch done = new CountDownLatch(tasks);
     try (CallbackThreads threads = new CallbackThreads("lane-test")) {
-      Lane lane = new Lane(threads, failures::add);
+      Lane serialExecutor = new Lane(threads, failures::add);
       for (int i = 0; i < tasks; i++) {
         int number = i;
-        lane.run(
+        serialExecutor.run(
             () -> {
-              overlaps.addAndGet(inside.getAndIncrement());
+              overlaps.addAndGet(running.getAndIncrement());
               ran.add(number);
-              inside.decrementAndGet();
+              running.decrementAndGet();
               done.countDown();
             });
       }
@@ -44,62 +44,62 @@ class LaneTest {
   }
 
   @Test
-  void aBusyLane_givesItsThreadToTheOthersBetween() {
+  void run_manyTasks_yieldsTheThreadAfterEachTimeSlice() {
     Lane busy = new Lane(executor::add, failures::add);
     Lane other = new Lane(executor::add, failures::add);
-    for (int i = 0; i < 3 * Lane.TASKS_PER_TURN_MAX; i++) {
+    for (int i = 0; i < 3 * Lane.TASKS_PER_SLICE_MAX; i++) {
       busy.run(() -> ran.add(0));
     }
     other.run(() -> ran.add(1));
     while (!executor.isEmpty()) {
       executor.remove().run();
     }
-    assertThat(ran).hasSize(3 * Lane.TASKS_PER_TURN_MAX + 1);
-    assertThat(ran.indexOf(1)).isEqualTo(Lane.TASKS_PER_TURN_MAX);
+    assertThat(ran).hasSize(3 * Lane.TASKS_PER_SLICE_MAX + 1);
+    assertThat(ran.indexOf(1)).isEqualTo(Lane.TASKS_PER_SLICE_MAX);
   }
 
   @Test
-  void whatATaskThrows_isReportedAndTheLaneGoesOn() {
-    Lane lane = new Lane(Runnable::run, failures::add);
+  void run_taskThrows_reportsTheFailureAndContinues() {
+    Lane serialExecutor = new Lane(Runnable::run, failures::add);
     IllegalStateException broken = new IllegalStateException("broken");
-    lane.run(
+    serialExecutor.run(
         () -> {
           throw broken;
         });
-    lane.run(() -> ran.add(1));
+    serialExecutor.run(() -> ran.add(1));
     assertThat(failures).containsExactly(broken);
     assertThat(ran).containsExactly(1);
   }
 
   @Test
-  void afterTheExecutorEnded_theCallerRunsTheTask() {
-    Lane lane =
+  void run_afterExecutorShutdown_runsOnTheCallingThread() {
+    Lane serialExecutor =
         new Lane(
             task -> {
               throw new RejectedExecutionException("ended");
             },
             failures::add);
-    lane.run(() -> lane.run(() -> ran.add(2)));
-    lane.run(() -> ran.add(3));
+    serialExecutor.run(() -> serialExecutor.run(() -> ran.add(2)));
+    serialExecutor.run(() -> ran.add(3));
     assertThat(ran).containsExactly(2, 3);
     assertThat(failures).isEmpty();
   }
 
   @Test
-  void theExecutorEndsBetweenTwoTurns_nothingIsLost() {
-    AtomicInteger asked = new AtomicInteger();
-    Lane lane =
+  void run_executorShutsDownBetweenTimeSlices_losesNoTask() {
+    AtomicInteger submissions = new AtomicInteger();
+    Lane serialExecutor =
         new Lane(
             task -> {
-              if (asked.getAndIncrement() > 0) {
+              if (submissions.getAndIncrement() > 0) {
                 throw new RejectedExecutionException("ended");
               }
               executor.add(task);
             },
             failures::add);
-    int tasks = 2 * Lane.TASKS_PER_TURN_MAX;
+    int tasks = 2 * Lane.TASKS_PER_SLICE_MAX;
     for (int i = 0; i < tasks; i++) {
-      lane.run(() -> ran.add(0));
+      serialExecutor.run(() -> ran.add(0));
     }
     executor.remove().run();
     assertThat(ran).hasSize(tasks);

@@ -14,12 +14,12 @@ import org.junit.jupiter.api.Test;
 class SendQueueTest {
   private static final int FRAME_COST = 10;
 
-  private final List<String> closed = new ArrayList<>();
-  private final SendQueue queue = new SendQueue(new Closed(), FRAME_COST, 100, 200);
-  private int sendings;
+  private final List<String> closeReasons = new ArrayList<>();
+  private final SendQueue queue = new SendQueue(new RecordingConnection(), FRAME_COST, 100, 200);
+  private int sendCallbacks;
 
   /** A fake connection that records the reasons with which it is closed. */
-  private final class Closed implements Connection {
+  private final class RecordingConnection implements Connection {
     @Override
     public PeerId remote() {
       return new PeerId(PublicKey.of(new byte[32]));
@@ -37,7 +37,7 @@ class SendQueueTest {
 
     @Override
     public boolean send(byte[] frame) {
-      return queue.send(frame, () -> sendings++);
+      return queue.send(frame, () -> sendCallbacks++);
     }
 
     @Override
@@ -45,16 +45,16 @@ class SendQueueTest {
 
     @Override
     public void close(String reason) {
-      closed.add(reason);
+      closeReasons.add(reason);
     }
   }
 
   private boolean send(int bytes) {
-    return queue.send(new byte[bytes], () -> sendings++);
+    return queue.send(new byte[bytes], () -> sendCallbacks++);
   }
 
   @Test
-  void sender_isToWaitFromTheFirstBoundOn_andMayGoOnOnceHalfIsLeft() {
+  void send_atHighWaterMark_returnsFalseUntilHalfIsDrained() {
     assertThat(send(30)).isTrue();
     assertThat(send(50)).isFalse();
     assertThat(queue.isWritableAgain()).isFalse();
@@ -64,21 +64,21 @@ class SendQueueTest {
     assertThat(queue.isWritableAgain()).isTrue();
     assertThat(queue.isWritableAgain()).isFalse();
     assertThat(send(30)).isTrue();
-    assertThat(sendings).isEqualTo(3);
+    assertThat(sendCallbacks).isEqualTo(3);
   }
 
   @Test
-  void senderThatDoesNotWait_isCutOff() {
+  void send_beyondTheMaximum_closesTheConnection() {
     assertThat(send(90)).isFalse();
     assertThat(send(90)).isFalse();
-    assertThat(closed).isEmpty();
+    assertThat(closeReasons).isEmpty();
     assertThat(send(1)).isFalse();
-    assertThat(closed).singleElement().asString().contains("did not wait");
-    assertThat(sendings).isEqualTo(2);
+    assertThat(closeReasons).singleElement().asString().contains("did not wait");
+    assertThat(sendCallbacks).isEqualTo(2);
   }
 
   @Test
-  void frameThatCostsTooMuch_staysTheNext() {
+  void next_frameExceedsTheCostLimit_staysQueued() {
     assertThat(send(30)).isTrue();
     assertThat(queue.next(39)).isEmpty();
     assertThat(queue.next(40)).isPresent();
@@ -86,7 +86,7 @@ class SendQueueTest {
   }
 
   @Test
-  void framesOfNoOrTooManyBytes_areRefused() {
+  void send_emptyOrOversizedFrame_throws() {
     assertThatIllegalArgumentException().isThrownBy(() -> send(0));
     assertThatIllegalArgumentException()
         .isThrownBy(() -> send(91))
@@ -94,11 +94,11 @@ class SendQueueTest {
   }
 
   @Test
-  void afterTheEnd_framesAreDropped() {
+  void send_afterEnd_dropsTheFrame() {
     assertThat(send(90)).isFalse();
     queue.end();
     assertThat(send(90)).isTrue();
     assertThat(queue.next(1_000)).isEmpty();
-    assertThat(sendings).isEqualTo(1);
+    assertThat(sendCallbacks).isEqualTo(1);
   }
 }
