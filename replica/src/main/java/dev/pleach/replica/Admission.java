@@ -43,7 +43,7 @@ public final class Admission implements Transport {
   private final Scheduler scheduler;
 
   /** The newest open connection of each peer. */
-  private final Map<PeerId, Candidate> candidates = new ConcurrentHashMap<>();
+  private final Map<PeerId, PendingConnection> pendingConnections = new ConcurrentHashMap<>();
 
   private Admission(
       Transport inner,
@@ -95,10 +95,10 @@ public final class Admission implements Transport {
         new TransportListener() {
           @Override
           public ConnectionListener connected(Connection connection) {
-            Candidate candidate = new Candidate(connection, listener);
-            candidates.put(connection.remote(), candidate);
-            scheduler.run(candidate::ask);
-            return candidate;
+            PendingConnection pending = new PendingConnection(connection, listener);
+            pendingConnections.put(connection.remote(), pending);
+            scheduler.run(pending::startCheck);
+            return pending;
           }
 
           @Override
@@ -129,8 +129,8 @@ public final class Admission implements Transport {
   }
 
   private CompletionStage<Boolean> isAdmitted(PeerId peer) {
-    Candidate candidate = candidates.get(peer);
-    return candidate == null ? CompletableFuture.completedFuture(false) : candidate.isAdmitted;
+    PendingConnection pending = pendingConnections.get(peer);
+    return pending == null ? CompletableFuture.completedFuture(false) : pending.isAdmitted;
   }
 
   @Override
@@ -172,7 +172,7 @@ public final class Admission implements Transport {
    * A connection that waits for the admission check. Its buffered frames are not reported as
    * consumed, so flow control limits their number.
    */
-  private final class Candidate implements ConnectionListener {
+  private final class PendingConnection implements ConnectionListener {
     private final Connection connection;
     private final TransportListener listener;
     private final CompletableFuture<Boolean> isAdmitted = new CompletableFuture<>();
@@ -180,18 +180,18 @@ public final class Admission implements Transport {
     private Optional<ConnectionListener> admitted = Optional.empty();
     private boolean isDecided;
 
-    Candidate(Connection connection, TransportListener listener) {
+    PendingConnection(Connection connection, TransportListener listener) {
       this.connection = connection;
       this.listener = listener;
     }
 
-    void ask() {
+    void startCheck() {
       Scheduler.Cancellation timer = scheduler.runAfter(timeout, () -> decide(false));
       var unused =
           CompletableFuture.completedFuture(connection.remote())
               .thenCompose(check::apply)
               .whenComplete(
-                  (answer, failure) -> {
+                  (result, failure) -> {
                     if (failure != null) {
                       LOG.warn(
                           "the admission check of peer {} failed: {}",
@@ -201,17 +201,17 @@ public final class Admission implements Transport {
                     scheduler.run(
                         () -> {
                           timer.cancel();
-                          decide(Boolean.TRUE.equals(answer));
+                          decide(Boolean.TRUE.equals(result));
                         });
                   });
     }
 
-    private void decide(boolean isYes) {
-      if (takeDecision(isYes)) {
-        if (!isYes) {
+    private void decide(boolean isApproved) {
+      if (recordDecision(isApproved)) {
+        if (!isApproved) {
           connection.close("not admitted");
         }
-        isAdmitted.complete(isYes);
+        isAdmitted.complete(isApproved);
       }
     }
 
@@ -219,12 +219,12 @@ public final class Admission implements Transport {
      * Records the decision. Returns false if the decision was already made or the connection has
      * ended.
      */
-    private synchronized boolean takeDecision(boolean isYes) {
+    private synchronized boolean recordDecision(boolean isApproved) {
       if (isDecided) {
         return false;
       }
       isDecided = true;
-      if (isYes) {
+      if (isApproved) {
         ConnectionListener next = listener.connected(connection);
         admitted = Optional.of(next);
         frames.forEach(next::frame);
@@ -249,8 +249,8 @@ public final class Admission implements Transport {
 
     @Override
     public void closed(String reason) {
-      candidates.remove(connection.remote(), this);
-      if (takeDecision(false)) {
+      pendingConnections.remove(connection.remote(), this);
+      if (recordDecision(false)) {
         isAdmitted.complete(false);
       }
       synchronized (this) {

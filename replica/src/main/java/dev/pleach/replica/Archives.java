@@ -43,7 +43,7 @@ public final class Archives {
   private final Replica replica;
   private final Engine engine;
   private final ChunkTable chunks;
-  private final LaneCalls lane;
+  private final LaneCalls engineCalls;
 
   /**
    * The selection of data to export.
@@ -72,8 +72,8 @@ public final class Archives {
     this.replica = replica;
     this.engine = replica.engine;
     this.chunks = replica.engine.chunks();
-    this.lane =
-        new LaneCalls(replica.lane, engine.localStore().store(), engine.localStore().rows());
+    this.engineCalls =
+        new LaneCalls(replica.executor, engine.localStore().store(), engine.localStore().rows());
   }
 
   /**
@@ -84,18 +84,20 @@ public final class Archives {
    */
   public StoreExport.Report write(Content content, OutputStream out, TransferProgress progress)
       throws IOException {
-    try (Snapshot snapshot = engine.newSnapshot(lane)) {
+    try (Snapshot snapshot = engine.newSnapshot(engineCalls)) {
       snapshot.takeScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
-      boolean hasAll = content.chunks().isEmpty();
+      boolean includesAllChunks = content.chunks().isEmpty();
       List<ChunkSet> sets = snapshot.sets();
       Bundle.Manifest written =
           new ArchiveWriter(snapshot, progress)
               .write(
                   content.databases(),
                   content.invites(),
-                  hasAll ? this::visitAll : to -> sets.forEach(set -> visit(set.top(), to)),
+                  includesAllChunks
+                      ? this::visitAllChunks
+                      : to -> sets.forEach(set -> visitChunkTree(set.top(), to)),
                   snapshot.blocks(),
-                  hasAll
+                  includesAllChunks
                       ? chunks.last()
                       : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
                   out);
@@ -105,7 +107,7 @@ public final class Archives {
     }
   }
 
-  private void visitAll(Consumer<byte[]> visitor) {
+  private void visitAllChunks(Consumer<byte[]> visitor) {
     byte[] from = new byte[0];
     for (var page = chunks.page(from); !page.isEmpty(); page = chunks.page(from)) {
       for (Map.Entry<Digest, byte[]> chunk : page.entrySet()) {
@@ -120,12 +122,12 @@ public final class Archives {
    * Visits a chunk after its children, so that a store that has imported a chunk also has the
    * children.
    */
-  private void visit(ChunkSet.Part part, Consumer<byte[]> visitor) {
+  private void visitChunkTree(ChunkSet.Part part, Consumer<byte[]> visitor) {
     Optional<byte[]> chunk = chunks.find(part.name());
     chunk
         .filter(any -> !part.isLeaf())
         .flatMap(part::open)
-        .ifPresent(below -> below.forEach(one -> visit(one, visitor)));
+        .ifPresent(children -> children.forEach(one -> visitChunkTree(one, visitor)));
     chunk.ifPresent(visitor);
   }
 
@@ -136,7 +138,7 @@ public final class Archives {
    * @throws UncheckedIOException if the temporary file fails
    */
   public byte[] save(List<DocumentName> documents) {
-    try (Snapshot snapshot = engine.newSnapshot(lane)) {
+    try (Snapshot snapshot = engine.newSnapshot(engineCalls)) {
       snapshot.takeDocuments(List.copyOf(documents));
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       var unused =
@@ -159,10 +161,10 @@ public final class Archives {
       ArchiveReader reader = open(new ByteArrayInputStream(archive));
       Set<DocumentName> names = new LinkedHashSet<>();
       while (reader.hasList()) {
-        reader.nextList().forEach(piece -> names.add(piece.name()));
+        reader.nextList().forEach(run -> names.add(run.name()));
       }
-      for (List<byte[]> some = reader.nextChunks(); !some.isEmpty(); ) {
-        some = reader.nextChunks();
+      for (List<byte[]> group = reader.nextChunks(); !group.isEmpty(); ) {
+        group = reader.nextChunks();
       }
       return new Decoded.Ok<>(names);
     } catch (MalformedException | IOException e) {
@@ -200,30 +202,34 @@ public final class Archives {
 
   private StoreImport.Report take(ArchiveReader reader, TransferProgress progress)
       throws IOException {
-    Bundle.Manifest said = reader.manifest();
-    try (ArchiveIntake intake = engine.newArchiveIntake(lane, said.databases())) {
+    Bundle.Manifest manifest = reader.manifest();
+    try (ArchiveIntake importer = engine.newArchiveIntake(engineCalls, manifest.databases())) {
       while (reader.hasList()) {
-        intake.take(reader.nextList());
-        progress.at(reader.blocksRead(), said.blocks());
+        importer.take(reader.nextList());
+        progress.at(reader.blocksRead(), manifest.blocks());
       }
-      intake.finish();
-      takeChunks(reader);
-      progress.at(said.blocks(), said.blocks());
+      importer.finish();
+      importChunks(reader);
+      progress.at(manifest.blocks(), manifest.blocks());
       return new StoreImport.Report(
-          said.blocks(), intake.added(), said.documents(), said.databases(), said.invites());
+          manifest.blocks(),
+          importer.added(),
+          manifest.documents(),
+          manifest.databases(),
+          manifest.invites());
     }
   }
 
-  private void takeChunks(ArchiveReader reader) throws IOException {
-    boolean isAny = false;
-    for (List<byte[]> some = reader.nextChunks(); !some.isEmpty(); some = reader.nextChunks()) {
-      List<byte[]> fresh =
-          some.stream().filter(one -> chunks.find(Digest.sha256(one)).isEmpty()).toList();
-      lane.run(() -> chunks.putUnlooked(fresh));
-      isAny |= !fresh.isEmpty();
+  private void importChunks(ArchiveReader reader) throws IOException {
+    boolean hasNewChunks = false;
+    for (List<byte[]> group = reader.nextChunks(); !group.isEmpty(); group = reader.nextChunks()) {
+      List<byte[]> newChunks =
+          group.stream().filter(one -> chunks.find(Digest.sha256(one)).isEmpty()).toList();
+      engineCalls.run(() -> chunks.putUnlooked(newChunks));
+      hasNewChunks |= !newChunks.isEmpty();
     }
-    if (isAny) {
-      lane.run(() -> engine.events().tell(ReplicaEvents.Listener::chunksRestored));
+    if (hasNewChunks) {
+      engineCalls.run(() -> engine.events().tell(ReplicaEvents.Listener::chunksRestored));
     }
   }
 }

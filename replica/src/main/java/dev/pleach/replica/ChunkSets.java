@@ -29,14 +29,17 @@ import java.util.concurrent.CompletionStage;
  * <p>Thread-safe. Results complete on the engine thread, unless remote storages are involved.
  */
 public final class ChunkSets {
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final ChunkTable table;
   private final Collector collector;
   private final List<StorageWorker> storages;
 
   ChunkSets(
-      EngineExecutor lane, ChunkTable table, Collector collector, List<StorageWorker> storages) {
-    this.lane = lane;
+      EngineExecutor executor,
+      ChunkTable table,
+      Collector collector,
+      List<StorageWorker> storages) {
+    this.executor = executor;
     this.table = table;
     this.collector = collector;
     this.storages = storages;
@@ -44,34 +47,34 @@ public final class ChunkSets {
 
   /** Acquires a lease on the chunk set with the given id. */
   public ChunkHold hold(Digest id, ChunkHold.Purpose purpose) {
-    Hold hold = collector.hold(id, purpose);
+    Hold lease = collector.hold(id, purpose);
     return new ChunkHold() {
       @Override
       public CompletionStage<List<Digest>> put(List<byte[]> chunks) {
-        List<byte[]> own = List.copyOf(chunks);
-        List<Digest> names = own.stream().map(Digest::sha256).toList();
-        return lane.call(
+        List<byte[]> copy = List.copyOf(chunks);
+        List<Digest> names = copy.stream().map(Digest::sha256).toList();
+        return executor.call(
             () -> {
-              collector.put(hold, names, own);
+              collector.put(lease, names, copy);
               return names;
             });
       }
 
       @Override
       public void renew() {
-        hold.renew();
+        lease.renew();
       }
 
       @Override
       public void close() {
-        collector.release(hold);
+        collector.release(lease);
       }
     };
   }
 
   /** Returns the disk usage, without reading any chunk. */
   public CompletionStage<RoomUsage> usage() {
-    return lane.call(collector::usage);
+    return executor.call(collector::usage);
   }
 
   /**
@@ -79,7 +82,7 @@ public final class ChunkSets {
    * there is no limit.
    */
   public CompletionStage<Boolean> hasRoomFor(long bytes) {
-    return lane.call(() -> collector.hasRoomFor(bytes));
+    return executor.call(() -> collector.hasRoomFor(bytes));
   }
 
   /**
@@ -87,7 +90,7 @@ public final class ChunkSets {
    * operations continue during the collection.
    */
   public CompletionStage<Void> collect() {
-    return lane.call(collector::collect).thenCompose(done -> done);
+    return executor.call(collector::collect).thenCompose(done -> done);
   }
 
   /**
@@ -99,24 +102,27 @@ public final class ChunkSets {
    * method again continues the deletion in that storage.
    */
   public CompletionStage<Void> erase(ChunkSet set) {
-    Map<Digest, byte[]> known = new HashMap<>();
+    Map<Digest, byte[]> innerChunks = new HashMap<>();
     if (!storages.isEmpty()) {
-      readNaming(set.top(), known);
+      readInnerChunks(set.top(), innerChunks);
     }
-    return lane.call(() -> collector.erase(set))
+    return executor
+        .call(() -> collector.erase(set))
         .thenCompose(done -> done)
         .thenCompose(
             done ->
                 CompletableFuture.allOf(
                     storages.stream()
-                        .map(storage -> storage.drop(set, known))
+                        .map(storage -> storage.drop(set, innerChunks))
                         .toArray(CompletableFuture<?>[]::new)));
   }
 
-  private void readNaming(ChunkSet.Part part, Map<Digest, byte[]> into) {
+  private void readInnerChunks(ChunkSet.Part part, Map<Digest, byte[]> into) {
     Optional<byte[]> chunk = part.isLeaf() ? Optional.empty() : table.find(part.name());
     chunk.ifPresent(bytes -> into.put(part.name(), bytes));
-    chunk.flatMap(part::open).ifPresent(below -> below.forEach(one -> readNaming(one, into)));
+    chunk
+        .flatMap(part::open)
+        .ifPresent(children -> children.forEach(child -> readInnerChunks(child, into)));
   }
 
   /**

@@ -29,7 +29,7 @@ public final class Chunks {
    */
   public static final int TOGETHER = ChunkTable.TOGETHER;
 
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Engine engine;
   private final List<StorageWorker> storages;
 
@@ -38,9 +38,9 @@ public final class Chunks {
    *
    * @param storages the remote storages, which are queried before peers
    */
-  Chunks(EngineExecutor lane, Engine engine, List<StorageWorker> storages) {
+  Chunks(EngineExecutor executor, Engine engine, List<StorageWorker> storages) {
     this.storages = storages;
-    this.lane = lane;
+    this.executor = executor;
     this.engine = engine;
   }
 
@@ -52,11 +52,11 @@ public final class Chunks {
    * @return the hashes of the chunks, in the same order
    */
   public CompletionStage<List<Digest>> put(List<byte[]> chunks) {
-    List<byte[]> own = List.copyOf(chunks);
-    List<Digest> names = own.stream().map(Digest::sha256).toList();
-    return lane.call(
+    List<byte[]> copy = List.copyOf(chunks);
+    List<Digest> names = copy.stream().map(Digest::sha256).toList();
+    return executor.call(
         () -> {
-          engine.chunks().put(names, own);
+          engine.chunks().put(names, copy);
           return names;
         });
   }
@@ -65,13 +65,15 @@ public final class Chunks {
    * Starts the garbage collection of the chunks that documents refer to. The collection runs until
    * the replica closes.
    *
-   * @param roomBytesMax the size limit of the store in bytes, or empty for no limit
+   * @param maxStorageBytes the size limit of the store in bytes, or empty for no limit
    * @return the manager of the chunk sets; fails with an {@link IllegalStateException} if this
    *     method was called before
    */
-  public CompletionStage<ChunkSets> openSets(ChunkSet.Finder finder, OptionalLong roomBytesMax) {
-    return lane.call(
-        () -> new ChunkSets(lane, engine.chunks(), engine.collect(finder, roomBytesMax), storages));
+  public CompletionStage<ChunkSets> openSets(ChunkSet.Finder finder, OptionalLong maxStorageBytes) {
+    return executor.call(
+        () ->
+            new ChunkSets(
+                executor, engine.chunks(), engine.collect(finder, maxStorageBytes), storages));
   }
 
   /**
@@ -89,14 +91,14 @@ public final class Chunks {
    * source has the chunk.
    */
   public CompletionStage<byte[]> fetch(Digest name) {
-    Optional<byte[]> here = find(name);
-    return here.isPresent() ? CompletableFuture.completedFuture(here.get()) : fetch(name, 0);
+    Optional<byte[]> local = find(name);
+    return local.isPresent() ? CompletableFuture.completedFuture(local.get()) : fetch(name, 0);
   }
 
   /** Queries the remote storages in order, starting at the given index, and then the peers. */
   private CompletionStage<byte[]> fetch(Digest name, int storage) {
     if (storage >= storages.size()) {
-      return lane.call(() -> engine.fetches().fetch(name)).thenCompose(fetched -> fetched);
+      return executor.call(() -> engine.fetches().fetch(name)).thenCompose(fetched -> fetched);
     }
     return storages
         .get(storage)

@@ -20,13 +20,14 @@ import java.util.function.Function;
  * @param <O> the type of the ops that change the document
  */
 public final class DocumentHandle<V, O> {
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Engine engine;
   private final DocumentName name;
   private final DataType<?, V, O> type;
 
-  DocumentHandle(EngineExecutor lane, Engine engine, DocumentName name, DataType<?, V, O> type) {
-    this.lane = lane;
+  DocumentHandle(
+      EngineExecutor executor, Engine engine, DocumentName name, DataType<?, V, O> type) {
+    this.executor = executor;
     this.engine = engine;
     this.name = name;
     this.type = type;
@@ -57,7 +58,7 @@ public final class DocumentHandle<V, O> {
    * initial value.
    */
   public CompletionStage<V> read() {
-    return lane.call(() -> engine.read(name, type));
+    return executor.call(() -> engine.read(name, type));
   }
 
   /**
@@ -66,6 +67,6 @@ public final class DocumentHandle<V, O> {
    * @param watcher called on the engine thread; must return quickly
    */
   public CompletionStage<Subscription> watch(Consumer<V> watcher) {
-    return lane.call(() -> engine.watch(name, type, watcher));
+    return executor.call(() -> engine.watch(name, type, watcher));
   }
 }

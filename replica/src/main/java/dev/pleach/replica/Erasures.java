@@ -40,14 +40,14 @@ import java.util.function.Function;
  * dev.pleach.port.StoreException}. A large number of documents is erased in several commits.
  */
 public final class Erasures {
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Engine engine;
-  private final Erased erased;
+  private final Erased tombstones;
 
-  Erasures(EngineExecutor lane, Engine engine) {
-    this.lane = lane;
+  Erasures(EngineExecutor executor, Engine engine) {
+    this.executor = executor;
     this.engine = engine;
-    this.erased = engine.localStore().erased();
+    this.tombstones = engine.localStore().erased();
   }
 
   /**
@@ -62,8 +62,8 @@ public final class Erasures {
    */
   public CompletionStage<Integer> erase(
       ScopeId list, ScopeMembership scope, List<DocumentName> names) {
-    names.forEach(name -> requireIn(scope, name));
-    return inParts(
+    names.forEach(name -> requireInScope(scope, name));
+    return writeInBatches(
         List.copyOf(new LinkedHashSet<>(names)), part -> eraser(list, scope).erase(part));
   }
 
@@ -81,8 +81,8 @@ public final class Erasures {
    */
   public CompletionStage<Integer> forgetHistory(
       ScopeId list, ScopeMembership scope, List<DocumentEdit> documents) {
-    documents.forEach(edit -> requireIn(scope, edit.name()));
-    return inParts(List.copyOf(documents), part -> eraser(list, scope).forget(part));
+    documents.forEach(edit -> requireInScope(scope, edit.name()));
+    return writeInBatches(List.copyOf(documents), part -> eraser(list, scope).forget(part));
   }
 
   /**
@@ -90,27 +90,28 @@ public final class Erasures {
    * the scope again has no effect.
    *
    * @param list another scope, whose erasure list records the erasure
-   * @param along documents of the scope {@code list} to erase in the same commit
+   * @param alsoErased documents of the scope {@code list} to erase in the same commit
    */
   public CompletionStage<Void> eraseScope(
-      ScopeId list, ScopeMembership scope, List<DocumentName> along) {
+      ScopeId list, ScopeMembership scope, List<DocumentName> alsoErased) {
     if (scope.scopeId().equals(list)) {
       throw new IllegalArgumentException(
           "scope "
               + list
               + " cannot record its own erasure, because no device syncs the scope afterwards");
     }
-    List<DocumentName> names = List.copyOf(along);
-    return lane.call(
+    List<DocumentName> names = List.copyOf(alsoErased);
+    return executor
+        .call(
             () -> {
-              names.forEach(name -> requireIn(engine.scopes().require(list), name));
+              names.forEach(name -> requireInScope(engine.scopes().require(list), name));
               eraser(list, scope).eraseWhole(names);
               return engine.erasures().done();
             })
         .thenCompose(done -> done);
   }
 
-  private static void requireIn(ScopeMembership scope, DocumentName name) {
+  private static void requireInScope(ScopeMembership scope, DocumentName name) {
     if (!name.scope().equals(scope.scopeId())) {
       throw new IllegalArgumentException(
           "document " + name.documentId() + " is not in scope " + scope.scopeId());
@@ -125,13 +126,14 @@ public final class Erasures {
    * Writes the items in several commits. Each commit is applied before the next one is written, and
    * other tasks run in between.
    */
-  private <T> CompletionStage<Integer> inParts(List<T> all, Function<List<T>, Integer> write) {
-    CompletionStage<Integer> count = lane.call(() -> 0); // Runs after the queued edits.
+  private <T> CompletionStage<Integer> writeInBatches(
+      List<T> all, Function<List<T>, Integer> write) {
+    CompletionStage<Integer> count = executor.call(() -> 0); // Runs after the queued edits.
     for (int from = 0; from < all.size(); from += Eraser.DOCUMENTS_MAX) {
       List<T> part = all.subList(from, Math.min(all.size(), from + Eraser.DOCUMENTS_MAX));
       count =
           count
-              .thenCompose(before -> lane.call(() -> before + write.apply(part)))
+              .thenCompose(before -> executor.call(() -> before + write.apply(part)))
               .thenCompose(sum -> obeyed().thenApply(done -> sum));
     }
     return count;
@@ -139,27 +141,29 @@ public final class Erasures {
 
   /** Completes when all locally stored erasures that can be applied have been applied. */
   public CompletionStage<Void> obeyed() {
-    return lane.call(() -> engine.erasures().done()).thenCompose(done -> done);
+    return executor.call(() -> engine.erasures().done()).thenCompose(done -> done);
   }
 
   /**
    * Returns the current name of the document with a given key. Reads the store on the caller's
    * thread if anything in the scope was ever erased.
    *
-   * @param first the original name of the key
+   * @param originalName the original name of the key
    */
-  public DocumentName current(DocumentName first) {
-    return erased.current(first);
+  public DocumentName current(DocumentName originalName) {
+    return tombstones.current(originalName);
   }
 
   /**
    * Returns how many times the document with a given key was erased. Reads the store like {@link
    * #current} does.
    */
-  public int timesErased(DocumentName first) {
+  public int timesErased(DocumentName originalName) {
     int times = 0;
-    DocumentName life = erased.life(first);
-    for (DocumentName at = first; !at.equals(life); at = Erased.nextLife(at)) {
+    DocumentName incarnation = tombstones.life(originalName);
+    for (DocumentName name = originalName;
+        !name.equals(incarnation);
+        name = Erased.nextLife(name)) {
       times++;
     }
     return times;
@@ -170,12 +174,12 @@ public final class Erasures {
    * {@link #forgetHistory}, and the former document stays visible until its replacement arrives.
    */
   public CompletionStage<List<DocumentId>> awaitedEditions() {
-    return lane.call(() -> engine.erasures().awaitedEditions());
+    return executor.call(() -> engine.erasures().awaitedEditions());
   }
 
   /** Returns the last 100 erased documents in which this device lost edits, oldest first. */
   public CompletionStage<List<LostEdits>> lostEdits() {
-    return lane.call(() -> engine.erasures().ownEdits().lost());
+    return executor.call(() -> engine.erasures().ownEdits().lost());
   }
 
   /**
@@ -192,6 +196,6 @@ public final class Erasures {
    * erasure. These peers forward erasures, and apply them after an upgrade.
    */
   public CompletionStage<List<PeerId>> peersThatKeep() {
-    return lane.call(() -> engine.links().keepingErased());
+    return executor.call(() -> engine.links().keepingErased());
   }
 }

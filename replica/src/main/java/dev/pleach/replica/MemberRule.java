@@ -18,7 +18,7 @@ public interface MemberRule {
    *
    * @param member the {@link dev.pleach.dag.member.Member#id} of the member who wrote the block
    * @param role the member's role at the time of the write
-   * @param written the ops of the block
+   * @param payload the ops of the block
    */
-  boolean allows(Cid member, Role role, Payload written);
+  boolean allows(Cid member, Role role, Payload payload);
 }

@@ -31,12 +31,12 @@ import java.util.function.Function;
  * NotAllowedException} if this device lacks the required permission.
  */
 public final class MembersHandle {
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Engine engine;
   private final DatabaseId database;
 
-  MembersHandle(EngineExecutor lane, Engine engine, DatabaseId database) {
-    this.lane = lane;
+  MembersHandle(EngineExecutor executor, Engine engine, DatabaseId database) {
+    this.executor = executor;
     this.engine = engine;
     this.database = database;
   }
@@ -48,7 +48,7 @@ public final class MembersHandle {
 
   /** Returns the current members, as far as this device knows them. */
   public CompletionStage<MemberState> state() {
-    return lane.call(() -> engine.memberLog(database).state());
+    return executor.call(() -> engine.memberLog(database).state());
   }
 
   /**
@@ -57,7 +57,7 @@ public final class MembersHandle {
    * collections.
    */
   public CompletionStage<Optional<DatabaseId>> names() {
-    return lane.call(() -> engine.memberLog(database).names());
+    return executor.call(() -> engine.memberLog(database).names());
   }
 
   /**
@@ -65,7 +65,7 @@ public final class MembersHandle {
    * member log ({@link #watch}).
    */
   public CompletionStage<ReadAccess> readAccess() {
-    return lane.call(
+    return executor.call(
         () -> engine.memberLog(database).readAccess(engine.localStore().erased()::isWhole));
   }
 
@@ -75,7 +75,7 @@ public final class MembersHandle {
    * removed.
    */
   public CompletionStage<Optional<byte[]>> messages() {
-    return lane.call(() -> engine.memberLog(database).messages());
+    return executor.call(() -> engine.memberLog(database).messages());
   }
 
   /**
@@ -83,17 +83,17 @@ public final class MembersHandle {
    * not a member.
    */
   public CompletionStage<Optional<String>> trouble() {
-    return lane.call(() -> engine.memberLog(database).trouble());
+    return executor.call(() -> engine.memberLog(database).trouble());
   }
 
   /** Returns the name that a member has chosen, or empty if this device cannot decrypt the name. */
   public CompletionStage<Optional<String>> nameOf(Member member) {
-    return lane.call(() -> engine.memberLog(database).entries().nameOf(member));
+    return executor.call(() -> engine.memberLog(database).entries().nameOf(member));
   }
 
   /** Returns the name that a device has chosen, or empty if this device cannot decrypt the name. */
   public CompletionStage<Optional<String>> nameOf(Device device) {
-    return lane.call(() -> engine.memberLog(database).entries().nameOf(device));
+    return executor.call(() -> engine.memberLog(database).entries().nameOf(device));
   }
 
   /**
@@ -102,7 +102,7 @@ public final class MembersHandle {
    * not seen the write. A revoked write has no effect on other devices.
    */
   public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted() {
-    return lane.call(() -> engine.ownUncounted(database)).thenCompose(found -> found);
+    return executor.call(() -> engine.ownUncounted(database)).thenCompose(found -> found);
   }
 
   /**
@@ -111,11 +111,11 @@ public final class MembersHandle {
    * @param watcher called on the engine thread; must return quickly
    */
   public CompletionStage<Subscription> watch(Consumer<MemberState> watcher) {
-    return lane.call(
+    return executor.call(
         () -> {
           engine.members().watch(database, watcher);
           return () ->
-              lane.call(
+              executor.call(
                   () -> {
                     engine.members().unwatch(database, watcher);
                     return true;
@@ -130,10 +130,11 @@ public final class MembersHandle {
    * @param name the name that this device chooses for itself
    */
   public CompletionStage<Void> accept(byte[] secret, String name) {
-    byte[] own = secret.clone();
-    return lane.call(
+    byte[] copy = secret.clone();
+    return executor
+        .call(
             () -> {
-              engine.accept(database, own, name);
+              engine.accept(database, copy, name);
               return true;
             })
         .thenAccept(done -> {});
@@ -156,16 +157,17 @@ public final class MembersHandle {
    * member lacks write access.
    *
    * @param role the new role, or empty to remove the member
-   * @param only the scopes that a writer may write or a reader may read; empty for all scopes. A
-   *     reader needs a {@link MemberEntries#label} for each listed scope
+   * @param allowedScopes the scopes that a writer may write or a reader may read; empty for all
+   *     scopes. A reader needs a {@link MemberEntries#label} for each listed scope
    */
-  public CompletionStage<Void> decide(Cid member, Optional<Role> role, Set<ScopeId> only) {
+  public CompletionStage<Void> decide(Cid member, Optional<Role> role, Set<ScopeId> allowedScopes) {
     return engine
         .writeMembers(
             database,
             log ->
                 log.entries()
-                    .decide(log.state(), member, role, only, engine.seenOfMember(log, member)))
+                    .decide(
+                        log.state(), member, role, allowedScopes, engine.seenOfMember(log, member)))
         .thenAccept(done -> {});
   }
 
@@ -183,17 +185,17 @@ public final class MembersHandle {
   }
 
   /** Creates the genesis entry of a new private database that this device owns. */
-  static Founding founding(
+  static Founding createGenesisEntry(
       ReplicaPorts ports, AuthorId author, String name, boolean hasKeyPerCollection) {
     return MemberEntries.found(
         ports.keys().peerKey(), author, name, hasKeyPerCollection, ports.entropy()::fill);
   }
 
   /** Writes the genesis entry to the member log. */
-  static CompletionStage<MembersHandle> begin(
-      Function<DatabaseId, CompletionStage<MembersHandle>> logs, Founding first) {
-    return logs.apply(DatabaseId.closed(first.database().bytes()))
+  static CompletionStage<MembersHandle> writeGenesisEntry(
+      Function<DatabaseId, CompletionStage<MembersHandle>> logs, Founding genesis) {
+    return logs.apply(DatabaseId.closed(genesis.database().bytes()))
         .thenCompose(
-            log -> log.write((entries, none) -> List.of(first.entry())).thenApply(done -> log));
+            log -> log.write((entries, none) -> List.of(genesis.entry())).thenApply(done -> log));
   }
 }

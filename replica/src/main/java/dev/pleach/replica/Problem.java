@@ -77,19 +77,28 @@ public record Problem(
   }
 
   /** Returns a copy with the given peer and direction. */
-  public Problem withPeer(PeerId other, Direction way) {
-    return new Problem(kind, Optional.of(other), way, scope, document, message, cause, count);
+  public Problem withPeer(PeerId other, Direction newDirection) {
+    return new Problem(
+        kind, Optional.of(other), newDirection, scope, document, message, cause, count);
   }
 
   /** Returns a copy with the given scope and document. */
-  public Problem withDocument(ScopeId in, DocumentId about) {
+  public Problem withDocument(ScopeId newScope, DocumentId newDocument) {
     return new Problem(
-        kind, peer, direction, Optional.of(in), Optional.of(about), message, cause, count);
+        kind,
+        peer,
+        direction,
+        Optional.of(newScope),
+        Optional.of(newDocument),
+        message,
+        cause,
+        count);
   }
 
   /** Returns a copy with the given cause. */
-  public Problem withCause(Throwable thrown) {
-    return new Problem(kind, peer, direction, scope, document, message, Optional.of(thrown), count);
+  public Problem withCause(Throwable newCause) {
+    return new Problem(
+        kind, peer, direction, scope, document, message, Optional.of(newCause), count);
   }
 
   /** Returns a copy with the given count. */

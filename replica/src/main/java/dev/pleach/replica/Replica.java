@@ -58,22 +58,22 @@ import java.util.function.Function;
  */
 public final class Replica implements AutoCloseable {
   final ReplicaPorts ports;
-  final EngineExecutor lane;
+  final EngineExecutor executor;
   final Engine engine;
   private final Problems problems = new Problems();
 
   private final List<StorageWorker> storages = new CopyOnWriteArrayList<>();
 
-  private Replica(ReplicaPorts given, ReplicaOptions options) {
-    this.lane = new EngineExecutor(given.scheduler(), given.ticker());
-    this.ports = given.with(problems.watched(given.store()), lane);
-    this.engine = new Engine(ports, lane, options);
+  private Replica(ReplicaPorts providedPorts, ReplicaOptions options) {
+    this.executor = new EngineExecutor(providedPorts.scheduler(), providedPorts.ticker());
+    this.ports = providedPorts.with(problems.watched(providedPorts.store()), executor);
+    this.engine = new Engine(ports, executor, options);
     engine.events().listen(problems);
-    lane.failure().thenAccept(this::stop);
+    executor.failure().thenAccept(this::stop);
   }
 
   private void stop(Throwable cause) {
-    lane.close();
+    executor.close();
     engine.commits().stop(cause);
     engine.close();
   }
@@ -101,7 +101,7 @@ public final class Replica implements AutoCloseable {
    * store. The result never completes otherwise.
    */
   public CompletionStage<Throwable> failure() {
-    return lane.failure();
+    return executor.failure();
   }
 
   /**
@@ -136,7 +136,7 @@ public final class Replica implements AutoCloseable {
    * membership back.
    */
   public CompletionStage<ScopeId> join(ScopeMembership membership) {
-    return lane.call(() -> engine.join(membership));
+    return executor.call(() -> engine.join(membership));
   }
 
   /**
@@ -153,17 +153,17 @@ public final class Replica implements AutoCloseable {
    * the replica joins the scope again, it fetches the documents from peers.
    */
   public CompletionStage<Void> discard(ScopeId scope) {
-    return lane.call(() -> engine.discard(scope)).thenCompose(done -> done);
+    return executor.call(() -> engine.discard(scope)).thenCompose(done -> done);
   }
 
   /** Returns the API that erases documents permanently on all devices. */
   public Erasures erasures() {
-    return new Erasures(lane, engine);
+    return new Erasures(executor, engine);
   }
 
   /** Returns the joined scopes. */
   public CompletionStage<Set<ScopeId>> scopes() {
-    return lane.call(() -> Set.copyOf(engine.scopes().all().keySet()));
+    return executor.call(() -> Set.copyOf(engine.scopes().all().keySet()));
   }
 
   /** Returns true if this replica has joined the scope. Reads the store on the caller's thread. */
@@ -210,7 +210,7 @@ public final class Replica implements AutoCloseable {
 
   /** Begins a transaction, whose edits become visible together on every peer. */
   public Transaction transaction() {
-    return new Transaction(lane, engine.rehearsal());
+    return new Transaction(executor, engine.rehearsal());
   }
 
   /**
@@ -244,7 +244,7 @@ public final class Replica implements AutoCloseable {
     engine.types().add(type);
     Digest idHash = scope.secret().idHash(DagCbor.encode(Value.of(id)));
     DocumentName name = new DocumentName(scope.scopeId(), type.number(), idHash);
-    return new DocumentHandle<>(lane, engine, name, type);
+    return new DocumentHandle<>(executor, engine, name, type);
   }
 
   /**
@@ -262,8 +262,9 @@ public final class Replica implements AutoCloseable {
    * reader can be limited to some of the collections ({@link ReadAccess}).
    */
   public CompletionStage<MembersHandle> foundDatabase(String name, boolean hasKeyPerCollection) {
-    return lane.call(() -> MembersHandle.founding(ports, authorId(), name, hasKeyPerCollection))
-        .thenCompose(first -> MembersHandle.begin(this::members, first));
+    return executor
+        .call(() -> MembersHandle.createGenesisEntry(ports, authorId(), name, hasKeyPerCollection))
+        .thenCompose(genesis -> MembersHandle.writeGenesisEntry(this::members, genesis));
   }
 
   /**
@@ -274,8 +275,9 @@ public final class Replica implements AutoCloseable {
    *     member log
    */
   public CompletionStage<MembersHandle> members(DatabaseId database) {
-    return lane.call(() -> engine.join(ScopeMembership.memberLog(database)))
-        .thenApply(scope -> new MembersHandle(lane, engine, database));
+    return executor
+        .call(() -> engine.join(ScopeMembership.memberLog(database)))
+        .thenApply(scope -> new MembersHandle(executor, engine, database));
   }
 
   /**
@@ -293,7 +295,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns a document's merged state, or empty if no block of the document is stored. */
   public CompletionStage<Optional<DocumentSnapshot>> read(DocumentId document) {
-    return lane.call(() -> engine.read(document));
+    return executor.call(() -> engine.read(document));
   }
 
   /**
@@ -303,7 +305,7 @@ public final class Replica implements AutoCloseable {
    * @throws IllegalStateException if called on another thread
    */
   public Optional<DocumentSnapshot> readOnLane(DocumentId document) {
-    lane.assertOnEngineThread();
+    executor.assertOnEngineThread();
     return engine.readDuringCommit(document);
   }
 
@@ -314,13 +316,13 @@ public final class Replica implements AutoCloseable {
    * @throws IllegalStateException if called on another thread
    */
   public List<Block> historyOnLane(DocumentId document) {
-    lane.assertOnEngineThread();
+    executor.assertOnEngineThread();
     return engine.history(document);
   }
 
   /** Returns the documents of a scope that have stored blocks, sorted by id. */
   public CompletionStage<List<DocumentId>> documents(ScopeId scope) {
-    return lane.call(() -> engine.localStore().documentsOf(scope));
+    return executor.call(() -> engine.localStore().documentsOf(scope));
   }
 
   /**
@@ -328,24 +330,24 @@ public final class Replica implements AutoCloseable {
    * documents. Reads no document. Returns 0 if the scope is not joined.
    */
   public CompletionStage<Long> documentCount(ScopeId scope) {
-    return lane.call(() -> engine.documentCount(scope));
+    return executor.call(() -> engine.documentCount(scope));
   }
 
   /**
    * Visits all documents of a scope and subscribes to the scope in one atomic step. The listener
    * receives every later change, and no change that the visitor has already seen.
    *
-   * @param visit called on the engine thread for each existing document
+   * @param visitor called on the engine thread for each existing document
    * @return the subscription, after all documents have been visited
    */
   public CompletionStage<Subscription> subscribe(
-      ScopeId scope, DocumentVisitor visit, DocumentListener listener) {
-    return lane.call(() -> engine.subscribe(scope, visit::visit, listener));
+      ScopeId scope, DocumentVisitor visitor, DocumentListener listener) {
+    return executor.call(() -> engine.subscribe(scope, visitor::visit, listener));
   }
 
   /** Subscribes to all later changes to the documents of a scope. */
   public CompletionStage<Subscription> subscribe(ScopeId scope, DocumentListener listener) {
-    return lane.call(() -> engine.subscribe(scope, listener));
+    return executor.call(() -> engine.subscribe(scope, listener));
   }
 
   /**
@@ -360,7 +362,7 @@ public final class Replica implements AutoCloseable {
    * @param max the maximum number of documents, from 1 to {@link Changes#DOCUMENTS_MAX}
    */
   public CompletionStage<Changes> changes(ScopeId scope, Position after, int max) {
-    return lane.call(() -> engine.changes(scope, after, max));
+    return executor.call(() -> engine.changes(scope, after, max));
   }
 
   /**
@@ -368,7 +370,7 @@ public final class Replica implements AutoCloseable {
    * stop waiting, complete or cancel the result.
    */
   public CompletionStage<Changes> awaitChanges(ScopeId scope, Position after, int max) {
-    return lane.callWithFuture(result -> engine.awaitChanges(scope, after, max, result));
+    return executor.callWithFuture(result -> engine.awaitChanges(scope, after, max, result));
   }
 
   /**
@@ -386,9 +388,10 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<View> openView(
       ScopeId scope, String name, int version, ViewFunction function) {
-    return lane.call(() -> engine.views().open(scope, name, version, function))
+    return executor
+        .call(() -> engine.views().open(scope, name, version, function))
         .thenCompose(opened -> opened)
-        .thenApply(opened -> new View(lane, opened));
+        .thenApply(opened -> new View(executor, opened));
   }
 
   /**
@@ -401,7 +404,7 @@ public final class Replica implements AutoCloseable {
 
   /** Deletes an open or closed view, and completes when all its rows are deleted. */
   public CompletionStage<Void> dropView(ScopeId scope, String name) {
-    return lane.call(() -> engine.views().drop(scope, name)).thenCompose(dropped -> dropped);
+    return executor.call(() -> engine.views().drop(scope, name)).thenCompose(dropped -> dropped);
   }
 
   /**
@@ -436,7 +439,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns the API for chunks, which store data that is too large for documents. */
   public Chunks chunks() {
-    return new Chunks(lane, engine, storages);
+    return new Chunks(executor, engine, storages);
   }
 
   /** Receives the documents that exist when a subscription begins. */
@@ -458,12 +461,12 @@ public final class Replica implements AutoCloseable {
 
   /** Unpins a document. Completes with false if the document was not pinned. */
   public CompletionStage<Boolean> unpin(DocumentId document) {
-    return lane.call(() -> engine.unpin(document));
+    return executor.call(() -> engine.unpin(document));
   }
 
   /** Returns a document's heads. The frontier is empty if no block of the document is stored. */
   public CompletionStage<Frontier> heads(DocumentId document) {
-    return lane.call(() -> ports.store().heads().heads(document));
+    return executor.call(() -> ports.store().heads().heads(document));
   }
 
   /**
@@ -471,7 +474,7 @@ public final class Replica implements AutoCloseable {
    * decrypted if this device has their key.
    */
   public CompletionStage<List<Block>> history(DocumentId document) {
-    return lane.call(() -> engine.history(document));
+    return executor.call(() -> engine.history(document));
   }
 
   /**
@@ -480,7 +483,7 @@ public final class Replica implements AutoCloseable {
    * seen the block.
    */
   public CompletionStage<Set<Cid>> uncounted(DocumentId document) {
-    return lane.call(() -> engine.uncounted(document));
+    return executor.call(() -> engine.uncounted(document));
   }
 
   /**
@@ -488,7 +491,7 @@ public final class Replica implements AutoCloseable {
    * blocks ({@link #uncounted}), except that this device's own blocks are never excluded.
    */
   public CompletionStage<Set<Cid>> hidden(DocumentId document) {
-    return lane.call(() -> engine.hidden(document));
+    return executor.call(() -> engine.hidden(document));
   }
 
   /** Writes a state record durably, for a layer that is built on top of the replica. */
@@ -498,7 +501,7 @@ public final class Replica implements AutoCloseable {
 
   /** Returns the value of a state record, or empty if the record does not exist. */
   public CompletionStage<Optional<byte[]>> state(String name) {
-    return lane.call(() -> ports.store().states().get(name));
+    return executor.call(() -> ports.store().states().get(name));
   }
 
   /**
@@ -507,7 +510,7 @@ public final class Replica implements AutoCloseable {
    * effect.
    */
   public CompletionStage<List<Conviction>> convictions() {
-    return lane.call(engine::convictions);
+    return executor.call(engine::convictions);
   }
 
   /**
@@ -515,7 +518,7 @@ public final class Replica implements AutoCloseable {
    * store or fails. {@link dev.pleach.port.Store#trouble} reports an unavailable store immediately.
    */
   public CompletionStage<ReplicaStatus> status() {
-    return lane.call(engine::status);
+    return executor.call(engine::status);
   }
 
   /**
@@ -523,12 +526,12 @@ public final class Replica implements AutoCloseable {
    * only a part of a transaction that changes them. The list is sorted.
    */
   public CompletionStage<List<DocumentId>> documentsAwaitingTransactions() {
-    return lane.call(() -> engine.holds().documents());
+    return executor.call(() -> engine.holds().documents());
   }
 
   /** Returns the hashes by which replicas can be compared. Reads every document. */
   public CompletionStage<ReplicaRoots> roots() {
-    return lane.call(engine::roots).thenCompose(roots -> roots);
+    return executor.call(engine::roots).thenCompose(roots -> roots);
   }
 
   /**
@@ -536,7 +539,7 @@ public final class Replica implements AutoCloseable {
    * finished first. Completes when no further callback or write will happen.
    */
   public CompletionStage<Void> closeAsync() {
-    return new Closing(ports.scheduler(), lane, engine, storages).begin();
+    return new ReplicaShutdown(ports.scheduler(), executor, engine, storages).start();
   }
 
   /**
@@ -547,7 +550,7 @@ public final class Replica implements AutoCloseable {
   @Override
   public void close() {
     Workers.awaitUninterruptibly(
-        ports.scheduler(), closeAsync().toCompletableFuture(), Closing.TIMEOUT);
+        ports.scheduler(), closeAsync().toCompletableFuture(), ReplicaShutdown.TIMEOUT);
     engine.commits().refuse();
   }
 
@@ -566,21 +569,21 @@ public final class Replica implements AutoCloseable {
     return engine
         .replicators()
         .transportFor(address)
-        .map(transport -> transport.dial(address).thenApply(peer -> remember(peer, address)))
+        .map(transport -> transport.dial(address).thenApply(peer -> recordDial(peer, address)))
         .orElseGet(
             () ->
                 CompletableFuture.failedFuture(
                     new TransportException("no transport can dial '" + address + "'")));
   }
 
-  private PeerId remember(PeerId peer, PeerAddress address) {
+  private PeerId recordDial(PeerId peer, PeerAddress address) {
     var unused = run(() -> engine.links().pools().dialledOnce(peer, address));
     return peer;
   }
 
   /** Closes the connection to a peer. Completes with false if the peer is not connected. */
   public CompletionStage<Boolean> disconnect(PeerId peer) {
-    return lane.call(() -> engine.links().disconnect(peer));
+    return executor.call(() -> engine.links().disconnect(peer));
   }
 
   /**
@@ -645,12 +648,12 @@ public final class Replica implements AutoCloseable {
    * it dials this replica. Completes with false if there is no such replicator.
    */
   public CompletionStage<Boolean> pauseReplicator(PeerAddress address) {
-    return lane.call(() -> engine.pauseReplicator(address, true));
+    return executor.call(() -> engine.pauseReplicator(address, true));
   }
 
   /** Resumes a paused replicator. Completes with false if there is no such replicator. */
   public CompletionStage<Boolean> resumeReplicator(PeerAddress address) {
-    return lane.call(() -> engine.pauseReplicator(address, false));
+    return executor.call(() -> engine.pauseReplicator(address, false));
   }
 
   /**
@@ -658,7 +661,7 @@ public final class Replica implements AutoCloseable {
    * replicator.
    */
   public CompletionStage<Boolean> removeReplicator(PeerAddress address) {
-    return lane.call(() -> engine.removeReplicator(address));
+    return executor.call(() -> engine.removeReplicator(address));
   }
 
   /**
@@ -674,7 +677,7 @@ public final class Replica implements AutoCloseable {
    * Several pools can run independently, even for the same topic.
    */
   public ReplicationPool replicate(Topic topic, PoolOptions options) {
-    return begin(topic, engine.links().pools().make(topic, options));
+    return startPool(topic, engine.links().pools().make(topic, options));
   }
 
   /**
@@ -688,12 +691,12 @@ public final class Replica implements AutoCloseable {
    *     is never sent
    */
   public ReplicationPool meet(Topic topic) {
-    return begin(topic, engine.links().pools().makeBackground(topic));
+    return startPool(topic, engine.links().pools().makeBackground(topic));
   }
 
-  private ReplicationPool begin(Topic topic, Pool pool) {
-    var unused = lane.call(() -> engine.links().pools().begin(pool));
-    return new ReplicationPool(topic, lane, pool);
+  private ReplicationPool startPool(Topic topic, Pool pool) {
+    var unused = executor.call(() -> engine.links().pools().begin(pool));
+    return new ReplicationPool(topic, executor, pool);
   }
 
   /**
@@ -710,7 +713,7 @@ public final class Replica implements AutoCloseable {
    * has not been in sync since, or if it makes no progress during one minute of waiting.
    */
   public CompletionStage<Void> awaitInSync() {
-    return lane.call(() -> engine.links().inSync()).thenCompose(stage -> stage);
+    return executor.call(() -> engine.links().inSync()).thenCompose(stage -> stage);
   }
 
   /**
@@ -719,7 +722,7 @@ public final class Replica implements AutoCloseable {
    * scope is not joined, or is left in the meantime.
    */
   public CompletionStage<Void> awaitInSync(ScopeId scope) {
-    return lane.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
+    return executor.call(() -> engine.links().inSync(scope)).thenCompose(stage -> stage);
   }
 
   /**
@@ -727,7 +730,7 @@ public final class Replica implements AutoCloseable {
    * of its peers.
    */
   public Requests requests() {
-    return new Requests(lane, engine);
+    return new Requests(executor, engine);
   }
 
   /**
@@ -763,7 +766,7 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Boolean> awaitPeers(List<Cid> commits, int peers, Duration timeout) {
     List<Cid> all = List.copyOf(commits);
-    return lane.callWithFuture(
+    return executor.callWithFuture(
         result -> engine.links().receipts().await(all, peers, timeout, result));
   }
 
@@ -772,7 +775,7 @@ public final class Replica implements AutoCloseable {
    * currently stored.
    */
   public CompletionStage<Boolean> awaitPeers(DocumentId document, int peers, Duration timeout) {
-    return lane.callWithFuture(
+    return executor.callWithFuture(
         result -> engine.links().receipts().await(document, peers, timeout, result));
   }
 
@@ -794,7 +797,8 @@ public final class Replica implements AutoCloseable {
   }
 
   CompletionStage<Void> run(Runnable task) {
-    return lane.call(
+    return executor
+        .call(
             () -> {
               task.run();
               return true;

@@ -15,12 +15,12 @@ import java.util.concurrent.CompletionStage;
  */
 public final class ReplicationPool implements AutoCloseable {
   private final Topic topic;
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Pool pool;
 
-  ReplicationPool(Topic topic, EngineExecutor lane, Pool pool) {
+  ReplicationPool(Topic topic, EngineExecutor executor, Pool pool) {
     this.topic = topic;
-    this.lane = lane;
+    this.executor = executor;
     this.pool = pool;
   }
 
@@ -31,7 +31,7 @@ public final class ReplicationPool implements AutoCloseable {
 
   /** Returns the status of the pool. */
   public CompletionStage<PoolStatus> status() {
-    return lane.call(pool::status);
+    return executor.call(pool::status);
   }
 
   /**
@@ -39,7 +39,7 @@ public final class ReplicationPool implements AutoCloseable {
    * the pool is cancelled first.
    */
   public CompletionStage<PeerId> awaitFirstPeer() {
-    return lane.call(pool::firstPeer).thenCompose(stage -> stage);
+    return executor.call(pool::firstPeer).thenCompose(stage -> stage);
   }
 
   /**
@@ -49,13 +49,13 @@ public final class ReplicationPool implements AutoCloseable {
    * during one minute of waiting. Fails like {@link #awaitFirstPeer}.
    */
   public CompletionStage<Void> awaitInSync() {
-    return lane.call(pool::inSync).thenCompose(stage -> stage);
+    return executor.call(pool::inSync).thenCompose(stage -> stage);
   }
 
   /** Registers a listener for the events of the pool. */
   public Subscription subscribe(PoolListener listener) {
-    var unused = lane.call(() -> pool.add(listener));
-    return () -> lane.call(() -> pool.remove(listener));
+    var unused = executor.call(() -> pool.add(listener));
+    return () -> executor.call(() -> pool.remove(listener));
   }
 
   /**
@@ -64,12 +64,12 @@ public final class ReplicationPool implements AutoCloseable {
    * connections only from the peers of its replicators.
    */
   public CompletionStage<Void> pause() {
-    return lane.call(() -> pool.pause(true)).thenAccept(done -> {});
+    return executor.call(() -> pool.pause(true)).thenAccept(done -> {});
   }
 
   /** Rejoins the topic. Has no effect if the pool is not paused. */
   public CompletionStage<Void> resume() {
-    return lane.call(() -> pool.pause(false)).thenAccept(done -> {});
+    return executor.call(() -> pool.pause(false)).thenAccept(done -> {});
   }
 
   /**
@@ -77,7 +77,7 @@ public final class ReplicationPool implements AutoCloseable {
    * stops dialling. No listener is called after the result completes. Further calls have no effect.
    */
   public CompletionStage<Void> cancel() {
-    return lane.call(pool::cancel).thenAccept(done -> {});
+    return executor.call(pool::cancel).thenAccept(done -> {});
   }
 
   /** Cancels the pool without waiting for the cancellation to complete. */

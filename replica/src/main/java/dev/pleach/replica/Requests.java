@@ -22,11 +22,11 @@ public final class Requests {
    */
   public static final int BYTES_MAX = RequestExchange.BYTES_MAX;
 
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Engine engine;
 
-  Requests(EngineExecutor lane, Engine engine) {
-    this.lane = lane;
+  Requests(EngineExecutor executor, Engine engine) {
+    this.executor = executor;
     this.engine = engine;
   }
 
@@ -39,19 +39,22 @@ public final class Requests {
    *     if the request is too long
    */
   public CompletionStage<Optional<byte[]>> ask(PeerId peer, byte[] request, Duration timeout) {
-    byte[] own = request.clone();
-    return lane.callWithFuture(result -> engine.links().requests().ask(peer, own, timeout, result));
+    byte[] copy = request.clone();
+    return executor.callWithFuture(
+        result -> engine.links().requests().ask(peer, copy, timeout, result));
   }
 
   /**
    * Sets the handler for incoming requests, replacing any previous handler.
    *
-   * @param answers receives the authenticated peer and the untrusted request bytes, and returns the
+   * @param handler receives the authenticated peer and the untrusted request bytes, and returns the
    *     response. Called on the engine thread, for one request per peer at a time. The handler must
    *     not block, and may receive the same request more than once
    */
   public CompletionStage<Void> answerBy(
-      BiFunction<PeerId, byte[], CompletionStage<byte[]>> answers) {
-    return lane.call(() -> engine.links().requests()).thenAccept(all -> all.answerBy(answers));
+      BiFunction<PeerId, byte[], CompletionStage<byte[]>> handler) {
+    return executor
+        .call(() -> engine.links().requests())
+        .thenAccept(exchange -> exchange.answerBy(handler));
   }
 }

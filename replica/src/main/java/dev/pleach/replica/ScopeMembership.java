@@ -51,13 +51,14 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
    * permissions.
    */
   public static ScopeMembership closed(ScopeSecret secret, DatabaseId database) {
-    return new ScopeMembership(secret, new Closed(database, false));
+    return new ScopeMembership(secret, new PrivatePolicy(database, false));
   }
 
   /** Returns the membership in the scope that contains a private database's member log. */
   public static ScopeMembership memberLog(DatabaseId database) {
     // No collection has this name.
-    return new ScopeMembership(database.scopeSecret("\0" + MEMBERS), new Closed(database, true));
+    return new ScopeMembership(
+        database.scopeSecret("\0" + MEMBERS), new PrivatePolicy(database, true));
   }
 
   /**
@@ -78,13 +79,14 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
         .map(DatabaseId::of)
         .flatMap(
             database ->
-                List.of(new Closed(database, true), new Closed(database, false)).stream()
+                List.of(new PrivatePolicy(database, true), new PrivatePolicy(database, false))
+                    .stream()
                     .filter(known -> Arrays.equals(known.canonicalBytes(), policy))
                     .findFirst())
         .map(known -> new ScopeMembership(secret, known));
   }
 
-  private record Closed(DatabaseId database, boolean isLog) implements Policy {
+  private record PrivatePolicy(DatabaseId database, boolean isLog) implements Policy {
     @Override
     public byte[] canonicalBytes() {
       return DagCbor.encode(
@@ -105,12 +107,14 @@ public record ScopeMembership(ScopeSecret secret, Policy policy) {
 
   /** Returns the private database that the scope belongs to, or empty if the scope is public. */
   public Optional<DatabaseId> closedDatabase() {
-    return policy instanceof Closed closed ? Optional.of(closed.database()) : Optional.empty();
+    return policy instanceof PrivatePolicy closed
+        ? Optional.of(closed.database())
+        : Optional.empty();
   }
 
   /** Returns true if this is the scope of a member log. */
   public boolean isMemberLog() {
-    return policy instanceof Closed closed && closed.isLog();
+    return policy instanceof PrivatePolicy closed && closed.isLog();
   }
 
   /** Returns the name of the member log's document in its scope. */

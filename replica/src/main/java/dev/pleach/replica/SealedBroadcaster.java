@@ -29,7 +29,7 @@ public final class SealedBroadcaster implements Broadcaster {
   /** The maximum size of a message before encryption, in bytes. */
   public static final int SEALED_BYTES_MAX = MESSAGE_BYTES_MAX - NONCE_BYTES - SealingKey.TAG_BYTES;
 
-  private final Broadcaster open;
+  private final Broadcaster delegate;
   private final PeerId self;
   private final byte[] secret;
   private final Entropy entropy;
@@ -41,8 +41,8 @@ public final class SealedBroadcaster implements Broadcaster {
    * @param secret the secret that all authorized peers share; the array is copied
    * @param entropy generates the nonces
    */
-  public SealedBroadcaster(Broadcaster open, PeerId self, byte[] secret, Entropy entropy) {
-    this.open = open;
+  public SealedBroadcaster(Broadcaster delegate, PeerId self, byte[] secret, Entropy entropy) {
+    this.delegate = delegate;
     this.self = self;
     this.secret = secret.clone();
     this.entropy = entropy;
@@ -50,18 +50,18 @@ public final class SealedBroadcaster implements Broadcaster {
 
   @Override
   public Subscription subscribe(Topic topic, Listener listener) {
-    return open.subscribe(blind(topic), unsealing(topic, listener));
+    return delegate.subscribe(hashTopic(topic), decryptingListener(topic, listener));
   }
 
   @Override
   public Subscription subscribeToHints(Topic topic, Listener listener) {
-    return open.subscribeToHints(blind(topic), unsealing(topic, listener));
+    return delegate.subscribeToHints(hashTopic(topic), decryptingListener(topic, listener));
   }
 
-  private Listener unsealing(Topic topic, Listener listener) {
+  private Listener decryptingListener(Topic topic, Listener listener) {
     SealingKey key = key(topic);
     return (from, bytes) ->
-        unseal(key, from, bytes).ifPresent(message -> listener.message(from, message));
+        decrypt(key, from, bytes).ifPresent(message -> listener.message(from, message));
   }
 
   /**
@@ -75,10 +75,10 @@ public final class SealedBroadcaster implements Broadcaster {
       throw new IllegalArgumentException(
           "an encrypted message has up to " + SEALED_BYTES_MAX + " bytes, got " + message.length);
     }
-    open.publish(blind(topic), seal(key(topic), message));
+    delegate.publish(hashTopic(topic), encrypt(key(topic), message));
   }
 
-  private Topic blind(Topic topic) {
+  private Topic hashTopic(Topic topic) {
     return new Topic(Hex.format(hmac("topic", topic)));
   }
 
@@ -86,28 +86,28 @@ public final class SealedBroadcaster implements Broadcaster {
     return SealingKey.of(hmac("key", topic));
   }
 
-  private byte[] hmac(String use, Topic topic) {
+  private byte[] hmac(String purpose, Topic topic) {
     return Digest.hmacSha256(
             secret,
-            use.getBytes(StandardCharsets.US_ASCII),
+            purpose.getBytes(StandardCharsets.US_ASCII),
             topic.text().getBytes(StandardCharsets.UTF_8))
         .bytes();
   }
 
-  private byte[] seal(SealingKey key, byte[] message) {
+  private byte[] encrypt(SealingKey key, byte[] message) {
     byte[] nonce = new byte[NONCE_BYTES];
     entropy.fill(nonce);
-    byte[] closed = key.seal(nonce, message, self.key().bytes());
-    return ByteBuffer.allocate(NONCE_BYTES + closed.length).put(nonce).put(closed).array();
+    byte[] ciphertext = key.seal(nonce, message, self.key().bytes());
+    return ByteBuffer.allocate(NONCE_BYTES + ciphertext.length).put(nonce).put(ciphertext).array();
   }
 
   /** Decrypts a message. Returns empty if the sender does not know the secret. */
-  private static Optional<byte[]> unseal(SealingKey key, PeerId from, byte[] bytes) {
+  private static Optional<byte[]> decrypt(SealingKey key, PeerId from, byte[] bytes) {
     if (bytes.length < NONCE_BYTES + SealingKey.TAG_BYTES) {
       return Optional.empty();
     }
     byte[] nonce = Arrays.copyOf(bytes, NONCE_BYTES);
-    byte[] closed = Arrays.copyOfRange(bytes, NONCE_BYTES, bytes.length);
-    return key.open(nonce, closed, from.key().bytes());
+    byte[] ciphertext = Arrays.copyOfRange(bytes, NONCE_BYTES, bytes.length);
+    return key.open(nonce, ciphertext, from.key().bytes());
   }
 }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
  */
 public final class StorageSync implements AutoCloseable {
   /** The time limit for writing the last changes when closing. */
-  static final Duration CLOSING_MAX = Duration.ofSeconds(5);
+  static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
   private final Scheduler scheduler;
   private final StorageWorker worker;
@@ -53,7 +53,7 @@ public final class StorageSync implements AutoCloseable {
     CompletableFuture<Void> closed = new CompletableFuture<>();
     // The timer needs a worker of its own, because the engine and the storage may both be blocked.
     Scheduler.Cancellation timer =
-        Workers.newWorker(scheduler).runAfter(CLOSING_MAX, () -> closed.complete(null));
+        Workers.newWorker(scheduler).runAfter(CLOSE_TIMEOUT, () -> closed.complete(null));
     var unused = worker.finish().whenComplete((last, failure) -> closed.complete(null));
     return closed.thenRun(timer::cancel).thenRun(whenClosed);
   }

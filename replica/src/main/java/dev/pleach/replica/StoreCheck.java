@@ -44,8 +44,8 @@ public final class StoreCheck {
 
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
-  private final MovedDocuments moved;
+  private final KeptVouchers signatureBlocks;
+  private final MovedDocuments changeLog;
   private final LongConsumer progress;
   private final List<String> findings = new ArrayList<>();
   private long findingCount;
@@ -78,8 +78,8 @@ public final class StoreCheck {
   private StoreCheck(Store store, LongConsumer progress) {
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
-    this.vouchers = new KeptVouchers(rows);
-    this.moved = new MovedDocuments(store.indexes());
+    this.signatureBlocks = new KeptVouchers(rows);
+    this.changeLog = new MovedDocuments(store.indexes());
     this.progress = progress;
   }
 
@@ -90,10 +90,10 @@ public final class StoreCheck {
    */
   public static Report run(Store store, LongConsumer progress) {
     StoreCheck check = new StoreCheck(store, progress);
-    check.step("reading all blocks", () -> check.store.blocks().forEach(check::checkRecord));
-    check.step("reading all heads", () -> check.store.heads().forEach(check::checkSafely));
-    check.step("reading all documents' rows", check::checkOrphans);
-    check.step("reading all attachments", check::checkChunks);
+    check.runStep("reading all blocks", () -> check.store.blocks().forEach(check::checkRecord));
+    check.runStep("reading all heads", () -> check.store.heads().forEach(check::checkSafely));
+    check.runStep("reading all documents' rows", check::checkOrphans);
+    check.runStep("reading all attachments", check::checkChunks);
     return new Report(
         check.blocks, check.signatures, check.documents, check.findingCount, check.findings);
   }
@@ -102,34 +102,34 @@ public final class StoreCheck {
    * Runs one part of the check. A read failure is recorded as a finding, so that the next part can
    * still run.
    */
-  private void step(String what, Runnable part) {
+  private void runStep(String description, Runnable part) {
     try {
       part.run();
     } catch (StoreException e) {
-      found(what + " was aborted: " + e.getMessage());
+      addFinding(description + " was aborted: " + e.getMessage());
     }
   }
 
   private void checkSafely(DocumentId document, Frontier heads) {
-    step("checking document " + document, () -> checkDocument(document, heads));
+    runStep("checking document " + document, () -> checkDocument(document, heads));
   }
 
   /** Finds rows of documents that have no heads. The blocks of such a document are unreachable. */
   private void checkOrphans() {
     rows.forEachEntry(
         (document, entry) -> {
-          boolean holdsBlocks = entry.blockCount() > 0 || !rows.allBlocks(document).isEmpty();
-          if (holdsBlocks && store.heads().heads(document).heads().isEmpty()) {
-            found("document " + document + " is recorded and has no heads");
+          boolean hasBlocks = entry.blockCount() > 0 || !rows.allBlocks(document).isEmpty();
+          if (hasBlocks && store.heads().heads(document).heads().isEmpty()) {
+            addFinding("document " + document + " is recorded and has no heads");
           }
-          if (!moved.isListed(document, entry)) {
-            found("document " + document + " is not listed in the change log");
+          if (!changeLog.isListed(document, entry)) {
+            addFinding("document " + document + " is not listed in the change log");
           }
         });
     rows.forEachMember(
         (scope, document) -> {
           if (rows.entry(document).filter(entry -> entry.name().scope().equals(scope)).isEmpty()) {
-            found(
+            addFinding(
                 "document "
                     + document
                     + " is listed in scope "
@@ -147,7 +147,7 @@ public final class StoreCheck {
         .forEach(
             (name, bytes) -> {
               if (!Digest.sha256(bytes).equals(name)) {
-                found("chunk " + name + " of an attachment is corrupt");
+                addFinding("chunk " + name + " of an attachment is corrupt");
               }
               return true;
             });
@@ -156,15 +156,16 @@ public final class StoreCheck {
   private void checkName(DocumentId document) {
     Optional<DocumentName> name = rows.entry(document).map(DocumentRows.Entry::name);
     if (name.isEmpty()) {
-      found("document " + document + " has heads and no record");
+      addFinding("document " + document + " has heads and no record");
     } else if (!name.get().documentId().equals(document)) {
-      found("document " + document + " is recorded under the name of " + name.get().documentId());
+      addFinding(
+          "document " + document + " is recorded under the name of " + name.get().documentId());
     } else if (!rows.isMember(name.get().scope(), document)) {
-      found("document " + document + " is not listed in its scope " + name.get().scope());
+      addFinding("document " + document + " is not listed in its scope " + name.get().scope());
     }
   }
 
-  private void found(String finding) {
+  private void addFinding(String finding) {
     findingCount++;
     if (findings.size() < FINDINGS_MAX) {
       findings.add(finding);
@@ -177,20 +178,20 @@ public final class StoreCheck {
       progress.accept(blocks);
     }
     Decoded<Block> decoded = Block.decode(stored.bytes());
-    decoded.refusal().ifPresent(why -> found("block " + stored.cid() + ": " + why));
+    decoded.refusal().ifPresent(reason -> addFinding("block " + stored.cid() + ": " + reason));
     decoded.value().ifPresent(block -> checkBlock(stored, block));
   }
 
   private void checkBlock(StoredBlock stored, Block block) {
     if (!block.cid().equals(stored.cid())) {
-      found("block " + stored.cid() + " hashes to " + block.cid());
+      addFinding("block " + stored.cid() + " hashes to " + block.cid());
       return;
     }
     boolean isListed =
         rows.isLoose(block.document(), block.tip())
             || rows.packs().of(block.document()).has(block.cid());
-    if (isListed == vouchers.contains(block.cid())) {
-      found("block " + block.cid() + " is in no index");
+    if (isListed == signatureBlocks.contains(block.cid())) {
+      addFinding("block " + block.cid() + " is in no index");
     }
     checkSignature(new SignedBlock(block, stored.signature()));
   }
@@ -199,7 +200,7 @@ public final class StoreCheck {
     if (signed.signature().isPresent()) {
       signatures++;
       if (!signed.isVerified()) {
-        found("block " + signed.block().cid() + " has a wrong signature");
+        addFinding("block " + signed.block().cid() + " has a wrong signature");
       }
     }
   }
@@ -209,11 +210,11 @@ public final class StoreCheck {
    * blocks' bytes when the pack was read.
    */
   private void checkPacks(DocumentId document) {
-    Packed packed = rows.packs().of(document);
-    if (!packed.isWhole()) {
-      found("document " + document + " has a pack of blocks that cannot be read");
+    Packed packIndex = rows.packs().of(document);
+    if (!packIndex.isWhole()) {
+      addFinding("document " + document + " has a pack of blocks that cannot be read");
     }
-    packed.forEach(
+    packIndex.forEach(
         signed -> {
           blocks++;
           checkSignature(signed);
@@ -225,78 +226,83 @@ public final class StoreCheck {
     documents++;
     checkName(document);
     checkPacks(document);
-    Map<Cid, SignedBlock> found = new HashMap<>();
+    Map<Cid, SignedBlock> blocksByCid = new HashMap<>();
     for (Tip entry : rows.allBlocks(document)) {
-      read(document, entry.cid(), found);
+      read(document, entry.cid(), blocksByCid);
     }
-    Set<Cid> nobodysLink = new TreeSet<>(found.keySet());
-    Set<Cid> nobodysBack = new TreeSet<>(found.keySet());
-    for (SignedBlock signed : found.values()) {
-      checkPlace(signed.block(), found);
-      signed.block().links().forEach(nobodysLink::remove);
-      signed.block().back().ifPresent(nobodysBack::remove);
+    Set<Cid> expectedHeads = new TreeSet<>(blocksByCid.keySet());
+    Set<Cid> expectedTips = new TreeSet<>(blocksByCid.keySet());
+    for (SignedBlock signed : blocksByCid.values()) {
+      checkLinks(signed.block(), blocksByCid);
+      signed.block().links().forEach(expectedHeads::remove);
+      signed.block().back().ifPresent(expectedTips::remove);
     }
-    checkSignatures(found);
-    checkRows(document, heads, found.size(), nobodysLink, nobodysBack);
+    checkSignatures(blocksByCid);
+    checkRows(document, heads, blocksByCid.size(), expectedHeads, expectedTips);
   }
 
-  private void read(DocumentId document, Cid cid, Map<Cid, SignedBlock> found) {
+  private void read(DocumentId document, Cid cid, Map<Cid, SignedBlock> blocksByCid) {
     try {
       rows.packs()
           .find(store.blocks(), document, cid)
           .ifPresentOrElse(
-              signed -> found.put(cid, signed),
-              () -> found("document " + document + " lacks block " + cid));
+              signed -> blocksByCid.put(cid, signed),
+              () -> addFinding("document " + document + " lacks block " + cid));
     } catch (StoreException e) {
-      found("document " + document + ": " + e.getMessage());
+      addFinding("document " + document + ": " + e.getMessage());
     }
   }
 
-  private void checkPlace(Block block, Map<Cid, SignedBlock> found) {
+  private void checkLinks(Block block, Map<Cid, SignedBlock> blocksByCid) {
     for (Cid link : block.links()) {
-      if (!found.containsKey(link)) {
-        found("block " + block.cid() + " depends on " + link + ", which is missing");
+      if (!blocksByCid.containsKey(link)) {
+        addFinding("block " + block.cid() + " depends on " + link + ", which is missing");
         return;
       }
     }
-    BlockStructure.check(block, link -> Objects.requireNonNull(found.get(link)).block())
-        .ifPresent(rejection -> found(rejection.reason()));
+    BlockStructure.check(block, link -> Objects.requireNonNull(blocksByCid.get(link)).block())
+        .ifPresent(rejection -> addFinding(rejection.reason()));
   }
 
   /**
    * Checks that every block is authenticated, either by its own signature or by an authenticated
    * block of the same author whose {@code back} is the block.
    */
-  private void checkSignatures(Map<Cid, SignedBlock> found) {
-    List<SignedBlock> newestFirst = new ArrayList<>(found.values());
+  private void checkSignatures(Map<Cid, SignedBlock> blocksByCid) {
+    List<SignedBlock> newestFirst = new ArrayList<>(blocksByCid.values());
     newestFirst.sort(Comparator.comparing(SignedBlock::block, Block.TOPOLOGICAL).reversed());
-    Map<Cid, AuthorId> vouched = new HashMap<>();
+    Map<Cid, AuthorId> authenticated = new HashMap<>();
     for (SignedBlock signed : newestFirst) {
       Block block = signed.block();
-      boolean isCovered =
+      boolean isAuthenticated =
           signed.signature().isPresent()
-              || block.author().equals(vouched.get(block.cid()))
-              || !vouchers.search(store.blocks()::get).of(block).isEmpty();
-      if (!isCovered) {
-        found("block " + block.cid() + " is covered by no signature");
+              || block.author().equals(authenticated.get(block.cid()))
+              || !signatureBlocks.search(store.blocks()::get).of(block).isEmpty();
+      if (!isAuthenticated) {
+        addFinding("block " + block.cid() + " is covered by no signature");
       }
-      block.back().ifPresent(back -> vouched.put(back, block.author()));
+      block.back().ifPresent(back -> authenticated.put(back, block.author()));
     }
   }
 
   private void checkRows(
-      DocumentId document, Frontier heads, int count, Set<Cid> nobodysLink, Set<Cid> nobodysBack) {
-    if (!new TreeSet<>(heads.heads()).equals(nobodysLink)) {
-      found("document " + document + " has heads " + heads.heads() + ", must be " + nobodysLink);
+      DocumentId document,
+      Frontier heads,
+      int count,
+      Set<Cid> expectedHeads,
+      Set<Cid> expectedTips) {
+    if (!new TreeSet<>(heads.heads()).equals(expectedHeads)) {
+      addFinding(
+          "document " + document + " has heads " + heads.heads() + ", must be " + expectedHeads);
     }
     Set<Cid> tips = new HashSet<>();
     rows.tips(document).forEach(tip -> tips.add(tip.cid()));
-    if (!tips.equals(nobodysBack)) {
-      found("document " + document + " has tips " + tips + ", must be " + nobodysBack);
+    if (!tips.equals(expectedTips)) {
+      addFinding("document " + document + " has tips " + tips + ", must be " + expectedTips);
     }
     long recorded = rows.entry(document).map(DocumentRows.Entry::blockCount).orElse(0L);
     if (recorded != count) {
-      found("document " + document + " records " + recorded + " blocks and has " + count);
+      addFinding("document " + document + " records " + recorded + " blocks and has " + count);
     }
   }
 }

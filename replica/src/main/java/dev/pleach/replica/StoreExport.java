@@ -35,14 +35,14 @@ import java.util.function.Predicate;
 public final class StoreExport {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
+  private final KeptVouchers signatureBlocks;
   private final ChunkTable chunks;
   private final Predicate<ScopeId> scopes;
 
   private StoreExport(Store store, Predicate<ScopeId> scopes) {
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
-    this.vouchers = new KeptVouchers(rows);
+    this.signatureBlocks = new KeptVouchers(rows);
     this.chunks = new ChunkTable(store);
     this.scopes = scopes;
   }
@@ -95,28 +95,28 @@ public final class StoreExport {
   /**
    * Writes an archive with invites, and with or without chunks.
    *
-   * @param isWhole whether to include all {@link Chunks}; chunks cannot be filtered by scope,
-   *     because their documents are unknown
+   * @param includesChunks whether to include all {@link Chunks}; chunks cannot be filtered by
+   *     scope, because their documents are unknown
    */
   public static Report run(
       Store store,
       List<DatabaseId> databases,
       Map<DatabaseId, InviteSecret> invites,
       Predicate<ScopeId> scopes,
-      boolean isWhole,
+      boolean includesChunks,
       OutputStream out,
       TransferProgress progress)
       throws IOException {
     LeftOutBlocks.bringBack(store);
     StoreExport export = new StoreExport(store, scopes);
     Bundle.Manifest written =
-        new ArchiveWriter(export::forEach, progress)
+        new ArchiveWriter(export::forEachBlock, progress)
             .write(
                 databases,
                 invites,
-                isWhole ? export::forEachChunk : none -> {},
-                export.counted(),
-                isWhole ? export.chunks.count() : 0,
+                includesChunks ? export::forEachChunk : none -> {},
+                export.countBlocks(),
+                includesChunks ? export.chunks.count() : 0,
                 out);
     return new Report(written.blocks(), written.documents());
   }
@@ -133,7 +133,7 @@ public final class StoreExport {
    * Returns the recorded number of blocks of the selected documents, which covers nearly all
    * exported blocks.
    */
-  private long counted() {
+  private long countBlocks() {
     AtomicLong blocks = new AtomicLong();
     rows.forEachEntry(
         (id, entry) ->
@@ -141,12 +141,12 @@ public final class StoreExport {
     return blocks.get();
   }
 
-  private void forEach(BiConsumer<DocumentName, SignedBlock> visitor) {
+  private void forEachBlock(BiConsumer<DocumentName, SignedBlock> visitor) {
     rows.forEachEntry(
         (id, entry) -> {
           if (scopes.test(entry.name().scope())) {
             DocumentBlocks.forEach(
-                new StoredDocument(store, rows, vouchers, id, entry),
+                new StoredDocument(store, rows, signatureBlocks, id, entry),
                 block -> visitor.accept(entry.name(), block));
           }
         });

@@ -55,15 +55,15 @@ import java.util.TreeMap;
 public final class StoreImport {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
-  private final Damage damage;
-  private final Erased erased;
+  private final KeptVouchers signatureBlocks;
+  private final Damage corruption;
+  private final Erased tombstones;
   private final TransferProgress progress;
   private final PeerId sender;
-  private final AwaitingParents awaitingParents;
+  private final AwaitingParents orphans;
   private final AwaitingSignature awaitingSignature;
-  private final BlockJudge judge;
-  private final AtHand atHand;
+  private final BlockJudge validator;
+  private final AtHand bufferedSignatures;
   private final BlockReader blocks;
 
   /** The member logs of the private databases in the archive. */
@@ -75,28 +75,28 @@ public final class StoreImport {
    * The blocks that are stored only to authenticate earlier blocks, because the archive also lacks
    * some of their ancestors.
    */
-  private final Set<Cid> keptOnly = new HashSet<>();
+  private final Set<Cid> signatureOnlyBlocks = new HashSet<>();
 
   /** The archive's blocks of the documents that have a corrupt pack in the local store. */
   private final Map<DocumentId, List<SignedBlock>> unreadable = new TreeMap<>();
 
   private long added;
-  private long known;
+  private long skipped;
 
   private StoreImport(Store store, PeerId self, TransferProgress progress) {
     ReplicaOptions options = ReplicaOptions.defaults();
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
-    this.vouchers = new KeptVouchers(rows);
+    this.signatureBlocks = new KeptVouchers(rows);
     this.progress = progress;
     this.sender = self;
-    this.awaitingParents = new AwaitingParents(options);
-    this.damage = new Damage(store, rows);
-    this.erased = new Erased(store);
-    this.blocks = new BlockReader(store, rows, vouchers, damage);
+    this.orphans = new AwaitingParents(options);
+    this.corruption = new Damage(store, rows);
+    this.tombstones = new Erased(store);
+    this.blocks = new BlockReader(store, rows, signatureBlocks, corruption);
     this.awaitingSignature = AwaitingSignature.ofOneSource(options, blocks::contains);
-    this.atHand = new AtHand(awaitingParents, awaitingSignature, vouchers::contains);
-    this.judge = new BlockJudge(awaitingParents, new KnownInvalid(options.rejectedMax()));
+    this.bufferedSignatures = new AtHand(orphans, awaitingSignature, signatureBlocks::contains);
+    this.validator = new BlockJudge(orphans, new KnownInvalid(options.rejectedMax()));
   }
 
   /**
@@ -146,17 +146,17 @@ public final class StoreImport {
     try {
       return new Decoded.Ok<>(run.run(new ArchiveReader(opened.orThrow())));
     } catch (MalformedException e) {
-      long kept = run.added + run.known;
-      String after = kept == 0 ? "" : " (" + kept + " blocks that came before are kept)";
+      long imported = run.added + run.skipped;
+      String after = imported == 0 ? "" : " (" + imported + " blocks that came before are kept)";
       return new Decoded.Bad<>("the archive is refused: " + e.getMessage() + after);
     }
   }
 
   private Report run(ArchiveReader archive) throws IOException {
     Bundle.Manifest manifest = archive.manifest();
-    manifest.databases().stream().filter(DatabaseId::isClosed).forEach(this::judgeLog);
+    manifest.databases().stream().filter(DatabaseId::isClosed).forEach(this::validateMemberLog);
     while (archive.hasList()) {
-      take(archive.nextList());
+      importList(archive.nextList());
       progress.at(archive.blocksRead(), manifest.blocks());
     }
     finish(archive);
@@ -168,7 +168,7 @@ public final class StoreImport {
    * Validates the archive's entries of a member log, so that an archive cannot grant a permission
    * that the members have not granted.
    */
-  private void judgeLog(DatabaseId database) {
+  private void validateMemberLog(DatabaseId database) {
     DocumentName name = ScopeMembership.memberLog(database).memberLogName();
     MemberLog log = new MemberLog(database);
     blocks.history(name.documentId()).forEach(log::add);
@@ -189,14 +189,16 @@ public final class StoreImport {
 
   private void finish(ArchiveReader archive) throws IOException {
     long read = archive.blocksRead();
-    long lacking = read - added - known - keptOnly.size();
-    if (lacking != 0) {
-      throw new MalformedException(lacking + " blocks lack a signature or an ancestor");
+    long missing = read - added - skipped - signatureOnlyBlocks.size();
+    if (missing != 0) {
+      throw new MalformedException(missing + " blocks lack a signature or an ancestor");
     }
-    unreadable.forEach(this::mend);
+    unreadable.forEach(this::repair);
     ChunkTable table = new ChunkTable(store);
-    for (List<byte[]> some = archive.nextChunks(); !some.isEmpty(); some = archive.nextChunks()) {
-      table.putUnlooked(some);
+    for (List<byte[]> chunks = archive.nextChunks();
+        !chunks.isEmpty();
+        chunks = archive.nextChunks()) {
+      table.putUnlooked(chunks);
     }
     progress.at(read, read);
   }
@@ -205,66 +207,71 @@ public final class StoreImport {
    * Repairs a document with a corrupt pack. The content of the pack is unknown, so the missing
    * ancestors of the heads are restored.
    */
-  private void mend(DocumentId document, List<SignedBlock> blocks) {
-    Set<Cid> authentic = AuthenticBlocks.of(blocks, atHand::isVouched);
-    damage.survey(List.of(document));
-    damage.mend(document, blocks, authentic);
+  private void repair(DocumentId document, List<SignedBlock> blocks) {
+    Set<Cid> authentic = AuthenticBlocks.of(blocks, bufferedSignatures::isVouched);
+    corruption.survey(List.of(document));
+    corruption.mend(document, blocks, authentic);
   }
 
-  private void take(List<Piece> list) {
-    WriteUnit unit = newUnit();
-    Set<DocumentId> inUnit = new HashSet<>();
-    for (Piece piece : list) {
-      if (!inUnit.add(piece.document())) {
-        commit(unit);
-        unit = newUnit();
+  private void importList(List<Piece> list) {
+    WriteUnit writeBatch = newWriteBatch();
+    Set<DocumentId> inBatch = new HashSet<>();
+    for (Piece blockRun : list) {
+      if (!inBatch.add(blockRun.document())) {
+        commit(writeBatch);
+        writeBatch = newWriteBatch();
       }
       // The list is copied because validation removes bad signatures.
-      judge(unit, piece.name(), new ArrayList<>(piece.blocks()));
+      validate(writeBatch, blockRun.name(), new ArrayList<>(blockRun.blocks()));
     }
-    commit(unit);
+    commit(writeBatch);
   }
 
-  private WriteUnit newUnit() {
-    return new WriteUnit(store, rows, vouchers);
+  private WriteUnit newWriteBatch() {
+    return new WriteUnit(store, rows, signatureBlocks);
   }
 
-  private void commit(WriteUnit unit) {
-    unit.keepVouchers();
-    keptOnly.addAll(unit.keptVouchers());
-    rejected.removeIf(unit::keepsAsVoucher);
+  private void commit(WriteUnit writeBatch) {
+    writeBatch.keepVouchers();
+    signatureOnlyBlocks.addAll(writeBatch.keptVouchers());
+    rejected.removeIf(writeBatch::keepsAsVoucher);
     if (!rejected.isEmpty()) {
       throw new MalformedException(rejected.get(0).reason());
     }
-    for (WriteUnit.Draft draft : unit.drafts().values()) {
-      added += draft.added().size();
-      draft.blocks().forEach(block -> keptOnly.remove(block.cid()));
+    for (WriteUnit.Draft write : writeBatch.drafts().values()) {
+      added += write.added().size();
+      write.blocks().forEach(block -> signatureOnlyBlocks.remove(block.cid()));
     }
-    if (!unit.isEmpty() && store.commit(unit.toBatch()) instanceof CommitResult.HeadsMoved moved) {
+    if (!writeBatch.isEmpty()
+        && store.commit(writeBatch.toBatch()) instanceof CommitResult.HeadsMoved conflict) {
       throw new IllegalStateException(
           "heads of "
-              + moved.document()
+              + conflict.document()
               + " were changed concurrently; does another process write to this store?");
     }
   }
 
-  private void judge(WriteUnit unit, DocumentName name, List<SignedBlock> blocks) {
-    if (erased.isGone(name.scope(), name.documentId())) {
-      known += blocks.size();
+  private void validate(WriteUnit writeBatch, DocumentName name, List<SignedBlock> blocks) {
+    if (tombstones.isGone(name.scope(), name.documentId())) {
+      skipped += blocks.size();
       return;
     }
     if (!rows.packs().of(name.documentId()).isWhole()) {
       unreadable.computeIfAbsent(name.documentId(), any -> new ArrayList<>()).addAll(blocks);
-      known += blocks.size();
+      skipped += blocks.size();
       return;
     }
-    Set<Cid> authentic = AuthenticBlocks.of(blocks, atHand::isVouched);
+    Set<Cid> authentic = AuthenticBlocks.of(blocks, bufferedSignatures::isVouched);
     List<SignedBlock> passed = awaitingSignature.pass(sender, name.documentId(), blocks, authentic);
-    unit.vouchersFrom(atHand.vouchers(sender, name.documentId(), passed, authentic));
+    writeBatch.vouchersFrom(
+        bufferedSignatures.vouchers(sender, name.documentId(), passed, authentic));
     Access access = logs.getOrDefault(name.documentId(), Access.OPEN);
-    BlockJudge.Report report = judge.take(unit, name, access, passed, authentic, sender);
+    BlockJudge.Report report = validator.take(writeBatch, name, access, passed, authentic, sender);
     rejected.addAll(report.rejected());
-    known += report.duplicates();
-    blocks.stream().map(b -> b.block().cid()).filter(vouchers::contains).forEach(keptOnly::add);
+    skipped += report.duplicates();
+    blocks.stream()
+        .map(b -> b.block().cid())
+        .filter(signatureBlocks::contains)
+        .forEach(signatureOnlyBlocks::add);
   }
 }

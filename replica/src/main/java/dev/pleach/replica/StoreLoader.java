@@ -22,20 +22,20 @@ public final class StoreLoader {
 
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
-  private WriteUnit unit;
+  private final KeptVouchers signatureBlocks;
+  private WriteUnit writeBatch;
 
   /** Creates a loader with no pending blocks. */
   public StoreLoader(Store store) {
     this.store = store;
     LeftOutBlocks.bringBack(store);
     this.rows = new DocumentRows(store.indexes());
-    this.vouchers = new KeptVouchers(rows);
-    this.unit = newUnit();
+    this.signatureBlocks = new KeptVouchers(rows);
+    this.writeBatch = newWriteBatch();
   }
 
-  private WriteUnit newUnit() {
-    return new WriteUnit(store, rows, vouchers);
+  private WriteUnit newWriteBatch() {
+    return new WriteUnit(store, rows, signatureBlocks);
   }
 
   /**
@@ -51,25 +51,26 @@ public final class StoreLoader {
       throw new IllegalArgumentException(block.block() + " belongs to another document");
     }
     DocumentId document = name.documentId();
-    if (!block.block().links().stream().allMatch(link -> unit.contains(document, link))) {
+    if (!block.block().links().stream().allMatch(link -> writeBatch.contains(document, link))) {
       throw new IllegalArgumentException(block.block() + " comes before its links");
     }
-    if (!unit.contains(document, block.block().cid())) {
-      unit.add(name, block);
+    if (!writeBatch.contains(document, block.block().cid())) {
+      writeBatch.add(name, block);
     }
-    if (unit.blockCount() >= BLOCKS_PER_COMMIT) {
+    if (writeBatch.blockCount() >= BLOCKS_PER_COMMIT) {
       finish();
     }
   }
 
   /** Writes all added blocks that are not durable yet. */
   public void finish() {
-    if (!unit.isEmpty() && store.commit(unit.toBatch()) instanceof CommitResult.HeadsMoved moved) {
+    if (!writeBatch.isEmpty()
+        && store.commit(writeBatch.toBatch()) instanceof CommitResult.HeadsMoved conflict) {
       throw new IllegalStateException(
           "heads of "
-              + moved.document()
+              + conflict.document()
               + " were changed concurrently; does another process write to this store?");
     }
-    unit = newUnit();
+    writeBatch = newWriteBatch();
   }
 }

@@ -18,13 +18,13 @@ import java.util.function.BooleanSupplier;
  * can simply be abandoned. Thread-safe. Results complete on the engine thread.
  */
 public final class Transaction {
-  private final EngineExecutor lane;
-  private final Rehearsal rehearsal;
-  private boolean isOver; // Accessed only on the engine thread.
+  private final EngineExecutor executor;
+  private final Rehearsal workspace;
+  private boolean isEnded; // Accessed only on the engine thread.
 
-  Transaction(EngineExecutor lane, Rehearsal rehearsal) {
-    this.lane = lane;
-    this.rehearsal = rehearsal;
+  Transaction(EngineExecutor executor, Rehearsal workspace) {
+    this.executor = executor;
+    this.workspace = workspace;
   }
 
   /**
@@ -35,8 +35,8 @@ public final class Transaction {
    * @return the result of each edit, without commits; fails like {@link Replica#edit(List)}
    */
   public CompletionStage<List<EditResult>> edit(List<DocumentEdit> edits) {
-    List<DocumentEdit> own = List.copyOf(edits);
-    return lane.call(() -> open().edit(own));
+    List<DocumentEdit> copy = List.copyOf(edits);
+    return executor.call(() -> requireOpen().edit(copy));
   }
 
   /**
@@ -50,18 +50,18 @@ public final class Transaction {
    *     runs
    */
   public CompletionStage<Optional<List<Cid>>> commit(BooleanSupplier isValid) {
-    return lane.call(
+    return executor.call(
         () -> {
-          Rehearsal last = open();
-          isOver = true;
-          return isValid.getAsBoolean() ? last.commit() : Optional.empty();
+          Rehearsal current = requireOpen();
+          isEnded = true;
+          return isValid.getAsBoolean() ? current.commit() : Optional.empty();
         });
   }
 
-  private Rehearsal open() {
-    if (isOver) {
+  private Rehearsal requireOpen() {
+    if (isEnded) {
       throw new IllegalStateException("this transaction has ended");
     }
-    return rehearsal;
+    return workspace;
   }
 }

@@ -7,7 +7,7 @@ public interface TransferProgress {
    * Reports the current progress.
    *
    * @param blocks the number of blocks processed so far
-   * @param of the total number of blocks
+   * @param total the total number of blocks
    */
-  void at(long blocks, long of);
+  void at(long blocks, long total);
 }

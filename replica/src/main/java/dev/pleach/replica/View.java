@@ -27,11 +27,11 @@ public final class View {
   /** The maximum length of a view's name, in UTF-16 code units. */
   public static final int NAME_CHARS_MAX = 256;
 
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final OpenView view;
 
-  View(EngineExecutor lane, OpenView view) {
-    this.lane = lane;
+  View(EngineExecutor executor, OpenView view) {
+    this.executor = executor;
     this.view = view;
   }
 
@@ -40,7 +40,7 @@ public final class View {
    * rebuilt because a read has found corrupt rows.
    */
   public CompletionStage<Void> whole() {
-    return lane.call(view::caughtUp).thenCompose(caughtUp -> caughtUp).thenAccept(done -> {});
+    return executor.call(view::caughtUp).thenCompose(caughtUp -> caughtUp).thenAccept(done -> {});
   }
 
   /** Returns the rows with the given key, sorted by document id. */

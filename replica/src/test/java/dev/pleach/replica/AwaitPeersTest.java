@@ -22,56 +22,56 @@ import org.junit.jupiter.api.Test;
 
 /** Tests {@link Replica#awaitPeers}, which waits until peers have stored a write. */
 class AwaitPeersTest {
-  private static final Duration LONG = Duration.ofHours(1);
-  private static final Duration AWHILE = Duration.ofSeconds(30);
+  private static final Duration LONG_TIMEOUT = Duration.ofHours(1);
+  private static final Duration SYNC_TIME = Duration.ofSeconds(30);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
-  private final TappedDevice alice = new TappedDevice(lane, network, 1);
-  private final TappedDevice bob = new TappedDevice(lane, network, 2);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
+  private final InstrumentedDevice alice = new InstrumentedDevice(scheduler, network, 1);
+  private final InstrumentedDevice bob = new InstrumentedDevice(scheduler, network, 2);
 
   private CompletableFuture<Boolean> await(List<Cid> commits, int peers, Duration timeout) {
     CompletableFuture<Boolean> result =
         alice.replica.awaitPeers(commits, peers, timeout).toCompletableFuture();
-    lane.turn();
+    scheduler.runUntilIdle();
     return result;
   }
 
-  private boolean isKnownAtOnce(String document) {
+  private boolean isAlreadyAcknowledged(String document) {
     CompletionStage<Boolean> result =
-        alice.replica.awaitPeers(TappedDevice.id(document), 1, Duration.ZERO);
-    lane.pass(Duration.ZERO);
-    return lane.await(result);
+        alice.replica.awaitPeers(InstrumentedDevice.id(document), 1, Duration.ZERO);
+    scheduler.advance(Duration.ZERO);
+    return scheduler.await(result);
   }
 
-  private void meet(TappedDevice other) {
-    lane.await(alice.replica.connect(other.address()));
-    lane.pass(AWHILE);
+  private void connectAndSync(InstrumentedDevice other) {
+    scheduler.await(alice.replica.connect(other.address()));
+    scheduler.advance(SYNC_TIME);
   }
 
   @Test
-  void peersThatComeOneAfterTheOther_countEachOnce() {
-    CompletableFuture<Boolean> two = await(alice.write("a"), 2, LONG);
+  void awaitPeers_peersConnectOneAfterAnother_countsEachPeerOnce() {
+    CompletableFuture<Boolean> twoPeers = await(alice.write("a"), 2, LONG_TIMEOUT);
     for (int i = 0; i < 2; i++) {
-      meet(bob);
-      lane.await(alice.replica.disconnect(bob.replica.peerId()));
+      connectAndSync(bob);
+      scheduler.await(alice.replica.disconnect(bob.replica.peerId()));
     }
-    assertThat(two).isNotDone();
+    assertThat(twoPeers).isNotDone();
 
-    meet(new TappedDevice(lane, network, 3));
+    connectAndSync(new InstrumentedDevice(scheduler, network, 3));
 
-    assertThat(two).isCompletedWithValue(true);
+    assertThat(twoPeers).isCompletedWithValue(true);
   }
 
   @Test
-  void peerThatCannotStore_doesNotCount_untilItHas() {
+  void awaitPeers_peerCannotStore_completesOnlyAfterPeerHasStored() {
     boolean[] isFull = {false};
-    Store under = bob.store;
+    Store delegate = bob.store;
     bob.store =
         new ForwardingStore() {
           @Override
           public Store inner() {
-            return under;
+            return delegate;
           }
 
           @Override
@@ -79,43 +79,43 @@ class AwaitPeersTest {
             if (isFull[0]) {
               throw new StoreException("injected failure: the disk is full");
             }
-            return under.commit(batch);
+            return delegate.commit(batch);
           }
         };
     bob.restart();
     alice.write("a");
-    lane.await(alice.replica.addReplicator(bob.address()));
-    lane.pass(AWHILE);
+    scheduler.await(alice.replica.addReplicator(bob.address()));
+    scheduler.advance(SYNC_TIME);
     isFull[0] = true;
     List<Cid> commits = alice.write("a");
-    CompletableFuture<Boolean> brief = await(commits, 1, AWHILE);
-    CompletableFuture<Boolean> patient = await(commits, 1, LONG);
+    CompletableFuture<Boolean> shortWait = await(commits, 1, SYNC_TIME);
+    CompletableFuture<Boolean> longWait = await(commits, 1, LONG_TIMEOUT);
 
-    lane.pass(Duration.ofMinutes(2));
-    assertThat(brief).isCompletedWithValue(false);
-    assertThat(patient).isNotDone();
+    scheduler.advance(Duration.ofMinutes(2));
+    assertThat(shortWait).isCompletedWithValue(false);
+    assertThat(longWait).isNotDone();
 
     isFull[0] = false;
-    lane.pass(Duration.ofMinutes(2));
-    assertThat(patient).isCompletedWithValue(true);
+    scheduler.advance(Duration.ofMinutes(2));
+    assertThat(longWait).isCompletedWithValue(true);
   }
 
   @Test
-  void whileBothWriteAllTheTime_eachTickComes_andNoneBeforeItsBlock() {
-    meet(bob);
+  void awaitPeers_bothWriteContinuously_completesAfterEachBlockIsStored() {
+    connectAndSync(bob);
     Random random = new Random(1);
-    List<CompletableFuture<Boolean>> ticks = new ArrayList<>();
+    List<CompletableFuture<Boolean>> acknowledgements = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
       var unused =
           bob.replica.edit(
-              TappedDevice.SCOPE.document("d" + random.nextInt(3)),
+              InstrumentedDevice.SCOPE.document("d" + random.nextInt(3)),
               (editor, now) -> editor.set(Path.of("m"), Value.of(random.nextInt())));
-      lane.turnSome(random.nextInt(6));
-      ticks.add(
+      scheduler.runTasks(random.nextInt(6));
+      acknowledgements.add(
           alice
               .replica
               .edit(
-                  TappedDevice.SCOPE.document("d" + random.nextInt(3)),
+                  InstrumentedDevice.SCOPE.document("d" + random.nextInt(3)),
                   (editor, now) -> editor.set(Path.of("n"), Value.of(random.nextInt())))
               .thenCompose(
                   write ->
@@ -123,71 +123,73 @@ class AwaitPeersTest {
                           .replica
                           .awaitPeers(write.commits(), 1, Duration.ofSeconds(2))
                           .thenApply(
-                              isThere ->
-                                  isThere && bob.store.blocks().contains(write.commits().get(0))))
+                              isAcknowledged ->
+                                  isAcknowledged
+                                      && bob.store.blocks().contains(write.commits().get(0))))
               .toCompletableFuture());
-      lane.pass(Duration.ofMillis(50));
+      scheduler.advance(Duration.ofMillis(50));
     }
 
-    assertThat(ticks.subList(0, 90))
-        .allSatisfy(tick -> assertThat(tick).isCompletedWithValue(true));
+    assertThat(acknowledgements.subList(0, 90))
+        .allSatisfy(acknowledgement -> assertThat(acknowledgement).isCompletedWithValue(true));
   }
 
   @Test
-  void afterARestart_whatWasAgreedIsKnown_andNothingLater() {
+  void awaitPeers_afterRestart_acknowledgesOnlySyncedStates() {
     alice.write("sent");
     alice.write("changed");
-    meet(bob);
+    connectAndSync(bob);
     bob.close();
     alice.write("changed");
 
     alice.restart();
 
-    assertThat(isKnownAtOnce("sent")).isTrue();
-    assertThat(isKnownAtOnce("changed")).isFalse();
-    assertThat(isKnownAtOnce("never written")).isFalse();
+    assertThat(isAlreadyAcknowledged("sent")).isTrue();
+    assertThat(isAlreadyAcknowledged("changed")).isFalse();
+    assertThat(isAlreadyAcknowledged("never written")).isFalse();
   }
 
   @Test
-  void commitThatLiesInAPack_isFound() {
+  void awaitPeers_commitIsInPack_findsCommit() {
     List<Cid> first = alice.write("long");
     for (int i = 0; i < 300; i++) {
       alice.write("long");
     }
-    lane.pass(Duration.ofMinutes(2));
+    scheduler.advance(Duration.ofMinutes(2));
     assertThat(alice.store.blocks().contains(first.get(0))).isFalse();
-    CompletableFuture<Boolean> tick = await(first, 1, LONG);
+    CompletableFuture<Boolean> acknowledgement = await(first, 1, LONG_TIMEOUT);
 
-    assertThat(await(bob.write("foreign"), 1, LONG)).isCompletedWithValue(false);
-    assertThat(tick).isNotDone();
-    meet(bob);
-    assertThat(tick).isCompletedWithValue(true);
+    assertThat(await(bob.write("foreign"), 1, LONG_TIMEOUT)).isCompletedWithValue(false);
+    assertThat(acknowledgement).isNotDone();
+    connectAndSync(bob);
+    assertThat(acknowledgement).isCompletedWithValue(true);
   }
 
   @Test
-  void thousandWaits_costHardlyAFrameMore() {
-    List<CompletableFuture<Boolean>> ticks = new ArrayList<>();
+  void awaitPeers_thousandCalls_sendFewExtraFrames() {
+    List<CompletableFuture<Boolean>> acknowledgements = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      ticks.add(await(alice.write("d" + i), 1, LONG));
+      acknowledgements.add(await(alice.write("d" + i), 1, LONG_TIMEOUT));
     }
 
-    meet(bob);
+    connectAndSync(bob);
 
-    assertThat(ticks).allSatisfy(tick -> assertThat(tick).isCompletedWithValue(true));
+    assertThat(acknowledgements)
+        .allSatisfy(acknowledgement -> assertThat(acknowledgement).isCompletedWithValue(true));
     assertThat(alice.framesSent + bob.framesSent).isLessThan(1_200);
   }
 
   @Test
-  void discardedDocument_isNotTakenForSent_andClosingFailsTheRest() {
-    CompletableFuture<Boolean> lost = await(alice.write("a"), 1, LONG);
-    lane.await(alice.replica.discard(TappedDevice.SCOPE.scopeId()));
-    assertThat(lost).isCompletedWithValue(false);
+  void awaitPeers_returnsFalseAfterDiscard_andFailsAfterClose() {
+    CompletableFuture<Boolean> discardedWait = await(alice.write("a"), 1, LONG_TIMEOUT);
+    scheduler.await(alice.replica.discard(InstrumentedDevice.SCOPE.scopeId()));
+    assertThat(discardedWait).isCompletedWithValue(false);
 
-    lane.await(alice.replica.join(TappedDevice.SCOPE));
-    CompletableFuture<Boolean> open = await(alice.write("b"), 1, LONG);
-    assertThat(await(List.of(), 1, LONG)).isCompletedWithValue(true);
-    assertThatThrownBy(await(List.of(), 0, LONG)::join).hasMessageContaining("positive: 0");
+    scheduler.await(alice.replica.join(InstrumentedDevice.SCOPE));
+    CompletableFuture<Boolean> pendingWait = await(alice.write("b"), 1, LONG_TIMEOUT);
+    assertThat(await(List.of(), 1, LONG_TIMEOUT)).isCompletedWithValue(true);
+    assertThatThrownBy(await(List.of(), 0, LONG_TIMEOUT)::join).hasMessageContaining("positive: 0");
     alice.close();
-    assertThatThrownBy(open::join).hasCauseInstanceOf(ReplicaClosedException.class);
+    assertThatThrownBy(pendingWait::join).hasCauseInstanceOf(ReplicaClosedException.class);
   }
 }

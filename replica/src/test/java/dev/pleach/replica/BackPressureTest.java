@@ -25,100 +25,103 @@ import org.junit.jupiter.api.Test;
 class BackPressureTest {
   private static final DocumentId DOCUMENT = Histories.name("d").documentId();
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Store store = InMemStore.create();
 
   /** For each time that frames were reported as consumed, whether the document was in the store. */
-  private final List<Boolean> wasHere = new ArrayList<>();
+  private final List<Boolean> wasStored = new ArrayList<>();
 
-  private record Watched(Connection real, Runnable onConsumed) implements Connection {
+  private record ObservedConnection(Connection delegate, Runnable onConsumed)
+      implements Connection {
     @Override
     public PeerId remote() {
-      return real.remote();
+      return delegate.remote();
     }
 
     @Override
     public boolean isDialler() {
-      return real.isDialler();
+      return delegate.isDialler();
     }
 
     @Override
     public int frameBytesMax() {
-      return real.frameBytesMax();
+      return delegate.frameBytesMax();
     }
 
     @Override
     public boolean send(byte[] frame) {
-      return real.send(frame);
+      return delegate.send(frame);
     }
 
     @Override
     public void consumed(int frameBytes) {
       onConsumed.run();
-      real.consumed(frameBytes);
+      delegate.consumed(frameBytes);
     }
 
     @Override
     public void close(String reason) {
-      real.close(reason);
+      delegate.close(reason);
     }
   }
 
-  private record Watching(Transport real, Runnable onConsumed) implements Transport {
+  private record ObservedTransport(Transport delegate, Runnable onConsumed) implements Transport {
     @Override
     public PeerId self() {
-      return real.self();
+      return delegate.self();
     }
 
     @Override
     public void start(TransportListener listener) {
-      real.start(connection -> listener.connected(new Watched(connection, onConsumed)));
+      delegate.start(
+          connection -> listener.connected(new ObservedConnection(connection, onConsumed)));
     }
 
     @Override
     public List<PeerAddress> listenAddresses() {
-      return real.listenAddresses();
+      return delegate.listenAddresses();
     }
 
     @Override
     public boolean canDial(PeerAddress address) {
-      return real.canDial(address);
+      return delegate.canDial(address);
     }
 
     @Override
     public CompletionStage<PeerId> dial(PeerAddress address) {
-      return real.dial(address);
+      return delegate.dial(address);
     }
 
     @Override
     public void close() {
-      real.close();
+      delegate.close();
     }
   }
 
-  private Replica open(int number, Store of, Runnable onConsumed) {
+  private Replica open(int number, Store replicaStore, Runnable onConsumed) {
     Random random = new Random(number);
     KeyStore keys = InMemKeyStore.create(random::nextBytes);
     Transport transport = network.transport(new PeerId(keys.peerKey().publicKey()));
     Replica replica =
         Replica.open(
-            lane.ports(of, keys, random, new Watching(transport, onConsumed)),
+            scheduler.ports(
+                replicaStore, keys, random, new ObservedTransport(transport, onConsumed)),
             ReplicaOptions.defaults());
-    lane.await(replica.join(ScopeMembership.open(Histories.SECRET)));
+    scheduler.await(replica.join(ScopeMembership.open(Histories.SECRET)));
     return replica;
   }
 
   @Test
   void framesAreConsumed_onlyOnceTheirBlocksAreStored() {
     Replica alice = open(1, InMemStore.create(), () -> {});
-    Replica bob = open(2, store, () -> wasHere.add(!store.heads().heads(DOCUMENT).isEmpty()));
-    lane.await(bob.addReplicator(alice.listenAddresses().get(0)));
-    lane.pass(Duration.ofSeconds(5));
-    wasHere.clear();
-    lane.await(
+    Replica bob = open(2, store, () -> wasStored.add(!store.heads().heads(DOCUMENT).isEmpty()));
+    scheduler.await(bob.addReplicator(alice.listenAddresses().get(0)));
+    scheduler.advance(Duration.ofSeconds(5));
+    wasStored.clear();
+    scheduler.await(
         alice.edit(Histories.name("d"), (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
-    lane.pass(Duration.ofSeconds(1));
-    assertThat(wasHere).isNotEmpty().containsOnly(true);
+    scheduler.advance(Duration.ofSeconds(1));
+    assertThat(wasStored).isNotEmpty().containsOnly(true);
   }
 }

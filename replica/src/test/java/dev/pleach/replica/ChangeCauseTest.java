@@ -60,7 +60,7 @@ class ChangeCauseTest {
         device
             .replica
             .erasures()
-            .erase(OneReplica.ID, OneReplica.SCOPE, List.of(Histories.name("a"))));
+            .erase(StandaloneReplica.ID, StandaloneReplica.SCOPE, List.of(Histories.name("a"))));
 
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED, ChangeCause.ERASED);
     DocumentChange erasure = device.changesOf("a").get(1);
@@ -76,7 +76,9 @@ class ChangeCauseTest {
 
     device.await(
         erasures.forgetHistory(
-            OneReplica.ID, OneReplica.SCOPE, List.of(SubscribedReplica.titleEdit("a", "two"))));
+            StandaloneReplica.ID,
+            StandaloneReplica.SCOPE,
+            List.of(SubscribedReplica.titleEdit("a", "two"))));
 
     List<DocumentChange> changes =
         device.changes.stream().filter(change -> change.cause() != ChangeCause.COMMITTED).toList();
@@ -94,19 +96,19 @@ class ChangeCauseTest {
     sender.setTitle("a", "one").join();
     device.receive(sender, "a");
     DocumentId id = SubscribedReplica.id("a");
-    device.store.damage(device.changesOf("a").get(0).added().get(0).cid());
+    device.store.corrupt(device.changesOf("a").get(0).added().get(0).cid());
     device
         .replica
         .engine
         .localStore()
         .damage()
         .suspect(id, new CorruptDataException("the test has corrupted a block"));
-    device.scheduler.turn();
+    device.scheduler.runUntilIdle();
 
     device.receive(sender, "a");
 
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.COMMITTED, ChangeCause.REPAIRED);
-    assertThat(device.store.damaged()).isEmpty();
+    assertThat(device.store.corruptBlocks()).isEmpty();
   }
 
   @Test
@@ -115,7 +117,7 @@ class ChangeCauseTest {
     assertThat(device.setTitle("a", "one")).isCompletedExceptionally();
     assertThat(device.changes).isEmpty();
 
-    device.scheduler.pass(SubscribedReplica.RECOVERY_DELAY);
+    device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
 
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.REEVALUATED);
     assertThat(device.changesOf("a").get(0).after().exists()).isTrue();

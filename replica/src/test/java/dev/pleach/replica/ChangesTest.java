@@ -23,18 +23,18 @@ import org.junit.jupiter.api.Test;
 /** Tests the change feed of a scope: {@link Replica#changes} and {@link Replica#awaitChanges}. */
 class ChangesTest {
   private final Store store = InMemStore.create();
-  private final OneReplica one = new OneReplica(store);
+  private final StandaloneReplica device = new StandaloneReplica(store);
 
   private static List<DocumentId> ids(String... names) {
     return Stream.of(names).map(name -> Histories.name(name).documentId()).toList();
   }
 
   private Changes changes(Position after, int max) {
-    return one.await(one.replica().changes(OneReplica.ID, after, max));
+    return device.await(device.replica().changes(StandaloneReplica.ID, after, max));
   }
 
   /** Reads all remaining changes, and advances the {@code position} field. */
-  private List<DocumentId> readOn(int max) {
+  private List<DocumentId> readRemaining(int max) {
     List<DocumentId> all = new ArrayList<>();
     for (Changes next = changes(position, max); ; next = changes(position, max)) {
       position = next.next();
@@ -48,24 +48,24 @@ class ChangesTest {
   private Position position = Position.START;
 
   @Test
-  void changes_fromTheStart_areAllDocuments_thenWhatMovedInItsOrder() {
+  void changes_fromStart_returnsAllDocumentsThenChangedOnesInOrder() {
     for (String name : List.of("a", "b", "c", "d", "e")) {
-      one.set(name, "n", "1");
+      device.set(name, "n", "1");
     }
 
-    assertThat(readOn(2)).containsExactlyInAnyOrderElementsOf(ids("a", "b", "c", "d", "e"));
-    assertThat(readOn(2)).isEmpty();
+    assertThat(readRemaining(2)).containsExactlyInAnyOrderElementsOf(ids("a", "b", "c", "d", "e"));
+    assertThat(readRemaining(2)).isEmpty();
 
-    one.set("d", "n", "2");
-    one.set("b", "n", "2");
-    one.set("c", "n", "2");
-    one.set("b", "n", "3");
+    device.set("d", "n", "2");
+    device.set("b", "n", "2");
+    device.set("c", "n", "2");
+    device.set("b", "n", "3");
 
-    assertThat(readOn(2)).isEqualTo(ids("d", "c", "b"));
+    assertThat(readRemaining(2)).isEqualTo(ids("d", "c", "b"));
   }
 
   private <T> T await(CompletionStage<T> stage) {
-    return one.await(stage);
+    return device.await(stage);
   }
 
   /** Follows the change feed. docs/DATABASES.md quotes this code. */
@@ -84,41 +84,41 @@ class ChangesTest {
   }
 
   @Test
-  void readerThatKeepsItsPosition_hasAllThatMoved() {
+  void changes_readerStoresItsPosition_receivesAllChanges() {
     Map<DocumentId, String> search = new HashMap<>();
-    List.of("a", "b", "c").forEach(name -> one.set(name, "n", "1"));
-    follow(one.replica(), OneReplica.ID, search);
-    one.set("b", "n", "second");
-    one.crash();
-    one.set("d", "n", "1");
-    follow(one.replica(), OneReplica.ID, search);
+    List.of("a", "b", "c").forEach(name -> device.set(name, "n", "1"));
+    follow(device.replica(), StandaloneReplica.ID, search);
+    device.set("b", "n", "second");
+    device.crash();
+    device.set("d", "n", "1");
+    follow(device.replica(), StandaloneReplica.ID, search);
 
     assertThat(search).hasSize(4);
     assertThat(search.get(Histories.name("b").documentId())).contains("second");
   }
 
   @Test
-  void changes_whatMovesWhileAllAreRead_comesAgain() {
-    List.of("a", "b", "c").forEach(name -> one.set(name, "n", "1"));
+  void changes_documentChangesDuringInitialRead_returnsDocumentAgain() {
+    List.of("a", "b", "c").forEach(name -> device.set(name, "n", "1"));
 
     Changes first = changes(Position.START, 3);
-    one.set("a", "n", "2");
+    device.set("a", "n", "2");
 
     assertThat(first.documents()).hasSize(3);
     assertThat(changes(first.next(), 3).documents()).isEqualTo(ids("a"));
   }
 
   @Test
-  void changes_afterACrash_goOnFromTheBytesOfAPosition() {
-    List.of("a", "b", "c").forEach(name -> one.set(name, "n", "1"));
-    readOn(10);
-    byte[] kept = position.bytes();
-    one.set("b", "n", "2");
+  void changes_afterCrash_resumesFromSerializedPosition() {
+    List.of("a", "b", "c").forEach(name -> device.set(name, "n", "1"));
+    readRemaining(10);
+    byte[] savedPosition = position.bytes();
+    device.set("b", "n", "2");
 
-    one.crash();
+    device.crash();
 
-    position = Position.of(kept);
-    assertThat(readOn(10)).isEqualTo(ids("b"));
+    position = Position.of(savedPosition);
+    assertThat(readRemaining(10)).isEqualTo(ids("b"));
   }
 
   /**
@@ -126,12 +126,12 @@ class ChangesTest {
    * sequence number as 8 bytes.
    */
   @Test
-  void changes_anEarlierReleaseWroteMeanwhile_beginAnew() {
-    List.of("a", "b").forEach(name -> one.set(name, "n", "1"));
-    readOn(10);
+  void changes_earlierReleaseWroteToStore_restartsFromBeginning() {
+    List.of("a", "b").forEach(name -> device.set(name, "n", "1"));
+    readRemaining(10);
     byte[] time = store.indexes().get("time", new byte[] {0}).orElseThrow();
     IndexRow former = IndexRow.put("time", new byte[] {0}, Arrays.copyOf(time, Long.BYTES));
-    one.set("b", "n", "2");
+    device.set("b", "n", "2");
     byte[] later = store.indexes().get("time", new byte[] {0}).orElseThrow();
     assertThat(later).isNotEqualTo(time);
     store.commit(
@@ -141,32 +141,33 @@ class ChangesTest {
             List.of(IndexRow.put("time", former.key(), Arrays.copyOf(later, Long.BYTES))),
             List.of()));
 
-    assertThat(readOn(10)).containsExactlyInAnyOrderElementsOf(ids("a", "b"));
-    assertThat(readOn(10)).isEmpty();
-    one.set("a", "n", "3");
-    assertThat(readOn(10)).isEqualTo(ids("a"));
+    assertThat(readRemaining(10)).containsExactlyInAnyOrderElementsOf(ids("a", "b"));
+    assertThat(readRemaining(10)).isEmpty();
+    device.set("a", "n", "3");
+    assertThat(readRemaining(10)).isEqualTo(ids("a"));
   }
 
   @Test
-  void changes_positionFromTheFutureOfARestoredStore_beginAnew() {
-    OneReplica other = new OneReplica(InMemStore.create());
+  void changes_positionIsAheadOfRestoredStore_restartsFromBeginning() {
+    StandaloneReplica other = new StandaloneReplica(InMemStore.create());
     List.of("a", "b", "c").forEach(name -> other.set(name, "n", "1"));
-    Position ahead = other.await(other.replica().changes(OneReplica.ID, Position.START, 10)).next();
-    one.set("a", "n", "1");
+    Position ahead =
+        other.await(other.replica().changes(StandaloneReplica.ID, Position.START, 10)).next();
+    device.set("a", "n", "1");
 
     assertThat(changes(ahead, 10).documents()).isEqualTo(ids("a"));
   }
 
   @Test
-  void awaitChanges_nothingMoved_waitsForTheNext() {
-    one.set("a", "n", "1");
-    readOn(10);
+  void awaitChanges_nothingChanged_waitsForNextChange() {
+    device.set("a", "n", "1");
+    readRemaining(10);
 
     CompletableFuture<Changes> next =
-        one.replica().awaitChanges(OneReplica.ID, position, 10).toCompletableFuture();
-    one.lane().turn();
+        device.replica().awaitChanges(StandaloneReplica.ID, position, 10).toCompletableFuture();
+    device.scheduler().runUntilIdle();
     assertThat(next).isNotDone();
-    one.set("b", "n", "1");
+    device.set("b", "n", "1");
 
     assertThat(next.join().documents()).isEqualTo(ids("b"));
     assertThat(changes(next.join().next(), 10).documents()).isEmpty();
@@ -175,18 +176,22 @@ class ChangesTest {
   @Test
   void awaitChanges_replicaCloses_fails() {
     CompletableFuture<Changes> next =
-        one.replica().awaitChanges(OneReplica.ID, Position.START, 10).toCompletableFuture();
-    one.await(one.replica().closeAsync());
+        device
+            .replica()
+            .awaitChanges(StandaloneReplica.ID, Position.START, 10)
+            .toCompletableFuture();
+    device.await(device.replica().closeAsync());
 
     assertThatThrownBy(next::join).hasCauseInstanceOf(ReplicaClosedException.class);
   }
 
   @Test
-  void changes_badArguments_areNamed() {
+  void changes_invalidArguments_failsAndReportsArgument() {
     assertThatThrownBy(() -> changes(Position.START, 0)).hasMessageContaining("got 0");
-    assertThatThrownBy(() -> one.await(one.replica().awaitChanges(OneReplica.ID, position, -1)))
+    assertThatThrownBy(
+            () -> device.await(device.replica().awaitChanges(StandaloneReplica.ID, position, -1)))
         .hasMessageContaining("got -1");
-    one.await(one.replica().leave(OneReplica.ID));
+    device.await(device.replica().leave(StandaloneReplica.ID));
     assertThatThrownBy(() -> changes(Position.START, 1))
         .hasCauseInstanceOf(UnknownScopeException.class);
   }

@@ -29,14 +29,15 @@ final class CloudDrive {
     private final SortedMap<String, byte[]> files = new TreeMap<>();
 
     /** The version of each file at the time of its last sync. */
-    private final SortedMap<String, byte[]> before = new TreeMap<>();
+    private final SortedMap<String, byte[]> lastSynced = new TreeMap<>();
 
     RemoteStorage open() {
-      return new RemoteStorage("folder:/cloud", new Contents(this), new Names(this));
+      return new RemoteStorage(
+          "folder:/cloud", new FolderContentStore(this), new FolderNameSystem(this));
     }
 
     /** Corrupts some files, by truncating a file or by flipping a bit. */
-    void damage(Random random) {
+    void corruptFiles(Random random) {
       for (String name : List.copyOf(files.keySet())) {
         byte[] bytes = files.get(name).clone();
         if (random.nextInt(3) == 0) {
@@ -52,47 +53,47 @@ final class CloudDrive {
     }
 
     /** Returns the mutable map of files by name, so that a test can change the files. */
-    SortedMap<String, byte[]> byName() {
+    SortedMap<String, byte[]> filesByName() {
       return files;
     }
 
     /** Deletes all files in this folder. */
-    void empty() {
+    void deleteAllFiles() {
       files.clear();
     }
 
     /** Syncs each file with the probability {@code probability}. */
-    void sync(Random random, double part) {
+    void sync(Random random, double probability) {
       SortedMap<String, byte[]> all = new TreeMap<>(files);
-      all.putAll(before);
+      all.putAll(lastSynced);
       all.putAll(CloudDrive.this.files);
       for (String name : all.keySet()) {
-        if (random.nextDouble() < part) {
+        if (random.nextDouble() < probability) {
           sync(name);
         }
       }
     }
 
     private void sync(String name) {
-      byte[] mine = files.get(name);
-      byte[] last = before.get(name);
-      byte[] there = CloudDrive.this.files.get(name);
-      if (!Arrays.equals(mine, last)
-          && !Arrays.equals(there, last)
-          && !Arrays.equals(mine, there)) {
-        if (mine != null) {
+      byte[] local = files.get(name);
+      byte[] last = lastSynced.get(name);
+      byte[] remote = CloudDrive.this.files.get(name);
+      if (!Arrays.equals(local, last)
+          && !Arrays.equals(remote, last)
+          && !Arrays.equals(local, remote)) {
+        if (local != null) {
           String copy = name + " (conflicted copy of device " + number + ")";
-          put(files, copy, mine);
-          put(before, copy, mine);
-          put(CloudDrive.this.files, copy, mine);
+          put(files, copy, local);
+          put(lastSynced, copy, local);
+          put(CloudDrive.this.files, copy, local);
         }
-        put(files, name, there);
-      } else if (!Arrays.equals(mine, last)) {
-        put(CloudDrive.this.files, name, mine);
+        put(files, name, remote);
+      } else if (!Arrays.equals(local, last)) {
+        put(CloudDrive.this.files, name, local);
       } else {
-        put(files, name, there);
+        put(files, name, remote);
       }
-      put(before, name, files.get(name));
+      put(lastSynced, name, files.get(name));
     }
   }
 
@@ -104,7 +105,7 @@ final class CloudDrive {
     }
   }
 
-  private record Contents(Folder folder) implements ContentStore {
+  private record FolderContentStore(Folder folder) implements ContentStore {
     @Override
     public synchronized Digest put(byte[] content) {
       Digest name = Digest.sha256(content);
@@ -132,17 +133,17 @@ final class CloudDrive {
     public void close() {}
   }
 
-  private record Names(Folder folder) implements NameSystem {
+  private record FolderNameSystem(Folder folder) implements NameSystem {
     private static String version(byte[] bytes) {
       return Digest.sha256(bytes).toString();
     }
 
     @Override
-    public SortedMap<String, String> list(String of) {
+    public SortedMap<String, String> list(String folderName) {
       SortedMap<String, String> found = new TreeMap<>();
       folder
           .files
-          .subMap("names/" + of + "/", "names/" + of + "0")
+          .subMap("names/" + folderName + "/", "names/" + folderName + "0")
           .forEach((name, bytes) -> found.put(name.substring("names/".length()), version(bytes)));
       return found;
     }

@@ -27,10 +27,10 @@ class CloudDriveProperties {
 
   private CloudDrive drive = new CloudDrive();
   private final List<Folder> folders = new ArrayList<>();
-  private final List<Device> devices = new ArrayList<>();
+  private final List<OfflineDevice> devices = new ArrayList<>();
   private final Map<String, String> written = new TreeMap<>();
 
-  private void begin(Random random) {
+  private void setUp(Random random) {
     drive = new CloudDrive();
     folders.clear();
     devices.clear();
@@ -38,38 +38,38 @@ class CloudDriveProperties {
     for (int i = 0; i < 3; i++) {
       Folder folder = drive.new Folder();
       folders.add(folder);
-      devices.add(new Device(folder::open, random));
+      devices.add(new OfflineDevice(folder::open, random));
     }
   }
 
-  private void write(Random random, Device device) {
+  private void write(Random random, OfflineDevice device) {
     String document = DOCUMENTS.get(random.nextInt(DOCUMENTS.size()));
     String field = "f" + written.size();
     String value = Long.toHexString(random.nextLong()).repeat(random.nextInt(3) + 1);
     byte[] noise = new byte[random.nextInt(4) * 1_000];
     random.nextBytes(noise);
-    String text = value + HexFormat.of().formatHex(noise);
-    device.on(replica -> Device.set(replica, document, field, text));
+    String paddedValue = value + HexFormat.of().formatHex(noise);
+    device.runSession(replica -> OfflineDevice.set(replica, document, field, paddedValue));
     written.put(document + " " + field, "x");
   }
 
   /** Delivers all files, and lets every device sync with its folder. */
-  private void meet(Random random) {
+  private void syncAll(Random random) {
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < devices.size(); i++) {
         folders.get(i).sync(random, 1);
-        devices.get(i).on(replica -> {});
+        devices.get(i).runSession(replica -> {});
         folders.get(i).sync(random, 1);
       }
     }
   }
 
-  private static Map<String, String> read(Device device) {
+  private static Map<String, String> read(OfflineDevice device) {
     Map<String, String> found = new TreeMap<>();
-    device.on(
+    device.runSession(
         replica -> {
           for (String document : DOCUMENTS) {
-            Device.await(replica.read(Histories.name(document).documentId()))
+            OfflineDevice.await(replica.read(Histories.name(document).documentId()))
                 .ifPresent(
                     state ->
                         ((Value.MapValue) state.toValue())
@@ -81,77 +81,77 @@ class CloudDriveProperties {
     return found;
   }
 
-  private void assertAllHaveAll() {
-    for (Device device : devices) {
+  private void assertConverged() {
+    for (OfflineDevice device : devices) {
       assertThat(read(device)).isEqualTo(written);
       assertThat(device.roots()).isEqualTo(devices.get(0).roots());
     }
   }
 
   @Property(tries = 12)
-  void filesComeLateAndInNoOrder_allHaveAllInTheEnd(@ForAll Random random) {
-    begin(random);
+  void sync_filesArriveLateAndOutOfOrder_allDevicesConverge(@ForAll Random random) {
+    setUp(random);
     for (int i = 0; i < STEPS; i++) {
-      int who = random.nextInt(devices.size());
+      int deviceIndex = random.nextInt(devices.size());
       if (random.nextBoolean()) {
-        write(random, devices.get(who));
+        write(random, devices.get(deviceIndex));
       }
-      folders.get(who).sync(random, random.nextDouble());
+      folders.get(deviceIndex).sync(random, random.nextDouble());
     }
-    meet(random);
-    assertAllHaveAll();
+    syncAll(random);
+    assertConverged();
   }
 
   @Property(tries = 8)
-  void filesAreDamaged_whoeverComesLaterHasAllAsWell(@ForAll Random random) {
-    begin(random);
-    live(random);
-    meet(random);
+  void sync_filesAreCorrupt_newDeviceReceivesEverything(@ForAll Random random) {
+    setUp(random);
+    writeAndRestoreRandomly(random);
+    syncAll(random);
     devices.remove(0); // The device never returns.
     folders.remove(0);
-    folders.get(0).damage(random);
+    folders.get(0).corruptFiles(random);
     folders.get(0).sync(random, 1);
-    assertNewcomerHasAll(random);
+    assertNewDeviceConverges(random);
   }
 
   @Property(tries = 8)
-  void folderIsEmptied_whoeverComesLaterHasAllAsWell(@ForAll Random random) {
-    begin(random);
-    live(random);
-    meet(random);
-    folders.get(0).empty();
+  void sync_folderIsEmptied_newDeviceReceivesEverything(@ForAll Random random) {
+    setUp(random);
+    writeAndRestoreRandomly(random);
+    syncAll(random);
+    folders.get(0).deleteAllFiles();
     folders.get(0).sync(random, 1);
-    assertNewcomerHasAll(random);
+    assertNewDeviceConverges(random);
   }
 
-  private void assertNewcomerHasAll(Random random) {
+  private void assertNewDeviceConverges(Random random) {
     Folder folder = drive.new Folder();
     folders.add(folder);
-    devices.add(new Device(folder::open, random));
-    meet(random);
-    assertAllHaveAll();
+    devices.add(new OfflineDevice(folder::open, random));
+    syncAll(random);
+    assertConverged();
   }
 
   @Property(tries = 12)
-  void devicesAreRestoredAndCopied_allHaveAllInTheEnd(@ForAll Random random) {
-    begin(random);
-    live(random);
-    meet(random);
-    assertAllHaveAll();
+  void sync_devicesAreRestoredFromBackups_allDevicesConverge(@ForAll Random random) {
+    setUp(random);
+    writeAndRestoreRandomly(random);
+    syncAll(random);
+    assertConverged();
   }
 
   /** Lets random devices write, and occasionally restores a device from a backup. */
-  private void live(Random random) {
-    Map<Device, Store> backups = new HashMap<>();
+  private void writeAndRestoreRandomly(Random random) {
+    Map<OfflineDevice, Store> backups = new HashMap<>();
     for (int i = 0; i < STEPS; i++) {
-      int who = random.nextInt(devices.size());
-      Device device = devices.get(who);
+      int deviceIndex = random.nextInt(devices.size());
+      OfflineDevice device = devices.get(deviceIndex);
       write(random, device);
-      folders.get(who).sync(random, 1);
+      folders.get(deviceIndex).sync(random, 1);
       if (random.nextInt(4) == 0) {
         backups.put(device, StoreCopy.of(device.store()));
       } else if (random.nextInt(4) == 0 && backups.containsKey(device)) {
-        device.use(StoreCopy.of(backups.get(device)));
+        device.replaceStore(StoreCopy.of(backups.get(device)));
       }
     }
   }

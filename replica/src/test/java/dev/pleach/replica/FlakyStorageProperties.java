@@ -26,33 +26,34 @@ class FlakyStorageProperties {
   private static final int STEPS = 12;
 
   private final InMemStorage memory = new InMemStorage();
-  private final Random chance = new Random();
-  private int failing;
+  private final Random faultRandom = new Random();
+  private int failurePercent;
 
   private RemoteStorage open() {
-    RemoteStorage sound = memory.open();
+    RemoteStorage delegate = memory.open();
     return new RemoteStorage(
-        sound.address(),
-        flaky(ContentStore.class, sound.contents()),
-        flaky(NameSystem.class, sound.names()));
+        delegate.address(),
+        flaky(ContentStore.class, delegate.contents()),
+        flaky(NameSystem.class, delegate.names()));
   }
 
-  private <T> T flaky(Class<T> port, T sound) {
+  private <T> T flaky(Class<T> port, T delegate) {
     return port.cast(
         Proxy.newProxyInstance(
             port.getClassLoader(),
             new Class<?>[] {port},
             (proxy, method, arguments) -> {
-              boolean fails = !method.getName().equals("close") && chance.nextInt(100) < failing;
-              if (fails && chance.nextBoolean()) {
+              boolean fails =
+                  !method.getName().equals("close") && faultRandom.nextInt(100) < failurePercent;
+              if (fails && faultRandom.nextBoolean()) {
                 throw new StorageException("no answer");
               }
               try {
-                Object answer = method.invoke(sound, arguments);
+                Object result = method.invoke(delegate, arguments);
                 if (fails) {
                   throw new StorageException("no answer");
                 }
-                return answer;
+                return result;
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }
@@ -60,27 +61,28 @@ class FlakyStorageProperties {
   }
 
   @Property(tries = 12)
-  void callsFail_andDevicesGoOut_allHaveAllInTheEnd(@ForAll Random random) {
-    chance.setSeed(random.nextLong());
-    List<Device> devices = new ArrayList<>();
+  void sync_callsFailAndDevicesShutDown_allDevicesConverge(@ForAll Random random) {
+    faultRandom.setSeed(random.nextLong());
+    List<OfflineDevice> devices = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      devices.add(new Device(this::open, random));
+      devices.add(new OfflineDevice(this::open, random));
     }
-    failing = 20;
+    failurePercent = 20;
     for (int i = 0; i < STEPS; i++) {
       String field = "f" + i;
       String value = Long.toHexString(random.nextLong()).repeat(random.nextInt(4) * 150 + 1);
       devices
           .get(random.nextInt(devices.size()))
-          .tryOn(replica -> Device.set(replica, "list", field, value));
+          .runSessionIgnoringSyncFailures(
+              replica -> OfflineDevice.set(replica, "list", field, value));
     }
-    failing = 0;
+    failurePercent = 0;
     for (int round = 0; round < 2; round++) {
-      devices.forEach(device -> assertThat(device.on(replica -> {}).findings()).isEmpty());
+      devices.forEach(device -> assertThat(device.runSession(replica -> {}).findings()).isEmpty());
     }
-    for (Device device : devices) {
+    for (OfflineDevice device : devices) {
       assertThat(device.roots()).isEqualTo(devices.get(0).roots());
-      assertThat(device.fields("list")).isEqualTo(STEPS);
+      assertThat(device.fieldCount("list")).isEqualTo(STEPS);
     }
   }
 }

@@ -25,27 +25,29 @@ public final class ForkedHistories {
   private ForkedHistories() {}
 
   /** Generates a history in which some authors occasionally fork their chains. */
-  public static List<SignedBlock> make(Random random, int blocks) {
+  public static List<SignedBlock> generate(Random random, int blocks) {
     List<SignedBlock> all = new ArrayList<>();
     while (all.size() < blocks) {
       int author = 1 + random.nextInt(AUTHORS);
-      List<Block> own = all.stream().map(SignedBlock::block).filter(b -> isOf(b, author)).toList();
+      List<Block> own =
+          all.stream().map(SignedBlock::block).filter(b -> hasAuthor(b, author)).toList();
       boolean forks = author <= 2 && random.nextInt(4) == 0;
       int back = forks ? random.nextInt(own.size() + 1) - 1 : own.size() - 1;
-      Set<Block> seen = new HashSet<>();
+      Set<Block> parents = new HashSet<>();
       for (int i = random.nextInt(3); i > 0 && !all.isEmpty(); i--) {
-        seen.add(all.get(random.nextInt(all.size())).block());
+        parents.add(all.get(random.nextInt(all.size())).block());
       }
-      Optional<Block> on = back < 0 ? Optional.empty() : Optional.of(own.get(back));
-      on.ifPresent(seen::remove);
+      Optional<Block> backBlock = back < 0 ? Optional.empty() : Optional.of(own.get(back));
+      backBlock.ifPresent(parents::remove);
       byte[] payload = {0, (byte) all.size(), (byte) (all.size() >> 8)};
-      Block block = Block.append(Histories.author(author), DOC, on, List.copyOf(seen), 0, payload);
+      Block block =
+          Block.append(Histories.author(author), DOC, backBlock, List.copyOf(parents), 0, payload);
       all.add(SignedBlock.sign(block, Histories.key(author)));
     }
     return all;
   }
 
-  private static boolean isOf(Block block, int author) {
+  private static boolean hasAuthor(Block block, int author) {
     return block.author().equals(Histories.author(author));
   }
 
@@ -54,14 +56,14 @@ public final class ForkedHistories {
    * to.
    */
   public static List<SignedBlock> shuffled(Random random, List<SignedBlock> all) {
-    List<SignedBlock> left = new ArrayList<>(all);
+    List<SignedBlock> remaining = new ArrayList<>(all);
     List<SignedBlock> order = new ArrayList<>();
     Set<Cid> done = new HashSet<>();
-    while (!left.isEmpty()) {
+    while (!remaining.isEmpty()) {
       List<SignedBlock> ready =
-          left.stream().filter(signed -> done.containsAll(signed.block().links())).toList();
+          remaining.stream().filter(signed -> done.containsAll(signed.block().links())).toList();
       SignedBlock next = ready.get(random.nextInt(ready.size()));
-      left.remove(next);
+      remaining.remove(next);
       order.add(next);
       done.add(next.block().cid());
     }
@@ -86,15 +88,15 @@ public final class ForkedHistories {
   }
 
   /** Returns a block and all of its ancestors, in the order that they have in {@code all}. */
-  static List<SignedBlock> closure(List<SignedBlock> all, SignedBlock top) {
+  static List<SignedBlock> closure(List<SignedBlock> all, SignedBlock head) {
     Map<Cid, SignedBlock> blocks = new HashMap<>();
     all.forEach(signed -> blocks.put(signed.block().cid(), signed));
     Set<Cid> found = new HashSet<>();
-    Deque<Cid> open = new ArrayDeque<>(List.of(top.block().cid()));
-    while (!open.isEmpty()) {
-      Cid cid = open.pop();
+    Deque<Cid> toVisit = new ArrayDeque<>(List.of(head.block().cid()));
+    while (!toVisit.isEmpty()) {
+      Cid cid = toVisit.pop();
       if (found.add(cid)) {
-        open.addAll(Objects.requireNonNull(blocks.get(cid)).block().links());
+        toVisit.addAll(Objects.requireNonNull(blocks.get(cid)).block().links());
       }
     }
     return all.stream().filter(signed -> found.contains(signed.block().cid())).toList();

@@ -41,10 +41,10 @@ public final class Histories {
   }
 
   public static SigningKey key(int author) {
-    return KEYS.computeIfAbsent(author, Histories::make);
+    return KEYS.computeIfAbsent(author, Histories::createKey);
   }
 
-  private static SigningKey make(int author) {
+  private static SigningKey createKey(int author) {
     byte[] seed = new byte[32];
     seed[0] = (byte) author;
     seed[1] = (byte) (author >> 8);
@@ -60,13 +60,13 @@ public final class Histories {
    * parents.
    */
   public SignedBlock next(int author, SignedBlock... parents) {
-    List<Block> on = List.of(parents).stream().map(SignedBlock::block).toList();
+    List<Block> parentBlocks = List.of(parents).stream().map(SignedBlock::block).toList();
     Block block =
         Block.append(
             author(author),
             name.documentId(),
             Optional.ofNullable(newest.get(author)),
-            on,
+            parentBlocks,
             0,
             new byte[] {0, 0});
     newest.put(author, block);

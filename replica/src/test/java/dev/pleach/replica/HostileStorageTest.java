@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  */
 class HostileStorageTest {
   /** A value that is too long to be stored inline in a record. */
-  private static final String LONG =
+  private static final String LONG_VALUE =
       new Random(1)
           .ints(12_000, 'a', 'z')
           .mapToObj(Character::toString)
@@ -41,65 +41,67 @@ class HostileStorageTest {
   private final InMemStorage memory = new InMemStorage();
 
   /** Transforms each content that is read. */
-  private UnaryOperator<Optional<byte[]>> contents = UnaryOperator.identity();
+  private UnaryOperator<Optional<byte[]>> contentTransform = UnaryOperator.identity();
 
   /** Transforms each record that is read. */
-  private UnaryOperator<Optional<byte[]>> records = UnaryOperator.identity();
+  private UnaryOperator<Optional<byte[]>> recordTransform = UnaryOperator.identity();
 
   /** True if the storage hides all records. */
   private boolean isHidden;
 
   private int contentsPut;
 
-  private final Device alice = new Device(memory::open);
-  private final Device bob = new Device(this::open);
-  private final Device carol = new Device(memory::open);
+  private final OfflineDevice alice = new OfflineDevice(memory::open);
+  private final OfflineDevice bob = new OfflineDevice(this::open);
+  private final OfflineDevice carol = new OfflineDevice(memory::open);
 
   private RemoteStorage open() {
-    RemoteStorage sound = memory.open();
+    RemoteStorage delegate = memory.open();
     return new RemoteStorage(
-        sound.address(), new Contents(sound.contents()), new Names(sound.names()));
+        delegate.address(),
+        new FaultyContentStore(delegate.contents()),
+        new FaultyNameSystem(delegate.names()));
   }
 
-  private final class Contents implements ContentStore {
-    private final ContentStore sound;
+  private final class FaultyContentStore implements ContentStore {
+    private final ContentStore delegate;
 
-    Contents(ContentStore sound) {
-      this.sound = sound;
+    FaultyContentStore(ContentStore delegate) {
+      this.delegate = delegate;
     }
 
     @Override
     public Digest put(byte[] content) {
       contentsPut++;
-      return sound.put(content);
+      return delegate.put(content);
     }
 
     @Override
     public Optional<byte[]> get(Digest name) {
-      return contents.apply(sound.get(name));
+      return contentTransform.apply(delegate.get(name));
     }
 
     @Override
     public boolean has(Digest name, int length) {
-      return sound.has(name, length);
+      return delegate.has(name, length);
     }
 
     @Override
     public void drop(Digest name) {
-      sound.drop(name);
+      delegate.drop(name);
     }
 
     @Override
     public void close() {
-      sound.close();
+      delegate.close();
     }
   }
 
-  private final class Names implements NameSystem {
-    private final NameSystem sound;
+  private final class FaultyNameSystem implements NameSystem {
+    private final NameSystem delegate;
 
-    Names(NameSystem sound) {
-      this.sound = sound;
+    FaultyNameSystem(NameSystem delegate) {
+      this.delegate = delegate;
     }
 
     @Override
@@ -107,7 +109,7 @@ class HostileStorageTest {
       if (isHidden) {
         return new TreeMap<>();
       }
-      SortedMap<String, String> names = sound.list(folder);
+      SortedMap<String, String> names = delegate.list(folder);
       names.replaceAll((name, version) -> read(name).map(Named::version).orElse(version));
       return names;
     }
@@ -116,109 +118,109 @@ class HostileStorageTest {
     public Optional<Named> read(String name) {
       return isHidden
           ? Optional.empty()
-          : records
-              .apply(sound.read(name).map(Named::bytes))
+          : recordTransform
+              .apply(delegate.read(name).map(Named::bytes))
               .map(bytes -> new Named(bytes, Digest.sha256(bytes).toString()));
     }
 
     @Override
     public Optional<String> write(String name, byte[] bytes, Optional<String> last) {
-      return sound.write(name, bytes, last);
+      return delegate.write(name, bytes, last);
     }
 
     @Override
     public void delete(String name) {
-      sound.delete(name);
+      delegate.delete(name);
     }
 
     @Override
     public void close() {
-      sound.close();
+      delegate.close();
     }
   }
 
-  private static void write(Device device, String field, String value) {
-    device.on(replica -> Device.set(replica, "list", field, value));
+  private static void write(OfflineDevice device, String field, String value) {
+    device.runSession(replica -> OfflineDevice.set(replica, "list", field, value));
   }
 
   private List<StorageFinding> findings() {
-    return bob.on(replica -> {}).findings();
+    return bob.runSession(replica -> {}).findings();
   }
 
   /** Ends the faults, and asserts that Bob then receives everything. */
-  private void assertHeals() {
-    contents = UnaryOperator.identity();
-    records = UnaryOperator.identity();
+  private void assertRecovers() {
+    contentTransform = UnaryOperator.identity();
+    recordTransform = UnaryOperator.identity();
     assertThat(findings()).isEmpty();
-    carol.on(replica -> {});
+    carol.runSession(replica -> {});
     assertThat(bob.roots()).isEqualTo(carol.roots());
   }
 
   @Test
-  void contentIsWithheld_isIncomplete() {
-    write(alice, "a", LONG);
-    contents = content -> Optional.empty();
+  void sync_contentIsWithheld_reportsIncomplete() {
+    write(alice, "a", LONG_VALUE);
+    contentTransform = content -> Optional.empty();
     assertThat(findings()).singleElement().isInstanceOf(Incomplete.class);
-    assertHeals();
+    assertRecovers();
   }
 
   @Test
-  void contentsAreSwapped_areIncomplete() {
-    write(alice, "a", LONG);
-    write(alice, "b", LONG + LONG);
+  void sync_contentsAreSwapped_reportsIncomplete() {
+    write(alice, "a", LONG_VALUE);
+    write(alice, "b", LONG_VALUE + LONG_VALUE);
     Map<Integer, byte[]> first = new ConcurrentHashMap<>(); // Fetches run concurrently.
-    contents = content -> content.map(bytes -> first.computeIfAbsent(0, any -> bytes));
+    contentTransform = content -> content.map(bytes -> first.computeIfAbsent(0, any -> bytes));
     assertThat(findings()).singleElement().isInstanceOf(Incomplete.class);
-    assertHeals();
+    assertRecovers();
   }
 
   @Test
-  void contentIsCutOff_isIncomplete() {
-    write(alice, "a", LONG);
-    contents = content -> content.map(bytes -> Arrays.copyOf(bytes, 100));
+  void sync_contentIsTruncated_reportsIncomplete() {
+    write(alice, "a", LONG_VALUE);
+    contentTransform = content -> content.map(bytes -> Arrays.copyOf(bytes, 100));
     assertThat(findings()).singleElement().isInstanceOf(Incomplete.class);
-    assertHeals();
+    assertRecovers();
   }
 
   @Test
-  void recordIsCutOffOrChanged_isIncomplete() {
+  void sync_recordIsTruncated_reportsIncomplete() {
     write(alice, "a", "1");
-    records = record -> record.map(bytes -> Arrays.copyOf(bytes, bytes.length - 1));
+    recordTransform = record -> record.map(bytes -> Arrays.copyOf(bytes, bytes.length - 1));
     assertThat(findings()).singleElement().isInstanceOf(Incomplete.class);
-    assertHeals();
+    assertRecovers();
   }
 
   @Test
-  void olderRecordComesBack_isRolledBack() {
+  void sync_olderRecordIsReturned_reportsRolledBack() {
     write(alice, "a", "1");
     Map<Integer, byte[]> older = new HashMap<>();
-    records = record -> record.map(bytes -> older.computeIfAbsent(0, any -> bytes));
+    recordTransform = record -> record.map(bytes -> older.computeIfAbsent(0, any -> bytes));
     assertThat(findings()).isEmpty();
-    records = UnaryOperator.identity();
+    recordTransform = UnaryOperator.identity();
     write(alice, "b", "1");
     assertThat(findings()).isEmpty();
     ReplicaRoots before = bob.roots();
 
-    records = record -> Optional.of(older.get(0));
+    recordTransform = record -> Optional.of(older.get(0));
     assertThat(findings()).hasAtLeastOneElementOfType(RolledBack.class);
     assertThat(bob.roots()).isEqualTo(before);
-    assertHeals();
+    assertRecovers();
   }
 
   @Test
-  void whatADeviceWritesIsHidden_isTold_andNotWrittenAgainAndAgain() {
+  void sync_ownRecordIsHidden_failsWithoutRepeatingUploads() {
     isHidden = true;
-    assertThatThrownBy(() -> write(bob, "a", LONG)).hasMessageContaining("cannot be found");
+    assertThatThrownBy(() -> write(bob, "a", LONG_VALUE)).hasMessageContaining("cannot be found");
     int before = contentsPut;
     assertThat(before).isPositive();
     assertThatThrownBy(this::findings).hasMessageContaining("cannot be found");
     assertThat(contentsPut).isEqualTo(before);
     isHidden = false;
-    assertHeals();
+    assertRecovers();
   }
 
   @Test
-  void newerRecordIsHeldBack_isStaleOnceSomebodyElseHasSeenIt() {
+  void sync_recordSeenByAnotherDeviceIsWithheld_reportsStale() {
     write(alice, "a", "1");
     Map<Digest, byte[]> seen = new HashMap<>();
     memory
@@ -232,20 +234,20 @@ class HostileStorageTest {
             });
     byte[] old = seen.values().iterator().next();
     write(alice, "b", "1");
-    byte[] held =
+    byte[] withheld =
         memory.open().names().list(Histories.SECRET.storageFolder()).keySet().stream()
             .map(name -> memory.open().names().read(name).orElseThrow().bytes())
             .findFirst()
             .orElseThrow();
     write(carol, "c", "1");
 
-    records = record -> record.map(bytes -> Arrays.equals(bytes, held) ? old : bytes);
+    recordTransform = record -> record.map(bytes -> Arrays.equals(bytes, withheld) ? old : bytes);
     assertThat(findings()).hasAtLeastOneElementOfType(Stale.class);
-    assertHeals();
+    assertRecovers();
   }
 
   @Test
-  void twoDevicesUseOneCopyOfData_isForkedAndBothAreRead() {
+  void sync_twoDevicesUseCopiesOfOneStore_reportsForkedAndReadsBoth() {
     write(alice, "a", "1");
     write(alice, "b", "1");
     String folder = Histories.SECRET.storageFolder();
@@ -259,54 +261,54 @@ class HostileStorageTest {
     // The copy has not seen that write. Its record replaces the other record, as when a file sync
     // service picks one of two conflicting versions.
     names.write(name, before.bytes(), Optional.of(names.read(name).orElseThrow().version()));
-    alice.use(copy);
+    alice.replaceStore(copy);
     write(alice, "d", "1");
     names.write(folder + "/conflict", first, Optional.empty());
     assertThat(findings()).hasAtLeastOneElementOfType(Forked.class);
-    alice.on(replica -> {});
+    alice.runSession(replica -> {});
     findings();
     assertThat(bob.roots()).isEqualTo(alice.roots());
   }
 
   @Test
-  void contentIsLostForEver_itsWriterWritesItAgain() {
-    write(alice, "a", LONG);
-    Digest lost = theOnlyContent();
+  void sync_contentIsLost_writerUploadsContentAgain() {
+    write(alice, "a", LONG_VALUE);
+    Digest lost = findOnlyContent();
     memory.open().contents().drop(lost);
     assertThat(findings()).singleElement().isInstanceOf(Incomplete.class);
-    alice.on(replica -> {});
+    alice.runSession(replica -> {});
     assertThat(findings()).isEmpty();
     assertThat(bob.roots()).isEqualTo(alice.roots());
   }
 
   /** Loses a content that the writer would later merge with adjacent contents. */
   @Test
-  void contentIsLostWhileItsWriterGoesOn_nothingStops() {
-    write(alice, "a", LONG);
-    Digest lost = theOnlyContent();
-    alice.on(
+  void sync_contentIsLostWhileWriterIsRunning_continues() {
+    write(alice, "a", LONG_VALUE);
+    Digest lost = findOnlyContent();
+    alice.runSession(
         replica -> {
           memory.open().contents().drop(lost);
           StorageSync sync = replica.via(memory.open());
           for (int i = 0; i < 20; i++) {
-            Device.set(replica, "list", "b" + i, LONG.substring(i) + i);
-            Device.await(sync.sync());
+            OfflineDevice.set(replica, "list", "b" + i, LONG_VALUE.substring(i) + i);
+            OfflineDevice.await(sync.sync());
           }
         });
-    alice.on(replica -> {});
+    alice.runSession(replica -> {});
     assertThat(findings()).isEmpty();
     assertThat(bob.roots()).isEqualTo(alice.roots());
   }
 
-  private Digest theOnlyContent() {
+  private Digest findOnlyContent() {
     Map<Integer, Digest> found = new HashMap<>();
-    contents =
+    contentTransform =
         content -> {
           content.ifPresent(bytes -> found.put(0, Digest.sha256(bytes)));
           return Optional.empty();
         };
     assertThat(findings()).isNotEmpty();
-    contents = UnaryOperator.identity();
+    contentTransform = UnaryOperator.identity();
     return found.get(0);
   }
 }

@@ -19,11 +19,13 @@ class InDoubtCommitTest {
     Erasures erasures = device.replica.erasures();
     device.setTitle("a", "one").join();
     device.failAfterWriting(batch -> !batch.dropped().isEmpty());
-    assertThat(device.run(erasures.erase(OneReplica.ID, OneReplica.SCOPE, List.of(name))))
+    assertThat(
+            device.run(
+                erasures.erase(StandaloneReplica.ID, StandaloneReplica.SCOPE, List.of(name))))
         .isNotCompleted();
 
     DocumentId written = device.setTitle("a", "two").join().get(0).document();
-    device.scheduler.pass(Duration.ofMinutes(1));
+    device.scheduler.advance(Duration.ofMinutes(1));
 
     DocumentId current = erasures.current(name).documentId();
     assertThat(device.await(device.replica.read(current))).isPresent();
@@ -36,7 +38,7 @@ class InDoubtCommitTest {
     device.receive(sender, "a");
     device.failBeforeWriting(SubscribedReplica::changesWaitingDocuments);
 
-    device.scheduler.pass(Duration.ofDays(3));
+    device.scheduler.advance(Duration.ofDays(3));
 
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.RELEASED);
   }
@@ -48,7 +50,7 @@ class InDoubtCommitTest {
     device.failAfterWriting(SubscribedReplica::changesWaitingDocuments);
 
     device.receive(sender, "b");
-    device.scheduler.pass(SubscribedReplica.RECOVERY_DELAY);
+    device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
 
     assertThat(device.waitingDocuments()).isEmpty();
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.RELEASED);
@@ -60,7 +62,7 @@ class InDoubtCommitTest {
     device.failAfterWriting(SubscribedReplica::changesWaitingDocuments);
 
     device.receive(sender, "a");
-    device.scheduler.pass(Duration.ofDays(3));
+    device.scheduler.advance(Duration.ofDays(3));
 
     assertThat(device.waitingDocuments()).isEmpty();
   }

@@ -50,7 +50,7 @@ class LimitsTest {
   }
 
   @Test
-  void agreementsWithPeers_theOldestIsForgotten() {
+  void peerAgreements_overLimit_evictsOldest() {
     LastAgreements agreements = new LastAgreements();
     for (int peer = 0; peer <= LastAgreements.REMEMBERED_MAX; peer++) {
       agreements.agreed(PublicKey.of(id(peer)), SCOPE, 1);
@@ -60,22 +60,22 @@ class LimitsTest {
   }
 
   @Test
-  void sketchesOfPeers_theOldestIsForgotten() {
-    PeerMemories memories = new PeerMemories(store, new PeerClocks(() -> 0, () -> 0));
+  void peerSketches_overLimit_evictsOldest() {
+    PeerMemories cache = new PeerMemories(store, new PeerClocks(() -> 0, () -> 0));
     Symbols prefix = Symbols.none(SketchKind.DOCUMENTS, 0, ScopeAgreement.PREFIX_SYMBOLS);
     for (int peer = 0; peer <= PeerMemories.RECORDS_MAX; peer++) {
-      memories.of(peer(peer)).remember(SCOPE, new ScopeAgreement(Sum128.ZERO, 1, prefix));
+      cache.of(peer(peer)).remember(SCOPE, new ScopeAgreement(Sum128.ZERO, 1, prefix));
     }
-    memories.flush();
+    cache.flush();
     List<String> records = new ArrayList<>();
     store.states().forEach(PeerMemories.RECORD, (name, value) -> records.add(name));
     assertThat(records).hasSize(PeerMemories.RECORDS_MAX);
-    assertThat(memories.of(peer(0)).recall(SCOPE)).isEmpty();
-    assertThat(memories.of(peer(1)).recall(SCOPE)).isPresent();
+    assertThat(cache.of(peer(0)).recall(SCOPE)).isEmpty();
+    assertThat(cache.of(peer(1)).recall(SCOPE)).isPresent();
   }
 
   @Test
-  void pinnedDocuments() {
+  void pinnedDocuments_overLimit_rejectsPin() {
     Pins pins = new Pins(store);
     for (int i = 0; i < Pins.PINNED_MAX; i++) {
       pins.add(Histories.name("d" + i));
@@ -87,7 +87,7 @@ class LimitsTest {
   }
 
   @Test
-  void agreedDocumentsOfAConnection_theOldestIsForgotten() {
+  void agreedDocumentStates_overLimit_evictsOldest() {
     AgreedStates agreed = new AgreedStates();
     for (int document = 0; document <= AgreedStates.DOCUMENTS_MAX; document++) {
       assertThat(agreed.isNews(DocumentId.of(id(document)), Frontier.EMPTY)).isTrue();
@@ -97,7 +97,7 @@ class LimitsTest {
   }
 
   @Test
-  void offenders_theOldestIsForgotten() {
+  void offenders_overLimit_evictsOldest() {
     Offenders offenders = new Offenders();
     for (int peer = 0; peer < 300; peer++) {
       offenders.note(peer(peer), SessionOutput.Cause.FLOOD, "as if");
@@ -106,26 +106,26 @@ class LimitsTest {
   }
 
   @Test
-  void orphansThrownOutInARow_areAFaultFromSoManyOn_andAtEachDoubling() {
-    DeliveryFaults misdeeds = new DeliveryFaults();
+  void consecutiveEvictedOrphans_reportFaultAtLimitAndAtEachDoubling() {
+    DeliveryFaults faults = new DeliveryFaults();
     for (int orphans = 1; orphans <= 4 * DeliveryFaults.ORPHANS_MAX; orphans++) {
-      misdeeds.thrownOut(peer(1), orphans);
-      boolean isTold = Integer.bitCount(orphans) == 1 && orphans >= DeliveryFaults.ORPHANS_MAX;
-      assertThat(misdeeds.take(peer(1))).as("%d", orphans).hasSize(isTold ? 1 : 0);
+      faults.thrownOut(peer(1), orphans);
+      boolean isReported = Integer.bitCount(orphans) == 1 && orphans >= DeliveryFaults.ORPHANS_MAX;
+      assertThat(faults.take(peer(1))).as("%d", orphans).hasSize(isReported ? 1 : 0);
     }
   }
 
   @Test
-  void databasesAndBlocksThatAnArchiveNames() {
-    for (int more = 0; more < 2; more++) {
-      List<DatabaseId> databases = Collections.nCopies(16_384 + more, DatabaseId.of(id(1)));
+  void archiveDatabaseAndBlockLists_overLimit_areRejected() {
+    for (int excess = 0; excess < 2; excess++) {
+      List<DatabaseId> databases = Collections.nCopies(16_384 + excess, DatabaseId.of(id(1)));
       byte[] manifest = new Bundle.Manifest(Optional.empty(), 0, 0, databases, 0).encode();
-      assertThat(Bundle.Manifest.decode(manifest).value().isPresent()).isEqualTo(more == 0);
+      assertThat(Bundle.Manifest.decode(manifest).value().isPresent()).isEqualTo(excess == 0);
 
-      List<Cid> links = Collections.nCopies(Bundle.BLOCKS_MAX + more, Cid.ofDagCbor(id(1)));
+      List<Cid> links = Collections.nCopies(Bundle.BLOCKS_MAX + excess, Cid.ofDagCbor(id(1)));
       Bundle.Part part = new Bundle.Part(Histories.NAME, links, List.of());
       byte[] list = new Bundle.Names(List.of(part), Optional.empty()).encode();
-      assertThat(Bundle.Names.decode(list).value().isPresent()).isEqualTo(more == 0);
+      assertThat(Bundle.Names.decode(list).value().isPresent()).isEqualTo(excess == 0);
     }
   }
 }

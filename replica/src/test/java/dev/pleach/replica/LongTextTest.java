@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class LongTextTest {
   private static final Path BOOK = Path.of("book");
 
-  private OneReplica device = new OneReplica(InMemStore.create());
+  private StandaloneReplica device = new StandaloneReplica(InMemStore.create());
 
   private void edit(DocumentEdit.Edit edit) {
     device.await(device.replica().edit(Histories.name("shelf"), edit));
@@ -28,20 +28,20 @@ class LongTextTest {
   private String text() {
     return device
         .await(device.replica().read(Histories.name("shelf").documentId()))
-        .flatMap(shown -> shown.text(BOOK))
+        .flatMap(snapshot -> snapshot.text(BOOK))
         .orElse("");
   }
 
   @Property(tries = 12)
-  void anyEdits(
+  void edit_randomLargeInsertsAndDeletes_matchesStringBuilder(
       @ForAll @Size(max = 4) List<@IntRange(min = -140_000, max = 140_000) Integer> sizes) {
-    device = new OneReplica(InMemStore.create());
+    device = new StandaloneReplica(InMemStore.create());
     StringBuilder expected = new StringBuilder();
     edit(
         (editor, now) -> {
           editor.set(Path.of("title"), Value.of("Hedges"));
           for (int size : sizes) {
-            change(editor, expected, size);
+            insertOrDelete(editor, expected, size);
           }
           editor.set(Path.of("read"), Value.of(true));
         });
@@ -54,14 +54,14 @@ class LongTextTest {
    * Inserts about {@code size} characters in the middle of the text. A negative size deletes up to
    * that many characters, starting in the middle.
    */
-  private static void change(DocumentEditor editor, StringBuilder expected, int size) {
+  private static void insertOrDelete(DocumentEditor editor, StringBuilder expected, int size) {
     int length = expected.codePointCount(0, expected.length());
     int middle = length / 2;
     int at = expected.offsetByCodePoints(0, middle);
     if (size >= 0) {
-      String letters = "h\uD83C\uDF3F".repeat(size / 2); // The emoji takes four bytes.
-      editor.insertText(BOOK, middle, letters);
-      expected.insert(at, letters);
+      String inserted = "h\uD83C\uDF3F".repeat(size / 2); // The emoji takes four bytes.
+      editor.insertText(BOOK, middle, inserted);
+      expected.insert(at, inserted);
     } else {
       int count = Math.min(-size, length - middle);
       editor.deleteText(BOOK, middle, count);
@@ -70,7 +70,7 @@ class LongTextTest {
   }
 
   @Test
-  void whatComesBehindADeleteThatFillsABlock_findsRoom() {
+  void edit_opAfterDeleteThatFillsBlock_succeeds() {
     edit((editor, now) -> editor.insertText(BOOK, 0, "h".repeat(2 * Block.OPS_MAX)));
     edit(
         (editor, now) ->
@@ -79,7 +79,7 @@ class LongTextTest {
   }
 
   @Test
-  void shortTextThatABlockHasNoRoomFor_goesIntoTheNext() {
+  void insertText_doesNotFitInCurrentBlock_usesNextBlock() {
     edit(
         (editor, now) ->
             editor.insertText(BOOK, 0, "h".repeat(60_000)).insertText(BOOK, 0, "e".repeat(10_000)));
@@ -87,7 +87,7 @@ class LongTextTest {
   }
 
   @Test
-  void anEditThatFailsBehindALongText_leavesNothing() {
+  void edit_failsAfterLongInsert_changesNothing() {
     edit((editor, now) -> editor.insertText(BOOK, 0, "old"));
     assertThatThrownBy(
             () ->

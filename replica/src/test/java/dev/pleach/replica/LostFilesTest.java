@@ -1,6 +1,6 @@
 package dev.pleach.replica;
 
-import static dev.pleach.replica.Device.await;
+import static dev.pleach.replica.OfflineDevice.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.dag.DocumentName;
@@ -28,65 +28,66 @@ class LostFilesTest {
   private final Random random = new Random(1);
   private final CloudDrive drive = new CloudDrive();
   private final Folder folder = drive.new Folder();
-  private final SortedMap<String, byte[]> files = folder.byName();
-  private final Device gone = new Device(folder::open, random);
-  private final Device stays = new Device(folder::open, random);
+  private final SortedMap<String, byte[]> files = folder.filesByName();
+  private final OfflineDevice departed = new OfflineDevice(folder::open, random);
+  private final OfflineDevice remaining = new OfflineDevice(folder::open, random);
 
   /** Writes a value that is too long to be stored inline in a record. */
-  private void write(Device device, String document, String field) {
+  private void write(OfflineDevice device, String document, String field) {
     byte[] noise = new byte[3_000];
     random.nextBytes(noise);
-    device.on(replica -> Device.set(replica, document, field, HexFormat.of().formatHex(noise)));
+    device.runSession(
+        replica -> OfflineDevice.set(replica, document, field, HexFormat.of().formatHex(noise)));
   }
 
   /** Lets both devices write, and returns the record name of the device that never returns. */
-  private String bothHaveWritten() {
-    write(gone, "list", "milk");
+  private String writeOnBothDevices() {
+    write(departed, "list", "milk");
     String record = files.lastKey();
-    write(stays, "list", "bread");
+    write(remaining, "list", "bread");
     return record;
   }
 
-  private int fieldsOfANewcomer(String document) {
-    Device newcomer = new Device(folder::open, random);
-    newcomer.on(replica -> {});
-    return newcomer.fields(document);
+  private int fieldCountOnNewDevice(String document) {
+    OfflineDevice newDevice = new OfflineDevice(folder::open, random);
+    newDevice.runSession(replica -> {});
+    return newDevice.fieldCount(document);
   }
 
-  private void assertMendedOnce(int fields) {
-    assertThat(stays.on(replica -> {}).blocksOut())
+  private void assertRepairedOnce(int fields) {
+    assertThat(remaining.runSession(replica -> {}).blocksOut())
         .as("only the lost block is written")
         .isEqualTo(1);
-    assertThat(stays.on(replica -> {}).blocksOut()).isZero();
-    assertThat(fieldsOfANewcomer("list")).isEqualTo(fields);
+    assertThat(remaining.runSession(replica -> {}).blocksOut()).isZero();
+    assertThat(fieldCountOnNewDevice("list")).isEqualTo(fields);
   }
 
   @Test
-  void recordIsCutOff_anotherWritesItsBlocksAgain() {
-    files.compute(bothHaveWritten(), (name, bytes) -> Arrays.copyOf(bytes, bytes.length / 2));
-    assertMendedOnce(2);
+  void sync_recordIsTruncated_anotherDeviceRewritesItsBlocks() {
+    files.compute(writeOnBothDevices(), (name, bytes) -> Arrays.copyOf(bytes, bytes.length / 2));
+    assertRepairedOnce(2);
   }
 
   @Test
-  void recordIsDeleted_anotherWritesItsBlocksAgain() {
-    files.remove(bothHaveWritten());
-    assertMendedOnce(2);
+  void sync_recordIsDeleted_anotherDeviceRewritesItsBlocks() {
+    files.remove(writeOnBothDevices());
+    assertRepairedOnce(2);
   }
 
   @Test
-  void recordIsRolledBack_anotherWritesItsBlocksAgain() {
-    String record = bothHaveWritten();
+  void sync_recordIsRolledBack_anotherDeviceRewritesItsBlocks() {
+    String record = writeOnBothDevices();
     byte[] older = files.get(record);
-    write(gone, "list", "eggs");
-    stays.on(replica -> {});
+    write(departed, "list", "eggs");
+    remaining.runSession(replica -> {});
     files.put(record, older);
-    assertMendedOnce(3);
+    assertRepairedOnce(3);
   }
 
   @Test
-  void recordIsAwayForOneLook_nothingIsWrittenAgain() {
-    String record = bothHaveWritten();
-    try (Replica replica = stays.open()) {
+  void sync_recordIsMissingForOneSync_rewritesNothing() {
+    String record = writeOnBothDevices();
+    try (Replica replica = remaining.open()) {
       await(replica.join(SCOPE));
       StorageSync sync = replica.via(folder.open());
       await(replica.roots());
@@ -99,49 +100,50 @@ class LostFilesTest {
   }
 
   @Test
-  void twoMendTheirLogsApart_neitherLeavesToTheOtherWhatBothHad() {
+  void sync_twoDevicesRepairLogsConcurrently_retainsBlocksThatBothHad() {
     Folder other = drive.new Folder();
-    Map<Device, Folder> two = new LinkedHashMap<>();
-    two.put(stays, folder);
-    two.put(new Device(other::open, random), other);
-    write(gone, "list", "milk");
-    other.byName().putAll(files);
-    Map<Device, Set<String>> lost = new HashMap<>();
-    two.forEach(
-        (device, its) -> {
+    Map<OfflineDevice, Folder> foldersByDevice = new LinkedHashMap<>();
+    foldersByDevice.put(remaining, folder);
+    foldersByDevice.put(new OfflineDevice(other::open, random), other);
+    write(departed, "list", "milk");
+    other.filesByName().putAll(files);
+    Map<OfflineDevice, Set<String>> lost = new HashMap<>();
+    foldersByDevice.forEach(
+        (device, deviceFolder) -> {
           write(device, "other", "first");
-          its.empty();
-          device.on(replica -> {}); // Both logs now contain the field "milk".
-          Set<String> before = Set.copyOf(its.byName().keySet());
+          deviceFolder.deleteAllFiles();
+          device.runSession(replica -> {}); // Both logs now contain the field "milk".
+          Set<String> before = Set.copyOf(deviceFolder.filesByName().keySet());
           write(device, "other", "second");
-          lost.put(device, new HashSet<>(its.byName().keySet()));
+          lost.put(device, new HashSet<>(deviceFolder.filesByName().keySet()));
           lost.get(device).removeAll(before);
         });
-    meet(other);
-    two.forEach(
-        (device, its) -> {
-          assertThat(its.byName().keySet().removeAll(lost.get(device))).isTrue();
-          device.on(replica -> {});
+    syncFolders(other);
+    foldersByDevice.forEach(
+        (device, deviceFolder) -> {
+          assertThat(deviceFolder.filesByName().keySet().removeAll(lost.get(device))).isTrue();
+          device.runSession(replica -> {});
         });
-    meet(other);
-    assertThat(fieldsOfANewcomer("list")).isEqualTo(1);
+    syncFolders(other);
+    assertThat(fieldCountOnNewDevice("list")).isEqualTo(1);
   }
 
-  private void meet(Folder other) {
+  private void syncFolders(Folder other) {
     List.of(folder, other, folder).forEach(one -> one.sync(random, 1));
   }
 
   @Test
-  void erasedDocumentIsInAReplacedContentAlone_isSwept() {
-    write(gone, "x", "secret");
-    stays.on(replica -> {});
+  void erase_documentIsOnlyInReplacedContent_removesDocumentFromStorage() {
+    write(departed, "x", "secret");
+    remaining.runSession(replica -> {});
     files.compute(
         files.lastKey(),
-        (name, record) -> StorageFiles.withAllReplaced(SCOPE, record, gone.keys().peerKey()));
+        (name, record) -> StorageFiles.withAllReplaced(SCOPE, record, departed.keys().peerKey()));
     DocumentName name = Histories.name("x");
     assertThat(StorageFiles.documents(SCOPE, folder.files())).contains(name.documentId());
 
-    stays.on(replica -> await(replica.erasures().erase(SCOPE.scopeId(), SCOPE, List.of(name))));
+    remaining.runSession(
+        replica -> await(replica.erasures().erase(SCOPE.scopeId(), SCOPE, List.of(name))));
 
     assertThat(StorageFiles.documents(SCOPE, folder.files())).doesNotContain(name.documentId());
   }

@@ -32,17 +32,17 @@ import org.junit.jupiter.api.Test;
  */
 class ManyScopesAndPeersTest {
   /**
-   * With {@link #CROWD} peers, this many scopes exceed the limit for advertising. The replica
+   * With {@link #PEER_COUNT} peers, this many scopes exceed the limit for advertising. The replica
    * queries later peers instead.
    */
   private static final int SCOPES = 300;
 
-  private static final int CROWD = 55;
-  private static final Duration MOMENT = Duration.ofSeconds(3);
+  private static final int PEER_COUNT = 55;
+  private static final Duration SYNC_TIME = Duration.ofSeconds(3);
 
-  private HandTurnedLane lane = new HandTurnedLane();
-  private InMemNetwork network = InMemNetwork.on(lane::run);
-  private Random chance = new Random(1);
+  private ManualScheduler scheduler = new ManualScheduler();
+  private InMemNetwork network = InMemNetwork.on(scheduler::run);
+  private Random random = new Random(1);
   private int writes;
 
   private static ScopeMembership scope(int number) {
@@ -50,11 +50,12 @@ class ManyScopesAndPeersTest {
   }
 
   private Replica replica(Collection<Integer> scopes) {
-    KeyStore keys = InMemKeyStore.create(chance::nextBytes);
+    KeyStore keys = InMemKeyStore.create(random::nextBytes);
     Transport transport = network.transport(new PeerId(keys.peerKey().publicKey()));
     Replica replica =
-        Replica.open(lane.ports(keys, chance.nextLong(), transport), ReplicaOptions.defaults());
-    scopes.forEach(number -> lane.await(replica.join(scope(number))));
+        Replica.open(
+            scheduler.ports(keys, random.nextLong(), transport), ReplicaOptions.defaults());
+    scopes.forEach(number -> scheduler.await(replica.join(scope(number))));
     return replica;
   }
 
@@ -63,32 +64,32 @@ class ManyScopesAndPeersTest {
   }
 
   private void dial(Replica from, Replica to) {
-    lane.await(from.connect(to.listenAddresses().get(0)));
-    lane.pass(MOMENT);
+    scheduler.await(from.connect(to.listenAddresses().get(0)));
+    scheduler.advance(SYNC_TIME);
   }
 
   /** Returns a replica with so many scopes and peers that it queries each further peer. */
-  private Replica crowded() {
+  private Replica replicaOverAdvertisingLimit() {
     Replica node = replica(range(0, SCOPES));
-    for (int i = 0; i < CROWD; i++) {
-      lane.await(replica(List.of()).connect(node.listenAddresses().get(0)));
+    for (int i = 0; i < PEER_COUNT; i++) {
+      scheduler.await(replica(List.of()).connect(node.listenAddresses().get(0)));
     }
     return node;
   }
 
   private DocumentId write(Replica replica, int scope) {
     DocumentName name = scope(scope).document("d" + writes++);
-    lane.await(replica.edit(name, (editor, now) -> editor.set(Path.of("f"), Value.of(1))));
+    scheduler.await(replica.edit(name, (editor, now) -> editor.set(Path.of("f"), Value.of(1))));
     return name.documentId();
   }
 
   private boolean has(Replica replica, DocumentId document) {
-    return !lane.await(replica.heads(document)).isEmpty();
+    return !scheduler.await(replica.heads(document)).isEmpty();
   }
 
-  private PeerStatus status(Replica at, Replica of) {
-    return lane.await(at.status()).peers().stream()
-        .filter(one -> one.peer().equals(of.peerId()))
+  private PeerStatus status(Replica observer, Replica remote) {
+    return scheduler.await(observer.status()).peers().stream()
+        .filter(one -> one.peer().equals(remote.peerId()))
         .findAny()
         .orElseThrow();
   }
@@ -96,7 +97,7 @@ class ManyScopesAndPeersTest {
   private void assertSyncBothWays(Replica one, Replica other, Collection<Integer> scopes) {
     List<DocumentId> written = new ArrayList<>();
     scopes.forEach(scope -> written.addAll(List.of(write(one, scope), write(other, scope))));
-    lane.pass(MOMENT);
+    scheduler.advance(SYNC_TIME);
     assertThat(written).allMatch(document -> has(one, document) && has(other, document));
     assertThat(List.of(status(one, other), status(other, one)))
         .allMatch(peer -> peer.isInSync() && peer.faults() == 0);
@@ -107,66 +108,67 @@ class ManyScopesAndPeersTest {
    * peer's scopes.
    */
   @Property(tries = 6)
-  void whateverAPeerHas_bothSyncWhatTheyShare(
+  void connect_peerWithAnyScopes_syncsSharedScopes(
       @ForAll long seed,
       @ForAll boolean isPeerDialling,
       @ForAll @IntRange(max = 90) int own,
       @ForAll @IntRange(min = 1, max = 9) int shared) {
-    lane = new HandTurnedLane();
-    network = InMemNetwork.on(lane::run);
-    chance = new Random(seed);
-    Replica node = crowded();
-    List<Integer> both = chance.ints(0, SCOPES).distinct().limit(shared).boxed().toList();
+    scheduler = new ManualScheduler();
+    network = InMemNetwork.on(scheduler::run);
+    random = new Random(seed);
+    Replica node = replicaOverAdvertisingLimit();
+    List<Integer> sharedScopes = random.ints(0, SCOPES).distinct().limit(shared).boxed().toList();
     Replica peer =
-        replica(Stream.concat(both.stream(), range(1_000, 1_000 + own).stream()).toList());
-    List<DocumentId> before = List.of(write(node, both.get(0)), write(peer, both.get(0)));
+        replica(Stream.concat(sharedScopes.stream(), range(1_000, 1_000 + own).stream()).toList());
+    List<DocumentId> before =
+        List.of(write(node, sharedScopes.get(0)), write(peer, sharedScopes.get(0)));
 
     dial(isPeerDialling ? peer : node, isPeerDialling ? node : peer);
 
     assertThat(before).allMatch(document -> has(node, document) && has(peer, document));
     assertThat(status(node, peer).shared()).hasSize(shared);
-    assertSyncBothWays(node, peer, both);
+    assertSyncBothWays(node, peer, sharedScopes);
   }
 
   @Test
-  void peerOfOneScope_isToldOfNoOther_alsoInLaterRounds() {
-    Replica node = crowded();
+  void connect_peerWithOneScope_neverAdvertisesOtherScopes() {
+    Replica node = replicaOverAdvertisingLimit();
     Replica peer = replica(List.of(7));
     dial(peer, node);
-    lane.await(node.join(scope(SCOPES)));
-    lane.pass(Duration.ofMinutes(3));
+    scheduler.await(node.join(scope(SCOPES)));
+    scheduler.advance(Duration.ofMinutes(3));
 
     assertThat(status(node, peer).bytesOut()).isLessThan(1_000);
     assertSyncBothWays(node, peer, List.of(7));
   }
 
   @Test
-  void scopes_joinedLaterByEitherSide_areSharedAtOnce() {
-    Replica node = crowded();
+  void join_laterOnEitherSide_sharesScopeImmediately() {
+    Replica node = replicaOverAdvertisingLimit();
     Replica hinting = replica(List.of(1_000));
     Replica dialled = replica(List.of(1_000));
     dial(hinting, node);
     dial(node, dialled);
 
-    lane.await(node.join(scope(1_000)));
-    lane.await(hinting.join(scope(5)));
-    lane.await(dialled.join(scope(5)));
+    scheduler.await(node.join(scope(1_000)));
+    scheduler.await(hinting.join(scope(5)));
+    scheduler.await(dialled.join(scope(5)));
 
     assertSyncBothWays(node, hinting, List.of(1_000, 5));
     assertSyncBothWays(node, dialled, List.of(1_000, 5));
   }
 
   @Test
-  void scope_leftAndJoinedAgain_isSharedAgain() {
-    Replica node = crowded();
+  void join_afterLeave_sharesScopeAgain() {
+    Replica node = replicaOverAdvertisingLimit();
     Replica peer = replica(List.of(3));
     dial(peer, node);
-    lane.await(node.leave(scope(3).scopeId()));
+    scheduler.await(node.leave(scope(3).scopeId()));
     DocumentId meanwhile = write(peer, 3);
-    lane.pass(MOMENT);
+    scheduler.advance(SYNC_TIME);
     assertThat(has(node, meanwhile)).isFalse();
 
-    lane.await(node.join(scope(3)));
+    scheduler.await(node.join(scope(3)));
 
     assertSyncBothWays(node, peer, List.of(3));
     assertThat(has(node, meanwhile)).isTrue();
@@ -174,12 +176,12 @@ class ManyScopesAndPeersTest {
 
   @Test
   @Tag("long")
-  void replicaThatGrows_beginsToAskPeersThatAreConnected() {
+  void join_exceedsAdvertisingLimit_startsQueryingConnectedPeers() {
     Replica node = replica(List.of(0));
     List<Replica> peers = range(0, 80).stream().map(i -> replica(List.of(0, 1_000))).toList();
-    peers.forEach(peer -> lane.await(peer.connect(node.listenAddresses().get(0))));
+    peers.forEach(peer -> scheduler.await(peer.connect(node.listenAddresses().get(0))));
 
-    range(1, 1_001).forEach(number -> lane.await(node.join(scope(number))));
+    range(1, 1_001).forEach(number -> scheduler.await(node.join(scope(number))));
 
     assertThat(peers)
         .filteredOn(peer -> status(node, peer).bytesOut() > 30_000)
@@ -189,16 +191,16 @@ class ManyScopesAndPeersTest {
 
   @Test
   @Tag("long")
-  void twoThatBothAsk_shareAll() {
-    Replica one = crowded();
-    Replica other = crowded();
+  void connect_bothReplicasOverAdvertisingLimit_sharesAllScopes() {
+    Replica one = replicaOverAdvertisingLimit();
+    Replica other = replicaOverAdvertisingLimit();
     DocumentId before = write(other, SCOPES - 1);
 
     dial(one, other);
 
     assertThat(has(one, before)).isTrue();
     assertThat(status(one, other).shared()).hasSize(SCOPES);
-    lane.pass(Duration.ofMinutes(2));
+    scheduler.advance(Duration.ofMinutes(2));
     assertSyncBothWays(one, other, List.of(0, 150));
   }
 }

@@ -21,45 +21,46 @@ import org.junit.jupiter.api.Test;
 
 /** Tests that a replica reports exactly one {@link Problem} for each injected fault. */
 class ProblemsTest {
-  private static final Duration AWHILE = Duration.ofSeconds(30);
+  private static final Duration SYNC_TIME = Duration.ofSeconds(30);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
-  private final TappedDevice alice = new TappedDevice(lane, network, 1);
-  private final TappedDevice bob = new TappedDevice(lane, network, 2);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
+  private final InstrumentedDevice alice = new InstrumentedDevice(scheduler, network, 1);
+  private final InstrumentedDevice bob = new InstrumentedDevice(scheduler, network, 2);
 
-  private void meet() {
-    lane.await(alice.replica.connect(bob.address()));
-    lane.pass(AWHILE);
+  private void connectAndSync() {
+    scheduler.await(alice.replica.connect(bob.address()));
+    scheduler.advance(SYNC_TIME);
   }
 
   /** Corrupts the next frames of a given kind that Alice sends. */
-  private void spoil(int frames, Predicate<Message> kind, Function<byte[], byte[]> how) {
-    int[] left = {frames};
-    alice.change =
+  private void corruptNextFrames(
+      int frames, Predicate<Message> kind, Function<byte[], byte[]> corruption) {
+    int[] remaining = {frames};
+    alice.frameTransform =
         frame ->
-            TappedDevice.messageOf(frame).filter(kind).isPresent() && left[0]-- > 0
-                ? how.apply(frame)
+            InstrumentedDevice.messageOf(frame).filter(kind).isPresent() && remaining[0]-- > 0
+                ? corruption.apply(frame)
                 : frame;
   }
 
   /** Flips a bit of the signature, which is at the end of a pack and near the end of a push. */
-  private static byte[] badlySigned(byte[] frame) {
+  private static byte[] corruptSignature(byte[] frame) {
     frame[frame.length - 40] ^= 1;
     return frame;
   }
 
   @Test
-  void rejectedPushes_areToldWithPeerAndDocument() {
-    meet();
-    spoil(2, Message.Push.class::isInstance, ProblemsTest::badlySigned);
+  void rejectedPush_isReportedWithPeerAndDocument() {
+    connectAndSync();
+    corruptNextFrames(2, Message.Push.class::isInstance, ProblemsTest::corruptSignature);
     alice.write("a");
     alice.write("b");
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
 
     assertThat(bob.problems)
         .extracting(one -> one.document().orElseThrow())
-        .containsExactly(TappedDevice.id("a"), TappedDevice.id("b"));
+        .containsExactly(InstrumentedDevice.id("a"), InstrumentedDevice.id("b"));
     assertThat(bob.problems)
         .allSatisfy(
             one -> {
@@ -70,14 +71,14 @@ class ProblemsTest {
   }
 
   @Test
-  void packRejectedInAnExchange_isToldOnceAtEachEnd() {
+  void rejectedPack_isReportedOnceOnEachSide() {
     alice.write("a");
     bob.write("a");
-    spoil(
+    corruptNextFrames(
         1,
         message -> message instanceof Message.Pack pack && pack.body().length > 0,
-        ProblemsTest::badlySigned);
-    meet();
+        ProblemsTest::corruptSignature);
+    connectAndSync();
 
     assertThat(bob.problems)
         .extracting(Problem::kind)
@@ -88,14 +89,14 @@ class ProblemsTest {
             one -> {
               assertThat(one.kind()).isEqualTo(Problem.Kind.BLOCKS_REJECTED);
               assertThat(one.direction()).isEqualTo(Direction.PUSH);
-              assertThat(one.document()).contains(TappedDevice.id("a"));
+              assertThat(one.document()).contains(InstrumentedDevice.id("a"));
             });
   }
 
   @Test
-  void garbage_isABrokenRule() {
-    meet();
-    spoil(2, Message.Push.class::isInstance, frame -> new byte[] {0, -1});
+  void malformedFrame_isReportedAsProtocolViolation() {
+    connectAndSync();
+    corruptNextFrames(2, Message.Push.class::isInstance, frame -> new byte[] {0, -1});
     alice.write("a");
     alice.write("b");
 
@@ -105,10 +106,10 @@ class ProblemsTest {
   }
 
   @Test
-  void eachFailedDial_isTold() {
+  void failedDial_isReportedEachTime() {
     network.cut(alice.replica.peerId(), bob.replica.peerId());
-    lane.await(alice.replica.addReplicator(bob.address()));
-    lane.pass(AWHILE);
+    scheduler.await(alice.replica.addReplicator(bob.address()));
+    scheduler.advance(SYNC_TIME);
 
     assertThat(alice.problems)
         .isNotEmpty()
@@ -120,65 +121,65 @@ class ProblemsTest {
   }
 
   @Test
-  void eachFailedCommit_isTold() {
-    List<Throwable> planted = new ArrayList<>();
-    int[] left = {0};
-    Store under = bob.store;
+  void failedCommit_isReportedEachTime() {
+    List<Throwable> injected = new ArrayList<>();
+    int[] remaining = {0};
+    Store delegate = bob.store;
     bob.store =
         new ForwardingStore() {
           @Override
           public Store inner() {
-            return under;
+            return delegate;
           }
 
           @Override
           public CommitResult commit(Batch batch) {
-            if (left[0]-- <= 0) {
-              return under.commit(batch);
+            if (remaining[0]-- <= 0) {
+              return delegate.commit(batch);
             }
             StoreException failure = new StoreException("injected failure: the disk is full");
-            planted.add(failure);
+            injected.add(failure);
             throw failure;
           }
         };
     bob.restart();
-    meet();
-    left[0] = 3;
+    connectAndSync();
+    remaining[0] = 3;
     alice.write("a");
-    lane.pass(Duration.ofMinutes(2));
+    scheduler.advance(Duration.ofMinutes(2));
 
     assertThat(bob.problems).hasSize(3).allMatch(one -> one.kind() == Problem.Kind.STORE_FAILED);
     assertThat(bob.problems.stream().map(one -> one.cause().orElseThrow()).toList())
-        .isEqualTo(planted);
+        .isEqualTo(injected);
   }
 
   @Test
-  void damagedDocument_isTold() {
+  void corruptDocument_isReported() {
     Cid block = alice.write("a").get(0);
-    DamagedStore damaged = new DamagedStore(alice.store);
-    alice.store = damaged;
+    CorruptibleStore corruptible = new CorruptibleStore(alice.store);
+    alice.store = corruptible;
     alice.restart();
-    damaged.damage(block);
-    meet();
+    corruptible.corrupt(block);
+    connectAndSync();
 
     assertThat(alice.problems)
         .singleElement()
         .satisfies(
             one -> {
               assertThat(one.kind()).isEqualTo(Problem.Kind.DOCUMENT_DAMAGED);
-              assertThat(one.document()).contains(TappedDevice.id("a"));
+              assertThat(one.document()).contains(InstrumentedDevice.id("a"));
             });
   }
 
   @Test
-  void slowListener_hearsHowManyItMissed_andOneThatThrowsHearsOn() {
+  void listener_isSlowAndThrows_staysSubscribedAndReceivesMissedCount() {
     Problems problems = new Problems();
-    List<Problem> heard = new ArrayList<>();
+    List<Problem> received = new ArrayList<>();
     Subscription watch =
         problems.watch(
-            lane::run,
+            scheduler::run,
             problem -> {
-              if (heard.add(problem) && heard.size() == 1) {
+              if (received.add(problem) && received.size() == 1) {
                 throw new IllegalStateException("injected failure");
               }
             });
@@ -186,12 +187,12 @@ class ProblemsTest {
     for (int i = 0; i < Problems.WAITING_MAX + 7; i++) {
       problems.problem(problem);
     }
-    lane.turn();
+    scheduler.runUntilIdle();
     watch.close();
     problems.problem(problem);
-    lane.turn();
+    scheduler.runUntilIdle();
 
-    assertThat(heard)
+    assertThat(received)
         .hasSize(Problems.WAITING_MAX + 1)
         .last()
         .matches(last -> last.kind() == Problem.Kind.MISSED && last.count() == 7);

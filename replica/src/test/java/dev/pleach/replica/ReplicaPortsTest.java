@@ -22,31 +22,31 @@ import org.junit.jupiter.api.Timeout;
 class ReplicaPortsTest {
   private final KeyStore keys = InMemKeyStore.create();
 
-  private final Scheduler lane = ReplicaPorts.of(InMemStore.create(), keys).scheduler();
+  private final Scheduler scheduler = ReplicaPorts.of(InMemStore.create(), keys).scheduler();
 
   @Test
-  void of_lane_runsInOrderOnADaemon_thoughATaskThrows() throws Exception {
+  void scheduler_taskThrows_runsLaterTasksInOrderOnDaemonThread() throws Exception {
     List<Integer> order = new ArrayList<>();
     CompletableFuture<Boolean> last = new CompletableFuture<>();
-    lane.run(
+    scheduler.run(
         () -> {
           throw new IllegalStateException("injected failure");
         });
-    IntStream.range(0, 1_000).forEach(i -> lane.run(() -> order.add(i)));
-    lane.run(() -> last.complete(Thread.currentThread().isDaemon()));
+    IntStream.range(0, 1_000).forEach(i -> scheduler.run(() -> order.add(i)));
+    scheduler.run(() -> last.complete(Thread.currentThread().isDaemon()));
     assertThat(last.get(30, TimeUnit.SECONDS)).isTrue();
     assertThat(order).isEqualTo(IntStream.range(0, 1_000).boxed().toList());
   }
 
   @Test
-  void of_lane_runsLater_unlessCancelled() throws Exception {
+  void scheduler_delayedTask_runsUnlessCancelled() throws Exception {
     List<String> ran = new ArrayList<>();
     CompletableFuture<List<String>> last = new CompletableFuture<>();
-    lane.run( // No other task can run before the cancellation.
+    scheduler.run( // No other task can run before the cancellation.
         () -> {
-          lane.runAfter(Duration.ZERO, () -> ran.add("cancelled")).cancel();
-          lane.runAfter(Duration.ofMillis(1), () -> ran.add("later"));
-          lane.runAfter(Duration.ofMillis(2), () -> last.complete(ran));
+          scheduler.runAfter(Duration.ZERO, () -> ran.add("cancelled")).cancel();
+          scheduler.runAfter(Duration.ofMillis(1), () -> ran.add("later"));
+          scheduler.runAfter(Duration.ofMillis(2), () -> last.complete(ran));
         });
     assertThat(last.get(30, TimeUnit.SECONDS)).containsExactly("later");
   }
@@ -54,9 +54,9 @@ class ReplicaPortsTest {
   @Test
   void of_twoReplicas_connect() throws Exception {
     InMemNetwork network = InMemNetwork.create();
-    KeyStore others = InMemKeyStore.create();
+    KeyStore otherKeys = InMemKeyStore.create();
     try (Replica one = open(network, keys);
-        Replica other = open(network, others)) {
+        Replica other = open(network, otherKeys)) {
       PeerId found =
           one.connect(other.listenAddresses().get(0))
               .toCompletableFuture()

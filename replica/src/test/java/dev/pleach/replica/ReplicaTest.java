@@ -40,12 +40,12 @@ class ReplicaTest {
   private static final Path COUNT = Path.of("count");
   private static final Value LIST = Value.of(List.of(Value.of(1), Value.of("two"), Value.NULL));
 
-  private final ArrayDeque<Runnable> lane = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
   private final Scheduler scheduler =
       new Scheduler() {
         @Override
         public void run(Runnable task) {
-          lane.add(task);
+          tasks.add(task);
         }
 
         @Override
@@ -75,36 +75,36 @@ class ReplicaTest {
   }
 
   /** Reopens the replica with a cache capacity of one document. */
-  private void reopenWithOneHotDocument() {
+  private void reopenWithCacheOfOneDocument() {
     await(replica.closeAsync());
-    replica = open(LittleMemory.options());
-    turn();
+    replica = open(LowMemoryOptions.options());
+    runUntilIdle();
   }
 
-  private static DocumentName other() {
+  private static DocumentName otherDocument() {
     return Histories.name("other");
   }
 
-  private static DocumentEdit count(DocumentName name) {
+  private static DocumentEdit incrementEdit(DocumentName name) {
     return new DocumentEdit(name, (editor, now) -> editor.addToCounter(COUNT, 1));
   }
 
-  private static String shown(DocumentSnapshot state) {
+  private static String format(DocumentSnapshot state) {
     return state.toValue().toString().replaceAll("Int.big=(\\d+).", "$1");
   }
 
-  private void assertSound() {
+  private void assertStoreIsValid() {
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
   }
 
   private <T> T await(CompletionStage<T> stage) {
-    turn();
+    runUntilIdle();
     return stage.toCompletableFuture().join();
   }
 
-  private void turn() {
-    while (!lane.isEmpty()) {
-      lane.remove().run();
+  private void runUntilIdle() {
+    while (!tasks.isEmpty()) {
+      tasks.remove().run();
     }
   }
 
@@ -125,7 +125,7 @@ class ReplicaTest {
     await(replica.closeAsync());
 
     replica = open();
-    turn();
+    runUntilIdle();
 
     assertThat(read().toString()).contains("hedge");
     assertThat(await(replica.scopes())).hasSize(1);
@@ -137,7 +137,7 @@ class ReplicaTest {
    * the stored blocks produce.
    */
   @Test
-  void edit_ofEveryKind_showsWhatItsBlocksShowAfterRestart() {
+  void edit_everyKindOfOp_givesSameStateAfterRestart() {
     join();
     Path list = Path.of("list");
     Path text = Path.of("text");
@@ -152,43 +152,44 @@ class ReplicaTest {
             (editor, now) -> editor.increment(Path.of("n"), Value.of(1.5)).addToCounter(COUNT, -3),
             (editor, now) -> editor.addToSet(Path.of("set"), LIST).unset(Path.of("map")));
     edits.forEach(edit -> await(replica.edit(Histories.NAME, edit)));
-    byte[] shown = await(replica.read(Histories.NAME.documentId())).orElseThrow().canonicalBytes();
+    byte[] beforeRestart =
+        await(replica.read(Histories.NAME.documentId())).orElseThrow().canonicalBytes();
     await(replica.closeAsync());
 
     replica = open();
-    turn();
+    runUntilIdle();
 
     assertThat(await(replica.read(Histories.NAME.documentId())).orElseThrow().canonicalBytes())
-        .isEqualTo(shown);
+        .isEqualTo(beforeRestart);
   }
 
   @Test
-  void edit_thatThrowsAnError_failsAloneAndLeavesNothing() {
+  void edit_throwsError_isRolledBackWithoutAffectingOtherEdits() {
     join();
-    await(replica.edit(List.of(count(Histories.NAME))));
-    CompletionStage<?> before = replica.edit(List.of(count(Histories.NAME)));
+    await(replica.edit(List.of(incrementEdit(Histories.NAME))));
+    CompletionStage<?> before = replica.edit(List.of(incrementEdit(Histories.NAME)));
     CompletionStage<?> broken =
         replica.edit(
             List.of(
-                count(Histories.NAME),
+                incrementEdit(Histories.NAME),
                 new DocumentEdit(
                     Histories.NAME,
                     (editor, now) -> {
                       throw new OutOfMemoryError("injected failure");
                     })));
-    CompletionStage<?> after = replica.edit(List.of(count(Histories.NAME)));
-    turn();
+    CompletionStage<?> after = replica.edit(List.of(incrementEdit(Histories.NAME)));
+    runUntilIdle();
     assertThat(before.toCompletableFuture()).isCompleted();
     assertThat(broken.toCompletableFuture()).isCompletedExceptionally();
     assertThat(after.toCompletableFuture()).isCompleted();
     assertThat(read()).isEqualTo(Value.of(Map.of("count", Value.of(3))));
-    assertSound();
+    assertStoreIsValid();
   }
 
   @Test
-  void error_onTheLane_endsTheReplicaAndNotTheStore() {
+  void errorOnEngineThread_closesReplicaAndLeavesStoreValid() {
     join();
-    await(replica.edit(List.of(count(Histories.NAME))));
+    await(replica.edit(List.of(incrementEdit(Histories.NAME))));
     await(
         replica.subscribe(
             Histories.NAME.scope(),
@@ -196,53 +197,66 @@ class ReplicaTest {
             change -> {
               throw new AssertionError("injected failure");
             }));
-    CompletionStage<?> durable = replica.edit(List.of(count(Histories.NAME)));
-    assertThatThrownBy(this::turn).isInstanceOf(AssertionError.class);
+    CompletionStage<?> durable = replica.edit(List.of(incrementEdit(Histories.NAME)));
+    assertThatThrownBy(this::runUntilIdle).isInstanceOf(AssertionError.class);
     CompletionStage<?> late = replica.read(Histories.NAME.documentId());
-    turn();
+    runUntilIdle();
     assertThat(durable.toCompletableFuture()).isCompletedExceptionally();
     assertThat(late.toCompletableFuture()).isCompletedExceptionally();
     assertThat(replica.failure().toCompletableFuture())
         .isCompletedWithValueMatching(failure -> failure instanceof AssertionError);
-    assertThatThrownBy(() -> await(replica.edit(List.of(count(Histories.NAME)))))
+    assertThatThrownBy(() -> await(replica.edit(List.of(incrementEdit(Histories.NAME)))))
         .hasRootCauseInstanceOf(ReplicaClosedException.class);
-    assertSound();
+    assertStoreIsValid();
     replica = open();
-    turn();
+    runUntilIdle();
     assertThat(read()).isEqualTo(Value.of(Map.of("count", Value.of(2))));
   }
 
   @Test
-  void edit_ofManyDocumentsInTurn_neverForksItsOwnChain() {
+  void edit_alternatesBetweenEvictedDocuments_doesNotForkAuthorChain() {
     join();
-    reopenWithOneHotDocument();
-    DocumentEdit first = count(Histories.NAME);
-    await(replica.edit(List.of(first, count(other()), first, count(other()), first)));
+    reopenWithCacheOfOneDocument();
+    DocumentEdit first = incrementEdit(Histories.NAME);
+    await(
+        replica.edit(
+            List.of(
+                first,
+                incrementEdit(otherDocument()),
+                first,
+                incrementEdit(otherDocument()),
+                first)));
     assertThat(read()).isEqualTo(Value.of(Map.of("count", Value.of(3))));
-    assertThat(await(replica.heads(other().documentId())).heads()).hasSize(1);
-    assertSound();
+    assertThat(await(replica.heads(otherDocument().documentId())).heads()).hasSize(1);
+    assertStoreIsValid();
   }
 
   @Test
-  void change_tellsTheStateBefore_whateverIsInMemory() {
+  void subscribe_documentIsNotCached_reportsPreviousState() {
     join();
-    await(replica.edit(List.of(count(Histories.NAME), count(other()))));
-    reopenWithOneHotDocument();
-    List<String> told = new ArrayList<>();
+    await(replica.edit(List.of(incrementEdit(Histories.NAME), incrementEdit(otherDocument()))));
+    reopenWithCacheOfOneDocument();
+    List<String> notifications = new ArrayList<>();
     await(
         replica.subscribe(
             Histories.NAME.scope(),
             (id, state) -> {},
-            change -> told.add(shown(change.before()) + " then " + shown(change.after()))));
-    await(replica.edit(List.of(count(Histories.NAME), count(other()), count(Histories.NAME))));
-    assertThat(told)
+            change ->
+                notifications.add(format(change.before()) + " then " + format(change.after()))));
+    await(
+        replica.edit(
+            List.of(
+                incrementEdit(Histories.NAME),
+                incrementEdit(otherDocument()),
+                incrementEdit(Histories.NAME))));
+    assertThat(notifications)
         .containsExactlyInAnyOrder("{count=1} then {count=3}", "{count=1} then {count=2}");
   }
 
   @Test
-  void check_findsRowsThatAreGone() {
+  void storeCheck_rowsAreMissing_reportsEachRow() {
     join();
-    await(replica.edit(List.of(count(Histories.NAME), count(other()))));
+    await(replica.edit(List.of(incrementEdit(Histories.NAME), incrementEdit(otherDocument()))));
     DocumentId document = Histories.NAME.documentId();
     DocumentRows rows = new DocumentRows(store.indexes());
     DocumentRows.Entry entry = rows.entry(document).orElseThrow();
@@ -254,9 +268,9 @@ class ReplicaTest {
             List.of(),
             List.of(IndexRow.delete(member.index(), member.key())),
             List.of()));
-    assertFinds("is not listed in its scope");
+    assertCheckReports("is not listed in its scope");
     store.commit(new Batch(List.of(), List.of(), List.of(member), List.of()));
-    assertSound();
+    assertStoreIsValid();
 
     IndexRow record = DocumentRows.putEntry(document, entry);
     store.commit(
@@ -265,9 +279,9 @@ class ReplicaTest {
             List.of(),
             List.of(IndexRow.delete(record.index(), record.key())),
             List.of()));
-    assertFinds("has heads and no record");
+    assertCheckReports("has heads and no record");
     store.commit(new Batch(List.of(), List.of(), List.of(record), List.of()));
-    assertSound();
+    assertStoreIsValid();
 
     Frontier heads = store.heads().heads(document);
     store.commit(
@@ -276,16 +290,16 @@ class ReplicaTest {
             List.of(new HeadMove(document, heads, Frontier.EMPTY)),
             List.of(),
             List.of()));
-    assertFinds("is recorded and has no heads");
+    assertCheckReports("is recorded and has no heads");
   }
 
-  private void assertFinds(String finding) {
+  private void assertCheckReports(String finding) {
     assertThat(StoreCheck.run(store, blocks -> {}).findings())
         .anySatisfy(found -> assertThat(found).contains(finding));
   }
 
   @Test
-  void edit_withoutOps_makesNoBlock() {
+  void edit_withoutOps_createsNoBlock() {
     join();
     EditResult result = await(replica.edit(Histories.NAME, (editor, now) -> {}));
     assertThat(result.commits()).isEmpty();
@@ -293,7 +307,7 @@ class ReplicaTest {
   }
 
   @Test
-  void edit_severalAtOnce_shareABatchAndKeepTheirOrder() {
+  void edit_severalQueued_shareBatchAndKeepOrder() {
     join();
     List<CompletionStage<EditResult>> stages = new ArrayList<>();
     for (int i = 0; i < 100; i++) {
@@ -301,14 +315,14 @@ class ReplicaTest {
           replica.edit(
               Histories.NAME, (editor, now) -> editor.increment(Path.of("n"), Value.of(1))));
     }
-    turn();
+    runUntilIdle();
     assertThat(stages).allSatisfy(stage -> assertThat(stage.toCompletableFuture()).isDone());
     assertThat(read()).isEqualTo(Value.of(Map.of("n", Value.of(100))));
     assertThat(await(replica.history(Histories.NAME.documentId()))).hasSize(100);
   }
 
   @Test
-  void edit_ofSeveralDocuments_isAllOrNothing() {
+  void edit_severalDocuments_isAtomic() {
     join();
     await(replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("a"), Value.of(1))));
     CompletionStage<List<EditResult>> failing =
@@ -321,7 +335,7 @@ class ReplicaTest {
                     (editor, now) -> {
                       throw new IllegalArgumentException("no");
                     })));
-    turn();
+    runUntilIdle();
     assertThatThrownBy(() -> failing.toCompletableFuture().join())
         .hasCauseInstanceOf(IllegalArgumentException.class);
     assertThat(read()).isEqualTo(Value.of(Map.of("a", Value.of(1))));
@@ -332,15 +346,15 @@ class ReplicaTest {
   }
 
   @Test
-  void edit_ofAScopeNotJoined_isRefused() {
+  void edit_scopeIsNotJoined_isRejected() {
     CompletionStage<EditResult> stage = replica.edit(Histories.NAME, (editor, now) -> {});
-    turn();
+    runUntilIdle();
     assertThatThrownBy(() -> stage.toCompletableFuture().join())
         .hasCauseInstanceOf(UnknownScopeException.class);
   }
 
   @Test
-  void subscribe_tellsBeforeAndAfter() {
+  void subscribe_reportsStatesBeforeAndAfterChange() {
     join();
     await(replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("a"), Value.of(1))));
     List<DocumentChange> changes = new ArrayList<>();
@@ -353,7 +367,7 @@ class ReplicaTest {
                 changes::add));
     await(replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("a"), Value.of(2))));
     subscription.close();
-    turn();
+    runUntilIdle();
     await(replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("a"), Value.of(3))));
 
     assertThat(visited).hasSize(1);
@@ -364,12 +378,12 @@ class ReplicaTest {
   }
 
   @Test
-  void close_finishesEditsTaken_andRefusesLaterOnes() {
+  void close_completesAcceptedEdits_andRejectsLaterEdits() {
     join();
     CompletionStage<EditResult> early =
         replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("a"), Value.of(1)));
     CompletionStage<Void> closed = replica.closeAsync();
-    turn();
+    runUntilIdle();
     assertThat(early.toCompletableFuture()).isCompleted();
     assertThat(closed.toCompletableFuture()).isCompleted();
     assertThatThrownBy(
@@ -377,7 +391,7 @@ class ReplicaTest {
         .hasCauseInstanceOf(ReplicaClosedException.class);
   }
 
-  private int hot() {
+  private int cachedDocumentCount() {
     return await(replica.status()).documentsHot();
   }
 
@@ -388,42 +402,44 @@ class ReplicaTest {
   }
 
   @Test
-  void pinnedDocument_staysInMemory_overRestartsAndWhateverElseIsRead() {
+  void pin_documentStaysCachedAcrossRestartsAndOtherReads() {
     join();
     for (int i = 0; i < 5; i++) {
-      await(replica.edit(List.of(count(Histories.name("d" + i)))));
+      await(replica.edit(List.of(incrementEdit(Histories.name("d" + i)))));
     }
     DocumentName pinned = Histories.name("d0");
     await(replica.pin(pinned));
-    reopenWithOneHotDocument();
-    assertThat(hot()).as("the pinned document is loaded at startup").isEqualTo(1);
+    reopenWithCacheOfOneDocument();
+    assertThat(cachedDocumentCount()).as("the pinned document is loaded at startup").isEqualTo(1);
     readAll(5);
-    turn();
-    await(replica.edit(List.of(count(Histories.name("d4")))));
-    assertThat(hot()).as("the pinned document and the last used document").isEqualTo(2);
+    runUntilIdle();
+    await(replica.edit(List.of(incrementEdit(Histories.name("d4")))));
+    assertThat(cachedDocumentCount())
+        .as("the pinned document and the last used document")
+        .isEqualTo(2);
     assertThat(await(replica.status()).pinned()).containsExactly(pinned.documentId());
     assertThat(await(replica.unpin(pinned.documentId()))).isTrue();
     assertThat(await(replica.unpin(pinned.documentId()))).isFalse();
     readAll(5);
-    await(replica.edit(List.of(count(Histories.name("d4")))));
-    assertThat(hot()).isEqualTo(1);
+    await(replica.edit(List.of(incrementEdit(Histories.name("d4")))));
+    assertThat(cachedDocumentCount()).isEqualTo(1);
     assertThat(await(replica.status()).pinned()).isEmpty();
-    assertSound();
+    assertStoreIsValid();
   }
 
   @Test
-  void documentPinnedBeforeItIsHere_isKeptOnceItComes_andOnlyInJoinedScopes() {
+  void pin_missingDocument_requiresJoinedScopeAndCachesDocumentOnceItExists() {
     assertThatThrownBy(() -> await(replica.pin(Histories.NAME)))
         .hasCauseInstanceOf(UnknownScopeException.class);
     join();
     await(replica.pin(Histories.NAME));
-    assertThat(hot()).isZero();
-    await(replica.edit(List.of(count(Histories.NAME))));
-    reopenWithOneHotDocument();
-    assertThat(hot()).isEqualTo(1);
+    assertThat(cachedDocumentCount()).isZero();
+    await(replica.edit(List.of(incrementEdit(Histories.NAME))));
+    reopenWithCacheOfOneDocument();
+    assertThat(cachedDocumentCount()).isEqualTo(1);
   }
 
-  private static ScopeMembership ofUnknownPolicy() {
+  private static ScopeMembership membershipWithUnknownPolicy() {
     Policy policy =
         new Policy() {
           @Override
@@ -441,7 +457,7 @@ class ReplicaTest {
 
   @Test
   void join_unknownPolicy_isRefused() {
-    assertThatThrownBy(() -> await(replica.join(ofUnknownPolicy())))
+    assertThatThrownBy(() -> await(replica.join(membershipWithUnknownPolicy())))
         .hasCauseInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("supports only Policy.open()");
 
@@ -450,9 +466,9 @@ class ReplicaTest {
 
   /** Earlier releases wrote such memberships, and then failed to open their store. */
   @Test
-  void open_storeWithAMembershipOfUnknownPolicy_leavesItOutAlone() {
+  void open_membershipHasUnknownPolicy_skipsOnlyThatMembership() {
     join();
-    ScopeMembership unknown = ofUnknownPolicy();
+    ScopeMembership unknown = membershipWithUnknownPolicy();
     Value value =
         Value.of(
             List.of(
@@ -479,7 +495,7 @@ class ReplicaTest {
   }
 
   @Test
-  void documentOfAMembership_isTheOneWithThisKey() {
+  void membershipDocument_derivesNameFromKey() {
     join();
     DocumentName name = ScopeMembership.open(Histories.SECRET).document("hedge");
     await(replica.edit(name, (editor, now) -> editor.set(Path.of("n"), Value.of(1))));

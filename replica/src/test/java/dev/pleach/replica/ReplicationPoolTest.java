@@ -22,7 +22,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests {@link ReplicationPool} on a {@link HandTurnedLane}. Tests whose names begin with {@code
+ * Tests {@link ReplicationPool} on a {@link ManualScheduler}. Tests whose names begin with {@code
  * rx} or {@code ywebrtc} cover bugs that other projects had. The number identifies the report in
  * RxDB, such as pull request 9125, or the issue in y-webrtc.
  */
@@ -31,13 +31,13 @@ class ReplicationPoolTest {
   private static final Topic TOPIC = new Topic("hedge");
 
   private boolean hidesDiscovery;
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
 
   /** A device with a pool, which records the events of the pool. */
-  private final class Peer extends ToldByPool {
+  private final class Peer extends RecordingPoolListener {
     final Store store = InMemStore.create();
-    final CountedDials transport;
+    final DialCountingTransport transport;
     final Replica replica;
     ReplicationPool pool;
 
@@ -49,10 +49,11 @@ class ReplicationPoolTest {
       Random random = new Random(number);
       KeyStore keys = InMemKeyStore.create(random::nextBytes);
       transport =
-          new CountedDials(
+          new DialCountingTransport(
               network.transport(new PeerId(keys.peerKey().publicKey())), hidesDiscovery);
-      replica = Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
-      lane.await(replica.join(SCOPE));
+      replica =
+          Replica.open(scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
+      scheduler.await(replica.join(SCOPE));
       pool = replica.replicate(TOPIC, options);
       pool.subscribe(this);
     }
@@ -66,17 +67,17 @@ class ReplicationPoolTest {
     }
 
     void set(String field, int value) {
-      lane.await(
+      scheduler.await(
           replica.edit(
               Histories.name("doc"), (editor, now) -> editor.set(Path.of(field), Value.of(value))));
     }
 
-    int links() {
-      return lane.await(replica.status()).peers().size();
+    int connectionCount() {
+      return scheduler.await(replica.status()).peers().size();
     }
 
     PoolStatus status() {
-      return lane.await(pool.status());
+      return scheduler.await(pool.status());
     }
 
     PoolPeer.State stateOf(Peer other) {
@@ -93,14 +94,14 @@ class ReplicationPoolTest {
     for (int i = 1; i <= count; i++) {
       peers.add(new Peer(i));
     }
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     return peers;
   }
 
-  private void assertEqual(List<Peer> peers) {
+  private void assertConverged(List<Peer> peers) {
     for (Peer peer : peers) {
-      assertThat(lane.await(peer.replica.roots()))
-          .isEqualTo(lane.await(peers.get(0).replica.roots()));
+      assertThat(scheduler.await(peer.replica.roots()))
+          .isEqualTo(scheduler.await(peers.get(0).replica.roots()));
     }
   }
 
@@ -110,55 +111,55 @@ class ReplicationPoolTest {
     for (int i = 0; i < 3; i++) {
       three.get(i).set("field" + i, i);
     }
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(three);
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(three);
     assertThat(three.get(0).status().connected()).isEqualTo(2);
     assertThat(three.get(0).stateOf(three.get(1))).isEqualTo(PoolPeer.State.IN_SYNC);
   }
 
   @Test
-  void oneLeavesEditsAndReturns_nothingIsLost() {
+  void pause_peerEditsAndResumes_losesNothing() {
     List<Peer> three = peers(3);
     Peer bob = three.get(1);
-    lane.await(bob.pool.pause());
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.await(bob.pool.pause());
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(three.get(0).status().connected()).isEqualTo(1);
     bob.set("alone", 1);
     three.get(0).set("meanwhile", 2);
-    lane.await(bob.pool.resume());
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(three);
+    scheduler.await(bob.pool.resume());
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(three);
     assertThat(bob.status().connected()).isEqualTo(2);
   }
 
   @Test
-  void awaiting_endsWithTheFirstPeerAndWithEqualFrontiers() {
+  void awaitFirstPeerAndAwaitInSync_completeAfterPeerConnectsAndSyncs() {
     Peer alice = new Peer(1);
     alice.set("a", 1);
     CompletableFuture<PeerId> first = alice.pool.awaitFirstPeer().toCompletableFuture();
     CompletableFuture<Void> inSync = alice.pool.awaitInSync().toCompletableFuture();
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(first).isNotDone();
     assertThat(inSync).isNotDone();
     Peer bob = new Peer(2);
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(first).isCompletedWithValue(bob.id());
     assertThat(inSync).isCompleted();
-    assertEqual(List.of(alice, bob));
+    assertConverged(List.of(alice, bob));
   }
 
   @Test
-  void ywebrtc54_syncedEvent() {
+  void ywebrtc54_inSyncEvent_firesOnceWhenHeadsAreEqual() {
     Peer alice = new Peer(1);
     alice.set("a", 1);
     Peer bob = new Peer(2);
-    List<Boolean> equalWhenTold = new ArrayList<>();
+    List<Boolean> equalWhenNotified = new ArrayList<>();
     bob.pool.subscribe(
         new PoolListener() {
           @Override
           public void changed(PoolPeer peer) {
             if (peer.state() == PoolPeer.State.IN_SYNC) {
-              equalWhenTold.add(
+              equalWhenNotified.add(
                   bob.store
                       .heads()
                       .heads(Histories.name("doc").documentId())
@@ -166,34 +167,34 @@ class ReplicationPoolTest {
             }
           }
         });
-    lane.pass(Duration.ofSeconds(10));
-    assertThat(equalWhenTold).containsExactly(true);
+    scheduler.advance(Duration.ofSeconds(10));
+    assertThat(equalWhenNotified).containsExactly(true);
   }
 
   @Test
-  void ywebrtc41_stateIsHonest() {
+  void ywebrtc41_status_reportsWhetherDiscoveryIsReachable() {
     network.letMeet(false);
     Peer alice = new Peer(1);
     Peer bob = new Peer(2);
-    lane.pass(Duration.ofSeconds(30));
+    scheduler.advance(Duration.ofSeconds(30));
     assertThat(alice.status().unreachable()).isPresent();
     assertThat(alice.status().peers()).isEmpty();
     network.letMeet(true);
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(alice.status().unreachable()).isEmpty();
     assertThat(alice.stateOf(bob)).isEqualTo(PoolPeer.State.IN_SYNC);
   }
 
   @Test
-  void rx9125_signallingUnreachable() {
+  void rx9125_signallingUnreachable_isNotReportedRepeatedly() {
     network.letMeet(false);
     Peer alice = new Peer(1);
-    lane.pass(Duration.ofSeconds(1));
-    int told = alice.failures.size();
-    assertThat(told).isBetween(1, 2);
+    scheduler.advance(Duration.ofSeconds(1));
+    int reported = alice.failures.size();
+    assertThat(reported).isBetween(1, 2);
     alice.set("local", 1);
-    lane.pass(Duration.ofMinutes(10));
-    assertThat(alice.failures).as("the failure is not reported repeatedly").hasSize(told);
+    scheduler.advance(Duration.ofMinutes(10));
+    assertThat(alice.failures).as("the failure is not reported repeatedly").hasSize(reported);
     assertThat(alice.transport.dials).isZero();
   }
 
@@ -202,27 +203,27 @@ class ReplicationPoolTest {
     List<Peer> two = peers(2);
     network.cut(two.get(0).id(), two.get(1).id());
     int before = two.get(0).transport.dials + two.get(1).transport.dials;
-    lane.pass(Duration.ofMinutes(10));
+    scheduler.advance(Duration.ofMinutes(10));
     int one = two.get(0).transport.dials;
     int other = two.get(1).transport.dials;
     assertThat(Math.min(one, other)).as("only one side redials").isZero();
     assertThat(one + other - before).as("in ten minutes").isBetween(9, 14);
     network.mend(two.get(0).id(), two.get(1).id());
-    lane.pass(Duration.ofMinutes(6));
+    scheduler.advance(Duration.ofMinutes(6));
     assertThat(two.get(0).stateOf(two.get(1))).isEqualTo(PoolPeer.State.IN_SYNC);
   }
 
   @Test
-  void rx5342_goneMembersDoNotBlock() {
+  void rx5342_unreachablePeer_doesNotBlockAwaitInSync() {
     List<Peer> three = peers(3);
     network.cut(three.get(0).id(), three.get(2).id());
     network.cut(three.get(1).id(), three.get(2).id());
-    lane.pass(Duration.ofSeconds(60));
+    scheduler.advance(Duration.ofSeconds(60));
     three.get(0).set("a", 1);
     CompletableFuture<Void> inSync = three.get(0).pool.awaitInSync().toCompletableFuture();
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(inSync).isCompleted();
-    assertEqual(three.subList(0, 2));
+    assertConverged(three.subList(0, 2));
   }
 
   @Test
@@ -231,8 +232,8 @@ class ReplicationPoolTest {
     three.get(0).set("a", 1);
     // The connection breaks while the update is in transit. The third peer forwards the update.
     network.cut(three.get(0).id(), three.get(1).id());
-    lane.pass(Duration.ofSeconds(30));
-    assertEqual(three);
+    scheduler.advance(Duration.ofSeconds(30));
+    assertConverged(three);
     assertThat(three.get(0).failures).isNotEmpty();
   }
 
@@ -243,121 +244,127 @@ class ReplicationPoolTest {
       five.get(round % 5).set("field" + round, round);
       if (round % 3 == 0) {
         network.cut(five.get(round % 5).id(), five.get((round + 2) % 5).id());
-        lane.pass(Duration.ofMillis(100));
+        scheduler.advance(Duration.ofMillis(100));
         network.mend(five.get(round % 5).id(), five.get((round + 2) % 5).id());
       }
     }
-    lane.pass(Duration.ofSeconds(60));
-    assertEqual(five);
+    scheduler.advance(Duration.ofSeconds(60));
+    assertConverged(five);
     for (Peer peer : five) {
-      assertThat(lane.await(peer.replica.status()).peers())
+      assertThat(scheduler.await(peer.replica.status()).peers())
           .allSatisfy(status -> assertThat(status.faults()).isZero());
     }
   }
 
   @Test
-  void rx9125_changeDuringFirstPull() {
-    for (int turns = 0; turns < 60; turns++) {
+  void rx9125_changeDuringFirstPull_converges() {
+    for (int taskCount = 0; taskCount < 60; taskCount++) {
       ReplicationPoolTest fresh = new ReplicationPoolTest();
       Peer alice = fresh.new Peer(1);
       alice.set("before", 1);
       Peer bob = fresh.new Peer(2);
-      fresh.lane.turnSome(turns); // Commits at each step of the first sync.
-      alice.set("during", turns);
-      bob.set("there", turns);
-      fresh.lane.pass(Duration.ofSeconds(10));
-      fresh.assertEqual(List.of(alice, bob));
+      fresh.scheduler.runTasks(taskCount); // Commits at each step of the first sync.
+      alice.set("during", taskCount);
+      bob.set("there", taskCount);
+      fresh.scheduler.advance(Duration.ofSeconds(10));
+      fresh.assertConverged(List.of(alice, bob));
     }
   }
 
   @Test
-  void rx9125_linksOutliveSignalling() {
+  void rx9125_signallingOutage_keepsConnectionsOpen() {
     List<Peer> two = peers(2);
     network.letMeet(false);
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     two.get(0).set("a", 1);
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(two);
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(two);
     assertThat(two.get(1).status().connected()).isEqualTo(1);
     Peer carol = new Peer(3);
     network.letMeet(true);
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(carol.status().connected()).isEqualTo(2);
-    assertEqual(List.of(two.get(0), two.get(1), carol));
+    assertConverged(List.of(two.get(0), two.get(1), carol));
   }
 
   @Test
-  void rx9125_leaversAreAnnounced() {
+  void rx9125_peerLeaves_notifiesListener() {
     List<Peer> two = peers(2);
     two.get(1).transport.close();
-    lane.pass(Duration.ofSeconds(1));
-    assertThat(two.get(0).gone).containsExactly(two.get(1).id());
+    scheduler.advance(Duration.ofSeconds(1));
+    assertThat(two.get(0).departedPeers).containsExactly(two.get(1).id());
     assertThat(two.get(0).status().peers()).isEmpty();
   }
 
   @Test
-  void rx9125_nothingAfterCancel() {
+  void rx9125_cancel_stopsSyncAndEvents() {
     List<Peer> two = peers(2);
     Peer alice = two.get(0);
     CompletableFuture<Void> never =
         new ReplicationPoolTest().new Peer(9).pool.awaitInSync().toCompletableFuture();
     assertThat(never).isNotDone();
-    lane.await(alice.pool.cancel());
-    final int heard = alice.changes.size() + alice.failures.size() + alice.gone.size();
-    final var roots = lane.await(alice.replica.roots());
+    scheduler.await(alice.pool.cancel());
+    final int eventCount =
+        alice.changes.size() + alice.failures.size() + alice.departedPeers.size();
+    final var roots = scheduler.await(alice.replica.roots());
     two.get(1).set("after", 1);
-    lane.pass(Duration.ofMinutes(5));
-    assertThat(lane.await(alice.replica.roots())).isEqualTo(roots);
-    assertThat(alice.changes.size() + alice.failures.size() + alice.gone.size()).isEqualTo(heard);
-    assertThatThrownBy(() -> lane.await(alice.pool.awaitFirstPeer()))
+    scheduler.advance(Duration.ofMinutes(5));
+    assertThat(scheduler.await(alice.replica.roots())).isEqualTo(roots);
+    assertThat(alice.changes.size() + alice.failures.size() + alice.departedPeers.size())
+        .isEqualTo(eventCount);
+    assertThatThrownBy(() -> scheduler.await(alice.pool.awaitFirstPeer()))
         .isInstanceOf(CompletionException.class)
         .hasCauseInstanceOf(PoolCancelledException.class);
-    lane.await(alice.pool.cancel());
+    scheduler.await(alice.pool.cancel());
   }
 
   @Test
   void rx4088_cancelStopsRetries() {
     List<Peer> two = peers(2);
     network.cut(two.get(0).id(), two.get(1).id());
-    lane.pass(Duration.ofSeconds(20));
+    scheduler.advance(Duration.ofSeconds(20));
     for (Peer peer : two) {
-      lane.await(peer.pool.cancel());
+      scheduler.await(peer.pool.cancel());
     }
     int dials = two.get(0).transport.dials + two.get(1).transport.dials;
-    lane.pass(Duration.ofMinutes(10));
+    scheduler.advance(Duration.ofMinutes(10));
     assertThat(two.get(0).transport.dials + two.get(1).transport.dials).isEqualTo(dials);
   }
 
   @Test
-  void cancelWhileDialling_theConnectionDoesNotLive() {
-    for (int turns = 0; turns < 12; turns++) {
+  void cancel_whileDialling_leavesNoConnection() {
+    for (int taskCount = 0; taskCount < 12; taskCount++) {
       ReplicationPoolTest fresh = new ReplicationPoolTest();
       Peer one = fresh.new Peer(1);
       Peer other = fresh.new Peer(2);
-      fresh.lane.turnSome(turns);
-      fresh.lane.await(one.pool.cancel());
-      fresh.lane.await(other.pool.cancel());
-      fresh.lane.pass(Duration.ofSeconds(30));
-      assertThat(fresh.lane.await(one.replica.status()).peers()).as("after " + turns).isEmpty();
+      fresh.scheduler.runTasks(taskCount);
+      fresh.scheduler.await(one.pool.cancel());
+      fresh.scheduler.await(other.pool.cancel());
+      fresh.scheduler.advance(Duration.ofSeconds(30));
+      assertThat(fresh.scheduler.await(one.replica.status()).peers())
+          .as("after " + taskCount)
+          .isEmpty();
     }
   }
 
   @Test
-  void cancelWhileDiallingAFixedPeer_theConnectionDoesNotLive() {
-    for (int turns = 0; turns < 12; turns++) {
+  void cancel_whileDiallingFixedPeer_leavesNoConnection() {
+    for (int taskCount = 0; taskCount < 12; taskCount++) {
       ReplicationPoolTest fresh = new ReplicationPoolTest();
       fresh.hidesDiscovery = true;
       Peer other = fresh.new Peer(2);
       Peer one = fresh.new Peer(1, PoolOptions.defaults().withFixed(List.of(other.address())));
-      fresh.lane.turnSome(turns);
-      fresh.lane.await(one.pool.cancel());
-      fresh.lane.pass(Duration.ofMinutes(1));
-      assertThat(fresh.lane.await(one.replica.status()).peers()).as("after " + turns).isEmpty();
+      fresh.scheduler.runTasks(taskCount);
+      fresh.scheduler.await(one.pool.cancel());
+      fresh.scheduler.advance(Duration.ofMinutes(1));
+      assertThat(fresh.scheduler.await(one.replica.status()).peers())
+          .as("after " + taskCount)
+          .isEmpty();
     }
   }
 
   @Test
-  void listenerThatThrows_disturbsNobody() {
+  void listener_throws_doesNotAffectSyncOrOtherListeners() {
     Peer alice = new Peer(1);
     alice.pool.subscribe(
         new PoolListener() {
@@ -368,14 +375,14 @@ class ReplicationPoolTest {
         });
     Peer bob = new Peer(2);
     alice.set("a", 1);
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(List.of(alice, bob));
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(List.of(alice, bob));
     assertThat(alice.stateOf(bob)).isEqualTo(PoolPeer.State.IN_SYNC);
     assertThat(alice.changes).isNotEmpty();
   }
 
   @Test
-  void wordOnPeersThatThrows_letsNobodyIn() {
+  void peerFilter_throws_admitsNoPeer() {
     hidesDiscovery = true;
     Peer alice =
         new Peer(
@@ -386,22 +393,22 @@ class ReplicationPoolTest {
                       throw new IllegalStateException("injected peer filter failure");
                     }));
     Peer bob = new Peer(2, PoolOptions.defaults().withFixed(List.of(alice.address())));
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(alice.status().peers()).isEmpty();
     assertThat(bob.stateOf(alice)).isEqualTo(PoolPeer.State.IN_SYNC);
   }
 
   @Test
-  void fixedPeerThatNoTransportDials_isNamed() {
+  void fixedPeer_noTransportSupportsAddress_reportsAddress() {
     Peer one =
         new Peer(1, PoolOptions.defaults().withFixed(List.of(new PeerAddress("/nowhere/at/all"))));
-    List<String> told = one.failures;
-    lane.pass(Duration.ofMinutes(1));
-    assertThat(told).singleElement().asString().contains("/nowhere/at/all");
+    List<String> reported = one.failures;
+    scheduler.advance(Duration.ofMinutes(1));
+    assertThat(reported).singleElement().asString().contains("/nowhere/at/all");
   }
 
   @Test
-  void rx9125_newerConnectionReplaces() {
+  void rx9125_newerConnection_replacesOlderConnection() {
     List<Peer> two = peers(2);
     for (int round = 0; round < 100; round++) {
       network.cut(two.get(0).id(), two.get(1).id());
@@ -410,12 +417,12 @@ class ReplicationPoolTest {
         var unused = two.get(round / 2 % 2).replica.connect(two.get(1 - round / 2 % 2).address());
       }
       two.get(round % 2).set("round", round);
-      lane.pass(Duration.ofMillis(37L * round % 900));
+      scheduler.advance(Duration.ofMillis(37L * round % 900));
     }
-    lane.pass(Duration.ofSeconds(30));
-    assertEqual(two);
+    scheduler.advance(Duration.ofSeconds(30));
+    assertConverged(two);
     assertThat(two.get(0).status().connected()).isEqualTo(1);
-    assertThat(lane.await(two.get(1).replica.status()).peers()).hasSize(1);
+    assertThat(scheduler.await(two.get(1).replica.status()).peers()).hasSize(1);
   }
 
   @Test
@@ -423,44 +430,44 @@ class ReplicationPoolTest {
     List<Peer> two = peers(2);
     Peer alice = two.get(0);
     ReplicationPool second = alice.replica.replicate(TOPIC, PoolOptions.defaults());
-    lane.await(alice.pool.cancel());
-    lane.pass(Duration.ofSeconds(5));
-    assertThat(lane.await(second.status()).connected())
+    scheduler.await(alice.pool.cancel());
+    scheduler.advance(Duration.ofSeconds(5));
+    assertThat(scheduler.await(second.status()).connected())
         .as("the other pool stays connected")
         .isEqualTo(1);
     for (int i = 0; i < 100; i++) {
-      lane.await(second.cancel());
+      scheduler.await(second.cancel());
       second = alice.replica.replicate(TOPIC, PoolOptions.defaults());
-      lane.pass(Duration.ofMillis(i % 7));
+      scheduler.advance(Duration.ofMillis(i % 7));
     }
-    lane.pass(Duration.ofSeconds(30));
+    scheduler.advance(Duration.ofSeconds(30));
     alice.set("a", 1);
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(two);
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(two);
   }
 
   @Test
   void manyPeers_haveBoundedNeighboursAndConverge() {
     List<Peer> many = peers(20);
-    lane.pass(Duration.ofSeconds(60));
+    scheduler.advance(Duration.ofSeconds(60));
     for (int i = 0; i < many.size(); i++) {
       many.get(i).set("field" + i, i);
     }
-    lane.pass(Duration.ofSeconds(60));
-    assertEqual(many);
+    scheduler.advance(Duration.ofSeconds(60));
+    assertConverged(many);
     for (Peer peer : many) {
       assertThat(peer.status().connected()).isBetween(1L, 9L);
     }
   }
 
   @Test
-  void rx7190_comesToRest() {
+  void rx7190_afterSync_becomesIdle() {
     List<Peer> six = peers(6);
     six.get(0).set("a", 1);
-    lane.pass(Duration.ofSeconds(20));
+    scheduler.advance(Duration.ofSeconds(20));
     List<Long> before = new ArrayList<>();
     six.forEach(peer -> before.add(bytes(peer)));
-    lane.pass(Duration.ofSeconds(20));
+    scheduler.advance(Duration.ofSeconds(20));
     List<Long> after = new ArrayList<>();
     six.forEach(peer -> after.add(bytes(peer)));
     for (int i = 0; i < 6; i++) {
@@ -469,36 +476,36 @@ class ReplicationPoolTest {
   }
 
   private long bytes(Peer peer) {
-    return lane.await(peer.replica.status()).peers().stream()
+    return scheduler.await(peer.replica.status()).peers().stream()
         .mapToLong(status -> status.bytesIn() + status.bytesOut())
         .sum();
   }
 
   @Test
-  void peerThatIsNotValid_isNotDialled() {
+  void peerFilter_rejectsPeer_doesNotDialPeer() {
     Peer alice = new Peer(1, PoolOptions.defaults().withPeers(peer -> false));
     Peer bob = new Peer(2, PoolOptions.defaults().withPeers(peer -> false));
-    lane.pass(Duration.ofSeconds(30));
+    scheduler.advance(Duration.ofSeconds(30));
     assertThat(alice.status().peers()).isEmpty();
     assertThat(alice.transport.dials + bob.transport.dials).isZero();
   }
 
   @Test
-  void withoutDiscovery_whoeverIsConnectedCounts() {
+  void pool_withoutDiscovery_includesEveryConnectedPeer() {
     hidesDiscovery = true;
     Peer alice = new Peer(1);
     Peer bob = new Peer(2, PoolOptions.defaults().withFixed(List.of(alice.address())));
     bob.set("a", 1);
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(alice.stateOf(bob)).isEqualTo(PoolPeer.State.IN_SYNC);
     assertThat(bob.stateOf(alice)).isEqualTo(PoolPeer.State.IN_SYNC);
-    lane.await(bob.pool.pause());
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.await(bob.pool.pause());
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(alice.status().peers()).isEmpty();
     alice.set("b", 2);
-    lane.await(bob.pool.resume());
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(List.of(alice, bob));
+    scheduler.await(bob.pool.resume());
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(List.of(alice, bob));
     alice.pool = alice.replica.replicate(new Topic("later"), PoolOptions.defaults());
     assertThat(alice.stateOf(bob))
         .as("the peer was connected before the pool was created")
@@ -511,82 +518,84 @@ class ReplicationPoolTest {
     Peer alice = new Peer(1);
     Peer bob = new Peer(2, PoolOptions.defaults().withFixed(List.of(alice.address())));
     bob.set("a", 1);
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(bob.stateOf(alice)).isEqualTo(PoolPeer.State.IN_SYNC);
-    assertEqual(List.of(alice, bob));
+    assertConverged(List.of(alice, bob));
   }
 
   @Test
-  void pausedWhileOthersDial_staysAloneUntilResumed() {
+  void pause_otherPeersDial_staysDisconnectedUntilResumed() {
     hidesDiscovery = true;
     Peer alice = new Peer(1);
     Peer bob = new Peer(2, PoolOptions.defaults().withFixed(List.of(alice.address())));
-    lane.pass(Duration.ofSeconds(5));
-    lane.await(alice.pool.pause());
-    lane.pass(Duration.ofSeconds(30));
-    assertThat(alice.links()).isZero();
-    lane.await(alice.pool.resume());
-    lane.pass(Duration.ofSeconds(30));
+    scheduler.advance(Duration.ofSeconds(5));
+    scheduler.await(alice.pool.pause());
+    scheduler.advance(Duration.ofSeconds(30));
+    assertThat(alice.connectionCount()).isZero();
+    scheduler.await(alice.pool.resume());
+    scheduler.advance(Duration.ofSeconds(30));
     assertThat(alice.stateOf(bob)).isEqualTo(PoolPeer.State.IN_SYNC);
   }
 
   @Test
-  void meetingThatIsInterrupted_leavesNoLinkThatThePoolDoesNotKnow() {
-    for (int turns = 0; turns < 40; turns++) {
+  void discovery_isInterrupted_leavesNoUntrackedConnection() {
+    for (int taskCount = 0; taskCount < 40; taskCount++) {
       ReplicationPoolTest fresh = new ReplicationPoolTest();
       Peer dialling = fresh.new Peer(1);
       Peer other = fresh.new Peer(2);
-      fresh.lane.turnSome(turns / 2);
-      if (turns % 2 == 0) {
-        fresh.lane.await(other.pool.pause());
+      fresh.scheduler.runTasks(taskCount / 2);
+      if (taskCount % 2 == 0) {
+        fresh.scheduler.await(other.pool.pause());
       } else {
         fresh.network.letMeet(false);
       }
-      fresh.lane.pass(Duration.ofSeconds(30));
-      assertThat(dialling.status().connected()).as("" + turns).isEqualTo(dialling.links());
-      assertThat(turns % 2 == 0 ? other.links() : 0).as("" + turns).isZero();
+      fresh.scheduler.advance(Duration.ofSeconds(30));
+      assertThat(dialling.status().connected())
+          .as("" + taskCount)
+          .isEqualTo(dialling.connectionCount());
+      assertThat(taskCount % 2 == 0 ? other.connectionCount() : 0).as("" + taskCount).isZero();
     }
   }
 
   @Test
-  void peerThatDidNotAnswer_isDialledAtOnceOnAnotherNetwork() {
+  void networkChange_redialsUnreachablePeerImmediately() {
     List<Peer> two = peers(2);
     network.cut(two.get(0).id(), two.get(1).id());
-    lane.pass(Duration.ofMinutes(10));
+    scheduler.advance(Duration.ofMinutes(10));
     network.mend(two.get(0).id(), two.get(1).id());
     two.forEach(peer -> peer.transport.changeNetwork());
-    lane.pass(Duration.ofMillis(100));
-    assertThat(two.get(0).links()).isEqualTo(1);
+    scheduler.advance(Duration.ofMillis(100));
+    assertThat(two.get(0).connectionCount()).isEqualTo(1);
   }
 
   @Test
-  void write_bringsADialOfWhoeverWrites() {
+  void write_onEitherPeer_triggersImmediateRedial() {
     List<Peer> two = peers(2);
     for (Peer writer : two) {
       network.cut(two.get(0).id(), two.get(1).id());
-      lane.pass(Duration.ofHours(8));
+      scheduler.advance(Duration.ofHours(8));
       network.mend(two.get(0).id(), two.get(1).id());
       writer.set("morning", 1);
-      lane.pass(Duration.ofSeconds(1));
+      scheduler.advance(Duration.ofSeconds(1));
       assertThat(two.get(0).stateOf(two.get(1))).isEqualTo(PoolPeer.State.IN_SYNC);
     }
   }
 
   @Test
-  void peerThatClosesAtOnce_isDialledWithGrowingWaits() {
+  void redial_peerClosesImmediately_backsOff() {
     List<Peer> two = List.of(new Peer(1), new Peer(2));
-    two.forEach(peer -> peer.whenChanged = other -> peer.replica.disconnect(other));
-    lane.pass(Duration.ofMinutes(10));
+    two.forEach(peer -> peer.onChange = other -> peer.replica.disconnect(other));
+    scheduler.advance(Duration.ofMinutes(10));
     assertThat(two.get(0).transport.dials + two.get(1).transport.dials).isBetween(30, 65);
   }
 
   @Test
-  void fixedPeerThatIsNotValid_isLetGo() {
+  void peerFilter_rejectsFixedPeer_disconnectsPeer() {
     hidesDiscovery = true;
-    PoolOptions none = PoolOptions.defaults().withPeers(peer -> false);
-    Peer bob = new Peer(2, none.withFixed(List.of(new Peer(1).address())));
-    lane.pass(Duration.ofMinutes(1));
-    assertThat(bob.links()).isZero();
+    PoolOptions rejectAll = PoolOptions.defaults().withPeers(peer -> false);
+    Peer bob = new Peer(2, rejectAll.withFixed(List.of(new Peer(1).address())));
+    scheduler.advance(Duration.ofMinutes(1));
+    assertThat(bob.connectionCount()).isZero();
     assertThat(bob.failures).isNotEmpty();
     assertThat(bob.transport.dials).isBetween(5, 9);
   }

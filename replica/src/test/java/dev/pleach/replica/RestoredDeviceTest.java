@@ -33,8 +33,8 @@ class RestoredDeviceTest {
 
   private static final List<String> DOCUMENTS = List.of("week", "other");
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Random random = new Random(1);
 
   private final class Device {
@@ -47,14 +47,15 @@ class RestoredDeviceTest {
       this.keys = keys;
       this.store = store;
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
-      replica = Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
-      lane.await(replica.join(SCOPE));
+      replica =
+          Replica.open(scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
+      scheduler.await(replica.join(SCOPE));
     }
 
-    void off() {
-      lane.await(replica.closeAsync());
+    void shutDown() {
+      scheduler.await(replica.closeAsync());
       transport.close();
-      lane.turn();
+      scheduler.runUntilIdle();
     }
 
     void set(String day) {
@@ -62,26 +63,30 @@ class RestoredDeviceTest {
     }
 
     void set(String document, String day) {
-      lane.await(
+      scheduler.await(
           replica.edit(
               Histories.name(document), (editor, now) -> editor.set(Path.of(day), Value.of(true))));
     }
 
     void addOne() {
-      lane.await(
+      scheduler.await(
           replica.edit(
               Histories.name("week"), (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
     }
 
     Value week() {
-      return lane.await(replica.read(Histories.name("week").documentId())).orElseThrow().toValue();
+      return scheduler
+          .await(replica.read(Histories.name("week").documentId()))
+          .orElseThrow()
+          .toValue();
     }
 
     /** Returns the field names of all documents on this device, each prefixed with its document. */
     Set<String> days() {
       Set<String> days = new TreeSet<>();
       for (String document : DOCUMENTS) {
-        lane.await(replica.read(Histories.name(document).documentId()))
+        scheduler
+            .await(replica.read(Histories.name(document).documentId()))
             .ifPresent(
                 state ->
                     ((Value.MapValue) state.toValue())
@@ -99,15 +104,15 @@ class RestoredDeviceTest {
     return Value.of(all);
   }
 
-  private void meet(Device from, Device to) {
+  private void connectAndSync(Device from, Device to) {
     if (from != to) {
-      lane.await(from.replica.connect(to.replica.listenAddresses().get(0)));
-      lane.pass(Duration.ofSeconds(20));
+      scheduler.await(from.replica.connect(to.replica.listenAddresses().get(0)));
+      scheduler.advance(Duration.ofSeconds(20));
     }
   }
 
   @Test
-  void oneThatWroteOnFromABackup_losesNothing_andGoesOnUnderAFreshKey() {
+  void restoredDevice_writesBeforeSync_losesNothingAndRenewsAuthorKey() {
     KeyStore keys = InMemKeyStore.create(random::nextBytes);
     final AuthorId before = AuthorId.of(keys.authorKey().publicKey());
     Device alice = new Device(keys, InMemStore.create());
@@ -115,43 +120,43 @@ class RestoredDeviceTest {
     alice.set("monday");
     Store backup = StoreCopy.of(alice.store);
     alice.set("tuesday");
-    meet(alice, bob);
-    alice.off();
+    connectAndSync(alice, bob);
+    alice.shutDown();
 
     Device restored = new Device(keys, backup);
     restored.set("wednesday");
-    meet(restored, bob);
+    connectAndSync(restored, bob);
     restored.set("thursday");
-    lane.pass(Duration.ofSeconds(20));
+    scheduler.advance(Duration.ofSeconds(20));
     for (Device device : List.of(restored, bob)) {
       assertThat(device.week()).isEqualTo(days("monday", "tuesday", "wednesday", "thursday"));
       assertThat(StoreCheck.run(device.store, blocks -> {}).findings()).isEmpty();
-      assertThat(lane.await(device.replica.convictions()))
+      assertThat(scheduler.await(device.replica.convictions()))
           .containsExactly(new Conviction(Histories.name("week").documentId(), before));
     }
-    ReplicaStatus status = lane.await(restored.replica.status());
+    ReplicaStatus status = scheduler.await(restored.replica.status());
     assertThat(status.formerAuthors()).containsExactly(before);
     assertThat(status.author()).isNotEqualTo(before);
     assertThat(AuthorId.of(restored.keys.authorKey().publicKey())).isEqualTo(status.author());
-    assertThat(lane.await(bob.replica.status()).formerAuthors()).isEmpty();
+    assertThat(scheduler.await(bob.replica.status()).formerAuthors()).isEmpty();
   }
 
   @Test
-  void oneThatHearsOfItsOwnBlocksBeforeItWrites_forksNothing() {
+  void restoredDevice_receivesOwnBlocksBeforeWriting_doesNotFork() {
     KeyStore keys = InMemKeyStore.create(random::nextBytes);
     Device alice = new Device(keys, InMemStore.create());
     Device bob = new Device(InMemKeyStore.create(random::nextBytes), InMemStore.create());
     alice.set("monday");
     Store backup = StoreCopy.of(alice.store);
     alice.set("tuesday");
-    meet(alice, bob);
-    alice.off();
+    connectAndSync(alice, bob);
+    alice.shutDown();
     Device restored = new Device(keys, backup);
-    meet(restored, bob);
+    connectAndSync(restored, bob);
     restored.set("wednesday");
-    lane.pass(Duration.ofSeconds(20));
+    scheduler.advance(Duration.ofSeconds(20));
     assertThat(bob.week()).isEqualTo(days("monday", "tuesday", "wednesday"));
-    assertThat(lane.await(bob.replica.convictions())).isEmpty();
+    assertThat(scheduler.await(bob.replica.convictions())).isEmpty();
   }
 
   /**
@@ -159,18 +164,18 @@ class RestoredDeviceTest {
    * same key.
    */
   @Test
-  void theSameSum_addedBeforeAndAfterARestore_countsTwice() {
+  void sameIncrement_beforeAndAfterRestore_isAppliedTwice() {
     KeyStore keys = InMemKeyStore.of(Histories.key(50), Histories.key(51));
     Device alice = new Device(keys, InMemStore.create());
     Device bob = new Device(InMemKeyStore.create(random::nextBytes), InMemStore.create());
     alice.set("monday");
     Store backup = StoreCopy.of(alice.store);
     alice.addOne();
-    meet(alice, bob);
-    alice.off();
+    connectAndSync(alice, bob);
+    alice.shutDown();
     Device restored = new Device(keys, backup);
     restored.addOne();
-    meet(restored, bob);
+    connectAndSync(restored, bob);
     for (Device device : List.of(restored, bob)) {
       assertThat(device.week())
           .isEqualTo(Value.of(Map.of("monday", Value.of(true), "n", Value.of(2))));
@@ -179,34 +184,34 @@ class RestoredDeviceTest {
 
   /** A third-party key store may not support key renewal. */
   @Test
-  void oneWhoseKeyStoreKeepsItsKey_losesNothingEither() {
+  void restoredDevice_keyStoreCannotRenewKey_losesNothing() {
     KeyStore keys = InMemKeyStore.of(Histories.key(50), Histories.key(51));
     Device alice = new Device(keys, InMemStore.create());
     Device bob = new Device(InMemKeyStore.create(random::nextBytes), InMemStore.create());
     alice.set("monday");
     Store backup = StoreCopy.of(alice.store);
     alice.set("tuesday");
-    meet(alice, bob);
-    alice.off();
+    connectAndSync(alice, bob);
+    alice.shutDown();
     Device restored = new Device(keys, backup);
     restored.set("wednesday");
-    meet(restored, bob);
+    connectAndSync(restored, bob);
     restored.set("thursday");
     bob.set("friday");
-    lane.pass(Duration.ofSeconds(20));
+    scheduler.advance(Duration.ofSeconds(20));
     Value all = days("monday", "tuesday", "wednesday", "thursday", "friday");
     assertThat(restored.week()).isEqualTo(all);
     assertThat(bob.week()).isEqualTo(all);
   }
 
   /** One of three devices, with its backups and its currently running instance. */
-  private final class Owner {
+  private final class RestorableDevice {
     private final KeyStore keys = InMemKeyStore.create(random::nextBytes);
     private final List<Store> backups = new ArrayList<>(List.of(InMemStore.create()));
     private Device device = new Device(keys, StoreCopy.of(backups.get(0)));
 
     void restore() {
-      device.off();
+      device.shutDown();
       device = new Device(keys, StoreCopy.of(backups.get(random.nextInt(backups.size()))));
     }
   }
@@ -217,26 +222,27 @@ class RestoredDeviceTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12})
-  void threeThatAreRestoredAgainAndAgain_loseNothingThatAnyOfThemHas(long seed) {
+  void threeDevices_restoredRepeatedly_convergeOnAllRemainingWrites(long seed) {
     random.setSeed(seed);
-    List<Owner> owners = List.of(new Owner(), new Owner(), new Owner());
+    List<RestorableDevice> devices =
+        List.of(new RestorableDevice(), new RestorableDevice(), new RestorableDevice());
     for (int day = 0; day < 40; day++) {
-      Owner one = owners.get(random.nextInt(3));
+      RestorableDevice one = devices.get(random.nextInt(3));
       switch (random.nextInt(6)) {
         case 0 -> one.backups.add(StoreCopy.of(one.device.store));
         case 1 -> one.restore();
-        case 2 -> meet(one.device, owners.get(random.nextInt(3)).device);
+        case 2 -> connectAndSync(one.device, devices.get(random.nextInt(3)).device);
         default -> one.device.set(DOCUMENTS.get(random.nextInt(2)), "day" + day);
       }
     }
     Set<String> all = new TreeSet<>();
-    owners.forEach(owner -> all.addAll(owner.device.days()));
-    meet(owners.get(0).device, owners.get(1).device);
-    meet(owners.get(2).device, owners.get(1).device);
-    lane.pass(Duration.ofMinutes(2));
-    for (Owner owner : owners) {
-      assertThat(owner.device.days()).isEqualTo(all);
-      assertThat(StoreCheck.run(owner.device.store, blocks -> {}).findings()).isEmpty();
+    devices.forEach(restorable -> all.addAll(restorable.device.days()));
+    connectAndSync(devices.get(0).device, devices.get(1).device);
+    connectAndSync(devices.get(2).device, devices.get(1).device);
+    scheduler.advance(Duration.ofMinutes(2));
+    for (RestorableDevice restorable : devices) {
+      assertThat(restorable.device.days()).isEqualTo(all);
+      assertThat(StoreCheck.run(restorable.device.store, blocks -> {}).findings()).isEmpty();
     }
   }
 }

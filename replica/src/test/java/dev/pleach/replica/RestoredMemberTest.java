@@ -37,10 +37,10 @@ import org.junit.jupiter.params.provider.ValueSource;
  * scopes.
  */
 class RestoredMemberTest {
-  private static final Duration A_WHILE = Duration.ofSeconds(20);
+  private static final Duration SYNC_TIME = Duration.ofSeconds(20);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Random random = new Random(1);
   private DatabaseId database = DatabaseId.of(new byte[32]);
 
@@ -78,7 +78,7 @@ class RestoredMemberTest {
   }
 
   /** A device with its keys, its backups and its currently running replica. */
-  private final class Owned {
+  private final class MemberDevice {
     private final KeyStore keys;
     private final List<List<Batch>> backups = new ArrayList<>();
     private Disk disk = new Disk(List.of());
@@ -87,7 +87,7 @@ class RestoredMemberTest {
     private MembersHandle members;
     private Optional<ScopeMembership> todos = Optional.empty();
 
-    Owned(KeyStore keys) {
+    MemberDevice(KeyStore keys) {
       this.keys = keys;
       start();
     }
@@ -96,27 +96,28 @@ class RestoredMemberTest {
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
       replica =
           Replica.open(
-              lane.ports(disk.store(), keys, random, transport), ReplicaOptions.defaults());
-      lane.turn();
+              scheduler.ports(disk.store(), keys, random, transport), ReplicaOptions.defaults());
+      scheduler.runUntilIdle();
     }
 
-    void found() {
-      members = lane.await(replica.foundDatabase("Alice"));
+    void createDatabase() {
+      members = scheduler.await(replica.foundDatabase("Alice"));
       database = members.database();
       joinTodos();
     }
 
-    void use() {
-      members = lane.await(replica.members(database));
+    void openDatabase() {
+      members = scheduler.await(replica.members(database));
       joinTodos();
     }
 
     /** Joins the collection's scope, which is known as soon as this device has read access. */
     void joinTodos() {
       todos =
-          lane.await(members.names())
+          scheduler
+              .await(members.names())
               .map(names -> ScopeMembership.closed(names.scopeSecret("todos"), database));
-      todos.ifPresent(scope -> lane.await(replica.join(scope)));
+      todos.ifPresent(scope -> scheduler.await(replica.join(scope)));
     }
 
     void backUp() {
@@ -125,16 +126,16 @@ class RestoredMemberTest {
 
     /** Closes the replica, and opens a new replica from one of the backups. */
     void restore(int backup) {
-      lane.await(replica.closeAsync());
+      scheduler.await(replica.closeAsync());
       transport.close();
-      lane.turn();
+      scheduler.runUntilIdle();
       disk = new Disk(backups.get(backup));
       start();
-      use();
+      openDatabase();
     }
 
     void set(String day) {
-      lane.await(
+      scheduler.await(
           replica.edit(
               todos.orElseThrow().document("week"),
               (editor, now) -> editor.set(Path.of(day), Value.of(true))));
@@ -142,7 +143,7 @@ class RestoredMemberTest {
 
     Set<String> days() {
       return todos
-          .flatMap(scope -> lane.await(replica.read(scope.document("week").documentId())))
+          .flatMap(scope -> scheduler.await(replica.read(scope.document("week").documentId())))
           .map(found -> ((Value.MapValue) found.toValue()).entries().keySet())
           .<Set<String>>map(TreeSet::new)
           .orElse(new TreeSet<>());
@@ -153,70 +154,71 @@ class RestoredMemberTest {
     }
   }
 
-  private Owned device() {
-    return new Owned(InMemKeyStore.create(random::nextBytes));
+  private MemberDevice device() {
+    return new MemberDevice(InMemKeyStore.create(random::nextBytes));
   }
 
-  private void meet(Owned from, Owned to) {
+  private void connectAndSync(MemberDevice from, MemberDevice to) {
     if (from != to) {
-      lane.await(from.replica.connect(to.replica.listenAddresses().get(0)));
-      lane.pass(A_WHILE);
+      scheduler.await(from.replica.connect(to.replica.listenAddresses().get(0)));
+      scheduler.advance(SYNC_TIME);
     }
   }
 
-  private Owned invited(Owned by, Role role) {
+  private MemberDevice inviteNewDevice(MemberDevice inviter, Role role) {
     byte[] secret = new byte[32];
     random.nextBytes(secret);
-    lane.await(
-        by.members.write(
+    scheduler.await(
+        inviter.members.write(
             (entries, now) ->
                 List.of(entries.invite(now, role, Set.of(), OptionalLong.empty(), "x", secret))));
-    Owned device = device();
-    device.use();
-    lane.await(device.members.accept(secret, "y"));
-    meet(device, by);
-    meet(device, by);
+    MemberDevice device = device();
+    device.openDatabase();
+    scheduler.await(device.members.accept(secret, "y"));
+    connectAndSync(device, inviter);
+    connectAndSync(device, inviter);
     device.joinTodos();
-    lane.pass(A_WHILE);
+    scheduler.advance(SYNC_TIME);
     assertThat(device.todos).isPresent();
     return device;
   }
 
-  private static List<AuthorId> authors(HandTurnedLane lane, Owned at, Owned of) {
-    return lane
-        .await(at.members.state())
-        .member(of.keys.peerKey().publicKey())
+  private static List<AuthorId> authors(
+      ManualScheduler scheduler, MemberDevice observer, MemberDevice subject) {
+    return scheduler
+        .await(observer.members.state())
+        .member(subject.keys.peerKey().publicKey())
         .orElseThrow()
         .devices()
         .stream()
-        .filter(device -> device.key().equals(of.keys.peerKey().publicKey()))
+        .filter(device -> device.key().equals(subject.keys.peerKey().publicKey()))
         .findFirst()
         .map(Device::authors)
         .orElseThrow();
   }
 
   @Test
-  void memberThatWroteOnFromABackup_losesNothing_andItsFreshKeyIsAccepted() {
-    Owned alice = device();
-    alice.found();
-    Owned bob = invited(alice, Role.WRITE);
-    Owned carol = invited(alice, Role.READ);
+  void restoredMember_writesBeforeSync_losesNothingAndNewKeyIsAccepted() {
+    MemberDevice alice = device();
+    alice.createDatabase();
+    MemberDevice bob = inviteNewDevice(alice, Role.WRITE);
+    MemberDevice carol = inviteNewDevice(alice, Role.READ);
     AuthorId before = bob.author();
     bob.set("monday");
     bob.backUp();
     bob.set("tuesday");
-    meet(bob, alice);
+    connectAndSync(bob, alice);
     bob.restore(0);
     bob.set("wednesday");
-    meet(bob, alice);
+    connectAndSync(bob, alice);
     bob.set("thursday");
     alice.set("friday");
-    lane.pass(A_WHILE);
-    meet(carol, alice);
-    for (Owned device : List.of(alice, bob, carol)) {
+    scheduler.advance(SYNC_TIME);
+    connectAndSync(carol, alice);
+    for (MemberDevice device : List.of(alice, bob, carol)) {
       assertThat(device.days())
           .containsExactlyInAnyOrder("monday", "tuesday", "wednesday", "thursday", "friday");
-      assertThat(authors(lane, device, bob)).containsExactly(before, bob.author());
+      assertThat(authors(scheduler, device, bob)).containsExactly(before, bob.author());
     }
     assertThat(bob.author()).isNotEqualTo(before);
   }
@@ -225,39 +227,40 @@ class RestoredMemberTest {
    * The member log forks too. Members that were invited before or after the restore remain members.
    */
   @Test
-  void onlyDeviceOfTheOwner_goesOnFromABackup_andDecidesAsBefore() {
-    Owned alice = device();
-    alice.found();
+  void restoredOwner_hasOnlyOneDevice_canStillManageMembers() {
+    MemberDevice alice = device();
+    alice.createDatabase();
     alice.set("monday");
     alice.backUp();
-    Owned bob = invited(alice, Role.WRITE);
+    MemberDevice bob = inviteNewDevice(alice, Role.WRITE);
     alice.set("tuesday");
-    meet(bob, alice);
+    connectAndSync(bob, alice);
     bob.set("by bob");
     alice.restore(0);
     alice.set("wednesday");
-    Owned carol = invited(alice, Role.WRITE);
-    meet(alice, bob);
-    meet(alice, bob);
+    MemberDevice carol = inviteNewDevice(alice, Role.WRITE);
+    connectAndSync(alice, bob);
+    connectAndSync(alice, bob);
     alice.set("thursday");
-    lane.pass(A_WHILE);
-    meet(carol, alice);
-    meet(bob, alice);
-    lane.await(
+    scheduler.advance(SYNC_TIME);
+    connectAndSync(carol, alice);
+    connectAndSync(bob, alice);
+    scheduler.await(
         alice.members.decide(
-            lane.await(alice.members.state())
+            scheduler
+                .await(alice.members.state())
                 .member(carol.keys.peerKey().publicKey())
                 .orElseThrow()
                 .id(),
             Optional.of(Role.ADMIN),
             Set.of()));
-    lane.pass(A_WHILE);
-    for (Owned device : List.of(alice, bob, carol)) {
+    scheduler.advance(SYNC_TIME);
+    for (MemberDevice device : List.of(alice, bob, carol)) {
       assertThat(device.days())
           .containsExactlyInAnyOrder("monday", "tuesday", "by bob", "wednesday", "thursday");
-      assertThat(lane.await(device.members.state()).role(alice.author())).contains(Role.OWNER);
-      assertThat(lane.await(device.members.state()).role(bob.author())).contains(Role.WRITE);
-      assertThat(lane.await(device.members.state()).role(carol.author())).contains(Role.ADMIN);
+      assertThat(scheduler.await(device.members.state()).role(alice.author())).contains(Role.OWNER);
+      assertThat(scheduler.await(device.members.state()).role(bob.author())).contains(Role.WRITE);
+      assertThat(scheduler.await(device.members.state()).role(carol.author())).contains(Role.ADMIN);
     }
   }
 
@@ -266,39 +269,40 @@ class RestoredMemberTest {
    * is an invite.
    */
   @Test
-  void ownerThatHasMetItsLaterBlocks_invitesBeforeItWritesAnythingElse() {
-    Owned alice = device();
-    alice.found();
+  void restoredOwner_receivedOwnLaterBlocks_canInviteAsFirstWrite() {
+    MemberDevice alice = device();
+    alice.createDatabase();
     alice.backUp();
     alice.set("monday");
-    Owned bob = invited(alice, Role.WRITE);
+    MemberDevice bob = inviteNewDevice(alice, Role.WRITE);
     alice.restore(0);
     AuthorId before = alice.author();
-    meet(bob, alice);
+    connectAndSync(bob, alice);
     assertThat(alice.author()).isNotEqualTo(before);
-    Owned carol = invited(alice, Role.READ);
+    MemberDevice carol = inviteNewDevice(alice, Role.READ);
     assertThat(carol.days()).containsExactly("monday");
   }
 
   /** Redundant entries matter, because every member must process each entry of the member log. */
   @Test
-  void scopeThatAllMembersJoin_isNamedInTheLogByOneOfThem() {
-    Owned alice = device();
-    alice.found();
-    List<Owned> all = new ArrayList<>(List.of(alice));
+  void join_allMembersJoinSameScope_addsFewMemberLogEntries() {
+    MemberDevice alice = device();
+    alice.createDatabase();
+    List<MemberDevice> all = new ArrayList<>(List.of(alice));
     for (int i = 0; i < 5; i++) {
-      all.add(invited(alice, Role.WRITE));
+      all.add(inviteNewDevice(alice, Role.WRITE));
     }
-    int before = lane.await(alice.replica.history(log())).size();
-    DatabaseId names = lane.await(alice.members.names()).orElseThrow();
+    int before = scheduler.await(alice.replica.history(memberLogId())).size();
+    DatabaseId names = scheduler.await(alice.members.names()).orElseThrow();
     ScopeMembership notes = ScopeMembership.closed(names.scopeSecret("notes"), database);
     all.forEach(one -> one.replica.join(notes));
-    lane.pass(A_WHILE);
-    assertThat(lane.await(alice.members.state()).scopes()).contains(notes.secret());
-    assertThat(lane.await(alice.replica.history(log())).size() - before).isLessThan(all.size() / 2);
+    scheduler.advance(SYNC_TIME);
+    assertThat(scheduler.await(alice.members.state()).scopes()).contains(notes.secret());
+    assertThat(scheduler.await(alice.replica.history(memberLogId())).size() - before)
+        .isLessThan(all.size() / 2);
   }
 
-  private DocumentId log() {
+  private DocumentId memberLogId() {
     return ScopeMembership.memberLog(database).memberLogName().documentId();
   }
 
@@ -308,28 +312,29 @@ class RestoredMemberTest {
    */
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-  void threeThatAreRestoredAgainAndAgain_loseNothingThatAnyOfThemHas(long seed) {
+  void threeMembers_restoredRepeatedly_convergeOnAllRemainingWrites(long seed) {
     random.setSeed(seed);
-    Owned alice = device();
-    alice.found();
+    MemberDevice alice = device();
+    alice.createDatabase();
     alice.set("first");
-    List<Owned> devices = List.of(alice, invited(alice, Role.ADMIN), invited(alice, Role.WRITE));
-    devices.forEach(Owned::backUp);
+    List<MemberDevice> devices =
+        List.of(alice, inviteNewDevice(alice, Role.ADMIN), inviteNewDevice(alice, Role.WRITE));
+    devices.forEach(MemberDevice::backUp);
     for (int day = 0; day < 30; day++) {
-      Owned one = devices.get(random.nextInt(3));
+      MemberDevice one = devices.get(random.nextInt(3));
       switch (random.nextInt(6)) {
         case 0 -> one.backUp();
         case 1 -> one.restore(random.nextInt(one.backups.size()));
-        case 2 -> meet(one, devices.get(random.nextInt(3)));
+        case 2 -> connectAndSync(one, devices.get(random.nextInt(3)));
         default -> one.set("day" + day);
       }
     }
     Set<String> all = new TreeSet<>();
     devices.forEach(device -> all.addAll(device.days()));
-    meet(devices.get(0), devices.get(1));
-    meet(devices.get(2), devices.get(1));
-    lane.pass(Duration.ofMinutes(2));
-    for (Owned device : devices) {
+    connectAndSync(devices.get(0), devices.get(1));
+    connectAndSync(devices.get(2), devices.get(1));
+    scheduler.advance(Duration.ofMinutes(2));
+    for (MemberDevice device : devices) {
       assertThat(device.days()).isEqualTo(all);
       assertThat(StoreCheck.run(device.disk.store(), blocks -> {}).findings()).isEmpty();
     }

@@ -24,7 +24,7 @@ class SealedBroadcasterTest {
   /**
    * A network that records all published messages, and delivers a message from any claimed sender.
    */
-  private static final class Wire implements Broadcaster {
+  private static final class RecordingBroadcaster implements Broadcaster {
     final List<Sent> sent = new ArrayList<>();
     final List<Listener> listeners = new ArrayList<>();
 
@@ -44,8 +44,8 @@ class SealedBroadcasterTest {
     }
   }
 
-  private final Wire wire = new Wire();
-  private final List<String> heard = new ArrayList<>();
+  private final RecordingBroadcaster network = new RecordingBroadcaster();
+  private final List<String> received = new ArrayList<>();
 
   private static PeerId peer(int number) {
     byte[] key = new byte[32];
@@ -57,57 +57,57 @@ class SealedBroadcasterTest {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private Broadcaster with(PeerId self, String secret) {
-    return new SealedBroadcaster(wire, self, bytes(secret), Entropy.system());
+  private Broadcaster broadcaster(PeerId self, String secret) {
+    return new SealedBroadcaster(network, self, bytes(secret), Entropy.system());
   }
 
-  private Sent say(PeerId who, String secret, String message) {
-    with(who, secret).publish(TOPIC, bytes(message));
-    return wire.sent.get(wire.sent.size() - 1);
+  private Sent publishAs(PeerId sender, String secret, String message) {
+    broadcaster(sender, secret).publish(TOPIC, bytes(message));
+    return network.sent.get(network.sent.size() - 1);
   }
 
-  private void listen(String secret) {
-    with(BOB, secret)
+  private void subscribeWith(String secret) {
+    broadcaster(BOB, secret)
         .subscribe(
-            TOPIC, (from, message) -> heard.add(new String(message, StandardCharsets.UTF_8)));
+            TOPIC, (from, message) -> received.add(new String(message, StandardCharsets.UTF_8)));
   }
 
   @Test
-  void whoKnowsTheSecret_reads_andNobodyElse() {
-    listen("ours");
-    listen("another");
-    wire.deliver(ALICE, say(ALICE, "ours", "here").message());
-    assertThat(heard).containsExactly("here");
+  void subscribe_onlySubscriberWithSameSecret_receivesMessage() {
+    subscribeWith("ours");
+    subscribeWith("another");
+    network.deliver(ALICE, publishAs(ALICE, "ours", "here").message());
+    assertThat(received).containsExactly("here");
   }
 
   @Test
-  void wire_showsNeitherTopicNorMessage_norThatTwoAreEqual() {
-    Sent one = say(ALICE, "ours", "here I am");
-    Sent other = say(ALICE, "ours", "here I am");
+  void publish_hidesTopicContentAndEqualityOfMessages() {
+    Sent one = publishAs(ALICE, "ours", "here I am");
+    Sent other = publishAs(ALICE, "ours", "here I am");
     assertThat(one.topic()).isEqualTo(other.topic());
     assertThat(one.topic().text()).doesNotContain("cursor").hasSize(64);
-    assertThat(one.topic()).isNotEqualTo(say(ALICE, "another", "here I am").topic());
+    assertThat(one.topic()).isNotEqualTo(publishAs(ALICE, "another", "here I am").topic());
     assertThat(new String(one.message(), StandardCharsets.ISO_8859_1)).doesNotContain("here");
     assertThat(one.message()).isNotEqualTo(other.message());
   }
 
   @Test
-  void messageOfAnother_orChanged_orTooShort_isNotHeard() {
-    listen("ours");
-    byte[] message = say(ALICE, "ours", "here").message();
-    wire.deliver(BOB, message);
+  void receive_wrongSenderOrModifiedOrTooShort_dropsMessage() {
+    subscribeWith("ours");
+    byte[] message = publishAs(ALICE, "ours", "here").message();
+    network.deliver(BOB, message);
     message[message.length - 1]++;
-    wire.deliver(ALICE, message);
-    wire.deliver(ALICE, new byte[27]);
-    wire.deliver(ALICE, new byte[0]);
-    assertThat(heard).isEmpty();
+    network.deliver(ALICE, message);
+    network.deliver(ALICE, new byte[27]);
+    network.deliver(ALICE, new byte[0]);
+    assertThat(received).isEmpty();
   }
 
   @Test
-  void longestMessage_fits_andOneByteMoreIsRefused() {
-    Broadcaster ours = with(ALICE, "ours");
+  void publish_acceptsMaximumSize_andRejectsOneByteMore() {
+    Broadcaster ours = broadcaster(ALICE, "ours");
     ours.publish(TOPIC, new byte[SealedBroadcaster.SEALED_BYTES_MAX]);
-    assertThat(wire.sent.get(0).message()).hasSize(Broadcaster.MESSAGE_BYTES_MAX);
+    assertThat(network.sent.get(0).message()).hasSize(Broadcaster.MESSAGE_BYTES_MAX);
     assertThatThrownBy(() -> ours.publish(TOPIC, new byte[SealedBroadcaster.SEALED_BYTES_MAX + 1]))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("65509");

@@ -32,10 +32,10 @@ class SelectedReplicationTest {
   private static final ScopeMembership TODOS = scope(1);
   private static final ScopeMembership PHOTOS = scope(2);
   private static final ScopeMembership NOTES = scope(3);
-  private static final Duration AWHILE = Duration.ofSeconds(10);
+  private static final Duration SYNC_TIME = Duration.ofSeconds(10);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Device alice = new Device(1);
   private final Device bob = new Device(2);
 
@@ -58,25 +58,26 @@ class SelectedReplicationTest {
       keys = InMemKeyStore.create(random::nextBytes);
       open();
       for (ScopeMembership scope : List.of(TODOS, PHOTOS, NOTES)) {
-        lane.await(replica.join(scope));
+        scheduler.await(replica.join(scope));
       }
     }
 
     private void open() {
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
-      replica = Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
+      replica =
+          Replica.open(scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
     }
 
     void close() {
-      lane.await(replica.closeAsync());
+      scheduler.await(replica.closeAsync());
       transport.close();
-      lane.turn();
+      scheduler.runUntilIdle();
     }
 
     void restart() {
       close();
       open();
-      lane.turn();
+      scheduler.runUntilIdle();
     }
 
     PeerAddress address() {
@@ -84,17 +85,17 @@ class SelectedReplicationTest {
     }
 
     void write(ScopeMembership scope, String document) {
-      lane.await(
+      scheduler.await(
           replica.edit(
               scope.document(document), (editor, now) -> editor.set(Path.of("n"), Value.of(1))));
     }
 
     boolean has(ScopeMembership scope, String document) {
-      return lane.await(replica.read(scope.document(document).documentId())).isPresent();
+      return scheduler.await(replica.read(scope.document(document).documentId())).isPresent();
     }
 
     Replicator replicator() {
-      List<Replicator> all = lane.await(replica.status()).replicators();
+      List<Replicator> all = scheduler.await(replica.status()).replicators();
       assertThat(all).hasSize(1);
       return all.get(0);
     }
@@ -102,13 +103,13 @@ class SelectedReplicationTest {
 
   private void replicate(ScopeMembership... scopes) {
     for (ScopeMembership scope : scopes) {
-      lane.await(alice.replica.addReplicator(bob.address(), Set.of(scope.scopeId())));
+      scheduler.await(alice.replica.addReplicator(bob.address(), Set.of(scope.scopeId())));
     }
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
   }
 
   @Test
-  void selectedScope_isExchangedBothWays_andNoOther() {
+  void addReplicator_selectedScope_syncsOnlyThatScopeInBothDirections() {
     alice.write(TODOS, "of alice");
     alice.write(PHOTOS, "of alice");
     bob.write(TODOS, "of bob");
@@ -119,12 +120,12 @@ class SelectedReplicationTest {
     alice.write(PHOTOS, "later");
     bob.write(PHOTOS, "later still");
     alice.write(TODOS, "later");
-    lane.pass(Duration.ofMinutes(3));
+    scheduler.advance(Duration.ofMinutes(3));
     assertThat(bob.has(TODOS, "later")).isTrue();
     assertThat(bob.has(PHOTOS, "of alice") || bob.has(PHOTOS, "later")).isFalse();
     assertThat(alice.has(PHOTOS, "of bob") || alice.has(PHOTOS, "later still")).isFalse();
     for (Device device : List.of(alice, bob)) {
-      assertThat(lane.await(device.replica.status()).peers())
+      assertThat(scheduler.await(device.replica.status()).peers())
           .singleElement()
           .satisfies(
               peer -> {
@@ -136,7 +137,7 @@ class SelectedReplicationTest {
   }
 
   @Test
-  void furtherScopes_areAdded_andEverythingToo() {
+  void addReplicator_again_extendsSelectionUpToAllScopes() {
     alice.write(PHOTOS, "a");
     alice.write(NOTES, "a");
     replicate(TODOS, NOTES);
@@ -144,8 +145,8 @@ class SelectedReplicationTest {
     assertThat(bob.has(PHOTOS, "a")).isFalse();
     assertThat(alice.replicator().scopes())
         .containsExactlyInAnyOrder(TODOS.scopeId(), NOTES.scopeId());
-    lane.await(alice.replica.addReplicator(bob.address()));
-    lane.pass(AWHILE);
+    scheduler.await(alice.replica.addReplicator(bob.address()));
+    scheduler.advance(SYNC_TIME);
     assertThat(bob.has(PHOTOS, "a")).isTrue();
     assertThat(alice.replicator().scopes()).isEmpty();
     assertThatThrownBy(() -> replicate(TODOS)).hasMessageContaining("remove that replicator first");
@@ -153,45 +154,45 @@ class SelectedReplicationTest {
 
   /** The peer's address has changed, so only the peer can dial after the restart. */
   @Test
-  void selection_holdsAfterARestart_whoeverDials() {
+  void selection_afterRestart_appliesWhenPeerDials() {
     replicate(TODOS);
     alice.close();
     bob.restart();
     bob.write(PHOTOS, "of bob");
     bob.write(TODOS, "of bob");
     alice.open();
-    lane.await(bob.replica.stayConnected(alice.address()));
-    lane.pass(Duration.ofMinutes(1));
+    scheduler.await(bob.replica.stayConnected(alice.address()));
+    scheduler.advance(Duration.ofMinutes(1));
     assertThat(alice.has(TODOS, "of bob")).isTrue();
     assertThat(alice.has(PHOTOS, "of bob")).isFalse();
   }
 
   @Test
   void pausedReplicator_exchangesNothingOverRestarts_untilItIsResumed() {
-    lane.await(alice.replica.addReplicator(bob.address()));
-    lane.pass(AWHILE);
-    assertThat(lane.await(alice.replica.pauseReplicator(bob.address()))).isTrue();
-    lane.await(bob.replica.stayConnected(alice.address()));
+    scheduler.await(alice.replica.addReplicator(bob.address()));
+    scheduler.advance(SYNC_TIME);
+    assertThat(scheduler.await(alice.replica.pauseReplicator(bob.address()))).isTrue();
+    scheduler.await(bob.replica.stayConnected(alice.address()));
     alice.write(TODOS, "a");
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
     assertThat(bob.has(TODOS, "a")).isFalse();
     assertThat(alice.replicator().behind()).hasValue(1);
     alice.restart();
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
     assertThat(bob.has(TODOS, "a")).isFalse();
     assertThat(alice.replicator().isPaused()).isTrue();
-    assertThat(lane.await(alice.replica.resumeReplicator(bob.address()))).isTrue();
-    lane.pass(AWHILE);
+    assertThat(scheduler.await(alice.replica.resumeReplicator(bob.address()))).isTrue();
+    scheduler.advance(SYNC_TIME);
     assertThat(bob.has(TODOS, "a")).isTrue();
     assertThat(alice.replicator().isPaused()).isFalse();
-    assertThat(lane.await(alice.replica.pauseReplicator(new PeerAddress("nobody")))).isFalse();
+    assertThat(scheduler.await(alice.replica.pauseReplicator(new PeerAddress("nobody")))).isFalse();
   }
 
   @Test
-  void peerThatIsAway_isBehindByWhatChangedSince() {
+  void behind_peerIsOffline_countsDocumentsChangedSinceLastSync() {
     replicate(TODOS);
     alice.write(TODOS, "before");
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
     assertThat(alice.replicator().behind()).hasValue(0);
     assertThat(alice.replicator().lastErrorAt()).isEmpty();
     network.cut(alice.replica.peerId(), bob.replica.peerId());
@@ -199,20 +200,20 @@ class SelectedReplicationTest {
       alice.write(TODOS, "document " + i % 3);
       alice.write(PHOTOS, "not selected " + i);
     }
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
     assertThat(alice.replicator().behind()).hasValue(3);
     assertThat(alice.replicator().lastError()).isPresent();
     assertThat(alice.replicator().lastErrorAt()).isPresent();
     alice.restart();
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
     assertThat(alice.replicator().behind()).hasValue(3);
     network.mend(alice.replica.peerId(), bob.replica.peerId());
-    lane.pass(Duration.ofMinutes(1));
+    scheduler.advance(Duration.ofMinutes(1));
     assertThat(alice.replicator().behind()).hasValue(0);
   }
 
   @Test
-  void dutyOfAnEarlierRelease_replicatesEverything() {
+  void replicator_storedByEarlierRelease_replicatesAllScopes() {
     alice.write(PHOTOS, "a");
     PeerAddress address = bob.address();
     alice.close();
@@ -220,7 +221,7 @@ class SelectedReplicationTest {
     alice.store.commit(
         Batch.ofStates(List.of(StateRecord.put("replicator/" + address.text(), value))));
     alice.open();
-    lane.pass(AWHILE);
+    scheduler.advance(SYNC_TIME);
     assertThat(bob.has(PHOTOS, "a")).isTrue();
   }
 }

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class SilentMemberTest implements PeerDiscovery.Listener {
   private static final Topic TOPIC = new Topic("hedge");
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Transport silent = network.transport(new PeerId(keys(9).peerKey().publicKey()));
 
   private static KeyStore keys(int number) {
@@ -30,24 +30,25 @@ class SilentMemberTest implements PeerDiscovery.Listener {
   private ReplicationPool pool(int number) {
     KeyStore keys = keys(number);
     Transport transport = network.transport(new PeerId(keys.peerKey().publicKey()));
-    Replica replica = Replica.open(lane.ports(keys, number, transport), ReplicaOptions.defaults());
-    lane.await(replica.join(ScopeMembership.open(Histories.SECRET)));
+    Replica replica =
+        Replica.open(scheduler.ports(keys, number, transport), ReplicaOptions.defaults());
+    scheduler.await(replica.join(ScopeMembership.open(Histories.SECRET)));
     return replica.replicate(TOPIC, PoolOptions.defaults());
   }
 
   @Test
-  void silentMember_keepsNobodyWaitingForTheOthers() {
-    silent.start(connection -> new Unheard());
-    PeerDiscovery.Gathering there = silent.discovery().orElseThrow().join(TOPIC, this);
+  void awaitInSync_memberNeverSendsHandshake_eventuallyCompletes() {
+    silent.start(connection -> new NoOpConnectionListener());
+    PeerDiscovery.Gathering topicMembership = silent.discovery().orElseThrow().join(TOPIC, this);
     ReplicationPool alice = pool(1);
     CompletableFuture<Void> inSync = alice.awaitInSync().toCompletableFuture();
     pool(2);
-    lane.pass(Duration.ofSeconds(10));
+    scheduler.advance(Duration.ofSeconds(10));
     assertThat(inSync).as("the silent peer may still send its handshake").isNotDone();
-    lane.pass(Duration.ofSeconds(50));
-    assertThat(lane.await(alice.status()).connected()).isEqualTo(2);
+    scheduler.advance(Duration.ofSeconds(50));
+    assertThat(scheduler.await(alice.status()).connected()).isEqualTo(2);
     assertThat(inSync).isCompleted();
-    there.close();
+    topicMembership.close();
   }
 
   @Override

@@ -11,14 +11,14 @@ import org.junit.jupiter.api.Test;
 /** Tests sync through a remote storage between devices that never run at the same time. */
 class StorageSyncTest {
   private final InMemStorage storage = new InMemStorage();
-  private final Device alice = new Device(storage::open);
-  private final Device bob = new Device(storage::open);
+  private final OfflineDevice alice = new OfflineDevice(storage::open);
+  private final OfflineDevice bob = new OfflineDevice(storage::open);
 
   @Test
-  void neverOnAtOnce_bothAreEqual() {
-    alice.on(replica -> Device.set(replica, "list", "milk", "2"));
-    bob.on(replica -> Device.set(replica, "list", "bread", "1"));
-    StorageStatus last = alice.on(replica -> {});
+  void sync_devicesNeverRunTogether_converge() {
+    alice.runSession(replica -> OfflineDevice.set(replica, "list", "milk", "2"));
+    bob.runSession(replica -> OfflineDevice.set(replica, "list", "bread", "1"));
+    StorageStatus last = alice.runSession(replica -> {});
 
     assertThat(last.findings()).isEmpty();
     assertThat(last.blocksIn()).isEqualTo(1);
@@ -26,49 +26,49 @@ class StorageSyncTest {
   }
 
   @Test
-  void chunkThatIsLost_isWrittenAgainByWhoeverHasIt() {
+  void sync_chunkIsLost_deviceWithChunkUploadsItAgain() {
     byte[] photo = new byte[1_000];
     Digest name = Digest.sha256(photo);
-    alice.on(replica -> Device.await(replica.chunks().put(List.of(photo))));
+    alice.runSession(replica -> OfflineDevice.await(replica.chunks().put(List.of(photo))));
     storage.open().contents().drop(name);
-    bob.on(
+    bob.runSession(
         replica -> {
           replica.chunks().fetch(name);
           replica.chunks().fetch(name);
-          Device.set(replica, "list", "milk", "2");
+          OfflineDevice.set(replica, "list", "milk", "2");
         });
     assertThat(storage.open().contents().get(name)).isEmpty();
-    alice.on(replica -> {});
+    alice.runSession(replica -> {});
     assertThat(storage.open().contents().get(name)).contains(photo);
   }
 
   @Test
-  void deviceThatWasRestored_fillsAnEmptiedFolderAlone() {
+  void sync_folderIsEmptied_restoredDeviceUploadsEverything() {
     CloudDrive.Folder folder = new CloudDrive().new Folder();
-    Device restored = new Device(folder::open);
-    restored.on(replica -> Device.set(replica, "list", "before", "1"));
+    OfflineDevice restored = new OfflineDevice(folder::open);
+    restored.runSession(replica -> OfflineDevice.set(replica, "list", "before", "1"));
     Store backup = StoreCopy.of(restored.store());
-    restored.on(replica -> Device.set(replica, "list", "between", "1"));
-    restored.use(backup);
-    restored.on(replica -> Device.set(replica, "list", "after", "1"));
-    folder.empty();
-    restored.on(replica -> {});
-    Device newcomer = new Device(folder::open);
-    newcomer.on(replica -> {});
-    assertThat(newcomer.fields("list")).isEqualTo(3);
+    restored.runSession(replica -> OfflineDevice.set(replica, "list", "between", "1"));
+    restored.replaceStore(backup);
+    restored.runSession(replica -> OfflineDevice.set(replica, "list", "after", "1"));
+    folder.deleteAllFiles();
+    restored.runSession(replica -> {});
+    OfflineDevice newDevice = new OfflineDevice(folder::open);
+    newDevice.runSession(replica -> {});
+    assertThat(newDevice.fieldCount("list")).isEqualTo(3);
   }
 
   @Test
-  void folderIsEmptied_oneDeviceWritesAgainWhatAnotherWroteThatNeverComesBack() {
+  void sync_folderIsEmptied_uploadsBlocksOfDepartedDevice() {
     CloudDrive.Folder folder = new CloudDrive().new Folder();
-    Device gone = new Device(folder::open);
-    gone.on(replica -> Device.set(replica, "list", "milk", "2"));
-    Device stays = new Device(folder::open);
-    stays.on(replica -> Device.set(replica, "list", "bread", "1"));
-    folder.empty();
-    stays.on(replica -> {});
-    Device newcomer = new Device(folder::open);
-    newcomer.on(replica -> {});
-    assertThat(newcomer.fields("list")).isEqualTo(2);
+    OfflineDevice departed = new OfflineDevice(folder::open);
+    departed.runSession(replica -> OfflineDevice.set(replica, "list", "milk", "2"));
+    OfflineDevice remaining = new OfflineDevice(folder::open);
+    remaining.runSession(replica -> OfflineDevice.set(replica, "list", "bread", "1"));
+    folder.deleteAllFiles();
+    remaining.runSession(replica -> {});
+    OfflineDevice newDevice = new OfflineDevice(folder::open);
+    newDevice.runSession(replica -> {});
+    assertThat(newDevice.fieldCount("list")).isEqualTo(2);
   }
 }

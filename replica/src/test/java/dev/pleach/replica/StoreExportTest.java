@@ -50,28 +50,29 @@ class StoreExportTest {
   private void write(String id, int blocks, long seed) {
     Random random = new Random(seed);
     DocumentName name = Histories.name(id);
-    List<Block> made = new ArrayList<>();
+    List<Block> created = new ArrayList<>();
     Map<Integer, Block> newest = new HashMap<>();
     for (int i = 0; i < blocks; i++) {
       int author = 1 + random.nextInt(3);
-      List<Block> on = new ArrayList<>();
-      for (int j = random.nextInt(3); j > 0 && !made.isEmpty(); j--) {
-        on.add(made.get(random.nextInt(made.size())));
+      List<Block> parents = new ArrayList<>();
+      for (int j = random.nextInt(3); j > 0 && !created.isEmpty(); j--) {
+        parents.add(created.get(random.nextInt(created.size())));
       }
       Optional<Block> back = Optional.ofNullable(newest.get(author));
-      back.ifPresent(on::remove);
+      back.ifPresent(parents::remove);
       byte[] payload = new byte[random.nextInt(20)];
       random.nextBytes(payload);
-      Block block = Block.append(Histories.author(author), name.documentId(), back, on, 1, payload);
-      made.add(block);
+      Block block =
+          Block.append(Histories.author(author), name.documentId(), back, parents, 1, payload);
+      created.add(block);
       newest.put(author, block);
     }
-    Set<Cid> vouched = new HashSet<>();
+    Set<Cid> authenticated = new HashSet<>();
     List<SignedBlock> signed = new ArrayList<>();
-    for (int i = made.size() - 1; i >= 0; i--) {
-      Block block = made.get(i);
-      boolean isSigned = !vouched.contains(block.cid()) || random.nextInt(30) == 0;
-      block.back().ifPresent(vouched::add);
+    for (int i = created.size() - 1; i >= 0; i--) {
+      Block block = created.get(i);
+      boolean isSigned = !authenticated.contains(block.cid()) || random.nextInt(30) == 0;
+      block.back().ifPresent(authenticated::add);
       signed.add(
           isSigned
               ? SignedBlock.sign(block, keyOf(block))
@@ -94,12 +95,13 @@ class StoreExportTest {
 
   private byte[] export() throws IOException {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StoreExport.run(store, List.of(DATABASE), any -> true, out, (at, of) -> {});
+    StoreExport.run(store, List.of(DATABASE), any -> true, out, (position, total) -> {});
     return out.toByteArray();
   }
 
-  private static Decoded<StoreImport.Report> take(Store into, byte[] archive) throws IOException {
-    return StoreImport.run(into, new ByteArrayInputStream(archive), SELF, (at, of) -> {});
+  private static Decoded<StoreImport.Report> importInto(Store into, byte[] archive)
+      throws IOException {
+    return StoreImport.run(into, new ByteArrayInputStream(archive), SELF, (position, total) -> {});
   }
 
   private static Map<Cid, byte[]> blocksOf(Store store) {
@@ -108,7 +110,7 @@ class StoreExportTest {
     return blocks;
   }
 
-  private static void assertSame(Store one, Store other) {
+  private static void assertSameContents(Store one, Store other) {
     assertThat(blocksOf(one).keySet()).isEqualTo(blocksOf(other).keySet());
     one.heads()
         .forEach((document, heads) -> assertThat(other.heads().heads(document)).isEqualTo(heads));
@@ -117,23 +119,23 @@ class StoreExportTest {
   }
 
   @Test
-  void everything_comesBack_andASecondTimeNothingIsNew() throws IOException {
+  void import_restoresEverything_andSecondImportAddsNothing() throws IOException {
     write("small", 1, 1);
     write("long", 3_000, 2);
     write("other", 40, 3);
     byte[] archive = export();
     assertThat(export()).isEqualTo(archive);
     Store copy = InMemStore.create();
-    StoreImport.Report report = take(copy, archive).orThrow();
+    StoreImport.Report report = importInto(copy, archive).orThrow();
     long blocks = blocksOf(store).size();
     assertThat(report).isEqualTo(new StoreImport.Report(blocks, blocks, 3, List.of(DATABASE)));
-    assertSame(store, copy);
-    assertThat(take(copy, archive).orThrow().added()).isZero();
-    assertSame(store, copy);
+    assertSameContents(store, copy);
+    assertThat(importInto(copy, archive).orThrow().added()).isZero();
+    assertSameContents(store, copy);
   }
 
   @Test
-  void piecesOfAttachments_comeAlong_butNotWithoutTheWhole() throws IOException {
+  void export_includesAttachmentChunks_unlessDisabled() throws IOException {
     write("small", 1, 1);
     ChunkTable chunks = new ChunkTable(store);
     List<byte[]> bytes = new ArrayList<>();
@@ -145,38 +147,38 @@ class StoreExportTest {
     List<Digest> names = bytes.stream().map(Digest::sha256).toList();
     chunks.put(names, bytes);
     Store copy = InMemStore.create();
-    assertThat(take(copy, export()).orThrow().documents()).isEqualTo(1);
+    assertThat(importInto(copy, export()).orThrow().documents()).isEqualTo(1);
     for (int i = 0; i < names.size(); i++) {
       assertThat(new ChunkTable(copy).find(names.get(i))).hasValue(bytes.get(i));
     }
-    assertSame(store, copy);
+    assertSameContents(store, copy);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    StoreExport.run(store, List.of(), Map.of(), any -> true, false, out, (at, of) -> {});
+    StoreExport.run(store, List.of(), Map.of(), any -> true, false, out, (position, total) -> {});
     Store without = InMemStore.create();
-    assertThat(take(without, out.toByteArray()).orThrow().documents()).isEqualTo(1);
+    assertThat(importInto(without, out.toByteArray()).orThrow().documents()).isEqualTo(1);
     assertThat(new ChunkTable(without).count()).isZero();
   }
 
   @Test
-  void anEmptyStore_isAnArchiveToo() throws IOException {
-    assertThat(take(InMemStore.create(), export()).orThrow())
+  void export_emptyStore_producesValidArchive() throws IOException {
+    assertThat(importInto(InMemStore.create(), export()).orThrow())
         .isEqualTo(new StoreImport.Report(0, 0, 0, List.of(DATABASE)));
   }
 
   @Test
-  void otherScopes_areLeftOut() throws IOException {
+  void export_unselectedScopes_areOmitted() throws IOException {
     write("mine", 5, 1);
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StoreExport.Report report =
-        StoreExport.run(store, List.of(), any -> false, out, (at, of) -> {});
+        StoreExport.run(store, List.of(), any -> false, out, (position, total) -> {});
     assertThat(report).isEqualTo(new StoreExport.Report(0, 0));
-    assertThat(take(InMemStore.create(), out.toByteArray()).orThrow().blocks()).isZero();
+    assertThat(importInto(InMemStore.create(), out.toByteArray()).orThrow().blocks()).isZero();
   }
 
   @Test
-  void progress_endsAtAll() throws IOException {
+  void progress_increasesToOneHundredPercent() throws IOException {
     write("doc", 2_500, 1);
-    List<Long> said = new ArrayList<>();
+    List<Long> percentages = new ArrayList<>();
     List<Integer> written = new ArrayList<>();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     StoreExport.run(
@@ -184,84 +186,84 @@ class StoreExportTest {
         List.of(),
         any -> true,
         out,
-        (at, of) -> {
-          said.add(100 * at / of);
+        (position, total) -> {
+          percentages.add(100 * position / total);
           written.add(out.size());
         });
-    assertThat(said).isSorted().endsWith(100L).hasSizeGreaterThan(2);
+    assertThat(percentages).isSorted().endsWith(100L).hasSizeGreaterThan(2);
     assertThat(written).as("scanning the store takes as long as writing").startsWith(0, 0);
-    said.clear();
+    percentages.clear();
     StoreImport.run(
             InMemStore.create(),
             new ByteArrayInputStream(out.toByteArray()),
             SELF,
-            (at, of) -> said.add(100 * at / of))
+            (position, total) -> percentages.add(100 * position / total))
         .orThrow();
-    assertThat(said).isSorted().endsWith(100L).hasSizeGreaterThan(2);
+    assertThat(percentages).isSorted().endsWith(100L).hasSizeGreaterThan(2);
   }
 
   @Test
-  void aCutArchive_isRefusedKeepsWhatCameAndGoesOnWithTheWhole() throws IOException {
+  void import_truncatedArchive_isRejectedButRetainsBlocksAndCanResume() throws IOException {
     write("doc", 2_600, 1);
     byte[] archive = export();
     Store copy = InMemStore.create();
     int before = 0;
     for (int cut = 0; cut < archive.length; cut += archive.length / 9) {
-      Decoded<StoreImport.Report> taken = take(copy, Arrays.copyOf(archive, cut));
-      assertThat(taken.refusal().orElseThrow()).hasLineCount(1);
+      Decoded<StoreImport.Report> result = importInto(copy, Arrays.copyOf(archive, cut));
+      assertThat(result.refusal().orElseThrow()).hasLineCount(1);
       assertThat(blocksOf(copy).size()).isGreaterThanOrEqualTo(before);
       before = blocksOf(copy).size();
     }
     assertThat(before).isPositive();
-    StoreImport.Report report = take(copy, archive).orThrow();
+    StoreImport.Report report = importInto(copy, archive).orThrow();
     assertThat(report.added()).isEqualTo(report.blocks() - before);
-    assertSame(store, copy);
+    assertSameContents(store, copy);
   }
 
   @Test
-  void aCutAtEachByteOfASmallArchive_isRefused() throws IOException {
+  void import_truncatedAtAnyByte_isRejected() throws IOException {
     write("doc", 3, 1);
     byte[] archive = export();
     for (int cut = 0; cut < archive.length; cut++) {
-      assertThat(take(InMemStore.create(), Arrays.copyOf(archive, cut)).value())
+      assertThat(importInto(InMemStore.create(), Arrays.copyOf(archive, cut)).value())
           .as("%d", cut)
           .isEmpty();
     }
   }
 
   @Test
-  void aFlippedBit_isRefused_wherever() throws IOException {
+  void import_bitFlippedInAnyByte_isRejected() throws IOException {
     write("doc", 4, 1);
     byte[] archive = export();
-    for (int at = 0; at < archive.length; at++) {
-      byte[] damaged = archive.clone();
-      damaged[at] ^= (byte) (1 << (at % 8));
+    for (int position = 0; position < archive.length; position++) {
+      byte[] corrupt = archive.clone();
+      corrupt[position] ^= (byte) (1 << (position % 8));
       Store copy = InMemStore.create();
-      assertThat(take(copy, damaged).value()).as("byte %d", at).isEmpty();
+      assertThat(importInto(copy, corrupt).value()).as("byte %d", position).isEmpty();
       blocksOf(copy).keySet().forEach(cid -> assertThat(blocksOf(store)).containsKey(cid));
     }
   }
 
   @Test
-  void moreAfterTheEnd_isRefused() throws IOException {
+  void import_trailingBytes_isRejected() throws IOException {
     write("doc", 4, 1);
     byte[] archive = export();
-    byte[] twice = Arrays.copyOf(archive, archive.length + 40);
-    assertThat(take(InMemStore.create(), twice).value()).isEmpty();
+    byte[] extended = Arrays.copyOf(archive, archive.length + 40);
+    assertThat(importInto(InMemStore.create(), extended).value()).isEmpty();
   }
 
   @Test
-  void garbage_isRefusedInOneLine() throws IOException {
+  void import_randomBytes_isRejectedWithOneLineMessage() throws IOException {
     Random random = new Random(1);
     for (int i = 0; i < 200; i++) {
       byte[] garbage = new byte[random.nextInt(200)];
       random.nextBytes(garbage);
-      assertThat(take(InMemStore.create(), garbage).refusal().orElseThrow()).hasLineCount(1);
+      assertThat(importInto(InMemStore.create(), garbage).refusal().orElseThrow()).hasLineCount(1);
     }
   }
 
   @Test
-  void everyBlock_canBeReachedFromTheRoot() throws IOException {
+  void export_everyBlockIsReachableFromRoot() throws IOException {
     write("doc", 1_500, 1);
     write("other", 20, 2);
     CarReader car = CarReader.open(new ByteArrayInputStream(export())).orThrow();
@@ -272,45 +274,47 @@ class StoreExportTest {
       sections.put(next.get().cid(), next.get().bytes());
     }
     Set<Cid> reached = new HashSet<>();
-    Deque<Cid> open = new ArrayDeque<>(car.roots());
-    while (!open.isEmpty()) {
-      Cid cid = open.pop();
+    Deque<Cid> toVisit = new ArrayDeque<>(car.roots());
+    while (!toVisit.isEmpty()) {
+      Cid cid = toVisit.pop();
       if (reached.add(cid)) {
         assertThat(sections).containsKey(cid);
-        links(DagCbor.decode(sections.get(cid), 1 << 22).orThrow(), open);
+        collectLinks(DagCbor.decode(sections.get(cid), 1 << 22).orThrow(), toVisit);
       }
     }
     assertThat(reached).isEqualTo(sections.keySet());
   }
 
-  private static void links(Value value, Deque<Cid> into) {
+  private static void collectLinks(Value value, Deque<Cid> into) {
     if (value instanceof Value.Link link) {
       into.push(link.cid());
     } else if (value instanceof Value.ListValue list) {
-      list.values().forEach(item -> links(item, into));
+      list.values().forEach(item -> collectLinks(item, into));
     } else if (value instanceof Value.MapValue map) {
-      map.entries().values().forEach(item -> links(item, into));
+      map.entries().values().forEach(item -> collectLinks(item, into));
     }
   }
 
   @Test
-  void blocksThatNoSignatureCovers_areRefused() throws IOException {
+  void import_blocksNotCoveredBySignature_isRejected() throws IOException {
     DocumentName name = Histories.name("doc");
     SignedBlock signed = new Histories(name).next(1);
     loader.add(name, new SignedBlock(signed.block(), Optional.empty()));
     loader.finish();
     Store copy = InMemStore.create();
-    assertThat(take(copy, export()).refusal().orElseThrow()).contains("1 blocks lack a signature");
+    assertThat(importInto(copy, export()).refusal().orElseThrow())
+        .contains("1 blocks lack a signature");
     assertThat(blocksOf(copy)).isEmpty();
   }
 
   @Test
-  void aWrongSignature_isRefused() throws IOException {
+  void import_invalidSignature_isRejected() throws IOException {
     DocumentName name = Histories.name("doc");
     SignedBlock one = new Histories(name).next(1);
     SignedBlock other = new Histories(Histories.name("x")).next(2);
     loader.add(name, new SignedBlock(one.block(), other.signature()));
     loader.finish();
-    assertThat(take(InMemStore.create(), export()).refusal().orElseThrow()).contains("signature");
+    assertThat(importInto(InMemStore.create(), export()).refusal().orElseThrow())
+        .contains("signature");
   }
 }

@@ -32,8 +32,8 @@ final class SubscribedReplica {
   /** The time after which the engine has resolved an in-doubt commit. */
   static final Duration RECOVERY_DELAY = Duration.ofSeconds(5);
 
-  final HandTurnedLane scheduler = new HandTurnedLane();
-  final DamagedStore store = new DamagedStore(InMemStore.create());
+  final ManualScheduler scheduler = new ManualScheduler();
+  final CorruptibleStore store = new CorruptibleStore(InMemStore.create());
   final List<DocumentChange> changes = new ArrayList<>();
   final Replica replica;
 
@@ -53,8 +53,8 @@ final class SubscribedReplica {
                 random::nextBytes,
                 List.of()),
             ReplicaOptions.defaults());
-    await(replica.join(OneReplica.SCOPE));
-    await(replica.subscribe(OneReplica.ID, changes::add));
+    await(replica.join(StandaloneReplica.SCOPE));
+    await(replica.subscribe(StandaloneReplica.ID, changes::add));
   }
 
   static DocumentId id(String document) {
@@ -78,7 +78,7 @@ final class SubscribedReplica {
 
   /** Runs all ready tasks, and returns the future in its current state. */
   <T> CompletableFuture<T> run(CompletionStage<T> stage) {
-    scheduler.turn();
+    scheduler.runUntilIdle();
     return stage.toCompletableFuture();
   }
 
@@ -105,7 +105,7 @@ final class SubscribedReplica {
         new Delivery(
             1, name.scope(), id(document), Optional.of(name), Delivery.Origin.EXCHANGE, records);
     await(
-        replica.lane.call(
+        replica.executor.call(
             () -> replica.engine.intake().take(List.of(delivery), sender.replica.peerId())));
   }
 

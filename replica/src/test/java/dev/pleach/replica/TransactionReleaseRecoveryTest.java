@@ -21,13 +21,13 @@ class TransactionReleaseRecoveryTest {
     assertThat(device.setTitle("a", "local")).isCompletedExceptionally();
     assertThat(device.changes).isEmpty();
 
-    device.scheduler.pass(SubscribedReplica.RECOVERY_DELAY);
+    device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
 
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.RELEASED);
     assertThat(device.changesOf("a").get(0).after().toValue())
         .isEqualTo(sender.changesOf("a").get(0).after().toValue());
     assertThat(device.waitingDocuments()).isEmpty();
-    device.scheduler.pass(Duration.ofDays(2));
+    device.scheduler.advance(Duration.ofDays(2));
     assertThat(device.changes).hasSize(1);
   }
 
@@ -55,7 +55,7 @@ class TransactionReleaseRecoveryTest {
   void release_failedWriteDidNotReachTheStore_happensWhenTheWaitExpires() {
     failReleaseWithoutWriting();
 
-    device.scheduler.pass(Duration.ofDays(2));
+    device.scheduler.advance(Duration.ofDays(2));
 
     assertThat(device.causesOf("a")).containsExactly(ChangeCause.RELEASED);
     assertThat(device.waitingDocuments()).isEmpty();
@@ -64,7 +64,7 @@ class TransactionReleaseRecoveryTest {
   private void failReleaseWithoutWriting() {
     device.failBeforeWriting(SubscribedReplica::changesWaitingDocuments);
     assertThat(device.setTitle("a", "local")).isCompletedExceptionally();
-    device.scheduler.pass(SubscribedReplica.RECOVERY_DELAY);
+    device.scheduler.advance(SubscribedReplica.RECOVERY_DELAY);
     assertThat(device.changes).isEmpty();
     assertThat(device.waitingDocuments()).containsExactly(SubscribedReplica.id("a"));
   }

@@ -25,13 +25,13 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Tests sync between two or three replicas that use the real head exchange protocol on one {@link
- * HandTurnedLane}.
+ * ManualScheduler}.
  */
 class TwoReplicasTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
 
@@ -55,16 +55,17 @@ class TwoReplicasTest {
     }
 
     private Replica open() {
-      return Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
+      return Replica.open(
+          scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
     }
 
     void restart() {
-      lane.await(replica.closeAsync());
+      scheduler.await(replica.closeAsync());
       transport.close();
-      lane.turn();
+      scheduler.runUntilIdle();
       transport = network.transport(id());
       replica = open();
-      lane.turn();
+      scheduler.runUntilIdle();
     }
 
     PeerAddress address() {
@@ -72,39 +73,40 @@ class TwoReplicasTest {
     }
 
     void set(String document, String field, Value value) {
-      lane.await(
+      scheduler.await(
           replica.edit(
               Histories.name(document), (editor, now) -> editor.set(Path.of(field), value)));
     }
 
     void increment(String document) {
-      lane.await(
+      scheduler.await(
           replica.edit(
               Histories.name(document),
               (editor, now) -> editor.increment(Path.of("n"), Value.of(1))));
     }
 
     Value read(String document) {
-      return lane.await(replica.read(Histories.name(document).documentId()))
+      return scheduler
+          .await(replica.read(Histories.name(document).documentId()))
           .orElseThrow()
           .toValue();
     }
 
     ReplicaRoots roots() {
-      return lane.await(replica.roots());
+      return scheduler.await(replica.roots());
     }
 
     void join() {
-      lane.await(replica.join(SCOPE));
+      scheduler.await(replica.join(SCOPE));
     }
   }
 
   private void connect(Peer from, Peer to) {
-    lane.await(from.replica.addReplicator(to.address()));
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.await(from.replica.addReplicator(to.address()));
+    scheduler.advance(Duration.ofSeconds(5));
   }
 
-  private void assertEqual(Peer... peers) {
+  private void assertConverged(Peer... peers) {
     for (Peer peer : peers) {
       assertThat(peer.roots()).isEqualTo(peers[0].roots());
       assertThat(StoreCheck.run(peer.store, blocks -> {}).findings()).isEmpty();
@@ -112,7 +114,7 @@ class TwoReplicasTest {
   }
 
   @Test
-  void defra1275_bothDirectionsOnContact() {
+  void defra1275_connect_syncsBothDirections() {
     alice.join();
     bob.join();
     alice.set("doc", "title", Value.of("hedge"));
@@ -120,14 +122,14 @@ class TwoReplicasTest {
     alice.increment("doc");
     bob.increment("doc");
     connect(bob, alice);
-    assertEqual(alice, bob);
+    assertConverged(alice, bob);
     assertThat(alice.read("doc"))
         .isEqualTo(
             Value.of(Map.of("title", Value.of("hedge"), "done", Value.of(true), "n", Value.of(2))));
   }
 
   @Test
-  void roots_askedForAfterEachChange_areThoseOfAReplicaThatReadsAllAnew() {
+  void roots_queriedAfterEachChange_equalRootsAfterRestart() {
     alice.join();
     for (String document : List.of("one", "two", "one", "three", "one")) {
       ReplicaRoots before = alice.roots();
@@ -142,13 +144,13 @@ class TwoReplicasTest {
   }
 
   @Test
-  void inSync_isKnownToBothSides_howeverTheyBecameEqual() {
+  void inSync_afterAnyCombinationOfChanges_isReportedOnBothSides() {
     alice.join();
     bob.join();
     connect(bob, alice);
     assertInSync("without documents");
     alice.increment("doc");
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertInSync("after a live push");
     List<Runnable> changes =
         List.of(
@@ -156,27 +158,27 @@ class TwoReplicasTest {
             () -> bob.increment("doc"),
             () -> alice.increment("new to bob"),
             () -> bob.increment("new to alice"));
-    for (int both = 1; both < 1 << changes.size(); both++) {
+    for (int changeMask = 1; changeMask < 1 << changes.size(); changeMask++) {
       network.cut(alice.id(), bob.id());
       for (int i = 0; i < changes.size(); i++) {
-        if ((both >> i & 1) == 1) {
+        if ((changeMask >> i & 1) == 1) {
           changes.get(i).run();
         }
       }
       network.mend(alice.id(), bob.id());
-      lane.pass(Duration.ofSeconds(5));
-      assertInSync("after changes " + Integer.toBinaryString(both));
+      scheduler.advance(Duration.ofSeconds(5));
+      assertInSync("after changes " + Integer.toBinaryString(changeMask));
     }
   }
 
   private void assertInSync(String when) {
     for (Peer peer : List.of(alice, bob)) {
-      assertThat(lane.await(peer.replica.status()).peers())
+      assertThat(scheduler.await(peer.replica.status()).peers())
           .as(when)
           .singleElement()
           .satisfies(status -> assertThat(status.isInSync()).as("%s", status).isTrue());
     }
-    assertEqual(alice, bob);
+    assertConverged(alice, bob);
   }
 
   @Test
@@ -185,13 +187,13 @@ class TwoReplicasTest {
     bob.join();
     connect(bob, alice);
     List<DocumentChange> changes = new ArrayList<>();
-    lane.await(bob.replica.subscribe(SCOPE.scopeId(), (id, state) -> {}, changes::add));
+    scheduler.await(bob.replica.subscribe(SCOPE.scopeId(), (id, state) -> {}, changes::add));
     for (int i = 0; i < 20; i++) {
       alice.increment("doc");
       bob.increment("doc");
     }
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(alice, bob);
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(alice, bob);
     assertThat(alice.read("doc")).isEqualTo(Value.of(Map.of("n", Value.of(40))));
     assertThat(changes).hasSizeGreaterThanOrEqualTo(21);
     assertThat(changes).anyMatch(DocumentChange::isLocal).anyMatch(change -> !change.isLocal());
@@ -205,8 +207,8 @@ class TwoReplicasTest {
     }
     connect(bob, alice);
     bob.join();
-    lane.pass(Duration.ofSeconds(30));
-    assertEqual(alice, bob);
+    scheduler.advance(Duration.ofSeconds(30));
+    assertConverged(alice, bob);
     assertThat(bob.read("doc499")).isEqualTo(Value.of(Map.of("n", Value.of(499))));
   }
 
@@ -217,32 +219,32 @@ class TwoReplicasTest {
     PeerAddress before = alice.address();
     connect(bob, alice);
     network.cut(alice.id(), bob.id());
-    lane.turn();
+    scheduler.runUntilIdle();
     alice.set("doc", "a", Value.of(1));
     bob.set("doc", "b", Value.of(2));
-    lane.pass(Duration.ofSeconds(3));
+    scheduler.advance(Duration.ofSeconds(3));
     network.mend(alice.id(), bob.id());
-    lane.pass(Duration.ofSeconds(40));
-    assertEqual(alice, bob);
-    assertThat(lane.await(bob.replica.status()).replicators())
+    scheduler.advance(Duration.ofSeconds(40));
+    assertConverged(alice, bob);
+    assertThat(scheduler.await(bob.replica.status()).replicators())
         .singleElement()
         .satisfies(replicator -> assertThat(replicator.isConnected()).isTrue())
         .satisfies(replicator -> assertThat(replicator.address()).isEqualTo(before));
   }
 
   @Test
-  void restart_takesUpReplicatorsAndScopes() {
+  void restart_resumesReplicatorsAndScopes() {
     alice.join();
     bob.join();
     connect(bob, alice);
     bob.restart();
     alice.set("doc", "a", Value.of(1));
-    lane.pass(Duration.ofSeconds(40));
-    assertEqual(alice, bob);
+    scheduler.advance(Duration.ofSeconds(40));
+    assertConverged(alice, bob);
   }
 
   @Test
-  void defra4010_chainRelays() {
+  void defra4010_chainOfPeers_forwardsEdits() {
     Peer carol = new Peer(3);
     alice.join();
     bob.join();
@@ -251,26 +253,26 @@ class TwoReplicasTest {
     connect(carol, bob);
     alice.increment("doc");
     carol.increment("doc");
-    lane.pass(Duration.ofSeconds(5));
-    assertEqual(alice, bob, carol);
+    scheduler.advance(Duration.ofSeconds(5));
+    assertConverged(alice, bob, carol);
   }
 
   @Test
-  void notJoined_learnsNothingAndSaysDenied() {
+  void scopeNotJoined_receivesNothingAndReportsDenied() {
     alice.join();
     alice.set("secret", "a", Value.of(1));
     connect(bob, alice);
-    assertThat(lane.await(bob.replica.status()).documents()).isZero();
-    assertThat(lane.await(bob.replica.status()).replicators())
+    assertThat(scheduler.await(bob.replica.status()).documents()).isZero();
+    assertThat(scheduler.await(bob.replica.status()).replicators())
         .singleElement()
         .satisfies(r -> assertThat(r.lastError().orElse("")).contains("DENIED"));
     bob.join();
-    lane.pass(Duration.ofSeconds(30));
-    assertEqual(alice, bob);
+    scheduler.advance(Duration.ofSeconds(30));
+    assertConverged(alice, bob);
   }
 
   @Test
-  void bigDocument_arrivesWholeInPacks() {
+  void largeDocument_isTransferredCompletelyInPacks() {
     alice.join();
     String text = "x".repeat(20_000);
     for (int i = 0; i < 60; i++) {
@@ -278,8 +280,8 @@ class TwoReplicasTest {
     }
     bob.join();
     connect(bob, alice);
-    lane.pass(Duration.ofSeconds(30));
-    assertEqual(alice, bob);
+    scheduler.advance(Duration.ofSeconds(30));
+    assertConverged(alice, bob);
   }
 
   /**
@@ -300,34 +302,34 @@ class TwoReplicasTest {
   }
 
   @Test
-  void manyForkedAuthors_othersAtEachSide_endEqual() {
+  void manyForkedAuthors_differentOnEachSide_converge() {
     fork(alice, 1_000, 1_600);
     fork(bob, 1_600, 2_200);
     alice.join();
     bob.join();
     connect(bob, alice);
-    lane.pass(Duration.ofMinutes(10));
-    assertEqual(alice, bob);
-    assertThat(lane.await(alice.replica.status()).convicted()).isEqualTo(1_200);
+    scheduler.advance(Duration.ofMinutes(10));
+    assertConverged(alice, bob);
+    assertThat(scheduler.await(alice.replica.status()).convicted()).isEqualTo(1_200);
   }
 
   @Test
-  void idle_comesToRest() {
+  void idleConnection_sendsFewBytes() {
     alice.join();
     bob.join();
     alice.set("doc", "a", Value.of(1));
     connect(bob, alice);
-    lane.pass(Duration.ofMinutes(2));
+    scheduler.advance(Duration.ofMinutes(2));
     long before = bytes(bob);
-    lane.pass(Duration.ofMinutes(60));
+    scheduler.advance(Duration.ofMinutes(60));
     assertThat(bytes(bob) - before).as("bytes of an idle hour").isLessThan(60 * 400);
-    assertThat(lane.await(bob.replica.status()).peers())
+    assertThat(scheduler.await(bob.replica.status()).peers())
         .singleElement()
         .satisfies(peer -> assertThat(peer.isInSync()).isTrue());
   }
 
   private long bytes(Peer peer) {
-    return lane.await(peer.replica.status()).peers().stream()
+    return scheduler.await(peer.replica.status()).peers().stream()
         .mapToLong(p -> p.bytesIn() + p.bytesOut())
         .sum();
   }
@@ -338,21 +340,21 @@ class TwoReplicasTest {
     bob.join();
     alice.set("a", "n", Value.of(1));
     CompletableFuture<Void> inSync = bob.replica.awaitInSync().toCompletableFuture();
-    lane.turn();
+    scheduler.runUntilIdle();
     assertThat(inSync).isNotDone();
 
     connect(bob, alice);
 
     assertThat(inSync).isCompleted();
     assertThat(bob.read("a")).isEqualTo(alice.read("a"));
-    lane.await(bob.replica.awaitInSync()); // Completes immediately.
+    scheduler.await(bob.replica.awaitInSync()); // Completes immediately.
   }
 
   @Test
   void awaitInSync_replicaCloses_fails() {
     CompletableFuture<Void> inSync = bob.replica.awaitInSync().toCompletableFuture();
-    lane.turn();
-    lane.await(bob.replica.closeAsync());
+    scheduler.runUntilIdle();
+    scheduler.await(bob.replica.closeAsync());
 
     assertThatThrownBy(inSync::join).hasCauseInstanceOf(ReplicaClosedException.class);
   }

@@ -26,13 +26,13 @@ class ViewOfViewTest {
    * For titles with this prefix, the test's view treats the source row as insufficient and requires
    * the document.
    */
-  private static final String LONG = "7";
+  private static final String UNDERIVABLE_PREFIX = "7";
 
-  private final OneReplica one = new OneReplica(InMemStore.create());
-  private int merged;
+  private final StandaloneReplica device = new StandaloneReplica(InMemStore.create());
+  private int mergeCount;
 
   /** A view with one row for each document, keyed by the reversed title. */
-  private final class Backwards implements ViewOfView {
+  private final class ReversedTitleView implements ViewOfView {
     @Override
     public String source() {
       return "titles";
@@ -41,15 +41,15 @@ class ViewOfViewTest {
     @Override
     public boolean deriveFrom(ViewRow source, Rows rows) {
       String title = new String(source.key(), StandardCharsets.UTF_8);
-      if (!title.startsWith(LONG)) {
+      if (!title.startsWith(UNDERIVABLE_PREFIX)) {
         put(title, rows);
       }
-      return !title.startsWith(LONG);
+      return !title.startsWith(UNDERIVABLE_PREFIX);
     }
 
     @Override
     public void derive(DocumentId document, DocumentSnapshot state, Rows rows) {
-      merged++;
+      mergeCount++;
       put(title(state), rows);
     }
 
@@ -66,22 +66,24 @@ class ViewOfViewTest {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static DocumentEdit titled(int document, int title) {
+  private static DocumentEdit setTitleEdit(int document, int title) {
     return new DocumentEdit(
         Histories.name("d" + document),
         (editor, now) -> editor.set(Path.of("title"), Value.of(String.valueOf(title))));
   }
 
-  private void begin() {
+  private void createSourceViewAndDocuments() {
     ViewFunction titles = (document, state, rows) -> rows.put(bytes(title(state)), new byte[0]);
-    one.await(one.replica().openView(OneReplica.ID, "titles", 1, titles));
-    one.await(
-        one.replica()
-            .editMany(IntStream.range(0, DOCUMENTS).mapToObj(i -> titled(i, i % 50)).toList()));
+    device.await(device.replica().openView(StandaloneReplica.ID, "titles", 1, titles));
+    device.await(
+        device
+            .replica()
+            .editMany(
+                IntStream.range(0, DOCUMENTS).mapToObj(i -> setTitleEdit(i, i % 50)).toList()));
   }
 
   private CompletionStage<View> open(String name, ViewFunction function) {
-    return one.replica().openView(OneReplica.ID, name, 1, function);
+    return device.replica().openView(StandaloneReplica.ID, name, 1, function);
   }
 
   private static List<String> rows(View view) {
@@ -94,47 +96,52 @@ class ViewOfViewTest {
   }
 
   private List<String> rowsByMerging() {
-    return rows(one.await(open("by merging", new Backwards()::derive)));
+    return rows(device.await(open("by merging", new ReversedTitleView()::derive)));
   }
 
   @Example
-  void openView_besideItsSource_mergesOnlyWhatRowsDoNotSay() {
-    begin();
+  void openView_sourceIsOpen_mergesOnlyDocumentsWithInsufficientRows() {
+    createSourceViewAndDocuments();
 
-    View view = one.await(open("backwards", new Backwards()));
+    View view = device.await(open("backwards", new ReversedTitleView()));
 
-    assertThat(merged).isEqualTo(DOCUMENTS / 50);
+    assertThat(mergeCount).isEqualTo(DOCUMENTS / 50);
     assertThat(rows(view)).hasSize(DOCUMENTS).isEqualTo(rowsByMerging());
   }
 
   @Property(tries = 15, shrinking = ShrinkingMode.OFF)
-  void view_whateverHappensWhileItIsFilled_isWhatDocumentsSay(@ForAll long seed) {
-    new ViewOfViewTest().tellAStory(new Random(seed));
+  void view_changesAndCrashesWhileBuilding_matchesDocuments(@ForAll long seed) {
+    new ViewOfViewTest().runScenario(new Random(seed));
   }
 
-  private void tellAStory(Random random) {
-    begin();
-    CompletionStage<View> view = open("backwards", new Backwards());
+  private void runScenario(Random random) {
+    createSourceViewAndDocuments();
+    CompletionStage<View> view = open("backwards", new ReversedTitleView());
     for (int step = 0; step < 6; step++) {
-      one.lane().turnSome(1 + random.nextInt(3));
+      device.scheduler().runTasks(1 + random.nextInt(3));
       int document = random.nextInt(DOCUMENTS + 20);
       CompletionStage<?> unused =
           switch (random.nextInt(10)) {
-            case 0 -> one.replica().dropView(OneReplica.ID, "titles");
-            case 1, 2 -> one.replica().edit(Histories.name("d" + document), (e, now) -> e.clear());
+            case 0 -> device.replica().dropView(StandaloneReplica.ID, "titles");
+            case 1, 2 ->
+                device.replica().edit(Histories.name("d" + document), (e, now) -> e.clear());
             case 3, 4 ->
-                one.replica()
+                device
+                    .replica()
                     .erasures()
                     .erase(
-                        OneReplica.ID, OneReplica.SCOPE, List.of(Histories.name("d" + document)));
-            default -> one.replica().editMany(List.of(titled(document, random.nextInt(100))));
+                        StandaloneReplica.ID,
+                        StandaloneReplica.SCOPE,
+                        List.of(Histories.name("d" + document)));
+            default ->
+                device.replica().editMany(List.of(setTitleEdit(document, random.nextInt(100))));
           };
     }
     if (random.nextInt(4) == 0) {
-      one.crash();
-      view = open("backwards", new Backwards());
+      device.crash();
+      view = open("backwards", new ReversedTitleView());
     }
 
-    assertThat(rows(one.await(view))).isEqualTo(rowsByMerging());
+    assertThat(rows(device.await(view))).isEqualTo(rowsByMerging());
   }
 }

@@ -28,17 +28,17 @@ class ViewTest {
   private static final List<String> DOCUMENTS = List.of("a", "b", "c", "d", "e", "f", "g");
 
   private final Store store = InMemStore.create();
-  private final OneReplica one = new OneReplica(store);
+  private final StandaloneReplica device = new StandaloneReplica(store);
 
   /**
    * Emits one row for each document, with the title as the key and the field {@code n} as the
    * value.
    */
   private static void byTitle(DocumentId document, DocumentSnapshot state, ViewFunction.Rows rows) {
-    rows.put(bytes(text(state, "title")), bytes(text(state, "n")));
+    rows.put(bytes(stringField(state, "title")), bytes(stringField(state, "n")));
   }
 
-  private static String text(DocumentSnapshot state, String field) {
+  private static String stringField(DocumentSnapshot state, String field) {
     return state
         .get(Path.of(field))
         .filter(Value.Text.class::isInstance)
@@ -50,7 +50,7 @@ class ViewTest {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  private static String show(byte[] key, DocumentId document, byte[] value) {
+  private static String formatRow(byte[] key, DocumentId document, byte[] value) {
     return new String(key, StandardCharsets.UTF_8)
         + "="
         + new String(value, StandardCharsets.UTF_8)
@@ -59,13 +59,16 @@ class ViewTest {
   }
 
   private View open(int version) {
-    return one.await(one.replica().openView(OneReplica.ID, "titles", version, ViewTest::byTitle));
+    return device.await(
+        device.replica().openView(StandaloneReplica.ID, "titles", version, ViewTest::byTitle));
   }
 
   private static List<String> rows(View view) {
     List<String> rows = new ArrayList<>();
     view.scan(
-        new byte[0], new byte[0], row -> rows.add(show(row.key(), row.document(), row.value())));
+        new byte[0],
+        new byte[0],
+        row -> rows.add(formatRow(row.key(), row.document(), row.value())));
     return rows;
   }
 
@@ -74,7 +77,8 @@ class ViewTest {
     List<ViewRow> rows = new ArrayList<>();
     for (String name : DOCUMENTS) {
       DocumentId id = Histories.name(name).documentId();
-      one.await(one.replica().read(id))
+      device
+          .await(device.replica().read(id))
           .filter(DocumentSnapshot::exists)
           .ifPresent(
               state -> byTitle(id, state, (key, value) -> rows.add(new ViewRow(key, id, value))));
@@ -82,7 +86,7 @@ class ViewTest {
     rows.sort(
         Comparator.comparing(ViewRow::key, Arrays::compareUnsigned)
             .thenComparing(ViewRow::document));
-    return rows.stream().map(row -> show(row.key(), row.document(), row.value())).toList();
+    return rows.stream().map(row -> formatRow(row.key(), row.document(), row.value())).toList();
   }
 
   private static void assertNoRows(Store store) {
@@ -108,22 +112,22 @@ class ViewTest {
 
   @Test
   void edit_completed_isInTheView() {
-    one.set("a", "title", "before");
+    device.set("a", "title", "before");
     View view = open(1);
     assertThat(rows(view)).hasSize(1);
 
-    one.set("a", "title", "x");
-    one.set("b", "title", "x");
+    device.set("a", "title", "x");
+    device.set("b", "title", "x");
     assertThat(view.get(bytes("x"))).hasSize(2);
     assertThat(view.get(bytes("before"))).isEmpty();
 
-    one.unset("a", "title");
+    device.unset("a", "title");
     assertThat(view.get(bytes("x"))).hasSize(1);
     assertThat(rows(view)).hasSize(1);
   }
 
   @Test
-  void scan_keysOfAnyBytes_areInTheirOrder() {
+  void scan_arbitraryKeyBytes_returnsRowsInKeyOrder() {
     List<byte[]> keys =
         List.of(
             new byte[] {},
@@ -136,15 +140,16 @@ class ViewTest {
             new byte[] {1, 1},
             new byte[] {(byte) 0xff});
     View view =
-        one.await(
-            one.replica()
+        device.await(
+            device
+                .replica()
                 .openView(
-                    OneReplica.ID,
+                    StandaloneReplica.ID,
                     "keys",
                     1,
                     (document, state, rows) -> keys.forEach(key -> rows.put(key, key))));
-    one.set("a", "n", "1");
-    one.set("b", "n", "1");
+    device.set("a", "n", "1");
+    device.set("b", "n", "1");
 
     List<byte[]> found = new ArrayList<>();
     view.scan(new byte[0], new byte[0], row -> found.add(row.key()));
@@ -160,21 +165,22 @@ class ViewTest {
   }
 
   @Test
-  void function_thatThrows_leavesItsDocumentOutAlone() {
+  void viewFunction_throws_omitsOnlyThatDocument() {
     View view =
-        one.await(
-            one.replica()
+        device.await(
+            device
+                .replica()
                 .openView(
-                    OneReplica.ID,
+                    StandaloneReplica.ID,
                     "lengths",
                     1,
                     (document, state, rows) ->
-                        rows.put(new byte[text(state, "title").length()], new byte[0])));
-    one.set("a", "title", "short");
-    one.set("b", "title", "short");
-    one.set("a", "title", "long".repeat(500));
+                        rows.put(new byte[stringField(state, "title").length()], new byte[0])));
+    device.set("a", "title", "short");
+    device.set("b", "title", "short");
+    device.set("a", "title", "long".repeat(500));
 
-    assertThat(one.await(one.replica().read(Histories.name("a").documentId()))).isPresent();
+    assertThat(device.await(device.replica().read(Histories.name("a").documentId()))).isPresent();
     assertThat(rows(view)).hasSize(1);
   }
 
@@ -184,84 +190,88 @@ class ViewTest {
 
     assertThatThrownBy(() -> open(1)).hasMessageContaining("'titles' is open already");
     assertThatThrownBy(
-            () -> one.await(one.replica().openView(OneReplica.ID, "", 1, ViewTest::byTitle)))
+            () ->
+                device.await(
+                    device.replica().openView(StandaloneReplica.ID, "", 1, ViewTest::byTitle)))
         .hasMessageContaining("1 to 256 characters");
   }
 
   @Test
-  void dropView_leavesNothing_andMayBeOpenedAgain() {
-    DOCUMENTS.forEach(name -> one.set(name, "title", name));
+  void dropView_deletesAllRows_andAllowsReopening() {
+    DOCUMENTS.forEach(name -> device.set(name, "title", name));
     open(1);
 
-    one.await(one.replica().dropView(OneReplica.ID, "titles"));
-    one.await(one.replica().dropView(OneReplica.ID, "titles"));
-    one.set("a", "title", "later");
+    device.await(device.replica().dropView(StandaloneReplica.ID, "titles"));
+    device.await(device.replica().dropView(StandaloneReplica.ID, "titles"));
+    device.set("a", "title", "later");
 
     assertNoRows(store);
     assertThat(rows(open(1))).hasSize(DOCUMENTS.size()).isEqualTo(expected());
   }
 
   @Test
-  void dropView_cutOff_isFinishedAtTheNextStart() {
-    DOCUMENTS.forEach(name -> one.set(name, "title", name));
+  void dropView_interruptedByCrash_isCompletedAtNextStart() {
+    DOCUMENTS.forEach(name -> device.set(name, "title", name));
     open(1);
 
-    var unused = one.replica().dropView(OneReplica.ID, "titles");
-    one.lane().turnSome(1);
-    one.crash();
+    var unused = device.replica().dropView(StandaloneReplica.ID, "titles");
+    device.scheduler().runTasks(1);
+    device.crash();
 
     assertNoRows(store);
   }
 
   @Test
-  void openView_whileItIsMade_leavesTheLaneToOthers() {
+  void openView_whileBuilding_doesNotBlockEngineThread() {
     for (int i = 0; i < 200; i++) {
-      one.set("d" + i, "title", "x");
+      device.set("d" + i, "title", "x");
     }
     CompletableFuture<View> opening =
-        one.replica()
+        device
+            .replica()
             .openView(
-                OneReplica.ID,
+                StandaloneReplica.ID,
                 "slow",
                 1,
                 (document, state, rows) -> {
-                  one.lane().spend(Duration.ofMillis(1));
+                  device.scheduler().simulateWork(Duration.ofMillis(1));
                   byTitle(document, state, rows);
                 })
             .toCompletableFuture();
-    one.lane().turn();
-    one.set("a", "title", "x");
+    device.scheduler().runUntilIdle();
+    device.set("a", "title", "x");
 
     assertThat(opening).isNotDone();
-    one.lane().pass(Duration.ofSeconds(1));
+    device.scheduler().advance(Duration.ofSeconds(1));
     assertThat(opening.join().get(bytes("x"))).hasSize(201);
   }
 
   /** The rows of a view match the documents, regardless of where a crash interrupts the work. */
   @Property(tries = 40)
-  void view_throughCrashesAndNewVersions_isWhatDocumentsSay(@ForAll long seed) {
-    new ViewTest().tellAStory(new Random(seed));
+  void view_afterCrashesAndVersionChanges_matchesDocuments(@ForAll long seed) {
+    new ViewTest().runScenario(new Random(seed));
   }
 
-  private void tellAStory(Random random) {
+  private void runScenario(Random random) {
     int version = 1;
     for (int round = 0; round < 6; round++) {
       version += random.nextInt(3) / 2;
       CompletableFuture<View> opening =
-          one.replica()
-              .openView(OneReplica.ID, "titles", version, ViewTest::byTitle)
+          device
+              .replica()
+              .openView(StandaloneReplica.ID, "titles", version, ViewTest::byTitle)
               .toCompletableFuture();
-      one.lane().turnSome(random.nextInt(4));
+      device.scheduler().runTasks(random.nextInt(4));
       for (int i = random.nextInt(8); i > 0; i--) {
         edit(random);
       }
       if (random.nextBoolean()) {
-        one.lane().turn();
+        device.scheduler().runUntilIdle();
         assertThat(rows(opening.join())).isEqualTo(expected());
         edit(random);
         assertThat(rows(opening.join())).isEqualTo(expected());
       }
-      one.crash();
+      device.crash();
       for (int i = random.nextInt(3); i > 0; i--) {
         edit(random); // The view is not open.
       }
@@ -272,9 +282,9 @@ class ViewTest {
   private void edit(Random random) {
     String document = DOCUMENTS.get(random.nextInt(DOCUMENTS.size()));
     if (random.nextInt(4) == 0) {
-      one.unset(document, "title");
+      device.unset(document, "title");
     } else {
-      one.set(document, random.nextBoolean() ? "title" : "n", "v" + random.nextInt(3));
+      device.set(document, random.nextBoolean() ? "title" : "n", "v" + random.nextInt(3));
     }
   }
 }

@@ -305,7 +305,9 @@ class SignalProtocolTest {
     slow.reads = false;
     alice.sendToServer(signal(ROOM, slow.id()));
     assertThat(slow.closed).isEqualTo(4429);
-    assertThat(alice.last()).as("rx9125_leaversAreAnnounced").contains("peer-left", slow.id());
+    assertThat(alice.last())
+        .as("rx9125_peerLeaves_notifiesListener")
+        .contains("peer-left", slow.id());
     nanos += 121_000_000_000L;
     protocol.disconnectInactive();
     assertThat(alice.last()).contains("silent");

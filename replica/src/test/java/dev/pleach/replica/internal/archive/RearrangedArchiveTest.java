@@ -41,7 +41,7 @@ class RearrangedArchiveTest {
   private static Store original(long seed) {
     Random random = new Random(seed);
     IntakeSide side = new IntakeSide();
-    List<SignedBlock> all = ForkedHistories.make(random, 5 + random.nextInt(25));
+    List<SignedBlock> all = ForkedHistories.generate(random, 5 + random.nextInt(25));
     ForkedHistories.packs(random, all).forEach(side::deliver);
     StoreLoader loader = new StoreLoader(side.store);
     for (String id : List.of("one", "other")) {

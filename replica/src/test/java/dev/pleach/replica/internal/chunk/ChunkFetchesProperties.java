@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Digest;
 import dev.pleach.replica.ChunkUnavailableException;
-import dev.pleach.replica.HandTurnedLane;
+import dev.pleach.replica.ManualScheduler;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,7 +31,7 @@ import net.jqwik.api.constraints.IntRange;
 class ChunkFetchesProperties {
   private static final int CHUNKS = 30;
 
-  private final HandTurnedLane lane = new HandTurnedLane();
+  private final ManualScheduler lane = new ManualScheduler();
 
   /** A connection with a requesting end and a responding end. */
   private final class Link {
@@ -94,7 +94,7 @@ class ChunkFetchesProperties {
       assertThat(i).as("turns").isLessThan(100_000);
       links.forEach(link -> link.turn(chance, lossPercent));
       if (i % 50 == 0) {
-        lane.pass(Duration.ofSeconds(2));
+        lane.advance(Duration.ofSeconds(2));
       }
     }
     for (int i = 0; i < CHUNKS; i++) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.dag.Digest;
-import dev.pleach.replica.HandTurnedLane;
+import dev.pleach.replica.ManualScheduler;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class ChunksInACrowdTest {
   private static final int FRAME_BYTES = 65_536;
 
-  private final HandTurnedLane lane = new HandTurnedLane();
+  private final ManualScheduler lane = new ManualScheduler();
   private final ChunkFetches fetches = new ChunkFetches(lane, new ChunkTable(InMemStore.create()));
   private final List<ChunkExchange> peers =
       IntStream.range(0, 2 * ChunkFetches.FEW_MAX)

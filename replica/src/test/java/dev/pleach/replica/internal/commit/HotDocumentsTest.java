@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.replica.Histories;
-import dev.pleach.replica.LittleMemory;
+import dev.pleach.replica.LowMemoryOptions;
 import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -25,7 +25,7 @@ class HotDocumentsTest {
           () -> Histories.author(0),
           bytes -> {},
           () -> now += slowness,
-          LittleMemory.options(),
+          LowMemoryOptions.options(),
           new LocalStore(InMemStore.create(), new ReplicaEvents()).blocks(),
           scope -> Access.OPEN,
           () -> 0,

@@ -75,7 +75,7 @@ class OrderOfArrivalTest {
   void anyOrder_endsInOneState() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
-      List<SignedBlock> all = ForkedHistories.make(random, 5 + random.nextInt(40));
+      List<SignedBlock> all = ForkedHistories.generate(random, 5 + random.nextInt(40));
       Set<Cid> expected = ForkedHistories.cids(all);
       IntakeSide one = disturbed(random, all);
       IntakeSide other = disturbed(random, all);

@@ -9,10 +9,10 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.Histories;
-import dev.pleach.replica.RunningImport;
+import dev.pleach.replica.PartialHistorySyncTest;
+import dev.pleach.replica.RunningReplicaImporter;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
-import dev.pleach.replica.StoresMeetTest;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -63,7 +63,7 @@ class PassedOnTest {
 
     IntakeSide running = new IntakeSide();
     assertThat(
-            RunningImport.run(running.store, InMemKeyStore.create(), archive.toByteArray())
+            RunningReplicaImporter.run(running.store, InMemKeyStore.create(), archive.toByteArray())
                 .refusal())
         .isEmpty();
     assertThat(running.heads()).isEqualTo(side.heads());
@@ -190,7 +190,7 @@ class PassedOnTest {
   @Test
   void whoSendsABlock_isNotBlamedForWhatAStrangerHasPutOnIt() {
     SignedBlock parent = histories.next(1);
-    SignedBlock wrong = StoresMeetTest.wrongHeight(2, Optional.empty(), List.of(parent));
+    SignedBlock wrong = PartialHistorySyncTest.wrongHeight(2, Optional.empty(), List.of(parent));
     side.deliver(List.of(wrong), OTHER);
     DeliveryResult result = side.deliver(List.of(parent), IntakeSide.PEER);
     assertThat(result.added()).isEqualTo(1);

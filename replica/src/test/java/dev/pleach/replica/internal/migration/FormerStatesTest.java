@@ -6,7 +6,7 @@ import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
-import dev.pleach.replica.HandTurnedLane;
+import dev.pleach.replica.ManualScheduler;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.nio.ByteBuffer;
@@ -38,19 +38,19 @@ class FormerStatesTest {
       rows.add(IndexRow.put("moved", key, new byte[0]));
     }
     store.commit(new Batch(List.of(), List.of(), rows, List.of()));
-    HandTurnedLane lane = new HandTurnedLane();
+    ManualScheduler lane = new ManualScheduler();
     EngineExecutor executor = new EngineExecutor(lane, lane);
     JobRunner jobs = new JobRunner(executor, lane);
 
     FormerStates.delete(store, jobs);
-    lane.turnSome(1);
+    lane.runTasks(1);
     jobs.close();
     int left = rowsOf(FormerStates.TABLE);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(rowsOf(FormerStates.TABLE)).as("closed").isEqualTo(left).isBetween(1, ROWS - 1);
 
     FormerStates.delete(store, new JobRunner(executor, lane));
-    lane.turn();
+    lane.runUntilIdle();
 
     assertThat(rowsOf(FormerStates.TABLE)).isZero();
     assertThat(rowsOf("moved")).isEqualTo(ROWS);

@@ -19,11 +19,11 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoredBlock;
 import dev.pleach.port.Transport;
-import dev.pleach.replica.HandTurnedLane;
 import dev.pleach.replica.Histories;
+import dev.pleach.replica.ManualScheduler;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
-import dev.pleach.replica.RunningImport;
+import dev.pleach.replica.RunningReplicaImporter;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoreExport;
@@ -55,7 +55,7 @@ class RestingDocumentsTest {
   private static final DocumentId DOC = Histories.NAME.documentId();
   private static final Duration LONG = RestingDocuments.REST.multipliedBy(3);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
+  private final ManualScheduler lane = new ManualScheduler();
   private final InMemNetwork network = InMemNetwork.on(lane::run);
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
@@ -82,7 +82,7 @@ class RestingDocumentsTest {
     private void open() {
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
       replica = Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
-      lane.turn();
+      lane.runUntilIdle();
     }
 
     void restart() {
@@ -93,7 +93,7 @@ class RestingDocumentsTest {
     void close() {
       lane.await(replica.closeAsync());
       transport.close();
-      lane.turn();
+      lane.runUntilIdle();
     }
 
     void write(int times) {
@@ -135,7 +135,7 @@ class RestingDocumentsTest {
 
   private void connect(Peer from, Peer to) {
     lane.await(from.replica.addReplicator(to.replica.listenAddresses().get(0)));
-    lane.pass(Duration.ofSeconds(2));
+    lane.advance(Duration.ofSeconds(2));
   }
 
   @Test
@@ -144,7 +144,7 @@ class RestingDocumentsTest {
     List<Block> before = alice.history();
     Value shown = alice.shown();
     assertThat(alice.records()).isEqualTo(500);
-    lane.pass(LONG);
+    lane.advance(LONG);
     assertThat(alice.records()).isZero();
     assertThat(alice.history()).isEqualTo(before);
     alice.restart();
@@ -157,7 +157,7 @@ class RestingDocumentsTest {
   void whatALongDocumentShows_isReadWithoutItsBlocks_untilItMoves() {
     alice.write(200);
     Value shown = alice.shown();
-    lane.pass(LONG);
+    lane.advance(LONG);
     alice.restart();
     assertThat(alice.shown()).isEqualTo(shown);
     assertThat(lane.await(alice.replica.status()).documentsHot()).isZero();
@@ -221,7 +221,7 @@ class RestingDocumentsTest {
         states.add(stores.get(0).heads().heads(DOC).stateDigest().prefix64());
       }
       Peer packing = new Peer(10 + (int) seed, stores.get(1));
-      lane.pass(LONG);
+      lane.advance(LONG);
       assertThat(packing.records()).isLessThan(Packer.BLOCKS_MIN);
       packing.assertSound();
       StoredDocument plain = view(stores.get(0));
@@ -246,7 +246,7 @@ class RestingDocumentsTest {
   void packedDocument_goesOn_andIsPackedAgain() {
     for (int i = 0; i < 12; i++) {
       alice.write(Packer.BLOCKS_MIN - 1 + i);
-      lane.pass(LONG);
+      lane.advance(LONG);
       assertThat(alice.records()).isLessThan(Packer.BLOCKS_MIN);
       if (i % 4 == 0) {
         alice.restart();
@@ -261,11 +261,11 @@ class RestingDocumentsTest {
   @Test
   void fewLongBlocks_arePacked_inSeveralRows_andWhatTheyRepeatOnce() {
     alice.replace(150_000, 1);
-    lane.pass(LONG);
+    lane.advance(LONG);
     assertThat(alice.records()).isOne();
     alice.replace(150_000, 5);
     List<Block> before = alice.history();
-    lane.pass(LONG);
+    lane.advance(LONG);
     assertThat(alice.records()).isZero();
     assertThat(packs(alice)).hasSize(2 * 150_000 / IndexRow.VALUE_BYTES_MAX + 1);
     alice.restart();
@@ -281,7 +281,7 @@ class RestingDocumentsTest {
   void packsOfLongBlocks_areJoined_upToTheirBytes() {
     for (int i = 0; i < 12; i++) {
       alice.replace(100_000, 2);
-      lane.pass(LONG);
+      lane.advance(LONG);
     }
     List<Packs.Row> packs =
         new DocumentRows(alice.store.indexes()).packs().rows(DOC, 0, Long.MAX_VALUE);
@@ -299,14 +299,14 @@ class RestingDocumentsTest {
   void packThatLacksARow_comesAgainFromAPeer_andLeavesNoRowBehind(int row) {
     alice.replace(150_000, 3);
     connect(bob, alice);
-    lane.pass(LONG);
+    lane.advance(LONG);
     alice.close();
     IndexRow lost = IndexRow.delete("pack", packs(alice).get(row));
     alice.store.commit(new Batch(List.of(), List.of(), List.of(lost), List.of()));
     assertThat(StoreCheck.run(alice.store, blocks -> {}).isSound()).isFalse();
     alice.open();
     var read = alice.replica.history(DOC);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(read.toCompletableFuture()).isCompletedExceptionally();
     connect(alice, bob);
     assertMended(3);
@@ -322,13 +322,13 @@ class RestingDocumentsTest {
   @Test
   void peersOfAPackedDocument_getItWhole_andWriteOnIt() {
     alice.write(300);
-    lane.pass(LONG);
+    lane.advance(LONG);
     connect(bob, alice);
     assertThat(bob.shown()).isEqualTo(alice.shown());
-    lane.pass(LONG);
+    lane.advance(LONG);
     bob.write(100);
     alice.write(100);
-    lane.pass(LONG);
+    lane.advance(LONG);
     assertThat(bob.history()).isEqualTo(alice.history()).hasSize(500);
     assertThat(bob.shown()).isEqualTo(alice.shown());
     alice.assertSound();
@@ -341,13 +341,13 @@ class RestingDocumentsTest {
     connect(bob, alice);
     bob.close();
     alice.write(150);
-    lane.pass(LONG);
+    lane.advance(LONG);
     bob.open();
     bob.write(130);
     connect(bob, alice);
-    lane.pass(LONG);
+    lane.advance(LONG);
     bob.restart();
-    lane.pass(LONG);
+    lane.advance(LONG);
     assertThat(bob.history()).isEqualTo(alice.history()).hasSize(480);
     alice.assertSound();
     bob.assertSound();
@@ -363,7 +363,7 @@ class RestingDocumentsTest {
     }
     loader.finish();
     Peer carol = new Peer(3, store);
-    lane.pass(LONG);
+    lane.advance(LONG);
     assertThat(carol.records()).isZero();
     assertThat(carol.history()).hasSize(200);
     carol.assertSound();
@@ -373,9 +373,9 @@ class RestingDocumentsTest {
   private List<Block> damageAlice() {
     alice.write(300);
     connect(bob, alice);
-    lane.pass(LONG);
+    lane.advance(LONG);
     alice.write(3);
-    lane.pass(Duration.ofSeconds(2));
+    lane.advance(Duration.ofSeconds(2));
     List<Block> all = alice.history();
     alice.close();
     for (byte[] key : packs(alice)) {
@@ -389,7 +389,7 @@ class RestingDocumentsTest {
 
   private void assertMended(int blocks) {
     for (int i = 0; i < 10; i++) {
-      lane.pass(LONG);
+      lane.advance(LONG);
       lane.await(alice.replica.compareNow());
     }
     assertThat(alice.history()).hasSize(blocks).isEqualTo(bob.history());
@@ -403,7 +403,7 @@ class RestingDocumentsTest {
     alice.open();
     assertThat(lane.await(alice.replica.documents(SCOPE.scopeId()))).hasSize(1);
     var read = alice.replica.history(DOC);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(read.toCompletableFuture()).isCompletedExceptionally();
     connect(alice, bob);
     assertMended(303);
@@ -439,7 +439,7 @@ class RestingDocumentsTest {
     bob.close();
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     StoreExport.run(bob.store, List.of(), scope -> true, archive, (done, of) -> {});
-    RunningImport.run(alice.store, alice.keys, archive.toByteArray()).orThrow();
+    RunningReplicaImporter.run(alice.store, alice.keys, archive.toByteArray()).orThrow();
     alice.assertSound();
     alice.open();
     assertThat(alice.history()).isEqualTo(all);
@@ -458,7 +458,7 @@ class RestingDocumentsTest {
       lane.await(
           replica.edit(Histories.NAME, (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
       if (i % 90 == 0) {
-        lane.pass(LONG);
+        lane.advance(LONG);
       }
     }
     assertThat(lane.await(replica.history(DOC))).hasSize(300);

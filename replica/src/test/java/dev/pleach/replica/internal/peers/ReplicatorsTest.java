@@ -11,14 +11,14 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
 import dev.pleach.port.Transport;
-import dev.pleach.replica.CountedDials;
-import dev.pleach.replica.HandTurnedLane;
+import dev.pleach.replica.DialCountingTransport;
 import dev.pleach.replica.Histories;
+import dev.pleach.replica.ManualScheduler;
+import dev.pleach.replica.NoOpConnectionListener;
 import dev.pleach.replica.PoolOptions;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.Unheard;
 import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class ReplicatorsTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
+  private final ManualScheduler lane = new ManualScheduler();
   private final InMemNetwork network = InMemNetwork.on(lane::run);
 
   private static KeyStore keys(int number) {
@@ -41,7 +41,7 @@ class ReplicatorsTest {
   /** Closes a connection immediately, like a peer at its capacity or a proxy without a backend. */
   private ConnectionListener closeAtOnce(Connection connection) {
     lane.run(() -> connection.close("no room"));
-    return new Unheard();
+    return new NoOpConnectionListener();
   }
 
   @Test
@@ -49,14 +49,14 @@ class ReplicatorsTest {
     Transport full = transport(keys(9));
     full.start(this::closeAtOnce);
     KeyStore keys = keys(1);
-    CountedDials dials = new CountedDials(transport(keys), true);
+    DialCountingTransport dials = new DialCountingTransport(transport(keys), true);
     Replica replica = Replica.open(lane.ports(keys, 1, dials), ReplicaOptions.defaults());
     lane.await(replica.addReplicator(full.listenAddresses().get(0)));
-    lane.pass(Duration.ofMinutes(10));
+    lane.advance(Duration.ofMinutes(10));
     assertThat(dials.dials).isBetween(10, 65);
     int before = dials.dials;
     dials.changeNetwork();
-    lane.pass(Duration.ofMillis(1));
+    lane.advance(Duration.ofMillis(1));
     assertThat(dials.dials).as("immediately after a network change").isEqualTo(before + 1);
   }
 
@@ -70,13 +70,13 @@ class ReplicatorsTest {
         Replica.open(lane.ports(others, 9, transport(others)), ReplicaOptions.defaults());
     lane.await(here.addReplicator(there.listenAddresses().get(0)));
     for (int i = 0; i < 100; i++) {
-      lane.pass(Duration.ofSeconds(1));
+      lane.advance(Duration.ofSeconds(1));
       lane.await(there.disconnect(here.peerId()));
     }
     network.cut(here.peerId(), there.peerId());
-    lane.pass(Duration.ofSeconds(4)); // long enough for a dial to fail
+    lane.advance(Duration.ofSeconds(4)); // long enough for a dial to fail
     network.mend(here.peerId(), there.peerId());
-    lane.pass(Duration.ofSeconds(5));
+    lane.advance(Duration.ofSeconds(5));
     assertThat(lane.await(here.status()).peers()).hasSize(1);
   }
 
@@ -84,7 +84,7 @@ class ReplicatorsTest {
   private final class Night {
     final KeyStore keys = keys(1);
     final KeyStore others = keys(9);
-    final CountedDials dials = new CountedDials(transport(keys), false);
+    final DialCountingTransport dials = new DialCountingTransport(transport(keys), false);
     final Replica bob = Replica.open(lane.ports(keys, 1, dials), ReplicaOptions.defaults());
     final Replica alice =
         Replica.open(lane.ports(others, 9, transport(others)), ReplicaOptions.defaults());
@@ -93,9 +93,9 @@ class ReplicatorsTest {
       lane.await(bob.join(SCOPE));
       lane.await(alice.join(SCOPE));
       lane.await(bob.addReplicator(alice.listenAddresses().get(0)));
-      lane.pass(Duration.ofMinutes(1));
+      lane.advance(Duration.ofMinutes(1));
       network.cut(alice.peerId(), bob.peerId());
-      lane.pass(Duration.ofHours(8));
+      lane.advance(Duration.ofHours(8));
     }
 
     void write() {
@@ -113,7 +113,7 @@ class ReplicatorsTest {
     Night night = new Night();
     assertThat(night.dials.dials).as("in eight hours").isBetween(85, 125);
     network.mend(night.alice.peerId(), night.bob.peerId());
-    lane.pass(Duration.ofMinutes(6));
+    lane.advance(Duration.ofMinutes(6));
     assertThat(night.isConnected()).isTrue();
   }
 
@@ -122,7 +122,7 @@ class ReplicatorsTest {
     Night night = new Night();
     network.mend(night.alice.peerId(), night.bob.peerId());
     night.write();
-    lane.pass(Duration.ofSeconds(1));
+    lane.advance(Duration.ofSeconds(1));
     assertThat(night.isConnected()).isTrue();
   }
 
@@ -136,10 +136,10 @@ class ReplicatorsTest {
     network.mend(night.alice.peerId(), night.bob.peerId());
     Topic topic = new Topic("hedge");
     night.bob.replicate(topic, PoolOptions.defaults().withPeers(peer -> false));
-    lane.pass(Duration.ofSeconds(1));
+    lane.advance(Duration.ofSeconds(1));
     assertThat(night.isConnected()).isFalse();
     night.alice.replicate(topic, PoolOptions.defaults().withPeers(peer -> false));
-    lane.pass(Duration.ofSeconds(1));
+    lane.advance(Duration.ofSeconds(1));
     assertThat(night.isConnected()).isTrue();
   }
 
@@ -149,12 +149,12 @@ class ReplicatorsTest {
     int before = night.dials.dials;
     for (int letter = 0; letter < 3_000; letter++) {
       night.write();
-      lane.pass(Duration.ofMillis(200));
+      lane.advance(Duration.ofMillis(200));
     }
     assertThat(night.dials.dials - before).as("in ten minutes").isBetween(35, 42);
     network.mend(night.alice.peerId(), night.bob.peerId());
     night.write();
-    lane.pass(Duration.ofSeconds(16));
+    lane.advance(Duration.ofSeconds(16));
     assertThat(night.isConnected()).as("soon after the last write").isTrue();
   }
 
@@ -165,21 +165,21 @@ class ReplicatorsTest {
   @Test
   void connectionThatNeverLasts_isMadeEachFewSeconds_andAtOnceAfterOneThatDid() {
     KeyStore keys = keys(1);
-    CountedDials dials = new CountedDials(transport(keys), true);
+    DialCountingTransport dials = new DialCountingTransport(transport(keys), true);
     Replica here = Replica.open(lane.ports(keys, 1, dials), ReplicaOptions.defaults());
     KeyStore others = keys(9);
     Replica there =
         Replica.open(lane.ports(others, 9, transport(others)), ReplicaOptions.defaults());
     lane.await(here.addReplicator(there.listenAddresses().get(0)));
     for (int second = 0; second < 600; second++) {
-      lane.pass(Duration.ofSeconds(1));
+      lane.advance(Duration.ofSeconds(1));
       lane.await(there.disconnect(here.peerId()));
     }
     assertThat(dials.dials).isBetween(100, 320);
-    lane.pass(Duration.ofMinutes(2));
+    lane.advance(Duration.ofMinutes(2));
     int before = dials.dials;
     lane.await(there.disconnect(here.peerId()));
-    lane.pass(Duration.ofSeconds(2));
+    lane.advance(Duration.ofSeconds(2));
     assertThat(dials.dials).isEqualTo(before + 1);
   }
 }

@@ -18,11 +18,11 @@ import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Transport;
 import dev.pleach.replica.Changes;
+import dev.pleach.replica.CorruptibleStore;
 import dev.pleach.replica.DamagedDocument;
-import dev.pleach.replica.DamagedStore;
 import dev.pleach.replica.DocumentChange;
-import dev.pleach.replica.HandTurnedLane;
 import dev.pleach.replica.Histories;
+import dev.pleach.replica.ManualScheduler;
 import dev.pleach.replica.Position;
 import dev.pleach.replica.Replica;
 import dev.pleach.replica.ReplicaOptions;
@@ -48,14 +48,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DamageTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
+  private final ManualScheduler lane = new ManualScheduler();
   private final InMemNetwork network = InMemNetwork.on(lane::run);
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
   private final Peer carol = new Peer(3);
 
   private final class Peer {
-    private final DamagedStore store = new DamagedStore(InMemStore.create());
+    private final CorruptibleStore store = new CorruptibleStore(InMemStore.create());
     private final Random random;
     private final KeyStore keys;
     private Transport transport;
@@ -78,10 +78,10 @@ class DamageTest {
     void restart() {
       lane.await(replica.closeAsync());
       transport.close();
-      lane.turn();
+      lane.runUntilIdle();
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
       replica = open();
-      lane.turn();
+      lane.runUntilIdle();
     }
 
     void write(String document) {
@@ -100,7 +100,7 @@ class DamageTest {
     }
 
     void damage(Cid cid) {
-      store.damage(cid);
+      store.corrupt(cid);
     }
 
     List<DamagedDocument> marked() {
@@ -118,11 +118,11 @@ class DamageTest {
 
   private void connect(Peer from, Peer to) {
     lane.await(from.replica.addReplicator(to.replica.listenAddresses().get(0)));
-    lane.pass(Duration.ofSeconds(5));
+    lane.advance(Duration.ofSeconds(5));
   }
 
   private void seconds(int seconds) {
-    lane.pass(Duration.ofSeconds(seconds));
+    lane.advance(Duration.ofSeconds(seconds));
   }
 
   private static String document(int number) {
@@ -169,7 +169,7 @@ class DamageTest {
     seconds(20);
     assertAllEqualBut(documents, -1);
     assertThat(alice.marked()).isEmpty();
-    assertThat(alice.store.damaged()).isEmpty();
+    assertThat(alice.store.corruptBlocks()).isEmpty();
     assertThat(StoreCheck.run(alice.store, blocks -> {}).findings()).isEmpty();
     assertThat(lane.await(alice.replica.roots())).isEqualTo(lane.await(bob.replica.roots()));
     assertThat(lane.await(alice.replica.status()).offenders()).isEmpty();
@@ -213,10 +213,10 @@ class DamageTest {
   /** Asserts that two peers that cannot repair a document stop exchanging messages about it. */
   private void assertQuietForAnHour() {
     seconds(3_600);
-    long readings = alice.store.readings();
+    long readings = alice.store.corruptReads();
     long bytes = bytesIn();
     seconds(3_600);
-    assertThat(alice.store.readings() - readings).as("reads in an hour").isLessThan(10);
+    assertThat(alice.store.corruptReads() - readings).as("reads in an hour").isLessThan(10);
     assertThat(bytesIn() - bytes).as("bytes in an hour").isLessThan(200_000);
   }
 
@@ -235,7 +235,7 @@ class DamageTest {
     Cid lost = own.get(own.size() - 1);
     alice.damage(lost);
     assertThatThrownBy(() -> alice.count(document(2))).isInstanceOf(CompletionException.class);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(alice.marked()).hasSize(1);
     alice.restart();
     assertThat(alice.marked()).as("marked before the first read").hasSize(1);
@@ -288,7 +288,7 @@ class DamageTest {
     bob.write("d");
     seconds(2);
     assertThatThrownBy(() -> alice.blocks("d")).hasRootCauseInstanceOf(CorruptDataException.class);
-    lane.turn();
+    lane.runUntilIdle();
     alice.write("d");
     bob.write("d");
     seconds(60);
@@ -310,7 +310,7 @@ class DamageTest {
     lane.await(bob.replica.removeReplicator(alice.replica.listenAddresses().get(0)));
     alice.damage(alice.blocks("d").get(0));
     assertThatThrownBy(() -> alice.blocks("d")).hasRootCauseInstanceOf(CorruptDataException.class);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(alice.marked()).hasSize(1);
 
     alice.write("d");
@@ -326,12 +326,12 @@ class DamageTest {
   @Test
   void writeWhileRowsCannotBeRead_failsAlone() {
     alice.write("d");
-    alice.store.failRows(true);
+    alice.store.setRowReadsFail(true);
     CompletionStage<?> failing =
         alice.replica.edit(
             Histories.name("d"), (editor, now) -> editor.addToCounter(Path.of("n"), 1));
-    lane.turn();
-    alice.store.failRows(false);
+    lane.runUntilIdle();
+    alice.store.setRowReadsFail(false);
     assertThat(failing.toCompletableFuture()).isCompletedExceptionally();
     alice.write("d");
     assertThat(alice.count("d")).isEqualTo(2);
@@ -341,14 +341,14 @@ class DamageTest {
   /** Peers would reject a block that this replica forwards without its signature. */
   @Test
   void damagedBlockThatComesWithoutItsSignature_isNotTakenForWhole() {
-    DamagedStore store = new DamagedStore(InMemStore.create());
+    CorruptibleStore store = new CorruptibleStore(InMemStore.create());
     IntakeSide side = new IntakeSide(store, ReplicaOptions.defaults());
     Histories histories = new Histories(Histories.NAME);
     SignedBlock below = histories.next(1);
     SignedBlock block = histories.next(1);
     side.deliver(below, block);
-    store.damage(below.block().cid());
-    store.damage(block.block().cid());
+    store.corrupt(below.block().cid());
+    store.corrupt(block.block().cid());
     side.local.damage().start(Runnable::run);
     side.local.damage().suspect(IntakeSide.DOC, new CorruptDataException("as planted"));
     assertThat(side.local.damage().isDamaged(IntakeSide.DOC)).isTrue();
@@ -370,9 +370,9 @@ class DamageTest {
     alice.restart();
     alice.damage(only);
     assertThatThrownBy(() -> alice.blocks("d")).isInstanceOf(CompletionException.class);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(alice.marked()).hasSize(1);
-    alice.store.mend(only);
+    alice.store.repair(only);
     alice.restart();
     assertThat(alice.marked()).isEmpty();
     assertThat(alice.count("d")).isEqualTo(1);

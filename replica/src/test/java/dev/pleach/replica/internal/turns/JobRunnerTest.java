@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.pleach.port.StoreException;
-import dev.pleach.replica.HandTurnedLane;
+import dev.pleach.replica.ManualScheduler;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.turns.JobRunner.Policy;
 import java.time.Duration;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the scheduling, the retries and the shutdown of background jobs. */
 class JobRunnerTest {
-  private final HandTurnedLane scheduler = new HandTurnedLane();
+  private final ManualScheduler scheduler = new ManualScheduler();
   private final JobRunner jobs = new JobRunner(new EngineExecutor(scheduler, scheduler), scheduler);
   private final List<String> steps = new ArrayList<>();
 
@@ -24,7 +24,7 @@ class JobRunnerTest {
     AtomicInteger done = new AtomicInteger();
     return () -> {
       steps.add(name);
-      scheduler.spend(stepTime);
+      scheduler.simulateWork(stepTime);
       return done.incrementAndGet() < stepCount;
     };
   }
@@ -34,7 +34,7 @@ class JobRunnerTest {
     CompletableFuture<Void> first = jobs.run(Policy.CONTINUOUS, job("a", 3, Duration.ZERO));
     CompletableFuture<Void> second = jobs.run(Policy.CONTINUOUS, job("b", 2, Duration.ZERO));
 
-    scheduler.turn();
+    scheduler.runUntilIdle();
 
     assertThat(steps).containsExactly("a", "b", "a", "b", "a");
     assertThat(first).isCompleted();
@@ -44,11 +44,11 @@ class JobRunnerTest {
   @Test
   void run_throttled_pausesAsLongAsTheLastStepTook() {
     jobs.register(Policy.THROTTLED, job("a", 2, Duration.ofMillis(10))).start();
-    scheduler.turn();
+    scheduler.runUntilIdle();
 
-    scheduler.pass(Duration.ofMillis(9));
+    scheduler.advance(Duration.ofMillis(9));
     assertThat(steps).hasSize(1);
-    scheduler.pass(Duration.ofMillis(1));
+    scheduler.advance(Duration.ofMillis(1));
     assertThat(steps).hasSize(2);
   }
 
@@ -57,9 +57,9 @@ class JobRunnerTest {
     BackgroundJob job = job("a", 12, Duration.ofNanos(EngineExecutor.TASK_NANOS / 5));
     jobs.register(Policy.CONTINUOUS, jobs.timeSliced(job)).start();
 
-    scheduler.turnSome(1);
+    scheduler.runTasks(1);
     assertThat(steps).hasSize(5);
-    scheduler.turn();
+    scheduler.runUntilIdle();
     assertThat(steps).hasSize(12);
   }
 
@@ -79,7 +79,7 @@ class JobRunnerTest {
     self.get(0).start();
     self.get(0).start();
 
-    scheduler.turn();
+    scheduler.runUntilIdle();
 
     assertThat(steps).hasSize(2);
   }
@@ -94,11 +94,11 @@ class JobRunnerTest {
                 steps.add(policy.name());
                 throw new StoreException("the disk is full");
               });
-      scheduler.turn();
+      scheduler.runUntilIdle();
       assertThatThrownBy(result::join).hasCauseInstanceOf(StoreException.class);
     }
 
-    scheduler.pass(JobRunner.RETRY_DELAY);
+    scheduler.advance(JobRunner.RETRY_DELAY);
 
     assertThat(steps).containsExactly("CONTINUOUS", "THROTTLED", "RETRYING", "RETRYING");
   }
@@ -112,16 +112,16 @@ class JobRunnerTest {
             })
         .start();
 
-    assertThatThrownBy(scheduler::turn).hasMessage("a bug");
+    assertThatThrownBy(scheduler::runUntilIdle).hasMessage("a bug");
   }
 
   @Test
   void close_jobIsRunning_stopsTheJobAndFailsItsWaiters() {
     CompletableFuture<Void> result = jobs.run(Policy.CONTINUOUS, job("a", 3, Duration.ZERO));
-    scheduler.turnSome(1);
+    scheduler.runTasks(1);
 
     jobs.close();
-    scheduler.turn();
+    scheduler.runUntilIdle();
 
     assertThat(steps).hasSize(1);
     assertThatThrownBy(result::join).hasCauseInstanceOf(ReplicaClosedException.class);

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.pleach.dag.SigningKey;
 import dev.pleach.port.Connection;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.HandTurnedLane;
+import dev.pleach.replica.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
  * Tests the order in which {@link Turns} gives peers time slices, on a manually driven scheduler.
  */
 class TurnsTest {
-  private final HandTurnedLane lane = new HandTurnedLane();
+  private final ManualScheduler lane = new ManualScheduler();
   private final Turns turns = new Turns(lane, lane);
   private final List<String> log = new ArrayList<>();
 
@@ -64,7 +64,7 @@ class TurnsTest {
     @Override
     public void frame(byte[] frame) {
       log.add(name);
-      lane.spend(cost);
+      lane.simulateWork(cost);
       nanos += cost.toNanos();
       frames++;
       turnResult.delivered(1, added);
@@ -134,16 +134,16 @@ class TurnsTest {
     honest("a", 1).sends(5);
     honest("b", 1).sends(5);
     lane.run(() -> log.add("ours"));
-    lane.turnSome(2);
+    lane.runTasks(2);
     assertThat(log).containsExactly("a", "ours");
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).hasSize(11);
   }
 
   /** Returns a peer that has delivered blocks and whose handler batches frames. */
   private Peer gatherer() {
     Peer a = honest("a", 1).sends(1);
-    lane.turn();
+    lane.runUntilIdle();
     a.gathers = true;
     log.clear();
     return a;
@@ -156,14 +156,14 @@ class TurnsTest {
     a.sends(2).inbox.writable();
     a.sends(1);
     lane.run(() -> log.add("ours"));
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).containsExactly("a", "a", "a stores", "ours", "a writable", "a", "a stores");
   }
 
   @Test
   void framesThatBringBlocks_keepOthersWaitingForSoManyAtMost() {
     Peer a = gatherer().sends(2 * Turns.FRAMES_MAX);
-    lane.turnSome(1);
+    lane.runTasks(1);
     assertThat(a.frames).isEqualTo(1 + Turns.FRAMES_MAX);
   }
 
@@ -172,11 +172,11 @@ class TurnsTest {
     Peer bad = gatherer();
     bad.added = 0;
     bad.sends(100);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(bad.account.isInDebt()).isTrue();
     int before = bad.frames;
     bad.sends(5);
-    lane.turnSome(1);
+    lane.runTasks(1);
     assertThat(bad.frames).isEqualTo(before + 1);
   }
 
@@ -189,7 +189,7 @@ class TurnsTest {
     Peer a = honest("a", 1).sends(3);
     a.inbox.runBehind(() -> log.add("due"));
     a.sends(1);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).containsExactly("a", "a", "a", "due", "a");
   }
 
@@ -197,7 +197,7 @@ class TurnsTest {
   void peersThatCostTheSame_takeTurns_whoeverSentMoreBefore() {
     honest("a", 1).sends(6);
     honest("b", 1).sends(3);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).startsWith("a", "b", "a", "b", "a", "b").hasSize(9);
   }
 
@@ -208,7 +208,7 @@ class TurnsTest {
             .mapToObj(i -> honest("a" + i, 1).sends(4))
             .toList();
 
-    lane.turnSome(2 * many.size());
+    lane.runTasks(2 * many.size());
 
     assertThat(many).allSatisfy(peer -> assertThat(peer.frames).isBetween(1, 2));
   }
@@ -219,11 +219,11 @@ class TurnsTest {
         IntStream.range(0, 3 * Turns.COMPARED_MAX)
             .mapToObj(i -> flooder("bad" + i, 100).sends(1))
             .toList();
-    lane.turn();
+    lane.runUntilIdle();
     bad.forEach(peer -> peer.sends(10));
     Peer good = honest("good", 1).sends(10);
 
-    lane.turnSome(12);
+    lane.runTasks(12);
 
     assertThat(good.frames).isEqualTo(10);
   }
@@ -234,12 +234,12 @@ class TurnsTest {
     List<Peer> crowd =
         IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 1)).toList();
     Peer unlucky = flooder("unlucky", 50).sends(1);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(unlucky.account.isInDebt()).isTrue();
 
     unlucky.sends(5);
     crowd.get(0).sends(5);
-    lane.turn();
+    lane.runUntilIdle();
 
     assertThat(unlucky.frames).isEqualTo(6);
   }
@@ -250,11 +250,11 @@ class TurnsTest {
         IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 101)).toList();
     List<Peer> unlucky =
         IntStream.range(0, 40).mapToObj(i -> flooder("unlucky" + i, 100).sends(1)).toList();
-    lane.turn();
+    lane.runUntilIdle();
     unlucky.forEach(peer -> peer.sends(10));
     Peer busy = crowd.get(0).sends(100);
 
-    lane.turnSome(40);
+    lane.runTasks(40);
 
     assertThat(busy.frames).isBetween(19, 22);
   }
@@ -266,7 +266,7 @@ class TurnsTest {
     Peer unlucky = honest("unlucky", 1_000).sends(2);
     crowd.get(0).sends(1_000);
 
-    lane.turnSome(20);
+    lane.runTasks(20);
 
     assertThat(unlucky.frames).isEqualTo(2);
   }
@@ -278,7 +278,7 @@ class TurnsTest {
     Peer unlucky = flooder("unlucky", 1_000).sends(3);
     crowd.get(0).sends(1_000);
 
-    lane.turnSome(2 * Turns.REST_TIMES);
+    lane.runTasks(2 * Turns.REST_TIMES);
 
     assertThat(unlucky.frames).isEqualTo(3);
   }
@@ -287,7 +287,7 @@ class TurnsTest {
   void peerWhoseFramesCostMore_hasFewerTurns() {
     Peer cheap = honest("cheap", 1).sends(100);
     Peer dear = honest("dear", 10).sends(100);
-    lane.turnSome(50);
+    lane.runTasks(50);
     assertThat(dear.frames).isBetween(4, 6);
     assertThat(cheap.frames).isEqualTo(50 - dear.frames);
   }
@@ -295,9 +295,9 @@ class TurnsTest {
   @Test
   void peerThatHadNothing_doesNotHaveItsTimeLater() {
     Peer early = honest("early", 1).sends(1_000);
-    lane.turnSome(500);
+    lane.runTasks(500);
     Peer late = honest("late", 1).sends(1_000);
-    lane.turnSome(100);
+    lane.runTasks(100);
     assertThat(late.frames).isBetween(49, 51);
     assertThat(early.frames).isBetween(549, 551);
   }
@@ -310,7 +310,7 @@ class TurnsTest {
       flooders.add(flooder("f" + i, 1 + chance.nextInt(3)).sends(5_000));
     }
     Peer good = honest("good", 2).sends(5_000);
-    lane.turnSome(4_000);
+    lane.runTasks(4_000);
     long wasted = flooders.stream().mapToLong(peer -> peer.nanos).sum();
     long owedFreely = flooders.size() * PeerAccount.DEBT_FREE;
     assertThat((double) (wasted - owedFreely)).isLessThan(0.06 * (good.nanos + wasted));
@@ -320,25 +320,25 @@ class TurnsTest {
   @Test
   void betweenTwoFramesOfAnHonestPeer_peersInDebtRest_butNotForEver() {
     Peer bad = flooder("bad", 8).sends(3);
-    lane.turn();
+    lane.runUntilIdle();
     bad.sends(100);
     Peer good = honest("good", 1);
     long before = bad.nanos;
     for (int i = 0; i < 200; i++) {
       good.sends(1);
-      lane.turn();
-      lane.pass(Duration.ofMillis(5));
+      lane.runUntilIdle();
+      lane.advance(Duration.ofMillis(5));
     }
     assertThat(good.frames).isEqualTo(200);
     assertThat(bad.nanos - before).isPositive().isLessThan(lane.nanos() / 20);
-    lane.pass(Duration.ofSeconds(2));
+    lane.advance(Duration.ofSeconds(2));
     assertThat(bad.frames).isEqualTo(103);
   }
 
   @Test
   void peerInDebtAlone_isServedWithoutRest() {
     Peer bad = flooder("bad", 8).sends(100);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(bad.frames).isEqualTo(100);
   }
 
@@ -346,7 +346,7 @@ class TurnsTest {
   void peerThatComesIntoDebtAlone_doesNotWaitForItself() {
     Peer bad = flooder("bad", 1).sends(100);
     long before = lane.nanos();
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(bad.frames).isEqualTo(100);
     assertThat(lane.nanos() - before).isEqualTo(bad.nanos);
   }
@@ -354,7 +354,7 @@ class TurnsTest {
   @Test
   void peerInDebt_comesOutOfIt_byWhatItBrings() {
     Peer peer = flooder("peer", 3).sends(20);
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(peer.account.isInDebt()).isTrue();
     TurnResult gain = new TurnResult();
     gain.delivered(1, 1);
@@ -367,10 +367,10 @@ class TurnsTest {
   @Test
   void peerThatComesOutOfDebt_doesNotHaveTheTimeThatItRested() {
     Peer peer = flooder("peer", 8).sends(2);
-    lane.turn();
+    lane.runUntilIdle();
     peer.sends(1_000);
     Peer other = honest("other", 1).sends(1_000);
-    lane.turnSome(500);
+    lane.runTasks(500);
     TurnResult gain = new TurnResult();
     gain.delivered(1, 1);
     for (int i = 0; i < 100; i++) {
@@ -379,17 +379,17 @@ class TurnsTest {
     peer.added = 1;
     int before = peer.frames;
     other.sends(1_000);
-    lane.turnSome(20);
+    lane.runTasks(20);
     assertThat(peer.frames - before).isLessThan(5);
   }
 
   @Test
   void peerThatComesOutOfDebt_doesNotOweTheTimeThatItHadAlone() {
     Peer peer = flooder("peer", 8).sends(1_000);
-    lane.turn();
+    lane.runUntilIdle();
     Peer other = honest("other", 1).sends(20_000);
     peer.sends(1_000);
-    lane.turnSome(10);
+    lane.runTasks(10);
     TurnResult gain = new TurnResult();
     gain.delivered(1, 1);
     while (peer.account.isInDebt()) {
@@ -397,7 +397,7 @@ class TurnsTest {
     }
     peer.added = 1;
     int before = peer.frames;
-    lane.turnSome(900);
+    lane.runTasks(900);
     assertThat(peer.frames - before)
         .as("of 900 time slices, each eight times as long")
         .isBetween(80, 120);
@@ -411,33 +411,33 @@ class TurnsTest {
     peer.inbox.writable();
     peer.inbox.frame(new byte[1]);
     peer.inbox.closed("gone");
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).isEmpty();
     peer.connect();
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).containsExactly("p", "p writable", "p", "p closed");
   }
 
   @Test
   void connectionThatWasEndedHere_isNotHeardAnyMore() {
     Peer peer = honest("p", 1).sends(3);
-    lane.turnSome(1);
+    lane.runTasks(1);
     peer.inbox.discard();
     peer.sends(3);
     peer.inbox.closed("closed here");
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).containsExactly("p", "p closed");
   }
 
   @Test
   void whatAPeerInDebtLeavesBehind_isDropped_whileOthersAreServed() {
     Peer bad = flooder("bad", 8).sends(3);
-    lane.turn();
+    lane.runUntilIdle();
     log.clear();
     honest("good", 1).sends(1);
     bad.sends(50);
     bad.inbox.closed("gone");
-    lane.turn();
+    lane.runUntilIdle();
     assertThat(log).containsExactlyInAnyOrder("bad closed", "good");
   }
 
@@ -445,7 +445,7 @@ class TurnsTest {
   void whoComesBack_owesWhatItOwed() {
     Peer bad = flooder("bad", 8).sends(3);
     bad.inbox.closed("gone");
-    lane.turn();
+    lane.runUntilIdle();
     Peer again = flooder("bad", 8);
     assertThat(again.account).isSameAs(bad.account);
     assertThat(again.account.isInDebt()).isTrue();
@@ -477,8 +477,10 @@ class TurnsTest {
             });
     broken.frame(new byte[1]);
     peer.sends(2);
-    assertThatThrownBy(lane::turn).isInstanceOf(IllegalStateException.class).hasMessage("broken");
-    lane.turn();
+    assertThatThrownBy(lane::runUntilIdle)
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessage("broken");
+    lane.runUntilIdle();
     assertThat(log).containsExactly("p", "p");
   }
 }

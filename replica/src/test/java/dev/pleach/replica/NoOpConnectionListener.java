@@ -3,7 +3,7 @@ package dev.pleach.replica;
 import dev.pleach.port.ConnectionListener;
 
 /** A connection listener that ignores all events. */
-public final class Unheard implements ConnectionListener {
+public final class NoOpConnectionListener implements ConnectionListener {
   @Override
   public void frame(byte[] frame) {}
 

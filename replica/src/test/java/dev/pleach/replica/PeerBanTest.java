@@ -21,18 +21,18 @@ import org.junit.jupiter.api.Test;
  * Tests the temporary ban of a peer that is disconnected for a protocol violation and then
  * reconnects.
  */
-class ThrownOutTest {
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+class PeerBanTest {
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Transport mallory = network.transport(id(keys(2)));
-  private final Ear ear = new Ear();
+  private final RecordingListener listener = new RecordingListener();
   private Replica replica;
   private Connection connection;
 
   /** Records the frames and close events that Mallory receives. */
-  private final class Ear implements ConnectionListener {
+  private final class RecordingListener implements ConnectionListener {
     private final List<byte[]> frames = new ArrayList<>();
-    private int ended;
+    private int closeCount;
 
     @Override
     public void frame(byte[] frame) {
@@ -45,7 +45,7 @@ class ThrownOutTest {
 
     @Override
     public void closed(String reason) {
-      ended++;
+      closeCount++;
     }
   }
 
@@ -61,60 +61,61 @@ class ThrownOutTest {
   void open() {
     KeyStore keys = keys(1);
     replica =
-        Replica.open(lane.ports(keys, 3, network.transport(id(keys))), ReplicaOptions.defaults());
+        Replica.open(
+            scheduler.ports(keys, 3, network.transport(id(keys))), ReplicaOptions.defaults());
     mallory.start(
         opened -> {
           connection = opened;
-          return ear;
+          return listener;
         });
   }
 
   @AfterEach
   void close() {
-    lane.await(replica.closeAsync());
+    scheduler.await(replica.closeAsync());
   }
 
   private void dial() {
-    ear.frames.clear();
+    listener.frames.clear();
     var unused = mallory.dial(replica.listenAddresses().get(0));
-    lane.turn();
+    scheduler.runUntilIdle();
   }
 
   private void sendGarbage() {
     for (int i = 0; i < 3; i++) {
       connection.send(new byte[] {(byte) 0xff, 1, 2, 3});
     }
-    lane.turn();
+    scheduler.runUntilIdle();
   }
 
   @Test
-  void whoIsThrownOut_isGreetedAgain_onlyAfterAWhileThatGrows() {
-    int ended = 0;
+  void reconnect_afterProtocolViolation_isAcceptedAfterIncreasingDelay() {
+    int closeCount = 0;
     for (Duration wait : List.of(Duration.ofSeconds(1), Duration.ofSeconds(2))) {
       dial();
-      assertThat(ear.frames).as("a handshake is sent").isNotEmpty();
+      assertThat(listener.frames).as("a handshake is sent").isNotEmpty();
       sendGarbage();
-      assertThat(ear.ended).isEqualTo(ended + 1);
-      lane.pass(wait.minusMillis(10));
+      assertThat(listener.closeCount).isEqualTo(closeCount + 1);
+      scheduler.advance(wait.minusMillis(10));
       dial();
-      assertThat(ear.frames).as("no handshake is sent").isEmpty();
-      assertThat(ear.ended).isEqualTo(ended + 2);
-      assertThat(lane.await(replica.status()).peers()).isEmpty();
-      lane.pass(Duration.ofMillis(20));
-      ended += 2;
+      assertThat(listener.frames).as("no handshake is sent").isEmpty();
+      assertThat(listener.closeCount).isEqualTo(closeCount + 2);
+      assertThat(scheduler.await(replica.status()).peers()).isEmpty();
+      scheduler.advance(Duration.ofMillis(20));
+      closeCount += 2;
     }
     dial();
-    assertThat(ear.frames).isNotEmpty();
-    assertThat(lane.await(replica.status()).peers()).hasSize(1);
+    assertThat(listener.frames).isNotEmpty();
+    assertThat(scheduler.await(replica.status()).peers()).hasSize(1);
   }
 
   @Test
-  void whoJustGoesAndComes_isGreetedAtOnce() {
+  void reconnect_afterNormalClose_isAcceptedImmediately() {
     for (int i = 0; i < 5; i++) {
       dial();
-      assertThat(ear.frames).isNotEmpty();
+      assertThat(listener.frames).isNotEmpty();
       connection.close("bye");
-      lane.turn();
+      scheduler.runUntilIdle();
     }
   }
 }

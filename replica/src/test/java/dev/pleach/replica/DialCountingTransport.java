@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /** Wraps a transport to count its dials and to simulate a change of network. */
-public final class CountedDials implements Transport {
+public final class DialCountingTransport implements Transport {
   public int dials;
-  private TransportListener listener = connection -> new Unheard();
+  private TransportListener listener = connection -> new NoOpConnectionListener();
   private final Transport transport;
 
   private final boolean hidesDiscovery;
 
-  public CountedDials(Transport transport, boolean hidesDiscovery) {
+  public DialCountingTransport(Transport transport, boolean hidesDiscovery) {
     this.transport = transport;
     this.hidesDiscovery = hidesDiscovery;
   }
@@ -28,9 +28,9 @@ public final class CountedDials implements Transport {
   }
 
   @Override
-  public void start(TransportListener heard) {
-    listener = heard;
-    transport.start(heard);
+  public void start(TransportListener newListener) {
+    listener = newListener;
+    transport.start(newListener);
   }
 
   public void changeNetwork() {

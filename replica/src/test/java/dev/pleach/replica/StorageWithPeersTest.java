@@ -13,7 +13,7 @@ import dev.pleach.port.Transport;
 import org.junit.jupiter.api.Test;
 
 /** Tests peers that are connected to each other and also share a remote storage. */
-class StorageBesidePeersTest {
+class StorageWithPeersTest {
   private final InMemNetwork network = InMemNetwork.create();
   private final InMemStorage storage = new InMemStorage();
 
@@ -23,27 +23,27 @@ class StorageBesidePeersTest {
     Replica replica =
         Replica.open(
             ReplicaPorts.of(InMemStore.create(), keys, transport), ReplicaOptions.defaults());
-    Device.await(replica.join(ScopeMembership.open(Histories.SECRET)));
+    OfflineDevice.await(replica.join(ScopeMembership.open(Histories.SECRET)));
     return replica;
   }
 
   @Test
-  void whatAPeerBrought_isInTheStorageOnce() {
+  void sync_blocksReceivedFromPeer_areUploadedOnlyOnce() {
     try (Replica alice = open();
         Replica bob = open()) {
-      StorageSync hers = alice.via(storage.open());
-      StorageSync his = bob.via(storage.open());
-      Device.await(hers.sync());
-      Device.await(his.sync());
-      Device.await(alice.connect(bob.listenAddresses().get(0)));
+      StorageSync aliceSync = alice.via(storage.open());
+      StorageSync bobSync = bob.via(storage.open());
+      OfflineDevice.await(aliceSync.sync());
+      OfflineDevice.await(bobSync.sync());
+      OfflineDevice.await(alice.connect(bob.listenAddresses().get(0)));
       for (int i = 0; i < 10; i++) {
-        Device.set(alice, "list", "a" + i, "1");
-        Device.set(bob, "list", "b" + i, "1");
+        OfflineDevice.set(alice, "list", "a" + i, "1");
+        OfflineDevice.set(bob, "list", "b" + i, "1");
       }
-      Device.await(alice.awaitInSync());
-      Device.await(bob.awaitInSync());
-      StorageStatus first = Device.await(hers.sync());
-      StorageStatus second = Device.await(his.sync());
+      OfflineDevice.await(alice.awaitInSync());
+      OfflineDevice.await(bob.awaitInSync());
+      StorageStatus first = OfflineDevice.await(aliceSync.sync());
+      StorageStatus second = OfflineDevice.await(bobSync.sync());
       assertThat(first.blocksOut() + second.blocksOut()).isEqualTo(20);
       assertThat(first.blocksIn() + second.blocksIn()).isZero();
     }
@@ -54,16 +54,16 @@ class StorageBesidePeersTest {
    * access.
    */
   @Test
-  void peerWithoutTheStorage_isHeardThroughOneThatHasIt() {
+  void sync_peerHasNoStorage_itsBlocksAreUploadedByConnectedPeer() {
     try (Replica phone = open();
         Replica laptop = open();
         Replica desktop = open()) {
-      StorageSync written = laptop.via(storage.open());
-      Device.await(phone.connect(laptop.listenAddresses().get(0)));
-      Device.set(phone, "list", "milk", "2");
-      Device.await(phone.awaitInSync());
-      Device.await(written.sync());
-      assertThat(Device.await(desktop.via(storage.open()).sync()).blocksIn()).isEqualTo(1);
+      StorageSync laptopSync = laptop.via(storage.open());
+      OfflineDevice.await(phone.connect(laptop.listenAddresses().get(0)));
+      OfflineDevice.set(phone, "list", "milk", "2");
+      OfflineDevice.await(phone.awaitInSync());
+      OfflineDevice.await(laptopSync.sync());
+      assertThat(OfflineDevice.await(desktop.via(storage.open()).sync()).blocksIn()).isEqualTo(1);
     }
   }
 }

@@ -18,16 +18,16 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Tests that a replica syncs only with the peers that its application's admission check accepts.
  * Alice is the replica with the check.
  */
-class AdmittedPeersTest {
+class PeerAdmissionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
-  private final TappedDevice alice = new TappedDevice(lane, network, 1);
-  private final TappedDevice bob = new TappedDevice(lane, network, 2);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
+  private final InstrumentedDevice alice = new InstrumentedDevice(scheduler, network, 1);
+  private final InstrumentedDevice bob = new InstrumentedDevice(scheduler, network, 2);
 
-  private void ask(Function<PeerId, CompletionStage<Boolean>> check) {
-    alice.around = inner -> Admission.of(inner, check, TIMEOUT, lane);
+  private void setUpWithAdmissionCheck(Function<PeerId, CompletionStage<Boolean>> check) {
+    alice.transportWrapper = inner -> Admission.of(inner, check, TIMEOUT, scheduler);
     alice.restart();
     alice.write("hers");
     bob.write("his");
@@ -35,46 +35,46 @@ class AdmittedPeersTest {
 
   @ParameterizedTest
   @CsvSource({"true", "false"})
-  void peer_getsNoFrameUntilTheAnswerIsYes(boolean isAliceDialling) {
+  void admission_checkIsPending_sendsNoFramesUntilAccepted(boolean isAliceDialling) {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    List<PeerId> asked = new ArrayList<>();
-    ask(
+    List<PeerId> checkedPeers = new ArrayList<>();
+    setUpWithAdmissionCheck(
         peer -> {
-          asked.add(peer);
+          checkedPeers.add(peer);
           return answer;
         });
     CompletionStage<PeerId> dial =
         isAliceDialling
             ? alice.replica.connect(bob.address())
             : bob.replica.connect(alice.address());
-    lane.pass(TIMEOUT.dividedBy(2));
+    scheduler.advance(TIMEOUT.dividedBy(2));
     assertThat(alice.framesSent).isZero();
     assertThat(alice.status().peers()).isEmpty();
 
     answer.complete(true);
-    lane.pass(Duration.ofMinutes(1));
+    scheduler.advance(Duration.ofMinutes(1));
 
     assertThat(dial.toCompletableFuture()).isCompleted();
-    assertThat(asked).containsExactly(bob.replica.peerId());
+    assertThat(checkedPeers).containsExactly(bob.replica.peerId());
     assertThat(bob.blocks()).hasSize(2).isEqualTo(alice.blocks());
   }
 
   @ParameterizedTest
   @CsvSource({"no", "throws", "fails", "null", "late"})
-  void everyOtherAnswer_meansNo(String how) {
-    ask(
+  void admission_checkDeniesFailsOrTimesOut_rejectsPeer(String outcome) {
+    setUpWithAdmissionCheck(
         peer ->
-            switch (how) {
+            switch (outcome) {
               case "no" -> CompletableFuture.completedFuture(false);
               case "throws" -> throw new IllegalStateException("injected failure");
               case "fails" ->
                   CompletableFuture.failedFuture(new IllegalStateException("injected failure"));
               case "null" -> null;
-              default -> lateYes();
+              default -> acceptAfterTimeout();
             });
 
     CompletableFuture<PeerId> dial = alice.replica.connect(bob.address()).toCompletableFuture();
-    lane.pass(Duration.ofMinutes(1));
+    scheduler.advance(Duration.ofMinutes(1));
 
     assertThatThrownBy(() -> dial.getNow(null)).hasMessageContaining("not admitted");
     assertThat(alice.framesSent).isZero();
@@ -82,9 +82,9 @@ class AdmittedPeersTest {
     assertThat(bob.status().peers()).isEmpty();
   }
 
-  private CompletionStage<Boolean> lateYes() {
+  private CompletionStage<Boolean> acceptAfterTimeout() {
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
-    lane.runAfter(TIMEOUT.plusSeconds(1), () -> answer.complete(true));
+    scheduler.runAfter(TIMEOUT.plusSeconds(1), () -> answer.complete(true));
     return answer;
   }
 }

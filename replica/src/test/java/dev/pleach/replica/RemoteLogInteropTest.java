@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
  * reader uses {@code RemoteLog} of 3/REMOTE-LOG and {@code Message} of 2/MVDS, and only the field
  * numbers that those specifications define.
  */
-class PlainReaderTest {
+class RemoteLogInteropTest {
   private static final int EDITS = 300;
 
   private final RemoteStorage storage = new InMemStorage().open();
@@ -73,9 +73,12 @@ class PlainReaderTest {
     while (page.length > 0) {
       Map<Integer, List<byte[]>> log = fields(page);
       for (byte[] pair : log.getOrDefault(1, List.of())) {
-        Map<Integer, List<byte[]>> of = fields(pair);
-        byte[] message = of.containsKey(3) ? of.get(3).get(0) : content(of.get(1).get(0));
-        assertThat(id(message).bytes()).isEqualTo(of.get(2).get(0));
+        Map<Integer, List<byte[]>> decodedFields = fields(pair);
+        byte[] message =
+            decodedFields.containsKey(3)
+                ? decodedFields.get(3).get(0)
+                : content(decodedFields.get(1).get(0));
+        assertThat(id(message).bytes()).isEqualTo(decodedFields.get(2).get(0));
         messages.add(message);
       }
       page = log.containsKey(2) ? content(log.get(2).get(0)) : new byte[0];
@@ -85,28 +88,28 @@ class PlainReaderTest {
 
   /** Computes the id of a message without a timestamp, as 2/MVDS defines it. */
   private static Digest id(byte[] message) {
-    Map<Integer, List<byte[]>> of = fields(message);
+    Map<Integer, List<byte[]>> decodedFields = fields(message);
     ByteArrayOutputStream hashed = new ByteArrayOutputStream();
     hashed.writeBytes("MESSAGE_ID".getBytes(StandardCharsets.US_ASCII));
-    hashed.writeBytes(of.get(6001).get(0));
+    hashed.writeBytes(decodedFields.get(6001).get(0));
     hashed.writeBytes(new byte[Long.BYTES]);
-    hashed.writeBytes(of.get(6003).get(0));
+    hashed.writeBytes(decodedFields.get(6003).get(0));
     return Digest.sha256(hashed.toByteArray());
   }
 
   @Test
-  void publicLog_isReadByWhoeverKnowsTheMessagesOfVacAlone() {
+  void publicLog_readerFollowsOnlyVacSpecifications_readsAllBlocks() {
     Replica replica =
         Replica.open(
             ReplicaPorts.of(InMemStore.create(), InMemKeyStore.create(SystemPorts.entropy())),
             ReplicaOptions.defaults());
-    Device.await(replica.join(ScopeMembership.open(Histories.SECRET)));
+    OfflineDevice.await(replica.join(ScopeMembership.open(Histories.SECRET)));
     StorageSync sync = replica.viaPublic(storage);
     Random random = new Random(1);
     for (int i = 0; i < EDITS; i++) {
-      Device.set(replica, "d" + i % 3, "f" + i, Long.toHexString(random.nextLong()));
+      OfflineDevice.set(replica, "d" + i % 3, "f" + i, Long.toHexString(random.nextLong()));
       if (i % 5 == 0) {
-        Device.await(sync.sync());
+        OfflineDevice.await(sync.sync());
       }
     }
     replica.close();

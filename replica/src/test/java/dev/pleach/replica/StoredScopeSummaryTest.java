@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Test;
  * Tests that the scope summary that is stored at shutdown equals a full scan of the documents, and
  * that a stale summary is never used.
  */
-class KeptTalliesTest {
+class StoredScopeSummaryTest {
   /** Enough documents for the summary to include their sketch. */
   private static final int DOCUMENTS = 1_010;
 
   private final Store store = InMemStore.create();
-  private final OneReplica one = new OneReplica(store);
+  private final StandaloneReplica device = new StandaloneReplica(store);
 
-  private record Seen(long documents, Sum128 digest, Symbols sketch) {}
+  private record Summary(long documents, Sum128 digest, Symbols sketch) {}
 
-  private Seen seen() {
+  private Summary loadSummary() {
     StoredReplica replica =
         new StoredReplica(
             new LocalStore(store, new ReplicaEvents()),
@@ -34,43 +34,43 @@ class KeptTalliesTest {
             new ReplicaEvents(),
             () -> false);
     replica.resume();
-    replica.join(OneReplica.SCOPE);
-    ScopeView scope = replica.scope(OneReplica.ID).orElseThrow();
-    return new Seen(scope.documentCount(), scope.digest(), scope.symbols(0, 64));
+    replica.join(StandaloneReplica.SCOPE);
+    ScopeView scope = replica.scope(StandaloneReplica.ID).orElseThrow();
+    return new Summary(scope.documentCount(), scope.digest(), scope.symbols(0, 64));
   }
 
-  private boolean isKept() {
+  private boolean isSummaryStored() {
     boolean[] found = {false};
     store.states().forEach("tally/", (name, value) -> found[0] = true);
     return found[0];
   }
 
   @Test
-  void tally_keptAtTheEnd_isThatOfAllDocuments_once() {
+  void summary_storedAtShutdown_equalsFullScanAndIsUsedOnce() {
     for (int i = 0; i < DOCUMENTS; i++) {
-      one.set("task " + i, "done", "no");
+      device.set("task " + i, "done", "no");
     }
-    one.set("task 7", "done", "yes");
-    Seen counted = seen();
-    assertThat(counted.documents()).isEqualTo(DOCUMENTS);
-    one.await(one.replica().closeAsync());
-    assertThat(isKept()).isTrue();
+    device.set("task 7", "done", "yes");
+    Summary scanned = loadSummary();
+    assertThat(scanned.documents()).isEqualTo(DOCUMENTS);
+    device.await(device.replica().closeAsync());
+    assertThat(isSummaryStored()).isTrue();
     int[] bytes = {0};
     store.states().forEach("tally/", (name, value) -> bytes[0] = value.length);
     assertThat(bytes[0]).isGreaterThan(64);
-    assertThat(seen()).isEqualTo(counted);
-    assertThat(isKept()).isFalse();
-    assertThat(seen()).isEqualTo(counted);
+    assertThat(loadSummary()).isEqualTo(scanned);
+    assertThat(isSummaryStored()).isFalse();
+    assertThat(loadSummary()).isEqualTo(scanned);
   }
 
   @Test
-  void tally_ofBefore_isNotTakenForThatOfNow() {
-    one.set("task", "done", "no");
-    one.await(one.replica().closeAsync());
-    one.crash();
-    one.set("another", "done", "no");
-    one.crash();
-    assertThat(seen().documents()).isEqualTo(2);
-    assertThat(one.await(one.replica().documentCount(OneReplica.ID))).isEqualTo(2);
+  void summary_isStaleAfterCrash_isNotUsed() {
+    device.set("task", "done", "no");
+    device.await(device.replica().closeAsync());
+    device.crash();
+    device.set("another", "done", "no");
+    device.crash();
+    assertThat(loadSummary().documents()).isEqualTo(2);
+    assertThat(device.await(device.replica().documentCount(StandaloneReplica.ID))).isEqualTo(2);
   }
 }

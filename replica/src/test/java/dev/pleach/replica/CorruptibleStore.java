@@ -25,38 +25,38 @@ import java.util.function.Consumer;
  *
  * <p>Thread-safe. {@link #close} leaves the underlying store open.
  */
-public final class DamagedStore implements ForwardingStore {
+public final class CorruptibleStore implements ForwardingStore {
   private final Store store;
-  private final Set<Cid> damaged = ConcurrentHashMap.newKeySet();
-  private final AtomicLong readings = new AtomicLong();
+  private final Set<Cid> corruptBlocks = ConcurrentHashMap.newKeySet();
+  private final AtomicLong corruptReads = new AtomicLong();
   private final AtomicLong reads = new AtomicLong();
-  private volatile boolean failsRows;
+  private volatile boolean failsRowReads;
 
   /** Creates a wrapper in which no block is corrupt. */
-  public DamagedStore(Store store) {
+  public CorruptibleStore(Store store) {
     this.store = store;
   }
 
   /** Marks a block as corrupt. */
-  public void damage(Cid cid) {
-    damaged.add(cid);
+  public void corrupt(Cid cid) {
+    corruptBlocks.add(cid);
   }
 
   /**
    * Makes a corrupt block readable again without a write, as after a transient fault of the disk.
    */
-  public void mend(Cid cid) {
-    damaged.remove(cid);
+  public void repair(Cid cid) {
+    corruptBlocks.remove(cid);
   }
 
   /** Returns the blocks that are currently corrupt. */
-  public Set<Cid> damaged() {
-    return Set.copyOf(damaged);
+  public Set<Cid> corruptBlocks() {
+    return Set.copyOf(corruptBlocks);
   }
 
   /** Returns the number of attempts to read a corrupt block. */
-  public long readings() {
-    return readings.get();
+  public long corruptReads() {
+    return corruptReads.get();
   }
 
   /** Returns the number of block reads, including reads of corrupt blocks. */
@@ -65,7 +65,7 @@ public final class DamagedStore implements ForwardingStore {
   }
 
   /** Resets the number that {@link #reads()} returns to zero. */
-  void forgetReads() {
+  void resetReads() {
     reads.set(0);
   }
 
@@ -78,7 +78,7 @@ public final class DamagedStore implements ForwardingStore {
   public CommitResult commit(Batch batch) {
     CommitResult result = store.commit(batch);
     if (result instanceof CommitResult.Committed) {
-      batch.blocks().forEach(signed -> damaged.remove(signed.block().cid()));
+      batch.blocks().forEach(signed -> corruptBlocks.remove(signed.block().cid()));
     }
     return result;
   }
@@ -90,8 +90,8 @@ public final class DamagedStore implements ForwardingStore {
       @Override
       public Optional<SignedBlock> get(Cid cid) {
         reads.incrementAndGet();
-        if (damaged.contains(cid)) {
-          readings.incrementAndGet();
+        if (corruptBlocks.contains(cid)) {
+          corruptReads.incrementAndGet();
           throw new CorruptDataException("block " + cid + " is corrupt (injected failure)");
         }
         return blocks.get(cid);
@@ -107,7 +107,7 @@ public final class DamagedStore implements ForwardingStore {
         blocks.forEach(
             stored ->
                 visitor.accept(
-                    damaged.contains(stored.cid())
+                    corruptBlocks.contains(stored.cid())
                         ? new StoredBlock(stored.cid(), new byte[0], stored.signature())
                         : stored));
       }
@@ -115,12 +115,12 @@ public final class DamagedStore implements ForwardingStore {
   }
 
   /** Sets whether reads of index rows fail. */
-  public void failRows(boolean fail) {
-    failsRows = fail;
+  public void setRowReadsFail(boolean fail) {
+    failsRowReads = fail;
   }
 
-  private void readRow() {
-    if (failsRows) {
+  private void checkRowsReadable() {
+    if (failsRowReads) {
       throw new StoreException("injected failure: rows cannot be read");
     }
   }
@@ -131,7 +131,7 @@ public final class DamagedStore implements ForwardingStore {
     return new IndexStore() {
       @Override
       public Optional<byte[]> get(String index, byte[] key) {
-        readRow();
+        checkRowsReadable();
         return indexes.get(index, key);
       }
 
@@ -141,7 +141,7 @@ public final class DamagedStore implements ForwardingStore {
           byte[] prefix,
           byte[] from,
           BiPredicate<? super byte[], ? super byte[]> visitor) {
-        readRow();
+        checkRowsReadable();
         indexes.scan(index, prefix, from, visitor);
       }
     };

@@ -17,34 +17,34 @@ import java.util.function.Supplier;
  * Simulates a device without a network, which runs only occasionally and syncs through a remote
  * storage.
  */
-final class Device {
-  private final Random chance;
+final class OfflineDevice {
+  private final Random random;
   private final KeyStore keys;
   private final Supplier<RemoteStorage> storage;
   private Store store = InMemStore.create();
 
   private long millis = 1_700_000_000_000L;
 
-  Device(Supplier<RemoteStorage> storage) {
+  OfflineDevice(Supplier<RemoteStorage> storage) {
     this(storage, new Random());
   }
 
   /** Creates a device whose keys, clock and file names are derived from a seed. */
-  Device(Supplier<RemoteStorage> storage, Random seeds) {
+  OfflineDevice(Supplier<RemoteStorage> storage, Random seeds) {
     this.storage = storage;
-    this.chance = new Random(seeds.nextLong());
-    this.keys = InMemKeyStore.create(chance::nextBytes);
+    this.random = new Random(seeds.nextLong());
+    this.keys = InMemKeyStore.create(random::nextBytes);
   }
 
   /** Opens the device's replica without joining a scope or syncing. */
   Replica open() {
-    millis += chance.nextInt(1_000);
+    millis += random.nextInt(1_000);
     long now = millis;
-    ReplicaPorts real = ReplicaPorts.of(store, keys);
-    Entropy entropy = new Random(chance.nextLong())::nextBytes;
+    ReplicaPorts defaults = ReplicaPorts.of(store, keys);
+    Entropy entropy = new Random(random.nextLong())::nextBytes;
     return Replica.open(
         new ReplicaPorts(
-            store, keys, real.scheduler(), real.ticker(), () -> now, entropy, List.of()),
+            store, keys, defaults.scheduler(), defaults.ticker(), () -> now, entropy, List.of()),
         ReplicaOptions.defaults());
   }
 
@@ -57,13 +57,13 @@ final class Device {
   }
 
   /** Replaces the store, as if a backup had been restored or the disk had been copied. */
-  void use(Store other) {
+  void replaceStore(Store other) {
     store = other;
   }
 
   /** An action that a device performs while its replica is open. */
-  interface Work {
-    void with(Replica replica);
+  interface SessionAction {
+    void run(Replica replica);
   }
 
   /**
@@ -71,7 +71,7 @@ final class Device {
    *
    * @return the status of the storage after the last sync
    */
-  StorageStatus on(Work work) {
+  StorageStatus runSession(SessionAction action) {
     Replica replica = open();
     try (RemoteStorage opened = storage.get()) {
       try {
@@ -79,7 +79,7 @@ final class Device {
         StorageSync sync = replica.via(opened);
         await(replica.roots()); // Lets the initial sync run before the action.
         await(sync.sync());
-        work.with(replica);
+        action.run(replica);
         return await(sync.sync());
       } finally {
         replica.close();
@@ -88,20 +88,21 @@ final class Device {
   }
 
   /**
-   * Runs an action like {@link #on}, but does not wait for the syncs and ignores their failures.
+   * Runs an action like {@link #runSession}, but does not wait for the syncs and ignores their
+   * failures.
    */
-  void tryOn(Work work) {
+  void runSessionIgnoringSyncFailures(SessionAction action) {
     Replica replica = open();
     try (RemoteStorage opened = storage.get()) {
       await(replica.join(ScopeMembership.open(Histories.SECRET)));
       replica.via(opened);
-      work.with(replica);
+      action.run(replica);
       replica.close();
     }
   }
 
   /** Returns the number of fields that a document has on this device. */
-  int fields(String document) {
+  int fieldCount(String document) {
     Replica replica = open();
     try {
       return await(replica.read(Histories.name(document).documentId()))

@@ -21,7 +21,7 @@ import net.jqwik.api.Tag;
  * Tests that two replicas continue and converge when the servers of their stores become unavailable
  * at any call and later recover.
  */
-class StoreAwayProperties {
+class StoreOutageProperties {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final int OUTAGES = 3;
   private static final int DOCUMENTS = 6;
@@ -30,49 +30,49 @@ class StoreAwayProperties {
   private static final int MANY_EDITS = 70;
 
   @Property(tries = 20)
-  void storesGoAway_replicasGoOnAndEndEqual(@ForAll Random random) {
-    new Story(random).tell();
+  void storeOutages_replicasContinueAndConverge(@ForAll Random random) {
+    new Scenario(random).run();
   }
 
   @Tag("soak")
   @Property(tries = 300)
-  void manyMoreStories_endSoAsWell(@ForAll Random random) {
-    new Story(random).tell();
+  void storeOutages_manyScenarios_replicasContinueAndConverge(@ForAll Random random) {
+    new Scenario(random).run();
   }
 
-  private static final class Story {
-    private final HandTurnedLane lane = new HandTurnedLane();
-    private final InMemNetwork network = InMemNetwork.on(lane::run);
-    private final Random chance;
+  private static final class Scenario {
+    private final ManualScheduler scheduler = new ManualScheduler();
+    private final InMemNetwork network = InMemNetwork.on(scheduler::run);
+    private final Random random;
     private long acknowledged;
 
-    Story(Random chance) {
-      this.chance = chance;
+    Scenario(Random random) {
+      this.random = random;
     }
 
     private final class Peer {
       private final Store disk = InMemStore.create();
-      private final AwayStore server = new AwayStore(disk);
+      private final StoreOutageSimulator server = new StoreOutageSimulator(disk);
       private final Replica replica;
 
       Peer() {
-        KeyStore keys = InMemKeyStore.create(chance::nextBytes);
+        KeyStore keys = InMemKeyStore.create(random::nextBytes);
         PeerId id = new PeerId(keys.peerKey().publicKey());
         replica =
             Replica.open(
-                lane.ports(server.store(), keys, chance, network.transport(id)),
+                scheduler.ports(server.store(), keys, random, network.transport(id)),
                 ReplicaOptions.defaults());
-        lane.await(replica.join(SCOPE));
+        scheduler.await(replica.join(SCOPE));
       }
 
       void write() {
-        int edits = chance.nextInt(10) == 0 ? MANY_EDITS : chance.nextInt(4);
-        String document = "document" + chance.nextInt(DOCUMENTS);
+        int edits = random.nextInt(10) == 0 ? MANY_EDITS : random.nextInt(4);
+        String document = "document" + random.nextInt(DOCUMENTS);
         for (int i = 0; i < edits; i++) {
           replica
               .edit(Histories.name(document), (editor, now) -> editor.addToCounter(Path.of("n"), 1))
               .thenAccept(done -> acknowledged++);
-          pass(Duration.ZERO);
+          advance(Duration.ZERO);
         }
       }
 
@@ -81,7 +81,8 @@ class StoreAwayProperties {
         long sum = 0;
         for (int i = 0; i < DOCUMENTS; i++) {
           sum +=
-              lane.await(replica.read(Histories.name("document" + i).documentId()))
+              scheduler
+                  .await(replica.read(Histories.name("document" + i).documentId()))
                   .flatMap(state -> state.counter(Path.of("n")))
                   .map(Number::longValue)
                   .orElse(0L);
@@ -94,10 +95,10 @@ class StoreAwayProperties {
      * Advances time, and ignores injected exceptions that escape from a task. A real engine thread
      * would log such exceptions.
      */
-    private void pass(Duration time) {
+    private void advance(Duration time) {
       while (true) {
         try {
-          lane.pass(time);
+          scheduler.advance(time);
           return;
         } catch (StoreException e) {
           assertThat(e).hasMessageContaining("injected failure");
@@ -105,30 +106,31 @@ class StoreAwayProperties {
       }
     }
 
-    void tell() {
+    void run() {
       List<Peer> peers = List.of(new Peer(), new Peer());
-      lane.await(peers.get(0).replica.addReplicator(peers.get(1).replica.listenAddresses().get(0)));
-      pass(Duration.ofSeconds(5));
+      scheduler.await(
+          peers.get(0).replica.addReplicator(peers.get(1).replica.listenAddresses().get(0)));
+      advance(Duration.ofSeconds(5));
       for (int i = 0; i < OUTAGES; i++) {
         peers.forEach(Peer::write);
-        AwayStore leaving = peers.get(chance.nextInt(2)).server;
-        leaving.leaveAfter(chance.nextInt(200), chance.nextBoolean());
+        StoreOutageSimulator failingServer = peers.get(random.nextInt(2)).server;
+        failingServer.startOutageAfter(random.nextInt(200), random.nextBoolean());
         for (int wait = 0; wait < 5; wait++) {
           peers.forEach(Peer::write);
-          pass(Duration.ofSeconds(chance.nextInt(60)));
+          advance(Duration.ofSeconds(random.nextInt(60)));
         }
-        leaving.comeBack();
+        failingServer.endOutage();
         peers.forEach(Peer::write);
       }
-      pass(Duration.ofMinutes(1));
-      ReplicaRoots roots = lane.await(peers.get(0).replica.roots());
+      advance(Duration.ofMinutes(1));
+      ReplicaRoots roots = scheduler.await(peers.get(0).replica.roots());
       for (Peer peer : peers) {
-        ReplicaStatus status = lane.await(peer.replica.status());
-        assertThat(lane.await(peer.replica.roots())).isEqualTo(roots);
+        ReplicaStatus status = scheduler.await(peer.replica.status());
+        assertThat(scheduler.await(peer.replica.roots())).isEqualTo(roots);
         assertThat(peer.sum()).isGreaterThanOrEqualTo(acknowledged);
         assertThat(status.peers()).hasSize(1).allMatch(PeerStatus::isInSync);
         assertThat(status.documents())
-            .isEqualTo(lane.await(peer.replica.documents(SCOPE.scopeId())).size());
+            .isEqualTo(scheduler.await(peer.replica.documents(SCOPE.scopeId())).size());
         assertThat(status.offenders()).isEmpty();
         assertThat(StoreCheck.run(peer.disk, blocks -> {}).findings()).isEmpty();
       }

@@ -18,29 +18,29 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a replica whose store or engine thread is unavailable during a close or a write. */
-class StoreAwayTest {
-  private final AwayStore server = new AwayStore(InMemStore.create());
-  private final OneReplica alice = new OneReplica(server.store());
+class StoreOutageTest {
+  private final StoreOutageSimulator server = new StoreOutageSimulator(InMemStore.create());
+  private final StandaloneReplica alice = new StandaloneReplica(server.store());
 
-  private void assertFails(CompletionStage<?> call, Class<? extends Throwable> how) {
-    alice.lane().turn();
+  private void assertFails(CompletionStage<?> call, Class<? extends Throwable> expectedCause) {
+    alice.scheduler().runUntilIdle();
     assertThatThrownBy(() -> call.toCompletableFuture().getNow(null))
         .isInstanceOf(CompletionException.class)
-        .hasCauseInstanceOf(how);
+        .hasCauseInstanceOf(expectedCause);
   }
 
   @Test
-  void closing_endsAllTheSame() {
+  void close_storeIsUnavailable_completes() {
     alice.set("doc", "title", "hedge");
-    server.leaveAfter(0, false);
+    server.startOutageAfter(0, false);
     CompletionStage<Void> closed = alice.replica().closeAsync();
-    alice.lane().turn();
+    alice.scheduler().runUntilIdle();
     assertThat(closed.toCompletableFuture()).isCompleted();
   }
 
   @Test
   @Tag("long")
-  void closingWhileTheLaneWaits_ends_andWhatWasNotWrittenNeverIs() {
+  void close_engineThreadIsBlocked_returnsAndDiscardsPendingEdit() {
     CompletionStage<EditResult> edit =
         alice
             .replica()
@@ -51,12 +51,12 @@ class StoreAwayTest {
   }
 
   @Test
-  void memberWhoseWriteFailed_isAMemberStill() {
+  void memberLogWrite_fails_membershipIsUnchanged() {
     MembersHandle members = alice.await(alice.replica().foundDatabase("Alice"));
     MemberState before = alice.await(members.state());
-    server.leaveAfter(0, false);
+    server.startOutageAfter(0, false);
     assertFails(invite(members), StoreException.class);
-    server.comeBack();
+    server.endOutage();
     assertThat(alice.await(members.state()).members()).isEqualTo(before.members());
     alice.await(invite(members));
   }

@@ -19,7 +19,7 @@ import java.util.concurrent.CompletionStage;
  * A scheduler and virtual clock that a test advances manually. All tasks run on the test's thread
  * in a deterministic order.
  */
-public final class HandTurnedLane implements Scheduler, Ticker {
+public final class ManualScheduler implements Scheduler, Ticker {
   private static final int TASKS_MAX = 5_000_000;
 
   private final ArrayDeque<Runnable> ready = new ArrayDeque<>();
@@ -54,7 +54,7 @@ public final class HandTurnedLane implements Scheduler, Ticker {
   }
 
   /** Runs the ready tasks until no task is ready. */
-  public void turn() {
+  public void runUntilIdle() {
     for (int i = 0; !ready.isEmpty(); i++) {
       if (i > TASKS_MAX) {
         throw new AssertionError("the task queue never becomes empty");
@@ -64,32 +64,32 @@ public final class HandTurnedLane implements Scheduler, Ticker {
   }
 
   /** Runs at most the given number of ready tasks. */
-  public void turnSome(int tasks) {
+  public void runTasks(int tasks) {
     for (int i = 0; i < tasks && !ready.isEmpty(); i++) {
       ready.remove().run();
     }
   }
 
   /** Advances the clock, and runs the tasks that become due in their order. */
-  public void pass(Duration time) {
+  public void advance(Duration time) {
     long until = now + time.toNanos();
-    turn();
+    runUntilIdle();
     while (!timers.isEmpty() && timers.peek().atNanos <= until) {
       Timer timer = timers.remove();
       now = Math.max(now, timer.atNanos);
       timer.task.run();
-      turn();
+      runUntilIdle();
     }
     now = Math.max(now, until);
   }
 
   /** Advances the clock without running tasks, to simulate the time that the current task takes. */
-  public void spend(Duration time) {
+  public void simulateWork(Duration time) {
     now += time.toNanos();
   }
 
   public <T> T await(CompletionStage<T> stage) {
-    turn();
+    runUntilIdle();
     return stage.toCompletableFuture().join();
   }
 

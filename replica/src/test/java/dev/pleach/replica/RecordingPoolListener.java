@@ -7,21 +7,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Records the events that a replication pool reports. */
-class ToldByPool implements PoolListener {
+class RecordingPoolListener implements PoolListener {
   final List<PoolPeer> changes = new ArrayList<>();
   final List<String> failures = new ArrayList<>();
-  final List<PeerId> gone = new ArrayList<>();
-  Consumer<PeerId> whenChanged = other -> {};
+  final List<PeerId> departedPeers = new ArrayList<>();
+  Consumer<PeerId> onChange = other -> {};
 
   @Override
   public void changed(PoolPeer peer) {
     changes.add(peer);
-    whenChanged.accept(peer.peer());
+    onChange.accept(peer.peer());
   }
 
   @Override
   public void gone(PeerId peer) {
-    gone.add(peer);
+    departedPeers.add(peer);
   }
 
   @Override

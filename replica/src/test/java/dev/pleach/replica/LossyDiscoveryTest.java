@@ -32,32 +32,32 @@ import org.junit.jupiter.api.Test;
  * Tests discovery and sync among many peers that initially know only one peer, on a network that
  * loses three in ten broadcast messages.
  */
-class CrowdMeetsTest {
+class LossyDiscoveryTest {
   private static final Topic TOPIC = new Topic("a secret of the hedge");
   private static final double LOSS = 0.3;
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
-  private final Random chance = new Random(1);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
+  private final Random lossRandom = new Random(1);
 
   /** A transport that delivers every frame but drops some broadcast messages. */
-  private final class Lossy implements Transport, Broadcaster {
+  private final class LossyTransport implements Transport, Broadcaster {
     private final Transport inner;
-    private final Broadcaster messages;
+    private final Broadcaster delegateBroadcaster;
     private final Set<Topic> topics = new HashSet<>();
 
-    Lossy(Transport inner) {
+    LossyTransport(Transport inner) {
       this.inner = inner;
-      this.messages = inner.broadcaster().orElseThrow();
+      this.delegateBroadcaster = inner.broadcaster().orElseThrow();
     }
 
     @Override
     public Subscription subscribe(Topic topic, Listener listener) {
       topics.add(topic);
-      return messages.subscribe(
+      return delegateBroadcaster.subscribe(
           topic,
           (from, message) -> {
-            if (chance.nextDouble() >= LOSS) {
+            if (lossRandom.nextDouble() >= LOSS) {
               listener.message(from, message);
             }
           });
@@ -65,7 +65,7 @@ class CrowdMeetsTest {
 
     @Override
     public void publish(Topic topic, byte[] message) {
-      messages.publish(topic, message);
+      delegateBroadcaster.publish(topic, message);
     }
 
     @Override
@@ -105,19 +105,20 @@ class CrowdMeetsTest {
   }
 
   private final class Peer {
-    final Lossy transport;
+    final LossyTransport transport;
     final Replica replica;
     final ScopeSecret secret;
 
     Peer(int number, ScopeSecret secret) {
       Random random = new Random(number);
       KeyStore keys = InMemKeyStore.create(random::nextBytes);
-      this.transport = new Lossy(network.transport(keys.peerKey()));
+      this.transport = new LossyTransport(network.transport(keys.peerKey()));
       this.secret = secret;
       this.replica =
           Replica.open(
-              lane.ports(InMemStore.create(), keys, random, transport), ReplicaOptions.defaults());
-      lane.await(replica.join(ScopeMembership.open(secret)));
+              scheduler.ports(InMemStore.create(), keys, random, transport),
+              ReplicaOptions.defaults());
+      scheduler.await(replica.join(ScopeMembership.open(secret)));
       var unused = replica.meet(TOPIC);
     }
 
@@ -125,13 +126,13 @@ class CrowdMeetsTest {
       return ScopeMembership.open(secret).document(String.valueOf(number));
     }
 
-    void count(int document) {
-      lane.await(
+    void increment(int document) {
+      scheduler.await(
           replica.edit(name(document), (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
     }
 
-    int links() {
-      return lane.await(replica.status()).peers().size();
+    int connectionCount() {
+      return scheduler.await(replica.status()).peers().size();
     }
   }
 
@@ -144,57 +145,59 @@ class CrowdMeetsTest {
     for (int i = 0; i < count; i++) {
       peers.add(new Peer(i, secret(isOneScope ? "all" : "of " + i)));
       if (i > 0) {
-        lane.await(peers.get(i).replica.connect(peers.get(0).replica.listenAddresses().get(0)));
+        scheduler.await(
+            peers.get(i).replica.connect(peers.get(0).replica.listenAddresses().get(0)));
       }
     }
-    lane.pass(Duration.ofSeconds(10));
+    scheduler.advance(Duration.ofSeconds(10));
     return peers;
   }
 
-  private void noUpdateIsMissing(int peers, int updates) {
+  private void assertNoUpdateIsLost(int peers, int updates) {
     List<Peer> all = peers(peers, true);
-    lane.await(all.get(0).replica.closeAsync()); // Closes the bootstrap peer.
-    List<Peer> left = all.subList(1, peers);
+    scheduler.await(all.get(0).replica.closeAsync()); // Closes the bootstrap peer.
+    List<Peer> remaining = all.subList(1, peers);
     for (int i = 0; i < updates; i++) {
-      left.get(i % left.size()).count(i % 100);
+      remaining.get(i % remaining.size()).increment(i % 100);
     }
-    lane.pass(Duration.ofSeconds(30));
-    ReplicaRoots roots = lane.await(left.get(0).replica.roots());
+    scheduler.advance(Duration.ofSeconds(30));
+    ReplicaRoots roots = scheduler.await(remaining.get(0).replica.roots());
     long sum = 0;
     for (int i = 0; i < 100; i++) {
       Value document =
-          lane.await(left.get(0).replica.read(left.get(0).name(i).documentId()))
+          scheduler
+              .await(remaining.get(0).replica.read(remaining.get(0).name(i).documentId()))
               .orElseThrow()
               .toValue();
       sum += ((Value.Int) ((Value.MapValue) document).entries().get("n")).big().longValue();
     }
     assertThat(sum).isEqualTo(updates);
-    assertThat(left)
-        .allSatisfy(peer -> assertThat(lane.await(peer.replica.roots())).isEqualTo(roots));
+    assertThat(remaining)
+        .allSatisfy(peer -> assertThat(scheduler.await(peer.replica.roots())).isEqualTo(roots));
   }
 
   @Test
   @Tag("long")
-  void messagesGetLost_noUpdateIsMissing() {
-    noUpdateIsMissing(10, 300);
+  void sync_broadcastsAreLost_losesNoUpdate() {
+    assertNoUpdateIsLost(10, 300);
   }
 
   @Test
   @Tag("long")
-  void messagesGetLost_ofTenThousandUpdatesNoneIsMissing() {
-    noUpdateIsMissing(5, 10_000);
+  void sync_broadcastsAreLost_losesNoneOfTenThousandUpdates() {
+    assertNoUpdateIsLost(5, 10_000);
   }
 
   @Test
   @Tag("long")
-  void hundredPeersWithTenThousandDocuments_haveOneTopicAndFewNeighbours() {
-    List<Peer> hundred = peers(100, false);
+  void discovery_hundredPeersTenThousandDocuments_usesOneTopicAndFewConnections() {
+    List<Peer> allPeers = peers(100, false);
     for (int i = 0; i < 10_000; i++) {
-      hundred.get(i % 100).count(i);
+      allPeers.get(i % 100).increment(i);
     }
-    lane.pass(Duration.ofMinutes(5));
-    assertThat(hundred).allSatisfy(peer -> assertThat(peer.transport.topics).hasSize(1));
-    assertThat(hundred.subList(1, 100))
-        .allSatisfy(peer -> assertThat(peer.links()).isBetween(2, 17));
+    scheduler.advance(Duration.ofMinutes(5));
+    assertThat(allPeers).allSatisfy(peer -> assertThat(peer.transport.topics).hasSize(1));
+    assertThat(allPeers.subList(1, 100))
+        .allSatisfy(peer -> assertThat(peer.connectionCount()).isBetween(2, 17));
   }
 }

@@ -24,12 +24,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Tests that cached documents stay consistent with the store, although an edit is merged in memory
  * before it is durable.
  */
-class MemoryTest {
+class CacheConsistencyTest {
   private static final Path COUNT = Path.of("count");
 
-  private final HandTurnedLane lane = new HandTurnedLane();
+  private final ManualScheduler scheduler = new ManualScheduler();
   private final Store disk = InMemStore.create();
-  private final List<String> told = new ArrayList<>();
+  private final List<String> notifications = new ArrayList<>();
 
   private Replica open(Store store) {
     return open(store, ReplicaOptions.defaults());
@@ -41,17 +41,18 @@ class MemoryTest {
     PeerId self = new PeerId(keys.peerKey().publicKey());
     Replica replica =
         Replica.open(
-            lane.ports(store, keys, random, InMemNetwork.on(lane::run).transport(self)), options);
-    lane.await(replica.join(ScopeMembership.open(Histories.SECRET)));
+            scheduler.ports(store, keys, random, InMemNetwork.on(scheduler::run).transport(self)),
+            options);
+    scheduler.await(replica.join(ScopeMembership.open(Histories.SECRET)));
     return replica;
   }
 
   private void watch(Replica replica) {
-    lane.await(
+    scheduler.await(
         replica.subscribe(
             Histories.NAME.scope(),
             (id, state) -> {},
-            change -> told.add(count(change.before()) + " to " + count(change.after()))));
+            change -> notifications.add(count(change.before()) + " to " + count(change.after()))));
   }
 
   private static CompletionStage<EditResult> increment(Replica replica) {
@@ -63,30 +64,30 @@ class MemoryTest {
   }
 
   private long read(Replica replica) {
-    return count(lane.await(replica.read(Histories.NAME.documentId())).orElseThrow());
+    return count(scheduler.await(replica.read(Histories.NAME.documentId())).orElseThrow());
   }
 
   @ParameterizedTest
   @EnumSource(FaultyStore.Moment.class)
-  void commitFails_memoryEqualsTheStore(FaultyStore.Moment moment) {
-    lane.await(increment(open(disk)));
+  void edit_commitFails_cacheEqualsStore(FaultyStore.Moment moment) {
+    scheduler.await(increment(open(disk)));
     FaultyStore failing = FaultyStore.failingAt(1, moment, disk);
     Replica replica = open(failing); // Joining again writes nothing.
     watch(replica);
     assertThat(read(replica)).isEqualTo(1);
 
     CompletionStage<EditResult> edit = increment(replica);
-    lane.turn();
+    scheduler.runUntilIdle();
     assertThat(edit.toCompletableFuture()).isCompletedExceptionally();
     assertThat(failing.hasFailed()).isTrue();
     assertThat(read(replica)).isEqualTo(read(open(disk)));
-    assertThat(told).isEmpty();
+    assertThat(notifications).isEmpty();
   }
 
   @Test
-  void laterEditOfTheSameBatchFails_theEarlierOneIsToldOnce() {
+  void edit_laterEditInBatchFails_notifiesEarlierEditsOnce() {
     Replica replica = open(disk);
-    lane.await(increment(replica));
+    scheduler.await(increment(replica));
     watch(replica);
 
     CompletionStage<EditResult> first = increment(replica);
@@ -97,30 +98,30 @@ class MemoryTest {
             (editor, now) -> {
               throw new IllegalArgumentException("no");
             });
-    lane.turn();
+    scheduler.runUntilIdle();
     assertThat(first.toCompletableFuture()).isCompleted();
     assertThat(second.toCompletableFuture()).isCompleted();
     assertThat(broken.toCompletableFuture()).isCompletedExceptionally();
-    assertThat(told).containsExactly("1 to 3");
+    assertThat(notifications).containsExactly("1 to 3");
     assertThat(read(replica)).isEqualTo(3);
   }
 
   /** A document that is evicted during a request is reloaded with the request's earlier edits. */
   @Test
-  void requestOverMoreDocumentsThanMemoryHolds_isWhole_andToldAsEver() {
-    Replica replica = open(disk, LittleMemory.options());
-    lane.await(increment(replica));
+  void edit_moreDocumentsThanCacheCapacity_isAtomicAndNotifiesListeners() {
+    Replica replica = open(disk, LowMemoryOptions.options());
+    scheduler.await(increment(replica));
     watch(replica);
     List<DocumentEdit> edits = new ArrayList<>();
     for (int i = 0; i < 6; i++) {
       DocumentName name = i % 2 == 0 ? Histories.NAME : Histories.name("other" + i);
       edits.add(new DocumentEdit(name, (editor, now) -> editor.addToCounter(COUNT, 1)));
     }
-    List<EditResult> results = lane.await(replica.edit(edits));
+    List<EditResult> results = scheduler.await(replica.edit(edits));
     assertThat(results)
         .extracting(result -> count(result.after()))
         .containsExactly(2L, 1L, 3L, 1L, 4L, 1L);
-    assertThat(told).containsExactlyInAnyOrder("1 to 4", "0 to 1", "0 to 1", "0 to 1");
+    assertThat(notifications).containsExactlyInAnyOrder("1 to 4", "0 to 1", "0 to 1", "0 to 1");
     assertThat(read(replica)).isEqualTo(4);
     assertThat(read(open(disk))).isEqualTo(4);
   }

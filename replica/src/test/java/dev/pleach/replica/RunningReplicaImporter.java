@@ -16,26 +16,27 @@ import java.util.concurrent.Executors;
  * Imports an archive through a running replica, which is opened on a given store with a dedicated
  * thread.
  */
-public final class RunningImport implements Scheduler {
-  private final ExecutorService thread = Executors.newSingleThreadExecutor();
+public final class RunningReplicaImporter implements Scheduler {
+  private final ExecutorService executor = Executors.newSingleThreadExecutor();
 
-  private RunningImport() {}
+  private RunningReplicaImporter() {}
 
   public static Decoded<StoreImport.Report> run(Store store, KeyStore keys, byte[] archive)
       throws IOException {
-    RunningImport lane = new RunningImport();
+    RunningReplicaImporter scheduler = new RunningReplicaImporter();
     ReplicaPorts ports =
-        new ReplicaPorts(store, keys, lane, () -> 0, () -> 0, new Random(1)::nextBytes, List.of());
+        new ReplicaPorts(
+            store, keys, scheduler, () -> 0, () -> 0, new Random(1)::nextBytes, List.of());
     try (Replica replica = Replica.open(ports, ReplicaOptions.defaults())) {
       return new Archives(replica).take(new ByteArrayInputStream(archive), (done, all) -> {});
     } finally {
-      lane.thread.shutdownNow();
+      scheduler.executor.shutdownNow();
     }
   }
 
   @Override
   public void run(Runnable task) {
-    thread.execute(task);
+    executor.execute(task);
   }
 
   @Override

@@ -22,13 +22,13 @@ import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 
 /** Tests requests with so many edits that their new documents are not cached. */
-class ManyAtOnceTest {
+class BulkEditTest {
   private static final Path COUNT = Path.of("count");
 
   private final Store store = InMemStore.create();
-  private final OneReplica one = new OneReplica(store);
+  private final StandaloneReplica device = new StandaloneReplica(store);
 
-  private static DocumentEdit counting(int document) {
+  private static DocumentEdit incrementEdit(int document) {
     return new DocumentEdit(
         Histories.name("d" + document),
         (editor, now) -> editor.set(COUNT, Value.of(count(now) + 1)));
@@ -39,56 +39,60 @@ class ManyAtOnceTest {
   }
 
   @Example
-  void editMany_ofNewDocuments_signsEachAndLeavesTheOthersInMemory() {
-    one.set("in use", "title", "x");
+  void editMany_newDocuments_signsEachAndEvictsNoCachedDocument() {
+    device.set("in use", "title", "x");
 
     List<List<Cid>> commits =
-        one.await(
-            one.replica()
-                .editMany(IntStream.range(0, 200).mapToObj(ManyAtOnceTest::counting).toList()));
+        device.await(
+            device
+                .replica()
+                .editMany(IntStream.range(0, 200).mapToObj(BulkEditTest::incrementEdit).toList()));
 
-    assertThat(one.await(one.replica().status()).documentsHot()).isEqualTo(1);
+    assertThat(device.await(device.replica().status()).documentsHot()).isEqualTo(1);
     assertThat(commits)
         .hasSize(200)
-        .allMatch(own -> store.blocks().get(own.get(0)).orElseThrow().isVerified());
+        .allMatch(
+            documentCommits ->
+                store.blocks().get(documentCommits.get(0)).orElseThrow().isVerified());
   }
 
   @Property(tries = 10, shrinking = ShrinkingMode.OFF)
-  void requestsOfOneBatch_thatEditTheSameNewDocuments_areSeenAlikeByAll(@ForAll long seed) {
-    new ManyAtOnceTest().tellAStory(new Random(seed));
+  void editMany_batchEditsSameNewDocuments_listenersViewsAndReadsAgree(@ForAll long seed) {
+    new BulkEditTest().runScenario(new Random(seed));
   }
 
-  private void tellAStory(Random random) {
+  private void runScenario(Random random) {
     Map<DocumentId, Long> expected = new HashMap<>();
-    Map<DocumentId, Long> told = new HashMap<>();
+    Map<DocumentId, Long> notified = new HashMap<>();
     Map<DocumentId, Long> viewed = new HashMap<>();
     DocumentListener listener =
         change ->
-            told.merge(
+            notified.merge(
                 change.document(), count(change.after()) - count(change.before()), Long::sum);
-    one.await(one.replica().subscribe(OneReplica.ID, listener));
+    device.await(device.replica().subscribe(StandaloneReplica.ID, listener));
     ViewFunction counts =
         (document, state, rows) -> rows.put(new byte[] {(byte) count(state)}, new byte[0]);
-    View view = one.await(one.replica().openView(OneReplica.ID, "counts", 1, counts));
+    View view = device.await(device.replica().openView(StandaloneReplica.ID, "counts", 1, counts));
 
     List<CompletionStage<?>> requests = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       List<DocumentEdit> edits =
           random
               .ints(random.nextBoolean() ? 100 : 5, 0, 150)
-              .mapToObj(ManyAtOnceTest::counting)
+              .mapToObj(BulkEditTest::incrementEdit)
               .toList();
       edits.forEach(edit -> expected.merge(edit.name().documentId(), 1L, Long::sum));
-      requests.add(one.replica().editMany(edits));
+      requests.add(device.replica().editMany(edits));
     }
-    requests.forEach(one::await);
+    requests.forEach(device::await);
 
     view.scan(
         new byte[0], new byte[0], row -> viewed.put(row.document(), (long) row.key()[0]) == null);
-    assertThat(told).isEqualTo(expected);
+    assertThat(notified).isEqualTo(expected);
     assertThat(viewed).isEqualTo(expected);
     expected.forEach(
         (id, count) ->
-            assertThat(count(one.await(one.replica().read(id)).orElseThrow())).isEqualTo(count));
+            assertThat(count(device.await(device.replica().read(id)).orElseThrow()))
+                .isEqualTo(count));
   }
 }

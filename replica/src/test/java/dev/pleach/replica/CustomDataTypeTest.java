@@ -28,14 +28,15 @@ import org.junit.jupiter.api.Test;
 /**
  * Tests that replicas store, merge and sync an application-defined data type like a built-in type.
  */
-class OwnDataTypeTest {
+class CustomDataTypeTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
   /** A grow-only set of words. */
-  private static final DataType<?, Set<String>, String> WORDS = words(128, OwnDataTypeTest::text);
+  private static final DataType<?, Set<String>, String> WORDS =
+      words(128, CustomDataTypeTest::decodeUtf8);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
 
@@ -44,7 +45,7 @@ class OwnDataTypeTest {
         Crdt.ofJoin(
             Set.of(),
             (before, word, all, event) -> union(before, Set.of(word)),
-            OwnDataTypeTest::union,
+            CustomDataTypeTest::union,
             set -> set.toString().getBytes(StandardCharsets.UTF_8));
     return DataType.of(
         number, crdt, Joined::value, word -> word.getBytes(StandardCharsets.UTF_8), read);
@@ -56,7 +57,7 @@ class OwnDataTypeTest {
     return union;
   }
 
-  private static String text(byte[] bytes) {
+  private static String decodeUtf8(byte[] bytes) {
     return new String(bytes, StandardCharsets.UTF_8);
   }
 
@@ -75,14 +76,15 @@ class OwnDataTypeTest {
 
     private void open() {
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
-      replica = Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
-      lane.await(replica.join(SCOPE));
+      replica =
+          Replica.open(scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
+      scheduler.await(replica.join(SCOPE));
     }
 
     void restart() {
-      lane.await(replica.closeAsync());
+      scheduler.await(replica.closeAsync());
       transport.close();
-      lane.turn();
+      scheduler.runUntilIdle();
       open();
     }
 
@@ -95,21 +97,21 @@ class OwnDataTypeTest {
     }
 
     Set<String> write(String word) {
-      return lane.await(words().edit(now -> word));
+      return scheduler.await(words().edit(now -> word));
     }
 
     Set<String> read() {
-      return lane.await(words().read());
+      return scheduler.await(words().read());
     }
 
     void connect(Peer other) {
-      lane.await(replica.addReplicator(other.replica.listenAddresses().get(0)));
-      lane.pass(Duration.ofSeconds(5));
+      scheduler.await(replica.addReplicator(other.replica.listenAddresses().get(0)));
+      scheduler.advance(Duration.ofSeconds(5));
     }
   }
 
   @Test
-  void edit_isThereAfterRestart() {
+  void edit_afterRestart_isRetained() {
     assertThat(alice.read()).isEmpty();
     assertThat(alice.write("hedge")).containsExactly("hedge");
     alice.restart();
@@ -119,36 +121,37 @@ class OwnDataTypeTest {
   }
 
   @Test
-  void writtenApart_isJoinedAndWatched() {
+  void edit_concurrent_isMergedAndNotifiesWatcher() {
     alice.write("hedge");
     bob.write("tree");
-    List<Set<String>> shown = new ArrayList<>();
-    Subscription subscription = lane.await(alice.words().watch(shown::add));
+    List<Set<String>> observed = new ArrayList<>();
+    Subscription subscription = scheduler.await(alice.words().watch(observed::add));
     alice.connect(bob);
     assertThat(alice.read()).isEqualTo(bob.read()).containsExactly("hedge", "tree");
     alice.write("wall");
     subscription.close();
     alice.write("gate");
-    assertThat(shown)
+    assertThat(observed)
         .containsExactly(Set.of("hedge"), Set.of("hedge", "tree"), Set.of("hedge", "tree", "wall"));
   }
 
   @Test
-  void peerWithoutTheType_passesItOnAndReadsItOnceItHasTheType() {
+  void peerWithoutType_forwardsBlocksAndReadsThemOnceTypeIsKnown() {
     Peer carol = new Peer(3);
     alice.write("hedge");
-    lane.await(bob.replica.pin(alice.words().name()));
+    scheduler.await(bob.replica.pin(alice.words().name()));
     bob.connect(alice);
     carol.connect(bob);
     carol.write("tree");
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(alice.read()).isEqualTo(carol.read()).containsExactly("hedge", "tree");
-    assertThat(lane.await(bob.replica.roots())).isEqualTo(lane.await(alice.replica.roots()));
+    assertThat(scheduler.await(bob.replica.roots()))
+        .isEqualTo(scheduler.await(alice.replica.roots()));
     assertThat(bob.read()).containsExactly("hedge", "tree");
   }
 
   @Test
-  void bytesThatCannotBeRead_countAsIfTheyWereNotThere() {
+  void payload_cannotBeDecoded_hasNoEffect() {
     alice.write("hedge");
     bob.connect(alice);
     DataType<?, Set<String>, String> strict =
@@ -158,21 +161,22 @@ class OwnDataTypeTest {
               if (bytes.length > 5) {
                 throw new IllegalArgumentException("too long");
               }
-              return text(bytes);
+              return decodeUtf8(bytes);
             });
     bob.write("much too long");
     bob.restart();
-    assertThat(lane.await(bob.words(strict).edit(now -> "tree"))).containsExactly("hedge", "tree");
-    assertThatThrownBy(() -> lane.await(bob.words(strict).edit(now -> "too long again")))
+    assertThat(scheduler.await(bob.words(strict).edit(now -> "tree")))
+        .containsExactly("hedge", "tree");
+    assertThatThrownBy(() -> scheduler.await(bob.words(strict).edit(now -> "too long again")))
         .hasMessageContaining(
             "data type 128 cannot read the bytes that it wrote for too long again");
-    assertThat(lane.await(bob.words(strict).read())).containsExactly("hedge", "tree");
-    lane.pass(Duration.ofSeconds(30));
+    assertThat(scheduler.await(bob.words(strict).read())).containsExactly("hedge", "tree");
+    scheduler.advance(Duration.ofSeconds(30));
     assertThat(alice.read()).containsExactly("hedge", "much too long", "tree");
   }
 
   @Test
-  void moreHeadsThanABlockNames_areJoinedFirst() {
+  void edit_moreHeadsThanLinkLimit_mergesHeadsFirst() {
     List<Peer> peers = new ArrayList<>();
     for (int i = 0; i < Block.LINKS_MAX + 3; i++) {
       peers.add(new Peer(10 + i));
@@ -180,14 +184,14 @@ class OwnDataTypeTest {
     }
     peers.forEach(alice::connect);
     assertThat(alice.write("last")).hasSize(peers.size() + 1);
-    assertThat(lane.await(alice.replica.heads(alice.words().name().documentId())).heads())
+    assertThat(scheduler.await(alice.replica.heads(alice.words().name().documentId())).heads())
         .hasSize(1);
     alice.restart();
     assertThat(alice.write("very last")).hasSize(peers.size() + 2);
   }
 
   @Test
-  void typeThatThrows_harmsItsDocumentAlone() {
+  void dataType_throws_affectsOnlyItsDocument() {
     DataType<?, Set<String>, String> broken =
         DataType.of(
             129,
@@ -196,46 +200,47 @@ class OwnDataTypeTest {
                 (before, word, all, event) -> {
                   throw new IllegalStateException("no " + word);
                 },
-                OwnDataTypeTest::union,
+                CustomDataTypeTest::union,
                 set -> new byte[0]),
             Joined::value,
             word -> word.getBytes(StandardCharsets.UTF_8),
-            OwnDataTypeTest::text);
-    DataType<?, Set<String>, String> sound = words(129, OwnDataTypeTest::text);
-    assertThatThrownBy(() -> lane.await(alice.words(broken).edit(now -> "hedge")))
+            CustomDataTypeTest::decodeUtf8);
+    DataType<?, Set<String>, String> working = words(129, CustomDataTypeTest::decodeUtf8);
+    assertThatThrownBy(() -> scheduler.await(alice.words(broken).edit(now -> "hedge")))
         .hasMessageContaining("DataType(129) cannot merge this document")
         .hasMessageContaining("no hedge");
-    assertThat(lane.await(alice.words(broken).read())).isEmpty();
+    assertThat(scheduler.await(alice.words(broken).read())).isEmpty();
 
-    lane.await(alice.words(broken).watch(words -> {}));
+    scheduler.await(alice.words(broken).watch(words -> {}));
     alice.connect(bob);
-    lane.await(bob.words(sound).edit(now -> "tree"));
+    scheduler.await(bob.words(working).edit(now -> "tree"));
     bob.write("tree");
-    lane.pass(Duration.ofSeconds(5));
+    scheduler.advance(Duration.ofSeconds(5));
     assertThat(alice.read()).containsExactly("tree");
-    assertThatThrownBy(() -> lane.await(alice.words(broken).read()))
+    assertThatThrownBy(() -> scheduler.await(alice.words(broken).read()))
         .hasMessageContaining("no tree");
   }
 
   @Test
-  void documentOfContainers_hasAHandleToo() {
-    lane.await(
+  void document_builtInContainerType_returnsHandle() {
+    scheduler.await(
         alice.replica.edit(
             alice.replica.document(SCOPE, "text", DataType.of(ContainerType.TEXT)).name(),
             (editor, now) -> editor.insertText(dev.pleach.crdt.Path.ROOT, 0, "hedge")));
     assertThat(
-            lane.await(
+            scheduler
+                .await(
                     alice.replica.document(SCOPE, "text", DataType.of(ContainerType.TEXT)).read())
                 .text(dev.pleach.crdt.Path.ROOT))
         .contains("hedge");
   }
 
   @Test
-  void numbers_areCheckedWithTheRemedy() {
+  void typeNumber_duplicateOrOutOfRange_isRejectedWithExplanation() {
     alice.words();
-    assertThatThrownBy(() -> alice.words(words(128, OwnDataTypeTest::text)))
+    assertThatThrownBy(() -> alice.words(words(128, CustomDataTypeTest::decodeUtf8)))
         .hasMessageContaining("two data types have the number 128");
-    assertThatThrownBy(() -> words(7, OwnDataTypeTest::text))
+    assertThatThrownBy(() -> words(7, CustomDataTypeTest::decodeUtf8))
         .hasMessageContaining("from 128 to 255, got 7");
   }
 }

@@ -11,13 +11,13 @@ import org.jspecify.annotations.Nullable;
  * Wraps a store and simulates an outage of its server. The outage can begin at any call, and every
  * call throws until the outage ends.
  */
-final class AwayStore {
+final class StoreOutageSimulator {
   private final Store store;
   private long callsLeft = Long.MAX_VALUE;
-  private boolean writesTheLast;
+  private boolean writesFailingCommit;
 
-  AwayStore(Store under) {
-    store = wrap(Store.class, under);
+  StoreOutageSimulator(Store delegate) {
+    store = wrap(Store.class, delegate);
   }
 
   Store store() {
@@ -28,46 +28,48 @@ final class AwayStore {
    * Schedules an outage.
    *
    * @param calls the number of calls that succeed before the outage begins
-   * @param lastIsWritten whether the first failing call, if it is a commit, is written before it
-   *     throws
+   * @param isFailingCommitWritten whether the first failing call, if it is a commit, is written
+   *     before it throws
    */
-  void leaveAfter(int calls, boolean lastIsWritten) {
+  void startOutageAfter(int calls, boolean isFailingCommitWritten) {
     callsLeft = calls;
-    writesTheLast = lastIsWritten;
+    writesFailingCommit = isFailingCommitWritten;
   }
 
-  void comeBack() {
+  void endOutage() {
     callsLeft = Long.MAX_VALUE;
   }
 
-  private <T> T wrap(Class<T> port, Object under) {
+  private <T> T wrap(Class<T> port, Object delegate) {
     return port.cast(
         Proxy.newProxyInstance(
             port.getClassLoader(),
             new Class<?>[] {port},
-            (proxy, method, arguments) -> call(method, under, arguments)));
+            (proxy, method, arguments) -> call(method, delegate, arguments)));
   }
 
-  private Object call(Method method, Object under, Object @Nullable [] arguments) throws Throwable {
+  private Object call(Method method, Object delegate, Object @Nullable [] arguments)
+      throws Throwable {
     if (method.getReturnType().getSimpleName().endsWith("Store")) {
-      return wrap(method.getReturnType(), invoke(method, under, arguments));
+      return wrap(method.getReturnType(), invoke(method, delegate, arguments));
     }
-    boolean isAway = --callsLeft < 0;
-    if (isAway && !(callsLeft == -1 && writesTheLast && method.getName().equals("commit"))) {
+    boolean isUnavailable = --callsLeft < 0;
+    if (isUnavailable
+        && !(callsLeft == -1 && writesFailingCommit && method.getName().equals("commit"))) {
       throw new StoreException("injected failure: the store is unavailable");
     }
-    Object answer = invoke(method, under, arguments);
-    if (isAway) {
+    Object result = invoke(method, delegate, arguments);
+    if (isUnavailable) {
       throw new StoreException(
           "injected failure: the store became unavailable before it responded");
     }
-    return answer;
+    return result;
   }
 
-  private static Object invoke(Method method, Object under, Object @Nullable [] arguments)
+  private static Object invoke(Method method, Object delegate, Object @Nullable [] arguments)
       throws Throwable {
     try {
-      return method.invoke(under, arguments);
+      return method.invoke(delegate, arguments);
     } catch (InvocationTargetException e) {
       throw e.getCause();
     }

@@ -11,19 +11,19 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Runs a replica without peers on a {@link HandTurnedLane}. The replica has joined the default test
- * scope.
+ * Runs a replica without peers on a {@link ManualScheduler}. The replica has joined the default
+ * test scope.
  */
-final class OneReplica {
+final class StandaloneReplica {
   static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   static final ScopeId ID = SCOPE.scopeId();
 
   private final Store store;
   private final KeyStore keys = InMemKeyStore.create(SystemPorts.entropy());
-  private HandTurnedLane lane = new HandTurnedLane();
+  private ManualScheduler scheduler = new ManualScheduler();
   private Replica replica;
 
-  OneReplica(Store store) {
+  StandaloneReplica(Store store) {
     this.store = store;
     this.replica = open();
     await(replica.join(SCOPE));
@@ -32,7 +32,13 @@ final class OneReplica {
   private Replica open() {
     return Replica.open(
         new ReplicaPorts(
-            store, keys, lane, lane, SystemPorts.wallClock(), SystemPorts.entropy(), List.of()),
+            store,
+            keys,
+            scheduler,
+            scheduler,
+            SystemPorts.wallClock(),
+            SystemPorts.entropy(),
+            List.of()),
         ReplicaOptions.defaults());
   }
 
@@ -40,8 +46,8 @@ final class OneReplica {
     return replica;
   }
 
-  HandTurnedLane lane() {
-    return lane;
+  ManualScheduler scheduler() {
+    return scheduler;
   }
 
   /**
@@ -49,13 +55,13 @@ final class OneReplica {
    * never run.
    */
   void crash() {
-    lane = new HandTurnedLane();
+    scheduler = new ManualScheduler();
     replica = open();
-    lane.turn();
+    scheduler.runUntilIdle();
   }
 
   <T> T await(CompletionStage<T> stage) {
-    return lane.await(stage);
+    return scheduler.await(stage);
   }
 
   void set(String document, String field, String value) {

@@ -26,22 +26,22 @@ import org.junit.jupiter.api.Test;
  * Tests that replicas whose stores contain different parts of one history converge without waiting
  * for a timeout.
  */
-public class StoresMeetTest {
+public class PartialHistorySyncTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
   /** The time limit for convergence. It is below one second, so no exchange can be retried. */
-  private static final int AT_ONCE_MILLIS = 500;
+  private static final int CONVERGENCE_MILLIS = 500;
 
   /**
    * The first seed of the randomized test. The default range includes seed 933, which once exceeded
    * the time limit.
    */
-  private static final int FROM = Integer.getInteger("pleach.meet.from", 850);
+  private static final int FIRST_SEED = Integer.getInteger("pleach.meet.from", 850);
 
-  private static final int COUNT = Integer.getInteger("pleach.meet.count", 150);
+  private static final int SEED_COUNT = Integer.getInteger("pleach.meet.count", 150);
 
-  private final HandTurnedLane lane = new HandTurnedLane();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final List<Replica> replicas = new ArrayList<>();
 
   private Replica open(Store store) {
@@ -50,34 +50,34 @@ public class StoresMeetTest {
     PeerId id = new PeerId(keys.peerKey().publicKey());
     Replica replica =
         Replica.open(
-            lane.ports(store, keys, random, network.transport(id)), ReplicaOptions.defaults());
-    lane.await(replica.join(SCOPE));
+            scheduler.ports(store, keys, random, network.transport(id)), ReplicaOptions.defaults());
+    scheduler.await(replica.join(SCOPE));
     replicas.add(replica);
     return replica;
   }
 
   private void connect(Replica from, Replica to) {
-    lane.await(from.addReplicator(to.listenAddresses().get(0)));
+    scheduler.await(from.addReplicator(to.listenAddresses().get(0)));
   }
 
   private boolean areEqual() {
-    return replicas.stream().map(one -> lane.await(one.roots())).distinct().count() == 1;
+    return replicas.stream().map(one -> scheduler.await(one.roots())).distinct().count() == 1;
   }
 
-  private void assertEqualAtOnce(String what) {
+  private void assertConvergesPromptly(String description) {
     int millis = 0;
-    while (!areEqual() && millis < AT_ONCE_MILLIS) {
-      lane.pass(Duration.ofMillis(50));
+    while (!areEqual() && millis < CONVERGENCE_MILLIS) {
+      scheduler.advance(Duration.ofMillis(50));
       millis += 50;
     }
-    assertThat(areEqual()).as("equal after %d ms, %s", millis, what).isTrue();
+    assertThat(areEqual()).as("equal after %d ms, %s", millis, description).isTrue();
   }
 
-  private void assertNobodyIsBlamed() {
-    assertThat(replicas).allMatch(one -> lane.await(one.status()).offenders().isEmpty());
+  private void assertNoOffenders() {
+    assertThat(replicas).allMatch(one -> scheduler.await(one.status()).offenders().isEmpty());
   }
 
-  private static Store stored(List<SignedBlock> blocks) {
+  private static Store storeWith(List<SignedBlock> blocks) {
     IntakeSide side = new IntakeSide();
     side.deliver(blocks);
     return side.store;
@@ -87,7 +87,7 @@ public class StoresMeetTest {
     return new SignedBlock(signed.block(), Optional.empty());
   }
 
-  private static SignedBlock first(int author, byte... payload) {
+  private static SignedBlock firstBlock(int author, byte... payload) {
     Block block =
         Block.append(
             Histories.author(author), IntakeSide.DOC, Optional.empty(), List.of(), 0, payload);
@@ -97,44 +97,44 @@ public class StoresMeetTest {
   // Documents whose author has forked its chain
 
   @Test
-  void whoHasOneBranch_isToldOfTheOther_byWhomBothReachedTogether() {
-    SignedBlock one = first(1, (byte) 0, (byte) 0);
+  void fork_peerReceivedBothBranchesTogether_sendsMissingBranch() {
+    SignedBlock one = firstBlock(1, (byte) 0, (byte) 0);
     IntakeSide both = new IntakeSide();
-    both.deliver(one, first(1, (byte) 0, (byte) 1, (byte) 0));
+    both.deliver(one, firstBlock(1, (byte) 0, (byte) 1, (byte) 0));
     assertThat(both.isForked(1)).isTrue();
-    connect(open(both.store), open(stored(List.of(one))));
-    assertEqualAtOnce("one side lacks a branch");
-    assertNobodyIsBlamed();
+    connect(open(both.store), open(storeWith(List.of(one))));
+    assertConvergesPromptly("one side lacks a branch");
+    assertNoOffenders();
   }
 
   @Test
-  void whoHasOneBranch_isToldOfTheOther_byWhomTheyReachedOneByOne() {
-    SignedBlock one = first(1, (byte) 0, (byte) 0);
+  void fork_peerReceivedBranchesSeparately_sendsMissingBranch() {
+    SignedBlock one = firstBlock(1, (byte) 0, (byte) 0);
     IntakeSide both = new IntakeSide();
     both.deliver(one);
-    both.deliver(first(1, (byte) 0, (byte) 1, (byte) 0));
+    both.deliver(firstBlock(1, (byte) 0, (byte) 1, (byte) 0));
     assertThat(both.isForked(1)).isTrue();
-    connect(open(both.store), open(stored(List.of(one))));
-    assertEqualAtOnce("one side lacks a branch");
-    assertNobodyIsBlamed();
+    connect(open(both.store), open(storeWith(List.of(one))));
+    assertConvergesPromptly("one side lacks a branch");
+    assertNoOffenders();
   }
 
   @Test
-  void branchesOfManyAuthors_areToldAtOnce() {
+  void fork_manyAuthors_sendsAllBranchesPromptly() {
     List<SignedBlock> one = new ArrayList<>();
     List<SignedBlock> both = new ArrayList<>();
     SignedBlock honest = new Histories(Histories.NAME).next(1);
     one.add(honest);
     both.add(honest);
     for (int author = 1_000; author < 1_200; author++) {
-      one.add(first(author, (byte) 0, (byte) 0));
+      one.add(firstBlock(author, (byte) 0, (byte) 0));
       both.add(one.get(one.size() - 1));
-      both.add(first(author, (byte) 0, (byte) 1, (byte) 0));
+      both.add(firstBlock(author, (byte) 0, (byte) 1, (byte) 0));
     }
-    Replica whoKnows = open(stored(both));
-    connect(open(stored(one)), whoKnows);
-    assertEqualAtOnce("200 authors forked");
-    assertNobodyIsBlamed();
+    Replica withBothBranches = open(storeWith(both));
+    connect(open(storeWith(one)), withBothBranches);
+    assertConvergesPromptly("200 authors forked");
+    assertNoOffenders();
   }
 
   // Signed descendant blocks that wait for their parents
@@ -144,7 +144,7 @@ public class StoresMeetTest {
    * Only the other side has the descendant's parent.
    */
   @Test
-  void vouchersThatComeInAtTheOtherSideOnly_areNotedAsADifference() {
+  void signedDescendants_acceptedOnOneSideOnly_areDetectedAsDifference() {
     Histories history = new Histories(Histories.NAME);
     SignedBlock ofAlice = history.next(1);
     SignedBlock ofBob = history.next(2);
@@ -153,21 +153,22 @@ public class StoresMeetTest {
     SignedBlock four = history.next(4);
     SignedBlock fourOnAlices = history.next(4, ofAlice);
     connect(
-        open(stored(List.of(ofAlice, unsigned(three), threeOnBobs))),
-        open(stored(List.of(ofBob, unsigned(four), fourOnAlices))));
-    assertEqualAtOnce("buffered signed descendants on both sides");
+        open(storeWith(List.of(ofAlice, unsigned(three), threeOnBobs))),
+        open(storeWith(List.of(ofBob, unsigned(four), fourOnAlices))));
+    assertConvergesPromptly("buffered signed descendants on both sides");
   }
 
   @Test
-  void newcomerBetweenTwo_whoPassOnAVoucherThatBreaksTheRules_blamesNobody() {
+  void invalidSignedDescendant_forwardedByTwoPeers_penalizesNeither() {
     SignedBlock low = new Histories(Histories.NAME).next(1);
-    List<SignedBlock> made = List.of(unsigned(low), wrongHeight(1, Optional.of(low), List.of()));
-    Replica newcomer = open(new IntakeSide().store);
-    List<Replica> others = List.of(open(stored(made)), open(stored(made)));
+    List<SignedBlock> invalidChain =
+        List.of(unsigned(low), wrongHeight(1, Optional.of(low), List.of()));
+    Replica newReplica = open(new IntakeSide().store);
+    List<Replica> others = List.of(open(storeWith(invalidChain)), open(storeWith(invalidChain)));
     // Connects to both peers concurrently.
-    others.forEach(one -> newcomer.addReplicator(one.listenAddresses().get(0)));
-    assertEqualAtOnce("a signed descendant with a wrong height");
-    assertNobodyIsBlamed();
+    others.forEach(one -> newReplica.addReplicator(one.listenAddresses().get(0)));
+    assertConvergesPromptly("a signed descendant with a wrong height");
+    assertNoOffenders();
   }
 
   /** Returns a block that claims height 9, regardless of the heights of its ancestors. */
@@ -194,26 +195,27 @@ public class StoresMeetTest {
 
   @Test
   @Tag("long")
-  void partsOfForkedHistories_becomeEqualAtOnce() {
-    for (int seed = FROM; seed < FROM + COUNT; seed++) {
+  void randomPartsOfForkedHistories_convergePromptly() {
+    for (int seed = FIRST_SEED; seed < FIRST_SEED + SEED_COUNT; seed++) {
       Random random = new Random(seed);
-      List<SignedBlock> all = ForkedHistories.make(random, 5 + random.nextInt(60));
-      StoresMeetTest world = new StoresMeetTest();
-      world.open(stored(part(random, all)));
+      List<SignedBlock> all = ForkedHistories.generate(random, 5 + random.nextInt(60));
+      PartialHistorySyncTest fixture = new PartialHistorySyncTest();
+      fixture.open(storeWith(randomPart(random, all)));
       for (int i = 1; i <= 1 + seed % 2; i++) {
-        world.connect(world.open(stored(part(random, all))), world.replicas.get(i - 1));
+        fixture.connect(
+            fixture.open(storeWith(randomPart(random, all))), fixture.replicas.get(i - 1));
       }
-      world.assertEqualAtOnce("-Dpleach.meet.count=1 -Dpleach.meet.from=" + seed);
-      world.assertNobodyIsBlamed();
+      fixture.assertConvergesPromptly("-Dpleach.meet.count=1 -Dpleach.meet.from=" + seed);
+      fixture.assertNoOffenders();
     }
   }
 
-  private static List<SignedBlock> part(Random random, List<SignedBlock> all) {
-    Set<Cid> in = new TreeSet<>();
-    for (int tops = 1 + random.nextInt(4); tops > 0; tops--) {
+  private static List<SignedBlock> randomPart(Random random, List<SignedBlock> all) {
+    Set<Cid> included = new TreeSet<>();
+    for (int headCount = 1 + random.nextInt(4); headCount > 0; headCount--) {
       ForkedHistories.closure(all, all.get(random.nextInt(all.size())))
-          .forEach(signed -> in.add(signed.block().cid()));
+          .forEach(signed -> included.add(signed.block().cid()));
     }
-    return all.stream().filter(signed -> in.contains(signed.block().cid())).toList();
+    return all.stream().filter(signed -> included.contains(signed.block().cid())).toList();
   }
 }

@@ -28,91 +28,93 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * Runs a replica on a {@link HandTurnedLane}, and intercepts its outgoing frames so that a test can
- * count or modify them.
+ * Runs a replica on a {@link ManualScheduler}, and intercepts its outgoing frames so that a test
+ * can count or modify them.
  */
-final class TappedDevice {
+final class InstrumentedDevice {
   static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
   /** The offset of the last byte of {@code caps} in a handshake frame. */
-  private static final int CAPS_AT = 5;
+  private static final int CAPS_OFFSET = 5;
 
-  private final HandTurnedLane lane;
+  private final ManualScheduler scheduler;
   private final InMemNetwork network;
   private final Random random;
   private final KeyStore keys;
   private Transport transport;
-  private int written;
+  private int writeCount;
 
   final List<Problem> problems = new ArrayList<>();
   Store store = InMemStore.create();
   Replica replica;
-  UnaryOperator<Transport> around = inner -> inner;
-  UnaryOperator<byte[]> change = frame -> frame;
+  UnaryOperator<Transport> transportWrapper = inner -> inner;
+  UnaryOperator<byte[]> frameTransform = frame -> frame;
 
   /**
    * Whether handshakes omit the capability for one-way replication, so that the peer behaves like
    * an earlier release.
    */
-  boolean hidesFlows;
+  boolean hidesFlowCapability;
 
   long framesSent;
   long bytesSent;
   long packsSent;
 
-  TappedDevice(HandTurnedLane lane, InMemNetwork network, long seed) {
-    this.lane = lane;
+  InstrumentedDevice(ManualScheduler scheduler, InMemNetwork network, long seed) {
+    this.scheduler = scheduler;
     this.network = network;
     random = new Random(seed);
     keys = InMemKeyStore.create(random::nextBytes);
     open();
-    lane.await(replica.join(SCOPE));
+    scheduler.await(replica.join(SCOPE));
   }
 
   void open() {
     transport = network.transport(new PeerId(keys.peerKey().publicKey()));
-    Transport tapped =
-        passing(
+    Transport intercepted =
+        forwardingProxy(
             Transport.class,
             transport,
-            given -> given instanceof TransportListener listener ? tap(listener) : given);
+            given -> given instanceof TransportListener listener ? intercept(listener) : given);
     replica =
         Replica.open(
-            lane.ports(store, keys, random, around.apply(tapped)), ReplicaOptions.defaults());
-    replica.watchProblems(lane::run, problems::add);
+            scheduler.ports(store, keys, random, transportWrapper.apply(intercepted)),
+            ReplicaOptions.defaults());
+    replica.watchProblems(scheduler::run, problems::add);
   }
 
-  private TransportListener tap(TransportListener listener) {
+  private TransportListener intercept(TransportListener listener) {
     return connection ->
         listener.connected(
-            passing(
+            forwardingProxy(
                 Connection.class,
                 connection,
-                given -> given instanceof byte[] frame ? sent(frame) : given));
+                given -> given instanceof byte[] frame ? onFrameSent(frame) : given));
   }
 
-  private static <T> T passing(Class<T> port, T inner, UnaryOperator<Object> argument) {
+  private static <T> T forwardingProxy(
+      Class<T> port, T inner, UnaryOperator<Object> argumentMapper) {
     return port.cast(
         Proxy.newProxyInstance(
             port.getClassLoader(),
             new Class<?>[] {port},
             (self, method, given) ->
                 method.invoke(
-                    inner, given == null ? null : Stream.of(given).map(argument).toArray())));
+                    inner, given == null ? null : Stream.of(given).map(argumentMapper).toArray())));
   }
 
-  private byte[] sent(byte[] frame) {
+  private byte[] onFrameSent(byte[] frame) {
     framesSent++;
     bytesSent += frame.length;
     Message message = messageOf(frame).orElse(null);
-    if (message instanceof Message.Hello && hidesFlows) {
-      frame[CAPS_AT] &= (byte) (Message.CAP_FLOWS - 1);
+    if (message instanceof Message.Hello && hidesFlowCapability) {
+      frame[CAPS_OFFSET] &= (byte) (Message.CAP_FLOWS - 1);
     }
     if (message instanceof Message.Push
         || message instanceof Message.Pack pack && pack.body().length > 0) {
       packsSent++;
     }
-    return change.apply(frame);
+    return frameTransform.apply(frame);
   }
 
   static Optional<Message> messageOf(byte[] frame) {
@@ -122,15 +124,15 @@ final class TappedDevice {
   }
 
   void close() {
-    lane.await(replica.closeAsync());
+    scheduler.await(replica.closeAsync());
     transport.close();
-    lane.turn();
+    scheduler.runUntilIdle();
   }
 
   void restart() {
     close();
     open();
-    lane.turn();
+    scheduler.runUntilIdle();
   }
 
   PeerAddress address() {
@@ -142,8 +144,9 @@ final class TappedDevice {
   }
 
   List<Cid> write(String document) {
-    Value value = Value.of(++written);
-    return lane.await(
+    Value value = Value.of(++writeCount);
+    return scheduler
+        .await(
             replica.edit(
                 SCOPE.document(document), (editor, now) -> editor.set(Path.of("n"), value)))
         .commits();
@@ -152,13 +155,13 @@ final class TappedDevice {
   /** Returns the blocks of all documents. */
   Set<Cid> blocks() {
     Set<Cid> all = new HashSet<>();
-    for (DocumentId document : lane.await(replica.documents(SCOPE.scopeId()))) {
-      lane.await(replica.history(document)).forEach(block -> all.add(block.cid()));
+    for (DocumentId document : scheduler.await(replica.documents(SCOPE.scopeId()))) {
+      scheduler.await(replica.history(document)).forEach(block -> all.add(block.cid()));
     }
     return all;
   }
 
   ReplicaStatus status() {
-    return lane.await(replica.status());
+    return scheduler.await(replica.status());
   }
 }

@@ -12,37 +12,40 @@ import java.util.concurrent.CompletableFuture;
  * Shuts a replica down: finishes queued edits, syncs the remote storages and closes the engine. The
  * shutdown completes even if a step fails.
  */
-final class Closing {
+final class ReplicaShutdown {
   /**
    * The time limit for a blocking close. The engine thread may be waiting for an unavailable store.
    */
   static final Duration TIMEOUT = Duration.ofSeconds(6);
 
   private final Scheduler scheduler;
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Engine engine;
   private final Collection<StorageWorker> storages;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
 
-  Closing(
-      Scheduler scheduler, EngineExecutor lane, Engine engine, Collection<StorageWorker> storages) {
+  ReplicaShutdown(
+      Scheduler scheduler,
+      EngineExecutor executor,
+      Engine engine,
+      Collection<StorageWorker> storages) {
     this.scheduler = scheduler;
-    this.lane = lane;
+    this.executor = executor;
     this.engine = engine;
     this.storages = storages;
   }
 
-  CompletableFuture<Void> begin() {
-    onceDrained(this::closeStorages);
+  CompletableFuture<Void> start() {
+    runAfterQueuedEdits(this::closeStorages);
     return closed;
   }
 
   /** Runs {@code next} after all queued edits have finished. */
-  private void onceDrained(Runnable next) {
+  private void runAfterQueuedEdits(Runnable next) {
     scheduler.run(
         () -> {
           if (engine.commits().queued() > 0) {
-            onceDrained(next);
+            runAfterQueuedEdits(next);
           } else {
             next.run();
           }
@@ -60,13 +63,13 @@ final class Closing {
                                 .closeAsync()
                                 .toCompletableFuture())
                     .toArray(CompletableFuture<?>[]::new))
-            .thenRun(() -> onceDrained(this::closeEngine));
+            .thenRun(() -> runAfterQueuedEdits(this::closeEngine));
   }
 
   private void closeEngine() {
     try {
-      if (lane.isOpen()) {
-        lane.close();
+      if (executor.isOpen()) {
+        executor.close();
         engine.close();
         engine.keepTallies();
       }
