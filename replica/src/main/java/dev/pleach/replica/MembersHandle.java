@@ -57,7 +57,7 @@ public final class MembersHandle {
    * collections.
    */
   public CompletionStage<Optional<DatabaseId>> names() {
-    return executor.call(() -> engine.memberLog(database).names());
+    return executor.call(() -> engine.memberLog(database).namingSecret());
   }
 
   /**
@@ -75,7 +75,7 @@ public final class MembersHandle {
    * removed.
    */
   public CompletionStage<Optional<byte[]>> messages() {
-    return executor.call(() -> engine.memberLog(database).messages());
+    return executor.call(() -> engine.memberLog(database).messageSecret());
   }
 
   /**
@@ -83,7 +83,7 @@ public final class MembersHandle {
    * not a member.
    */
   public CompletionStage<Optional<String>> trouble() {
-    return executor.call(() -> engine.memberLog(database).trouble());
+    return executor.call(() -> engine.memberLog(database).joinFailure());
   }
 
   /** Returns the name that a member has chosen, or empty if this device cannot decrypt the name. */

@@ -15,7 +15,7 @@ import dev.pleach.dag.member.MemberLog;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.archive.ArchiveReader;
 import dev.pleach.replica.internal.archive.Bundle;
 import dev.pleach.replica.internal.archive.Piece;
@@ -67,7 +67,7 @@ public final class StoreImport {
   private final BlockReader blocks;
 
   /** The member logs of the private databases in the archive. */
-  private final Map<DocumentId, Access> logs = new HashMap<>();
+  private final Map<DocumentId, ScopeAccess> logs = new HashMap<>();
 
   private final List<Rejection> rejected = new ArrayList<>();
 
@@ -174,14 +174,14 @@ public final class StoreImport {
     blocks.history(name.documentId()).forEach(log::add);
     logs.put(
         name.documentId(),
-        new Access() {
+        new ScopeAccess() {
           @Override
           public boolean isAllowed(Block block) {
             return log.refusal(block).isEmpty();
           }
 
           @Override
-          public void entered(Block block) {
+          public void onAccepted(Block block) {
             log.add(block);
           }
         });
@@ -265,7 +265,7 @@ public final class StoreImport {
     List<SignedBlock> passed = awaitingSignature.pass(sender, name.documentId(), blocks, authentic);
     writeBatch.vouchersFrom(
         bufferedSignatures.vouchers(sender, name.documentId(), passed, authentic));
-    Access access = logs.getOrDefault(name.documentId(), Access.OPEN);
+    ScopeAccess access = logs.getOrDefault(name.documentId(), ScopeAccess.PUBLIC);
     BlockJudge.Report report = validator.take(writeBatch, name, access, passed, authentic, sender);
     rejected.addAll(report.rejected());
     skipped += report.duplicates();

@@ -20,12 +20,12 @@ import java.util.function.Supplier;
  */
 public final class MemberLogs {
   /** The number of logs up to which all logs are loaded at startup and none is evicted. */
-  public static final int FEW = 64;
+  public static final int MAX_EAGERLY_LOADED = 64;
 
   private final ReplicaPorts ports;
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
-  private final Map<DatabaseId, LiveLog> logs = new TreeMap<>();
+  private final Map<DatabaseId, LocalMemberLog> logs = new TreeMap<>();
   private final ReplicaEvents events;
 
   public MemberLogs(
@@ -37,32 +37,35 @@ public final class MemberLogs {
   }
 
   /** Returns the access rules of a scope. */
-  public Access of(ScopeMembership membership) {
-    Optional<LiveLog> log = membership.closedDatabase().map(this::log);
+  public ScopeAccess accessFor(ScopeMembership membership) {
+    Optional<LocalMemberLog> log = membership.closedDatabase().map(this::log);
     if (log.isEmpty()) {
-      return Access.OPEN;
+      return ScopeAccess.PUBLIC;
     }
     return membership.isMemberLog()
-        ? new LogAccess(log.get())
-        : new ClosedAccess(log.get(), membership.scopeId());
+        ? new MemberLogAccess(log.get())
+        : new PrivateScopeAccess(log.get(), membership.scopeId());
   }
 
   /** Returns the log of a private database. The local copy of the log may still be empty. */
-  public LiveLog log(DatabaseId database) {
+  public LocalMemberLog log(DatabaseId database) {
     return logs.computeIfAbsent(
         database,
         id ->
-            new LiveLog(
+            new LocalMemberLog(
                 id, ports, author, blocks, () -> events.tell(any -> any.memberLogLoaded(id))));
   }
 
   /** Returns the databases whose logs have been loaded. */
   public List<DatabaseId> loaded() {
-    return logs.values().stream().filter(LiveLog::wasRead).map(LiveLog::database).toList();
+    return logs.values().stream()
+        .filter(LocalMemberLog::wasLoaded)
+        .map(LocalMemberLog::database)
+        .toList();
   }
 
   /** Returns all logs that have been requested. */
-  public Collection<LiveLog> all() {
+  public Collection<LocalMemberLog> all() {
     return Collections.unmodifiableCollection(logs.values());
   }
 
@@ -70,7 +73,7 @@ public final class MemberLogs {
    * Marks all logs to be reloaded after a batch has failed, because the logs in memory may be ahead
    * of the store.
    */
-  public void readAgain() {
-    logs.values().forEach(LiveLog::readAgain);
+  public void invalidateAll() {
+    logs.values().forEach(LocalMemberLog::invalidate);
   }
 }

@@ -17,7 +17,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.intake.AwaitingParents;
 import dev.pleach.replica.internal.intake.AwaitingSignature;
@@ -111,11 +111,11 @@ public final class ArchiveIntake implements AutoCloseable {
             scope -> Optional.of(access(scope)));
   }
 
-  private Access access(ScopeId scope) {
+  private ScopeAccess access(ScopeId scope) {
     ScopeMembership log = logs.get(scope);
     return log == null || scopes.find(scope).isPresent()
         ? scopes.access(scope)
-        : scopes.logs().of(log);
+        : scopes.logs().accessFor(log);
   }
 
   /** Returns the number of imported blocks that were new to this replica. */
@@ -217,8 +217,8 @@ public final class ArchiveIntake implements AutoCloseable {
   }
 
   private Delivery delivery(int number, Piece piece) {
-    Access access = access(piece.name().scope());
-    if (!piece.blocks().stream().allMatch(one -> access.canJudge(one.block(), self.key()))) {
+    ScopeAccess access = access(piece.name().scope());
+    if (!piece.blocks().stream().allMatch(one -> access.canValidate(one.block(), self.key()))) {
       throw new MalformedException(
           "its blocks refer to members that are missing from both the archive and this device");
     }

@@ -9,7 +9,7 @@ import dev.pleach.dag.block.Tip;
 import dev.pleach.dag.sync.DocumentBlocks;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -198,12 +198,12 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
    */
   private long read(Reading document, Slice slice) {
     List<SignedBlock> blocks = new ArrayList<>();
-    Access access = scopes.access(document.name().scope());
+    ScopeAccess access = scopes.access(document.name().scope());
     long work = 0;
     while (work < BLOCKS_PER_SLICE && document.blocks().hasNext()) {
       SignedBlock next = document.blocks().next();
       blocks.add(next);
-      slice.sets().addAll(finder.in(access.opened(next.block()).payload()));
+      slice.sets().addAll(finder.in(access.decrypt(next.block()).payload()));
       work += 1 + next.block().length() / (Bundle.BYTES_CLOSING / BLOCKS_PER_SLICE);
     }
     if (!blocks.isEmpty()) {

@@ -10,7 +10,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.DocumentChange;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -213,8 +213,8 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   }
 
   private List<Block> decrypt(DocumentName name, List<Block> blocks) {
-    Access access = scopes.access(name.scope());
-    return access == Access.OPEN ? blocks : blocks.stream().map(access::opened).toList();
+    ScopeAccess access = scopes.access(name.scope());
+    return access == ScopeAccess.PUBLIC ? blocks : blocks.stream().map(access::decrypt).toList();
   }
 
   private static void logUnreadable(DocumentId document, StoreException cause) {

@@ -5,7 +5,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -155,8 +155,9 @@ public final class Committer {
     if (from.isPresent()) {
       author.received(draft.blocks());
     }
-    Access access = scopes.access(draft.name().scope());
-    if (access != Access.OPEN && draft.blocks().stream().anyMatch(access::changesOthers)) {
+    ScopeAccess access = scopes.access(draft.name().scope());
+    if (access != ScopeAccess.PUBLIC
+        && draft.blocks().stream().anyMatch(access::authorizesEarlierBlocks)) {
       reevaluator.reevaluate(List.of(id));
     }
     notifyListeners(id, draft, from);

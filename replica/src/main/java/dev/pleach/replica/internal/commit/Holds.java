@@ -11,7 +11,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.WallClock;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -270,10 +270,10 @@ public final class Holds {
   }
 
   private List<Waits.Need> needs(DocumentName name, List<Block> blocks) {
-    Access access = scopes.access(name.scope());
+    ScopeAccess access = scopes.access(name.scope());
     List<Waits.Need> needs = new ArrayList<>(0);
     for (Block block : blocks) {
-      for (TransactionMark.Part part : TransactionMark.in(access.opened(block))) {
+      for (TransactionMark.Part part : TransactionMark.in(access.decrypt(block))) {
         needs.add(new Waits.Need(part, block.author()));
       }
     }

@@ -15,7 +15,7 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.port.Entropy;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.DocumentEdit;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -52,7 +52,7 @@ public final class HotDocument {
   private final Supplier<AuthorId> author;
   private final Entropy entropy;
   private final Merged<?, ?, ?> merged;
-  private final Access access;
+  private final ScopeAccess access;
   private final WallClock clock;
 
   /**
@@ -83,7 +83,7 @@ public final class HotDocument {
       Supplier<AuthorId> author,
       Entropy entropy,
       Merged<?, ?, ?> merged,
-      Access access,
+      ScopeAccess access,
       WallClock clock) {
     this.id = name.documentId();
     this.name = name;
@@ -101,7 +101,7 @@ public final class HotDocument {
    */
   HotDocument copy() {
     Merged<?, ?, ?> same = merged.as(containers()).copy(DocumentState::copy);
-    HotDocument copy = new HotDocument(name, author, entropy, same, Access.OPEN, clock);
+    HotDocument copy = new HotDocument(name, author, entropy, same, ScopeAccess.PUBLIC, clock);
     copy.heads.putAll(heads);
     copy.unshown.putAll(unshown);
     copy.ownNewest = ownNewest;
@@ -164,11 +164,11 @@ public final class HotDocument {
 
   /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
   void merge(List<Block> blocks) {
-    Set<Cid> hidden = access.hidden(blocks);
+    Set<Cid> hidden = access.excludedBlocks(blocks);
     for (Block block : blocks) {
       if (!merged.contains(block)) {
         boolean isShown = !hidden.contains(block.cid());
-        merged.append(access.opened(block), isShown);
+        merged.append(access.decrypt(block), isShown);
         appended(block, isShown);
       }
     }
@@ -296,7 +296,7 @@ public final class HotDocument {
     joinSurplusHeads(made);
     List<Block> parents = List.copyOf(heads.values());
     Block clear = type.append(author.get(), id, ownNewest, parents, op);
-    Block block = access.sealed(clear);
+    Block block = access.encrypt(clear);
     document.append(block, type.readBack(clear, op));
     appended(block, true);
     document.advance();
@@ -307,7 +307,7 @@ public final class HotDocument {
     while (heads.size() > Block.LINKS_MAX && foreignHeads().size() > Block.LINKS_MAX) {
       List<Block> some = foreignHeads().subList(0, Block.LINKS_MAX);
       Block join = Block.append(author.get(), id, ownNewest, some, 0, new byte[0]);
-      made.add(taken(access.sealed(join)));
+      made.add(taken(access.encrypt(join)));
     }
   }
 
@@ -337,7 +337,7 @@ public final class HotDocument {
     List<Block> parents = List.copyOf(heads.values());
     Block block =
         Block.append(author.get(), id, ownNewest, parents, Block.TYPE_ERASURE, 1, payload);
-    made.add(taken(access.erasure(block)));
+    made.add(taken(access.authorizeErasure(block)));
     return made;
   }
 

@@ -10,7 +10,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.Ticker;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.ReplicaOptions;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.BlockReader;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,7 +55,7 @@ public final class HotDocuments {
   /** The load time of each document that was slow to load, and the end of its protection. */
   private final Map<DocumentId, Stay> stays = new HashMap<>();
 
-  private final Function<ScopeId, Access> access;
+  private final Function<ScopeId, ScopeAccess> access;
   private final WallClock clock;
 
   private record Stay(long readNanos, long untilNanos) {}
@@ -72,7 +72,7 @@ public final class HotDocuments {
       Ticker ticker,
       ReplicaOptions options,
       BlockReader blocks,
-      Function<ScopeId, Access> access,
+      Function<ScopeId, ScopeAccess> access,
       WallClock clock,
       Set<DocumentId> pinned) {
     this.access = access;

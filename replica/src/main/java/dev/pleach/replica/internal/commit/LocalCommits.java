@@ -7,8 +7,8 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaOptions;
-import dev.pleach.replica.internal.access.Access;
-import dev.pleach.replica.internal.access.OwnEntry;
+import dev.pleach.replica.internal.access.PendingMemberEntry;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.turns.EngineExecutor;
@@ -200,7 +200,7 @@ public final class LocalCommits {
    */
   private void fail(Request<?> request, Throwable cause) {
     for (LocalEdit<?> edit : request.edits) {
-      scopes.access(edit.name().scope()).failed();
+      scopes.access(edit.name().scope()).onWriteFailed();
     }
     request.opened.forEach(documents::evict);
     request.failure = Optional.of(cause);
@@ -217,7 +217,7 @@ public final class LocalCommits {
       committer.recoverInDoubtCommits();
       for (LocalEdit<R> edit : request.edits) {
         scopes.require(edit.name().scope());
-        Access access = scopes.access(edit.name().scope());
+        ScopeAccess access = scopes.access(edit.name().scope());
         access.requireWrite();
         writeDue(access, unit);
         DocumentName name = local.erased().current(edit.name());
@@ -258,18 +258,18 @@ public final class LocalCommits {
    * Adds the member log entries that must precede any write. They are written even if the edit
    * fails.
    */
-  private void writeDue(Access access, WriteUnit unit) {
-    Optional<OwnEntry> due = access.due();
+  private void writeDue(ScopeAccess access, WriteUnit unit) {
+    Optional<PendingMemberEntry> due = access.pendingEntry();
     while (due.isPresent()) {
-      OwnEntry entry = due.get();
-      Block block = documents.open(entry.log(), unit).write(entry.payload(), entry.upon());
+      PendingMemberEntry entry = due.get();
+      Block block = documents.open(entry.log(), unit).write(entry.payload(), entry.parents());
       unit.add(entry.log(), SignedBlock.sign(entered(entry.log(), block), author.key()));
-      due = access.due();
+      due = access.pendingEntry();
     }
   }
 
   private Block entered(DocumentName name, Block block) {
-    scopes.access(name.scope()).entered(block);
+    scopes.access(name.scope()).onAccepted(block);
     return block;
   }
 

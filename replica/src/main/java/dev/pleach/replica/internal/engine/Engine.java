@@ -34,7 +34,7 @@ import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.ReplicaStatus;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
-import dev.pleach.replica.internal.access.LiveLog;
+import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.archive.ArchiveIntake;
 import dev.pleach.replica.internal.archive.Snapshot;
@@ -235,7 +235,7 @@ public final class Engine {
    */
   public void rule(ScopeId scope, MemberRule rule) {
     scopes.require(scope);
-    scopes.access(scope).rule(rule);
+    scopes.access(scope).setWriteRule(rule);
     documents.evictAll();
   }
 
@@ -248,36 +248,36 @@ public final class Engine {
    * this device, the earlier join is discarded, because no other entry depends on it.
    */
   public void accept(DatabaseId database, byte[] invite, String name) {
-    LiveLog log = memberLog(database);
+    LocalMemberLog log = memberLog(database);
     if (log.role().isPresent() && !log.isJoined()) {
       Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());
       removal.commit(true);
-      log.beginAnew();
+      log.resetJoin();
     }
-    log.accept(invite, name);
+    log.acceptInvite(invite, name);
     members.moved(database);
   }
 
   /** Returns the member log of a private database. */
-  public LiveLog memberLog(DatabaseId database) {
+  public LocalMemberLog memberLog(DatabaseId database) {
     return scopes.logs().log(database);
   }
 
   /** Appends entries to a member log. May be called from any thread. */
   public CompletionStage<List<Boolean>> writeMembers(
-      DatabaseId database, Function<LiveLog, List<byte[]>> entries) {
+      DatabaseId database, Function<LocalMemberLog, List<byte[]>> entries) {
     return lane.call(() -> MemberEntry.of(memberLog(database), entries))
         .thenCompose(edit -> submit(List.of(edit)));
   }
 
   /** Returns the latest stored blocks of a member, grouped by scope. */
-  public Map<ScopeId, List<Cid>> seenOfMember(LiveLog log, Cid member) {
+  public Map<ScopeId, List<Cid>> seenOfMember(LocalMemberLog log, Cid member) {
     return recount.seen(log, one -> one.id().equals(member), device -> true);
   }
 
   /** Returns the latest stored blocks of a device, grouped by scope. */
-  public Map<ScopeId, List<Cid>> seenOfDevice(LiveLog log, PublicKey key) {
+  public Map<ScopeId, List<Cid>> seenOfDevice(LocalMemberLog log, PublicKey key) {
     return recount.seen(log, member -> true, device -> device.key().equals(key));
   }
 
@@ -583,7 +583,7 @@ public final class Engine {
   }
 
   public Set<Cid> uncounted(DocumentId document) {
-    return histories.access(document).uncounted(local.blocks().history(document));
+    return histories.access(document).revokedBlocks(local.blocks().history(document));
   }
 
   /** Returns the documents with revoked local writes, grouped by collection. */
@@ -593,7 +593,7 @@ public final class Engine {
 
   /** Returns the blocks that are excluded from a document on this device. */
   public Set<Cid> hidden(DocumentId document) {
-    return histories.access(document).hidden(local.blocks().history(document));
+    return histories.access(document).excludedBlocks(local.blocks().history(document));
   }
 
   public CompletionStage<ReplicaRoots> roots() {

@@ -12,7 +12,7 @@ import dev.pleach.port.Entropy;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.access.LiveLog;
+import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -113,7 +113,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     if (!scopes.of(database).isEmpty()) {
       moved(database);
     }
-    if (!isUnloading && scopes.logs().all().size() > MemberLogs.FEW) {
+    if (!isUnloading && scopes.logs().all().size() > MemberLogs.MAX_EAGERLY_LOADED) {
       isUnloading = true;
       scheduler.runAfter(UNLOAD_EVERY, this::unload);
     }
@@ -124,7 +124,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
       return;
     }
     scheduler.runAfter(UNLOAD_EVERY, this::unload);
-    for (LiveLog log : scopes.logs().all()) {
+    for (LocalMemberLog log : scopes.logs().all()) {
       if (log.unloadIfUnused()) {
         scopes.unload(log.database());
         unnamed.remove(log.database());
@@ -156,7 +156,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
         .flatMap(ScopeMembership::closedDatabase)
         .ifPresent(
             database -> {
-              LiveLog log = scopes.logs().log(database);
+              LocalMemberLog log = scopes.logs().log(database);
               if (log.name().documentId().equals(document)) {
                 added.forEach(signed -> log.add(signed.block()));
                 moved(database);
@@ -172,7 +172,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
         .flatMap(ScopeMembership::closedDatabase)
         .ifPresent(
             database -> {
-              scopes.logs().log(database).readAgain();
+              scopes.logs().log(database).invalidate();
               moved(database);
             });
   }
@@ -182,7 +182,9 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * other way to learn that a collection was erased.
    */
   void scopeErased() {
-    scopes.logs().all().stream().filter(LiveLog::wasLimited).forEach(log -> moved(log.database()));
+    scopes.logs().all().stream()
+        .filter(LocalMemberLog::wasLimited)
+        .forEach(log -> moved(log.database()));
   }
 
   /**
@@ -200,9 +202,9 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     List<DatabaseId> all = List.copyOf(moved);
     moved.clear();
     for (DatabaseId database : all) {
-      LiveLog log = scopes.logs().log(database);
-      if (log.isToJoin()) {
-        write(log, known -> known.joining().stream().toList());
+      LocalMemberLog log = scopes.logs().log(database);
+      if (log.isJoinPending()) {
+        write(log, known -> known.createJoinEntry().stream().toList());
       }
       untold(log).forEach(one -> untold.add(one.scopeId()));
       writeLater(log);
@@ -221,7 +223,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * Returns the joined scopes that the log does not list, and that relays therefore do not know.
    * Returns an empty list if this device may not write.
    */
-  private List<ScopeMembership> untold(LiveLog log) {
+  private List<ScopeMembership> untold(LocalMemberLog log) {
     if (log.role().filter(Role::mayWrite).isEmpty()) {
       return List.of();
     }
@@ -243,11 +245,11 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * Returns true if the log lacks a scope or a new content key. After concurrent membership
    * changes, a reader may lack the key that other members write with.
    */
-  private boolean lacksSome(LiveLog log) {
+  private boolean lacksSome(LocalMemberLog log) {
     return log.state().needsKey() && log.isJoined() || !untold(log).isEmpty();
   }
 
-  private void writeLacking(LiveLog log) {
+  private void writeLacking(LocalMemberLog log) {
     if (lacksSome(log) && !isOver) {
       write(log, it -> untold(it).stream().map(one -> it.entries().scope(one.secret())).toList());
     }
@@ -257,7 +259,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * Writes the missing entries after a random delay, so that usually only one of the eligible
    * devices writes them.
    */
-  private void writeLater(LiveLog log) {
+  private void writeLater(LocalMemberLog log) {
     if (lacksSome(log) && lacking.add(log.database())) {
       byte[] chance = new byte[1];
       entropy.fill(chance);
@@ -281,11 +283,11 @@ public final class MemberChanges implements ReplicaEvents.Listener {
         .filter(ScopeMembership::isMemberLog)
         .flatMap(ScopeMembership::closedDatabase)
         .map(scopes.logs()::log)
-        .filter(LiveLog::agreed)
+        .filter(LocalMemberLog::confirmJoin)
         .ifPresent(log -> tell(log.database(), log.state()));
   }
 
-  private void write(LiveLog log, Function<LiveLog, List<byte[]>> entries) {
+  private void write(LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> entries) {
     commits
         .submit(List.of(MemberEntry.of(log, entries)))
         .whenComplete(
@@ -296,7 +298,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
             });
   }
 
-  private void joinAll(LiveLog log) {
+  private void joinAll(LocalMemberLog log) {
     for (ScopeSecret secret : log.state().scopes()) {
       join.accept(ScopeMembership.closed(secret, log.database()));
     }

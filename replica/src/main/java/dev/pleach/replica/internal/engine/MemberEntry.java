@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.engine;
 
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.NotAllowedException;
-import dev.pleach.replica.internal.access.LiveLog;
+import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.commit.HotDocument;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import java.util.ArrayList;
@@ -18,12 +18,13 @@ final class MemberEntry {
    * Returns an edit that appends entries, and validates each entry against the log at that point.
    * The edit also appends a new content key if the set of readers has changed.
    */
-  static LocalEdit<Boolean> of(LiveLog log, Function<LiveLog, List<byte[]>> payloads) {
+  static LocalEdit<Boolean> of(
+      LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> payloads) {
     return new LocalEdit<>(
         log.name(),
         document -> {
           List<Block> made = new ArrayList<>();
-          log.authorDue().ifPresent(payload -> made.add(write(log, document, payload)));
+          log.pendingAuthorEntry().ifPresent(payload -> made.add(write(log, document, payload)));
           if (log.state().hasKeyPerCollection()) {
             // A label is encrypted like any content, so the keys must exist first.
             writeKeys(log, document, made);
@@ -35,8 +36,10 @@ final class MemberEntry {
         (document, made) -> true);
   }
 
-  private static void writeKeys(LiveLog log, HotDocument document, List<Block> made) {
-    for (Optional<byte[]> key = log.keyDue(); key.isPresent(); key = log.keyDue()) {
+  private static void writeKeys(LocalMemberLog log, HotDocument document, List<Block> made) {
+    for (Optional<byte[]> key = log.pendingKeyEntry();
+        key.isPresent();
+        key = log.pendingKeyEntry()) {
       made.add(write(log, document, key.get()));
     }
   }
@@ -45,7 +48,8 @@ final class MemberEntry {
    * Creates the entries. The entry factory throws for entries that the log would reject, which is
    * reported as {@link NotAllowedException}.
    */
-  private static List<byte[]> allowed(LiveLog log, Function<LiveLog, List<byte[]>> payloads) {
+  private static List<byte[]> allowed(
+      LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> payloads) {
     try {
       return payloads.apply(log);
     } catch (IllegalStateException e) {
@@ -53,9 +57,9 @@ final class MemberEntry {
     }
   }
 
-  private static Block write(LiveLog log, HotDocument document, byte[] payload) {
+  private static Block write(LocalMemberLog log, HotDocument document, byte[] payload) {
     Block made = document.write(payload, log.heads());
-    log.enter(made);
+    log.addLocalEntry(made);
     return made;
   }
 }

@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.access.LiveLog;
+import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
@@ -39,7 +39,7 @@ record MissedKeys(Set<ScopeId> mended, Optional<StateRecord> record) {
    *
    * @param scopes the scopes to check for further missing keys
    */
-  static MissedKeys of(LiveLog log, List<ScopeId> scopes, Store store) {
+  static MissedKeys of(LocalMemberLog log, List<ScopeId> scopes, Store store) {
     String name = MISSED + log.name().scope().hex();
     Set<Key> before = read(store.states().get(name).orElse(new byte[0]));
     Set<Key> now = new LinkedHashSet<>();

@@ -59,7 +59,7 @@ final class OwnUncounted {
   }
 
   private void step(ScopeId scope) {
-    Optional<Predicate<Tip>> uncounted = scopes.access(scope).ownUncounted();
+    Optional<Predicate<Tip>> uncounted = scopes.access(scope).revokedLocalTips();
     List<DocumentId> page =
         uncounted.isPresent() ? local.rows().pageOfScope(scope, from, PAGE) : List.of();
     for (DocumentId document : page) {

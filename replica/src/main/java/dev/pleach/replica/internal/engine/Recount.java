@@ -14,7 +14,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ReplicaClosedException;
-import dev.pleach.replica.internal.access.LiveLog;
+import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -79,7 +79,7 @@ final class Recount {
 
   /** One reevaluation, from the previous state of the log to the current state. */
   private record Run(
-      LiveLog log,
+      LocalMemberLog log,
       Set<AuthorId> known,
       MemberState before,
       MemberState now,
@@ -111,8 +111,8 @@ final class Recount {
     }
   }
 
-  void begin(LiveLog log) {
-    Set<DocumentId> unread = log.takeUnread();
+  void begin(LocalMemberLog log) {
+    Set<DocumentId> unread = log.drainUndecrypted();
     if (!unread.isEmpty()) {
       again.accept(List.copyOf(unread));
     }
@@ -185,7 +185,7 @@ final class Recount {
   }
 
   private void reportOwn(ScopeId scope, List<DocumentId> documents) {
-    Predicate<Tip> isUncounted = scopes.access(scope).ownUncounted().orElse(tip -> false);
+    Predicate<Tip> isUncounted = scopes.access(scope).revokedLocalTips().orElse(tip -> false);
     Problem problem =
         Problem.of(
             Problem.Kind.WRITES_UNCOUNTED,
@@ -200,7 +200,8 @@ final class Recount {
    * Returns the latest stored blocks of the selected members' devices, grouped by scope. A scope
    * without such blocks maps to an empty list.
    */
-  Map<ScopeId, List<Cid>> seen(LiveLog log, Predicate<Member> member, Predicate<Device> device) {
+  Map<ScopeId, List<Cid>> seen(
+      LocalMemberLog log, Predicate<Member> member, Predicate<Device> device) {
     Set<AuthorId> authors = new HashSet<>();
     log.state().members().stream()
         .filter(member)
@@ -221,13 +222,13 @@ final class Recount {
   }
 
   /** Returns the collections of a database that this device has joined. */
-  List<ScopeId> scopes(LiveLog log) {
+  List<ScopeId> scopes(LocalMemberLog log) {
     return scopes.of(log.database()).stream()
         .filter(scope -> !scope.equals(log.name().scope()))
         .toList();
   }
 
-  private List<Cid> counted(LiveLog log) {
+  private List<Cid> counted(LocalMemberLog log) {
     List<Cid> heads = new ArrayList<>();
     local
         .store()
@@ -251,7 +252,7 @@ final class Recount {
     local.store().commit(Batch.ofStates(records));
   }
 
-  private static String record(LiveLog log) {
+  private static String record(LocalMemberLog log) {
     return COUNTED + log.name().scope().hex();
   }
 }

@@ -183,7 +183,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   private Predicate<Block> counting(ScopeId scope) {
-    return scopes.access(scope).erasing(() -> local.blocks().history(list(scope)));
+    return scopes.access(scope).erasureFilter(() -> local.blocks().history(list(scope)));
   }
 
   /**

@@ -22,7 +22,7 @@ import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.LostEdits;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Subscription;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.LocalCommits;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.commit.OwnAuthor;
@@ -173,8 +173,8 @@ public final class OwnEdits {
   }
 
   private LocalEdit<?> again(DocumentName name, List<Block> history, Set<Cid> unseen) {
-    Access access = scopes.access(name.scope());
-    Set<Cid> hidden = access.hidden(local.blocks().history(name.documentId()));
+    ScopeAccess access = scopes.access(name.scope());
+    Set<Cid> hidden = access.excludedBlocks(local.blocks().history(name.documentId()));
     DocumentSnapshot with = merged(name, history, hidden::contains);
     DocumentSnapshot without =
         merged(name, history, cid -> hidden.contains(cid) || unseen.contains(cid));

@@ -8,7 +8,7 @@ import dev.pleach.dag.block.BlockStructure;
 import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.WriteUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -82,7 +82,7 @@ public final class BlockJudge {
   public Report take(
       WriteUnit unit,
       DocumentName name,
-      Access access,
+      ScopeAccess access,
       List<SignedBlock> blocks,
       Set<Cid> authentic,
       PeerId sender) {
@@ -99,14 +99,14 @@ public final class BlockJudge {
     private final WriteUnit unit;
     private final DocumentName name;
     private final DocumentId document;
-    private final Access access;
+    private final ScopeAccess access;
     private final PeerId sender;
     private final Report report;
 
     /** The blocks from the orphan buffer that other peers had sent. */
     private final Set<Cid> ofOthers = new HashSet<>();
 
-    Trial(WriteUnit unit, DocumentName name, Access access, PeerId sender, Report report) {
+    Trial(WriteUnit unit, DocumentName name, ScopeAccess access, PeerId sender, Report report) {
       this.unit = unit;
       this.name = name;
       this.document = name.documentId();
@@ -176,7 +176,7 @@ public final class BlockJudge {
           reject(signed.block().cid(), verdict.get());
         } else {
           unit.add(name, signed);
-          access.entered(signed.block());
+          access.onAccepted(signed.block());
           report.accepted++;
           report.missing.remove(signed.block().cid());
           ready.addAll(released(signed.block().cid()));

@@ -17,7 +17,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.replica.Direction;
 import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.WriteUnit;
 import dev.pleach.replica.internal.peers.PeerLink;
@@ -51,7 +51,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   private final ReplicaEvents events;
   private final Committer committer;
 
-  private final Function<ScopeId, Optional<Access>> accessOf;
+  private final Function<ScopeId, Optional<ScopeAccess>> accessOf;
   private final BlockJudge judge;
   private final AwaitingParents awaitingParents;
   private final AwaitingSignature awaitingSignature;
@@ -91,7 +91,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       AwaitingParents awaitingParents,
       AwaitingSignature awaitingSignature,
       KnownInvalid knownInvalid,
-      Function<ScopeId, Optional<Access>> accessOf) {
+      Function<ScopeId, Optional<ScopeAccess>> accessOf) {
     this.accessOf = accessOf;
     this.local = local;
     this.scopes = scopes;
@@ -130,7 +130,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       blocks.forEach(signed -> authentic.add(signed.block().cid()));
       WriteUnit unit = committer.newUnit();
       unit.vouchersFrom(atHand.vouchers(self, document, blocks, authentic));
-      Access access = scopes.access(membership.get().scopeId());
+      ScopeAccess access = scopes.access(membership.get().scopeId());
       judge.take(unit, name.orElseThrow(), access, blocks, authentic, self);
       committer.commit(unit, Optional.of(self));
     }
@@ -178,7 +178,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    */
   private DeliveryResult refused(Delivery delivery, RuntimeException cause) {
     // A member log adds its entries during validation, and those entries may not have been stored.
-    accessOf.apply(delivery.scope()).ifPresent(Access::failed);
+    accessOf.apply(delivery.scope()).ifPresent(ScopeAccess::onWriteFailed);
     if (cause instanceof CorruptDataException corrupt) {
       local.damage().suspect(delivery.document(), corrupt);
     } else {
@@ -230,7 +230,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    * be validated yet.
    */
   private Optional<Judged> judge(Delivery delivery, PeerId from) {
-    Optional<Access> place = accessOf.apply(delivery.scope());
+    Optional<ScopeAccess> place = accessOf.apply(delivery.scope());
     WriteUnit judged = committer.newUnit();
     Optional<DocumentName> name =
         judged
@@ -244,8 +244,8 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     List<Rejection> malformed = new ArrayList<>();
     List<SignedBlock> received = new ArrayList<>();
     delivery.records().forEach(record -> decode(record, received, malformed));
-    Access access = place.get();
-    if (!received.stream().allMatch(one -> access.canJudge(one.block(), from.key()))) {
+    ScopeAccess access = place.get();
+    if (!received.stream().allMatch(one -> access.canValidate(one.block(), from.key()))) {
       return Optional.empty(); // the delivery is repeated once the member log has arrived
     }
     DocumentId document = delivery.document();

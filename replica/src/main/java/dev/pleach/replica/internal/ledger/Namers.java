@@ -12,7 +12,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -135,9 +135,9 @@ final class Namers {
   }
 
   void committed(ScopeId scope, DocumentId document, List<SignedBlock> added) {
-    Access access = scopes.access(scope);
+    ScopeAccess access = scopes.access(scope);
     for (SignedBlock block : added) {
-      for (ChunkSet set : finder.in(access.opened(block.block()).payload())) {
+      for (ChunkSet set : finder.in(access.decrypt(block.block()).payload())) {
         dueOf(document).mentioned.put(set.id(), set);
         hasRows = true;
       }

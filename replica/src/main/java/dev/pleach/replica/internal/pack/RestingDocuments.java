@@ -216,7 +216,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     return local
         .rows()
         .entry(document)
-        .filter(entry -> scopes.access(entry.name().scope()).isRuled())
+        .filter(entry -> scopes.access(entry.name().scope()).hasWriteRule())
         .isPresent();
   }
 

@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.scope;
 
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.List;
 import java.util.stream.Stream;
@@ -18,8 +18,8 @@ public final class HistoryReader {
   }
 
   /** Returns the access rules of a document's scope. A document that is not stored has no rules. */
-  public Access access(DocumentId document) {
-    return local.name(document).map(name -> scopes.access(name.scope())).orElse(Access.OPEN);
+  public ScopeAccess access(DocumentId document) {
+    return local.name(document).map(name -> scopes.access(name.scope())).orElse(ScopeAccess.PUBLIC);
   }
 
   /** Returns all stored blocks in causal order. A block stays encrypted if its key is missing. */
@@ -31,9 +31,9 @@ public final class HistoryReader {
    * Returns the result of {@link #read(DocumentId)}, followed by blocks that are not stored yet.
    */
   public List<Block> read(DocumentId document, List<Block> pending) {
-    Access access = access(document);
+    ScopeAccess access = access(document);
     return Stream.concat(local.blocks().history(document).stream(), pending.stream())
-        .map(access::opened)
+        .map(access::decrypt)
         .toList();
   }
 }

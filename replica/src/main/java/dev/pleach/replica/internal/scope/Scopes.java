@@ -11,8 +11,8 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.UnknownScopeException;
-import dev.pleach.replica.internal.access.Access;
 import dev.pleach.replica.internal.access.MemberLogs;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.store.StoreSchema;
 import java.util.Collections;
@@ -38,7 +38,7 @@ public final class Scopes {
   private static final int POLICY_BYTES_MAX = 65_536;
 
   private final SortedMap<ScopeId, ScopeMembership> members = new TreeMap<>();
-  private final Map<ScopeId, Access> access = new HashMap<>();
+  private final Map<ScopeId, ScopeAccess> access = new HashMap<>();
   private final Map<DatabaseId, Set<ScopeId>> byDatabase = new HashMap<>();
   private final Optional<MemberLogs> logs;
 
@@ -71,7 +71,7 @@ public final class Scopes {
                       () ->
                           LOG.error("{} is skipped: this release does not know its policy", name));
             });
-    if (byDatabase.size() <= MemberLogs.FEW) {
+    if (byDatabase.size() <= MemberLogs.MAX_EAGERLY_LOADED) {
       logs.ifPresent(all -> byDatabase.keySet().forEach(database -> all.log(database).state()));
     }
   }
@@ -106,14 +106,14 @@ public final class Scopes {
   }
 
   /** Returns the access rules of a scope. */
-  public Access access(ScopeId scope) {
+  public ScopeAccess access(ScopeId scope) {
     if (byDatabase.isEmpty() || logs.isEmpty()) {
-      return Access.OPEN;
+      return ScopeAccess.PUBLIC;
     }
-    Access known = access.get(scope);
+    ScopeAccess known = access.get(scope);
     if (known == null) {
-      known = find(scope).map(logs.get()::of).orElse(Access.OPEN);
-      if (known != Access.OPEN) {
+      known = find(scope).map(logs.get()::accessFor).orElse(ScopeAccess.PUBLIC);
+      if (known != ScopeAccess.PUBLIC) {
         access.put(scope, known);
       }
     }
@@ -130,7 +130,8 @@ public final class Scopes {
    * because they have a write rule.
    */
   public void unload(DatabaseId closed) {
-    of(closed).forEach(id -> access.computeIfPresent(id, (any, one) -> one.isRuled() ? one : null));
+    of(closed)
+        .forEach(id -> access.computeIfPresent(id, (any, one) -> one.hasWriteRule() ? one : null));
   }
 
   /** Returns the member logs of private databases. */
@@ -143,7 +144,7 @@ public final class Scopes {
    * be ahead of the store.
    */
   public void failed() {
-    logs.ifPresent(MemberLogs::readAgain);
+    logs.ifPresent(MemberLogs::invalidateAll);
   }
 
   public SortedMap<ScopeId, ScopeMembership> all() {

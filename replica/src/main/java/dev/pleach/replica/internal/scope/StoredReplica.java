@@ -107,7 +107,7 @@ public final class StoredReplica implements ReplicaView {
   }
 
   boolean isOffered(ScopeId scope, PublicKey peer) {
-    return memberships.access(scope).isOffered(peer);
+    return memberships.access(scope).isVisibleTo(peer);
   }
 
   /** Loads the stored agreements with peers, the corrupt documents and the scope summaries. */

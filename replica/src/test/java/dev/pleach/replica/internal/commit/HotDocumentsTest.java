@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.adapter.inmem.InMemStore;
 import dev.pleach.replica.Histories;
 import dev.pleach.replica.LowMemoryOptions;
-import dev.pleach.replica.internal.access.Access;
+import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Set;
@@ -27,7 +27,7 @@ class HotDocumentsTest {
           () -> now += slowness,
           LowMemoryOptions.options(),
           new LocalStore(InMemStore.create(), new ReplicaEvents()).blocks(),
-          scope -> Access.OPEN,
+          scope -> ScopeAccess.PUBLIC,
           () -> 0,
           Set.of());
 

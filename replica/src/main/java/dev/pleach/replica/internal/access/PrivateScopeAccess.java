@@ -26,18 +26,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Enforces the permissions that the member log defines for one scope of a private database. */
-final class ClosedAccess implements Access {
-  private final LiveLog log;
+final class PrivateScopeAccess implements ScopeAccess {
+  private final LocalMemberLog log;
   private final ScopeId scope;
 
   /** Caches which blocks of each author are authorized. Cleared when the member log changes. */
-  private final Map<AuthorId, Seen> counting = new HashMap<>();
+  private final Map<AuthorId, Seen> authorizedByAuthor = new HashMap<>();
 
-  private @Nullable MemberState countingAt;
+  private @Nullable MemberState cachedState;
   private Optional<MemberRule> rule = Optional.empty();
-  private Optional<Verdict> last = Optional.empty();
+  private Optional<PermissionResult> lastResult = Optional.empty();
 
-  ClosedAccess(LiveLog log, ScopeId scope) {
+  PrivateScopeAccess(LocalMemberLog log, ScopeId scope) {
     this.log = log;
     this.scope = scope;
   }
@@ -46,26 +46,26 @@ final class ClosedAccess implements Access {
    * The cached result of a permission check. Blocks arrive in runs with the same author and member
    * log state, and the result for such a pair never changes.
    */
-  private record Verdict(List<Cid> state, AuthorId author, boolean isAllowed) {
-    boolean isOn(Block block) {
+  private record PermissionResult(List<Cid> state, AuthorId author, boolean isAllowed) {
+    boolean appliesTo(Block block) {
       return state.equals(block.fields().authority()) && author.equals(block.author());
     }
   }
 
   @Override
-  public boolean canJudge(Block block, PublicKey from) {
-    return last.filter(verdict -> verdict.isOn(block)).isPresent()
+  public boolean canValidate(Block block, PublicKey from) {
+    return lastResult.filter(result -> result.appliesTo(block)).isPresent()
         || log.log().knows(block.fields().authority());
   }
 
   @Override
   public boolean isAllowed(Block block) {
-    if (last.filter(verdict -> verdict.isOn(block)).isEmpty()) {
+    if (lastResult.filter(result -> result.appliesTo(block)).isEmpty()) {
       List<Cid> state = block.fields().authority();
       boolean isAllowed = !state.isEmpty() && log.log().at(state).mayWrite(block.author(), scope);
-      last = Optional.of(new Verdict(state, block.author(), isAllowed));
+      lastResult = Optional.of(new PermissionResult(state, block.author(), isAllowed));
     }
-    return last.orElseThrow().isAllowed();
+    return lastResult.orElseThrow().isAllowed();
   }
 
   @Override
@@ -77,7 +77,8 @@ final class ClosedAccess implements Access {
               + " for an invite");
     }
     if (!log.isJoined()) {
-      throw new NotAllowedException(log.trouble().orElse("no member has accepted this device yet"));
+      throw new NotAllowedException(
+          log.joinFailure().orElse("no member has accepted this device yet"));
     }
     if (!role.get().mayWrite()) {
       throw new NotAllowedException(
@@ -88,8 +89,8 @@ final class ClosedAccess implements Access {
   }
 
   @Override
-  public Optional<OwnEntry> due() {
-    return log.due().map(entry -> new OwnEntry(log.name(), entry, log.heads()));
+  public Optional<PendingMemberEntry> pendingEntry() {
+    return log.pendingEntry().map(entry -> new PendingMemberEntry(log.name(), entry, log.heads()));
   }
 
   /**
@@ -97,43 +98,43 @@ final class ClosedAccess implements Access {
    * some collections is rejected here, because the collection is known here.
    */
   @Override
-  public Block sealed(Block clear) {
-    if (!log.state().mayWrite(clear.author(), scope)) {
+  public Block encrypt(Block plain) {
+    if (!log.state().mayWrite(plain.author(), scope)) {
       throw new NotAllowedException(
           "this device may write in other collections of the database, but not in this one");
     }
-    if (isAgainstRule(clear, log.state())) {
+    if (violatesRule(plain, log.state())) {
       throw new NotAllowedException(
           "the write rule of this database does not allow this device to make this"
               + " change; its role is '"
               + log.role().map(Role::word).orElse("none")
               + "'");
     }
-    return log.current(scope).seal(clear, log.heads());
+    return log.currentKey(scope).seal(plain, log.heads());
   }
 
   @Override
-  public Block erasure(Block made) {
+  public Block authorizeErasure(Block block) {
     if (log.role().filter(Role::mayInvite).isEmpty()) {
       throw new NotAllowedException(
           "erasing requires an admin, and this device's role is '"
               + log.role().map(Role::word).orElse("none")
               + "'; delete the document, or ask an admin");
     }
-    BlockFields was = made.fields();
+    BlockFields fields = block.fields();
     return Block.of(
         new BlockFields(
-            was.author(),
-            was.back(),
+            fields.author(),
+            fields.back(),
             log.heads(),
-            was.document(),
-            was.height(),
-            was.lamport(),
-            was.opCount(),
-            was.payload(),
-            was.parents(),
-            was.seq(),
-            was.payloadType()));
+            fields.document(),
+            fields.height(),
+            fields.lamport(),
+            fields.opCount(),
+            fields.payload(),
+            fields.parents(),
+            fields.seq(),
+            fields.payloadType()));
   }
 
   /**
@@ -141,8 +142,8 @@ final class ClosedAccess implements Access {
    * result.
    */
   @Override
-  public Predicate<Block> erasing(Supplier<List<Block>> history) {
-    List<Set<Cid>> unseen = new ArrayList<>(1);
+  public Predicate<Block> erasureFilter(Supplier<List<Block>> history) {
+    List<Set<Cid>> revoked = new ArrayList<>(1);
     return block -> {
       List<Cid> state = block.fields().authority();
       if (state.isEmpty()
@@ -150,52 +151,52 @@ final class ClosedAccess implements Access {
           || log.log().at(state).role(block.author()).filter(Role::mayInvite).isEmpty()) {
         return false;
       }
-      if (counting(block.author()).isAll()) {
+      if (authorizedBlocks(block.author()).isAll()) {
         return true;
       }
-      if (unseen.isEmpty()) {
-        unseen.add(unseen(history.get(), author -> true));
+      if (revoked.isEmpty()) {
+        revoked.add(unseenAtRevocation(history.get(), author -> true));
       }
-      return !unseen.get(0).contains(block.cid());
+      return !revoked.get(0).contains(block.cid());
     };
   }
 
   @Override
-  public Block opened(Block block) {
-    return log.opened(scope, block);
+  public Block decrypt(Block block) {
+    return log.decrypt(scope, block);
   }
 
-  private Seen counting(AuthorId author) {
+  private Seen authorizedBlocks(AuthorId author) {
     MemberState now = log.state();
-    if (countingAt != now) {
-      counting.clear();
-      countingAt = now;
+    if (cachedState != now) {
+      authorizedByAuthor.clear();
+      cachedState = now;
     }
-    return counting.computeIfAbsent(author, id -> now.counting(id, scope));
+    return authorizedByAuthor.computeIfAbsent(author, id -> now.counting(id, scope));
   }
 
   @Override
-  public void rule(MemberRule given) {
-    rule = Optional.of(given);
+  public void setWriteRule(MemberRule writeRule) {
+    rule = Optional.of(writeRule);
   }
 
   @Override
-  public boolean isRuled() {
+  public boolean hasWriteRule() {
     return rule.isPresent();
   }
 
-  private boolean isAgainstRule(Block clear, MemberState then) {
-    Optional<Cid> member = then.memberId(clear.author());
-    Optional<Role> role = then.role(clear.author());
+  private boolean violatesRule(Block plain, MemberState stateAtWrite) {
+    Optional<Cid> member = stateAtWrite.memberId(plain.author());
+    Optional<Role> role = stateAtWrite.role(plain.author());
     return rule.isPresent()
         && member.isPresent()
         && role.isPresent()
-        && !rule.get().allows(member.get(), role.get(), Payload.of(clear));
+        && !rule.get().allows(member.get(), role.get(), Payload.of(plain));
   }
 
   @Override
-  public Set<Cid> uncounted(List<Block> blocks) {
-    return withRuled(blocks, unseen(blocks, author -> true));
+  public Set<Cid> revokedBlocks(List<Block> blocks) {
+    return withRuleViolations(blocks, unseenAtRevocation(blocks, author -> true));
   }
 
   /**
@@ -203,36 +204,36 @@ final class ClosedAccess implements Access {
    * write, so no block that other devices accept ever depends on state that is visible only here.
    */
   @Override
-  public Set<Cid> hidden(List<Block> blocks) {
-    return withRuled(blocks, unseen(blocks, author -> !isOwn(author)));
+  public Set<Cid> excludedBlocks(List<Block> blocks) {
+    return withRuleViolations(blocks, unseenAtRevocation(blocks, author -> !isLocalAuthor(author)));
   }
 
-  private boolean isOwn(AuthorId author) {
+  private boolean isLocalAuthor(AuthorId author) {
     return log.state().device(author).equals(Optional.of(log.self()));
   }
 
   @Override
-  public Optional<Predicate<Tip>> ownUncounted() {
+  public Optional<Predicate<Tip>> revokedLocalTips() {
     Set<AuthorId> own =
         log.state().member(log.self()).stream()
             .flatMap(member -> member.devices().stream())
             .filter(device -> device.key().equals(log.self()))
             .flatMap(device -> device.authors().stream())
-            .filter(author -> !counting(author).isAll())
+            .filter(author -> !authorizedBlocks(author).isAll())
             .collect(Collectors.toSet());
     return own.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            tip -> own.contains(tip.author()) && !counting(tip.author()).names(tip.cid()));
+            tip -> own.contains(tip.author()) && !authorizedBlocks(tip.author()).names(tip.cid()));
   }
 
-  private Set<Cid> withRuled(List<Block> blocks, Set<Cid> unseen) {
+  private Set<Cid> withRuleViolations(List<Block> blocks, Set<Cid> revoked) {
     if (rule.isEmpty()) {
-      return unseen;
+      return revoked;
     }
-    Set<Cid> all = new HashSet<>(unseen);
+    Set<Cid> all = new HashSet<>(revoked);
     for (Block block : blocks) {
-      if (isAgainstRule(opened(block), log.log().at(block.fields().authority()))) {
+      if (violatesRule(decrypt(block), log.log().at(block.fields().authority()))) {
         all.add(block.cid());
       }
     }
@@ -243,27 +244,27 @@ final class ClosedAccess implements Access {
    * Returns the blocks whose author has lost write access and that the revoking member had not
    * received.
    */
-  private Set<Cid> unseen(List<Block> blocks, Predicate<AuthorId> some) {
-    if (blocks.stream().allMatch(block -> counting(block.author()).isAll())) {
+  private Set<Cid> unseenAtRevocation(List<Block> blocks, Predicate<AuthorId> authorFilter) {
+    if (blocks.stream().allMatch(block -> authorizedBlocks(block.author()).isAll())) {
       return Set.of();
     }
-    Set<Cid> left = new HashSet<>();
+    Set<Cid> revoked = new HashSet<>();
     Set<Cid> seen = new HashSet<>();
     for (int i = blocks.size() - 1; i >= 0; i--) {
       Block block = blocks.get(i);
-      Seen own = counting(block.author());
+      Seen own = authorizedBlocks(block.author());
       if (own.isAll() || own.names(block.cid()) || seen.contains(block.cid())) {
         block.back().ifPresent(seen::add);
-      } else if (some.test(block.author())) {
-        left.add(block.cid());
+      } else if (authorFilter.test(block.author())) {
+        revoked.add(block.cid());
       }
     }
-    return left;
+    return revoked;
   }
 
   @Override
-  public boolean changesOthers(Block block) {
-    Seen own = counting(block.author());
+  public boolean authorizesEarlierBlocks(Block block) {
+    Seen own = authorizedBlocks(block.author());
     return !own.isAll() && own.names(block.cid()) && block.back().isPresent();
   }
 
@@ -272,10 +273,12 @@ final class ClosedAccess implements Access {
    * cannot read the catalogue, but stores it because it contains the erasures.
    */
   @Override
-  public boolean isOffered(PublicKey peer) {
+  public boolean isVisibleTo(PublicKey peer) {
     MemberState now = log.state();
-    Set<ScopeId> only = now.readsOnly(peer);
+    Set<ScopeId> readableScopes = now.readsOnly(peer);
     return now.role(peer).isPresent()
-        && (only.isEmpty() || only.contains(scope) || scope.equals(log.catalogue()));
+        && (readableScopes.isEmpty()
+            || readableScopes.contains(scope)
+            || scope.equals(log.catalogue()));
   }
 }

@@ -53,17 +53,17 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class LiveLog {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveLog.class);
-  private static final String INVITE = StoreSchema.Records.INVITES;
-  private static final String TAKEN = StoreSchema.Records.CONFIRMED_JOINS;
+public final class LocalMemberLog {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalMemberLog.class);
+  private static final String INVITE_PREFIX = StoreSchema.Records.INVITES;
+  private static final String CONFIRMED_PREFIX = StoreSchema.Records.CONFIRMED_JOINS;
   private static final int SECRET_BYTES = 32;
 
   /**
    * The maximum number of documents that are remembered as not decryptable when they were merged.
    * Further documents are not remembered.
    */
-  private static final int UNREAD_MAX = 100_000;
+  private static final int MAX_UNDECRYPTED_DOCUMENTS = 100_000;
 
   private final DatabaseId database;
   private final DocumentName name;
@@ -72,14 +72,14 @@ public final class LiveLog {
   private final Supplier<AuthorId> author;
   private final BlockReader blocks;
   private Keyring keys;
-  private final Set<DocumentId> unread = new HashSet<>();
-  private final List<Accepted> invites = new ArrayList<>();
+  private final Set<DocumentId> undecrypted = new HashSet<>();
+  private final List<AcceptedInvite> invites = new ArrayList<>();
   private MemberLog log;
-  private MemberState now;
-  private Optional<DatabaseId> names = Optional.empty();
-  private Optional<byte[]> messages = Optional.empty();
-  private Optional<String> trouble = Optional.empty();
-  private boolean isTaken;
+  private MemberState currentState;
+  private Optional<DatabaseId> namingSecret = Optional.empty();
+  private Optional<byte[]> messageSecret = Optional.empty();
+  private Optional<String> joinFailure = Optional.empty();
+  private boolean isConfirmed;
   private boolean isJoined;
   private boolean wasMember;
   private boolean wasLimited;
@@ -88,32 +88,32 @@ public final class LiveLog {
    * True if entries were added that the derived state does not reflect yet. The state is recomputed
    * lazily, because many entries arrive at a time.
    */
-  private boolean isBehind;
+  private boolean isStateStale;
 
   /** True if the log in memory may differ from the log in the store. */
-  private boolean isUnsure = true;
+  private boolean needsReload = true;
 
   private boolean isUsed;
-  private boolean wasRead;
-  private final Runnable whenRead;
+  private boolean wasLoaded;
+  private final Runnable onFirstLoad;
 
   /** An invite that was accepted on this device. */
   @SuppressWarnings("ArrayRecordComponent") // used immediately, never compared
-  private record Accepted(byte[] secret, String name) {}
+  private record AcceptedInvite(byte[] secret, String name) {}
 
   /**
    * Creates the object without reading the store, because the code that handles a store failure
    * must be able to obtain a log.
    *
-   * @param whenRead runs after the log has been loaded for the first time
+   * @param onFirstLoad runs after the log has been loaded for the first time
    */
-  LiveLog(
+  LocalMemberLog(
       DatabaseId database,
       ReplicaPorts ports,
       Supplier<AuthorId> author,
       BlockReader blocks,
-      Runnable whenRead) {
-    this.whenRead = whenRead;
+      Runnable onFirstLoad) {
+    this.onFirstLoad = onFirstLoad;
     this.database = database;
     this.name = ScopeMembership.memberLog(database).memberLogName();
     this.catalogue = scope(CollectionSecret.catalogue(database));
@@ -122,22 +122,22 @@ public final class LiveLog {
     this.blocks = blocks;
     this.keys = new Keyring(ports.keys().peerKey());
     this.log = new MemberLog(database);
-    this.now = log.now();
+    this.currentState = log.now();
   }
 
-  private String records() {
-    return INVITE + name.scope().hex() + "/";
+  private String inviteRecordPrefix() {
+    return INVITE_PREFIX + name.scope().hex() + "/";
   }
 
-  private String taken() {
-    return TAKEN + name.scope().hex();
+  private String confirmationRecordName() {
+    return CONFIRMED_PREFIX + name.scope().hex();
   }
 
-  private void accepted(byte[] value) {
+  private void addInvite(byte[] value) {
     byte[] secret = Arrays.copyOf(value, SECRET_BYTES);
-    byte[] text = Arrays.copyOfRange(value, SECRET_BYTES, value.length);
+    byte[] nameBytes = Arrays.copyOfRange(value, SECRET_BYTES, value.length);
     keys.addInvite(secret);
-    invites.add(new Accepted(secret, new String(text, StandardCharsets.UTF_8)));
+    invites.add(new AcceptedInvite(secret, new String(nameBytes, StandardCharsets.UTF_8)));
   }
 
   /**
@@ -145,8 +145,8 @@ public final class LiveLog {
    * that were already added may have failed. The log is not reloaded immediately, since the store
    * may be unavailable.
    */
-  public void readAgain() {
-    isUnsure = true;
+  public void invalidate() {
+    needsReload = true;
   }
 
   /**
@@ -156,22 +156,22 @@ public final class LiveLog {
    * @return true if this call evicted the entries
    */
   public boolean unloadIfUnused() {
-    boolean isToGo = !isUsed && !isUnsure;
+    boolean shouldUnload = !isUsed && !needsReload;
     isUsed = false;
-    if (isToGo) {
+    if (shouldUnload) {
       log = new MemberLog(database);
-      now = log.now();
+      currentState = log.now();
       keys = new Keyring(ports.keys().peerKey());
-      isUnsure = true;
+      needsReload = true;
     }
-    return isToGo;
+    return shouldUnload;
   }
 
-  private void readStored() {
-    if (!wasRead) {
+  private void loadFromStore() {
+    if (!wasLoaded) {
       invites.clear();
-      ports.store().states().forEach(records(), (record, value) -> accepted(value));
-      isTaken = ports.store().states().get(taken()).isPresent();
+      ports.store().states().forEach(inviteRecordPrefix(), (record, value) -> addInvite(value));
+      isConfirmed = ports.store().states().get(confirmationRecordName()).isPresent();
     }
     MemberLog stored = new MemberLog(database);
     try {
@@ -182,47 +182,48 @@ public final class LiveLog {
     log = stored;
     keys = new Keyring(ports.keys().peerKey()); // a keyring remembers how far it has read the log
     invites.forEach(invite -> keys.addInvite(invite.secret()));
-    isUnsure = false;
-    isBehind = false;
-    read();
-    if (!wasRead) {
-      wasRead = true;
-      whenRead.run();
+    needsReload = false;
+    isStateStale = false;
+    recomputeState();
+    if (!wasLoaded) {
+      wasLoaded = true;
+      onFirstLoad.run();
     }
   }
 
-  boolean wasRead() {
-    return wasRead;
+  boolean wasLoaded() {
+    return wasLoaded;
   }
 
   /** Adds a validated entry. Adding the same entry again has no effect. */
   public void add(Block entry) {
     log().add(entry);
-    isBehind = true;
+    isStateStale = true;
   }
 
-  private void catchUp() {
+  private void refresh() {
     isUsed = true;
-    if (isUnsure) {
-      readStored();
-    } else if (isBehind) {
-      isBehind = false;
-      read();
+    if (needsReload) {
+      loadFromStore();
+    } else if (isStateStale) {
+      isStateStale = false;
+      recomputeState();
     }
   }
 
-  private void read() {
-    now = log.now();
+  private void recomputeState() {
+    currentState = log.now();
     keys.read(log);
-    wasLimited = !now.readsOnly(self()).isEmpty();
-    Optional<Role> role = now.role(self());
+    wasLimited = !currentState.readsOnly(self()).isEmpty();
+    Optional<Role> role = currentState.role(self());
     // An invite that another device has used also decrypts the keys, so membership is checked as
     // well. A device that has renewed its author key since its removal is known only by its peer
     // key.
-    wasMember = now.member(self()).isPresent() || now.memberId(author.get()).isPresent();
-    names = wasMember ? keys.names() : Optional.empty();
-    messages = keys.current(now).map(ContentKey::messages);
-    isJoined = role.isPresent() && (isTaken || !now.mayHaveComeTooLate(self()));
+    wasMember =
+        currentState.member(self()).isPresent() || currentState.memberId(author.get()).isPresent();
+    namingSecret = wasMember ? keys.names() : Optional.empty();
+    messageSecret = keys.current(currentState).map(ContentKey::messages);
+    isJoined = role.isPresent() && (isConfirmed || !currentState.mayHaveComeTooLate(self()));
   }
 
   public DatabaseId database() {
@@ -241,16 +242,16 @@ public final class LiveLog {
 
   public MemberLog log() {
     isUsed = true;
-    if (isUnsure) {
-      readStored();
+    if (needsReload) {
+      loadFromStore();
     }
     return log;
   }
 
   /** Returns the current members and permissions. */
   public MemberState state() {
-    catchUp();
-    return now;
+    refresh();
+    return currentState;
   }
 
   PublicKey self() {
@@ -276,7 +277,7 @@ public final class LiveLog {
 
   /** Returns the keys that this device has now. */
   public Keyring keys() {
-    catchUp();
+    refresh();
     return keys;
   }
 
@@ -291,7 +292,7 @@ public final class LiveLog {
 
   /** Returns a factory for entries that are signed by this device's current author key. */
   public MemberEntries entries() {
-    catchUp();
+    refresh();
     return new MemberEntries(
         database, ports.keys().peerKey(), author.get(), keys, ports.entropy()::fill);
   }
@@ -300,9 +301,9 @@ public final class LiveLog {
    * Returns the secret from which the identifiers of collections are derived, or empty until this
    * device can read.
    */
-  public Optional<DatabaseId> names() {
-    catchUp();
-    return names;
+  public Optional<DatabaseId> namingSecret() {
+    refresh();
+    return namingSecret;
   }
 
   /**
@@ -312,13 +313,13 @@ public final class LiveLog {
   public ReadAccess readAccess(Predicate<ScopeId> isErased) {
     boolean readsAll = role().filter(Role::mayRead).isPresent() && !isLimited();
     List<CollectionSecret> shared = new ArrayList<>();
-    if (wasMember && !(readsAll && names.isPresent())) {
-      Set<ScopeId> only = now.readsOnly(self());
+    if (wasMember && !(readsAll && namingSecret.isPresent())) {
+      Set<ScopeId> readableScopes = currentState.readsOnly(self());
       shared.addAll(keys.shared(this::scope));
       shared.removeIf(one -> isErased.test(scope(one.scope())));
-      shared.sort(Comparator.comparing(one -> only.contains(scope(one.scope()))));
+      shared.sort(Comparator.comparing(one -> readableScopes.contains(scope(one.scope()))));
     }
-    return new ReadAccess(now.hasKeyPerCollection(), names, shared);
+    return new ReadAccess(currentState.hasKeyPerCollection(), namingSecret, shared);
   }
 
   private ScopeId scope(ScopeSecret secret) {
@@ -326,21 +327,21 @@ public final class LiveLog {
   }
 
   /** Returns the secret for messages among readers, or empty if this device is not a reader. */
-  public Optional<byte[]> messages() {
-    catchUp();
-    return messages.map(byte[]::clone);
+  public Optional<byte[]> messageSecret() {
+    refresh();
+    return messageSecret.map(byte[]::clone);
   }
 
   /** Returns the reason why this device has not joined yet, if it was invited. */
-  public Optional<String> trouble() {
-    return trouble;
+  public Optional<String> joinFailure() {
+    return joinFailure;
   }
 
   /**
    * Returns true if this device is a member and, as far as it can know, the other members agree.
    */
   public boolean isJoined() {
-    catchUp();
+    refresh();
     return isJoined;
   }
 
@@ -350,14 +351,16 @@ public final class LiveLog {
    *
    * @return true if this call confirmed the join
    */
-  public boolean agreed() {
+  public boolean confirmJoin() {
     if (isJoined() || role().isEmpty()) {
       return false;
     }
-    ports.store().commit(Batch.ofStates(List.of(StateRecord.put(taken(), new byte[] {1}))));
-    isTaken = true;
+    ports
+        .store()
+        .commit(Batch.ofStates(List.of(StateRecord.put(confirmationRecordName(), new byte[] {1}))));
+    isConfirmed = true;
     isJoined = true;
-    trouble = Optional.empty();
+    joinFailure = Optional.empty();
     return true;
   }
 
@@ -365,32 +368,35 @@ public final class LiveLog {
    * Deletes the accepted invites after a join that no member has confirmed, because its invite is
    * no longer usable.
    */
-  public void beginAnew() {
-    List<StateRecord> gone = new ArrayList<>();
-    ports.store().states().forEach(records(), (record, v) -> gone.add(StateRecord.delete(record)));
-    ports.store().commit(Batch.ofStates(gone));
+  public void resetJoin() {
+    List<StateRecord> deletions = new ArrayList<>();
+    ports
+        .store()
+        .states()
+        .forEach(inviteRecordPrefix(), (record, v) -> deletions.add(StateRecord.delete(record)));
+    ports.store().commit(Batch.ofStates(deletions));
     invites.clear();
-    readAgain();
+    invalidate();
   }
 
   /**
    * Stores an accepted invite durably. This device joins with the invite as soon as it has received
    * the log.
    */
-  public void accept(byte[] secret, String ownName) {
-    byte[] text = ownName.getBytes(StandardCharsets.UTF_8);
-    byte[] value = Arrays.copyOf(secret, SECRET_BYTES + text.length);
-    System.arraycopy(text, 0, value, SECRET_BYTES, text.length);
-    String record = records() + Digest.sha256(secret).hex();
+  public void acceptInvite(byte[] secret, String ownName) {
+    byte[] nameBytes = ownName.getBytes(StandardCharsets.UTF_8);
+    byte[] value = Arrays.copyOf(secret, SECRET_BYTES + nameBytes.length);
+    System.arraycopy(nameBytes, 0, value, SECRET_BYTES, nameBytes.length);
+    String record = inviteRecordPrefix() + Digest.sha256(secret).hex();
     if (ports.store().states().get(record).isEmpty()) {
       ports.store().commit(Batch.ofStates(List.of(StateRecord.put(record, value))));
-      accepted(value);
-      isBehind = true;
+      addInvite(value);
+      isStateStale = true;
     }
   }
 
   /** Returns an error message if this device belonged to a member and was removed. */
-  private Optional<String> takenOut() {
+  private Optional<String> removalMessage() {
     return role().isEmpty() && state().member(self()).isPresent()
         ? Optional.of(
             "this device was removed from the database; it needs a new invite to join again")
@@ -401,22 +407,22 @@ public final class LiveLog {
    * Returns true if this device was invited and has not joined. Otherwise updates the reason for a
    * join failure.
    */
-  public boolean isToJoin() {
+  public boolean isJoinPending() {
     if (role().isPresent() || invites.isEmpty()) {
-      trouble =
+      joinFailure =
           role().isEmpty() || isJoined()
-              ? takenOut()
+              ? removalMessage()
               : Optional.of(
                   "waiting for a member to accept this device; if this persists, another device"
                       + " may have used the invite, or it has expired according to the members' clocks"
-                      + expiry()
+                      + expiryMessage()
                       + ": ask for a new one");
       return false;
     }
     return true;
   }
 
-  private String expiry() {
+  private String expiryMessage() {
     OptionalLong last =
         invites.stream().flatMapToLong(invite -> state().expiry(invite.secret()).stream()).max();
     return last.isEmpty()
@@ -432,19 +438,19 @@ public final class LiveLog {
    * Creates the entry with which this device joins. Returns empty unless this device was invited
    * and can join now.
    */
-  public Optional<byte[]> joining() {
-    if (!isToJoin()) {
+  public Optional<byte[]> createJoinEntry() {
+    if (!isJoinPending()) {
       return Optional.empty();
     }
     if (log().heads().isEmpty()) {
-      trouble = Optional.of("no member of the database has been reached yet");
+      joinFailure = Optional.of("no member of the database has been reached yet");
       return Optional.empty();
     }
-    for (Accepted invite : invites) {
+    for (AcceptedInvite invite : invites) {
       try {
         return Optional.of(entries().join(log, invite.secret(), invite.name()));
       } catch (IllegalStateException e) {
-        trouble = takenOut().or(() -> Optional.of(String.valueOf(e.getMessage())));
+        joinFailure = removalMessage().or(() -> Optional.of(String.valueOf(e.getMessage())));
       }
     }
     return Optional.empty();
@@ -456,13 +462,13 @@ public final class LiveLog {
    *
    * @throws NotAllowedException if the log does not allow the entry
    */
-  public void enter(Block entry) {
+  public void addLocalEntry(Block entry) {
     Optional<String> refusal = log().refusal(entry);
     if (refusal.isEmpty() && log.isLateJoin(entry, Long.MIN_VALUE)) {
       refusal = Optional.of("another device has used the invite; ask for a new one");
     }
     if (refusal.isPresent()) {
-      trouble = refusal;
+      joinFailure = refusal;
       throw new NotAllowedException(refusal.get());
     }
     add(entry);
@@ -472,28 +478,31 @@ public final class LiveLog {
    * Returns the entry that must be added to the log before this device writes anything else. The
    * entry either binds the author key to this device or introduces a new content key.
    */
-  Optional<byte[]> due() {
-    return authorDue().or(this::keyDue);
+  Optional<byte[]> pendingEntry() {
+    return pendingAuthorEntry().or(this::pendingKeyEntry);
   }
 
   /**
    * Returns the entry that binds a new author key to this device, if this device is a member and
    * the key is not bound yet.
    */
-  public Optional<byte[]> authorDue() {
+  public Optional<byte[]> pendingAuthorEntry() {
     return role().isPresent() && state().role(author.get()).isEmpty()
         ? Optional.of(entries().author())
         : Optional.empty();
   }
 
   /** Returns the entry for a new content key, if a key is needed and this device can create it. */
-  public Optional<byte[]> keyDue() {
-    Optional<byte[]> due = state().needsKey() ? entries().newKey(now, millis()) : Optional.empty();
+  public Optional<byte[]> pendingKeyEntry() {
+    Optional<byte[]> entry =
+        state().needsKey() ? entries().newKey(currentState, millis()) : Optional.empty();
     // An entry that shares keys is validated against its links, so heads are merged until the entry
     // can link to all of them.
-    return due.isPresent() && now.hasKeyPerCollection() && heads().size() == Block.LINKS_MAX
+    return entry.isPresent()
+            && currentState.hasKeyPerCollection()
+            && heads().size() == Block.LINKS_MAX
         ? Optional.of(entries().author())
-        : due;
+        : entry;
   }
 
   /**
@@ -501,7 +510,7 @@ public final class LiveLog {
    *
    * @throws NotAllowedException if this device does not have the key
    */
-  ContentKey current(ScopeId scope) {
+  ContentKey currentKey(ScopeId scope) {
     MemberState state = state(); // may replace the keyring
     return keys.current(state, scope)
         .orElseThrow(
@@ -515,22 +524,22 @@ public final class LiveLog {
    * Decrypts a block. If this device lacks the key, remembers the document and returns the block
    * unchanged.
    */
-  Block opened(ScopeId scope, Block block) {
+  Block decrypt(ScopeId scope, Block block) {
     if (block.isOpened() || ContentKey.idOf(block).isEmpty()) {
       return block;
     }
-    catchUp();
-    Optional<Block> read = keys.open(scope, block).map(block::opened);
-    if (read.isEmpty() && unread.size() < UNREAD_MAX) {
-      unread.add(block.document());
+    refresh();
+    Optional<Block> decrypted = keys.open(scope, block).map(block::opened);
+    if (decrypted.isEmpty() && undecrypted.size() < MAX_UNDECRYPTED_DOCUMENTS) {
+      undecrypted.add(block.document());
     }
-    return read.orElse(block);
+    return decrypted.orElse(block);
   }
 
   /** Returns and clears the set of documents that could not be decrypted completely. */
-  public Set<DocumentId> takeUnread() {
-    Set<DocumentId> taken = Set.copyOf(unread);
-    unread.clear();
-    return taken;
+  public Set<DocumentId> drainUndecrypted() {
+    Set<DocumentId> documents = Set.copyOf(undecrypted);
+    undecrypted.clear();
+    return documents;
   }
 }

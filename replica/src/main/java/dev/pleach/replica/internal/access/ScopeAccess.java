@@ -15,16 +15,16 @@ import java.util.function.Supplier;
  * Decides who may read, write and erase in a scope, and encrypts and decrypts the scope's blocks.
  * Must be used only on the engine thread.
  */
-public interface Access {
+public interface ScopeAccess {
   /** The rules of a public database: everyone who has the address may read and write. */
-  Access OPEN = new Access() {};
+  ScopeAccess PUBLIC = new ScopeAccess() {};
 
   /**
    * Returns false if the block cannot be validated yet. Such a block is received again later.
    *
    * @param from the peer that sent the block
    */
-  default boolean canJudge(Block block, PublicKey from) {
+  default boolean canValidate(Block block, PublicKey from) {
     return true;
   }
 
@@ -39,10 +39,10 @@ public interface Access {
   /**
    * Records that an allowed block is about to be written, so that later blocks may depend on it.
    */
-  default void entered(Block block) {}
+  default void onAccepted(Block block) {}
 
-  /** Records that the blocks passed to {@link #entered} may not have been written. */
-  default void failed() {}
+  /** Records that the blocks passed to {@link #onAccepted} may not have been written. */
+  default void onWriteFailed() {}
 
   /**
    * Checks that this device may write now.
@@ -52,8 +52,8 @@ public interface Access {
   default void requireWrite() {}
 
   /** Converts a locally created block to the form in which it is stored and sent. */
-  default Block sealed(Block clear) {
-    return clear;
+  default Block encrypt(Block plain) {
+    return plain;
   }
 
   /**
@@ -61,8 +61,8 @@ public interface Access {
    *
    * @throws dev.pleach.replica.NotAllowedException if this device may not erase
    */
-  default Block erasure(Block made) {
-    return made;
+  default Block authorizeErasure(Block block) {
+    return block;
   }
 
   /**
@@ -71,12 +71,12 @@ public interface Access {
    *
    * @param history supplies all blocks of the list in causal order; called at most once
    */
-  default Predicate<Block> erasing(Supplier<List<Block>> history) {
+  default Predicate<Block> erasureFilter(Supplier<List<Block>> history) {
     return block -> true;
   }
 
   /** Decrypts a block. Returns the block unchanged if this device cannot decrypt it. */
-  default Block opened(Block block) {
+  default Block decrypt(Block block) {
     return block;
   }
 
@@ -84,7 +84,7 @@ public interface Access {
    * Returns the blocks of a document that currently have no effect. The blocks must be given in
    * causal order.
    */
-  default Set<Cid> uncounted(List<Block> blocks) {
+  default Set<Cid> revokedBlocks(List<Block> blocks) {
     return Set.of();
   }
 
@@ -92,15 +92,15 @@ public interface Access {
    * Returns the blocks that this device excludes from the document. If this device loses write
    * access, its own blocks remain visible locally, although they have no effect on other devices.
    */
-  default Set<Cid> hidden(List<Block> blocks) {
-    return uncounted(blocks);
+  default Set<Cid> excludedBlocks(List<Block> blocks) {
+    return revokedBlocks(blocks);
   }
 
   /**
    * Returns a predicate on tips that finds the documents in which changes of this device have no
    * effect. Returns empty if all changes of this device take effect.
    */
-  default Optional<Predicate<Tip>> ownUncounted() {
+  default Optional<Predicate<Tip>> revokedLocalTips() {
     return Optional.empty();
   }
 
@@ -108,12 +108,12 @@ public interface Access {
    * Returns true if a block proves that earlier blocks are authorized. Those earlier blocks may
    * already have been merged as unauthorized.
    */
-  default boolean changesOthers(Block block) {
+  default boolean authorizesEarlierBlocks(Block block) {
     return false;
   }
 
   /** Sets an application-defined rule that decides which writes take effect. */
-  default void rule(MemberRule rule) {
+  default void setWriteRule(MemberRule rule) {
     throw new IllegalArgumentException(
         "a write rule requires members, and a public scope has none");
   }
@@ -122,19 +122,19 @@ public interface Access {
    * Returns true if a write rule is set. The visible state of a document then does not depend on
    * its heads alone.
    */
-  default boolean isRuled() {
+  default boolean hasWriteRule() {
     return false;
   }
 
   /** Returns true if a peer may learn that this replica has the scope. */
-  default boolean isOffered(PublicKey peer) {
+  default boolean isVisibleTo(PublicKey peer) {
     return true;
   }
 
   /**
    * Returns the entry that must be added to the member log before this device writes anything else.
    */
-  default Optional<OwnEntry> due() {
+  default Optional<PendingMemberEntry> pendingEntry() {
     return Optional.empty();
   }
 }

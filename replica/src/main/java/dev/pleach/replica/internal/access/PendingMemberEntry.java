@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param log the log's document
  * @param payload the payload of the entry's block
- * @param upon the heads of the log that the entry depends on
+ * @param parents the heads of the log that the entry depends on
  */
 @SuppressWarnings("ArrayRecordComponent") // written immediately, never compared
-public record OwnEntry(DocumentName log, byte[] payload, List<Cid> upon) {}
+public record PendingMemberEntry(DocumentName log, byte[] payload, List<Cid> parents) {}

@@ -11,10 +11,10 @@ import java.util.function.Supplier;
  * database may read this scope, so that a new device can find its invite and a removed device can
  * learn of its removal.
  */
-final class LogAccess implements Access {
-  private final LiveLog log;
+final class MemberLogAccess implements ScopeAccess {
+  private final LocalMemberLog log;
 
-  LogAccess(LiveLog log) {
+  MemberLogAccess(LocalMemberLog log) {
     this.log = log;
   }
 
@@ -23,7 +23,7 @@ final class LogAccess implements Access {
    * whether its invite has expired.
    */
   @Override
-  public boolean canJudge(Block block, PublicKey from) {
+  public boolean canValidate(Block block, PublicKey from) {
     return log.state().role(from).isPresent() || !log.log().isLateJoin(block, log.millis());
   }
 
@@ -33,17 +33,17 @@ final class LogAccess implements Access {
   }
 
   @Override
-  public void entered(Block block) {
+  public void onAccepted(Block block) {
     log.add(block);
   }
 
   @Override
-  public void failed() {
-    log.readAgain();
+  public void onWriteFailed() {
+    log.invalidate();
   }
 
   @Override
-  public Predicate<Block> erasing(Supplier<List<Block>> history) {
+  public Predicate<Block> erasureFilter(Supplier<List<Block>> history) {
     return block -> false;
   }
 }
