@@ -8,11 +8,11 @@ import dev.pleach.dag.car.CarReader;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.dag.codec.MalformedException;
 import dev.pleach.dag.member.InviteSecret;
-import dev.pleach.replica.internal.archive.ArchiveIntake;
+import dev.pleach.replica.internal.archive.ArchiveFormat;
+import dev.pleach.replica.internal.archive.ArchiveImporter;
 import dev.pleach.replica.internal.archive.ArchiveReader;
+import dev.pleach.replica.internal.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.archive.ArchiveWriter;
-import dev.pleach.replica.internal.archive.Bundle;
-import dev.pleach.replica.internal.archive.Snapshot;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.remote.LaneCalls;
@@ -84,11 +84,11 @@ public final class Archives {
    */
   public StoreExport.Report write(Content content, OutputStream out, TransferProgress progress)
       throws IOException {
-    try (Snapshot snapshot = engine.newSnapshot(engineCalls)) {
-      snapshot.takeScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
+    try (ArchiveSnapshot snapshot = engine.newSnapshot(engineCalls)) {
+      snapshot.copyScopes(content.scopes(), content.chunks().orElse(bytes -> List.of()));
       boolean includesAllChunks = content.chunks().isEmpty();
       List<ChunkSet> sets = snapshot.sets();
-      Bundle.Manifest written =
+      ArchiveFormat.Manifest written =
           new ArchiveWriter(snapshot, progress)
               .write(
                   content.databases(),
@@ -138,8 +138,8 @@ public final class Archives {
    * @throws UncheckedIOException if the temporary file fails
    */
   public byte[] save(List<DocumentName> documents) {
-    try (Snapshot snapshot = engine.newSnapshot(engineCalls)) {
-      snapshot.takeDocuments(List.copyOf(documents));
+    try (ArchiveSnapshot snapshot = engine.newSnapshot(engineCalls)) {
+      snapshot.copyDocuments(List.copyOf(documents));
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       var unused =
           new ArchiveWriter(snapshot, (at, of) -> {})
@@ -202,10 +202,10 @@ public final class Archives {
 
   private StoreImport.Report take(ArchiveReader reader, TransferProgress progress)
       throws IOException {
-    Bundle.Manifest manifest = reader.manifest();
-    try (ArchiveIntake importer = engine.newArchiveIntake(engineCalls, manifest.databases())) {
+    ArchiveFormat.Manifest manifest = reader.manifest();
+    try (ArchiveImporter importer = engine.newArchiveIntake(engineCalls, manifest.databases())) {
       while (reader.hasList()) {
-        importer.take(reader.nextList());
+        importer.importRuns(reader.nextList());
         progress.at(reader.blocksRead(), manifest.blocks());
       }
       importer.finish();

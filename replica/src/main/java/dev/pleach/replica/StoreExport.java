@@ -7,8 +7,8 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.member.InviteSecret;
 import dev.pleach.dag.sync.DocumentBlocks;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.archive.ArchiveWriter;
-import dev.pleach.replica.internal.archive.Bundle;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.scope.StoredDocument;
@@ -25,7 +25,8 @@ import java.util.function.Predicate;
 
 /**
  * Exports documents with their complete history and all stored signatures as a CAR archive ({@link
- * Bundle}), which {@link StoreImport} can import. The same store always produces the same bytes.
+ * ArchiveFormat}), which {@link StoreImport} can import. The same store always produces the same
+ * bytes.
  *
  * <p>An archive begins with its root, and the root refers to all content. The export therefore
  * reads the store twice instead of buffering the content. Memory use is bounded by one list of the
@@ -109,7 +110,7 @@ public final class StoreExport {
       throws IOException {
     LeftOutBlocks.bringBack(store);
     StoreExport export = new StoreExport(store, scopes);
-    Bundle.Manifest written =
+    ArchiveFormat.Manifest written =
         new ArchiveWriter(export::forEachBlock, progress)
             .write(
                 databases,

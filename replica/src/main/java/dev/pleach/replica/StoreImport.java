@@ -16,9 +16,9 @@ import dev.pleach.port.CommitResult;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.archive.ArchiveReader;
-import dev.pleach.replica.internal.archive.Bundle;
-import dev.pleach.replica.internal.archive.Piece;
+import dev.pleach.replica.internal.archive.BlockRun;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.WriteUnit;
 import dev.pleach.replica.internal.intake.AtHand;
@@ -153,7 +153,7 @@ public final class StoreImport {
   }
 
   private Report run(ArchiveReader archive) throws IOException {
-    Bundle.Manifest manifest = archive.manifest();
+    ArchiveFormat.Manifest manifest = archive.manifest();
     manifest.databases().stream().filter(DatabaseId::isClosed).forEach(this::validateMemberLog);
     while (archive.hasList()) {
       importList(archive.nextList());
@@ -213,10 +213,10 @@ public final class StoreImport {
     corruption.mend(document, blocks, authentic);
   }
 
-  private void importList(List<Piece> list) {
+  private void importList(List<BlockRun> list) {
     WriteUnit writeBatch = newWriteBatch();
     Set<DocumentId> inBatch = new HashSet<>();
-    for (Piece blockRun : list) {
+    for (BlockRun blockRun : list) {
       if (!inBatch.add(blockRun.document())) {
         commit(writeBatch);
         writeBatch = newWriteBatch();

@@ -17,7 +17,7 @@ import dev.pleach.dag.sync.SessionOutput;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.archive.Bundle;
+import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.commit.Pins;
 import dev.pleach.replica.internal.intake.DeliveryFaults;
 import dev.pleach.replica.internal.peers.AgreedStates;
@@ -119,13 +119,15 @@ class LimitsTest {
   void archiveDatabaseAndBlockLists_overLimit_areRejected() {
     for (int excess = 0; excess < 2; excess++) {
       List<DatabaseId> databases = Collections.nCopies(16_384 + excess, DatabaseId.of(id(1)));
-      byte[] manifest = new Bundle.Manifest(Optional.empty(), 0, 0, databases, 0).encode();
-      assertThat(Bundle.Manifest.decode(manifest).value().isPresent()).isEqualTo(excess == 0);
+      byte[] manifest = new ArchiveFormat.Manifest(Optional.empty(), 0, 0, databases, 0).encode();
+      assertThat(ArchiveFormat.Manifest.decode(manifest).value().isPresent())
+          .isEqualTo(excess == 0);
 
-      List<Cid> links = Collections.nCopies(Bundle.BLOCKS_MAX + excess, Cid.ofDagCbor(id(1)));
-      Bundle.Part part = new Bundle.Part(Histories.NAME, links, List.of());
-      byte[] list = new Bundle.Names(List.of(part), Optional.empty()).encode();
-      assertThat(Bundle.Names.decode(list).value().isPresent()).isEqualTo(excess == 0);
+      List<Cid> links =
+          Collections.nCopies(ArchiveFormat.BLOCKS_MAX + excess, Cid.ofDagCbor(id(1)));
+      ArchiveFormat.Part part = new ArchiveFormat.Part(Histories.NAME, links, List.of());
+      byte[] list = new ArchiveFormat.BlockList(List.of(part), Optional.empty()).encode();
+      assertThat(ArchiveFormat.BlockList.decode(list).value().isPresent()).isEqualTo(excess == 0);
     }
   }
 }

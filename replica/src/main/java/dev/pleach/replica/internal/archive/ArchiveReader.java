@@ -25,33 +25,33 @@ import java.util.Optional;
  */
 public final class ArchiveReader {
   private static final int CHUNK_SECTION_BYTES_MAX = ChunkTable.BYTES_MAX + 8;
-  private static final String NOT_AS_SAID = "its contents do not match its manifest";
+  private static final String MANIFEST_MISMATCH = "its contents do not match its manifest";
 
   private final CarReader car;
-  private final Bundle.Manifest manifest;
-  private Optional<Cid> previous = Optional.empty();
-  private Optional<DocumentId> last = Optional.empty();
+  private final ArchiveFormat.Manifest manifest;
+  private Optional<Cid> previousList = Optional.empty();
+  private Optional<DocumentId> lastDocument = Optional.empty();
   private long lists;
   private long documents;
-  private long read;
+  private long blocksRead;
 
   /** Reads the manifest. */
   public ArchiveReader(CarReader car) throws IOException {
     this.car = car;
-    CarBlock root = require("manifest");
+    CarBlock root = requireSection("manifest");
     if (!car.roots().equals(List.of(root.cid()))) {
       throw new MalformedException("it does not begin with its only root");
     }
-    manifest = accepted("manifest", Bundle.Manifest.decode(root.bytes()));
+    manifest = valueOrThrow("manifest", ArchiveFormat.Manifest.decode(root.bytes()));
   }
 
-  public Bundle.Manifest manifest() {
+  public ArchiveFormat.Manifest manifest() {
     return manifest;
   }
 
   /** Returns the number of document blocks that have been read. */
   public long blocksRead() {
-    return read;
+    return blocksRead;
   }
 
   /**
@@ -62,57 +62,58 @@ public final class ArchiveReader {
     if (lists < manifest.lists()) {
       return true;
     }
-    if (!previous.equals(manifest.last())
-        || read != manifest.blocks()
+    if (!previousList.equals(manifest.last())
+        || blocksRead != manifest.blocks()
         || documents != manifest.documents()) {
-      throw new MalformedException(NOT_AS_SAID);
+      throw new MalformedException(MANIFEST_MISMATCH);
     }
     return false;
   }
 
   /** Reads the next list, and returns the blocks that it references. */
-  public List<Piece> nextList() throws IOException {
-    CarBlock section = require("list");
-    Bundle.Names list = accepted("list", Bundle.Names.decode(section.bytes()));
-    if (!list.previous().equals(previous)) {
+  public List<BlockRun> nextList() throws IOException {
+    CarBlock section = requireSection("list");
+    ArchiveFormat.BlockList list =
+        valueOrThrow("list", ArchiveFormat.BlockList.decode(section.bytes()));
+    if (!list.previous().equals(previousList)) {
       throw new MalformedException("list " + lists + " does not follow the previous list");
     }
-    previous = Optional.of(section.cid());
+    previousList = Optional.of(section.cid());
     lists++;
-    for (Cid unused : list.passedOver()) {
-      block(unused);
+    for (Cid unused : list.skipped()) {
+      readBlock(unused);
     }
-    List<Piece> pieces = new ArrayList<>();
+    List<BlockRun> runs = new ArrayList<>();
     long bytes = 0;
-    for (Bundle.Part part : list.parts()) {
-      Piece piece = piece(part, bytes);
-      bytes += piece.bytes();
-      read += piece.blocks().size();
-      countDocument(piece.document());
-      pieces.add(piece);
+    for (ArchiveFormat.Part part : list.parts()) {
+      BlockRun run = readRun(part, bytes);
+      bytes += run.bytes();
+      blocksRead += run.blocks().size();
+      countDocument(run.document());
+      runs.add(run);
     }
-    return pieces;
+    return runs;
   }
 
-  private Piece piece(Bundle.Part part, long bytesBefore) throws IOException {
+  private BlockRun readRun(ArchiveFormat.Part part, long bytesBefore) throws IOException {
     List<SignedBlock> blocks = new ArrayList<>();
     long bytes = bytesBefore;
     for (Cid link : part.links()) {
-      if (bytes >= Bundle.BYTES_CLOSING) {
+      if (bytes >= ArchiveFormat.LIST_BYTES_THRESHOLD) {
         throw new MalformedException("a list has too many bytes");
       }
-      Block block = block(link);
+      Block block = readBlock(link);
       if (!block.document().equals(part.name().documentId())) {
         throw new MalformedException("block " + block.cid() + " belongs to another document");
       }
       bytes += block.length();
       blocks.add(new SignedBlock(block, Optional.empty()));
     }
-    for (Bundle.Signed signed : part.signatures()) {
+    for (ArchiveFormat.PositionedSignature signed : part.signatures()) {
       Block block = blocks.get(signed.position()).block();
       blocks.set(signed.position(), new SignedBlock(block, Optional.of(signed.signature())));
     }
-    return new Piece(part.name(), blocks);
+    return new BlockRun(part.name(), blocks);
   }
 
   /**
@@ -120,20 +121,20 @@ public final class ArchiveReader {
    * of the archive.
    */
   public List<byte[]> nextChunks() throws IOException {
-    List<byte[]> together = new ArrayList<>();
-    while (together.size() < ChunkTable.TOGETHER) {
-      Optional<CarBlock> next = next();
+    List<byte[]> chunks = new ArrayList<>();
+    while (chunks.size() < ChunkTable.TOGETHER) {
+      Optional<CarBlock> next = nextSection();
       if (next.isEmpty()) {
         break;
       }
       Decoded<Value> section = DagCbor.decode(next.get().bytes(), CHUNK_SECTION_BYTES_MAX);
       if (!(section.value().orElse(Value.NULL) instanceof Value.ByteString chunk)
           || chunk.length() > ChunkTable.BYTES_MAX) {
-        throw new MalformedException(NOT_AS_SAID);
+        throw new MalformedException(MANIFEST_MISMATCH);
       }
-      together.add(chunk.bytes());
+      chunks.add(chunk.bytes());
     }
-    return together;
+    return chunks;
   }
 
   /**
@@ -141,34 +142,34 @@ public final class ArchiveReader {
    * contiguous.
    */
   private void countDocument(DocumentId document) {
-    int order = last.map(before -> document.compareTo(before)).orElse(1);
+    int order = lastDocument.map(before -> document.compareTo(before)).orElse(1);
     if (order < 0) {
       throw new MalformedException("document " + document + " is out of order");
     }
     documents += order > 0 ? 1 : 0;
-    last = Optional.of(document);
+    lastDocument = Optional.of(document);
   }
 
-  private Block block(Cid named) throws IOException {
-    CarBlock section = require("block");
-    if (!section.cid().equals(named)) {
+  private Block readBlock(Cid expected) throws IOException {
+    CarBlock section = requireSection("block");
+    if (!section.cid().equals(expected)) {
       throw new MalformedException(
           section.cid() + " is not at the position that its list specifies");
     }
-    return accepted("block " + section.cid(), Block.decode(section.bytes()));
+    return valueOrThrow("block " + section.cid(), Block.decode(section.bytes()));
   }
 
-  private CarBlock require(String what) throws IOException {
-    return next()
+  private CarBlock requireSection(String what) throws IOException {
+    return nextSection()
         .orElseThrow(
             () -> new MalformedException("it ends early: the next " + what + " is missing"));
   }
 
-  private Optional<CarBlock> next() throws IOException {
-    return accepted("section", car.next());
+  private Optional<CarBlock> nextSection() throws IOException {
+    return valueOrThrow("section", car.next());
   }
 
-  private static <T> T accepted(String what, Decoded<T> decoded) {
+  private static <T> T valueOrThrow(String what, Decoded<T> decoded) {
     decoded
         .refusal()
         .ifPresent(

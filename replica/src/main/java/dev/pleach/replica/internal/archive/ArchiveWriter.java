@@ -28,15 +28,15 @@ import java.util.function.Consumer;
  */
 public final class ArchiveWriter {
   /** A source of blocks that returns the same blocks in every traversal. */
-  public interface Documents {
+  public interface BlockSource {
     /** Visits documents in the order of their ids, and their blocks ancestors first. */
     void forEach(BiConsumer<DocumentName, SignedBlock> visitor);
   }
 
-  private final Documents source;
+  private final BlockSource source;
   private final TransferProgress progress;
 
-  public ArchiveWriter(Documents source, TransferProgress progress) {
+  public ArchiveWriter(BlockSource source, TransferProgress progress) {
     this.source = source;
     this.progress = progress;
   }
@@ -48,7 +48,7 @@ public final class ArchiveWriter {
    * @param blocksExpected the approximate number of blocks, for progress reports
    * @param chunksExpected the approximate number of chunks, for progress reports
    */
-  public Bundle.Manifest write(
+  public ArchiveFormat.Manifest write(
       List<DatabaseId> databases,
       Map<DatabaseId, InviteSecret> invites,
       Consumer<Consumer<byte[]>> chunks,
@@ -57,17 +57,17 @@ public final class ArchiveWriter {
       OutputStream out)
       throws IOException {
     try {
-      Pass survey = new Pass(Optional.empty(), 0, blocksExpected + chunksExpected);
-      survey.run();
-      Bundle.Manifest manifest =
-          new Bundle.Manifest(
-              survey.previous, survey.blocks, survey.lists, databases, survey.documents, invites);
+      Pass dryRun = new Pass(Optional.empty(), 0, blocksExpected + chunksExpected);
+      dryRun.run();
+      ArchiveFormat.Manifest manifest =
+          new ArchiveFormat.Manifest(
+              dryRun.previous, dryRun.blocks, dryRun.lists, databases, dryRun.documents, invites);
       byte[] root = manifest.encode();
       CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
       car.add(Cid.ofDagCbor(root), root);
-      long total = survey.blocks + chunksExpected;
-      new Pass(Optional.of(car), survey.blocks, total).run();
-      AtomicLong written = new AtomicLong(survey.blocks);
+      long total = dryRun.blocks + chunksExpected;
+      new Pass(Optional.of(car), dryRun.blocks, total).run();
+      AtomicLong written = new AtomicLong(dryRun.blocks);
       chunks.accept(
           bytes -> { // Each chunk is a separate section after all blocks, encoded as a byte string.
             byte[] section = DagCbor.encode(Value.of(bytes));
@@ -96,11 +96,11 @@ public final class ArchiveWriter {
    */
   private final class Pass {
     private final Optional<CarWriter> car;
-    private final long before;
+    private final long progressOffset;
     private final long total;
-    private final List<Bundle.Part> parts = new ArrayList<>();
-    private final List<SignedBlock> ofPart = new ArrayList<>();
-    private final List<SignedBlock> ofList = new ArrayList<>();
+    private final List<ArchiveFormat.Part> parts = new ArrayList<>();
+    private final List<SignedBlock> partBlocks = new ArrayList<>();
+    private final List<SignedBlock> listBlocks = new ArrayList<>();
     private long bytes;
     private long blocks;
     private long lists;
@@ -108,9 +108,9 @@ public final class ArchiveWriter {
     private Optional<DocumentName> current = Optional.empty();
     private Optional<Cid> previous = Optional.empty();
 
-    Pass(Optional<CarWriter> car, long before, long total) {
+    Pass(Optional<CarWriter> car, long progressOffset, long total) {
       this.car = car;
-      this.before = before;
+      this.progressOffset = progressOffset;
       this.total = total;
     }
 
@@ -126,20 +126,21 @@ public final class ArchiveWriter {
         current = Optional.of(name);
         documents++;
       }
-      ofPart.add(block);
+      partBlocks.add(block);
       bytes += block.block().length();
       blocks++;
-      if (ofList.size() + ofPart.size() == Bundle.BLOCKS_MAX || bytes >= Bundle.BYTES_CLOSING) {
+      if (listBlocks.size() + partBlocks.size() == ArchiveFormat.BLOCKS_MAX
+          || bytes >= ArchiveFormat.LIST_BYTES_THRESHOLD) {
         closePart(name);
         closeList();
       }
     }
 
     private void closePart(DocumentName name) {
-      if (!ofPart.isEmpty()) {
-        parts.add(Bundle.Part.of(name, ofPart));
-        ofList.addAll(ofPart);
-        ofPart.clear();
+      if (!partBlocks.isEmpty()) {
+        parts.add(ArchiveFormat.Part.of(name, partBlocks));
+        listBlocks.addAll(partBlocks);
+        partBlocks.clear();
       }
     }
 
@@ -147,18 +148,18 @@ public final class ArchiveWriter {
       if (parts.isEmpty()) {
         return;
       }
-      byte[] list = new Bundle.Names(parts, previous).encode();
+      byte[] list = new ArchiveFormat.BlockList(parts, previous).encode();
       Cid cid = Cid.ofDagCbor(list);
       car.ifPresent(
           writer -> {
             write(writer, cid, list);
-            ofList.forEach(one -> write(writer, one.block().cid(), one.block().bytes()));
+            listBlocks.forEach(one -> write(writer, one.block().cid(), one.block().bytes()));
           });
-      progress.at(Math.min(total, (before + blocks) / 2), total);
+      progress.at(Math.min(total, (progressOffset + blocks) / 2), total);
       previous = Optional.of(cid);
       lists++;
       parts.clear();
-      ofList.clear();
+      listBlocks.clear();
       bytes = 0;
     }
   }

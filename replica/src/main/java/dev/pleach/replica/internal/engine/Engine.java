@@ -36,8 +36,8 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
-import dev.pleach.replica.internal.archive.ArchiveIntake;
-import dev.pleach.replica.internal.archive.Snapshot;
+import dev.pleach.replica.internal.archive.ArchiveImporter;
+import dev.pleach.replica.internal.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.chunk.ChunkFetches;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.ChangePublisher;
@@ -329,13 +329,13 @@ public final class Engine {
         members::agreed);
   }
 
-  public Snapshot newSnapshot(LaneCalls calls) {
-    return new Snapshot(calls, local, scopes, events, ports.entropy());
+  public ArchiveSnapshot newSnapshot(LaneCalls calls) {
+    return new ArchiveSnapshot(calls, local, scopes, events, ports.entropy());
   }
 
-  public ArchiveIntake newArchiveIntake(LaneCalls calls, List<DatabaseId> databases) {
+  public ArchiveImporter newArchiveIntake(LaneCalls calls, List<DatabaseId> databases) {
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
-    return new ArchiveIntake(
+    return new ArchiveImporter(
         calls, local, scopes, events, committer, self, ports.entropy(), databases);
   }
 

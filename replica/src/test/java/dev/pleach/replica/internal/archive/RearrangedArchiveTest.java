@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  */
 class RearrangedArchiveTest {
   /** A list and the sections that follow it. */
-  private record Run(Bundle.Names list, List<CarBlock> sections) {}
+  private record Run(ArchiveFormat.BlockList list, List<CarBlock> sections) {}
 
   private static Store original(long seed) {
     Random random = new Random(seed);
@@ -61,58 +61,61 @@ class RearrangedArchiveTest {
     return out.toByteArray();
   }
 
-  private static Decoded<StoreImport.Report> take(Store into, byte[] archive) throws IOException {
+  private static Decoded<StoreImport.Report> importArchive(Store target, byte[] archive)
+      throws IOException {
     return StoreImport.run(
-        into, new ByteArrayInputStream(archive), IntakeSide.PEER, (at, of) -> {});
+        target, new ByteArrayInputStream(archive), IntakeSide.PEER, (at, of) -> {});
   }
 
   private static List<Run> runs(byte[] archive) throws IOException {
     CarReader car = CarReader.open(new ByteArrayInputStream(archive)).orThrow();
-    Bundle.Manifest.decode(car.next().orThrow().orElseThrow().bytes()).orThrow();
+    ArchiveFormat.Manifest.decode(car.next().orThrow().orElseThrow().bytes()).orThrow();
     List<Run> runs = new ArrayList<>();
     Optional<CarBlock> next = car.next().orThrow();
     while (next.isPresent()) {
-      Bundle.Names list = Bundle.Names.decode(next.get().bytes()).orThrow();
-      List<CarBlock> behind = new ArrayList<>();
+      ArchiveFormat.BlockList list = ArchiveFormat.BlockList.decode(next.get().bytes()).orThrow();
+      List<CarBlock> following = new ArrayList<>();
       for (int i = 0; i < list.blocks(); i++) {
-        behind.add(car.next().orThrow().orElseThrow());
+        following.add(car.next().orThrow().orElseThrow());
       }
-      runs.add(new Run(list, behind));
+      runs.add(new Run(list, following));
       next = car.next().orThrow();
     }
     return runs;
   }
 
   /** Splits each part of each list into two lists. */
-  private static List<Run> cut(List<Run> runs) {
-    List<Run> cut = new ArrayList<>();
+  private static List<Run> split(List<Run> runs) {
+    List<Run> smaller = new ArrayList<>();
     for (Run run : runs) {
       int at = 0;
-      for (Bundle.Part part : run.list().parts()) {
+      for (ArchiveFormat.Part part : run.list().parts()) {
         int end = at + part.links().size();
         int middle = at + part.links().size() / 2;
         if (middle > at) {
-          cut.add(run(List.of(part(part, 0, middle - at)), run.sections().subList(at, middle)));
+          smaller.add(run(List.of(part(part, 0, middle - at)), run.sections().subList(at, middle)));
         }
-        cut.add(
+        smaller.add(
             run(List.of(part(part, middle - at, end - at)), run.sections().subList(middle, end)));
         at = end;
       }
     }
-    return cut;
+    return smaller;
   }
 
-  private static Run run(List<Bundle.Part> parts, List<CarBlock> sections) {
-    return new Run(new Bundle.Names(parts, Optional.empty()), new ArrayList<>(sections));
+  private static Run run(List<ArchiveFormat.Part> parts, List<CarBlock> sections) {
+    return new Run(new ArchiveFormat.BlockList(parts, Optional.empty()), new ArrayList<>(sections));
   }
 
-  private static Bundle.Part part(Bundle.Part part, int from, int to) {
-    List<Bundle.Signed> signatures =
+  private static ArchiveFormat.Part part(ArchiveFormat.Part part, int from, int to) {
+    List<ArchiveFormat.PositionedSignature> signatures =
         part.signatures().stream()
             .filter(one -> one.position() >= from && one.position() < to)
-            .map(one -> new Bundle.Signed(one.position() - from, one.signature()))
+            .map(
+                one ->
+                    new ArchiveFormat.PositionedSignature(one.position() - from, one.signature()))
             .toList();
-    return new Bundle.Part(part.name(), part.links().subList(from, to), signatures);
+    return new ArchiveFormat.Part(part.name(), part.links().subList(from, to), signatures);
   }
 
   private static void rearrange(Random random, List<Run> runs) {
@@ -133,17 +136,17 @@ class RearrangedArchiveTest {
     }
   }
 
-  private static Run changed(Run run, UnaryOperator<Bundle.Part> change) {
+  private static Run changed(Run run, UnaryOperator<ArchiveFormat.Part> change) {
     return run(run.list().parts().stream().map(change).toList(), run.sections());
   }
 
-  private static Bundle.Part unsigned(Bundle.Part part) {
-    return new Bundle.Part(part.name(), part.links(), List.of());
+  private static ArchiveFormat.Part unsigned(ArchiveFormat.Part part) {
+    return new ArchiveFormat.Part(part.name(), part.links(), List.of());
   }
 
-  private static Bundle.Part renamed(Bundle.Part part) {
+  private static ArchiveFormat.Part renamed(ArchiveFormat.Part part) {
     DocumentName name = part.name();
-    return new Bundle.Part(
+    return new ArchiveFormat.Part(
         new DocumentName(name.scope(), name.rootType() + 1, name.idHash()),
         part.links(),
         part.signatures());
@@ -154,13 +157,14 @@ class RearrangedArchiveTest {
     Optional<Cid> last = Optional.empty();
     long blocks = 0;
     for (Run run : runs) {
-      byte[] list = new Bundle.Names(run.list().parts(), last).encode();
+      byte[] list = new ArchiveFormat.BlockList(run.list().parts(), last).encode();
       last = Optional.of(Cid.ofDagCbor(list));
       blocks += run.list().blocks();
       sections.add(new CarBlock(last.get(), list));
       sections.addAll(run.sections());
     }
-    byte[] root = new Bundle.Manifest(last, blocks, runs.size(), List.of(), documents).encode();
+    byte[] root =
+        new ArchiveFormat.Manifest(last, blocks, runs.size(), List.of(), documents).encode();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     CarWriter car = CarWriter.begin(out, List.of(Cid.ofDagCbor(root)));
     car.add(Cid.ofDagCbor(root), root);
@@ -181,32 +185,32 @@ class RearrangedArchiveTest {
   }
 
   @Test
-  void archiveInSmallerLists_isTheSame() throws IOException {
+  void import_archiveSplitIntoSmallerLists_givesSameStore() throws IOException {
     for (long seed = 0; seed < 20; seed++) {
       Store original = original(seed);
       Store copy = InMemStore.create();
-      take(copy, write(cut(runs(export(original))), 3)).orThrow();
+      importArchive(copy, write(split(runs(export(original))), 3)).orThrow();
       assertSame(copy, original, seed);
     }
   }
 
   @Test
-  void rearrangedArchive_doesNoHarm() throws IOException {
-    int taken = 0;
+  void import_rearrangedArchive_leavesStoreConsistent() throws IOException {
+    int imported = 0;
     for (long seed = 0; seed < 60; seed++) {
       Random random = new Random(seed);
       Store original = original(seed % 20);
-      List<Run> runs = cut(runs(export(original)));
+      List<Run> runs = split(runs(export(original)));
       for (int i = random.nextInt(3); i >= 0; i--) {
         rearrange(random, runs);
       }
       Store copy = InMemStore.create();
-      Decoded<StoreImport.Report> report = take(copy, write(runs, 3));
-      taken += report.value().isPresent() ? 1 : 0;
+      Decoded<StoreImport.Report> report = importArchive(copy, write(runs, 3));
+      imported += report.value().isPresent() ? 1 : 0;
       assertThat(StoreCheck.run(copy, count -> {}).findings()).as("seed %d", seed).isEmpty();
-      take(copy, export(original)).orThrow();
+      importArchive(copy, export(original)).orThrow();
       assertSame(copy, original, seed);
     }
-    assertThat(taken).isPositive();
+    assertThat(imported).isPositive();
   }
 }

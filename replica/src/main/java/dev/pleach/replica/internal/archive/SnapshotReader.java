@@ -36,21 +36,22 @@ import java.util.function.Predicate;
  * left. Slices grow with each round, so that a writer cannot keep the reader running forever. Must
  * be used only on the engine thread.
  */
-final class SnapshotWalk implements ReplicaEvents.Listener {
+final class SnapshotReader implements ReplicaEvents.Listener {
   private static final int BLOCKS_PER_SLICE = 256;
   private static final int ENTRIES_PER_PAGE = 1_024;
 
   /**
    * The blocks that were read in one time slice.
    *
-   * @param first the runs of the first round, in order
-   * @param again the runs of later rounds; an empty run invalidates all earlier runs of its
+   * @param firstRead the runs of the first round, in order
+   * @param reread the runs of later rounds; an empty run invalidates all earlier runs of its
    *     document
    * @param sets the chunk sets that these blocks reference
    */
-  record Slice(List<Piece> first, List<Piece> again, List<ChunkSet> sets, boolean isLast) {}
+  record Slice(
+      List<BlockRun> firstRead, List<BlockRun> reread, List<ChunkSet> sets, boolean isLast) {}
 
-  private record Reading(DocumentName name, Iterator<SignedBlock> blocks) {}
+  private record DocumentCursor(DocumentName name, Iterator<SignedBlock> blocks) {}
 
   private final LocalStore local;
   private final Scopes scopes;
@@ -58,9 +59,9 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
   private final Predicate<DocumentName> isWanted;
   private final Predicate<ScopeId> isInScope;
   private final ChunkSet.Finder finder;
-  private final Deque<DocumentId> due = new ArrayDeque<>();
-  private final List<Piece> takenBack = new ArrayList<>();
-  private final Set<DocumentId> moved = new HashSet<>();
+  private final Deque<DocumentId> queue = new ArrayDeque<>();
+  private final List<BlockRun> invalidated = new ArrayList<>();
+  private final Set<DocumentId> changedDocuments = new HashSet<>();
 
   /** For each document that was read again, the tips up to which it has been read. */
   private final Map<DocumentId, List<Cid>> tips = new HashMap<>();
@@ -69,10 +70,10 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
   private final Map<DocumentId, DocumentName> removing = new HashMap<>();
 
   private Optional<byte[]> from;
-  private Optional<Reading> reading = Optional.empty();
+  private Optional<DocumentCursor> cursor = Optional.empty();
   private int round;
 
-  private SnapshotWalk(
+  private SnapshotReader(
       LocalStore local,
       Scopes scopes,
       Predicate<ScopeId> isInScope,
@@ -88,23 +89,23 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
     this.from = from;
   }
 
-  static SnapshotWalk ofScopes(
+  static SnapshotReader ofScopes(
       LocalStore local, Scopes scopes, Predicate<ScopeId> isInScope, ChunkSet.Finder finder) {
-    return new SnapshotWalk(
+    return new SnapshotReader(
         local, scopes, isInScope, name -> true, finder, Optional.of(new byte[0]));
   }
 
-  static SnapshotWalk ofDocuments(LocalStore local, Scopes scopes, List<DocumentName> names) {
-    SnapshotWalk walk =
-        new SnapshotWalk(
+  static SnapshotReader ofDocuments(LocalStore local, Scopes scopes, List<DocumentName> names) {
+    SnapshotReader reader =
+        new SnapshotReader(
             local,
             scopes,
             scope -> names.stream().anyMatch(name -> name.scope().equals(scope)),
             names::contains,
             bytes -> List.of(),
             Optional.empty());
-    names.stream().map(DocumentName::documentId).sorted().forEach(walk.due::add);
-    return walk;
+    names.stream().map(DocumentName::documentId).sorted().forEach(reader.queue::add);
+    return reader;
   }
 
   @Override
@@ -117,46 +118,46 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     if (change.cause() == ChangeCause.COMMITTED && isInScope.test(change.scope())) {
-      moved.add(change.document());
+      changedDocuments.add(change.document());
     } else if (change.isRemoval()) {
       change
           .documents()
-          .forEach(id -> Optional.ofNullable(removing.remove(id)).ifPresent(this::takeBack));
+          .forEach(id -> Optional.ofNullable(removing.remove(id)).ifPresent(this::invalidate));
     }
   }
 
-  private void takeBack(DocumentName name) {
-    takenBack.add(new Piece(name, List.of()));
+  private void invalidate(DocumentName name) {
+    invalidated.add(new BlockRun(name, List.of()));
     tips.remove(name.documentId());
-    reading = reading.filter(one -> !one.name().equals(name));
+    cursor = cursor.filter(one -> !one.name().equals(name));
   }
 
   Slice next() {
     Slice slice =
-        new Slice(new ArrayList<>(), new ArrayList<>(takenBack), new ArrayList<>(), false);
-    takenBack.clear();
-    long left = (long) BLOCKS_PER_SLICE << Math.min(round, Integer.SIZE);
-    while (left > 0) {
-      if (reading.isPresent()) {
-        left -= 1 + read(reading.get(), slice);
-      } else if (!due.isEmpty()) {
-        begin(due.remove(), slice);
-        left--;
+        new Slice(new ArrayList<>(), new ArrayList<>(invalidated), new ArrayList<>(), false);
+    invalidated.clear();
+    long budget = (long) BLOCKS_PER_SLICE << Math.min(round, Integer.SIZE);
+    while (budget > 0) {
+      if (cursor.isPresent()) {
+        budget -= 1 + read(cursor.get(), slice);
+      } else if (!queue.isEmpty()) {
+        beginDocument(queue.remove(), slice);
+        budget--;
       } else if (from.isPresent()) {
-        page(from.get());
-        left -= BLOCKS_PER_SLICE / 2;
-      } else if (moved.isEmpty()) {
-        return new Slice(slice.first(), slice.again(), slice.sets(), true);
+        enqueuePage(from.get());
+        budget -= BLOCKS_PER_SLICE / 2;
+      } else if (changedDocuments.isEmpty()) {
+        return new Slice(slice.firstRead(), slice.reread(), slice.sets(), true);
       } else {
-        due.addAll(moved);
-        moved.clear();
+        queue.addAll(changedDocuments);
+        changedDocuments.clear();
         round++;
       }
     }
     return slice;
   }
 
-  private void page(byte[] start) {
+  private void enqueuePage(byte[] start) {
     List<DocumentId> seen = new ArrayList<>();
     local
         .rows()
@@ -164,7 +165,7 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
             start,
             (document, entry) -> {
               if (isInScope.test(entry.name().scope())) {
-                due.add(document);
+                queue.add(document);
               }
               return seen.add(document) && seen.size() < ENTRIES_PER_PAGE;
             });
@@ -175,7 +176,7 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
             .map(last -> Arrays.copyOf(last, last.length + 1));
   }
 
-  private void begin(DocumentId id, Slice slice) {
+  private void beginDocument(DocumentId id, Slice slice) {
     Optional<DocumentRows.Entry> entry =
         local.rows().entry(id).filter(found -> isWanted.test(found.name()));
     if (entry.isEmpty()) {
@@ -185,18 +186,18 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
     StoredDocument view =
         new StoredDocument(local.store(), local.rows(), local.vouchers(), id, entry.get());
     List<Cid> known = tips.getOrDefault(id, List.of());
-    moved.remove(id);
+    changedDocuments.remove(id);
     if (round > 0 && tips.put(id, view.tips().stream().map(Tip::cid).toList()) == null) {
-      slice.again().add(new Piece(name, List.of()));
+      slice.reread().add(new BlockRun(name, List.of()));
     }
-    reading = Optional.of(new Reading(name, DocumentBlocks.above(view, known)));
+    cursor = Optional.of(new DocumentCursor(name, DocumentBlocks.above(view, known)));
   }
 
   /**
    * Reads the next blocks of a document, and returns the amount of work in blocks of typical
    * length.
    */
-  private long read(Reading document, Slice slice) {
+  private long read(DocumentCursor document, Slice slice) {
     List<SignedBlock> blocks = new ArrayList<>();
     ScopeAccess access = scopes.access(document.name().scope());
     long work = 0;
@@ -204,12 +205,12 @@ final class SnapshotWalk implements ReplicaEvents.Listener {
       SignedBlock next = document.blocks().next();
       blocks.add(next);
       slice.sets().addAll(finder.in(access.decrypt(next.block()).payload()));
-      work += 1 + next.block().length() / (Bundle.BYTES_CLOSING / BLOCKS_PER_SLICE);
+      work += 1 + next.block().length() / (ArchiveFormat.LIST_BYTES_THRESHOLD / BLOCKS_PER_SLICE);
     }
     if (!blocks.isEmpty()) {
-      (round == 0 ? slice.first() : slice.again()).add(new Piece(document.name(), blocks));
+      (round == 0 ? slice.firstRead() : slice.reread()).add(new BlockRun(document.name(), blocks));
     }
-    reading = reading.filter(one -> one.blocks().hasNext());
+    cursor = cursor.filter(one -> one.blocks().hasNext());
     return work;
   }
 }

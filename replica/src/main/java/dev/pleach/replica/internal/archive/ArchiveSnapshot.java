@@ -27,13 +27,13 @@ import java.util.function.Predicate;
  *
  * <p>Not thread-safe. Must not be used on the engine thread.
  */
-public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
-  private final LaneCalls lane;
+public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoCloseable {
+  private final LaneCalls engineCalls;
   private final LocalStore local;
   private final Scopes scopes;
   private final ReplicaEvents events;
-  private final Spool first;
-  private final Spool again;
+  private final BlockSpool firstRead;
+  private final BlockSpool reread;
 
   /**
    * For each document that was read again, the spool positions of the runs that replace everything
@@ -44,52 +44,56 @@ public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
   private final Map<Digest, ChunkSet> sets = new LinkedHashMap<>();
   private long blocks;
 
-  public Snapshot(
-      LaneCalls lane, LocalStore local, Scopes scopes, ReplicaEvents events, Entropy entropy) {
-    this.lane = lane;
+  public ArchiveSnapshot(
+      LaneCalls engineCalls,
+      LocalStore local,
+      Scopes scopes,
+      ReplicaEvents events,
+      Entropy entropy) {
+    this.engineCalls = engineCalls;
     this.local = local;
     this.scopes = scopes;
     this.events = events;
-    first = new Spool(entropy);
-    again = new Spool(entropy);
+    firstRead = new BlockSpool(entropy);
+    reread = new BlockSpool(entropy);
   }
 
   /**
    * Copies all documents of the selected scopes, and records the chunk sets that they reference.
    */
-  public void takeScopes(Predicate<ScopeId> isWanted, ChunkSet.Finder finder) {
-    take(SnapshotWalk.ofScopes(local, scopes, isWanted, finder));
+  public void copyScopes(Predicate<ScopeId> isWanted, ChunkSet.Finder finder) {
+    copy(SnapshotReader.ofScopes(local, scopes, isWanted, finder));
   }
 
   /** Copies the given documents, skipping those that are not stored here. */
-  public void takeDocuments(List<DocumentName> names) {
-    take(SnapshotWalk.ofDocuments(local, scopes, names));
+  public void copyDocuments(List<DocumentName> names) {
+    copy(SnapshotReader.ofDocuments(local, scopes, names));
   }
 
-  private void take(SnapshotWalk walk) {
-    events.listen(walk);
+  private void copy(SnapshotReader reader) {
+    events.listen(reader);
     try {
-      SnapshotWalk.Slice slice;
+      SnapshotReader.Slice slice;
       do {
-        slice = lane.call(walk::next);
-        for (Piece piece : slice.first()) {
-          first.add(piece);
-          blocks += piece.blocks().size();
+        slice = engineCalls.call(reader::next);
+        for (BlockRun run : slice.firstRead()) {
+          firstRead.add(run);
+          blocks += run.blocks().size();
         }
-        slice.again().forEach(this::replace);
+        slice.reread().forEach(this::replace);
         slice.sets().forEach(set -> sets.putIfAbsent(set.id(), set));
       } while (!slice.isLast());
     } finally {
-      events.ignore(walk);
+      events.ignore(reader);
     }
   }
 
-  private void replace(Piece piece) {
-    if (piece.blocks().isEmpty()) {
-      replaced.put(piece.document(), new ArrayList<>());
+  private void replace(BlockRun run) {
+    if (run.blocks().isEmpty()) {
+      replaced.put(run.document(), new ArrayList<>());
     } else {
-      replaced.computeIfAbsent(piece.document(), any -> new ArrayList<>()).add(again.end());
-      again.add(piece);
+      replaced.computeIfAbsent(run.document(), any -> new ArrayList<>()).add(reread.end());
+      reread.add(run);
     }
   }
 
@@ -104,31 +108,33 @@ public final class Snapshot implements ArchiveWriter.Documents, AutoCloseable {
 
   @Override
   public void forEach(BiConsumer<DocumentName, SignedBlock> visitor) {
-    Consumer<Piece> visit = piece -> piece.blocks().forEach(b -> visitor.accept(piece.name(), b));
-    TreeMap<DocumentId, List<Long>> left = new TreeMap<>(replaced);
-    for (long place = 0; place < first.end(); ) {
-      place =
-          first.read(
-              place,
-              piece -> {
-                visitAll(left.headMap(piece.document(), true), visit);
-                if (!replaced.containsKey(piece.document())) {
-                  visit.accept(piece);
+    Consumer<BlockRun> visit = run -> run.blocks().forEach(b -> visitor.accept(run.name(), b));
+    TreeMap<DocumentId, List<Long>> remaining = new TreeMap<>(replaced);
+    for (long position = 0; position < firstRead.end(); ) {
+      position =
+          firstRead.read(
+              position,
+              run -> {
+                visitAll(remaining.headMap(run.document(), true), visit);
+                if (!replaced.containsKey(run.document())) {
+                  visit.accept(run);
                 }
               });
     }
-    visitAll(left, visit);
+    visitAll(remaining, visit);
   }
 
-  private void visitAll(Map<DocumentId, List<Long>> documents, Consumer<Piece> visit) {
-    documents.values().forEach(places -> places.forEach(place -> again.read(place, visit)));
+  private void visitAll(Map<DocumentId, List<Long>> documents, Consumer<BlockRun> visit) {
+    documents
+        .values()
+        .forEach(positions -> positions.forEach(position -> reread.read(position, visit)));
     documents.clear();
   }
 
   @Override
   public void close() throws IOException {
-    try (again) {
-      first.close();
+    try (reread) {
+      firstRead.close();
     }
   }
 }

@@ -6,8 +6,8 @@ import dev.pleach.dag.block.SignedBlock;
 import java.util.List;
 
 /** A run of consecutive blocks of one document, ancestors first. */
-public record Piece(DocumentName name, List<SignedBlock> blocks) {
-  public Piece {
+public record BlockRun(DocumentName name, List<SignedBlock> blocks) {
+  public BlockRun {
     blocks = List.copyOf(blocks);
   }
 

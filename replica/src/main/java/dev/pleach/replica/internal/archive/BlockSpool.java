@@ -27,11 +27,11 @@ import java.util.function.Consumer;
  *
  * <p>Not thread-safe.
  */
-final class Spool implements AutoCloseable {
+final class BlockSpool implements AutoCloseable {
   private static final int MEMORY_BYTES_MAX = 8 << 20;
 
   /** The approximate memory overhead of a block, in addition to its bytes. */
-  private static final int BLOCK_BYTES_HELD = 512;
+  private static final int BLOCK_OVERHEAD_BYTES = 512;
 
   private static final int ID_BYTES = 32;
 
@@ -41,13 +41,13 @@ final class Spool implements AutoCloseable {
    * The runs in memory. A position below the size of this list is an index into the list. Higher
    * positions are offsets in the file, plus that size.
    */
-  private final List<Piece> held = new ArrayList<>();
+  private final List<BlockRun> inMemory = new ArrayList<>();
 
-  private long heldBytes;
+  private long memoryBytes;
   private Optional<FileChannel> file = Optional.empty();
   private long end;
 
-  Spool(Entropy entropy) {
+  BlockSpool(Entropy entropy) {
     byte[] bytes = new byte[ID_BYTES];
     entropy.fill(bytes);
     key = SealingKey.of(bytes);
@@ -58,49 +58,49 @@ final class Spool implements AutoCloseable {
     return end;
   }
 
-  void add(Piece piece) {
-    if (heldBytes < MEMORY_BYTES_MAX) {
-      held.add(piece);
-      heldBytes += piece.bytes() + (long) BLOCK_BYTES_HELD * piece.blocks().size();
+  void add(BlockRun run) {
+    if (memoryBytes < MEMORY_BYTES_MAX) {
+      inMemory.add(run);
+      memoryBytes += run.bytes() + (long) BLOCK_OVERHEAD_BYTES * run.blocks().size();
       end++;
       return;
     }
-    byte[] sealed = key.seal(nonce(end), encode(piece));
-    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + sealed.length);
-    bytes.putInt(sealed.length).put(sealed).rewind();
+    byte[] encrypted = key.seal(nonce(end), encode(run));
+    ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + encrypted.length);
+    bytes.putInt(encrypted.length).put(encrypted).rewind();
     try {
       while (bytes.hasRemaining()) {
-        end += file().write(bytes, end - held.size());
+        end += file().write(bytes, end - inMemory.size());
       }
     } catch (IOException e) {
-      throw failed(e);
+      throw wrapFailure(e);
     }
   }
 
   /** Passes the run at a position to the consumer, and returns the position of the next run. */
-  long read(long place, Consumer<Piece> taker) {
-    if (place < held.size()) {
-      taker.accept(held.get((int) place));
-      return place + 1;
+  long read(long position, Consumer<BlockRun> consumer) {
+    if (position < inMemory.size()) {
+      consumer.accept(inMemory.get((int) position));
+      return position + 1;
     }
-    int length = ByteBuffer.wrap(bytes(place, Integer.BYTES)).getInt();
-    byte[] opened =
-        key.open(nonce(place), bytes(place + Integer.BYTES, length))
-            .orElseThrow(() -> failed(new IOException("it was modified")));
-    taker.accept(decode(ByteBuffer.wrap(opened)));
-    return place + Integer.BYTES + length;
+    int length = ByteBuffer.wrap(readFile(position, Integer.BYTES)).getInt();
+    byte[] decrypted =
+        key.open(nonce(position), readFile(position + Integer.BYTES, length))
+            .orElseThrow(() -> wrapFailure(new IOException("it was modified")));
+    consumer.accept(decode(ByteBuffer.wrap(decrypted)));
+    return position + Integer.BYTES + length;
   }
 
-  private byte[] bytes(long place, int count) {
+  private byte[] readFile(long position, int count) {
     ByteBuffer bytes = ByteBuffer.allocate(count);
     try {
       while (bytes.hasRemaining()) {
-        if (file().read(bytes, place - held.size() + bytes.position()) < 0) {
+        if (file().read(bytes, position - inMemory.size() + bytes.position()) < 0) {
           throw new IOException("it ends early");
         }
       }
     } catch (IOException e) {
-      throw failed(e);
+      throw wrapFailure(e);
     }
     return bytes.array();
   }
@@ -118,7 +118,7 @@ final class Spool implements AutoCloseable {
     return file.orElseThrow();
   }
 
-  private static UncheckedIOException failed(IOException e) {
+  private static UncheckedIOException wrapFailure(IOException e) {
     return new UncheckedIOException(
         new IOException(
             "a temporary file in '"
@@ -129,17 +129,17 @@ final class Spool implements AutoCloseable {
             e));
   }
 
-  private static byte[] nonce(long place) {
-    return ByteBuffer.allocate(SealingKey.NONCE_BYTES).putLong(place).array();
+  private static byte[] nonce(long position) {
+    return ByteBuffer.allocate(SealingKey.NONCE_BYTES).putLong(position).array();
   }
 
-  private static byte[] encode(Piece piece) {
-    int beside = piece.blocks().size() * (2 * Integer.BYTES + Signature.BYTES);
+  private static byte[] encode(BlockRun run) {
+    int overhead = run.blocks().size() * (2 * Integer.BYTES + Signature.BYTES);
     ByteBuffer out =
-        ByteBuffer.allocate(2 * ID_BYTES + Integer.BYTES + beside + (int) piece.bytes());
-    DocumentName name = piece.name();
+        ByteBuffer.allocate(2 * ID_BYTES + Integer.BYTES + overhead + (int) run.bytes());
+    DocumentName name = run.name();
     out.put(name.scope().bytes()).putInt(name.rootType()).put(name.idHash().bytes());
-    for (SignedBlock one : piece.blocks()) {
+    for (SignedBlock one : run.blocks()) {
       byte[] signature = one.signature().map(Signature::bytes).orElse(new byte[0]);
       out.putInt(one.block().length()).put(one.block().bytes());
       out.putInt(signature.length).put(signature);
@@ -147,20 +147,20 @@ final class Spool implements AutoCloseable {
     return Arrays.copyOf(out.array(), out.position());
   }
 
-  private static Piece decode(ByteBuffer in) {
+  private static BlockRun decode(ByteBuffer in) {
     DocumentName name =
         new DocumentName(
-            ScopeId.of(take(in, ID_BYTES)), in.getInt(), Digest.of(take(in, ID_BYTES)));
+            ScopeId.of(readBytes(in, ID_BYTES)), in.getInt(), Digest.of(readBytes(in, ID_BYTES)));
     List<SignedBlock> blocks = new ArrayList<>();
     while (in.hasRemaining()) {
-      Block block = Block.decode(take(in, in.getInt())).orThrow();
-      Optional<byte[]> signature = Optional.of(take(in, in.getInt()));
+      Block block = Block.decode(readBytes(in, in.getInt())).orThrow();
+      Optional<byte[]> signature = Optional.of(readBytes(in, in.getInt()));
       blocks.add(new SignedBlock(block, signature.filter(s -> s.length > 0).map(Signature::of)));
     }
-    return new Piece(name, blocks);
+    return new BlockRun(name, blocks);
   }
 
-  private static byte[] take(ByteBuffer in, int count) {
+  private static byte[] readBytes(ByteBuffer in, int count) {
     byte[] bytes = new byte[count];
     in.get(bytes);
     return bytes;

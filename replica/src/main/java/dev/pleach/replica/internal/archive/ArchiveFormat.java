@@ -36,12 +36,12 @@ import java.util.Optional;
  * contains lists of [links, signature, links, signature], whose blocks precede the blocks of the
  * parts. The reader skips those blocks.
  */
-public final class Bundle {
+public final class ArchiveFormat {
   /** The maximum number of document blocks that one list references. */
   public static final int BLOCKS_MAX = 1_024;
 
   /** A list ends once its blocks have this many bytes. */
-  public static final int BYTES_CLOSING = 4 << 20;
+  public static final int LIST_BYTES_THRESHOLD = 4 << 20;
 
   private static final int PROOF_BLOCKS_MAX = 4_096;
 
@@ -51,9 +51,9 @@ public final class Bundle {
   private static final int NESTING_MAX = 6;
   private static final int DATABASES_MAX = 16_384;
   private static final int ID_BYTES = 32;
-  private static final byte CLOSED = 2;
+  private static final byte PRIVATE_DATABASE = 2;
 
-  private Bundle() {}
+  private ArchiveFormat() {}
 
   /** The summary of an archive's contents, stored in its first block. */
   public record Manifest(
@@ -82,15 +82,15 @@ public final class Bundle {
             writer.key("blocks").int64(blocks).key("chunks").int64(lists);
             writer.key("version").int64(VERSION);
             writer.key("databases").startList(databases.size());
-            databases.forEach(id -> writer.bytes(written(id)));
+            databases.forEach(id -> writer.bytes(encodeDatabase(id)));
             writer.endList().key("documents").int64(documents).endMap();
           });
     }
 
-    private byte[] written(DatabaseId id) {
+    private byte[] encodeDatabase(DatabaseId id) {
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       if (id.isClosed()) {
-        out.write(CLOSED);
+        out.write(PRIVATE_DATABASE);
       }
       out.writeBytes(id.bytes());
       Optional.ofNullable(invites.get(id)).ifPresent(secret -> out.writeBytes(secret.bytes()));
@@ -98,20 +98,20 @@ public final class Bundle {
     }
 
     private static void read(
-        byte[] written, List<DatabaseId> databases, Map<DatabaseId, InviteSecret> invites) {
-      if (written.length == ID_BYTES) {
-        databases.add(DatabaseId.of(written));
+        byte[] encoded, List<DatabaseId> databases, Map<DatabaseId, InviteSecret> invites) {
+      if (encoded.length == ID_BYTES) {
+        databases.add(DatabaseId.of(encoded));
         return;
       }
-      boolean isKnown = written.length == 1 + ID_BYTES || written.length == 1 + 2 * ID_BYTES;
-      if (!isKnown || written[0] != CLOSED) {
+      boolean isKnown = encoded.length == 1 + ID_BYTES || encoded.length == 1 + 2 * ID_BYTES;
+      if (!isKnown || encoded[0] != PRIVATE_DATABASE) {
         throw new MalformedException(
             "a database from a later version of Pleach: update this device");
       }
-      DatabaseId id = DatabaseId.closed(Arrays.copyOfRange(written, 1, 1 + ID_BYTES));
+      DatabaseId id = DatabaseId.closed(Arrays.copyOfRange(encoded, 1, 1 + ID_BYTES));
       databases.add(id);
-      if (written.length > 1 + ID_BYTES) {
-        byte[] secret = Arrays.copyOfRange(written, 1 + ID_BYTES, written.length);
+      if (encoded.length > 1 + ID_BYTES) {
+        byte[] secret = Arrays.copyOfRange(encoded, 1 + ID_BYTES, encoded.length);
         invites.put(id, InviteSecret.of(secret));
       }
     }
@@ -153,37 +153,40 @@ public final class Bundle {
   }
 
   /** The CIDs and signatures of consecutive blocks of one document in a list. */
-  public record Part(DocumentName name, List<Cid> links, List<Signed> signatures) {
+  public record Part(DocumentName name, List<Cid> links, List<PositionedSignature> signatures) {
     public Part {
       links = List.copyOf(links);
       signatures = List.copyOf(signatures);
     }
 
     public static Part of(DocumentName name, List<SignedBlock> blocks) {
-      List<Signed> signatures = new ArrayList<>();
+      List<PositionedSignature> signatures = new ArrayList<>();
       for (int i = 0; i < blocks.size(); i++) {
         int position = i;
-        blocks.get(i).signature().ifPresent(s -> signatures.add(new Signed(position, s)));
+        blocks
+            .get(i)
+            .signature()
+            .ifPresent(s -> signatures.add(new PositionedSignature(position, s)));
       }
       return new Part(name, blocks.stream().map(b -> b.block().cid()).toList(), signatures);
     }
   }
 
   /** The signature of the block at a position in a part. */
-  public record Signed(int position, Signature signature) {}
+  public record PositionedSignature(int position, Signature signature) {}
 
   /**
    * A list of the CIDs and signatures of the blocks that follow it in the archive.
    *
-   * @param passedOver obsolete blocks that precede the blocks of the parts and are skipped
+   * @param skipped obsolete blocks that precede the blocks of the parts and are skipped
    */
-  public record Names(List<Cid> passedOver, List<Part> parts, Optional<Cid> previous) {
-    public Names(List<Part> parts, Optional<Cid> previous) {
+  public record BlockList(List<Cid> skipped, List<Part> parts, Optional<Cid> previous) {
+    public BlockList(List<Part> parts, Optional<Cid> previous) {
       this(List.of(), parts, previous);
     }
 
-    public Names {
-      passedOver = List.copyOf(passedOver);
+    public BlockList {
+      skipped = List.copyOf(skipped);
       parts = List.copyOf(parts);
     }
 
@@ -209,17 +212,17 @@ public final class Bundle {
       writer.bytes(name.idHash().bytes()).startList(part.links().size());
       part.links().forEach(writer::link);
       writer.endList().startList(part.signatures().size());
-      for (Signed signed : part.signatures()) {
+      for (PositionedSignature signed : part.signatures()) {
         writer.startList(2).int64(signed.position()).bytes(signed.signature().bytes()).endList();
       }
       writer.endList().endList();
     }
 
-    public static Decoded<Names> decode(byte[] bytes) {
-      return DagCbor.decodeOpen(bytes, BYTES_MAX, NESTING_MAX, Names::read);
+    public static Decoded<BlockList> decode(byte[] bytes) {
+      return DagCbor.decodeOpen(bytes, BYTES_MAX, NESTING_MAX, BlockList::read);
     }
 
-    private static Names read(CborReader reader) {
+    private static BlockList read(CborReader reader) {
       reader.startMap();
       reader.key("parts");
       List<Part> parts = new ArrayList<>();
@@ -235,11 +238,11 @@ public final class Bundle {
         parts.add(part);
       }
       reader.endList();
-      List<Cid> passedOver = reader.atKey("proofs") ? readProofs(reader) : List.of();
+      List<Cid> skipped = reader.atKey("proofs") ? readProofs(reader) : List.of();
       reader.key("previous");
       Optional<Cid> previous = reader.linkOrNull();
       reader.endMap();
-      return new Names(passedOver, parts, previous);
+      return new BlockList(skipped, parts, previous);
     }
 
     private static List<Cid> readProofs(CborReader reader) {
@@ -279,14 +282,14 @@ public final class Bundle {
         links.add(reader.link());
       }
       reader.endList();
-      List<Signed> signatures = new ArrayList<>();
+      List<PositionedSignature> signatures = new ArrayList<>();
       reader.startList();
       int next = 0;
       while (!reader.atEnd()) {
         reader.startList();
         int position = (int) reader.int64("position", next, links.size() - 1L);
         byte[] signature = reader.bytesOf("signature", Signature.BYTES);
-        signatures.add(new Signed(position, Signature.of(signature)));
+        signatures.add(new PositionedSignature(position, Signature.of(signature)));
         reader.endList();
         next = position + 1;
       }

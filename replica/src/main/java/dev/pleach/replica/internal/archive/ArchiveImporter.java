@@ -44,19 +44,19 @@ import java.util.stream.Collectors;
  *
  * <p>Not thread-safe. Must not be used on the engine thread.
  */
-public final class ArchiveIntake implements AutoCloseable {
-  private static final int BLOCKS_PER_TURN = 128;
+public final class ArchiveImporter implements AutoCloseable {
+  private static final int BLOCKS_PER_BATCH = 128;
 
-  private final LaneCalls lane;
+  private final LaneCalls engineCalls;
   private final LocalStore local;
   private final Scopes scopes;
 
   private final PeerId self;
-  private final DeliveryIntake intake;
+  private final DeliveryIntake receiver;
   private final Map<ScopeId, ScopeMembership> logs = new HashMap<>();
 
   /** Blocks whose validation needs a member log, which may come after them in the archive. */
-  private final Spool later;
+  private final BlockSpool deferred;
 
   /** For each unfinished document, the blocks that wait for other blocks or for a signature. */
   private final Map<DocumentName, List<Cid>> waiting = new HashMap<>();
@@ -67,10 +67,10 @@ public final class ArchiveIntake implements AutoCloseable {
    */
   private final Map<DocumentName, List<SignedBlock>> unreadable = new LinkedHashMap<>();
 
-  private final List<Piece> turn = new ArrayList<>();
-  private int blocksOfTurn;
-  private Optional<DocumentId> last = Optional.empty();
-  private boolean isLastLater;
+  private final List<BlockRun> batch = new ArrayList<>();
+  private int blocksInBatch;
+  private Optional<DocumentId> lastDocument = Optional.empty();
+  private boolean isLastDeferred;
   private long added;
 
   /**
@@ -79,8 +79,8 @@ public final class ArchiveIntake implements AutoCloseable {
    * @param databases the databases of the archive; the import grants no permission that their
    *     members have not granted
    */
-  public ArchiveIntake(
-      LaneCalls lane,
+  public ArchiveImporter(
+      LaneCalls engineCalls,
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,
@@ -88,18 +88,18 @@ public final class ArchiveIntake implements AutoCloseable {
       PeerId self,
       Entropy entropy,
       List<DatabaseId> databases) {
-    this.lane = lane;
+    this.engineCalls = engineCalls;
     this.local = local;
     this.scopes = scopes;
 
     this.self = self;
-    this.later = new Spool(entropy);
+    this.deferred = new BlockSpool(entropy);
     databases.stream()
         .filter(DatabaseId::isClosed)
         .map(ScopeMembership::memberLog)
         .forEach(log -> logs.put(log.scopeId(), log));
     ReplicaOptions options = ReplicaOptions.defaults();
-    intake =
+    receiver =
         new DeliveryIntake(
             local,
             scopes,
@@ -124,25 +124,25 @@ public final class ArchiveIntake implements AutoCloseable {
   }
 
   /** Imports the block runs of one list of the archive. */
-  public void take(List<Piece> pieces) {
-    Set<ScopeId> judgedByLog = lane.call(() -> judgedByLog(pieces));
-    for (Piece piece : pieces) {
-      if (!last.equals(Optional.of(piece.document()))) {
-        last = Optional.of(piece.document());
-        isLastLater = judgedByLog.contains(piece.name().scope());
+  public void importRuns(List<BlockRun> runs) {
+    Set<ScopeId> scopesNeedingLog = engineCalls.call(() -> scopesNeedingLog(runs));
+    for (BlockRun run : runs) {
+      if (!lastDocument.equals(Optional.of(run.document()))) {
+        lastDocument = Optional.of(run.document());
+        isLastDeferred = scopesNeedingLog.contains(run.name().scope());
       }
-      if (isLastLater) {
-        later.add(piece);
+      if (isLastDeferred) {
+        deferred.add(run);
       } else {
-        add(piece);
+        add(run);
       }
     }
     flush();
   }
 
-  private Set<ScopeId> judgedByLog(List<Piece> pieces) {
-    return pieces.stream()
-        .flatMap(piece -> scopes.find(piece.name().scope()).stream())
+  private Set<ScopeId> scopesNeedingLog(List<BlockRun> runs) {
+    return runs.stream()
+        .flatMap(run -> scopes.find(run.name().scope()).stream())
         .filter(scope -> scope.closedDatabase().isPresent() && !scope.isMemberLog())
         .map(ScopeMembership::scopeId)
         .collect(Collectors.toSet());
@@ -150,51 +150,52 @@ public final class ArchiveIntake implements AutoCloseable {
 
   /** Imports the deferred blocks. All blocks are durable when this method returns. */
   public void finish() {
-    for (long place = 0; place < later.end(); ) {
-      place = later.read(place, this::add);
+    for (long position = 0; position < deferred.end(); ) {
+      position = deferred.read(position, this::add);
     }
     flush();
-    unreadable.forEach((name, all) -> lane.run(() -> deliver(List.of(new Piece(name, all)))));
-    lane.run(() -> requireWhole(Set.of()));
+    unreadable.forEach(
+        (name, all) -> engineCalls.run(() -> deliver(List.of(new BlockRun(name, all)))));
+    engineCalls.run(() -> requireComplete(Set.of()));
   }
 
-  private void add(Piece piece) {
-    List<SignedBlock> blocks = piece.blocks();
-    for (int at = 0; at < blocks.size(); at += BLOCKS_PER_TURN) {
-      List<SignedBlock> some = blocks.subList(at, Math.min(blocks.size(), at + BLOCKS_PER_TURN));
-      turn.add(new Piece(piece.name(), some));
-      blocksOfTurn += some.size();
-      if (blocksOfTurn >= BLOCKS_PER_TURN) {
+  private void add(BlockRun run) {
+    List<SignedBlock> blocks = run.blocks();
+    for (int at = 0; at < blocks.size(); at += BLOCKS_PER_BATCH) {
+      List<SignedBlock> slice = blocks.subList(at, Math.min(blocks.size(), at + BLOCKS_PER_BATCH));
+      batch.add(new BlockRun(run.name(), slice));
+      blocksInBatch += slice.size();
+      if (blocksInBatch >= BLOCKS_PER_BATCH) {
         flush();
       }
     }
   }
 
   private void flush() {
-    if (!turn.isEmpty()) {
-      List<Piece> pieces = List.copyOf(turn);
-      turn.clear();
-      blocksOfTurn = 0;
-      lane.run(() -> deliver(pieces.stream().filter(piece -> !setAside(piece)).toList()));
+    if (!batch.isEmpty()) {
+      List<BlockRun> runs = List.copyOf(batch);
+      batch.clear();
+      blocksInBatch = 0;
+      engineCalls.run(() -> deliver(runs.stream().filter(run -> !deferIfCorrupt(run)).toList()));
     }
   }
 
-  private boolean setAside(Piece piece) {
-    if (local.rows().packs().of(piece.document()).isWhole()) {
+  private boolean deferIfCorrupt(BlockRun run) {
+    if (local.rows().packs().of(run.document()).isWhole()) {
       return false;
     }
-    local.damage().suspect(piece.document(), new CorruptDataException("a pack is unreadable"));
-    unreadable.computeIfAbsent(piece.name(), any -> new ArrayList<>()).addAll(piece.blocks());
+    local.damage().suspect(run.document(), new CorruptDataException("a pack is unreadable"));
+    unreadable.computeIfAbsent(run.name(), any -> new ArrayList<>()).addAll(run.blocks());
     return true;
   }
 
-  private void deliver(List<Piece> pieces) {
-    if (pieces.isEmpty()) {
+  private void deliver(List<BlockRun> runs) {
+    if (runs.isEmpty()) {
       return;
     }
     List<Delivery> deliveries = new ArrayList<>();
-    pieces.forEach(piece -> deliveries.add(delivery(deliveries.size(), piece)));
-    for (DeliveryResult result : intake.take(deliveries, self)) {
+    runs.forEach(run -> deliveries.add(delivery(deliveries.size(), run)));
+    for (DeliveryResult result : receiver.take(deliveries, self)) {
       added += result.added();
       if (result.isRefused()) {
         throw new StoreException(
@@ -206,34 +207,34 @@ public final class ArchiveIntake implements AutoCloseable {
         throw new MalformedException(result.rejections().get(0).reason());
       }
     }
-    for (Piece piece : pieces) {
-      List<Cid> cids = waiting.computeIfAbsent(piece.name(), any -> new ArrayList<>());
-      piece.blocks().stream()
+    for (BlockRun run : runs) {
+      List<Cid> cids = waiting.computeIfAbsent(run.name(), any -> new ArrayList<>());
+      run.blocks().stream()
           .map(one -> one.block().cid())
-          .filter(cid -> isLacking(piece.name(), cid))
+          .filter(cid -> isMissing(run.name(), cid))
           .forEach(cids::add);
     }
-    requireWhole(Set.of(pieces.get(pieces.size() - 1).name()));
+    requireComplete(Set.of(runs.get(runs.size() - 1).name()));
   }
 
-  private Delivery delivery(int number, Piece piece) {
-    ScopeAccess access = access(piece.name().scope());
-    if (!piece.blocks().stream().allMatch(one -> access.canValidate(one.block(), self.key()))) {
+  private Delivery delivery(int number, BlockRun run) {
+    ScopeAccess access = access(run.name().scope());
+    if (!run.blocks().stream().allMatch(one -> access.canValidate(one.block(), self.key()))) {
       throw new MalformedException(
           "its blocks refer to members that are missing from both the archive and this device");
     }
     return new Delivery(
         number,
-        piece.name().scope(),
-        piece.document(),
-        Optional.of(piece.name()),
+        run.name().scope(),
+        run.document(),
+        Optional.of(run.name()),
         Delivery.Origin.EXCHANGE,
-        piece.blocks().stream()
+        run.blocks().stream()
             .map(one -> new PackRecord(new Decoded.Ok<>(one.block()), one.signature()))
             .toList());
   }
 
-  private boolean isLacking(DocumentName name, Cid cid) {
+  private boolean isMissing(DocumentName name, Cid cid) {
     DocumentId document = name.documentId();
     return !local.erased().isGone(name.scope(), document)
         && !local.damage().isDamaged(document)
@@ -245,22 +246,22 @@ public final class ArchiveIntake implements AutoCloseable {
    * Checks that every finished document is complete. A document gets no more blocks once another
    * document has followed it in the archive.
    */
-  private void requireWhole(Set<DocumentName> unfinished) {
-    long lacking = 0;
+  private void requireComplete(Set<DocumentName> unfinished) {
+    long missing = 0;
     for (Map.Entry<DocumentName, List<Cid>> one : waiting.entrySet()) {
       if (!unfinished.contains(one.getKey())) {
-        lacking += one.getValue().stream().filter(cid -> isLacking(one.getKey(), cid)).count();
+        missing += one.getValue().stream().filter(cid -> isMissing(one.getKey(), cid)).count();
       }
     }
     waiting.keySet().retainAll(unfinished);
-    if (lacking > 0) {
+    if (missing > 0) {
       throw new MalformedException(
-          lacking + " blocks lack a signature or a block that they depend on");
+          missing + " blocks lack a signature or a block that they depend on");
     }
   }
 
   @Override
   public void close() throws IOException {
-    later.close();
+    deferred.close();
   }
 }
