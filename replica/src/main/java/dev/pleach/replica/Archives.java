@@ -98,7 +98,7 @@ public final class Archives {
                       : to -> sets.forEach(set -> visitChunkTree(set.top(), to)),
                   snapshot.blocks(),
                   includesAllChunks
-                      ? chunks.last()
+                      ? chunks.lastNumber()
                       : sets.stream().mapToLong(set -> 1 + set.length() / Chunks.BYTES_MAX).sum(),
                   out);
       return new StoreExport.Report(written.blocks(), written.documents());
@@ -225,7 +225,7 @@ public final class Archives {
     for (List<byte[]> group = reader.nextChunks(); !group.isEmpty(); group = reader.nextChunks()) {
       List<byte[]> newChunks =
           group.stream().filter(one -> chunks.find(Digest.sha256(one)).isEmpty()).toList();
-      engineCalls.run(() -> chunks.putUnlooked(newChunks));
+      engineCalls.run(() -> chunks.putAndRescanReferences(newChunks));
       hasNewChunks |= !newChunks.isEmpty();
     }
     if (hasNewChunks) {

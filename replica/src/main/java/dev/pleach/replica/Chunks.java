@@ -27,7 +27,7 @@ public final class Chunks {
    * The recommended number of chunks for one call of {@link #put}. The chunks of one call share one
    * disk sync.
    */
-  public static final int TOGETHER = ChunkTable.TOGETHER;
+  public static final int TOGETHER = ChunkTable.CHUNKS_PER_BATCH;
 
   private final EngineExecutor executor;
   private final Engine engine;

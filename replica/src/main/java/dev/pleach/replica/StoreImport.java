@@ -198,7 +198,7 @@ public final class StoreImport {
     for (List<byte[]> chunks = archive.nextChunks();
         !chunks.isEmpty();
         chunks = archive.nextChunks()) {
-      table.putUnlooked(chunks);
+      table.putAndRescanReferences(chunks);
     }
     progress.at(read, read);
   }

@@ -122,7 +122,7 @@ public final class ArchiveReader {
    */
   public List<byte[]> nextChunks() throws IOException {
     List<byte[]> chunks = new ArrayList<>();
-    while (chunks.size() < ChunkTable.TOGETHER) {
+    while (chunks.size() < ChunkTable.CHUNKS_PER_BATCH) {
       Optional<CarBlock> next = nextSection();
       if (next.isEmpty()) {
         break;

@@ -16,35 +16,35 @@ public final class ChunkExchange {
    * The maximum number of queued responses. Further requests are dropped, and the peer repeats
    * them.
    */
-  private static final int ANSWERS_MAX = 2 * ChunkFetches.ASKED_OF_ONE;
+  private static final int MAX_QUEUED_RESPONSES = 2 * ChunkFetcher.MAX_REQUESTS_PER_PEER;
 
-  private static final int OTHERS_MAX = 256;
+  private static final int MAX_QUEUED_FRAMES = 256;
 
-  private record Answer(Digest chunk, int from) {}
+  private record PendingResponse(Digest chunk, int offset) {}
 
   private final ChunkTable table;
-  private final ChunkFetches fetches;
+  private final ChunkFetcher fetcher;
   private final int partBytesMax;
-  private final Deque<byte[]> questions = new ArrayDeque<>();
-  private final Deque<Answer> answers = new ArrayDeque<>();
+  private final Deque<byte[]> outgoing = new ArrayDeque<>();
+  private final Deque<PendingResponse> responses = new ArrayDeque<>();
 
   /** The remaining frames of the chunk that is being sent. */
   private Deque<byte[]> parts = new ArrayDeque<>();
 
-  private final Runnable whenAsking;
-  private final Consumer<byte[]> whenOther;
+  private final Runnable onFrameQueued;
+  private final Consumer<byte[]> onOtherFrame;
 
   ChunkExchange(
       ChunkTable table,
-      ChunkFetches fetches,
+      ChunkFetcher fetcher,
       int frameBytesMax,
-      Runnable whenAsking,
-      Consumer<byte[]> whenOther) {
-    this.whenAsking = whenAsking;
-    this.whenOther = whenOther;
+      Runnable onFrameQueued,
+      Consumer<byte[]> onOtherFrame) {
+    this.onFrameQueued = onFrameQueued;
+    this.onOtherFrame = onOtherFrame;
     this.table = table;
-    this.fetches = fetches;
-    this.partBytesMax = frameBytesMax - ChunkFrame.PART_HEAD_BYTES;
+    this.fetcher = fetcher;
+    this.partBytesMax = frameBytesMax - ChunkFrame.PART_HEADER_BYTES;
   }
 
   /**
@@ -52,75 +52,75 @@ public final class ChunkExchange {
    * for the peer.
    */
   public void sendOther(byte[] frame) {
-    if (questions.size() < OTHERS_MAX) {
-      ask(frame);
+    if (outgoing.size() < MAX_QUEUED_FRAMES) {
+      enqueue(frame);
     }
   }
 
   /** Returns true if a frame belongs to the chunk exchange rather than to the sync session. */
   public static boolean isFrame(byte[] frame) {
-    return ChunkFrame.is(frame);
+    return ChunkFrame.isChunkFrame(frame);
   }
 
   /** Handles a received frame. Returns true if the frame contained requested bytes. */
-  public boolean take(byte[] bytes) {
-    Optional<ChunkFrame> read = ChunkFrame.read(bytes);
-    if (read.isEmpty()) {
-      whenOther.accept(bytes);
+  public boolean receive(byte[] bytes) {
+    Optional<ChunkFrame> decoded = ChunkFrame.read(bytes);
+    if (decoded.isEmpty()) {
+      onOtherFrame.accept(bytes);
       return false;
     }
-    ChunkFrame frame = read.get();
+    ChunkFrame frame = decoded.get();
     switch (frame.kind()) {
       case WANT -> {
-        if (answers.size() < ANSWERS_MAX) {
-          answers.add(new Answer(frame.chunk(), frame.from()));
+        if (responses.size() < MAX_QUEUED_RESPONSES) {
+          responses.add(new PendingResponse(frame.chunk(), frame.offset()));
         }
         return false;
       }
       case PART -> {
-        return fetches.part(this, frame);
+        return fetcher.onPart(this, frame);
       }
       default -> {
-        fetches.lacks(this, frame.chunk());
+        fetcher.onChunkMissing(this, frame.chunk());
         return false;
       }
     }
   }
 
   /** Requests a chunk from the peer, starting at an offset. */
-  void want(Digest chunk, int from) {
-    ask(ChunkFrame.want(chunk, from));
+  void requestChunk(Digest chunk, int offset) {
+    enqueue(ChunkFrame.want(chunk, offset));
   }
 
-  private void ask(byte[] frame) {
-    questions.add(frame);
-    if (questions.size() == 1) {
-      whenAsking.run();
+  private void enqueue(byte[] frame) {
+    outgoing.add(frame);
+    if (outgoing.size() == 1) {
+      onFrameQueued.run();
     }
   }
 
   /** Returns the next frame to be sent, or empty if there is none. */
   public Optional<byte[]> nextFrame() {
-    if (!questions.isEmpty()) {
-      return Optional.of(questions.removeFirst());
+    if (!outgoing.isEmpty()) {
+      return Optional.of(outgoing.removeFirst());
     }
-    while (parts.isEmpty() && !answers.isEmpty()) {
-      parts = answer(answers.removeFirst());
+    while (parts.isEmpty() && !responses.isEmpty()) {
+      parts = responseFrames(responses.removeFirst());
     }
     return Optional.ofNullable(parts.pollFirst());
   }
 
-  private Deque<byte[]> answer(Answer answer) {
+  private Deque<byte[]> responseFrames(PendingResponse response) {
     Deque<byte[]> frames = new ArrayDeque<>();
-    Optional<byte[]> found = table.find(answer.chunk());
+    Optional<byte[]> found = table.find(response.chunk());
     if (found.isEmpty()) {
-      frames.add(ChunkFrame.lack(answer.chunk()));
+      frames.add(ChunkFrame.lack(response.chunk()));
       return frames;
     }
-    byte[] whole = found.get();
-    for (int from = answer.from(); from < whole.length; from += partBytesMax) {
-      int length = Math.min(partBytesMax, whole.length - from);
-      frames.add(ChunkFrame.part(answer.chunk(), whole, from, length));
+    byte[] chunkBytes = found.get();
+    for (int offset = response.offset(); offset < chunkBytes.length; offset += partBytesMax) {
+      int length = Math.min(partBytesMax, chunkBytes.length - offset);
+      frames.add(ChunkFrame.part(response.chunk(), chunkBytes, offset, length));
     }
     return frames;
   }

@@ -13,12 +13,12 @@ import java.util.Optional;
  *
  * @param kind the type of the message
  * @param chunk the SHA-256 of the chunk
- * @param from the offset in the chunk of the requested or contained bytes
+ * @param offset the offset in the chunk of the requested or contained bytes
  * @param length the length of the chunk; 0 unless the frame contains bytes
  * @param bytes the contained bytes
  */
 @SuppressWarnings("ArrayRecordComponent") // raw bytes from an untrusted peer, never compared
-record ChunkFrame(Kind kind, Digest chunk, int from, int length, byte[] bytes) {
+record ChunkFrame(Kind kind, Digest chunk, int offset, int length, byte[] bytes) {
   /** The type of a chunk message. The ordinal is the value on the wire. */
   enum Kind {
     /** Requests the chunk. Fields: offset (4). */
@@ -29,36 +29,36 @@ record ChunkFrame(Kind kind, Digest chunk, int from, int length, byte[] bytes) {
     LACK
   }
 
-  private static final int NAME_BYTES = 32;
-  private static final int HEAD_BYTES = 2 + NAME_BYTES;
+  private static final int HASH_BYTES = 32;
+  private static final int HEADER_BYTES = 2 + HASH_BYTES;
 
   /** The length of the header that precedes the bytes of a part. */
-  static final int PART_HEAD_BYTES = HEAD_BYTES + 2 * Integer.BYTES;
+  static final int PART_HEADER_BYTES = HEADER_BYTES + 2 * Integer.BYTES;
 
-  private static final byte[] NOTHING = {};
+  private static final byte[] NO_BYTES = {};
 
-  static boolean is(byte[] frame) {
+  static boolean isChunkFrame(byte[] frame) {
     return frame.length > 0 && frame[0] == FrameCodec.KIND_CHUNK;
   }
 
-  static byte[] want(Digest chunk, int from) {
-    return head(Kind.WANT, chunk, Integer.BYTES).putInt(from).array();
+  static byte[] want(Digest chunk, int offset) {
+    return header(Kind.WANT, chunk, Integer.BYTES).putInt(offset).array();
   }
 
   static byte[] lack(Digest chunk) {
-    return head(Kind.LACK, chunk, 0).array();
+    return header(Kind.LACK, chunk, 0).array();
   }
 
-  static byte[] part(Digest chunk, byte[] whole, int from, int length) {
-    return head(Kind.PART, chunk, 2 * Integer.BYTES + length)
-        .putInt(from)
-        .putInt(whole.length)
-        .put(whole, from, length)
+  static byte[] part(Digest chunk, byte[] chunkBytes, int offset, int length) {
+    return header(Kind.PART, chunk, 2 * Integer.BYTES + length)
+        .putInt(offset)
+        .putInt(chunkBytes.length)
+        .put(chunkBytes, offset, length)
         .array();
   }
 
-  private static ByteBuffer head(Kind kind, Digest chunk, int more) {
-    return ByteBuffer.allocate(HEAD_BYTES + more)
+  private static ByteBuffer header(Kind kind, Digest chunk, int bodyBytes) {
+    return ByteBuffer.allocate(HEADER_BYTES + bodyBytes)
         .put((byte) FrameCodec.KIND_CHUNK)
         .put((byte) kind.ordinal())
         .put(chunk.bytes());
@@ -69,28 +69,28 @@ record ChunkFrame(Kind kind, Digest chunk, int from, int length, byte[] bytes) {
    * of later releases.
    */
   static Optional<ChunkFrame> read(byte[] frame) {
-    if (frame.length < HEAD_BYTES || frame[1] < 0 || frame[1] >= Kind.values().length) {
+    if (frame.length < HEADER_BYTES || frame[1] < 0 || frame[1] >= Kind.values().length) {
       return Optional.empty();
     }
     Kind kind = Kind.values()[frame[1]];
-    Digest chunk = Digest.of(Arrays.copyOfRange(frame, 2, HEAD_BYTES));
-    ByteBuffer rest = ByteBuffer.wrap(frame, HEAD_BYTES, frame.length - HEAD_BYTES);
+    Digest chunk = Digest.of(Arrays.copyOfRange(frame, 2, HEADER_BYTES));
+    ByteBuffer rest = ByteBuffer.wrap(frame, HEADER_BYTES, frame.length - HEADER_BYTES);
     if (kind == Kind.LACK) {
-      return Optional.of(new ChunkFrame(kind, chunk, 0, 0, NOTHING));
+      return Optional.of(new ChunkFrame(kind, chunk, 0, 0, NO_BYTES));
     }
     if (rest.remaining() < (kind == Kind.PART ? 2 : 1) * Integer.BYTES) {
       return Optional.empty();
     }
-    int from = rest.getInt();
+    int offset = rest.getInt();
     int length = kind == Kind.PART ? rest.getInt() : 0;
     byte[] bytes = Arrays.copyOfRange(frame, rest.position(), frame.length);
-    boolean isWithin =
-        from >= 0
-            && from <= ChunkTable.BYTES_MAX
+    boolean isInBounds =
+        offset >= 0
+            && offset <= ChunkTable.BYTES_MAX
             && length <= ChunkTable.BYTES_MAX
-            && (kind == Kind.WANT || from + bytes.length <= length);
-    return isWithin
-        ? Optional.of(new ChunkFrame(kind, chunk, from, length, bytes))
+            && (kind == Kind.WANT || offset + bytes.length <= length);
+    return isInBounds
+        ? Optional.of(new ChunkFrame(kind, chunk, offset, length, bytes))
         : Optional.empty();
   }
 }

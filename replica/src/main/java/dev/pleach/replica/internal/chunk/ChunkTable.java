@@ -38,13 +38,13 @@ public final class ChunkTable {
    * chunks are known. Code that adds chunks for documents that may already be stored must delete
    * this record.
    */
-  public static final String LOOKED = StoreSchema.Records.REFERENCE_SCAN;
+  public static final String REFERENCE_SCAN_RECORD = StoreSchema.Records.REFERENCE_SCAN;
 
   /** The maximum length of a chunk, in bytes. */
   public static final int BYTES_MAX = IndexRow.VALUE_BYTES_MAX;
 
   /** The recommended number of chunks per batch. The chunks of a batch share one disk sync. */
-  public static final int TOGETHER = 16;
+  public static final int CHUNKS_PER_BATCH = 16;
 
   private final Store store;
 
@@ -53,34 +53,34 @@ public final class ChunkTable {
   }
 
   /** Writes chunks atomically and durably. */
-  public void put(List<Digest> names, List<byte[]> chunks) {
-    if (names.isEmpty()) {
+  public void put(List<Digest> hashes, List<byte[]> chunks) {
+    if (hashes.isEmpty()) {
       return;
     }
     List<IndexRow> rows = new ArrayList<>();
-    long number = last();
-    for (int i = 0; i < names.size(); i++) {
-      rows.addAll(rows(names.get(i), chunks.get(i), ++number));
+    long number = lastNumber();
+    for (int i = 0; i < hashes.size(); i++) {
+      rows.addAll(rows(hashes.get(i), chunks.get(i), ++number));
     }
     store.commit(new Batch(List.of(), List.of(), rows, List.of()));
   }
 
   /**
    * Durably writes chunks of documents that may already be stored, and forces a new reference scan.
-   * See {@link #LOOKED}.
+   * See {@link #REFERENCE_SCAN_RECORD}.
    */
-  public void putUnlooked(List<byte[]> chunks) {
-    if (!chunks.isEmpty() && store.states().get(LOOKED).isPresent()) {
-      store.commit(Batch.ofStates(List.of(StateRecord.delete(LOOKED))));
+  public void putAndRescanReferences(List<byte[]> chunks) {
+    if (!chunks.isEmpty() && store.states().get(REFERENCE_SCAN_RECORD).isPresent()) {
+      store.commit(Batch.ofStates(List.of(StateRecord.delete(REFERENCE_SCAN_RECORD))));
     }
     put(chunks.stream().map(Digest::sha256).toList(), chunks);
   }
 
   /** Returns the rows that store a chunk under an arrival number. */
-  public static List<IndexRow> rows(Digest name, byte[] chunk, long number) {
+  public static List<IndexRow> rows(Digest hash, byte[] chunk, long number) {
     return List.of(
-        IndexRow.put(CHUNK, name.bytes(), chunk),
-        IndexRow.put(ORDER, orderKey(number, name.bytes()), new byte[0]));
+        IndexRow.put(CHUNK, hash.bytes(), chunk),
+        IndexRow.put(ORDER, orderKey(number, hash.bytes()), new byte[0]));
   }
 
   /**
@@ -90,11 +90,11 @@ public final class ChunkTable {
    * @param last the highest arrival number; its row is retained, because uploads to remote storages
    *     would skip a reused number
    */
-  public static List<IndexRow> deletion(Digest name, long number, long last) {
-    IndexRow chunk = IndexRow.delete(CHUNK, name.bytes());
+  public static List<IndexRow> deletion(Digest hash, long number, long last) {
+    IndexRow chunk = IndexRow.delete(CHUNK, hash.bytes());
     return number == 0 || number == last
         ? List.of(chunk)
-        : List.of(chunk, IndexRow.delete(ORDER, orderKey(number, name.bytes())));
+        : List.of(chunk, IndexRow.delete(ORDER, orderKey(number, hash.bytes())));
   }
 
   /** Returns a page of chunks in the order of their hashes, starting at {@code from}. */
@@ -106,19 +106,19 @@ public final class ChunkTable {
             CHUNK,
             new byte[0],
             from,
-            (name, bytes) -> {
-              page.put(Digest.of(name), bytes);
-              return page.size() < TOGETHER;
+            (hash, bytes) -> {
+              page.put(Digest.of(hash), bytes);
+              return page.size() < CHUNKS_PER_BATCH;
             });
     return page;
   }
 
-  private static byte[] orderKey(long number, byte[] name) {
-    return ByteBuffer.allocate(Long.BYTES + name.length).putLong(number).put(name).array();
+  private static byte[] orderKey(long number, byte[] hash) {
+    return ByteBuffer.allocate(Long.BYTES + hash.length).putLong(number).put(hash).array();
   }
 
   /** Returns the arrival number of the most recent chunk, or 0 if there is none. */
-  public long last() {
+  public long lastNumber() {
     long[] last = {0};
     store
         .indexes()
@@ -149,9 +149,9 @@ public final class ChunkTable {
             (key, value) -> {
               ByteBuffer in = ByteBuffer.wrap(key);
               long number = in.getLong();
-              byte[] name = new byte[in.remaining()];
-              in.get(name);
-              found.put(number, Digest.of(name));
+              byte[] hash = new byte[in.remaining()];
+              in.get(hash);
+              found.put(number, Digest.of(hash));
               return found.size() < max;
             });
     return found;
@@ -162,13 +162,13 @@ public final class ChunkTable {
     store
         .indexes()
         .scan(
-            CHUNK, new byte[0], new byte[0], (name, bytes) -> visitor.test(Digest.of(name), bytes));
+            CHUNK, new byte[0], new byte[0], (hash, bytes) -> visitor.test(Digest.of(hash), bytes));
   }
 
   /** Counts the chunks by scanning all of them. */
   public long count() {
     AtomicLong count = new AtomicLong();
-    forEach((name, bytes) -> count.incrementAndGet() > 0);
+    forEach((hash, bytes) -> count.incrementAndGet() > 0);
     return count.get();
   }
 
@@ -176,12 +176,12 @@ public final class ChunkTable {
    * Returns a chunk. Returns empty for a chunk that is corrupt on disk, so that the chunk is
    * fetched again.
    */
-  public Optional<byte[]> find(Digest name) {
+  public Optional<byte[]> find(Digest hash) {
     try {
       return store
           .indexes()
-          .get(CHUNK, name.bytes())
-          .filter(bytes -> Digest.sha256(bytes).equals(name));
+          .get(CHUNK, hash.bytes())
+          .filter(bytes -> Digest.sha256(bytes).equals(hash));
     } catch (CorruptDataException e) {
       return Optional.empty();
     }

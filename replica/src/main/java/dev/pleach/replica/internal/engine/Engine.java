@@ -38,7 +38,7 @@ import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
 import dev.pleach.replica.internal.archive.ArchiveImporter;
 import dev.pleach.replica.internal.archive.ArchiveSnapshot;
-import dev.pleach.replica.internal.chunk.ChunkFetches;
+import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.ChangePublisher;
 import dev.pleach.replica.internal.commit.CommitPipeline;
@@ -128,7 +128,7 @@ public final class Engine {
   private final DeliveryIntake intake;
   private final Quotas quotas;
   private final ChunkTable chunks;
-  private final ChunkFetches fetches;
+  private final ChunkFetcher fetches;
   private final ChangeReaders changes;
   private final Views views;
   private final RestingDocuments resting;
@@ -200,7 +200,7 @@ public final class Engine {
     quotas = new Quotas(local, scopes, intake);
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
-    fetches = new ChunkFetches(lane, chunks);
+    fetches = new ChunkFetcher(lane, chunks);
     links =
         new PeerLinks(
             ports, lane, jobs, stored, quotas, replicators, intake::forget, fetches, clocks);
@@ -418,7 +418,7 @@ public final class Engine {
     return made;
   }
 
-  public ChunkFetches fetches() {
+  public ChunkFetcher fetches() {
     return fetches;
   }
 

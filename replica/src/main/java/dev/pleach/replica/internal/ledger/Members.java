@@ -52,7 +52,7 @@ final class Members {
     if (hold.isBroken || set.isAny(SetRow.GOING | SetRow.ERASED)) {
       throw new StoreException("it was erased here, or evicted to free disk space");
     }
-    long number = table.last();
+    long number = table.lastNumber();
     Set<Digest> seen = new HashSet<>();
     for (int i = 0; i < names.size(); i++) {
       Digest name = names.get(i);
@@ -106,7 +106,7 @@ final class Members {
     Deque<ChunkSet.Part> parts = new ArrayDeque<>(adopting.getOrDefault(id, new ArrayDeque<>()));
     Ledger.Edit edit = ledger.edit();
     Set<Digest> seen = new HashSet<>();
-    for (int i = 0; i < ChunkTable.TOGETHER && !parts.isEmpty(); i++) {
+    for (int i = 0; i < ChunkTable.CHUNKS_PER_BATCH && !parts.isEmpty(); i++) {
       ChunkSet.Part part = parts.pop();
       if (seen.add(part.name())) {
         table.find(part.name()).ifPresent(chunk -> adopt(edit, id, part, chunk, parts));
@@ -142,7 +142,7 @@ final class Members {
     Ledger.Edit edit = ledger.edit();
     SetRow set = edit.set(id);
     List<Ledger.Row> rows = ledger.page(MEMBERS, id.bytes(), Ledger.ANY, DELETED_PER_STEP);
-    long last = table.last();
+    long last = table.lastNumber();
     for (Ledger.Row row : rows) {
       ByteBuffer value = ByteBuffer.wrap(row.value());
       ChunkTable.deletion(Ledger.second(row.key()), value.getLong(), last).forEach(edit::add);

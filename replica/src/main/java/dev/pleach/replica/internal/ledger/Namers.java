@@ -45,8 +45,8 @@ import java.util.stream.Collectors;
  *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
  *       (1)
  *   <li>{@code chunk-unread}: document (32) → empty value; the document's blocks could not be read
- *   <li>state record {@link ChunkTable#LOOKED}: the {@link StoreTime} up to which all references
- *       are known (8)
+ *   <li>state record {@link ChunkTable#REFERENCE_SCAN_RECORD}: the {@link StoreTime} up to which
+ *       all references are known (8)
  * </ul>
  */
 final class Namers {
@@ -100,7 +100,7 @@ final class Namers {
 
     this.states = states;
     this.finder = finder;
-    Optional<byte[]> record = local.store().states().get(ChunkTable.LOOKED);
+    Optional<byte[]> record = local.store().states().get(ChunkTable.REFERENCE_SCAN_RECORD);
     looked = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
     behind = looked == storeTime() ? Optional.empty() : Optional.of(Ledger.ANY);
     hasRows = ledger.hasAny(NAMED);
@@ -251,7 +251,7 @@ final class Namers {
     }
     looked = storeTime();
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(looked).array();
-    return Optional.of(StateRecord.put(ChunkTable.LOOKED, value));
+    return Optional.of(StateRecord.put(ChunkTable.REFERENCE_SCAN_RECORD, value));
   }
 
   private void look(DocumentId document, Due what, Ledger.Edit edit) {

@@ -19,7 +19,7 @@ import dev.pleach.replica.PoolPeer;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.chunk.ChunkExchange;
-import dev.pleach.replica.internal.chunk.ChunkFetches;
+import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.turns.EngineExecutor;
@@ -113,7 +113,7 @@ public final class PeerLink {
   private final Replicators replicators;
   private final Offenders offenders;
   private final PeerMemories memories;
-  private final ChunkFetches fetches;
+  private final ChunkFetcher fetches;
   private final ChunkExchange chunks;
   private Scheduler.@Nullable Cancellation wake;
   private boolean isTickAsked;
@@ -171,7 +171,7 @@ public final class PeerLink {
       Replicators replicators,
       Offenders offenders,
       PeerMemories memories,
-      ChunkFetches fetches,
+      ChunkFetcher fetches,
       Listener listener) {
     this.listener = listener;
     this.ports = ports;
@@ -179,7 +179,7 @@ public final class PeerLink {
     this.runBehind = runBehind;
     this.fetches = fetches;
     this.chunks =
-        fetches.exchange(
+        fetches.newExchange(
             connection.frameBytesMax(),
             () -> lane.run(() -> step(() -> {})),
             frame -> listener.requestReceived(this, frame));
@@ -243,7 +243,7 @@ public final class PeerLink {
   private void take(byte[] frame) {
     if (!ChunkExchange.isFrame(frame)) {
       session.frame(frame, now());
-    } else if (chunks.take(frame)) {
+    } else if (chunks.receive(frame)) {
       turnResult.delivered(1, 1); // requested chunk bytes count like blocks
     }
   }
@@ -509,7 +509,7 @@ public final class PeerLink {
     turnResult.delivered(delivery.records().size(), result.added());
     if (result.added() > 0) {
       inSync.remove(delivery.scope());
-      fetches.hasGiven(chunks);
+      fetches.recordProvider(chunks);
     }
     result.rejections().stream()
         .filter(Rejection::isSendersFault)

@@ -17,7 +17,7 @@ import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.UnknownScopeException;
-import dev.pleach.replica.internal.chunk.ChunkFetches;
+import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
@@ -59,7 +59,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final Consumer<PeerId> forget;
   private final PeerClocks clocks;
   private final PeerMemories memories;
-  private final ChunkFetches fetches;
+  private final ChunkFetcher fetches;
   private final Map<PeerId, PeerLink> links = new TreeMap<>();
   private final Offenders offenders = new Offenders();
   private final Pools pools;
@@ -79,7 +79,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       PeerLink.BlockSink sink,
       Replicators replicators,
       Consumer<PeerId> forget,
-      ChunkFetches fetches,
+      ChunkFetcher fetches,
       PeerClocks clocks) {
     this.ports = ports;
     this.lane = lane;

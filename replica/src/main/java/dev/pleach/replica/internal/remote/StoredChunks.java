@@ -83,7 +83,8 @@ final class StoredChunks {
   int write() {
     int[] count = {0};
     Optional<byte[]> reached = store.states().get(record);
-    long number = reached.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElseGet(table::last);
+    long number =
+        reached.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElseGet(table::lastNumber);
     if (reached.isEmpty()) {
       count[0] += writeAll();
       reach(number);

@@ -25,39 +25,39 @@ import org.jspecify.annotations.Nullable;
  * Fetches chunks from peers. Each chunk is requested from one peer after another until a peer has
  * it. Several chunks are in flight at a time. Must be used only on the engine thread.
  */
-public final class ChunkFetches {
+public final class ChunkFetcher {
   /**
    * The maximum number of chunks that are requested from one peer at a time, which is half a
    * megabyte in flight.
    */
-  static final int ASKED_OF_ONE = 8;
+  static final int MAX_REQUESTS_PER_PEER = 8;
 
   /** The interval of the check for stalled requests. */
-  private static final Duration ROUND = Duration.ofSeconds(2);
+  private static final Duration ROUND_INTERVAL = Duration.ofSeconds(2);
 
   /**
    * The number of rounds without a received byte after which a request is repeated, because a frame
    * may have been lost.
    */
-  private static final int AGAIN_AFTER = 2;
+  private static final int RETRY_AFTER_ROUNDS = 2;
 
   /**
    * The number of rounds without a received byte after which the chunk is requested from another
    * peer.
    */
-  private static final int GIVEN_UP_AFTER = 15;
+  private static final int GIVE_UP_AFTER_ROUNDS = 15;
 
   /**
    * The number of rounds that a fetch waits for a first peer, because the application may have just
    * started.
    */
-  private static final int NOBODY_FOR = 5;
+  private static final int NO_PEER_TIMEOUT_ROUNDS = 5;
 
   /**
    * The number of peers up to which requests are spread evenly. Also the number of recent providers
    * that are remembered.
    */
-  static final int FEW_MAX = 64;
+  static final int MAX_BALANCED_PEERS = 64;
 
   private static final class Fetch {
     private final Digest name;
@@ -66,10 +66,10 @@ public final class ChunkFetches {
     private final long number;
 
     private final CompletableFuture<byte[]> result = new CompletableFuture<>();
-    private final Set<ChunkExchange> lacking = new HashSet<>();
-    private @Nullable ChunkExchange asked;
+    private final Set<ChunkExchange> peersWithoutChunk = new HashSet<>();
+    private @Nullable ChunkExchange assigned;
     private byte[] bytes = {};
-    private int have;
+    private int bytesReceived;
     private int idleRounds;
 
     Fetch(Digest name, long number) {
@@ -93,12 +93,12 @@ public final class ChunkFetches {
   private final Map<ChunkExchange, Set<Fetch>> peers = new LinkedHashMap<>();
 
   /** The peers that have sent blocks or chunks, most recent first. */
-  private final Deque<ChunkExchange> givers = new ArrayDeque<>();
+  private final Deque<ChunkExchange> recentProviders = new ArrayDeque<>();
 
-  private long wanted;
-  private boolean isRoundDue;
+  private long nextNumber;
+  private boolean isRoundScheduled;
 
-  public ChunkFetches(Scheduler scheduler, ChunkTable table) {
+  public ChunkFetcher(Scheduler scheduler, ChunkTable table) {
     this.scheduler = scheduler;
     this.table = table;
   }
@@ -106,24 +106,24 @@ public final class ChunkFetches {
   /**
    * Creates the chunk exchange of one connection.
    *
-   * @param whenAsking runs when a frame for the peer has been queued
-   * @param whenOther receives the frames that are not about a chunk
+   * @param onFrameQueued runs when a frame for the peer has been queued
+   * @param onOtherFrame receives the frames that are not about a chunk
    */
-  public ChunkExchange exchange(
-      int frameBytesMax, Runnable whenAsking, Consumer<byte[]> whenOther) {
-    return new ChunkExchange(table, this, frameBytesMax, whenAsking, whenOther);
+  public ChunkExchange newExchange(
+      int frameBytesMax, Runnable onFrameQueued, Consumer<byte[]> onOtherFrame) {
+    return new ChunkExchange(table, this, frameBytesMax, onFrameQueued, onOtherFrame);
   }
 
   /** Fetches a chunk; fails with {@link ChunkUnavailableException} if no peer has it. */
   public CompletableFuture<byte[]> fetch(Digest name) {
     Fetch fetch = fetches.get(name);
     if (fetch == null) {
-      fetch = new Fetch(name, wanted++);
+      fetch = new Fetch(name, nextNumber++);
       fetches.put(name, fetch);
       waiting.add(fetch);
-      distribute();
+      assignWaiting();
     }
-    awaitRound();
+    scheduleRound();
     return fetch.result.thenApply(
         bytes -> bytes); // a copy, so that each caller can cancel independently
   }
@@ -131,140 +131,145 @@ public final class ChunkFetches {
   /** Registers a connected peer as a source of chunks. */
   public void connected(ChunkExchange peer) {
     if (peers.putIfAbsent(peer, new HashSet<>()) == null) {
-      distribute();
+      assignWaiting();
     }
   }
 
   /**
    * Records that a peer has sent data. That peer is likely to have the chunks that are needed next.
    */
-  public void hasGiven(ChunkExchange peer) {
+  public void recordProvider(ChunkExchange peer) {
     if (peers.containsKey(peer)) {
-      givers.remove(peer);
-      givers.addFirst(peer);
-      if (givers.size() > FEW_MAX) {
-        givers.removeLast();
+      recentProviders.remove(peer);
+      recentProviders.addFirst(peer);
+      if (recentProviders.size() > MAX_BALANCED_PEERS) {
+        recentProviders.removeLast();
       }
     }
   }
 
   public void disconnected(ChunkExchange peer) {
-    givers.remove(peer);
-    Set<Fetch> asked = peers.remove(peer);
-    if (asked != null) {
-      for (Fetch fetch : asked) {
-        fetch.asked = null;
+    recentProviders.remove(peer);
+    Set<Fetch> assigned = peers.remove(peer);
+    if (assigned != null) {
+      for (Fetch fetch : assigned) {
+        fetch.assigned = null;
         waiting.add(fetch);
       }
       List.copyOf(waiting).forEach(this::failIfAllLack);
-      distribute();
+      assignWaiting();
     }
   }
 
   /** Handles a received part of a chunk. Returns false if the part is not usable. */
-  boolean part(ChunkExchange peer, ChunkFrame part) {
+  boolean onPart(ChunkExchange peer, ChunkFrame part) {
     Fetch fetch = fetches.get(part.chunk());
-    boolean isNews = part.bytes().length > 0;
-    if (fetch == null || fetch.asked != peer || part.from() != fetch.have || !isNews) {
+    boolean hasBytes = part.bytes().length > 0;
+    if (fetch == null
+        || fetch.assigned != peer
+        || part.offset() != fetch.bytesReceived
+        || !hasBytes) {
       return false;
     }
-    askedOf(peer).forEach(other -> other.idleRounds = 0);
+    fetchesAssignedTo(peer).forEach(other -> other.idleRounds = 0);
     if (fetch.bytes.length != part.length()) {
       fetch.bytes = Arrays.copyOf(fetch.bytes, part.length());
     }
-    System.arraycopy(part.bytes(), 0, fetch.bytes, fetch.have, part.bytes().length);
-    fetch.have += part.bytes().length;
-    if (fetch.have == part.length()) {
-      hasCome(peer, fetch);
+    System.arraycopy(part.bytes(), 0, fetch.bytes, fetch.bytesReceived, part.bytes().length);
+    fetch.bytesReceived += part.bytes().length;
+    if (fetch.bytesReceived == part.length()) {
+      onChunkComplete(peer, fetch);
     }
     return true;
   }
 
-  private void hasCome(ChunkExchange peer, Fetch fetch) {
+  private void onChunkComplete(ChunkExchange peer, Fetch fetch) {
     if (Digest.sha256(fetch.bytes).equals(fetch.name)) {
-      askedOf(peer).remove(fetch);
+      fetchesAssignedTo(peer).remove(fetch);
       fetches.remove(fetch.name);
-      hasGiven(peer);
+      recordProvider(peer);
       fetch.result.complete(fetch.bytes);
-      distribute();
+      assignWaiting();
     } else {
-      isLackedBy(peer, fetch);
+      reassign(peer, fetch);
     }
   }
 
-  void lacks(ChunkExchange peer, Digest name) {
+  void onChunkMissing(ChunkExchange peer, Digest name) {
     Fetch fetch = fetches.get(name);
-    if (fetch != null && fetch.asked == peer) {
-      isLackedBy(peer, fetch);
+    if (fetch != null && fetch.assigned == peer) {
+      reassign(peer, fetch);
     }
   }
 
-  private void isLackedBy(ChunkExchange peer, Fetch fetch) {
-    askedOf(peer).remove(fetch);
-    fetch.lacking.add(peer);
-    fetch.asked = null;
-    fetch.have = 0;
+  private void reassign(ChunkExchange peer, Fetch fetch) {
+    fetchesAssignedTo(peer).remove(fetch);
+    fetch.peersWithoutChunk.add(peer);
+    fetch.assigned = null;
+    fetch.bytesReceived = 0;
     waiting.add(fetch);
     failIfAllLack(fetch);
-    distribute();
+    assignWaiting();
   }
 
-  private Set<Fetch> askedOf(ChunkExchange peer) {
+  private Set<Fetch> fetchesAssignedTo(ChunkExchange peer) {
     return peers.getOrDefault(peer, new HashSet<>());
   }
 
   private void failIfAllLack(Fetch fetch) {
     if (!peers.isEmpty()
-        && fetch.lacking.size() >= peers.size()
-        && fetch.lacking.containsAll(peers.keySet())) {
+        && fetch.peersWithoutChunk.size() >= peers.size()
+        && fetch.peersWithoutChunk.containsAll(peers.keySet())) {
       fail(fetch);
     }
   }
 
   /** Assigns waiting fetches to peers that may have the chunk and have spare capacity. */
-  private void distribute() {
-    while (peers.values().stream().anyMatch(ChunkFetches::hasRoom)) {
+  private void assignWaiting() {
+    while (peers.values().stream().anyMatch(ChunkFetcher::hasCapacity)) {
       Optional<Fetch> next =
-          waiting.stream().filter(fetch -> whomToAsk(fetch).isPresent()).findFirst();
+          waiting.stream().filter(fetch -> selectPeer(fetch).isPresent()).findFirst();
       if (next.isEmpty()) {
         return;
       }
-      ask(next.get(), whomToAsk(next.get()).orElseThrow());
+      assign(next.get(), selectPeer(next.get()).orElseThrow());
     }
   }
 
-  private static boolean hasRoom(Set<Fetch> asked) {
-    return asked.size() < ASKED_OF_ONE;
+  private static boolean hasCapacity(Set<Fetch> assigned) {
+    return assigned.size() < MAX_REQUESTS_PER_PEER;
   }
 
   /**
    * Selects the peer for a fetch. Among many peers nearly all lack a given chunk, so the fetch then
    * waits until the most recent provider has capacity.
    */
-  private Optional<ChunkExchange> whomToAsk(Fetch fetch) {
-    if (peers.size() <= FEW_MAX) {
-      return idlest(fetch);
+  private Optional<ChunkExchange> selectPeer(Fetch fetch) {
+    if (peers.size() <= MAX_BALANCED_PEERS) {
+      return leastBusyPeer(fetch);
     }
-    return Stream.concat(givers.stream(), peers.keySet().stream())
-        .filter(peer -> !fetch.lacking.contains(peer))
+    return Stream.concat(recentProviders.stream(), peers.keySet().stream())
+        .filter(peer -> !fetch.peersWithoutChunk.contains(peer))
         .findFirst()
-        .filter(peer -> hasRoom(askedOf(peer)));
+        .filter(peer -> hasCapacity(fetchesAssignedTo(peer)));
   }
 
   /** Returns the least busy of the peers that may have the chunk and have spare capacity. */
-  private Optional<ChunkExchange> idlest(Fetch fetch) {
+  private Optional<ChunkExchange> leastBusyPeer(Fetch fetch) {
     return peers.entrySet().stream()
-        .filter(peer -> hasRoom(peer.getValue()) && !fetch.lacking.contains(peer.getKey()))
+        .filter(
+            peer ->
+                hasCapacity(peer.getValue()) && !fetch.peersWithoutChunk.contains(peer.getKey()))
         .min(Comparator.comparingInt(peer -> peer.getValue().size()))
         .map(Map.Entry::getKey);
   }
 
-  private void ask(Fetch fetch, ChunkExchange peer) {
+  private void assign(Fetch fetch, ChunkExchange peer) {
     waiting.remove(fetch);
-    askedOf(peer).add(fetch);
-    fetch.asked = peer;
+    fetchesAssignedTo(peer).add(fetch);
+    fetch.assigned = peer;
     fetch.idleRounds = 0;
-    peer.want(fetch.name, fetch.have);
+    peer.requestChunk(fetch.name, fetch.bytesReceived);
   }
 
   private void fail(Fetch fetch) {
@@ -273,27 +278,27 @@ public final class ChunkFetches {
     fetch.result.completeExceptionally(new ChunkUnavailableException(fetch.name, peers.size()));
   }
 
-  private void awaitRound() {
-    if (!isRoundDue && !fetches.isEmpty()) {
-      isRoundDue = true;
-      var unused = scheduler.runAfter(ROUND, this::round);
+  private void scheduleRound() {
+    if (!isRoundScheduled && !fetches.isEmpty()) {
+      isRoundScheduled = true;
+      var unused = scheduler.runAfter(ROUND_INTERVAL, this::checkStalledFetches);
     }
   }
 
-  private void round() {
-    isRoundDue = false;
+  private void checkStalledFetches() {
+    isRoundScheduled = false;
     for (Fetch fetch : List.copyOf(fetches.values())) {
       fetch.idleRounds++;
-      ChunkExchange peer = fetch.asked;
-      if (peer == null && peers.isEmpty() && fetch.idleRounds >= NOBODY_FOR) {
+      ChunkExchange peer = fetch.assigned;
+      if (peer == null && peers.isEmpty() && fetch.idleRounds >= NO_PEER_TIMEOUT_ROUNDS) {
         fail(fetch);
-      } else if (peer != null && fetch.idleRounds >= GIVEN_UP_AFTER) {
-        isLackedBy(peer, fetch);
-      } else if (peer != null && fetch.idleRounds % AGAIN_AFTER == 0) {
-        peer.want(fetch.name, fetch.have);
+      } else if (peer != null && fetch.idleRounds >= GIVE_UP_AFTER_ROUNDS) {
+        reassign(peer, fetch);
+      } else if (peer != null && fetch.idleRounds % RETRY_AFTER_ROUNDS == 0) {
+        peer.requestChunk(fetch.name, fetch.bytesReceived);
       }
     }
-    awaitRound();
+    scheduleRound();
   }
 
   /** Fails all pending fetches. Called when the replica closes. */
