@@ -205,7 +205,7 @@ public final class Replica implements AutoCloseable {
    * written.
    */
   public CompletionStage<List<List<Cid>>> editMany(List<DocumentEdit> edits) {
-    return engine.submit(edits.stream().map(LocalEdit::untold).toList());
+    return engine.submit(edits.stream().map(LocalEdit::withCommitsOnly).toList());
   }
 
   /** Begins a transaction, whose edits become visible together on every peer. */
@@ -219,7 +219,7 @@ public final class Replica implements AutoCloseable {
    * the same non-negative value before and after reading views has not seen a partial transaction.
    */
   public long transactionStamp() {
-    return engine.holds().stamp().get();
+    return engine.holds().sequenceLock().get();
   }
 
   /** Applies one edit, like {@link #edit(List)}. */
@@ -241,7 +241,7 @@ public final class Replica implements AutoCloseable {
    */
   public <V, O> DocumentHandle<V, O> document(
       ScopeMembership scope, String id, DataType<?, V, O> type) {
-    engine.types().add(type);
+    engine.types().register(type);
     Digest idHash = scope.secret().idHash(DagCbor.encode(Value.of(id)));
     DocumentName name = new DocumentName(scope.scopeId(), type.number(), idHash);
     return new DocumentHandle<>(executor, engine, name, type);
@@ -551,7 +551,7 @@ public final class Replica implements AutoCloseable {
   public void close() {
     Workers.awaitUninterruptibly(
         ports.scheduler(), closeAsync().toCompletableFuture(), ReplicaShutdown.TIMEOUT);
-    engine.commits().refuse();
+    engine.commits().rejectAll();
   }
 
   // ---- peers

@@ -20,7 +20,7 @@ import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.archive.ArchiveReader;
 import dev.pleach.replica.internal.archive.BlockRun;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.commit.WriteUnit;
+import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.intake.AtHand;
 import dev.pleach.replica.internal.intake.AuthenticBlocks;
 import dev.pleach.replica.internal.intake.AwaitingParents;
@@ -214,7 +214,7 @@ public final class StoreImport {
   }
 
   private void importList(List<BlockRun> list) {
-    WriteUnit writeBatch = newWriteBatch();
+    WriteBatch writeBatch = newWriteBatch();
     Set<DocumentId> inBatch = new HashSet<>();
     for (BlockRun blockRun : list) {
       if (!inBatch.add(blockRun.document())) {
@@ -227,18 +227,18 @@ public final class StoreImport {
     commit(writeBatch);
   }
 
-  private WriteUnit newWriteBatch() {
-    return new WriteUnit(store, rows, signatureBlocks);
+  private WriteBatch newWriteBatch() {
+    return new WriteBatch(store, rows, signatureBlocks);
   }
 
-  private void commit(WriteUnit writeBatch) {
-    writeBatch.keepVouchers();
-    signatureOnlyBlocks.addAll(writeBatch.keptVouchers());
-    rejected.removeIf(writeBatch::keepsAsVoucher);
+  private void commit(WriteBatch writeBatch) {
+    writeBatch.addSignatureBlocks();
+    signatureOnlyBlocks.addAll(writeBatch.addedSignatureBlocks());
+    rejected.removeIf(writeBatch::storesAsSignatureBlock);
     if (!rejected.isEmpty()) {
       throw new MalformedException(rejected.get(0).reason());
     }
-    for (WriteUnit.Draft write : writeBatch.drafts().values()) {
+    for (WriteBatch.DocumentWrite write : writeBatch.documentWrites().values()) {
       added += write.added().size();
       write.blocks().forEach(block -> signatureOnlyBlocks.remove(block.cid()));
     }
@@ -251,7 +251,7 @@ public final class StoreImport {
     }
   }
 
-  private void validate(WriteUnit writeBatch, DocumentName name, List<SignedBlock> blocks) {
+  private void validate(WriteBatch writeBatch, DocumentName name, List<SignedBlock> blocks) {
     if (tombstones.isGone(name.scope(), name.documentId())) {
       skipped += blocks.size();
       return;
@@ -263,7 +263,7 @@ public final class StoreImport {
     }
     Set<Cid> authentic = AuthenticBlocks.of(blocks, bufferedSignatures::isVouched);
     List<SignedBlock> passed = awaitingSignature.pass(sender, name.documentId(), blocks, authentic);
-    writeBatch.vouchersFrom(
+    writeBatch.addSignatureSource(
         bufferedSignatures.vouchers(sender, name.documentId(), passed, authentic));
     ScopeAccess access = logs.getOrDefault(name.documentId(), ScopeAccess.PUBLIC);
     BlockJudge.Report report = validator.take(writeBatch, name, access, passed, authentic, sender);

@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.commit.WriteUnit;
+import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.KeptVouchers;
@@ -23,7 +23,7 @@ public final class StoreLoader {
   private final Store store;
   private final DocumentRows rows;
   private final KeptVouchers signatureBlocks;
-  private WriteUnit writeBatch;
+  private WriteBatch writeBatch;
 
   /** Creates a loader with no pending blocks. */
   public StoreLoader(Store store) {
@@ -34,8 +34,8 @@ public final class StoreLoader {
     this.writeBatch = newWriteBatch();
   }
 
-  private WriteUnit newWriteBatch() {
-    return new WriteUnit(store, rows, signatureBlocks);
+  private WriteBatch newWriteBatch() {
+    return new WriteBatch(store, rows, signatureBlocks);
   }
 
   /**

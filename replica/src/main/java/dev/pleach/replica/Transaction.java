@@ -1,7 +1,7 @@
 package dev.pleach.replica;
 
 import dev.pleach.dag.Cid;
-import dev.pleach.replica.internal.commit.Rehearsal;
+import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +19,10 @@ import java.util.function.BooleanSupplier;
  */
 public final class Transaction {
   private final EngineExecutor executor;
-  private final Rehearsal workspace;
+  private final TransactionWorkspace workspace;
   private boolean isEnded; // Accessed only on the engine thread.
 
-  Transaction(EngineExecutor executor, Rehearsal workspace) {
+  Transaction(EngineExecutor executor, TransactionWorkspace workspace) {
     this.executor = executor;
     this.workspace = workspace;
   }
@@ -52,13 +52,13 @@ public final class Transaction {
   public CompletionStage<Optional<List<Cid>>> commit(BooleanSupplier isValid) {
     return executor.call(
         () -> {
-          Rehearsal current = requireOpen();
+          TransactionWorkspace current = requireOpen();
           isEnded = true;
           return isValid.getAsBoolean() ? current.commit() : Optional.empty();
         });
   }
 
-  private Rehearsal requireOpen() {
+  private TransactionWorkspace requireOpen() {
     if (isEnded) {
       throw new IllegalStateException("this transaction has ended");
     }

@@ -18,7 +18,7 @@ import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.archive.ArchiveFormat;
-import dev.pleach.replica.internal.commit.Pins;
+import dev.pleach.replica.internal.commit.PinnedDocuments;
 import dev.pleach.replica.internal.intake.DeliveryFaults;
 import dev.pleach.replica.internal.peers.AgreedStates;
 import dev.pleach.replica.internal.peers.Offenders;
@@ -76,14 +76,14 @@ class LimitsTest {
 
   @Test
   void pinnedDocuments_overLimit_rejectsPin() {
-    Pins pins = new Pins(store);
-    for (int i = 0; i < Pins.PINNED_MAX; i++) {
+    PinnedDocuments pins = new PinnedDocuments(store);
+    for (int i = 0; i < PinnedDocuments.PINNED_MAX; i++) {
       pins.add(Histories.name("d" + i));
     }
     assertThatThrownBy(() -> pins.add(Histories.NAME)).hasMessageContaining("more than 1024");
     assertThat(pins.remove(Histories.name("d0").documentId())).isTrue();
     pins.add(Histories.NAME);
-    assertThat(pins.all()).hasSize(Pins.PINNED_MAX);
+    assertThat(pins.all()).hasSize(PinnedDocuments.PINNED_MAX);
   }
 
   @Test

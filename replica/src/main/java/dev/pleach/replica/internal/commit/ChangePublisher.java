@@ -30,18 +30,18 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   private final LocalStore local;
   private final Scopes scopes;
-  private final HotDocuments documents;
-  private final Pins pins;
-  private final Holds gate;
+  private final DocumentCache documents;
+  private final PinnedDocuments pins;
+  private final TransactionGate gate;
   private final Subscriptions subscriptions;
   private final ReplicaEvents events;
 
   public ChangePublisher(
       LocalStore local,
       Scopes scopes,
-      HotDocuments documents,
-      Pins pins,
-      Holds gate,
+      DocumentCache documents,
+      PinnedDocuments pins,
+      TransactionGate gate,
       Subscriptions subscriptions,
       ReplicaEvents events) {
     this.local = local;
@@ -61,33 +61,35 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   // ---- new blocks
 
   /** Records the state of a watched document before the store changes. */
-  void beforeNewBlocks(DocumentId id, WriteUnit.Draft draft) {
-    DocumentName name = draft.name();
+  void beforeNewBlocks(DocumentId id, WriteBatch.DocumentWrite write) {
+    DocumentName name = write.name();
     if (isWatchedAndReadable(name.scope(), id)) {
-      draft.shown(draft.isNew() ? documents.blank(name) : documents.open(name).told());
+      write.stateBefore(
+          write.isNew() ? documents.emptyState(name) : documents.open(name).publishedState());
       documents.trimBytes();
     }
   }
 
-  void afterNewBlocks(DocumentId id, WriteUnit.Draft draft, boolean isLocal) {
-    DocumentName name = draft.name();
-    Optional<DocumentSnapshot> before = draft.shown();
+  void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {
+    DocumentName name = write.name();
+    Optional<DocumentSnapshot> before = write.stateBefore();
     if (before.isEmpty() && pins.contains(id) && !local.damage().isDamaged(id)) {
-      documents.open(name).settle(draft.blocks());
+      documents.open(name).mergeDurable(write.blocks());
     } else {
-      documents.ifHot(id).ifPresent(document -> document.settle(draft.blocks()));
+      documents.findCached(id).ifPresent(document -> document.mergeDurable(write.blocks()));
     }
     if (before.isPresent()) {
-      DocumentSnapshot after = draft.state().orElseGet(() -> documents.open(name).told());
-      subscriptions.tell(
+      DocumentSnapshot after =
+          write.stateAfter().orElseGet(() -> documents.open(name).publishedState());
+      subscriptions.notifyListeners(
           new DocumentChange(
               name.scope(),
               id,
               isLocal,
               before.get(),
               after,
-              draft.heads(),
-              decrypt(name, draft.blocks()),
+              write.heads(),
+              decrypt(name, write.blocks()),
               ChangeCause.COMMITTED));
     }
   }
@@ -100,8 +102,8 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     if (subscriptions.isWatched(name.scope(), id)) {
       try {
         List<Block> added = gate.blocksAfter(id, formerHeads);
-        HotDocument document = documents.open(name);
-        document.settle(added);
+        CachedDocument document = documents.open(name);
+        document.mergeDurable(added);
         notifySubscribers(
             ChangeCause.RELEASED,
             name,
@@ -121,14 +123,14 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   /** Notifies listeners that a document is about to leave the store. */
   void beforeRemoval(DocumentName name) {
-    events.tell(any -> any.removing(name));
+    events.tell(listener -> listener.removing(name));
   }
 
   /** Returns the state of a document that is watched and readable, without caching the document. */
   Optional<DocumentSnapshot> stateIfWatched(DocumentName name) {
     try {
       return subscriptions.isWatched(name.scope(), name.documentId())
-          ? Optional.of(documents.glance(name))
+          ? Optional.of(documents.readWithoutCaching(name))
           : Optional.empty();
     } catch (CorruptDataException e) {
       LOG.debug(
@@ -185,7 +187,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
     try {
       DocumentSnapshot before = cached.orElseGet(() -> documents.empty(name.get()).snapshot());
       DocumentSnapshot latest = documents.open(name.get()).snapshot();
-      DocumentSnapshot after = gate.shown(id).map(HotDocument::snapshot).orElse(latest);
+      DocumentSnapshot after = gate.visibleVersion(id).map(CachedDocument::snapshot).orElse(latest);
       notifySubscribers(cause, name.get(), false, before, after, List.of());
     } catch (StoreException e) {
       logUnreadable(id, e);
@@ -195,7 +197,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** A corrupt document that is not cached is published after its repair. */
   private boolean isWatchedAndReadable(ScopeId scope, DocumentId id) {
     return subscriptions.isWatched(scope, id)
-        && (!local.damage().isDamaged(id) || documents.ifHot(id).isPresent());
+        && (!local.damage().isDamaged(id) || documents.findCached(id).isPresent());
   }
 
   private void notifySubscribers(
@@ -207,7 +209,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
       List<Block> added) {
     DocumentId id = name.documentId();
     Frontier heads = cause == ChangeCause.ERASED ? Frontier.EMPTY : local.heads(id);
-    subscriptions.tell(
+    subscriptions.notifyListeners(
         new DocumentChange(
             name.scope(), id, isLocal, before, after, heads, decrypt(name, added), cause));
   }

@@ -48,10 +48,10 @@ public final class CommitPipeline {
     recoverInDoubtCommits();
     Batch batch = commit.toBatch();
     try {
-      if (!batch.equals(EMPTY) && store.commit(batch) instanceof CommitResult.HeadsMoved moved) {
+      if (!batch.equals(EMPTY) && store.commit(batch) instanceof CommitResult.HeadsMoved conflict) {
         throw new IllegalStateException(
             "the heads of "
-                + moved.document()
+                + conflict.document()
                 + " were changed from outside the engine; does another replica use this store?");
       }
     } catch (StoreException e) {

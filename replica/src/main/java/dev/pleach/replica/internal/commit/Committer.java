@@ -27,10 +27,10 @@ public final class Committer {
   private final LocalStore local;
   private final Scopes scopes;
   private final StoredReplica replica;
-  private final HotDocuments documents;
-  private final OwnAuthor author;
-  private final Forks forks;
-  private final Holds gate;
+  private final DocumentCache documents;
+  private final LocalAuthor author;
+  private final ForkTracker forks;
+  private final TransactionGate gate;
   private final CommitPipeline pipeline;
   private final DerivedRows derived;
   private final ChangePublisher publisher;
@@ -41,10 +41,10 @@ public final class Committer {
       LocalStore local,
       Scopes scopes,
       StoredReplica replica,
-      HotDocuments documents,
-      OwnAuthor author,
-      Forks forks,
-      Holds gate,
+      DocumentCache documents,
+      LocalAuthor author,
+      ForkTracker forks,
+      TransactionGate gate,
       CommitPipeline pipeline,
       DerivedRows derived,
       ChangePublisher publisher,
@@ -64,8 +64,8 @@ public final class Committer {
     this.reevaluator = reevaluator;
   }
 
-  public WriteUnit newUnit() {
-    return new WriteUnit(local.store(), local.rows(), local.vouchers(), local.damage());
+  public WriteBatch newWriteBatch() {
+    return new WriteBatch(local.store(), local.rows(), local.vouchers(), local.damage());
   }
 
   /**
@@ -73,8 +73,8 @@ public final class Committer {
    *
    * @param cause {@link ChangeCause#ERASED} or {@link ChangeCause#DISCARDED}
    */
-  public Removal newRemoval(ChangeCause cause) {
-    return new Removal(local, replica, documents, pipeline, derived, publisher, cause);
+  public DocumentRemoval newRemoval(ChangeCause cause) {
+    return new DocumentRemoval(local, replica, documents, pipeline, derived, publisher, cause);
   }
 
   /**
@@ -98,23 +98,23 @@ public final class Committer {
    * @param from the sender of the blocks; empty if this replica wrote them
    * @throws StoreException if the store fails; nothing is published then
    */
-  public void commit(WriteUnit unit, Optional<PeerId> from) {
+  public void commit(WriteBatch writeBatch, Optional<PeerId> from) {
     try {
-      prepare(unit);
-      write(List.of(unit), from);
-      publish(unit, from);
+      prepare(writeBatch);
+      write(List.of(writeBatch), from);
+      publish(writeBatch, from);
     } finally {
       trim();
     }
   }
 
   /** Completes a write batch, and records the current states of its watched documents. */
-  public void prepare(WriteUnit unit) {
+  public void prepare(WriteBatch writeBatch) {
     evictOnFailure(
-        List.of(unit),
+        List.of(writeBatch),
         () -> {
-          unit.keepVouchers();
-          unit.drafts().forEach(publisher::beforeNewBlocks);
+          writeBatch.addSignatureBlocks();
+          writeBatch.documentWrites().forEach(publisher::beforeNewBlocks);
         });
   }
 
@@ -122,8 +122,9 @@ public final class Committer {
    * Writes prepared write batches in one atomic commit. A document must not appear in two of the
    * batches.
    */
-  public void write(List<WriteUnit> units, Optional<PeerId> from) {
-    List<WriteUnit> nonEmpty = units.stream().filter(unit -> !unit.isEmpty()).toList();
+  public void write(List<WriteBatch> writeBatches, Optional<PeerId> from) {
+    List<WriteBatch> nonEmpty =
+        writeBatches.stream().filter(writeBatch -> !writeBatch.isEmpty()).toList();
     if (!nonEmpty.isEmpty()) {
       evictOnFailure(nonEmpty, () -> pipeline.commit(new BlockCommit(nonEmpty, from)));
     }
@@ -133,34 +134,35 @@ public final class Committer {
    * Merges the blocks of a stored write batch, and notifies subscribers and listeners. This step is
    * separate from {@link #write}, so that one document's failure does not affect the other batches.
    */
-  public void publish(WriteUnit unit, Optional<PeerId> from) {
-    if (unit.isEmpty()) {
+  public void publish(WriteBatch writeBatch, Optional<PeerId> from) {
+    if (writeBatch.isEmpty()) {
       return;
     }
     evictOnFailure(
-        List.of(unit),
+        List.of(writeBatch),
         () -> {
-          forks.found(unit.forks());
-          unit.drafts()
+          forks.recordForks(writeBatch.forks());
+          writeBatch
+              .documentWrites()
               .forEach(
-                  (id, draft) -> {
-                    publish(id, draft, from);
+                  (id, write) -> {
+                    publish(id, write, from);
                     documents.trimBytes();
                   });
         });
   }
 
-  private void publish(DocumentId id, WriteUnit.Draft draft, Optional<PeerId> from) {
-    publisher.afterNewBlocks(id, draft, from.isEmpty());
+  private void publish(DocumentId id, WriteBatch.DocumentWrite write, Optional<PeerId> from) {
+    publisher.afterNewBlocks(id, write, from.isEmpty());
     if (from.isPresent()) {
-      author.received(draft.blocks());
+      author.onBlocksReceived(write.blocks());
     }
-    ScopeAccess access = scopes.access(draft.name().scope());
+    ScopeAccess access = scopes.access(write.name().scope());
     if (access != ScopeAccess.PUBLIC
-        && draft.blocks().stream().anyMatch(access::authorizesEarlierBlocks)) {
+        && write.blocks().stream().anyMatch(access::authorizesEarlierBlocks)) {
       reevaluator.reevaluate(List.of(id));
     }
-    notifyListeners(id, draft, from);
+    notifyListeners(id, write, from);
   }
 
   /**
@@ -171,55 +173,59 @@ public final class Committer {
     documents.trim();
   }
 
-  private void notifyListeners(DocumentId id, WriteUnit.Draft draft, Optional<PeerId> from) {
+  private void notifyListeners(
+      DocumentId id, WriteBatch.DocumentWrite write, Optional<PeerId> from) {
     publisher.notifyListeners(
         new ChangeEvent(
             ChangeCause.COMMITTED,
-            draft.name().scope(),
+            write.name().scope(),
             List.of(id),
-            List.copyOf(draft.added()),
+            List.copyOf(write.added()),
             from));
   }
 
-  private void evictOnFailure(List<WriteUnit> units, Runnable step) {
+  private void evictOnFailure(List<WriteBatch> writeBatches, Runnable step) {
     boolean isDone = false;
     try {
       step.run();
       isDone = true;
     } finally {
       if (!isDone) {
-        gate.failed();
-        units.forEach(unit -> unit.drafts().keySet().forEach(documents::evict));
+        gate.onFailed();
+        writeBatches.forEach(
+            writeBatch -> writeBatch.documentWrites().keySet().forEach(documents::evict));
       }
     }
   }
 
   private final class BlockCommit implements PendingCommit {
-    private final List<WriteUnit> units;
+    private final List<WriteBatch> writeBatches;
     private final Optional<PeerId> from;
-    private Holds.Change gateChange = Holds.Change.NONE;
+    private TransactionGate.Change gateChange = TransactionGate.Change.NONE;
 
     /** The documents that an interrupted recovery has already published. */
     private final Set<DocumentId> recovered = new HashSet<>();
 
-    BlockCommit(List<WriteUnit> units, Optional<PeerId> from) {
-      this.units = units;
+    BlockCommit(List<WriteBatch> writeBatches, Optional<PeerId> from) {
+      this.writeBatches = writeBatches;
       this.from = from;
     }
 
     @Override
     public Batch toBatch() {
-      replica.takeUnwritten().forEach(units.get(0)::put);
-      author.unwritten().ifPresent(units.get(0)::put);
-      StoreTime time = StoreTime.read(local.store().indexes()).next();
+      replica.takeUnwritten().forEach(writeBatches.get(0)::put);
+      author.unwrittenRecord().ifPresent(writeBatches.get(0)::put);
+      StoreTime sequence = StoreTime.read(local.store().indexes()).next();
       List<Batch> parts = new ArrayList<>();
-      units.forEach(unit -> parts.add(unit.toBatch(time)));
-      gateChange = gate.plan(units, from);
+      writeBatches.forEach(writeBatch -> parts.add(writeBatch.toBatch(sequence)));
+      gateChange = gate.plan(writeBatches, from);
       parts.addAll(
           derived.forNewBlocks(
-              units, id -> !local.damage().isDamaged(id) && !gate.contains(id), from.isPresent()));
+              writeBatches,
+              id -> !local.damage().isDamaged(id) && !gate.contains(id),
+              from.isPresent()));
       if (!gateChange.records().isEmpty()) {
-        parts.add(releaser.toBatch(gateChange, units));
+        parts.add(releaser.toBatch(gateChange, writeBatches));
       }
       return Batch.of(parts);
     }
@@ -227,32 +233,33 @@ public final class Committer {
     /** Peers compare the scope summaries, so the summaries are updated before any notification. */
     @Override
     public void publish() {
-      author.written();
-      units.forEach(unit -> unit.drafts().forEach(this::updateSummary));
+      author.onRecordWritten();
+      writeBatches.forEach(writeBatch -> writeBatch.documentWrites().forEach(this::updateSummary));
       replica.allMoved();
       releaser.publish(gateChange);
     }
 
     @Override
     public void recover() {
-      gate.failed();
-      for (WriteUnit unit : units) {
-        unit.drafts()
+      gate.onFailed();
+      for (WriteBatch writeBatch : writeBatches) {
+        writeBatch
+            .documentWrites()
             .forEach(
-                (id, draft) -> {
-                  if (local.heads(id).equals(draft.heads()) && recovered.add(id)) {
-                    updateSummary(id, draft);
-                    notifyListeners(id, draft, Optional.empty());
+                (id, write) -> {
+                  if (local.heads(id).equals(write.heads()) && recovered.add(id)) {
+                    updateSummary(id, write);
+                    notifyListeners(id, write, Optional.empty());
                     publisher.reload(id);
                   }
                 });
       }
       releaser.recover(gateChange);
-      gateChange = Holds.Change.NONE;
+      gateChange = TransactionGate.Change.NONE;
     }
 
-    private void updateSummary(DocumentId id, WriteUnit.Draft draft) {
-      replica.moved(draft.name().scope(), id, draft.before(), draft.heads());
+    private void updateSummary(DocumentId id, WriteBatch.DocumentWrite write) {
+      replica.moved(write.name().scope(), id, write.headsBefore(), write.heads());
     }
   }
 }

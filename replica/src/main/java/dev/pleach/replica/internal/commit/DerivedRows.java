@@ -31,7 +31,7 @@ public final class DerivedRows {
   /** The number of documents whose states are in memory at once while their rows are computed. */
   private static final int DOCUMENTS_AT_A_TIME = 256;
 
-  private final HotDocuments documents;
+  private final DocumentCache documents;
   private final HistoryReader histories;
   private final IndexMaintainer indexes;
   private final Function<DocumentId, List<IndexRow>> snapshotDeletions;
@@ -42,7 +42,7 @@ public final class DerivedRows {
    * @param snapshotDeletions returns the deletions of a document's cached snapshot
    */
   public DerivedRows(
-      HotDocuments documents,
+      DocumentCache documents,
       HistoryReader histories,
       IndexMaintainer indexes,
       Function<DocumentId, List<IndexRow>> snapshotDeletions) {
@@ -54,17 +54,18 @@ public final class DerivedRows {
 
   /** Returns the updates for the new blocks of the documents that {@code isVisible} accepts. */
   List<Batch> forNewBlocks(
-      List<WriteUnit> units, Predicate<DocumentId> isVisible, boolean isRemote) {
+      List<WriteBatch> writeBatches, Predicate<DocumentId> isVisible, boolean isRemote) {
     List<Batch> batches = new ArrayList<>();
     List<PendingDocument> pending = new ArrayList<>();
     Map<ScopeId, Boolean> indexed = new HashMap<>();
-    for (WriteUnit unit : units) {
-      unit.drafts()
+    for (WriteBatch writeBatch : writeBatches) {
+      writeBatch
+          .documentWrites()
           .forEach(
-              (id, draft) -> {
-                if (indexed.computeIfAbsent(draft.name().scope(), indexes::isIndexed)
+              (id, write) -> {
+                if (indexed.computeIfAbsent(write.name().scope(), indexes::isIndexed)
                     && isVisible.test(id)) {
-                  pending(draft, isRemote).ifPresent(pending::add);
+                  pending(write, isRemote).ifPresent(pending::add);
                 }
                 if (pending.size() == DOCUMENTS_AT_A_TIME) {
                   batches.add(indexes.update(pending));
@@ -99,23 +100,23 @@ public final class DerivedRows {
     return snapshotDeletions.apply(document);
   }
 
-  private Optional<PendingDocument> pending(WriteUnit.Draft draft, boolean isRemote) {
-    DocumentName name = draft.name();
-    if (!draft.isNew()) {
-      return pending(name, draft.blocks());
+  private Optional<PendingDocument> pending(WriteBatch.DocumentWrite write, boolean isRemote) {
+    DocumentName name = write.name();
+    if (!write.isNew()) {
+      return pending(name, write.blocks());
     }
-    DocumentSnapshot state = draft.state().orElseGet(() -> mergeNew(draft, isRemote));
+    DocumentSnapshot state = write.stateAfter().orElseGet(() -> mergeNew(write, isRemote));
     DocumentId id = name.documentId();
     return Optional.of(
         new PendingDocument(
-            name.scope(), id, true, state, () -> histories.read(id, draft.blocks())));
+            name.scope(), id, true, state, () -> histories.read(id, write.blocks())));
   }
 
   /** Returns empty for an unreadable document. The document is indexed again after its repair. */
   private Optional<PendingDocument> pending(DocumentName name, List<Block> blocks) {
     DocumentId id = name.documentId();
     try {
-      HotDocument document = documents.open(name);
+      CachedDocument document = documents.open(name);
       document.merge(blocks);
       return Optional.of(
           new PendingDocument(
@@ -126,12 +127,12 @@ public final class DerivedRows {
     }
   }
 
-  private DocumentSnapshot mergeNew(WriteUnit.Draft draft, boolean isRemote) {
-    HotDocument document = documents.openNew(draft.name());
-    document.merge(draft.blocks());
+  private DocumentSnapshot mergeNew(WriteBatch.DocumentWrite write, boolean isRemote) {
+    CachedDocument document = documents.openNew(write.name());
+    document.merge(write.blocks());
     if (isRemote) {
-      documents.pass(document).ifPresent(draft::state);
+      documents.detachNew(document).ifPresent(write::stateAfter);
     }
-    return draft.state().orElseGet(document::snapshot);
+    return write.stateAfter().orElseGet(document::snapshot);
   }
 }

@@ -20,28 +20,28 @@ import java.util.function.Function;
  */
 public record LocalEdit<R>(
     DocumentName name,
-    Function<HotDocument, List<Block>> change,
-    BiFunction<HotDocument, List<Block>, R> result) {
+    Function<CachedDocument, List<Block>> change,
+    BiFunction<CachedDocument, List<Block>, R> result) {
 
   /** Returns an edit of a container document. */
   public static LocalEdit<EditResult> of(DocumentEdit edit) {
     return new LocalEdit<>(
         edit.name(),
         document -> document.edit(edit.edit()),
-        (document, made) -> new EditResult(document.id(), cids(made), document.snapshot()));
+        (document, created) -> new EditResult(document.id(), cids(created), document.snapshot()));
   }
 
   /** Returns an edit of a container document whose result is only the list of commits. */
-  public static LocalEdit<List<Cid>> untold(DocumentEdit edit) {
+  public static LocalEdit<List<Cid>> withCommitsOnly(DocumentEdit edit) {
     return new LocalEdit<>(
-        edit.name(), document -> document.edit(edit.edit()), (document, made) -> cids(made));
+        edit.name(), document -> document.edit(edit.edit()), (document, created) -> cids(created));
   }
 
   /** Returns an edit that writes one op, and whose result is the document's new value. */
   public static <V, O> LocalEdit<V> of(
       DocumentName name, DataType<?, V, O> type, Function<V, O> edit) {
     return new LocalEdit<>(
-        name, document -> document.edit(type, edit), (document, made) -> document.view(type));
+        name, document -> document.edit(type, edit), (document, created) -> document.view(type));
   }
 
   private static List<Cid> cids(List<Block> blocks) {

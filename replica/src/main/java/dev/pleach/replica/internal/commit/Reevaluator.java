@@ -17,14 +17,14 @@ import java.util.List;
  */
 public final class Reevaluator {
   private final LocalStore local;
-  private final HotDocuments documents;
+  private final DocumentCache documents;
   private final CommitPipeline pipeline;
   private final DerivedRows derived;
   private final ChangePublisher publisher;
 
   public Reevaluator(
       LocalStore local,
-      HotDocuments documents,
+      DocumentCache documents,
       CommitPipeline pipeline,
       DerivedRows derived,
       ChangePublisher publisher) {

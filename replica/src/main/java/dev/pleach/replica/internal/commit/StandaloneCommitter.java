@@ -26,7 +26,7 @@ import java.util.List;
  * Benchmarks, fuzzers and tests use it to store received blocks in isolation. Not thread-safe.
  */
 public record StandaloneCommitter(
-    LocalStore local, StoredReplica replica, Forks forks, Committer committer) {
+    LocalStore local, StoredReplica replica, ForkTracker forks, Committer committer) {
   /** Creates the committer of a store. */
   public static StandaloneCommitter of(
       Store store, KeyStore keys, Scopes scopes, ReplicaOptions options) {
@@ -34,11 +34,11 @@ public record StandaloneCommitter(
     JobRunner jobs = new JobRunner(new EngineExecutor(new NoScheduler(), ticker), ticker);
     ReplicaEvents events = new ReplicaEvents();
     LocalStore local = new LocalStore(store, events);
-    OwnAuthor author = new OwnAuthor(keys, store);
-    Pins pins = new Pins(store);
-    Forks forks = new Forks(local.rows());
+    LocalAuthor author = new LocalAuthor(keys, store);
+    PinnedDocuments pins = new PinnedDocuments(store);
+    ForkTracker forks = new ForkTracker(local.rows());
     var documents =
-        new HotDocuments(
+        new DocumentCache(
             author::id,
             bytes -> {},
             ticker,
@@ -47,7 +47,7 @@ public record StandaloneCommitter(
             scopes::access,
             () -> 0,
             pins.ids());
-    var gate = new Holds(local, scopes, documents, () -> 0, (peer, scope) -> true);
+    var gate = new TransactionGate(local, scopes, documents, () -> 0, (peer, scope) -> true);
     var pipeline = new CommitPipeline(store, jobs);
     var replica = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
     var derived =

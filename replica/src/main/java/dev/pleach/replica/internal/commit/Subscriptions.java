@@ -18,21 +18,21 @@ import org.slf4j.LoggerFactory;
 public final class Subscriptions {
   private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
 
-  private final Listeners<ScopeId> ofScopes = new Listeners<>();
-  private final Listeners<DocumentId> ofDocuments = new Listeners<>();
+  private final Listeners<ScopeId> scopeListeners = new Listeners<>();
+  private final Listeners<DocumentId> documentListeners = new Listeners<>();
 
   /** Returns the listeners of whole scopes. */
-  public Listeners<ScopeId> ofScopes() {
-    return ofScopes;
+  public Listeners<ScopeId> scopeListeners() {
+    return scopeListeners;
   }
 
   /** Returns the listeners of single documents. */
-  public Listeners<DocumentId> ofDocuments() {
-    return ofDocuments;
+  public Listeners<DocumentId> documentListeners() {
+    return documentListeners;
   }
 
   boolean isWatched(ScopeId scope, DocumentId document) {
-    return ofScopes.byId.containsKey(scope) || ofDocuments.byId.containsKey(document);
+    return scopeListeners.byId.containsKey(scope) || documentListeners.byId.containsKey(document);
   }
 
   /** The listeners, grouped by the id of the scope or document that they observe. */
@@ -44,8 +44,8 @@ public final class Subscriptions {
     }
 
     public void remove(I id, DocumentListener listener) {
-      List<DocumentListener> own = byId.get(id);
-      if (own != null && own.remove(listener) && own.isEmpty()) {
+      List<DocumentListener> listeners = byId.get(id);
+      if (listeners != null && listeners.remove(listener) && listeners.isEmpty()) {
         byId.remove(id);
       }
     }
@@ -55,10 +55,10 @@ public final class Subscriptions {
     }
   }
 
-  void tell(DocumentChange change) {
-    List<DocumentListener> told = new ArrayList<>(ofScopes.of(change.scope()));
-    told.addAll(ofDocuments.of(change.document()));
-    for (DocumentListener listener : told) {
+  void notifyListeners(DocumentChange change) {
+    List<DocumentListener> recipients = new ArrayList<>(scopeListeners.of(change.scope()));
+    recipients.addAll(documentListeners.of(change.document()));
+    for (DocumentListener listener : recipients) {
       try {
         listener.changed(change);
       } catch (RuntimeException e) {

@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes documents visible that no longer wait for the rest of a transaction. The {@link Holds}
- * decides which documents wait. Must be used only on the engine thread.
+ * Makes documents visible that no longer wait for the rest of a transaction. The {@link
+ * TransactionGate} decides which documents wait. Must be used only on the engine thread.
  */
 public final class TransactionReleaser implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(TransactionReleaser.class);
   private static final Duration EXPIRY_CHECK_INTERVAL = Duration.ofHours(1);
 
   private final LocalStore local;
-  private final Holds gate;
+  private final TransactionGate gate;
   private final CommitPipeline pipeline;
   private final DerivedRows derived;
   private final ChangePublisher publisher;
@@ -35,7 +35,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
 
   public TransactionReleaser(
       LocalStore local,
-      Holds gate,
+      TransactionGate gate,
       CommitPipeline pipeline,
       DerivedRows derived,
       ChangePublisher publisher,
@@ -86,12 +86,13 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
    * Returns the writes for a change of the gate. The write batches contain the rows of their own
    * documents.
    */
-  Batch toBatch(Holds.Change change, List<WriteUnit> units) {
+  Batch toBatch(TransactionGate.Change change, List<WriteBatch> writeBatches) {
     if (change.released().isEmpty()) {
       return Batch.ofStates(change.records());
     }
     Set<DocumentId> others = new LinkedHashSet<>(change.released().keySet());
-    units.forEach(unit -> unit.drafts().keySet().forEach(others::remove));
+    writeBatches.forEach(
+        writeBatch -> writeBatch.documentWrites().keySet().forEach(others::remove));
     List<DocumentName> names = others.stream().flatMap(id -> local.name(id).stream()).toList();
     List<IndexRow> rows = new MovedDocuments(local.store().indexes()).again(others);
     Batch own = new Batch(List.of(), List.of(), rows, change.records());
@@ -99,8 +100,8 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   }
 
   /** Publishes the released documents after the batch has become durable. */
-  void publish(Holds.Change change) {
-    gate.written();
+  void publish(TransactionGate.Change change) {
+    gate.onWritten();
     change
         .released()
         .forEach(
@@ -111,26 +112,26 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
   }
 
   /** Publishes a change whose write failed, if the change reached the store. */
-  void recover(Holds.Change change) {
-    gate.failed();
+  void recover(TransactionGate.Change change) {
+    gate.onFailed();
     boolean isStored = change.released().keySet().stream().noneMatch(gate::contains);
-    publish(isStored ? change : Holds.Change.NONE);
+    publish(isStored ? change : TransactionGate.Change.NONE);
   }
 
-  private void commit(Supplier<Holds.Change> plan) {
+  private void commit(Supplier<TransactionGate.Change> plan) {
     try {
       pipeline.commit(new Release(plan));
     } catch (RuntimeException e) {
-      gate.failed();
+      gate.onFailed();
       throw e;
     }
   }
 
   private final class Release implements PendingCommit {
-    private final Supplier<Holds.Change> plan;
-    private Holds.Change change = Holds.Change.NONE;
+    private final Supplier<TransactionGate.Change> plan;
+    private TransactionGate.Change change = TransactionGate.Change.NONE;
 
-    Release(Supplier<Holds.Change> plan) {
+    Release(Supplier<TransactionGate.Change> plan) {
       this.plan = plan;
     }
 

@@ -4,9 +4,9 @@ import dev.pleach.crdt.DataType;
 import dev.pleach.crdt.DocumentSnapshot;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.DocumentName;
-import dev.pleach.replica.internal.commit.Holds;
-import dev.pleach.replica.internal.commit.HotDocument;
-import dev.pleach.replica.internal.commit.HotDocuments;
+import dev.pleach.replica.internal.commit.CachedDocument;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.store.Erased;
 import java.util.Optional;
@@ -16,16 +16,17 @@ import java.util.Optional;
  * parts of an incomplete transaction; the <i>latest</i> state includes all stored blocks.
  *
  * <p>The methods may load a document into the cache but never evict one, so they are safe during a
- * commit. Other callers call {@link HotDocuments#trim} first. Must be used only on the engine
+ * commit. Other callers call {@link DocumentCache#trim} first. Must be used only on the engine
  * thread.
  */
 final class DocumentReader {
-  private final HotDocuments documents;
+  private final DocumentCache documents;
   private final RestingDocuments snapshots;
-  private final Holds holds;
+  private final TransactionGate holds;
   private final Erased erased;
 
-  DocumentReader(HotDocuments documents, RestingDocuments snapshots, Holds holds, Erased erased) {
+  DocumentReader(
+      DocumentCache documents, RestingDocuments snapshots, TransactionGate holds, Erased erased) {
     this.documents = documents;
     this.snapshots = snapshots;
     this.holds = holds;
@@ -34,7 +35,7 @@ final class DocumentReader {
 
   /** Returns the visible state, or empty if the document has no stored block. */
   Optional<DocumentSnapshot> visible(DocumentId document) {
-    return holds.shown(document).map(HotDocument::snapshot).or(() -> latest(document));
+    return holds.visibleVersion(document).map(CachedDocument::snapshot).or(() -> latest(document));
   }
 
   /**
@@ -44,7 +45,7 @@ final class DocumentReader {
    */
   <V> V visible(DocumentName first, DataType<?, V, ?> type) {
     DocumentName name = erased.current(first);
-    return holds.shown(name.documentId()).orElseGet(() -> documents.open(name)).view(type);
+    return holds.visibleVersion(name.documentId()).orElseGet(() -> documents.open(name)).view(type);
   }
 
   /** Returns the latest state, or empty if the document has no stored block. */

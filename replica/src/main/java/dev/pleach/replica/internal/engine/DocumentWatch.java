@@ -24,7 +24,7 @@ final class DocumentWatch implements DocumentListener {
    * @param changed runs after each change
    */
   DocumentWatch(Subscriptions subscriptions, Erased erased, DocumentName first, Runnable changed) {
-    this.listeners = subscriptions.ofDocuments();
+    this.listeners = subscriptions.documentListeners();
     this.erased = erased;
     this.first = first;
     this.changed = changed;

@@ -43,20 +43,20 @@ import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.ChangePublisher;
 import dev.pleach.replica.internal.commit.CommitPipeline;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.DataTypes;
+import dev.pleach.replica.internal.commit.DataTypeRegistry;
 import dev.pleach.replica.internal.commit.DerivedRows;
-import dev.pleach.replica.internal.commit.Forks;
-import dev.pleach.replica.internal.commit.Holds;
-import dev.pleach.replica.internal.commit.HotDocuments;
-import dev.pleach.replica.internal.commit.LocalCommits;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.commit.ForkTracker;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
-import dev.pleach.replica.internal.commit.OwnAuthor;
-import dev.pleach.replica.internal.commit.Pins;
+import dev.pleach.replica.internal.commit.PinnedDocuments;
 import dev.pleach.replica.internal.commit.Reevaluator;
-import dev.pleach.replica.internal.commit.Rehearsal;
-import dev.pleach.replica.internal.commit.Removal;
 import dev.pleach.replica.internal.commit.Subscriptions;
+import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
+import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.erasure.Eraser;
 import dev.pleach.replica.internal.erasure.ErasureLists;
 import dev.pleach.replica.internal.erasure.OwnEdits;
@@ -109,19 +109,19 @@ public final class Engine {
   private final JobRunner jobs;
   private final ReplicaEvents events = new ReplicaEvents();
   private final LocalStore local;
-  private final OwnAuthor author;
-  private final Pins pins;
-  private final Forks forks;
+  private final LocalAuthor author;
+  private final PinnedDocuments pins;
+  private final ForkTracker forks;
   private final Scopes scopes;
   private final HistoryReader histories;
   private final CommitPipeline pipeline;
-  private final Holds holds;
+  private final TransactionGate holds;
   private final TransactionReleaser releaser;
   private final Subscriptions subscriptions = new Subscriptions();
-  private final HotDocuments documents;
+  private final DocumentCache documents;
   private final StoredReplica stored;
   private final Committer committer;
-  private final LocalCommits commits;
+  private final LocalCommitQueue commits;
   private final AwaitingParents awaitingParents;
   private final Replicators replicators;
   private final PeerLinks links;
@@ -148,13 +148,13 @@ public final class Engine {
 
     // The stored documents and the read path.
     local = new LocalStore(store, events);
-    author = new OwnAuthor(ports.keys(), store);
-    pins = new Pins(store);
-    forks = new Forks(local.rows());
+    author = new LocalAuthor(ports.keys(), store);
+    pins = new PinnedDocuments(store);
+    forks = new ForkTracker(local.rows());
     scopes = new Scopes(new MemberLogs(ports, author::id, local.blocks(), events));
     histories = new HistoryReader(local, scopes);
     documents =
-        new HotDocuments(
+        new DocumentCache(
             author::id,
             ports.entropy(),
             ports.ticker(),
@@ -163,7 +163,7 @@ public final class Engine {
             scopes::access,
             clocks,
             pins.ids());
-    holds = new Holds(local, scopes, documents, ports.wallClock(), this::mayBring);
+    holds = new TransactionGate(local, scopes, documents, ports.wallClock(), this::mayBring);
     resting = new RestingDocuments(lane, jobs, ports.ticker(), local, scopes, documents);
     reader = new DocumentReader(documents, resting, holds, local.erased());
     views = new Views(store, lane, jobs, scopes, histories, documents, reader::visible);
@@ -192,7 +192,7 @@ public final class Engine {
             publisher,
             releaser,
             reevaluator);
-    commits = new LocalCommits(lane, options, documents, local, scopes, author, committer);
+    commits = new LocalCommitQueue(lane, options, documents, local, scopes, author, committer);
 
     // Peers.
     awaitingParents = new AwaitingParents(options);
@@ -250,7 +250,7 @@ public final class Engine {
   public void accept(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = memberLog(database);
     if (log.role().isPresent() && !log.isJoined()) {
-      Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
+      DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
       removal.remove(log.name());
       removal.commit(true);
       log.resetJoin();
@@ -301,11 +301,11 @@ public final class Engine {
     return scopes;
   }
 
-  public OwnAuthor author() {
+  public LocalAuthor author() {
     return author;
   }
 
-  public Holds holds() {
+  public TransactionGate holds() {
     return holds;
   }
 
@@ -339,13 +339,20 @@ public final class Engine {
         calls, local, scopes, events, committer, self, ports.entropy(), databases);
   }
 
-  public LocalCommits commits() {
+  public LocalCommitQueue commits() {
     return commits;
   }
 
-  public Rehearsal rehearsal() {
-    return new Rehearsal(
-        documents, local, scopes, author, holds.stamp(), committer, commits, ports.entropy());
+  public TransactionWorkspace rehearsal() {
+    return new TransactionWorkspace(
+        documents,
+        local,
+        scopes,
+        author,
+        holds.sequenceLock(),
+        committer,
+        commits,
+        ports.entropy());
   }
 
   /** Queues local edits. May be called from any thread. */
@@ -518,7 +525,7 @@ public final class Engine {
   }
 
   /** Returns the registry of data types. */
-  public DataTypes types() {
+  public DataTypeRegistry types() {
     return documents.types();
   }
 
@@ -533,7 +540,7 @@ public final class Engine {
 
   public Subscription subscribe(ScopeId scope, DocumentListener listener) {
     scopes.require(scope);
-    subscriptions.ofScopes().add(scope, listener);
+    subscriptions.scopeListeners().add(scope, listener);
     return () -> lane.call(() -> unsubscribe(scope, listener));
   }
 
@@ -573,7 +580,7 @@ public final class Engine {
   }
 
   private boolean unsubscribe(ScopeId scope, DocumentListener listener) {
-    subscriptions.ofScopes().remove(scope, listener);
+    subscriptions.scopeListeners().remove(scope, listener);
     return true;
   }
 
@@ -629,7 +636,7 @@ public final class Engine {
         links.offenders(),
         local.damage().list(),
         List.copyOf(pins.ids()),
-        author.former());
+        author.formerAuthors());
   }
 
   /** Stores the sync states, if possible, so that the next sync with each peer is cheaper. */

@@ -14,7 +14,7 @@ import dev.pleach.port.Scheduler;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.LocalMemberLog;
 import dev.pleach.replica.internal.access.MemberLogs;
-import dev.pleach.replica.internal.commit.LocalCommits;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -53,7 +53,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   private final Recount recount;
   private final Consumer<ScopeMembership> join;
   private final Consumer<List<ScopeId>> offer;
-  private final LocalCommits commits;
+  private final LocalCommitQueue commits;
   private final Entropy entropy;
   private final Set<DatabaseId> moved = new LinkedHashSet<>();
 
@@ -81,7 +81,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
       Entropy entropy,
       Scopes scopes,
       Recount recount,
-      LocalCommits commits,
+      LocalCommitQueue commits,
       Consumer<ScopeMembership> join,
       Consumer<List<ScopeId>> offer) {
     this.commits = commits;

@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.engine;
 import dev.pleach.dag.block.Block;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.internal.access.LocalMemberLog;
-import dev.pleach.replica.internal.commit.HotDocument;
+import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +36,7 @@ final class MemberEntry {
         (document, made) -> true);
   }
 
-  private static void writeKeys(LocalMemberLog log, HotDocument document, List<Block> made) {
+  private static void writeKeys(LocalMemberLog log, CachedDocument document, List<Block> made) {
     for (Optional<byte[]> key = log.pendingKeyEntry();
         key.isPresent();
         key = log.pendingKeyEntry()) {
@@ -57,8 +57,8 @@ final class MemberEntry {
     }
   }
 
-  private static Block write(LocalMemberLog log, HotDocument document, byte[] payload) {
-    Block made = document.write(payload, log.heads());
+  private static Block write(LocalMemberLog log, CachedDocument document, byte[] payload) {
+    Block made = document.appendMemberLogEntry(payload, log.heads());
     log.addLocalEntry(made);
     return made;
   }

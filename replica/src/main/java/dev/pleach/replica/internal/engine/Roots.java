@@ -9,7 +9,7 @@ import dev.pleach.dag.block.StateRoot;
 import dev.pleach.port.HeadStore;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ReplicaRoots;
-import dev.pleach.replica.internal.commit.HotDocuments;
+import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -54,7 +54,7 @@ final class Roots implements ReplicaEvents.Listener {
   private final LocalStore local;
   private final Scopes scopes;
 
-  private final HotDocuments documents;
+  private final DocumentCache documents;
   private final RestingDocuments resting;
   private Map<ScopeId, byte[]> remembered = new HashMap<>();
   private Optional<Answer> last = Optional.empty();
@@ -63,7 +63,7 @@ final class Roots implements ReplicaEvents.Listener {
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
-      HotDocuments documents,
+      DocumentCache documents,
       RestingDocuments resting) {
     this.jobs = jobs;
     this.heads = local.store().heads();
@@ -212,6 +212,6 @@ final class Roots implements ReplicaEvents.Listener {
       documents.trim();
       return resting.read(id).orElseThrow();
     }
-    return documents.glance(entry.name());
+    return documents.readWithoutCaching(entry.name());
   }
 }

@@ -6,7 +6,7 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.StateRecord;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -76,7 +76,7 @@ final class Discards {
     ScopeId scope = left.keySet().iterator().next();
     List<DocumentId> page =
         local.rows().pageOfScope(scope, Objects.requireNonNull(left.get(scope)), PAGE);
-    Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
+    DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
     for (DocumentId document : page) {
       local
           .rows()

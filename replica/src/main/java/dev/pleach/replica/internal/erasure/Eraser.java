@@ -9,8 +9,8 @@ import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.DocumentEdit;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.commit.HotDocuments;
-import dev.pleach.replica.internal.commit.LocalCommits;
+import dev.pleach.replica.internal.commit.DocumentCache;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Erased;
@@ -35,9 +35,9 @@ public final class Eraser {
 
   private final LocalStore local;
   private final Scopes scopes;
-  private final HotDocuments documents;
+  private final DocumentCache documents;
 
-  private final LocalCommits commits;
+  private final LocalCommitQueue commits;
   private final Erased erased;
   private final DocumentName list;
   private final ScopeMembership scope;
@@ -51,8 +51,8 @@ public final class Eraser {
   public Eraser(
       LocalStore local,
       Scopes scopes,
-      HotDocuments documents,
-      LocalCommits commits,
+      DocumentCache documents,
+      LocalCommitQueue commits,
       ScopeId list,
       ScopeMembership scope) {
     if (!Arrays.equals(
@@ -108,7 +108,8 @@ public final class Eraser {
     byte[] whole = new Erasure(scope.secret(), true, List.of()).toBytes();
     commits.commitNow(
         List.of(
-            new LocalEdit<>(list, document -> document.erase(whole), (document, made) -> made),
+            new LocalEdit<>(
+                list, document -> document.appendErasure(whole), (document, made) -> made),
             write(scopes.require(list.scope()), () -> entries)),
         List.of());
   }
@@ -159,7 +160,8 @@ public final class Eraser {
         next,
         document -> {
           List<Block> made = new ArrayList<>();
-          edits.forEach(edit -> made.addAll(LocalEdit.untold(edit).change().apply(document)));
+          edits.forEach(
+              edit -> made.addAll(LocalEdit.withCommitsOnly(edit).change().apply(document)));
           return made;
         },
         (document, made) ->
@@ -188,7 +190,7 @@ public final class Eraser {
         document -> {
           List<Block> made = new ArrayList<>();
           for (List<Erasure.Entry> some : blocks(entries.get())) {
-            made.addAll(document.erase(new Erasure(of.secret(), false, some).toBytes()));
+            made.addAll(document.appendErasure(new Erasure(of.secret(), false, some).toBytes()));
           }
           return made;
         },

@@ -11,7 +11,7 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Arrivals;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -216,8 +216,8 @@ public final class ErasureLists implements ReplicaEvents.Listener {
    * later.
    */
   public void discard(ScopeId scope) {
-    Removal removal = committer.newRemoval(ChangeCause.DISCARDED);
-    removal.note(scope, Erased.Losses::withDiscard);
+    DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
+    removal.updateRemovals(scope, Erased.Losses::withDiscard);
     removal.put(Discards.record(scope));
     removal.commit(true);
     beginDiscard(scope);

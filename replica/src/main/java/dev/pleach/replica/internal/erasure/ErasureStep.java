@@ -7,7 +7,7 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.Removal;
+import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
 import java.util.LinkedHashMap;
@@ -20,9 +20,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies erasures as one {@link Removal}. Applying an erasure is idempotent, and the order of
- * erasures does not matter: an erased document is erased in all its history generations, including
- * generations that another device has written concurrently. Must be used only on the engine thread.
+ * Applies erasures as one {@link DocumentRemoval}. Applying an erasure is idempotent, and the order
+ * of erasures does not matter: an erased document is erased in all its history generations,
+ * including generations that another device has written concurrently. Must be used only on the
+ * engine thread.
  */
 final class ErasureStep {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureStep.class);
@@ -34,7 +35,7 @@ final class ErasureStep {
   private final Erased erased;
   private final NextEditions editions;
   private final OwnEdits own;
-  private final Removal removal;
+  private final DocumentRemoval removal;
 
   /** The history generations that may need further work after this batch. */
   private final Set<DocumentId> due = new LinkedHashSet<>();
@@ -56,7 +57,7 @@ final class ErasureStep {
     own.begin();
   }
 
-  Removal removal() {
+  DocumentRemoval removal() {
     return removal;
   }
 
@@ -71,7 +72,8 @@ final class ErasureStep {
 
   void obey(Erasure erasure, ScopeId scope) {
     if (erasure.isWhole() && !erased.isWhole(scope)) {
-      removal.note(scope, lost -> lost.withErasure().withWhole(Optional.of(erasure.secret())));
+      removal.updateRemovals(
+          scope, lost -> lost.withErasure().withWhole(Optional.of(erasure.secret())));
       removal.put(Discards.record(scope));
       wholeScopes.add(scope);
     }
@@ -107,7 +109,7 @@ final class ErasureStep {
               || due.contains(next.documentId());
       own.lose(name, waiting.isEmpty() ? seen : waiting.get(0).entry().seen());
       waiting.forEach(one -> removal.put(NextEditions.delete(one)));
-      removal.mark(name, ERASED);
+      removal.setTombstone(name, ERASED);
       removal.remove(name);
       name = next;
     }
@@ -141,7 +143,7 @@ final class ErasureStep {
     ready.ifPresent(
         one -> {
           own.carryOver(one.name(), one.entry().seen(), removal);
-          removal.mark(one.name(), REPLACED);
+          removal.setTombstone(one.name(), REPLACED);
           removal.remove(one.name());
           vacated.put(one.name(), one.name());
           due.add(one.name().documentId()); // the previous generation may wait for this one
@@ -161,7 +163,7 @@ final class ErasureStep {
    */
   void undo(Erasure erasure, ScopeId scope) {
     if (erasure.isWhole() && erased.isWhole(scope)) {
-      removal.note(scope, lost -> lost.withDiscard().withWhole(Optional.empty()));
+      removal.updateRemovals(scope, lost -> lost.withDiscard().withWhole(Optional.empty()));
     }
     for (Erasure.Entry entry : erasure.entries()) {
       DocumentName name = entry.name(scope);
@@ -169,17 +171,18 @@ final class ErasureStep {
           .filter(one -> one.entry().edition().equals(entry.edition()))
           .forEach(one -> removal.put(NextEditions.delete(one)));
       if (erased.mark(name).isPresent()) {
-        removal.succeed(erased.current(name), name); // the current generation is no longer visible
+        removal.addReplacement(
+            erased.current(name), name); // the current generation is no longer visible
       }
       while (erased.mark(name).isPresent()) {
-        removal.mark(name, Optional.empty());
+        removal.setTombstone(name, Optional.empty());
         name = Erased.nextEdition(name);
       }
     }
   }
 
   void commit(boolean isLocal) {
-    vacated.forEach((name, former) -> removal.succeed(erased.current(name), former));
+    vacated.forEach((name, former) -> removal.addReplacement(erased.current(name), former));
     own.remember(removal);
     removal.commit(isLocal);
     own.tell();

@@ -23,10 +23,10 @@ import dev.pleach.replica.LostEdits;
 import dev.pleach.replica.NotAllowedException;
 import dev.pleach.replica.Subscription;
 import dev.pleach.replica.internal.access.ScopeAccess;
-import dev.pleach.replica.internal.commit.LocalCommits;
+import dev.pleach.replica.internal.commit.DocumentRemoval;
+import dev.pleach.replica.internal.commit.LocalAuthor;
+import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
-import dev.pleach.replica.internal.commit.OwnAuthor;
-import dev.pleach.replica.internal.commit.Removal;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.Erased;
@@ -73,9 +73,9 @@ public final class OwnEdits {
   private final LocalStore local;
   private final Scopes scopes;
   private final HistoryReader histories;
-  private final OwnAuthor author;
+  private final LocalAuthor author;
 
-  private final LocalCommits commits;
+  private final LocalCommitQueue commits;
   private final WallClock clock;
   private final List<Consumer<LostEdits>> listeners = new CopyOnWriteArrayList<>();
 
@@ -88,8 +88,8 @@ public final class OwnEdits {
       LocalStore local,
       Scopes scopes,
       HistoryReader histories,
-      OwnAuthor author,
-      LocalCommits commits,
+      LocalAuthor author,
+      LocalCommitQueue commits,
       WallClock clock) {
     this.local = local;
     this.scopes = scopes;
@@ -103,7 +103,7 @@ public final class OwnEdits {
   /** Starts a new batch. */
   void begin() {
     upcoming.clear();
-    authors = new HashSet<>(author.former());
+    authors = new HashSet<>(author.formerAuthors());
     authors.add(author.id());
   }
 
@@ -148,7 +148,7 @@ public final class OwnEdits {
    *
    * @throws RuntimeException if the edits cannot be rebased now; the document must then be retained
    */
-  void carryOver(DocumentName name, SeenChains seen, Removal removal) {
+  void carryOver(DocumentName name, SeenChains seen, DocumentRemoval removal) {
     DocumentId id = name.documentId();
     List<Block> history = historyIfUnseen(id, seen);
     Set<Cid> unseen = unseen(history, seen);
@@ -178,7 +178,7 @@ public final class OwnEdits {
     DocumentSnapshot with = merged(name, history, hidden::contains);
     DocumentSnapshot without =
         merged(name, history, cid -> hidden.contains(cid) || unseen.contains(cid));
-    return LocalEdit.untold(
+    return LocalEdit.withCommitsOnly(
         new DocumentEdit(
             Erased.nextEdition(name),
             (editor, now) -> Transcript.redo(without, with, now, editor)));
@@ -194,7 +194,7 @@ public final class OwnEdits {
   }
 
   /** Adds the state record with the lost edits of the current batch to the removal. */
-  void remember(Removal removal) {
+  void remember(DocumentRemoval removal) {
     if (!upcoming.isEmpty()) {
       List<LostEdits> all = new ArrayList<>(lost());
       all.addAll(upcoming);

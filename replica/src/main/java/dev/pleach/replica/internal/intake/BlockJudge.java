@@ -9,7 +9,7 @@ import dev.pleach.dag.block.Rejection;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.access.ScopeAccess;
-import dev.pleach.replica.internal.commit.WriteUnit;
+import dev.pleach.replica.internal.commit.WriteBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -31,7 +31,7 @@ import java.util.TreeSet;
  * author in the same delivery reaches it through {@code back} links. Those links are hashes, so the
  * signature covers the entire chain. Parent links do not authenticate a block.
  *
- * <p>This class does not write to the store. It adds accepted blocks to a {@link WriteUnit}. Must
+ * <p>This class does not write to the store. It adds accepted blocks to a {@link WriteBatch}. Must
  * be used only on the engine thread.
  */
 public final class BlockJudge {
@@ -80,7 +80,7 @@ public final class BlockJudge {
    *     back} links
    */
   public Report take(
-      WriteUnit unit,
+      WriteBatch unit,
       DocumentName name,
       ScopeAccess access,
       List<SignedBlock> blocks,
@@ -96,7 +96,7 @@ public final class BlockJudge {
 
   /** The state of the validation of one delivery. */
   private final class Trial {
-    private final WriteUnit unit;
+    private final WriteBatch unit;
     private final DocumentName name;
     private final DocumentId document;
     private final ScopeAccess access;
@@ -106,7 +106,7 @@ public final class BlockJudge {
     /** The blocks from the orphan buffer that other peers had sent. */
     private final Set<Cid> ofOthers = new HashSet<>();
 
-    Trial(WriteUnit unit, DocumentName name, ScopeAccess access, PeerId sender, Report report) {
+    Trial(WriteBatch unit, DocumentName name, ScopeAccess access, PeerId sender, Report report) {
       this.unit = unit;
       this.name = name;
       this.document = name.documentId();

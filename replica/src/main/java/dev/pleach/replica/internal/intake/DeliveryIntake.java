@@ -19,7 +19,7 @@ import dev.pleach.replica.Problem;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.commit.WriteUnit;
+import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.peers.PeerLink;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -128,8 +128,8 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       blocks.sort(Comparator.comparing(SignedBlock::block, Block.TOPOLOGICAL));
       Set<Cid> authentic = new HashSet<>();
       blocks.forEach(signed -> authentic.add(signed.block().cid()));
-      WriteUnit unit = committer.newUnit();
-      unit.vouchersFrom(atHand.vouchers(self, document, blocks, authentic));
+      WriteBatch unit = committer.newWriteBatch();
+      unit.addSignatureSource(atHand.vouchers(self, document, blocks, authentic));
       ScopeAccess access = scopes.access(membership.get().scopeId());
       judge.take(unit, name.orElseThrow(), access, blocks, authentic, self);
       committer.commit(unit, Optional.of(self));
@@ -223,7 +223,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       List<Rejection> malformed,
       int mended,
       BlockJudge.Report report,
-      WriteUnit unit) {}
+      WriteBatch unit) {}
 
   /**
    * Validates a delivery. Returns empty if blocks of the document are not accepted here, or cannot
@@ -231,7 +231,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    */
   private Optional<Judged> judge(Delivery delivery, PeerId from) {
     Optional<ScopeAccess> place = accessOf.apply(delivery.scope());
-    WriteUnit judged = committer.newUnit();
+    WriteBatch judged = committer.newWriteBatch();
     Optional<DocumentName> name =
         judged
             .entry(delivery.document())
@@ -264,22 +264,22 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     if (local.damage().lacksPack(document)) {
       news.clear(); // the blocks are sent again once the stored blocks are known
     }
-    judged.vouchersFrom(atHand.vouchers(from, document, news, authentic));
+    judged.addSignatureSource(atHand.vouchers(from, document, news, authentic));
     BlockJudge.Report report = judge.take(judged, name.get(), access, news, authentic, from);
-    WriteUnit unit = judged.proven();
+    WriteBatch unit = judged.withoutUnauthenticated();
     committer.prepare(unit);
     return Optional.of(new Judged(delivery, malformed, mended.size(), report, unit));
   }
 
   private DeliveryResult resultOf(Judged judged, PeerId from) {
-    WriteUnit unit = judged.unit();
-    if (!unit.keptVouchers().isEmpty()) {
+    WriteBatch unit = judged.unit();
+    if (!unit.addedSignatureBlocks().isEmpty()) {
       awaitingParents.excuse(from); // the peer sends signed descendants ahead of their ancestors
     }
     faults.thrownOut(from, awaitingParents.thrownOut(from));
     List<Rejection> rejected = new ArrayList<>(judged.malformed());
     judged.report().rejected().stream()
-        .filter(one -> !unit.keepsAsVoucher(one))
+        .filter(one -> !unit.storesAsSignatureBlock(one))
         .forEach(rejected::add);
     if (!rejected.isEmpty()) {
       events.report(
@@ -288,7 +288,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
               .withDocument(judged.delivery().scope(), judged.delivery().document())
               .withCount(rejected.size()));
     }
-    int added = unit.blockCount() - unit.keptVouchers().size() + judged.mended();
+    int added = unit.blockCount() - unit.addedSignatureBlocks().size() + judged.mended();
     return new DeliveryResult(
         judged.delivery().number(), added, missing(judged.report()), rejected, false);
   }
@@ -300,7 +300,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   /**
    * Returns the stored or buffered block with a CID. Such a block has already been authenticated.
    */
-  private Optional<SignedBlock> checkedBefore(WriteUnit unit, DocumentId document, Cid cid) {
+  private Optional<SignedBlock> checkedBefore(WriteBatch unit, DocumentId document, Cid cid) {
     Optional<SignedBlock> waiting = awaitingParents.find(cid);
     return waiting.isPresent()
             || unit.entry(document).isEmpty()

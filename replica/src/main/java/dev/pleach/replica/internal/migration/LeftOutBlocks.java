@@ -13,7 +13,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.commit.WriteUnit;
+import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.KeptVouchers;
 import dev.pleach.replica.internal.store.StoreSchema;
@@ -126,7 +126,7 @@ public final class LeftOutBlocks {
     long before = blocks;
     int next = 0;
     while (next < places.size()) {
-      WriteUnit unit = new WriteUnit(store, rows, new KeptVouchers(rows));
+      WriteBatch unit = new WriteBatch(store, rows, new KeptVouchers(rows));
       long bytes = 0;
       while (next < places.size()
           && unit.blockCount() < BLOCKS_PER_BATCH
@@ -153,14 +153,14 @@ public final class LeftOutBlocks {
     }
   }
 
-  private static boolean isComplete(WriteUnit unit, Block block) {
+  private static boolean isComplete(WriteBatch unit, Block block) {
     DocumentId document = block.document();
     return !unit.contains(document, block.cid())
         && block.links().stream().allMatch(link -> unit.contains(document, link))
         && BlockStructure.check(block, link -> unit.block(document, link).orElseThrow()).isEmpty();
   }
 
-  private void commit(WriteUnit unit) {
+  private void commit(WriteBatch unit) {
     if (!unit.isEmpty() && store.commit(unit.toBatch()) instanceof CommitResult.HeadsMoved moved) {
       throw new IllegalStateException(
           "heads of "

@@ -8,7 +8,7 @@ import dev.pleach.port.IndexRow;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.Ticker;
-import dev.pleach.replica.internal.commit.HotDocuments;
+import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -55,7 +55,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private final Ticker ticker;
   private final LocalStore local;
   private final Scopes scopes;
-  private final HotDocuments documents;
+  private final DocumentCache documents;
 
   private final Packer packer;
   private final ShownDocuments shown;
@@ -78,7 +78,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
       Ticker ticker,
       LocalStore local,
       Scopes scopes,
-      HotDocuments documents) {
+      DocumentCache documents) {
     this.jobs = jobs;
     this.packing = jobs.register(JobRunner.Policy.CONTINUOUS, this::packStep);
     this.ticker = ticker;

@@ -18,7 +18,7 @@ import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
-import dev.pleach.replica.internal.commit.OwnAuthor;
+import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.erasure.ErasureLists;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -81,7 +81,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final ReplicaPorts ports;
   private final LocalStore local;
   private final Scopes scopes;
-  private final OwnAuthor author;
+  private final LocalAuthor author;
   private final ReplicaEvents events;
   private final ErasureLists erasures;
   private final DeliveryIntake intake;
@@ -149,7 +149,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       EngineExecutor lane,
       LocalStore local,
       Scopes scopes,
-      OwnAuthor author,
+      LocalAuthor author,
       ReplicaEvents events,
       ErasureLists erasures,
       DeliveryIntake intake,
@@ -518,7 +518,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   }
 
   private Set<AuthorId> authors() {
-    Set<AuthorId> all = new HashSet<>(author.former());
+    Set<AuthorId> all = new HashSet<>(author.formerAuthors());
     all.add(author.id());
     return all;
   }

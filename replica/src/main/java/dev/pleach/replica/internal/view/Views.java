@@ -17,7 +17,7 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.ViewFunction;
 import dev.pleach.replica.ViewRow;
-import dev.pleach.replica.internal.commit.HotDocuments;
+import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.IndexMaintainer;
 import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
 import dev.pleach.replica.internal.scope.HistoryReader;
@@ -75,7 +75,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   private final JobRunner jobs;
   private final Scopes scopes;
   private final HistoryReader histories;
-  private final HotDocuments cache;
+  private final DocumentCache cache;
 
   private final MovedDocuments moved;
   private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
@@ -98,7 +98,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
       JobRunner jobs,
       Scopes scopes,
       HistoryReader histories,
-      HotDocuments cache,
+      DocumentCache cache,
       Function<DocumentId, Optional<DocumentSnapshot>> reader) {
     this.store = store;
     this.lane = lane;

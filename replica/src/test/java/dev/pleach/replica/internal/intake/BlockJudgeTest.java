@@ -20,7 +20,7 @@ import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.internal.commit.Forks;
+import dev.pleach.replica.internal.commit.ForkTracker;
 import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -345,6 +345,6 @@ class BlockJudgeTest {
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
     Conviction noted = new Conviction(Histories.NAME.documentId(), Histories.author(1));
     assertThat(parts.forks().all()).containsExactly(noted);
-    assertThat(new Forks(local.rows()).all()).as("after a restart").containsExactly(noted);
+    assertThat(new ForkTracker(local.rows()).all()).as("after a restart").containsExactly(noted);
   }
 }

@@ -17,7 +17,7 @@ import dev.pleach.replica.Histories;
 import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
-import dev.pleach.replica.internal.commit.Forks;
+import dev.pleach.replica.internal.commit.ForkTracker;
 import dev.pleach.replica.internal.commit.StandaloneCommitter;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredDocument;
@@ -42,7 +42,7 @@ public final class IntakeSide {
   final ReplicaOptions options;
   final StoredReplica stored;
   public final LocalStore local;
-  public final Forks forks;
+  public final ForkTracker forks;
   final AwaitingParents awaitingParents;
   final DeliveryIntake intake;
 

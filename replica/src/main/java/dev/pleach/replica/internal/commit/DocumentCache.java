@@ -27,38 +27,39 @@ import java.util.function.Supplier;
  * it has blocks in an unwritten write batch, the document is reloaded with those blocks. Must be
  * used only on the engine thread.
  */
-public final class HotDocuments {
+public final class DocumentCache {
   /**
    * After each use, a document that was slow to load is protected from eviction for this multiple
    * of its load time. However small the cache is, reloading a document that is used alternately
    * with others then takes only the smaller part of the time. At most this many documents are
    * retained beyond the cache limit.
    */
-  private static final int STAY_TIMES = 3;
+  private static final int RETENTION_FACTOR = 3;
 
   /** A document that loads faster than this is not protected from eviction. */
-  private static final long QUICK_NANOS = 5_000_000;
+  private static final long FAST_LOAD_NANOS = 5_000_000;
 
   private final Supplier<AuthorId> author;
   private final Entropy entropy;
   private final BlockReader blocks;
   private final Ticker ticker;
-  private final DataTypes types = new DataTypes();
+  private final DataTypeRegistry types = new DataTypeRegistry();
   private final int max;
   private final long bytesMax;
-  private final LinkedHashMap<DocumentId, HotDocument> hot = new LinkedHashMap<>(16, 0.75f, true);
+  private final LinkedHashMap<DocumentId, CachedDocument> cache =
+      new LinkedHashMap<>(16, 0.75f, true);
   private long bytes;
-  private long passedBytes;
-  private final Map<Integer, DocumentSnapshot> blanks = new HashMap<>();
+  private long detachedBytes;
+  private final Map<Integer, DocumentSnapshot> emptyStates = new HashMap<>();
   private final Set<DocumentId> pinned;
 
   /** The load time of each document that was slow to load, and the end of its protection. */
-  private final Map<DocumentId, Stay> stays = new HashMap<>();
+  private final Map<DocumentId, Retention> retentions = new HashMap<>();
 
   private final Function<ScopeId, ScopeAccess> access;
   private final WallClock clock;
 
-  private record Stay(long readNanos, long untilNanos) {}
+  private record Retention(long loadNanos, long untilNanos) {}
 
   /**
    * Creates an empty cache.
@@ -66,7 +67,7 @@ public final class HotDocuments {
    * @param clock provides the time that edits record
    * @param pinned a live view of the documents that are never evicted for lack of memory
    */
-  public HotDocuments(
+  public DocumentCache(
       Supplier<AuthorId> author,
       Entropy entropy,
       Ticker ticker,
@@ -87,17 +88,17 @@ public final class HotDocuments {
   }
 
   /** Returns the registry of data types. */
-  public DataTypes types() {
+  public DataTypeRegistry types() {
     return types;
   }
 
   /** Returns an uncached document without blocks. */
-  HotDocument empty(DocumentName name) {
-    return new HotDocument(
+  CachedDocument empty(DocumentName name) {
+    return new CachedDocument(
         name,
         author,
         entropy,
-        new Merged<>(types.of(name.rootType())),
+        new MergedState<>(types.of(name.rootType())),
         access.apply(name.scope()),
         clock);
   }
@@ -107,16 +108,16 @@ public final class HotDocuments {
    *
    * @throws CorruptDataException if a block is missing or unreadable
    */
-  public HotDocument open(DocumentName name) {
-    return ifReadable(name).orElseGet(() -> load(name));
+  public CachedDocument open(DocumentName name) {
+    return findWithCurrentType(name).orElseGet(() -> load(name));
   }
 
   /** Returns the state of a document without adding the document to the cache. */
-  public DocumentSnapshot glance(DocumentName name) {
-    return ifReadable(name)
+  public DocumentSnapshot readWithoutCaching(DocumentName name) {
+    return findWithCurrentType(name)
         .orElseGet(
             () -> {
-              HotDocument read = empty(name);
+              CachedDocument read = empty(name);
               read.merge(blocks.history(name.documentId()));
               return read;
             })
@@ -125,12 +126,12 @@ public final class HotDocuments {
 
   /** Returns the state of a document if the document is cached. */
   public Optional<DocumentSnapshot> cachedState(DocumentId document) {
-    return ifHot(document).map(HotDocument::snapshot);
+    return findCached(document).map(CachedDocument::snapshot);
   }
 
   /** Returns the state of a document without blocks. */
-  DocumentSnapshot blank(DocumentName name) {
-    return blanks.computeIfAbsent(name.rootType(), any -> empty(name).snapshot());
+  DocumentSnapshot emptyState(DocumentName name) {
+    return emptyStates.computeIfAbsent(name.rootType(), any -> empty(name).snapshot());
   }
 
   /**
@@ -139,47 +140,48 @@ public final class HotDocuments {
    * many documents are created at once, few of them are edited next. Caching them would evict the
    * documents that are in use, and the garbage collector would have to copy each of them.
    */
-  Optional<DocumentSnapshot> pass(HotDocument document) {
-    if (pinned.contains(document.id()) || passedBytes + document.weight() > bytesMax / 2) {
+  Optional<DocumentSnapshot> detachNew(CachedDocument document) {
+    if (pinned.contains(document.id()) || detachedBytes + document.weight() > bytesMax / 2) {
       return Optional.empty();
     }
     DocumentSnapshot state = document.snapshot();
-    passedBytes += document.weight();
+    detachedBytes += document.weight();
     evict(document.id());
     return Optional.of(state);
   }
 
   /** Opens a document like {@link #open}, when the store has no block of the document. */
-  HotDocument openNew(DocumentName name) {
-    return ifReadable(name).orElseGet(() -> keep(empty(name)));
+  CachedDocument openNew(DocumentName name) {
+    return findWithCurrentType(name).orElseGet(() -> put(empty(name)));
   }
 
   /**
    * Returns a cached document, unless it was loaded before the application registered its data
    * type.
    */
-  private Optional<HotDocument> ifReadable(DocumentName name) {
-    return ifHot(name.documentId()).filter(known -> known.isOf(types.of(name.rootType())));
+  private Optional<CachedDocument> findWithCurrentType(DocumentName name) {
+    return findCached(name.documentId())
+        .filter(cached -> cached.hasType(types.of(name.rootType())));
   }
 
-  private HotDocument load(DocumentName name) {
+  private CachedDocument load(DocumentName name) {
     DocumentId id = name.documentId();
-    HotDocument loaded = empty(name);
-    long began = ticker.nanos();
-    loaded.settle(blocks.history(id));
-    long took = ticker.nanos() - began;
-    keep(loaded);
-    if (took > QUICK_NANOS) {
-      stay(id, took);
+    CachedDocument loaded = empty(name);
+    long startNanos = ticker.nanos();
+    loaded.mergeDurable(blocks.history(id));
+    long elapsedNanos = ticker.nanos() - startNanos;
+    put(loaded);
+    if (elapsedNanos > FAST_LOAD_NANOS) {
+      extendRetention(id, elapsedNanos);
     }
     return loaded;
   }
 
-  private HotDocument keep(HotDocument document) {
+  private CachedDocument put(CachedDocument document) {
     evict(document.id());
-    hot.put(document.id(), document);
+    cache.put(document.id(), document);
     bytes += document.weight();
-    document.onGrowth(more -> bytes += more);
+    document.onGrowth(addedBytes -> bytes += addedBytes);
     return document;
   }
 
@@ -187,49 +189,51 @@ public final class HotDocuments {
    * Opens a document, including its blocks in an unwritten write batch. A later edit that failed
    * may have evicted the document.
    */
-  HotDocument open(DocumentName name, WriteUnit unit) {
-    return ifReadable(name).orElseGet(() -> load(name, unit));
+  CachedDocument open(DocumentName name, WriteBatch writeBatch) {
+    return findWithCurrentType(name).orElseGet(() -> load(name, writeBatch));
   }
 
-  private HotDocument load(DocumentName name, WriteUnit unit) {
-    HotDocument loaded = unit.entry(name.documentId()).isEmpty() ? keep(empty(name)) : load(name);
-    Optional.ofNullable(unit.drafts().get(loaded.id()))
-        .ifPresent(draft -> loaded.merge(draft.blocks()));
+  private CachedDocument load(DocumentName name, WriteBatch writeBatch) {
+    CachedDocument loaded =
+        writeBatch.entry(name.documentId()).isEmpty() ? put(empty(name)) : load(name);
+    Optional.ofNullable(writeBatch.documentWrites().get(loaded.id()))
+        .ifPresent(write -> loaded.merge(write.blocks()));
     return loaded;
   }
 
-  private void stay(DocumentId document, long readNanos) {
-    stays.put(document, new Stay(readNanos, ticker.nanos() + STAY_TIMES * readNanos));
+  private void extendRetention(DocumentId document, long loadNanos) {
+    retentions.put(
+        document, new Retention(loadNanos, ticker.nanos() + RETENTION_FACTOR * loadNanos));
   }
 
-  Optional<HotDocument> ifHot(DocumentId document) {
-    Stay known = stays.isEmpty() ? null : stays.get(document);
-    if (known != null) {
-      stay(document, known.readNanos);
+  Optional<CachedDocument> findCached(DocumentId document) {
+    Retention cached = retentions.isEmpty() ? null : retentions.get(document);
+    if (cached != null) {
+      extendRetention(document, cached.loadNanos);
     }
-    return Optional.ofNullable(hot.get(document));
+    return Optional.ofNullable(cache.get(document));
   }
 
   void evict(DocumentId document) {
-    HotDocument gone = hot.remove(document);
-    if (gone != null) {
-      dropped(gone);
+    CachedDocument evicted = cache.remove(document);
+    if (evicted != null) {
+      onEvicted(evicted);
     }
   }
 
   public void evictAll() {
-    hot.values().forEach(this::dropped);
-    hot.clear();
+    cache.values().forEach(this::onEvicted);
+    cache.clear();
   }
 
-  private void dropped(HotDocument document) {
-    stays.remove(document.id());
+  private void onEvicted(CachedDocument document) {
+    retentions.remove(document.id());
     bytes -= document.weight();
-    document.onGrowth(more -> {});
+    document.onGrowth(addedBytes -> {});
   }
 
   public int size() {
-    return hot.size();
+    return cache.size();
   }
 
   /**
@@ -238,7 +242,7 @@ public final class HotDocuments {
    * neither evicted nor counted.
    */
   public void trim() {
-    passedBytes = 0;
+    detachedBytes = 0;
     trim(max);
   }
 
@@ -251,43 +255,43 @@ public final class HotDocuments {
   }
 
   private void trim(int max) {
-    int count = hot.size();
+    int count = cache.size();
     long weight = bytes;
     if (count <= max && weight <= bytesMax) {
       return;
     }
-    Set<DocumentId> staying = staying(); // A small set, unlike the cache.
-    for (DocumentId id : staying) {
-      HotDocument stays = hot.get(id);
-      if (stays != null) {
+    Set<DocumentId> retained = retainedDocuments(); // A small set, unlike the cache.
+    for (DocumentId id : retained) {
+      CachedDocument retentions = cache.get(id);
+      if (retentions != null) {
         count--;
-        weight -= stays.weight();
+        weight -= retentions.weight();
       }
     }
-    var oldest = hot.values().iterator();
+    var oldest = cache.values().iterator();
     while (count > 1 && (count > max || weight > bytesMax)) {
-      HotDocument next = oldest.next();
-      if (!staying.contains(next.id())) {
+      CachedDocument next = oldest.next();
+      if (!retained.contains(next.id())) {
         count--;
         weight -= next.weight();
-        dropped(next);
+        onEvicted(next);
         oldest.remove();
       }
     }
   }
 
-  private Set<DocumentId> staying() {
-    if (stays.isEmpty()) {
+  private Set<DocumentId> retainedDocuments() {
+    if (retentions.isEmpty()) {
       return pinned;
     }
-    Set<DocumentId> staying = new HashSet<>(pinned);
+    Set<DocumentId> retained = new HashSet<>(pinned);
     long now = ticker.nanos();
-    stays.forEach(
-        (document, stay) -> {
-          if (stay.untilNanos - now > 0) {
-            staying.add(document);
+    retentions.forEach(
+        (document, retention) -> {
+          if (retention.untilNanos - now > 0) {
+            retained.add(document);
           }
         });
-    return staying;
+    return retained;
   }
 }

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * key in hexadecimal. The author is changed only on the engine thread, and may be read from any
  * thread.
  */
-public final class OwnAuthor {
-  private static final Logger LOG = LoggerFactory.getLogger(OwnAuthor.class);
+public final class LocalAuthor {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalAuthor.class);
   private static final String RECORD = StoreSchema.Records.AUTHORS;
 
   private final KeyStore keys;
@@ -33,7 +33,7 @@ public final class OwnAuthor {
   private volatile AuthorId id;
   private boolean isWritten;
 
-  public OwnAuthor(KeyStore keys, Store store) {
+  public LocalAuthor(KeyStore keys, Store store) {
     this.keys = keys;
     this.store = store;
     this.key = keys.authorKey();
@@ -50,7 +50,7 @@ public final class OwnAuthor {
   }
 
   /** Returns the authors that this device used earlier. */
-  public List<AuthorId> former() {
+  public List<AuthorId> formerAuthors() {
     List<AuthorId> former = new ArrayList<>();
     store.states().forEach(RECORD, (name, value) -> former.add(AuthorId.of(value)));
     former.remove(id);
@@ -61,14 +61,14 @@ public final class OwnAuthor {
    * Returns the state record of the current author if the record is not stored yet. The next commit
    * includes the record.
    */
-  Optional<StateRecord> unwritten() {
+  Optional<StateRecord> unwrittenRecord() {
     return isWritten
         ? Optional.empty()
         : Optional.of(StateRecord.put(RECORD + id.hex(), id.bytes()));
   }
 
   /** Called when a commit with the author's state record is durable. */
-  void written() {
+  void onRecordWritten() {
     isWritten = true;
   }
 
@@ -76,29 +76,29 @@ public final class OwnAuthor {
    * Called with new blocks from another device. Switches to a new key if the current author wrote
    * one of the blocks.
    */
-  void received(List<Block> blocks) {
+  void onBlocksReceived(List<Block> blocks) {
     if (blocks.stream().anyMatch(block -> block.author().equals(id))) {
-      renew();
+      renewKey();
     }
   }
 
-  private void renew() {
-    AuthorId before = id;
+  private void renewKey() {
+    AuthorId previous = id;
     try {
-      SigningKey fresh = keys.renewAuthorKey();
-      if (fresh.publicKey().equals(key.publicKey())) {
+      SigningKey newKey = keys.renewAuthorKey();
+      if (newKey.publicKey().equals(key.publicKey())) {
         // This key store cannot renew its key. Forked blocks still take effect.
         return;
       }
-      key = fresh;
-      id = AuthorId.of(fresh.publicKey());
+      key = newKey;
+      id = AuthorId.of(newKey.publicKey());
       LOG.warn(
           "received blocks that this device wrote but does not have: its data was"
               + " restored from a backup, a collection was dropped locally, or another device"
               + " uses a copy of the data; the device continues as author {}, previously {},"
               + " and nothing is lost",
           id.hex(),
-          before.hex());
+          previous.hex());
       isWritten = false;
     } catch (StoreException e) {
       LOG.warn("cannot create a new author key, so the old key stays in use: {}", e.getMessage());

@@ -11,28 +11,28 @@ import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests the eviction policy of {@link HotDocuments}. */
-class HotDocumentsTest {
+/** Tests the eviction policy of {@link DocumentCache}. */
+class DocumentCacheTest {
   private static final long SECOND = 1_000_000_000L;
 
   private long now;
 
   /** The time that each read of the clock adds, which becomes the load time of a document. */
-  private long slowness;
+  private long loadNanos;
 
-  private final HotDocuments documents =
-      new HotDocuments(
+  private final DocumentCache documents =
+      new DocumentCache(
           () -> Histories.author(0),
           bytes -> {},
-          () -> now += slowness,
+          () -> now += loadNanos,
           LowMemoryOptions.options(),
           new LocalStore(InMemStore.create(), new ReplicaEvents()).blocks(),
           scope -> ScopeAccess.PUBLIC,
           () -> 0,
           Set.of());
 
-  private HotDocument use(String name) {
-    HotDocument used = documents.open(Histories.name(name));
+  private CachedDocument use(String name) {
+    CachedDocument used = documents.open(Histories.name(name));
     documents.trim();
     return used;
   }
@@ -41,10 +41,10 @@ class HotDocumentsTest {
    * Regression test: a document that exceeded the whole cache was reloaded for each of its changes.
    */
   @Test
-  void documentThatTookLongToRead_staysAWhileBesideOthers() {
-    slowness = SECOND;
-    HotDocument slow = use("slow");
-    slowness = 0;
+  void trim_documentWasSlowToLoad_retainsItUntilItIsIdle() {
+    loadNanos = SECOND;
+    CachedDocument slow = use("slow");
+    loadNanos = 0;
     for (int i = 0; i < 10; i++) {
       now += SECOND;
       use("other" + i);

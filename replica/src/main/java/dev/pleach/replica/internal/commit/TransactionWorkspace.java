@@ -26,34 +26,35 @@ import java.util.Set;
  * transaction writes. The commit runs the edits again on the real documents. Must be used only on
  * the engine thread.
  */
-public final class Rehearsal {
-  private final HotDocuments documents;
+public final class TransactionWorkspace {
+  private final DocumentCache documents;
   private final LocalStore local;
   private final Scopes scopes;
-  private final OwnAuthor author;
-  private final TransactionStamp stamp;
+  private final LocalAuthor author;
+  private final TransactionSequenceLock sequenceLock;
   private final Committer committer;
 
-  private final LocalCommits commits;
+  private final LocalCommitQueue commits;
   private final Entropy entropy;
-  private final List<Step> steps = new ArrayList<>();
-  private final Map<DocumentName, HotDocument> copies = new HashMap<>();
+  private final List<RecordedEdit> recordedEdits = new ArrayList<>();
+  private final Map<DocumentName, CachedDocument> copies = new HashMap<>();
   private final Set<DocumentName> edited = new HashSet<>();
 
   /**
    * An edit, the name of its document at the time of the edit, and whether the edit created a
    * block.
    */
-  private record Step(DocumentEdit edit, DocumentName name, boolean writes) {}
+  private record RecordedEdit(DocumentEdit edit, DocumentName name, boolean writes) {}
 
   /** Thrown if an edit behaves differently at the commit than on the working copy. */
-  private static final class Changed extends RuntimeException {
+  private static final class EditDivergedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
 
   /**
-   * Repeats an edit and its hook for the commit, and turns their exceptions into {@link Changed}.
-   * The caller gets the original exception when it retries the edit, and may handle it.
+   * Repeats an edit and its hook for the commit, and turns their exceptions into {@link
+   * EditDivergedException}. The caller gets the original exception when it retries the edit, and
+   * may handle it.
    */
   private record Replay(DocumentEdit.Edit edit) implements DocumentEdit.EditWithHook {
     @Override
@@ -72,25 +73,25 @@ public final class Rehearsal {
       try {
         part.run();
       } catch (RuntimeException e) {
-        throw new Changed();
+        throw new EditDivergedException();
       }
     }
   }
 
-  public Rehearsal(
-      HotDocuments documents,
+  public TransactionWorkspace(
+      DocumentCache documents,
       LocalStore local,
       Scopes scopes,
-      OwnAuthor author,
-      TransactionStamp stamp,
+      LocalAuthor author,
+      TransactionSequenceLock sequenceLock,
       Committer committer,
-      LocalCommits commits,
+      LocalCommitQueue commits,
       Entropy entropy) {
     this.documents = documents;
     this.local = local;
     this.scopes = scopes;
     this.author = author;
-    this.stamp = stamp;
+    this.sequenceLock = sequenceLock;
     this.committer = committer;
 
     this.commits = commits;
@@ -100,38 +101,38 @@ public final class Rehearsal {
   /** Applies edits to the working copies atomically. */
   public List<EditResult> edit(List<DocumentEdit> edits) {
     committer.recoverInDoubtCommits();
-    List<Step> made = new ArrayList<>();
+    List<RecordedEdit> created = new ArrayList<>();
     List<EditResult> results = new ArrayList<>();
     try {
       for (DocumentEdit edit : edits) {
         scopes.require(edit.name().scope());
         scopes.access(edit.name().scope()).requireWrite();
         DocumentName name = local.erased().current(edit.name());
-        HotDocument copy = copy(name);
-        made.add(new Step(edit, name, !copy.edit(edit.edit()).isEmpty()));
+        CachedDocument copy = workingCopy(name);
+        created.add(new RecordedEdit(edit, name, !copy.edit(edit.edit()).isEmpty()));
         results.add(new EditResult(copy.id(), List.of(), copy.snapshot()));
       }
     } catch (RuntimeException e) {
       edits.forEach(edit -> copies.remove(local.erased().current(edit.name())));
       throw e;
     }
-    steps.addAll(made);
-    made.forEach(step -> edited.add(step.name()));
+    recordedEdits.addAll(created);
+    created.forEach(recorded -> edited.add(recorded.name()));
     return results;
   }
 
-  private HotDocument copy(DocumentName name) {
-    HotDocument known = copies.get(name);
-    if (known != null) {
-      return known;
+  private CachedDocument workingCopy(DocumentName name) {
+    CachedDocument existing = copies.get(name);
+    if (existing != null) {
+      return existing;
     }
     committer.prepareEdit(name.documentId());
-    HotDocument copy = documents.open(name).copy();
+    CachedDocument copy = documents.open(name).copy();
     documents.trim();
     if (edited.contains(name)) { // A failed edit invalidated the previous copy.
-      steps.stream()
-          .filter(step -> step.name().equals(name))
-          .forEach(step -> copy.edit(step.edit().edit()));
+      recordedEdits.stream()
+          .filter(recorded -> recorded.name().equals(name))
+          .forEach(recorded -> copy.edit(recorded.edit().edit()));
     }
     copies.put(name, copy);
     return copy;
@@ -143,26 +144,27 @@ public final class Rehearsal {
    */
   public Optional<List<Cid>> commit() {
     copies.clear();
-    Map<DocumentId, byte[]> marks = TransactionMark.of(parts(), entropy);
+    Map<DocumentId, byte[]> markers = TransactionMarker.createMarkers(parts(), entropy);
     List<Cid> blocks = new ArrayList<>();
     List<LocalEdit<?>> edits = new ArrayList<>();
-    for (Step step : steps) {
-      Optional<byte[]> mark =
-          Optional.ofNullable(step.writes() ? marks.remove(step.name().documentId()) : null);
+    for (RecordedEdit recorded : recordedEdits) {
+      Optional<byte[]> marker =
+          Optional.ofNullable(
+              recorded.writes() ? markers.remove(recorded.name().documentId()) : null);
       edits.add(
           new LocalEdit<>(
-              step.edit().name(),
-              document -> again(step, document, mark),
-              (document, made) -> blocks.addAll(made.stream().map(Block::cid).toList())));
+              recorded.edit().name(),
+              document -> replay(recorded, document, marker),
+              (document, created) -> blocks.addAll(created.stream().map(Block::cid).toList())));
     }
-    stamp.begin();
+    sequenceLock.begin();
     try {
       commits.commitNow(edits, List.of());
       return Optional.of(blocks);
-    } catch (Changed e) {
+    } catch (EditDivergedException e) {
       return Optional.empty();
     } finally {
-      stamp.end();
+      sequenceLock.end();
     }
   }
 
@@ -170,16 +172,16 @@ public final class Rehearsal {
    * Returns the minimum sequence number that each written document will reach. Every edit that
    * writes creates at least one block.
    */
-  private List<TransactionMark.Part> parts() {
+  private List<TransactionMarker.Part> parts() {
     Map<DocumentName, Long> seqs = new LinkedHashMap<>();
-    for (Step step : steps) {
-      if (step.writes()) {
-        seqs.compute(step.name(), (name, seq) -> (seq == null ? ownSeq(name) : seq) + 1);
+    for (RecordedEdit recorded : recordedEdits) {
+      if (recorded.writes()) {
+        seqs.compute(recorded.name(), (name, seq) -> (seq == null ? ownSeq(name) : seq) + 1);
       }
     }
-    List<TransactionMark.Part> parts = new ArrayList<>();
+    List<TransactionMarker.Part> parts = new ArrayList<>();
     seqs.forEach(
-        (name, seq) -> parts.add(new TransactionMark.Part(name.scope(), name.documentId(), seq)));
+        (name, seq) -> parts.add(new TransactionMarker.Part(name.scope(), name.documentId(), seq)));
     return parts;
   }
 
@@ -187,11 +189,12 @@ public final class Rehearsal {
     return local.rows().seq(name.documentId(), author.id());
   }
 
-  private static List<Block> again(Step step, HotDocument document, Optional<byte[]> mark) {
-    List<Block> made = document.edit(new Replay(step.edit().edit()), mark);
-    if (made.isEmpty() == step.writes() || !document.name().equals(step.name())) {
-      throw new Changed();
+  private static List<Block> replay(
+      RecordedEdit recorded, CachedDocument document, Optional<byte[]> marker) {
+    List<Block> created = document.edit(new Replay(recorded.edit().edit()), marker);
+    if (created.isEmpty() == recorded.writes() || !document.name().equals(recorded.name())) {
+      throw new EditDivergedException();
     }
-    return made;
+    return created;
   }
 }

@@ -17,20 +17,20 @@ import org.slf4j.LoggerFactory;
  * key. All blocks of a fork take effect, so this class is only informational. Must be used only on
  * the engine thread.
  */
-public final class Forks {
-  private static final Logger LOG = LoggerFactory.getLogger(Forks.class);
+public final class ForkTracker {
+  private static final Logger LOG = LoggerFactory.getLogger(ForkTracker.class);
 
   /**
    * The maximum number of authors that are logged. An untrusted peer can generate any number of
    * keys.
    */
-  private static final int NAMED_MAX = 1_024;
+  private static final int LOGGED_AUTHORS_MAX = 1_024;
 
   private final DocumentRows rows;
-  private final Set<AuthorId> named = new HashSet<>();
+  private final Set<AuthorId> loggedAuthors = new HashSet<>();
   private int count;
 
-  public Forks(DocumentRows rows) {
+  public ForkTracker(DocumentRows rows) {
     this.rows = rows;
     rows.forEachForked(fork -> count++);
   }
@@ -46,10 +46,10 @@ public final class Forks {
   }
 
   /** Counts forks that have become durable, and logs each author once. */
-  void found(Collection<Conviction> news) {
-    count += news.size();
-    for (Conviction fork : news) {
-      if (named.size() < NAMED_MAX && named.add(fork.author())) {
+  void recordForks(Collection<Conviction> newForks) {
+    count += newForks.size();
+    for (Conviction fork : newForks) {
+      if (loggedAuthors.size() < LOGGED_AUTHORS_MAX && loggedAuthors.add(fork.author())) {
         LOG.warn(
             "author {} has written on two branches of {}: its device was restored from a"
                 + " backup, or two devices have its key; both branches take effect",

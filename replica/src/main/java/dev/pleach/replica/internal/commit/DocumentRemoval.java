@@ -36,34 +36,34 @@ import java.util.function.UnaryOperator;
  * index rows and view rows, and makes their replacement documents visible. The caller must commit a
  * removal in the task that began the removal. Must be used only on the engine thread.
  */
-public final class Removal {
+public final class DocumentRemoval {
 
   private final LocalStore local;
   private final Store store;
-  private final HotDocuments documents;
+  private final DocumentCache documents;
   private final CommitPipeline pipeline;
   private final DerivedRows derived;
   private final ChangePublisher publisher;
   private final StoredReplica replica;
   private final ChangeCause cause;
 
-  private final Map<DocumentId, DocumentName> gone = new LinkedHashMap<>();
+  private final Map<DocumentId, DocumentName> removed = new LinkedHashMap<>();
   private final Map<DocumentId, Frontier> heads = new HashMap<>();
 
   /** The last visible states of the removed documents that have subscribers. */
-  private final Map<DocumentId, DocumentSnapshot> shown = new TreeMap<>();
+  private final Map<DocumentId, DocumentSnapshot> statesBefore = new TreeMap<>();
 
   /** Maps each replacement document to the document that it replaces. */
-  private final Map<DocumentName, DocumentName> successors = new LinkedHashMap<>();
+  private final Map<DocumentName, DocumentName> replacements = new LinkedHashMap<>();
 
-  private final Map<ScopeId, Erased.Losses> losses = new TreeMap<>();
+  private final Map<ScopeId, Erased.Losses> removals = new TreeMap<>();
   private final List<IndexRow> rows = new ArrayList<>();
   private final List<StateRecord> states = new ArrayList<>();
 
-  Removal(
+  DocumentRemoval(
       LocalStore local,
       StoredReplica replica,
-      HotDocuments documents,
+      DocumentCache documents,
       CommitPipeline pipeline,
       DerivedRows derived,
       ChangePublisher publisher,
@@ -81,25 +81,27 @@ public final class Removal {
   /** Adds a document to the removal, if the document is stored. */
   public void remove(DocumentName name) {
     if (local.rows().entry(name.documentId()).isPresent()) {
-      gone.put(name.documentId(), name);
+      removed.put(name.documentId(), name);
       publisher.beforeRemoval(name);
     }
   }
 
   /** Sets or clears the tombstone of a name. The change takes effect immediately. */
-  public void mark(DocumentName name, Optional<Erased.Mark> mark) {
-    rows.add(local.erased().put(name.documentId(), mark));
-    note(name.scope(), mark.isPresent() ? Erased.Losses::withErasure : Erased.Losses::withDiscard);
+  public void setTombstone(DocumentName name, Optional<Erased.Mark> tombstone) {
+    rows.add(local.erased().put(name.documentId(), tombstone));
+    updateRemovals(
+        name.scope(),
+        tombstone.isPresent() ? Erased.Losses::withErasure : Erased.Losses::withDiscard);
   }
 
   /** Updates the removal counters of a scope. */
-  public void note(ScopeId scope, UnaryOperator<Erased.Losses> change) {
-    losses.put(scope, change.apply(losses.getOrDefault(scope, local.erased().losses(scope))));
+  public void updateRemovals(ScopeId scope, UnaryOperator<Erased.Losses> change) {
+    removals.put(scope, change.apply(removals.getOrDefault(scope, local.erased().losses(scope))));
   }
 
   /** Publishes a document, if it is stored, as the replacement of another document. */
-  public void succeed(DocumentName successor, DocumentName former) {
-    successors.put(successor, former);
+  public void addReplacement(DocumentName replacement, DocumentName replaced) {
+    replacements.put(replacement, replaced);
   }
 
   public void put(IndexRow row) {
@@ -117,75 +119,77 @@ public final class Removal {
    * @throws StoreException if the store fails
    */
   public void commit(boolean isLocal) {
-    if (gone.isEmpty() && rows.isEmpty() && states.isEmpty()) {
+    if (removed.isEmpty() && rows.isEmpty() && states.isEmpty()) {
       return;
     }
     pipeline.commit(
         new PendingCommit() {
           @Override
           public Batch toBatch() {
-            successors.keySet().removeIf(name -> !isToShow(name.documentId()));
-            return batch();
+            replacements.keySet().removeIf(name -> !isPublishable(name.documentId()));
+            return buildBatch();
           }
 
           @Override
           public void publish() {
-            settle(isLocal);
+            publishRemoval(isLocal);
           }
 
           @Override
           public void recover() {
-            settleIfWritten(isLocal);
+            publishIfWritten(isLocal);
           }
         });
   }
 
-  private boolean isToShow(DocumentId document) {
-    return !gone.containsKey(document)
+  private boolean isPublishable(DocumentId document) {
+    return !removed.containsKey(document)
         && local.rows().entry(document).isPresent()
         && !local.damage().isDamaged(document);
   }
 
-  private Batch batch() {
-    long time = StoreTime.read(store.indexes()).next().now();
+  private Batch buildBatch() {
+    long commitNumber = StoreTime.read(store.indexes()).next().now();
     List<HeadMove> moves = new ArrayList<>();
-    List<Cid> dropped = new ArrayList<>();
-    gone.forEach(
+    List<Cid> deletedBlocks = new ArrayList<>();
+    removed.forEach(
         (id, name) -> {
           heads.put(id, store.heads().heads(id));
           moves.add(new HeadMove(id, heads.get(id), Frontier.EMPTY));
-          local.rows().loose(id).forEach(placed -> dropped.add(placed.tip().cid()));
+          local.rows().loose(id).forEach(position -> deletedBlocks.add(position.tip().cid()));
           rows.addAll(MovedDocuments.forget(local.rows(), id));
           rows.addAll(local.rows().deleteForked(id));
           if (cause == ChangeCause.ERASED) {
-            rows.add(MovedDocuments.gone(name, time));
-            publisher.stateIfWatched(name).ifPresent(state -> shown.put(id, state));
+            rows.add(MovedDocuments.gone(name, commitNumber));
+            publisher.stateIfWatched(name).ifPresent(state -> statesBefore.put(id, state));
           }
           if (local.damage().isDamaged(id)) {
             states.add(Damage.removal(id));
           }
         });
-    dropVouchers(dropped);
-    losses.forEach((scope, lost) -> states.add(Erased.record(scope, lost)));
-    List<DocumentId> again = successors.keySet().stream().map(DocumentName::documentId).toList();
-    rows.addAll(new MovedDocuments(store.indexes()).again(again));
+    deleteSignatureBlocks(deletedBlocks);
+    removals.forEach((scope, counters) -> states.add(Erased.record(scope, counters)));
+    List<DocumentId> replacementIds =
+        replacements.keySet().stream().map(DocumentName::documentId).toList();
+    rows.addAll(new MovedDocuments(store.indexes()).again(replacementIds));
     rows.add(StoreTime.read(store.indexes()).next().row());
-    Batch own = new Batch(List.of(), moves, rows, states, dropped);
-    return Batch.of(List.of(own, derived.forVisibilityChange(gone.values(), successors.keySet())));
+    Batch own = new Batch(List.of(), moves, rows, states, deletedBlocks);
+    return Batch.of(
+        List.of(own, derived.forVisibilityChange(removed.values(), replacements.keySet())));
   }
 
-  private void dropVouchers(List<Cid> dropped) {
-    if (local.vouchers().mayBeAny() && !gone.isEmpty()) {
+  private void deleteSignatureBlocks(List<Cid> deletedBlocks) {
+    if (local.vouchers().mayBeAny() && !removed.isEmpty()) {
       local
           .rows()
           .forEachVoucher(
               (document, cid) -> {
-                if (gone.containsKey(document)) {
-                  dropped.add(cid);
+                if (removed.containsKey(document)) {
+                  deletedBlocks.add(cid);
                   store
                       .blocks()
                       .get(cid)
-                      .ifPresent(kept -> rows.addAll(DocumentRows.deleteVoucher(kept.block())));
+                      .ifPresent(signed -> rows.addAll(DocumentRows.deleteVoucher(signed.block())));
                 }
               });
     }
@@ -195,22 +199,22 @@ public final class Removal {
    * Publishes the removal if the batch was stored. A database server may store a batch and fail
    * before it responds.
    */
-  private void settleIfWritten(boolean isLocal) {
+  private void publishIfWritten(boolean isLocal) {
     boolean isWritten =
-        gone.keySet().stream().allMatch(id -> local.rows().entry(id).isEmpty())
-            && losses.entrySet().stream()
-                .allMatch(one -> local.erased().isStored(one.getKey(), one.getValue()));
+        removed.keySet().stream().allMatch(id -> local.rows().entry(id).isEmpty())
+            && removals.entrySet().stream()
+                .allMatch(entry -> local.erased().isStored(entry.getKey(), entry.getValue()));
     if (isWritten) {
-      settle(isLocal);
+      publishRemoval(isLocal);
     }
   }
 
-  private void settle(boolean isLocal) {
-    local.erased().written(losses);
+  private void publishRemoval(boolean isLocal) {
+    local.erased().written(removals);
     local.erased().settled();
     Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
-    losses.keySet().forEach(scope -> byScope.put(scope, new ArrayList<>()));
-    gone.forEach(
+    removals.keySet().forEach(scope -> byScope.put(scope, new ArrayList<>()));
+    removed.forEach(
         (id, name) -> {
           local.rows().packs().changed(id);
           documents.evict(id);
@@ -219,13 +223,13 @@ public final class Removal {
           byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(id);
         });
     replica.allMoved();
-    shown.forEach(
+    statesBefore.forEach(
         (id, before) ->
-            publisher.afterErasure(Objects.requireNonNull(gone.get(id)), before, isLocal));
-    successors.forEach(
-        (name, former) ->
+            publisher.afterErasure(Objects.requireNonNull(removed.get(id)), before, isLocal));
+    replacements.forEach(
+        (name, replaced) ->
             publisher.afterReplacement(
-                name, Optional.ofNullable(shown.get(former.documentId())), isLocal));
+                name, Optional.ofNullable(statesBefore.get(replaced.documentId())), isLocal));
     byScope.forEach((scope, ids) -> publisher.notifyListeners(ChangeEvent.of(cause, scope, ids)));
   }
 }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * <p>Each pin is a state record named {@code pinned/} plus the document id in hexadecimal. The
  * value is scope (32 bytes), root type (1 byte), idHash (32 bytes).
  */
-public final class Pins {
+public final class PinnedDocuments {
   static final String RECORD = StoreSchema.Records.PINS;
 
   /**
@@ -30,36 +30,36 @@ public final class Pins {
    */
   public static final int PINNED_MAX = 1_024;
 
-  private static final int ID = 32;
-  private static final int VALUE_BYTES = ID + 1 + ID;
+  private static final int ID_BYTES = 32;
+  private static final int VALUE_BYTES = ID_BYTES + 1 + ID_BYTES;
 
   private final Store store;
   private final TreeMap<DocumentId, DocumentName> pinned = new TreeMap<>();
 
-  public Pins(Store store) {
+  public PinnedDocuments(Store store) {
     this.store = store;
   }
 
   public void resume() {
-    store.states().forEach(RECORD, (name, value) -> note(read(name, value)));
+    store.states().forEach(RECORD, (name, value) -> addToMemory(decode(name, value)));
   }
 
-  private void note(DocumentName name) {
+  private void addToMemory(DocumentName name) {
     pinned.put(name.documentId(), name);
   }
 
-  private static DocumentName read(String record, byte[] value) {
+  private static DocumentName decode(String record, byte[] value) {
     if (value.length != VALUE_BYTES) {
       throw new CorruptDataException("state record " + record + " is corrupt");
     }
     ByteBuffer in = ByteBuffer.wrap(value);
-    ScopeId scope = ScopeId.of(take(in));
+    ScopeId scope = ScopeId.of(readId(in));
     int rootType = in.get() & 0xff;
-    return new DocumentName(scope, rootType, Digest.of(take(in)));
+    return new DocumentName(scope, rootType, Digest.of(readId(in)));
   }
 
-  private static byte[] take(ByteBuffer in) {
-    byte[] bytes = new byte[ID];
+  private static byte[] readId(ByteBuffer in) {
+    byte[] bytes = new byte[ID_BYTES];
     in.get(bytes);
     return bytes;
   }
@@ -82,8 +82,8 @@ public final class Pins {
             .put((byte) name.rootType())
             .put(name.idHash().bytes())
             .array();
-    store.commit(Batch.ofStates(List.of(StateRecord.put(record(name.documentId()), value))));
-    note(name);
+    store.commit(Batch.ofStates(List.of(StateRecord.put(recordName(name.documentId()), value))));
+    addToMemory(name);
   }
 
   /** Unpins a document durably. Returns false if the document was not pinned. */
@@ -91,12 +91,12 @@ public final class Pins {
     if (!contains(document)) {
       return false;
     }
-    store.commit(Batch.ofStates(List.of(StateRecord.delete(record(document)))));
+    store.commit(Batch.ofStates(List.of(StateRecord.delete(recordName(document)))));
     pinned.remove(document);
     return true;
   }
 
-  private static String record(DocumentId document) {
+  private static String recordName(DocumentId document) {
     return RECORD + document.hex();
   }
 

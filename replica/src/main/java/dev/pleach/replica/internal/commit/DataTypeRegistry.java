@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Maps the root type in a document's name to the document's {@link DataType}. Contains the built-in
  * types and the types that the application has registered. Thread-safe.
  */
-public final class DataTypes {
+public final class DataTypeRegistry {
   /**
    * The type of documents whose type is not registered. Such documents are stored and forwarded,
    * but have an empty state.
@@ -27,19 +27,19 @@ public final class DataTypes {
             throw new IllegalArgumentException("unknown data type");
           });
 
-  private final Map<Integer, DataType<?, ?, ?>> own = new ConcurrentHashMap<>();
+  private final Map<Integer, DataType<?, ?, ?>> customTypes = new ConcurrentHashMap<>();
 
   /**
    * Registers a type. Registering the same type again has no effect.
    *
    * @throws IllegalArgumentException if a different type has the same number
    */
-  public void add(DataType<?, ?, ?> type) {
-    DataType<?, ?, ?> known =
+  public void register(DataType<?, ?, ?> type) {
+    DataType<?, ?, ?> registered =
         ContainerType.of(type.number()).isPresent()
             ? of(type.number())
-            : own.computeIfAbsent(type.number(), number -> type);
-    if (known != type) {
+            : customTypes.computeIfAbsent(type.number(), number -> type);
+    if (registered != type) {
       throw new IllegalArgumentException(
           String.format(
               "two data types have the number %d; give one of them another number, and create"
@@ -49,7 +49,7 @@ public final class DataTypes {
   }
 
   DataType<?, ?, ?> of(int rootType) {
-    DataType<?, ?, ?> brought = own.getOrDefault(rootType, UNKNOWN);
-    return ContainerType.of(rootType).<DataType<?, ?, ?>>map(DataType::of).orElse(brought);
+    DataType<?, ?, ?> custom = customTypes.getOrDefault(rootType, UNKNOWN);
+    return ContainerType.of(rootType).<DataType<?, ?, ?>>map(DataType::of).orElse(custom);
   }
 }

@@ -31,13 +31,13 @@ import java.util.Set;
  * <p>Layout, with sizes in bytes: {@code pleachtx}, nonce(8), and then for each part scope(32)
  * document(32) seq(8).
  */
-final class TransactionMark {
+final class TransactionMarker {
   private static final byte[] MAGIC = "pleachtx".getBytes(StandardCharsets.US_ASCII);
-  private static final int HEAD_BYTES = MAGIC.length + 8;
+  private static final int HEADER_BYTES = MAGIC.length + 8;
   private static final int ID_BYTES = 32;
   private static final int PART_BYTES = 2 * ID_BYTES + Long.BYTES;
 
-  private TransactionMark() {}
+  private TransactionMarker() {}
 
   /**
    * One document's part of a transaction. The part has arrived when the author's chain in the
@@ -48,32 +48,32 @@ final class TransactionMark {
   /**
    * Returns the marker of each document. The map is empty if the transaction has only one document.
    */
-  static Map<DocumentId, byte[]> of(List<Part> parts, Entropy entropy) {
+  static Map<DocumentId, byte[]> createMarkers(List<Part> parts, Entropy entropy) {
     Map<ScopeId, List<Part>> rings = new LinkedHashMap<>();
     parts.forEach(part -> rings.computeIfAbsent(part.scope(), any -> new ArrayList<>()).add(part));
-    byte[] nonce = new byte[HEAD_BYTES - MAGIC.length];
+    byte[] nonce = new byte[HEADER_BYTES - MAGIC.length];
     entropy.fill(nonce);
-    Map<DocumentId, byte[]> marks = new HashMap<>();
+    Map<DocumentId, byte[]> markers = new HashMap<>();
     for (List<Part> ring : rings.values()) {
       for (int i = 0; i < ring.size(); i++) {
-        Set<Part> named = new LinkedHashSet<>(List.of(ring.get((i + 1) % ring.size())));
+        Set<Part> referenced = new LinkedHashSet<>(List.of(ring.get((i + 1) % ring.size())));
         if (i == 0) {
-          rings.values().forEach(other -> named.add(other.get(0)));
+          rings.values().forEach(other -> referenced.add(other.get(0)));
         }
-        named.remove(ring.get(i));
-        if (!named.isEmpty()) {
-          marks.put(ring.get(i).document(), bytes(nonce, named));
+        referenced.remove(ring.get(i));
+        if (!referenced.isEmpty()) {
+          markers.put(ring.get(i).document(), encode(nonce, referenced));
         }
       }
     }
-    return marks;
+    return markers;
   }
 
-  private static byte[] bytes(byte[] nonce, Set<Part> named) {
-    ByteBuffer out = ByteBuffer.allocate(HEAD_BYTES + named.size() * PART_BYTES);
+  private static byte[] encode(byte[] nonce, Set<Part> referenced) {
+    ByteBuffer out = ByteBuffer.allocate(HEADER_BYTES + referenced.size() * PART_BYTES);
     out.put(MAGIC).put(nonce);
-    named.forEach(
-        one -> out.put(one.scope().bytes()).put(one.document().bytes()).putLong(one.seq()));
+    referenced.forEach(
+        part -> out.put(part.scope().bytes()).put(part.document().bytes()).putLong(part.seq()));
     return out.array();
   }
 
@@ -81,16 +81,16 @@ final class TransactionMark {
    * Returns the parts that the marker in a decrypted block refers to. The list is empty for most
    * blocks.
    */
-  static List<Part> in(Block opened) {
-    if (!mayHaveOne(opened.payload())) {
+  static List<Part> partsIn(Block decrypted) {
+    if (!mayContainMarker(decrypted.payload())) {
       return List.of();
     }
     List<Part> parts = new ArrayList<>();
-    for (Op op : Payload.of(opened).ops()) {
+    for (Op op : Payload.of(decrypted).ops()) {
       if (op.kind() == OpKind.REMOVE
           && op.container().parent().isEmpty()
           && op.values().get(0) instanceof Value.ByteString key) {
-        read(key.bytes(), parts);
+        decode(key.bytes(), parts);
       }
     }
     return parts;
@@ -100,8 +100,8 @@ final class TransactionMark {
    * Searches a payload for the magic bytes. Every received block is checked, and the search is much
    * cheaper than decoding the ops.
    */
-  private static boolean mayHaveOne(byte[] payload) {
-    for (int at = 0; at + HEAD_BYTES + PART_BYTES <= payload.length; at++) {
+  private static boolean mayContainMarker(byte[] payload) {
+    for (int at = 0; at + HEADER_BYTES + PART_BYTES <= payload.length; at++) {
       if (payload[at] == MAGIC[0] && isMagic(payload, at)) {
         return true;
       }
@@ -113,17 +113,17 @@ final class TransactionMark {
     return Arrays.equals(bytes, at, at + MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
-  private static void read(byte[] mark, List<Part> parts) {
-    for (int at = HEAD_BYTES;
-        at + PART_BYTES <= mark.length && isMagic(mark, 0);
+  private static void decode(byte[] marker, List<Part> parts) {
+    for (int at = HEADER_BYTES;
+        at + PART_BYTES <= marker.length && isMagic(marker, 0);
         at += PART_BYTES) {
       int document = at + ID_BYTES;
       int seq = document + ID_BYTES;
       parts.add(
           new Part(
-              ScopeId.of(Arrays.copyOfRange(mark, at, document)),
-              DocumentId.of(Arrays.copyOfRange(mark, document, seq)),
-              ByteBuffer.wrap(mark).getLong(seq)));
+              ScopeId.of(Arrays.copyOfRange(marker, at, document)),
+              DocumentId.of(Arrays.copyOfRange(marker, document, seq)),
+              ByteBuffer.wrap(marker).getLong(seq)));
     }
   }
 }

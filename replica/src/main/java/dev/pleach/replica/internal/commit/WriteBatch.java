@@ -42,33 +42,34 @@ import java.util.stream.Stream;
  * this class see the collected blocks immediately, in addition to the stored blocks. Must be used
  * only on the engine thread.
  */
-public final class WriteUnit {
+public final class WriteBatch {
   /** The changes that this write batch makes to one document. */
-  public static final class Draft {
+  public static final class DocumentWrite {
     private final DocumentName name;
-    private final Frontier expected;
+    private final Frontier headsBefore;
     private final TreeSet<Cid> heads;
     private final boolean isNew;
     private final List<SignedBlock> added = new ArrayList<>();
     private final List<Block> blocks = new ArrayList<>();
     private final Set<AuthorId> authors = new HashSet<>();
-    private final Set<Cid> freshTips = new HashSet<>();
-    private final Set<Cid> passedTips = new HashSet<>();
-    private Optional<DocumentSnapshot> shown = Optional.empty();
-    private Optional<DocumentSnapshot> state = Optional.empty();
-    private final long moved;
+    private final Set<Cid> addedTips = new HashSet<>();
+    private final Set<Cid> continuedTips = new HashSet<>();
+    private Optional<DocumentSnapshot> stateBefore = Optional.empty();
+    private Optional<DocumentSnapshot> stateAfter = Optional.empty();
+    private final long lastChange;
     private long blockCount;
-    private long ord;
-    private boolean isTold = true;
+    private long ordinal;
+    private boolean notifiesSubscribers = true;
 
-    private Draft(DocumentName name, Frontier expected, Optional<DocumentRows.Entry> entry) {
+    private DocumentWrite(
+        DocumentName name, Frontier headsBefore, Optional<DocumentRows.Entry> entry) {
       this.name = name;
-      this.expected = expected;
-      this.heads = new TreeSet<>(expected.heads());
+      this.headsBefore = headsBefore;
+      this.heads = new TreeSet<>(headsBefore.heads());
       this.isNew = entry.isEmpty();
       this.blockCount = entry.map(DocumentRows.Entry::blockCount).orElse(0L);
-      this.ord = entry.map(DocumentRows.Entry::ord).orElse(0L);
-      this.moved = entry.map(DocumentRows.Entry::moved).orElse(0L);
+      this.ordinal = entry.map(DocumentRows.Entry::ord).orElse(0L);
+      this.lastChange = entry.map(DocumentRows.Entry::moved).orElse(0L);
     }
 
     DocumentName name() {
@@ -76,37 +77,40 @@ public final class WriteUnit {
     }
 
     /** Records the state that subscribers last received. */
-    void shown(DocumentSnapshot before) {
-      shown = Optional.of(before);
+    void stateBefore(DocumentSnapshot before) {
+      stateBefore = Optional.of(before);
     }
 
     /**
      * Returns the state that subscribers last received, or empty if no subscriber is to be
      * notified.
      */
-    Optional<DocumentSnapshot> shown() {
-      return isTold ? shown : Optional.empty();
+    Optional<DocumentSnapshot> stateBefore() {
+      return notifiesSubscribers ? stateBefore : Optional.empty();
     }
 
     /**
      * Records the state of a new document after the blocks added so far, so that the document need
      * not stay cached.
      */
-    void state(DocumentSnapshot after) {
-      state = Optional.of(after);
+    void stateAfter(DocumentSnapshot after) {
+      stateAfter = Optional.of(after);
     }
 
     /**
      * Returns the recorded state of a new document, or empty if blocks were added after it was
      * recorded.
      */
-    Optional<DocumentSnapshot> state() {
-      return state;
+    Optional<DocumentSnapshot> stateAfter() {
+      return stateAfter;
     }
 
-    /** Defers the notification of subscribers until the {@link Holds} releases the document. */
-    void tellNobody() {
-      isTold = false;
+    /**
+     * Defers the notification of subscribers until the {@link TransactionGate} releases the
+     * document.
+     */
+    void deferNotification() {
+      notifiesSubscribers = false;
     }
 
     /**
@@ -121,8 +125,8 @@ public final class WriteUnit {
     }
 
     /** Returns the heads before this write batch. */
-    Frontier before() {
-      return expected;
+    Frontier headsBefore() {
+      return headsBefore;
     }
 
     /** Returns the heads after the blocks added so far. */
@@ -147,38 +151,38 @@ public final class WriteUnit {
 
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
-  private final Damage damage;
+  private final KeptVouchers signatureBlocks;
+  private final Damage corruption;
   private final BlockReader stored;
 
   /** The blocks to write, including the blocks that are stored only to authenticate others. */
   private final Map<Cid, SignedBlock> blocks = new LinkedHashMap<>();
 
-  private final Map<DocumentId, Draft> drafts = new LinkedHashMap<>();
+  private final Map<DocumentId, DocumentWrite> documentWrites = new LinkedHashMap<>();
   private final Map<DocumentId, Optional<DocumentRows.Entry>> entries = new HashMap<>();
-  private final Set<Cid> keptVouchers = new HashSet<>();
+  private final Set<Cid> addedSignatureBlocks = new HashSet<>();
   private final Set<Conviction> forks = new LinkedHashSet<>();
-  private Vouchers atHand = new Vouchers(block -> Stream.empty());
+  private Vouchers bufferedSignatures = new Vouchers(block -> Stream.empty());
 
   /**
    * The blocks whose lookup in the store failed because of corruption, so that their presence is
    * unknown.
    */
-  private final Set<Cid> unsure = new HashSet<>();
+  private final Set<Cid> failedLookups = new HashSet<>();
 
   private final List<IndexRow> indexRows = new ArrayList<>();
   private final List<StateRecord> states = new ArrayList<>();
 
-  public WriteUnit(Store store, DocumentRows rows, KeptVouchers vouchers) {
-    this(store, rows, vouchers, new Damage(store, rows));
+  public WriteBatch(Store store, DocumentRows rows, KeptVouchers signatureBlocks) {
+    this(store, rows, signatureBlocks, new Damage(store, rows));
   }
 
-  WriteUnit(Store store, DocumentRows rows, KeptVouchers vouchers, Damage damage) {
-    this.damage = damage;
+  WriteBatch(Store store, DocumentRows rows, KeptVouchers signatureBlocks, Damage corruption) {
+    this.corruption = corruption;
     this.store = store;
     this.rows = rows;
-    this.vouchers = vouchers;
-    this.stored = new BlockReader(store, rows, vouchers, damage);
+    this.signatureBlocks = signatureBlocks;
+    this.stored = new BlockReader(store, rows, signatureBlocks, corruption);
   }
 
   public boolean isEmpty() {
@@ -189,14 +193,14 @@ public final class WriteUnit {
     return blocks.size();
   }
 
-  public Map<DocumentId, Draft> drafts() {
-    return drafts;
+  public Map<DocumentId, DocumentWrite> documentWrites() {
+    return documentWrites;
   }
 
   /** Returns true if a block is in this write batch, or is stored and readable. */
   public boolean contains(DocumentId document, Cid cid) {
     return blocks.containsKey(cid)
-        || (entry(document).isPresent() && stored.contains(document, cid, unsure::add));
+        || (entry(document).isPresent() && stored.contains(document, cid, failedLookups::add));
   }
 
   /** Returns the stored record of a document, as it was before this write batch. */
@@ -207,18 +211,18 @@ public final class WriteUnit {
   /** Returns true if a block is treated as missing because its stored copy is unreadable. */
   public boolean isUnreadable(Block block) {
     boolean isFound =
-        unsure.contains(block.cid())
+        failedLookups.contains(block.cid())
             && rows.at(block.document(), block.author(), block.seq()).contains(block.cid());
     if (isFound) {
-      damage.suspect(
+      corruption.suspect(
           block.document(), new CorruptDataException("block " + block.cid() + " is corrupt"));
     }
-    return isFound || damage.isUnreadable(block.cid());
+    return isFound || corruption.isUnreadable(block.cid());
   }
 
   /** Returns true if a block is stored but unreadable. Such a block was validated earlier. */
-  private boolean isDamaged(Cid cid) {
-    return damage.isUnreadable(cid) || unsure.contains(cid);
+  private boolean isCorrupt(Cid cid) {
+    return corruption.isUnreadable(cid) || failedLookups.contains(cid);
   }
 
   public Optional<Block> block(DocumentId document, Cid cid) {
@@ -227,14 +231,14 @@ public final class WriteUnit {
 
   /** Returns a block with its signature, from this write batch or from the store. */
   private Optional<SignedBlock> signed(DocumentId document, Cid cid) {
-    SignedBlock own = blocks.get(cid);
-    return own != null ? Optional.of(own) : stored.get(document, cid);
+    SignedBlock added = blocks.get(cid);
+    return added != null ? Optional.of(added) : stored.get(document, cid);
   }
 
   /** Returns a signature block. Signature blocks have their own records and are never packed. */
-  private Optional<SignedBlock> voucher(Cid cid) {
-    SignedBlock own = blocks.get(cid);
-    return own != null ? Optional.of(own) : store.blocks().get(cid);
+  private Optional<SignedBlock> findSignatureBlock(Cid cid) {
+    SignedBlock added = blocks.get(cid);
+    return added != null ? Optional.of(added) : store.blocks().get(cid);
   }
 
   /**
@@ -245,28 +249,29 @@ public final class WriteUnit {
    */
   public void add(DocumentName name, SignedBlock signed) {
     Block block = signed.block();
-    Draft draft = drafts.computeIfAbsent(block.document(), id -> open(id, name));
+    DocumentWrite write =
+        documentWrites.computeIfAbsent(block.document(), id -> newDocumentWrite(id, name));
     for (Cid link : block.links()) {
-      if (!draft.heads.contains(link) && !contains(block.document(), link) && !isDamaged(link)) {
+      if (!write.heads.contains(link) && !contains(block.document(), link) && !isCorrupt(link)) {
         throw new IllegalStateException(block + " depends on " + link + ", which is missing");
       }
     }
     if (blocks.putIfAbsent(block.cid(), signed) != null) {
       throw new IllegalStateException("added twice: " + block.cid());
     }
-    block.links().forEach(draft.heads::remove);
-    draft.heads.add(block.cid());
-    draft.added.add(signed);
-    draft.blocks.add(block);
-    draft.state = Optional.empty();
-    noteFork(draft, block);
-    draft.freshTips.add(block.cid());
-    draft.blockCount++;
-    draft.ord++;
-    indexRows.add(DocumentRows.putSeq(block, draft.ord));
-    block.back().ifPresent(back -> dropTip(block, back));
-    indexRows.add(DocumentRows.putTip(block.document(), block.tip(), draft.ord));
-    if (vouchers.contains(block.cid())) {
+    block.links().forEach(write.heads::remove);
+    write.heads.add(block.cid());
+    write.added.add(signed);
+    write.blocks.add(block);
+    write.stateAfter = Optional.empty();
+    recordIfFork(write, block);
+    write.addedTips.add(block.cid());
+    write.blockCount++;
+    write.ordinal++;
+    indexRows.add(DocumentRows.putSeq(block, write.ordinal));
+    block.back().ifPresent(back -> deleteTip(block, back));
+    indexRows.add(DocumentRows.putTip(block.document(), block.tip(), write.ordinal));
+    if (signatureBlocks.contains(block.cid())) {
       indexRows.addAll(DocumentRows.deleteVoucher(block));
     }
   }
@@ -275,13 +280,13 @@ public final class WriteUnit {
    * Deletes the tip row of a block's {@code back}. No read is needed, because the {@code back} of a
    * valid block has the same author and the previous sequence number.
    */
-  private void dropTip(Block block, Cid back) {
+  private void deleteTip(Block block, Cid back) {
     Tip tip = new Tip(block.author(), block.seq() - 1, back);
     indexRows.add(DocumentRows.deleteTip(block.document(), tip));
   }
 
-  private void noteFork(Draft draft, Block block) {
-    if (isFork(draft, block) && !rows.isForked(block.document(), block.author())) {
+  private void recordIfFork(DocumentWrite write, Block block) {
+    if (isFork(write, block) && !rows.isForked(block.document(), block.author())) {
       Conviction fork = new Conviction(block.document(), block.author());
       if (forks.add(fork)) {
         indexRows.add(DocumentRows.putForked(fork));
@@ -293,25 +298,26 @@ public final class WriteUnit {
    * Returns true if a block forks its author's chain. Without a fork, a block either continues a
    * tip or starts the chain of an author who has no tip.
    */
-  private boolean isFork(Draft draft, Block block) {
-    boolean isFirstHere = draft.authors.add(block.author());
+  private boolean isFork(DocumentWrite write, Block block) {
+    boolean isFirstInBatch = write.authors.add(block.author());
     if (block.back().isEmpty()) {
-      return !isFirstHere || (!draft.isNew && rows.hasTip(block.document(), block.author()));
+      return !isFirstInBatch || (!write.isNew && rows.hasTip(block.document(), block.author()));
     }
     Cid back = block.back().get();
-    if (draft.freshTips.remove(back)) {
+    if (write.addedTips.remove(back)) {
       return false;
     }
     boolean isTip =
         rows.isTip(block.document(), new Tip(block.author(), block.seq() - 1, back))
-            && !draft.passedTips.contains(back);
-    draft.passedTips.add(back);
+            && !write.continuedTips.contains(back);
+    write.continuedTips.add(back);
     return !isTip;
   }
 
-  private Draft open(DocumentId document, DocumentName name) {
+  private DocumentWrite newDocumentWrite(DocumentId document, DocumentName name) {
     Optional<DocumentRows.Entry> entry = entry(document);
-    return new Draft(name, entry.isEmpty() ? Frontier.EMPTY : store.heads().heads(document), entry);
+    return new DocumentWrite(
+        name, entry.isEmpty() ? Frontier.EMPTY : store.heads().heads(document), entry);
   }
 
   /** Returns the forks that this write batch has detected. */
@@ -322,13 +328,13 @@ public final class WriteUnit {
   // ---- signature blocks
 
   /** Adds a source of signature blocks, in addition to the stored ones. */
-  public void vouchersFrom(Vouchers more) {
-    atHand = atHand.and(more);
+  public void addSignatureSource(Vouchers source) {
+    bufferedSignatures = bufferedSignatures.and(source);
   }
 
   /** Returns the blocks that this batch writes only to authenticate other blocks. */
-  public Set<Cid> keptVouchers() {
-    return keptVouchers;
+  public Set<Cid> addedSignatureBlocks() {
+    return addedSignatureBlocks;
   }
 
   /**
@@ -336,16 +342,16 @@ public final class WriteUnit {
    * stored as a signature block. A peer that forwards such a block, which its author has signed, is
    * not at fault.
    */
-  public boolean keepsAsVoucher(Rejection rejection) {
+  public boolean storesAsSignatureBlock(Rejection rejection) {
     if (rejection instanceof Rejection.BrokenStructure broken) {
-      return keepsAsVoucher(broken.cid());
+      return storesAsSignatureBlock(broken.cid());
     }
     return rejection instanceof Rejection.RejectedAncestor inherited
-        && keepsAsVoucher(inherited.cid());
+        && storesAsSignatureBlock(inherited.cid());
   }
 
-  private boolean keepsAsVoucher(Cid cid) {
-    return keptVouchers.contains(cid) || vouchers.contains(cid);
+  private boolean storesAsSignatureBlock(Cid cid) {
+    return addedSignatureBlocks.contains(cid) || signatureBlocks.contains(cid);
   }
 
   /**
@@ -353,46 +359,47 @@ public final class WriteUnit {
    * without their descendants. The authenticating blocks were evicted while these blocks were
    * buffered. The omitted blocks will be received again.
    */
-  public WriteUnit proven() {
-    Map<Cid, SignedBlock> lost = unproven();
-    if (lost.isEmpty()) {
+  public WriteBatch withoutUnauthenticated() {
+    Map<Cid, SignedBlock> unauthenticated = findUnauthenticated();
+    if (unauthenticated.isEmpty()) {
       return this;
     }
-    WriteUnit rest = new WriteUnit(store, rows, vouchers, damage);
-    rest.vouchersFrom(atHand.and(Vouchers.among(lost.values())));
-    for (Draft draft : drafts.values()) {
-      draft.added.stream()
-          .filter(signed -> !lost.containsKey(signed.block().cid()))
-          .forEach(signed -> rest.add(draft.name, signed));
+    WriteBatch rest = new WriteBatch(store, rows, signatureBlocks, corruption);
+    rest.addSignatureSource(bufferedSignatures.and(Vouchers.among(unauthenticated.values())));
+    for (DocumentWrite write : documentWrites.values()) {
+      write.added.stream()
+          .filter(signed -> !unauthenticated.containsKey(signed.block().cid()))
+          .forEach(signed -> rest.add(write.name, signed));
     }
     return rest;
   }
 
-  private Map<Cid, SignedBlock> unproven() {
-    Vouchers elsewhere = atHand.and(vouchers.search(this::voucher));
-    Map<Cid, SignedBlock> lost = new HashMap<>();
-    for (Draft draft : drafts.values()) {
-      Set<Cid> vouched = new HashSet<>();
-      for (int i = draft.added.size() - 1; i >= 0; i--) {
-        SignedBlock signed = draft.added.get(i);
+  private Map<Cid, SignedBlock> findUnauthenticated() {
+    Vouchers otherSignatures =
+        bufferedSignatures.and(signatureBlocks.search(this::findSignatureBlock));
+    Map<Cid, SignedBlock> unauthenticated = new HashMap<>();
+    for (DocumentWrite write : documentWrites.values()) {
+      Set<Cid> authenticated = new HashSet<>();
+      for (int i = write.added.size() - 1; i >= 0; i--) {
+        SignedBlock signed = write.added.get(i);
         Block block = signed.block();
-        boolean isProven =
+        boolean isAuthenticated =
             signed.signature().isPresent()
-                || vouched.contains(block.cid())
-                || !elsewhere.of(block).isEmpty();
-        if (isProven) {
-          block.back().ifPresent(vouched::add);
+                || authenticated.contains(block.cid())
+                || !otherSignatures.of(block).isEmpty();
+        if (isAuthenticated) {
+          block.back().ifPresent(authenticated::add);
         } else {
-          lost.put(block.cid(), signed);
+          unauthenticated.put(block.cid(), signed);
         }
       }
-      for (SignedBlock signed : draft.added) {
-        if (signed.block().links().stream().anyMatch(lost::containsKey)) {
-          lost.put(signed.block().cid(), signed);
+      for (SignedBlock signed : write.added) {
+        if (signed.block().links().stream().anyMatch(unauthenticated::containsKey)) {
+          unauthenticated.put(signed.block().cid(), signed);
         }
       }
     }
-    return lost;
+    return unauthenticated;
   }
 
   /**
@@ -400,35 +407,35 @@ public final class WriteUnit {
    * of their documents. Without them, peers would reject those blocks when they are forwarded. Must
    * be called before {@code toBatch}.
    */
-  public void keepVouchers() {
-    Vouchers known = vouchers.search(this::voucher);
-    for (Draft draft : drafts.values()) {
-      for (SignedBlock end : unsignedEnds(draft)) {
-        if (known.of(end.block()).isEmpty()) {
-          atHand.of(end.block()).forEach(this::keepVoucher);
+  public void addSignatureBlocks() {
+    Vouchers storedSignatures = signatureBlocks.search(this::findSignatureBlock);
+    for (DocumentWrite write : documentWrites.values()) {
+      for (SignedBlock end : unsignedEnds(write)) {
+        if (storedSignatures.of(end.block()).isEmpty()) {
+          bufferedSignatures.of(end.block()).forEach(this::addSignatureBlock);
         }
       }
     }
   }
 
-  private void keepVoucher(SignedBlock voucher) {
-    Block block = voucher.block();
-    if (!vouchers.contains(block.cid()) && !contains(block.document(), block.cid())) {
-      blocks.put(block.cid(), voucher);
-      keptVouchers.add(block.cid());
-      vouchers.added();
+  private void addSignatureBlock(SignedBlock signatureBlock) {
+    Block block = signatureBlock.block();
+    if (!signatureBlocks.contains(block.cid()) && !contains(block.document(), block.cid())) {
+      blocks.put(block.cid(), signatureBlock);
+      addedSignatureBlocks.add(block.cid());
+      signatureBlocks.added();
       indexRows.addAll(DocumentRows.putVoucher(block));
     }
   }
 
   /** Returns the unsigned blocks that have no successor in their author's chain. */
-  private static List<SignedBlock> unsignedEnds(Draft draft) {
-    if (draft.added.size() == 1) {
-      return draft.added.get(0).signature().isPresent() ? List.of() : draft.added;
+  private static List<SignedBlock> unsignedEnds(DocumentWrite write) {
+    if (write.added.size() == 1) {
+      return write.added.get(0).signature().isPresent() ? List.of() : write.added;
     }
     Set<Cid> backs = new HashSet<>();
-    draft.added.forEach(signed -> signed.block().back().ifPresent(backs::add));
-    return draft.added.stream()
+    write.added.forEach(signed -> signed.block().back().ifPresent(backs::add));
+    return write.added.stream()
         .filter(signed -> signed.signature().isEmpty() && !backs.contains(signed.block().cid()))
         .toList();
   }
@@ -453,21 +460,21 @@ public final class WriteUnit {
    * Returns the writes of this batch for the commit with the given sequence number. The commit may
    * contain other write batches too.
    */
-  Batch toBatch(StoreTime time) {
+  Batch toBatch(StoreTime sequence) {
     List<HeadMove> moves = new ArrayList<>();
     List<IndexRow> all = new ArrayList<>(indexRows);
-    drafts.forEach(
-        (id, draft) -> {
-          moves.add(new HeadMove(id, draft.before(), draft.heads()));
+    documentWrites.forEach(
+        (id, write) -> {
+          moves.add(new HeadMove(id, write.headsBefore(), write.heads()));
           DocumentRows.Entry entry =
-              new DocumentRows.Entry(draft.name, draft.blockCount, draft.ord, draft.moved);
-          all.addAll(MovedDocuments.move(id, entry, time.now()));
-          if (draft.isNew) {
-            all.add(DocumentRows.putScopeMember(draft.name.scope(), id));
+              new DocumentRows.Entry(write.name, write.blockCount, write.ordinal, write.lastChange);
+          all.addAll(MovedDocuments.move(id, entry, sequence.now()));
+          if (write.isNew) {
+            all.add(DocumentRows.putScopeMember(write.name.scope(), id));
           }
         });
-    if (!drafts.isEmpty()) {
-      all.add(time.row());
+    if (!documentWrites.isEmpty()) {
+      all.add(sequence.row());
     }
     return new Batch(List.copyOf(blocks.values()), moves, all, states);
   }

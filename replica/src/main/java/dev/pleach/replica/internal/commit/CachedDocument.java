@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  * document. Tracks the heads that become the parents of the next local block. Must be used only on
  * the engine thread.
  */
-public final class HotDocument {
+public final class CachedDocument {
   /** Rough estimates of the memory per document, per block and per payload byte, in bytes. */
   private static final int DOCUMENT_WEIGHT = 5_120;
 
@@ -45,13 +45,13 @@ public final class HotDocument {
   private static final int NONCE_BYTES = 8;
   private static final long SECONDS_MAX = (1L << Integer.SIZE) - 1;
 
-  private static final DocumentSnapshot NOTHING = DocumentCrdt.MAP.empty().snapshot();
+  private static final DocumentSnapshot EMPTY_SNAPSHOT = DocumentCrdt.MAP.empty().snapshot();
 
   private final DocumentId id;
   private final DocumentName name;
   private final Supplier<AuthorId> author;
   private final Entropy entropy;
-  private final Merged<?, ?, ?> merged;
+  private final MergedState<?, ?, ?> merged;
   private final ScopeAccess access;
   private final WallClock clock;
 
@@ -63,26 +63,26 @@ public final class HotDocument {
   private final Map<Cid, Block> heads = new TreeMap<>();
 
   /** The hidden blocks, retained so that the ancestors of their descendants can be traversed. */
-  private final Map<Cid, Block> unshown = new HashMap<>();
+  private final Map<Cid, Block> hiddenBlocks = new HashMap<>();
 
   /** The state that subscribers last received, which excludes edits that are not durable yet. */
-  private DocumentSnapshot told;
+  private DocumentSnapshot publishedState;
 
   private long weight = DOCUMENT_WEIGHT;
-  private LongConsumer growth = more -> {};
-  private Optional<Block> ownNewest = Optional.empty();
+  private LongConsumer growthListener = addedBytes -> {};
+  private Optional<Block> latestOwnBlock = Optional.empty();
 
   /**
    * True once this instance has created a block with a nonce. That block and all its descendants
    * are unique.
    */
-  private boolean isUnlike;
+  private boolean hasUniqueBlock;
 
-  HotDocument(
+  CachedDocument(
       DocumentName name,
       Supplier<AuthorId> author,
       Entropy entropy,
-      Merged<?, ?, ?> merged,
+      MergedState<?, ?, ?> merged,
       ScopeAccess access,
       WallClock clock) {
     this.id = name.documentId();
@@ -92,19 +92,20 @@ public final class HotDocument {
     this.author = author;
     this.entropy = entropy;
     this.merged = merged;
-    this.told = snapshot();
+    this.publishedState = snapshot();
   }
 
   /**
    * Returns a working copy of a container document. Blocks created in the copy are unencrypted, and
    * are never stored or sent.
    */
-  HotDocument copy() {
-    Merged<?, ?, ?> same = merged.as(containers()).copy(DocumentState::copy);
-    HotDocument copy = new HotDocument(name, author, entropy, same, ScopeAccess.PUBLIC, clock);
+  CachedDocument copy() {
+    MergedState<?, ?, ?> mergedCopy = merged.as(containerType()).copy(DocumentState::copy);
+    CachedDocument copy =
+        new CachedDocument(name, author, entropy, mergedCopy, ScopeAccess.PUBLIC, clock);
     copy.heads.putAll(heads);
-    copy.unshown.putAll(unshown);
-    copy.ownNewest = ownNewest;
+    copy.hiddenBlocks.putAll(hiddenBlocks);
+    copy.latestOwnBlock = latestOwnBlock;
     return copy;
   }
 
@@ -123,16 +124,16 @@ public final class HotDocument {
 
   /** Sets the listener that receives each increase of the weight, in bytes. */
   void onGrowth(LongConsumer listener) {
-    growth = listener;
+    growthListener = listener;
   }
 
   /** Returns true if the document has no block yet. */
-  boolean isBlank() {
-    return heads.isEmpty() && unshown.isEmpty();
+  boolean isEmpty() {
+    return heads.isEmpty() && hiddenBlocks.isEmpty();
   }
 
-  boolean isOf(DataType<?, ?, ?> type) {
-    return merged.isOf(type);
+  boolean hasType(DataType<?, ?, ?> type) {
+    return merged.hasType(type);
   }
 
   /** Returns the document's value as its data type presents it. */
@@ -145,21 +146,23 @@ public final class HotDocument {
    * type.
    */
   public DocumentSnapshot snapshot() {
-    return ContainerType.of(name.rootType()).map(root -> view(DataType.of(root))).orElse(NOTHING);
+    return ContainerType.of(name.rootType())
+        .map(root -> view(DataType.of(root)))
+        .orElse(EMPTY_SNAPSHOT);
   }
 
   /**
    * Merges durable blocks, given in causal order, and updates the published state. The blocks of a
    * local edit were already merged when they were created.
    */
-  void settle(List<Block> blocks) {
+  void mergeDurable(List<Block> blocks) {
     merge(blocks);
-    told = snapshot();
+    publishedState = snapshot();
   }
 
   /** Returns the state that subscribers last received. */
-  DocumentSnapshot told() {
-    return told;
+  DocumentSnapshot publishedState() {
+    return publishedState;
   }
 
   /** Merges blocks, given in causal order. Blocks that are already merged are skipped. */
@@ -167,38 +170,38 @@ public final class HotDocument {
     Set<Cid> hidden = access.excludedBlocks(blocks);
     for (Block block : blocks) {
       if (!merged.contains(block)) {
-        boolean isShown = !hidden.contains(block.cid());
-        merged.append(access.decrypt(block), isShown);
-        appended(block, isShown);
+        boolean isVisible = !hidden.contains(block.cid());
+        merged.append(access.decrypt(block), isVisible);
+        trackBlock(block, isVisible);
       }
     }
     merged.advance();
   }
 
-  private void appended(Block block, boolean isShown) {
-    long more = BLOCK_WEIGHT + (long) PAYLOAD_BYTE_WEIGHT * block.payload().length;
-    weight += more;
-    growth.accept(more);
-    if (isShown) {
-      coverLinksOf(block);
+  private void trackBlock(Block block, boolean isVisible) {
+    long addedBytes = BLOCK_WEIGHT + (long) PAYLOAD_BYTE_WEIGHT * block.payload().length;
+    weight += addedBytes;
+    growthListener.accept(addedBytes);
+    if (isVisible) {
+      removeAncestorsFromHeads(block);
       heads.put(block.cid(), block);
     } else {
-      unshown.put(block.cid(), block);
+      hiddenBlocks.put(block.cid(), block);
     }
     boolean isNewest =
         block.author().equals(author.get())
-            && ownNewest.map(newest -> newest.seq() < block.seq()).orElse(true);
+            && latestOwnBlock.map(newest -> newest.seq() < block.seq()).orElse(true);
     if (isNewest) {
-      ownNewest = Optional.of(block);
+      latestOwnBlock = Optional.of(block);
     }
   }
 
-  private void coverLinksOf(Block block) {
-    Deque<Block> open = new ArrayDeque<>(List.of(block));
-    while (!open.isEmpty()) {
-      for (Cid link : open.pop().links()) {
+  private void removeAncestorsFromHeads(Block block) {
+    Deque<Block> toVisit = new ArrayDeque<>(List.of(block));
+    while (!toVisit.isEmpty()) {
+      for (Cid link : toVisit.pop().links()) {
         heads.remove(link);
-        Optional.ofNullable(unshown.remove(link)).ifPresent(open::push);
+        Optional.ofNullable(hiddenBlocks.remove(link)).ifPresent(toVisit::push);
       }
     }
   }
@@ -212,7 +215,7 @@ public final class HotDocument {
     return edit(edit, Optional.empty());
   }
 
-  private DataType<DocumentState, DocumentSnapshot, Payload> containers() {
+  private DataType<DocumentState, DocumentSnapshot, Payload> containerType() {
     ContainerType root =
         ContainerType.of(name.rootType())
             .orElseThrow(
@@ -226,35 +229,35 @@ public final class HotDocument {
 
   /**
    * Creates and merges the blocks of one edit. The first block contains the {@link
-   * TransactionMark}, if one is given.
+   * TransactionMarker}, if one is given.
    */
-  List<Block> edit(DocumentEdit.Edit edit, Optional<byte[]> mark) {
-    var type = containers();
+  List<Block> edit(DocumentEdit.Edit edit, Optional<byte[]> marker) {
+    var type = containerType();
     DocumentState state = merged.as(type).state();
-    List<Block> made = new ArrayList<>();
-    Consumer<DocumentEditor> end =
-        full -> append(type, finish(full, made.isEmpty() ? mark : Optional.empty()), made);
-    DocumentEditor editor = DocumentEditor.on(state, end);
+    List<Block> created = new ArrayList<>();
+    Consumer<DocumentEditor> appendBlock =
+        full -> append(type, finish(full, created.isEmpty() ? marker : Optional.empty()), created);
+    DocumentEditor editor = DocumentEditor.on(state, appendBlock);
     long seconds = Math.floorDiv(clock.millis(), 1_000);
     edit.apply(editor.writtenAt(Math.max(0, Math.min(seconds, SECONDS_MAX))), state.snapshot());
     if (!editor.isEmpty()) {
-      end.accept(editor);
+      appendBlock.accept(editor);
     }
     if (edit instanceof DocumentEdit.EditWithHook hook) {
       runHook(hook, merged.as(type).state());
     }
-    return made;
+    return created;
   }
 
   private static void runHook(DocumentEdit.EditWithHook hook, DocumentState state) {
-    Consumer<DocumentEditor> refuse =
+    Consumer<DocumentEditor> rejectWrite =
         written -> {
           throw new IllegalStateException("the hook of an edit must not write");
         };
-    DocumentEditor editor = DocumentEditor.on(state, refuse);
+    DocumentEditor editor = DocumentEditor.on(state, rejectWrite);
     hook.afterApply(editor, state.snapshot());
     if (!editor.isEmpty()) {
-      refuse.accept(editor);
+      rejectWrite.accept(editor);
     }
   }
 
@@ -264,25 +267,25 @@ public final class HotDocument {
    * restarted. Repeating an edit must then produce a different block, or two increments of a
    * counter would count only once. Inserting the same document again may produce the same block.
    */
-  private Payload finish(DocumentEditor editor, Optional<byte[]> mark) {
-    if (mark.isPresent()) {
-      return editor.finishWithNote(mark.orElseThrow()); // The marker contains a nonce.
+  private Payload finish(DocumentEditor editor, Optional<byte[]> marker) {
+    if (marker.isPresent()) {
+      return editor.finishWithNote(marker.orElseThrow()); // The marker contains a nonce.
     }
-    if (isUnlike || heads.isEmpty()) {
+    if (hasUniqueBlock || heads.isEmpty()) {
       return editor.finish();
     }
     byte[] nonce = new byte[NONCE_BYTES];
     entropy.fill(nonce);
     Payload payload = editor.finish(nonce);
-    isUnlike = payload.opCount() > editor.opCount();
+    hasUniqueBlock = payload.opCount() > editor.opCount();
     return payload;
   }
 
   /** Creates and merges the blocks of an op that is computed from the document's value. */
   <S, V, O> List<Block> edit(DataType<S, V, O> type, Function<V, O> edit) {
-    List<Block> made = new ArrayList<>();
-    append(type, edit.apply(view(type)), made);
-    return made;
+    List<Block> created = new ArrayList<>();
+    append(type, edit.apply(view(type)), created);
+    return created;
   }
 
   /**
@@ -290,60 +293,60 @@ public final class HotDocument {
    * blocks without ops join the heads first, because the positions in an op refer to the version of
    * the block's parents.
    */
-  private <S, V, O> void append(DataType<S, V, O> type, O op, List<Block> made) {
-    Merged<S, V, O> document = merged.as(type);
-    ownNewest = ownNewest.filter(newest -> newest.author().equals(author.get()));
-    joinSurplusHeads(made);
+  private <S, V, O> void append(DataType<S, V, O> type, O op, List<Block> created) {
+    MergedState<S, V, O> document = merged.as(type);
+    latestOwnBlock = latestOwnBlock.filter(newest -> newest.author().equals(author.get()));
+    joinSurplusHeads(created);
     List<Block> parents = List.copyOf(heads.values());
-    Block clear = type.append(author.get(), id, ownNewest, parents, op);
-    Block block = access.encrypt(clear);
-    document.append(block, type.readBack(clear, op));
-    appended(block, true);
+    Block plaintext = type.append(author.get(), id, latestOwnBlock, parents, op);
+    Block block = access.encrypt(plaintext);
+    document.append(block, type.readBack(plaintext, op));
+    trackBlock(block, true);
     document.advance();
-    made.add(block);
+    created.add(block);
   }
 
-  private void joinSurplusHeads(List<Block> made) {
+  private void joinSurplusHeads(List<Block> created) {
     while (heads.size() > Block.LINKS_MAX && foreignHeads().size() > Block.LINKS_MAX) {
-      List<Block> some = foreignHeads().subList(0, Block.LINKS_MAX);
-      Block join = Block.append(author.get(), id, ownNewest, some, 0, new byte[0]);
-      made.add(taken(access.encrypt(join)));
+      List<Block> group = foreignHeads().subList(0, Block.LINKS_MAX);
+      Block join = Block.append(author.get(), id, latestOwnBlock, group, 0, new byte[0]);
+      created.add(mergeCreated(access.encrypt(join)));
     }
   }
 
-  private Block taken(Block made) {
-    merge(List.of(made));
-    return made;
+  private Block mergeCreated(Block created) {
+    merge(List.of(created));
+    return created;
   }
 
   /**
    * Creates the block of a member log entry. The member log interprets the entry separately.
    *
-   * @param upon the parents of the block: the heads according to the member log
+   * @param logHeads the parents of the block: the heads according to the member log
    */
-  public Block write(byte[] payload, List<Cid> upon) {
-    ownNewest = ownNewest.filter(newest -> newest.author().equals(author.get()));
+  public Block appendMemberLogEntry(byte[] payload, List<Cid> logHeads) {
+    latestOwnBlock = latestOwnBlock.filter(newest -> newest.author().equals(author.get()));
     List<Block> parents =
-        heads.values().stream().filter(head -> upon.contains(head.cid())).toList();
-    return taken(
-        Block.append(author.get(), id, ownNewest, parents, Block.TYPE_MEMBERS, 1, payload));
+        heads.values().stream().filter(head -> logHeads.contains(head.cid())).toList();
+    return mergeCreated(
+        Block.append(author.get(), id, latestOwnBlock, parents, Block.TYPE_MEMBERS, 1, payload));
   }
 
   /** Creates the blocks that record an erasure in this document, which must be an erasure list. */
-  public List<Block> erase(byte[] payload) {
-    List<Block> made = new ArrayList<>();
-    ownNewest = ownNewest.filter(newest -> newest.author().equals(author.get()));
-    joinSurplusHeads(made);
+  public List<Block> appendErasure(byte[] payload) {
+    List<Block> created = new ArrayList<>();
+    latestOwnBlock = latestOwnBlock.filter(newest -> newest.author().equals(author.get()));
+    joinSurplusHeads(created);
     List<Block> parents = List.copyOf(heads.values());
     Block block =
-        Block.append(author.get(), id, ownNewest, parents, Block.TYPE_ERASURE, 1, payload);
-    made.add(taken(access.authorizeErasure(block)));
-    return made;
+        Block.append(author.get(), id, latestOwnBlock, parents, Block.TYPE_ERASURE, 1, payload);
+    created.add(mergeCreated(access.authorizeErasure(block)));
+    return created;
   }
 
   private List<Block> foreignHeads() {
     return heads.values().stream()
-        .filter(head -> !ownNewest.map(head::equals).orElse(false))
+        .filter(head -> !latestOwnBlock.map(head::equals).orElse(false))
         .toList();
   }
 }

@@ -18,14 +18,14 @@ import java.util.function.Supplier;
  * Collects and signs the blocks of one request. If there are many blocks, a worker thread signs
  * them while the next blocks are being created. Must be used only on the engine thread.
  */
-final class MadeBlocks {
+final class BlockSigner {
   /**
    * The size of a group of blocks for the worker thread. Signing a group takes milliseconds, and
    * handing it over takes microseconds.
    */
-  private static final int SIGNED_AT_A_TIME = 32;
+  private static final int GROUP_SIZE = 32;
 
-  private final Scheduler lane;
+  private final Scheduler scheduler;
   private final SigningKey key;
   private final List<DocumentName> names = new ArrayList<>();
   private final Map<DocumentName, List<Block>> byDocument = new HashMap<>();
@@ -34,8 +34,8 @@ final class MadeBlocks {
   private final List<Block> unsigned = new ArrayList<>();
   private List<SignedBlock> signed = List.of();
 
-  MadeBlocks(Scheduler lane, SigningKey key) {
-    this.lane = lane;
+  BlockSigner(Scheduler scheduler, SigningKey key) {
+    this.scheduler = scheduler;
     this.key = key;
   }
 
@@ -44,9 +44,9 @@ final class MadeBlocks {
     states.remove(name);
     byDocument.computeIfAbsent(name, any -> new ArrayList<>(1)).add(block);
     unsigned.add(block);
-    if (unsigned.size() == SIGNED_AT_A_TIME) {
-      List<Block> some = List.copyOf(unsigned);
-      signing.add(lane.beside(() -> sign(some)));
+    if (unsigned.size() == GROUP_SIZE) {
+      List<Block> group = List.copyOf(unsigned);
+      signing.add(scheduler.beside(() -> sign(group)));
       unsigned.clear();
     }
   }
@@ -61,11 +61,11 @@ final class MadeBlocks {
    * Retains the state of a new document, after its blocks so far, when the document is evicted from
    * the cache.
    */
-  void leave(DocumentName name, DocumentSnapshot state) {
+  void retainState(DocumentName name, DocumentSnapshot state) {
     states.put(name, state);
   }
 
-  List<Block> of(DocumentName name) {
+  List<Block> blocksOf(DocumentName name) {
     return byDocument.getOrDefault(name, List.of());
   }
 
@@ -73,7 +73,7 @@ final class MadeBlocks {
    * Signs the remaining blocks. Starts at the end, because the worker thread starts at the
    * beginning.
    */
-  MadeBlocks signAll() {
+  BlockSigner signAll() {
     List<List<SignedBlock>> parts = new ArrayList<>(List.of(sign(unsigned)));
     for (int i = signing.size() - 1; i >= 0; i--) {
       parts.add(signing.get(i).get());
@@ -85,12 +85,13 @@ final class MadeBlocks {
   }
 
   /** Adds the signed blocks to a write batch. Must be called after {@link #signAll}. */
-  void addTo(WriteUnit unit) {
+  void addTo(WriteBatch writeBatch) {
     for (int i = 0; i < names.size(); i++) {
-      unit.add(names.get(i), signed.get(i));
+      writeBatch.add(names.get(i), signed.get(i));
       DocumentSnapshot state = states.get(names.get(i));
       if (state != null) {
-        Objects.requireNonNull(unit.drafts().get(signed.get(i).block().document())).state(state);
+        Objects.requireNonNull(writeBatch.documentWrites().get(signed.get(i).block().document()))
+            .stateAfter(state);
       }
     }
   }

@@ -11,18 +11,18 @@ import java.util.function.UnaryOperator;
  * from the graph. An exception from the data type affects only this document, and is rethrown to
  * every reader of the document. Must be used only on the engine thread.
  */
-final class Merged<S, V, O> {
+final class MergedState<S, V, O> {
   private final DataType<S, V, O> type;
   private final EventGraph<O> graph;
   private S state;
   private int eventCount;
   private Optional<Throwable> failure = Optional.empty();
 
-  Merged(DataType<S, V, O> type) {
+  MergedState(DataType<S, V, O> type) {
     this(type, new EventGraph<>(), type.crdt().empty());
   }
 
-  private Merged(DataType<S, V, O> type, EventGraph<O> graph, S state) {
+  private MergedState(DataType<S, V, O> type, EventGraph<O> graph, S state) {
     this.type = type;
     this.graph = graph;
     this.state = state;
@@ -30,24 +30,24 @@ final class Merged<S, V, O> {
   }
 
   /** Returns an independent copy that contains all blocks of this instance. */
-  Merged<S, V, O> copy(UnaryOperator<S> copyOfState) {
-    EventGraph<O> same = graph.copy();
+  MergedState<S, V, O> copy(UnaryOperator<S> copyOfState) {
+    EventGraph<O> graphCopy = graph.copy();
     // An empty merge binds the copied state to the copied graph.
-    return new Merged<>(
-        type, same, type.crdt().advance(copyOfState.apply(state()), same, eventCount));
+    return new MergedState<>(
+        type, graphCopy, type.crdt().advance(copyOfState.apply(state()), graphCopy, eventCount));
   }
 
-  boolean isOf(DataType<?, ?, ?> other) {
+  boolean hasType(DataType<?, ?, ?> other) {
     return type == other;
   }
 
   /** Casts this instance to its data type, which the caller knows from the document's name. */
   @SuppressWarnings("unchecked")
-  <T, W, P> Merged<T, W, P> as(DataType<T, W, P> known) {
-    if (!isOf(known)) {
-      throw new IllegalStateException("the document has the type " + type + ", not " + known);
+  <T, W, P> MergedState<T, W, P> as(DataType<T, W, P> expected) {
+    if (!hasType(expected)) {
+      throw new IllegalStateException("the document has the type " + type + ", not " + expected);
     }
-    return (Merged<T, W, P>) this;
+    return (MergedState<T, W, P>) this;
   }
 
   boolean contains(Block block) {
@@ -55,9 +55,9 @@ final class Merged<S, V, O> {
   }
 
   /** Appends a decrypted block. A block that is not authorized has no effect on the state. */
-  void append(Block block, boolean counts) {
+  void append(Block block, boolean isAuthorized) {
     type.read(block)
-        .ifPresentOrElse(op -> graph.append(block, op, counts), () -> graph.pass(block));
+        .ifPresentOrElse(op -> graph.append(block, op, isAuthorized), () -> graph.pass(block));
   }
 
   void append(Block block, O op) {

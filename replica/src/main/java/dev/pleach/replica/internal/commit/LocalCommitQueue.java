@@ -25,16 +25,16 @@ import java.util.concurrent.atomic.AtomicInteger;
  * share one atomic, synced batch (group commit). Each request is atomic too: either all of its
  * edits are applied or none. No result, notification or block is sent before the batch is durable.
  */
-public final class LocalCommits {
+public final class LocalCommitQueue {
   /** If a request has at least this many edits, its new documents are not cached. */
-  private static final int MANY = 64;
+  private static final int BULK_EDITS_MIN = 64;
 
-  private final EngineExecutor scheduler;
+  private final EngineExecutor executor;
   private final ReplicaOptions options;
-  private final HotDocuments documents;
+  private final DocumentCache documents;
   private final LocalStore local;
   private final Scopes scopes;
-  private final OwnAuthor author;
+  private final LocalAuthor author;
   private final Committer committer;
 
   private final ArrayDeque<Request<?>> queue = new ArrayDeque<>();
@@ -43,15 +43,15 @@ public final class LocalCommits {
 
   private volatile Optional<ReplicaClosedException> stopped = Optional.empty();
 
-  public LocalCommits(
-      EngineExecutor scheduler,
+  public LocalCommitQueue(
+      EngineExecutor executor,
       ReplicaOptions options,
-      HotDocuments documents,
+      DocumentCache documents,
       LocalStore local,
       Scopes scopes,
-      OwnAuthor author,
+      LocalAuthor author,
       Committer committer) {
-    this.scheduler = scheduler;
+    this.executor = executor;
     this.options = options;
     this.documents = documents;
     this.local = local;
@@ -72,7 +72,7 @@ public final class LocalCommits {
                   + " edits are queued; wait for some to finish"));
       return request.result;
     }
-    scheduler.run(() -> enqueue(request));
+    executor.run(() -> enqueue(request));
     return request.result;
   }
 
@@ -90,7 +90,7 @@ public final class LocalCommits {
       failQueued(stopped.get());
     } else if (!draining) {
       draining = true;
-      scheduler.run(this::drain);
+      executor.run(this::drain);
     }
   }
 
@@ -105,7 +105,7 @@ public final class LocalCommits {
    * Fails requests like {@link #stop}, but may be called from any thread. Queued requests fail when
    * the engine thread next processes the queue.
    */
-  public void refuse() {
+  public void rejectAll() {
     stopped = Optional.of(new ReplicaClosedException());
   }
 
@@ -122,20 +122,20 @@ public final class LocalCommits {
       failQueued(stopped.get());
       return;
     }
-    WriteUnit unit = committer.newUnit();
-    List<Request<?>> made = new ArrayList<>();
+    WriteBatch writeBatch = committer.newWriteBatch();
+    List<Request<?>> created = new ArrayList<>();
     try {
-      fill(unit, made);
-      committer.commit(unit, Optional.empty());
+      fillBatch(writeBatch, created);
+      committer.commit(writeBatch, Optional.empty());
     } catch (RuntimeException e) {
-      made.forEach(request -> fail(request, e));
+      created.forEach(request -> fail(request, e));
       scopes.failed();
       return;
     } catch (Error e) {
-      made.forEach(request -> fail(request, e));
+      created.forEach(request -> fail(request, e));
       throw e;
     }
-    made.forEach(Request::complete);
+    created.forEach(Request::complete);
   }
 
   /**
@@ -144,53 +144,53 @@ public final class LocalCommits {
    * @throws RuntimeException if an edit or the store throws it
    */
   public void commitNow(List<LocalEdit<?>> edits, List<StateRecord> records) {
-    List<LocalEdit<Boolean>> untold = new ArrayList<>();
+    List<LocalEdit<Boolean>> withoutResults = new ArrayList<>();
     edits.forEach(
         edit ->
-            untold.add(
+            withoutResults.add(
                 new LocalEdit<>(
                     edit.name(),
                     edit.change(),
-                    (document, made) -> edit.result().apply(document, made) != null)));
-    Request<Boolean> request = new Request<>(untold);
-    WriteUnit unit = committer.newUnit();
+                    (document, created) -> edit.result().apply(document, created) != null)));
+    Request<Boolean> request = new Request<>(withoutResults);
+    WriteBatch writeBatch = committer.newWriteBatch();
     try {
-      Optional<MadeBlocks> blocks = make(request, unit);
+      Optional<BlockSigner> blocks = createBlocks(request, writeBatch);
       if (blocks.isPresent()) {
-        blocks.get().addTo(unit);
-        records.forEach(unit::put);
+        blocks.get().addTo(writeBatch);
+        records.forEach(writeBatch::put);
       }
       // Commit even if the edit failed, because the batch may contain member log entries.
-      committer.commit(unit, Optional.empty());
+      committer.commit(writeBatch, Optional.empty());
     } catch (RuntimeException e) {
       fail(request, e);
       scopes.failed();
     }
     if (request.failure.isPresent()) {
-      throw request.failure.get() instanceof RuntimeException known
-          ? known
+      throw request.failure.get() instanceof RuntimeException unchecked
+          ? unchecked
           : new IllegalStateException(request.failure.get());
     }
   }
 
   /** Creates the blocks of as many queued requests as may share one batch. */
-  private void fill(WriteUnit unit, List<Request<?>> made) {
+  private void fillBatch(WriteBatch writeBatch, List<Request<?>> created) {
     try {
       while (!queue.isEmpty()
-          && made.size() < options.groupCommitMax()
-          && (made.isEmpty() || !scheduler.isTimeUp())) {
+          && created.size() < options.groupCommitMax()
+          && (created.isEmpty() || !executor.isTimeUp())) {
         Request<?> request = queue.remove();
         queued.decrementAndGet();
-        Optional<MadeBlocks> blocks = make(request, unit);
+        Optional<BlockSigner> blocks = createBlocks(request, writeBatch);
         if (blocks.isPresent()) {
-          made.add(request);
-          blocks.get().addTo(unit);
+          created.add(request);
+          blocks.get().addTo(writeBatch);
         }
       }
     } finally {
       if (!queue.isEmpty()) {
         draining = true;
-        scheduler.run(this::drain);
+        executor.run(this::drain);
       }
     }
   }
@@ -211,23 +211,23 @@ public final class LocalCommits {
    * Creates the blocks of a request. Any exception or error from an edit fails only that request,
    * because none of its blocks is in the write batch yet.
    */
-  private <R> Optional<MadeBlocks> make(Request<R> request, WriteUnit unit) {
-    MadeBlocks blocks = new MadeBlocks(scheduler, author.key());
+  private <R> Optional<BlockSigner> createBlocks(Request<R> request, WriteBatch writeBatch) {
+    BlockSigner blocks = new BlockSigner(executor, author.key());
     try {
       committer.recoverInDoubtCommits();
       for (LocalEdit<R> edit : request.edits) {
         scopes.require(edit.name().scope());
         ScopeAccess access = scopes.access(edit.name().scope());
         access.requireWrite();
-        writeDue(access, unit);
+        addRequiredLogEntries(access, writeBatch);
         DocumentName name = local.erased().current(edit.name());
         committer.prepareEdit(name.documentId());
-        HotDocument document = open(name, unit, blocks);
+        CachedDocument document = open(name, writeBatch, blocks);
         request.opened.add(document.id());
-        boolean isOneOfMany = request.edits.size() >= MANY && document.isBlank();
+        boolean isBulkInsert = request.edits.size() >= BULK_EDITS_MIN && document.isEmpty();
         request.results.add(apply(edit, document, blocks));
-        if (isOneOfMany) {
-          documents.pass(document).ifPresent(state -> blocks.leave(name, state));
+        if (isBulkInsert) {
+          documents.detachNew(document).ifPresent(state -> blocks.retainState(name, state));
         }
         documents.trimBytes(); // A request may exceed the cache size.
       }
@@ -245,40 +245,43 @@ public final class LocalCommits {
    * Opens a document. If the document was evicted after an earlier edit of the same request, merges
    * that edit's blocks again.
    */
-  private HotDocument open(DocumentName name, WriteUnit unit, MadeBlocks made) {
-    if (documents.ifHot(name.documentId()).isPresent()) {
-      return documents.open(name, unit);
+  private CachedDocument open(DocumentName name, WriteBatch writeBatch, BlockSigner created) {
+    if (documents.findCached(name.documentId()).isPresent()) {
+      return documents.open(name, writeBatch);
     }
-    HotDocument read = documents.open(name, unit);
-    read.merge(made.of(name));
-    return read;
+    CachedDocument reloaded = documents.open(name, writeBatch);
+    reloaded.merge(created.blocksOf(name));
+    return reloaded;
   }
 
   /**
    * Adds the member log entries that must precede any write. They are written even if the edit
    * fails.
    */
-  private void writeDue(ScopeAccess access, WriteUnit unit) {
-    Optional<PendingMemberEntry> due = access.pendingEntry();
-    while (due.isPresent()) {
-      PendingMemberEntry entry = due.get();
-      Block block = documents.open(entry.log(), unit).write(entry.payload(), entry.parents());
-      unit.add(entry.log(), SignedBlock.sign(entered(entry.log(), block), author.key()));
-      due = access.pendingEntry();
+  private void addRequiredLogEntries(ScopeAccess access, WriteBatch writeBatch) {
+    Optional<PendingMemberEntry> required = access.pendingEntry();
+    while (required.isPresent()) {
+      PendingMemberEntry entry = required.get();
+      Block block =
+          documents
+              .open(entry.log(), writeBatch)
+              .appendMemberLogEntry(entry.payload(), entry.parents());
+      writeBatch.add(entry.log(), SignedBlock.sign(notifyAccess(entry.log(), block), author.key()));
+      required = access.pendingEntry();
     }
   }
 
-  private Block entered(DocumentName name, Block block) {
+  private Block notifyAccess(DocumentName name, Block block) {
     scopes.access(name.scope()).onAccepted(block);
     return block;
   }
 
-  private <R> R apply(LocalEdit<R> edit, HotDocument document, MadeBlocks blocks) {
-    List<Block> made = edit.change().apply(document);
-    for (Block block : made) {
-      blocks.add(document.name(), entered(document.name(), block));
+  private <R> R apply(LocalEdit<R> edit, CachedDocument document, BlockSigner blocks) {
+    List<Block> created = edit.change().apply(document);
+    for (Block block : created) {
+      blocks.add(document.name(), notifyAccess(document.name(), block));
     }
-    return edit.result().apply(document, made);
+    return edit.result().apply(document, created);
   }
 
   private static final class Request<R> {

@@ -5,26 +5,26 @@ package dev.pleach.replica.internal.commit;
  * Counts the batches that make transactions visible. Written on the engine thread, and may be read
  * from any thread.
  */
-public final class TransactionStamp {
-  private int open;
-  private long ended;
-  private volatile long stamp;
+public final class TransactionSequenceLock {
+  private int depth;
+  private long completed;
+  private volatile long sequence;
 
-  TransactionStamp() {}
+  TransactionSequenceLock() {}
 
   void begin() {
-    open++;
-    stamp = -1;
+    depth++;
+    sequence = -1;
   }
 
   void end() {
-    if (--open == 0) {
-      stamp = ++ended;
+    if (--depth == 0) {
+      sequence = ++completed;
     }
   }
 
   /** Returns the number of written batches, or -1 while a batch is being written. */
   public long get() {
-    return stamp;
+    return sequence;
   }
 }

@@ -1,0 +1,331 @@
+package dev.pleach.replica.internal.commit;
+
+import dev.pleach.dag.Cid;
+import dev.pleach.dag.Digest;
+import dev.pleach.dag.DocumentId;
+import dev.pleach.dag.DocumentName;
+import dev.pleach.dag.ScopeId;
+import dev.pleach.dag.block.Block;
+import dev.pleach.dag.block.Frontier;
+import dev.pleach.port.CorruptDataException;
+import dev.pleach.port.PeerId;
+import dev.pleach.port.StateRecord;
+import dev.pleach.port.WallClock;
+import dev.pleach.replica.internal.access.ScopeAccess;
+import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.StoreSchema;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Delays the visibility of a transaction until all of its parts have arrived. A document that has
+ * received a part of an incomplete transaction <i>waits</i>: readers, views and subscribers see its
+ * earlier state. The document's blocks are stored and synced as usual. Must be used only on the
+ * engine thread.
+ *
+ * <p>Each waiting document has a state record named {@code held/} plus the document id in
+ * hexadecimal. The value is the start of the wait in milliseconds since 1970 (8 bytes), followed by
+ * the digests of the visible heads (32 bytes each).
+ */
+public final class TransactionGate {
+  private static final Logger LOG = LoggerFactory.getLogger(TransactionGate.class);
+  private static final String RECORD = StoreSchema.Records.WAITING_DOCUMENTS;
+  private static final int DIGEST_BYTES = 32;
+
+  /**
+   * The maximum wait. The missing parts may be on a lost device, and the wait also hides later
+   * edits of other authors.
+   */
+  private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+  private final LocalStore local;
+  private final Scopes scopes;
+  private final DocumentCache documents;
+
+  private final Map<DocumentId, WaitState> waiting = new HashMap<>();
+  private TransactionDependencies dependencies = new TransactionDependencies();
+  private final BiPredicate<PeerId, ScopeId> maySync;
+  private final WallClock clock;
+  private final TransactionSequenceLock sequenceLock = new TransactionSequenceLock();
+  private boolean isReleasing;
+
+  /** True until the state records are read, and after a batch whose write may have failed. */
+  private boolean isStale = true;
+
+  private record WaitState(long sinceMillis, Frontier visibleVersion) {}
+
+  /**
+   * The effect of one batch on the waiting documents.
+   *
+   * @param released the documents that stop waiting, each with the heads that were visible during
+   *     the wait
+   */
+  record Change(Map<DocumentId, Frontier> released, List<StateRecord> records) {
+    static final Change NONE = new Change(Map.of(), List.of());
+  }
+
+  /**
+   * Creates the gate. The waiting documents are read from the store at the first use.
+   *
+   * @param maySync returns false if a peer is known not to exchange a scope with this replica
+   */
+  public TransactionGate(
+      LocalStore local,
+      Scopes scopes,
+      DocumentCache documents,
+      WallClock clock,
+      BiPredicate<PeerId, ScopeId> maySync) {
+    this.local = local;
+    this.scopes = scopes;
+    this.documents = documents;
+    this.clock = clock;
+    this.maySync = maySync;
+  }
+
+  public TransactionSequenceLock sequenceLock() {
+    return sequenceLock;
+  }
+
+  boolean isEmpty() {
+    return waiting().isEmpty();
+  }
+
+  boolean contains(DocumentId document) {
+    return waiting().containsKey(document);
+  }
+
+  /** Returns the waiting documents, sorted. */
+  public List<DocumentId> documents() {
+    return waiting().keySet().stream().sorted().toList();
+  }
+
+  /** Returns a waiting document at its visible heads, or empty if the document is not waiting. */
+  public Optional<CachedDocument> visibleVersion(DocumentId document) {
+    return Optional.ofNullable(waiting().get(document))
+        .flatMap(wait -> local.name(document).map(name -> mergeUpTo(name, wait.visibleVersion())));
+  }
+
+  // ---- planning a batch
+
+  /**
+   * Decides which documents start or stop waiting because of a peer's blocks. The caller must then
+   * call {@link #onWritten} or {@link #onFailed}.
+   */
+  Change plan(List<WriteBatch> writeBatches, Optional<PeerId> from) {
+    boolean hasWaiting = !waiting().isEmpty();
+    Map<DocumentId, WriteBatch.DocumentWrite> writes = new LinkedHashMap<>();
+    if (from.isPresent()) {
+      writeBatches.forEach(writeBatch -> writes.putAll(writeBatch.documentWrites()));
+    }
+    Predicate<TransactionDependencies.Dependency> isMissing =
+        dependency -> !isSatisfiedBy(writes, dependency) && isMissing(dependency);
+    List<DocumentId> changed = new ArrayList<>();
+    writes.forEach(
+        (id, write) -> {
+          changed.addAll(hasWaiting ? dependencies.onDocumentChanged(id, isMissing) : List.of());
+          for (TransactionDependencies.Dependency dependency :
+              dependenciesOf(write.name(), write.blocks())) {
+            if (maySync.test(from.orElseThrow(), dependency.part().scope())) {
+              dependencies.add(id, dependency, isMissing.test(dependency));
+              changed.add(id);
+            }
+          }
+        });
+    Change change = release(dependencies.takeReady(changed));
+    writes.forEach(
+        (id, write) -> {
+          if (dependencies.contains(id) && !waiting.containsKey(id)) {
+            change
+                .records()
+                .add(startWaiting(id, new WaitState(clock.millis(), write.headsBefore())));
+          }
+          if (waiting.containsKey(id) || change.released().containsKey(id)) {
+            write.deferNotification();
+          }
+        });
+    return change;
+  }
+
+  private StateRecord startWaiting(DocumentId document, WaitState wait) {
+    waiting.put(document, wait);
+    byte[] heads = wait.visibleVersion().digests();
+    ByteBuffer value = ByteBuffer.allocate(Long.BYTES + heads.length);
+    return StateRecord.put(
+        RECORD + document.hex(), value.putLong(wait.sinceMillis()).put(heads).array());
+  }
+
+  private void setReleasing(boolean value) {
+    if (value != isReleasing) {
+      isReleasing = value;
+      if (value) {
+        sequenceLock.begin();
+      } else {
+        sequenceLock.end();
+      }
+    }
+  }
+
+  private Change release(Set<DocumentId> ready) {
+    setReleasing(!ready.isEmpty());
+    Change change = new Change(new LinkedHashMap<>(), new ArrayList<>());
+    for (DocumentId document : ready) {
+      WaitState wait = waiting.remove(document);
+      if (wait != null) {
+        change.released().put(document, wait.visibleVersion());
+        change.records().add(StateRecord.delete(RECORD + document.hex()));
+      }
+    }
+    return change;
+  }
+
+  /**
+   * Ends a planned change that may not have reached the store. The state is reloaded at the next
+   * use.
+   */
+  void onFailed() {
+    setReleasing(false);
+    isStale = true;
+  }
+
+  /** Ends a planned change whose batch is durable. */
+  void onWritten() {
+    setReleasing(false);
+  }
+
+  /** Plans the release of a document, and of all documents that wait only for this document. */
+  Change planRelease(DocumentId document) {
+    return planRelease(contains(document) ? List.of(document) : List.of(), List.of());
+  }
+
+  /** Plans the release of the documents whose wait has expired or is no longer necessary. */
+  Change planExpiry() {
+    List<DocumentId> all = new ArrayList<>(waiting().keySet());
+    List.copyOf(dependencies.referencedDocuments())
+        .forEach(document -> dependencies.onDocumentChanged(document, this::isMissing));
+    return planRelease(all.stream().filter(this::isWaitOver).toList(), all);
+  }
+
+  private Change planRelease(List<DocumentId> forced, List<DocumentId> changed) {
+    Set<DocumentId> ready = new LinkedHashSet<>(forced);
+    List<DocumentId> next = new ArrayList<>(changed);
+    forced.forEach(document -> next.addAll(dependencies.remove(document)));
+    ready.addAll(dependencies.takeReady(next));
+    return release(ready);
+  }
+
+  private boolean isWaitOver(DocumentId document) {
+    long since = Objects.requireNonNull(waiting.get(document)).sinceMillis();
+    return Math.abs(clock.millis() - since) >= WAIT_MAX.toMillis()
+        || !dependencies.contains(document)
+        || local.name(document).isEmpty();
+  }
+
+  // ---- reading the store
+
+  private Map<DocumentId, WaitState> waiting() {
+    if (isStale) {
+      waiting.clear();
+      dependencies = new TransactionDependencies();
+      local.store().states().forEach(RECORD, this::readRecord);
+      waiting.forEach(this::readDependencies);
+      isStale = false;
+    }
+    return waiting;
+  }
+
+  private void readRecord(String record, byte[] value) {
+    List<Cid> heads = new ArrayList<>();
+    for (int at = Long.BYTES; at + DIGEST_BYTES <= value.length; at += DIGEST_BYTES) {
+      heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(value, at, at + DIGEST_BYTES))));
+    }
+    waiting.put(
+        DocumentId.parse(record.substring(RECORD.length())),
+        new WaitState(ByteBuffer.wrap(value).getLong(), Frontier.of(heads)));
+  }
+
+  private void readDependencies(DocumentId document, WaitState wait) {
+    try {
+      List<Block> blocks = blocksAfter(document, wait.visibleVersion());
+      for (TransactionDependencies.Dependency dependency :
+          local.name(document).map(name -> dependenciesOf(name, blocks)).orElse(List.of())) {
+        dependencies.add(document, dependency, isMissing(dependency));
+      }
+    } catch (CorruptDataException e) {
+      LOG.debug(
+          "document {} is corrupt, so it does not wait for a transaction: {}",
+          document,
+          e.getMessage());
+    }
+  }
+
+  private List<TransactionDependencies.Dependency> dependenciesOf(
+      DocumentName name, List<Block> blocks) {
+    ScopeAccess access = scopes.access(name.scope());
+    List<TransactionDependencies.Dependency> required = new ArrayList<>(0);
+    for (Block block : blocks) {
+      for (TransactionMarker.Part part : TransactionMarker.partsIn(access.decrypt(block))) {
+        required.add(new TransactionDependencies.Dependency(part, block.author()));
+      }
+    }
+    return required;
+  }
+
+  private static boolean isSatisfiedBy(
+      Map<DocumentId, WriteBatch.DocumentWrite> writes,
+      TransactionDependencies.Dependency dependency) {
+    WriteBatch.DocumentWrite write = writes.get(dependency.part().document());
+    return write != null && write.seq(dependency.author()) >= dependency.part().seq();
+  }
+
+  private boolean isMissing(TransactionDependencies.Dependency dependency) {
+    TransactionMarker.Part part = dependency.part();
+    return scopes.find(part.scope()).isPresent()
+        && !local.erased().isGone(part.scope(), part.document())
+        && local.rows().seq(part.document(), dependency.author()) < part.seq();
+  }
+
+  /** Returns an uncached copy of a document at earlier heads. */
+  CachedDocument mergeUpTo(DocumentName name, Frontier heads) {
+    CachedDocument earlier = documents.empty(name);
+    if (!heads.isEmpty()) {
+      List<Block> history = local.blocks().history(name.documentId());
+      Set<Cid> ancestors = headsAndAncestors(history, heads);
+      earlier.merge(history.stream().filter(block -> ancestors.contains(block.cid())).toList());
+    }
+    return earlier;
+  }
+
+  /** Returns the stored blocks that are neither the given heads nor their ancestors. */
+  List<Block> blocksAfter(DocumentId document, Frontier heads) {
+    List<Block> history = local.blocks().history(document);
+    Set<Cid> ancestors = headsAndAncestors(history, heads);
+    return history.stream().filter(block -> !ancestors.contains(block.cid())).toList();
+  }
+
+  /** Returns the heads and all their ancestors. The history must be in causal order. */
+  private static Set<Cid> headsAndAncestors(List<Block> history, Frontier heads) {
+    Set<Cid> ancestors = new HashSet<>(heads.heads());
+    for (int i = history.size() - 1; i >= 0; i--) {
+      if (ancestors.contains(history.get(i).cid())) {
+        ancestors.addAll(history.get(i).links());
+      }
+    }
+    return ancestors;
+  }
+}
