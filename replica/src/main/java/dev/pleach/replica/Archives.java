@@ -203,7 +203,7 @@ public final class Archives {
   private StoreImport.Report take(ArchiveReader reader, TransferProgress progress)
       throws IOException {
     ArchiveFormat.Manifest manifest = reader.manifest();
-    try (ArchiveImporter importer = engine.newArchiveIntake(engineCalls, manifest.databases())) {
+    try (ArchiveImporter importer = engine.newArchiveImporter(engineCalls, manifest.databases())) {
       while (reader.hasList()) {
         importer.importRuns(reader.nextList());
         progress.at(reader.blocksRead(), manifest.blocks());

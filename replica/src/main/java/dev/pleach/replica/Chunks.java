@@ -73,7 +73,10 @@ public final class Chunks {
     return executor.call(
         () ->
             new ChunkSets(
-                executor, engine.chunks(), engine.collect(finder, maxStorageBytes), storages));
+                executor,
+                engine.chunks(),
+                engine.startAttachmentGc(finder, maxStorageBytes),
+                storages));
   }
 
   /**

@@ -102,7 +102,7 @@ public final class MembersHandle {
    * not seen the write. A revoked write has no effect on other devices.
    */
   public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted() {
-    return executor.call(() -> engine.ownUncounted(database)).thenCompose(found -> found);
+    return executor.call(() -> engine.revokedLocalWrites(database)).thenCompose(found -> found);
   }
 
   /**
@@ -134,7 +134,7 @@ public final class MembersHandle {
     return executor
         .call(
             () -> {
-              engine.accept(database, copy, name);
+              engine.acceptInvite(database, copy, name);
               return true;
             })
         .thenAccept(done -> {});
@@ -167,7 +167,11 @@ public final class MembersHandle {
             log ->
                 log.entries()
                     .decide(
-                        log.state(), member, role, allowedScopes, engine.seenOfMember(log, member)))
+                        log.state(),
+                        member,
+                        role,
+                        allowedScopes,
+                        engine.latestBlocksOfMember(log, member)))
         .thenAccept(done -> {});
   }
 
@@ -180,7 +184,8 @@ public final class MembersHandle {
         .writeMembers(
             database,
             log ->
-                log.entries().removeDevice(log.state(), device, engine.seenOfDevice(log, device)))
+                log.entries()
+                    .removeDevice(log.state(), device, engine.latestBlocksOfDevice(log, device)))
         .thenAccept(done -> {});
   }
 

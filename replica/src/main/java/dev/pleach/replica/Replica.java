@@ -24,8 +24,8 @@ import dev.pleach.port.Topic;
 import dev.pleach.port.TransportException;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.engine.Problems;
-import dev.pleach.replica.internal.engine.ScopeWatch;
+import dev.pleach.replica.internal.engine.ProblemDispatcher;
+import dev.pleach.replica.internal.engine.ScopeCommitNotifier;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.peers.Pool;
 import dev.pleach.replica.internal.remote.StorageWorker;
@@ -60,13 +60,13 @@ public final class Replica implements AutoCloseable {
   final ReplicaPorts ports;
   final EngineExecutor executor;
   final Engine engine;
-  private final Problems problems = new Problems();
+  private final ProblemDispatcher problems = new ProblemDispatcher();
 
   private final List<StorageWorker> storages = new CopyOnWriteArrayList<>();
 
   private Replica(ReplicaPorts providedPorts, ReplicaOptions options) {
     this.executor = new EngineExecutor(providedPorts.scheduler(), providedPorts.ticker());
-    this.ports = providedPorts.with(problems.watched(providedPorts.store()), executor);
+    this.ports = providedPorts.with(problems.reportingFailures(providedPorts.store()), executor);
     this.engine = new Engine(ports, executor, options);
     engine.events().listen(problems);
     executor.failure().thenAccept(this::stop);
@@ -186,7 +186,7 @@ public final class Replica implements AutoCloseable {
    * merged.
    */
   public void watchScopes(Consumer<ScopeMembership> listener) {
-    engine.events().listen(new ScopeWatch(engine.scopes(), listener));
+    engine.events().listen(new ScopeCommitNotifier(engine.scopes(), listener));
   }
 
   /**
@@ -210,7 +210,7 @@ public final class Replica implements AutoCloseable {
 
   /** Begins a transaction, whose edits become visible together on every peer. */
   public Transaction transaction() {
-    return new Transaction(executor, engine.rehearsal());
+    return new Transaction(executor, engine.newTransactionWorkspace());
   }
 
   /**
@@ -219,7 +219,7 @@ public final class Replica implements AutoCloseable {
    * the same non-negative value before and after reading views has not seen a partial transaction.
    */
   public long transactionStamp() {
-    return engine.holds().sequenceLock().get();
+    return engine.transactionGate().sequenceLock().get();
   }
 
   /** Applies one edit, like {@link #edit(List)}. */
@@ -285,7 +285,7 @@ public final class Replica implements AutoCloseable {
    * must be set after each start, before anything in the scope is read.
    */
   public CompletionStage<Void> rule(ScopeId scope, MemberRule rule) {
-    return run(() -> engine.rule(scope, rule));
+    return run(() -> engine.setWriteRule(scope, rule));
   }
 
   /** Leaves all scopes of a private database, like {@link #leave} does for one scope. */
@@ -483,7 +483,7 @@ public final class Replica implements AutoCloseable {
    * seen the block.
    */
   public CompletionStage<Set<Cid>> uncounted(DocumentId document) {
-    return executor.call(() -> engine.uncounted(document));
+    return executor.call(() -> engine.revokedBlocks(document));
   }
 
   /**
@@ -491,7 +491,7 @@ public final class Replica implements AutoCloseable {
    * blocks ({@link #uncounted}), except that this device's own blocks are never excluded.
    */
   public CompletionStage<Set<Cid>> hidden(DocumentId document) {
-    return executor.call(() -> engine.hidden(document));
+    return executor.call(() -> engine.hiddenBlocks(document));
   }
 
   /** Writes a state record durably, for a layer that is built on top of the replica. */
@@ -510,7 +510,7 @@ public final class Replica implements AutoCloseable {
    * effect.
    */
   public CompletionStage<List<Conviction>> convictions() {
-    return executor.call(engine::convictions);
+    return executor.call(engine::equivocations);
   }
 
   /**
@@ -526,7 +526,7 @@ public final class Replica implements AutoCloseable {
    * only a part of a transaction that changes them. The list is sorted.
    */
   public CompletionStage<List<DocumentId>> documentsAwaitingTransactions() {
-    return executor.call(() -> engine.holds().documents());
+    return executor.call(() -> engine.transactionGate().documents());
   }
 
   /** Returns the hashes by which replicas can be compared. Reads every document. */

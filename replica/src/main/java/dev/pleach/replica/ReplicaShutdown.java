@@ -71,7 +71,7 @@ final class ReplicaShutdown {
       if (executor.isOpen()) {
         executor.close();
         engine.close();
-        engine.keepTallies();
+        engine.storeScopeSummaries();
       }
     } finally {
       closed.complete(null);

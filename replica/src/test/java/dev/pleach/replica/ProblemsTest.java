@@ -11,7 +11,7 @@ import dev.pleach.port.ForwardingStore;
 import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.TransportException;
-import dev.pleach.replica.internal.engine.Problems;
+import dev.pleach.replica.internal.engine.ProblemDispatcher;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -173,7 +173,7 @@ class ProblemsTest {
 
   @Test
   void listener_isSlowAndThrows_staysSubscribedAndReceivesMissedCount() {
-    Problems problems = new Problems();
+    ProblemDispatcher problems = new ProblemDispatcher();
     List<Problem> received = new ArrayList<>();
     Subscription watch =
         problems.watch(
@@ -184,7 +184,7 @@ class ProblemsTest {
               }
             });
     Problem problem = Problem.of(Problem.Kind.DIAL_FAILED, "injected failure");
-    for (int i = 0; i < Problems.WAITING_MAX + 7; i++) {
+    for (int i = 0; i < ProblemDispatcher.QUEUE_SIZE_MAX + 7; i++) {
       problems.problem(problem);
     }
     scheduler.runUntilIdle();
@@ -193,7 +193,7 @@ class ProblemsTest {
     scheduler.runUntilIdle();
 
     assertThat(received)
-        .hasSize(Problems.WAITING_MAX + 1)
+        .hasSize(ProblemDispatcher.QUEUE_SIZE_MAX + 1)
         .last()
         .matches(last -> last.kind() == Problem.Kind.MISSED && last.count() == 7);
   }

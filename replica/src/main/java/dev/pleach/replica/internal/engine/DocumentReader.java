@@ -22,30 +22,33 @@ import java.util.Optional;
 final class DocumentReader {
   private final DocumentCache documents;
   private final RestingDocuments snapshots;
-  private final TransactionGate holds;
-  private final Erased erased;
+  private final TransactionGate gate;
+  private final Erased tombstones;
 
   DocumentReader(
-      DocumentCache documents, RestingDocuments snapshots, TransactionGate holds, Erased erased) {
+      DocumentCache documents,
+      RestingDocuments snapshots,
+      TransactionGate gate,
+      Erased tombstones) {
     this.documents = documents;
     this.snapshots = snapshots;
-    this.holds = holds;
-    this.erased = erased;
+    this.gate = gate;
+    this.tombstones = tombstones;
   }
 
   /** Returns the visible state, or empty if the document has no stored block. */
   Optional<DocumentSnapshot> visible(DocumentId document) {
-    return holds.visibleVersion(document).map(CachedDocument::snapshot).or(() -> latest(document));
+    return gate.visibleVersion(document).map(CachedDocument::snapshot).or(() -> latest(document));
   }
 
   /**
    * Returns the visible state as a data type presents it, or the type's empty state.
    *
-   * @param first the name of the document before any erasure
+   * @param originalName the name of the document before any erasure
    */
-  <V> V visible(DocumentName first, DataType<?, V, ?> type) {
-    DocumentName name = erased.current(first);
-    return holds.visibleVersion(name.documentId()).orElseGet(() -> documents.open(name)).view(type);
+  <V> V visible(DocumentName originalName, DataType<?, V, ?> type) {
+    DocumentName name = tombstones.current(originalName);
+    return gate.visibleVersion(name.documentId()).orElseGet(() -> documents.open(name)).view(type);
   }
 
   /** Returns the latest state, or empty if the document has no stored block. */

@@ -105,7 +105,7 @@ public final class Engine {
   private static final Logger LOG = LoggerFactory.getLogger(Engine.class);
 
   private final ReplicaPorts ports;
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final JobRunner jobs;
   private final ReplicaEvents events = new ReplicaEvents();
   private final LocalStore local;
@@ -115,34 +115,34 @@ public final class Engine {
   private final Scopes scopes;
   private final HistoryReader histories;
   private final CommitPipeline pipeline;
-  private final TransactionGate holds;
+  private final TransactionGate gate;
   private final TransactionReleaser releaser;
   private final Subscriptions subscriptions = new Subscriptions();
   private final DocumentCache documents;
   private final StoredReplica stored;
   private final Committer committer;
   private final LocalCommitQueue commits;
-  private final AwaitingParents awaitingParents;
+  private final AwaitingParents orphans;
   private final Replicators replicators;
   private final PeerLinks links;
-  private final DeliveryIntake intake;
+  private final DeliveryIntake receiver;
   private final Quotas quotas;
   private final ChunkTable chunks;
   private final ChunkFetcher fetches;
-  private final ChangeReaders changes;
+  private final ChangeFeed changes;
   private final Views views;
-  private final RestingDocuments resting;
+  private final RestingDocuments compactor;
   private final DocumentReader reader;
-  private final Roots roots;
-  private final Recount recount;
-  private final MemberChanges members;
+  private final RootHashCalculator roots;
+  private final AuthorizationReevaluator authorization;
+  private final MembershipChangeHandler members;
   private final ErasureLists erasures;
-  private Optional<Collector> collector = Optional.empty();
+  private Optional<Collector> attachmentGc = Optional.empty();
 
-  public Engine(ReplicaPorts ports, EngineExecutor lane, ReplicaOptions options) {
+  public Engine(ReplicaPorts ports, EngineExecutor executor, ReplicaOptions options) {
     this.ports = ports;
-    this.lane = lane;
-    jobs = new JobRunner(lane, ports.ticker());
+    this.executor = executor;
+    jobs = new JobRunner(executor, ports.ticker());
     Store store = ports.store();
     PeerClocks clocks = new PeerClocks(ports.wallClock(), ports.ticker());
 
@@ -163,21 +163,21 @@ public final class Engine {
             scopes::access,
             clocks,
             pins.ids());
-    holds = new TransactionGate(local, scopes, documents, ports.wallClock(), this::mayBring);
-    resting = new RestingDocuments(lane, jobs, ports.ticker(), local, scopes, documents);
-    reader = new DocumentReader(documents, resting, holds, local.erased());
-    views = new Views(store, lane, jobs, scopes, histories, documents, reader::visible);
-    roots = new Roots(jobs, local, scopes, documents, resting);
-    changes = new ChangeReaders(scopes, new MovedDocuments(store.indexes()));
+    gate = new TransactionGate(local, scopes, documents, ports.wallClock(), this::maySync);
+    compactor = new RestingDocuments(executor, jobs, ports.ticker(), local, scopes, documents);
+    reader = new DocumentReader(documents, compactor, gate, local.erased());
+    views = new Views(store, executor, jobs, scopes, histories, documents, reader::visible);
+    roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
+    changes = new ChangeFeed(scopes, new MovedDocuments(store.indexes()));
 
     // The commit pipeline.
     pipeline = new CommitPipeline(store, jobs);
     stored = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
-    var derived = new DerivedRows(documents, histories, views, resting::forget);
+    var derived = new DerivedRows(documents, histories, views, compactor::forget);
     var publisher =
-        new ChangePublisher(local, scopes, documents, pins, holds, subscriptions, events);
+        new ChangePublisher(local, scopes, documents, pins, gate, subscriptions, events);
     var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);
-    releaser = new TransactionReleaser(local, holds, pipeline, derived, publisher, jobs);
+    releaser = new TransactionReleaser(local, gate, pipeline, derived, publisher, jobs);
     committer =
         new Committer(
             local,
@@ -186,45 +186,54 @@ public final class Engine {
             documents,
             author,
             forks,
-            holds,
+            gate,
             pipeline,
             derived,
             publisher,
             releaser,
             reevaluator);
-    commits = new LocalCommitQueue(lane, options, documents, local, scopes, author, committer);
+    commits = new LocalCommitQueue(executor, options, documents, local, scopes, author, committer);
 
     // Peers.
-    awaitingParents = new AwaitingParents(options);
-    intake = newIntake(options);
-    quotas = new Quotas(local, scopes, intake);
+    orphans = new AwaitingParents(options);
+    receiver = newBlockReceiver(options);
+    quotas = new Quotas(local, scopes, receiver);
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
-    fetches = new ChunkFetcher(lane, chunks);
+    fetches = new ChunkFetcher(executor, chunks);
     links =
         new PeerLinks(
-            ports, lane, jobs, stored, quotas, replicators, intake::forget, fetches, clocks);
+            ports, executor, jobs, stored, quotas, replicators, receiver::forget, fetches, clocks);
 
     // Members and erasure.
-    recount = new Recount(jobs, local, scopes, events, reevaluator::reevaluate);
+    authorization =
+        new AuthorizationReevaluator(jobs, local, scopes, events, reevaluator::reevaluate);
     members =
-        new MemberChanges(
-            lane, ports.entropy(), scopes, recount, commits, this::join, links::offerAgain);
-    var ownEdits = new OwnEdits(local, scopes, histories, author, commits, ports.wallClock());
-    erasures = new ErasureLists(lane, jobs, local, scopes, committer, ownEdits, this::leaveAndDrop);
+        new MembershipChangeHandler(
+            executor,
+            ports.entropy(),
+            scopes,
+            authorization,
+            commits,
+            this::join,
+            links::offerAgain);
+    var rebaser = new OwnEdits(local, scopes, histories, author, commits, ports.wallClock());
+    erasures =
+        new ErasureLists(executor, jobs, local, scopes, committer, rebaser, this::leaveAndDrop);
 
     // Listeners are notified in this order.
     List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::listen);
-    List.of(new Comparisons(lane, links), resting, members, erasures).forEach(events::listen);
+    List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
+        .forEach(events::listen);
   }
 
-  private DeliveryIntake newIntake(ReplicaOptions options) {
+  private DeliveryIntake newBlockReceiver(ReplicaOptions options) {
     return new DeliveryIntake(
         local,
         scopes,
         events,
         committer,
-        awaitingParents,
+        orphans,
         new AwaitingSignature(options, local.blocks()::contains),
         new KnownInvalid(options.rejectedMax()));
   }
@@ -233,13 +242,13 @@ public final class Engine {
    * Sets the write rule of a scope. Clears the document cache, whose states were merged without the
    * rule.
    */
-  public void rule(ScopeId scope, MemberRule rule) {
+  public void setWriteRule(ScopeId scope, MemberRule rule) {
     scopes.require(scope);
     scopes.access(scope).setWriteRule(rule);
     documents.evictAll();
   }
 
-  public MemberChanges members() {
+  public MembershipChangeHandler members() {
     return members;
   }
 
@@ -247,7 +256,7 @@ public final class Engine {
    * Accepts an invite to a private database. If no other member has received an earlier join of
    * this device, the earlier join is discarded, because no other entry depends on it.
    */
-  public void accept(DatabaseId database, byte[] invite, String name) {
+  public void acceptInvite(DatabaseId database, byte[] invite, String name) {
     LocalMemberLog log = memberLog(database);
     if (log.role().isPresent() && !log.isJoined()) {
       DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
@@ -256,7 +265,7 @@ public final class Engine {
       log.resetJoin();
     }
     log.acceptInvite(invite, name);
-    members.moved(database);
+    members.onLogChanged(database);
   }
 
   /** Returns the member log of a private database. */
@@ -267,25 +276,27 @@ public final class Engine {
   /** Appends entries to a member log. May be called from any thread. */
   public CompletionStage<List<Boolean>> writeMembers(
       DatabaseId database, Function<LocalMemberLog, List<byte[]>> entries) {
-    return lane.call(() -> MemberEntry.of(memberLog(database), entries))
+    return executor
+        .call(() -> MemberLogEdits.appendEntries(memberLog(database), entries))
         .thenCompose(edit -> submit(List.of(edit)));
   }
 
   /** Returns the latest stored blocks of a member, grouped by scope. */
-  public Map<ScopeId, List<Cid>> seenOfMember(LocalMemberLog log, Cid member) {
-    return recount.seen(log, one -> one.id().equals(member), device -> true);
+  public Map<ScopeId, List<Cid>> latestBlocksOfMember(LocalMemberLog log, Cid member) {
+    return authorization.latestBlocks(
+        log, candidate -> candidate.id().equals(member), device -> true);
   }
 
   /** Returns the latest stored blocks of a device, grouped by scope. */
-  public Map<ScopeId, List<Cid>> seenOfDevice(LocalMemberLog log, PublicKey key) {
-    return recount.seen(log, member -> true, device -> device.key().equals(key));
+  public Map<ScopeId, List<Cid>> latestBlocksOfDevice(LocalMemberLog log, PublicKey key) {
+    return authorization.latestBlocks(log, member -> true, device -> device.key().equals(key));
   }
 
   private boolean isLinked(PeerId peer) {
     return links.isLinked(peer);
   }
 
-  private boolean mayBring(PeerId peer, ScopeId scope) {
+  private boolean maySync(PeerId peer, ScopeId scope) {
     return links.mayBring(peer, scope);
   }
 
@@ -305,8 +316,8 @@ public final class Engine {
     return author;
   }
 
-  public TransactionGate holds() {
-    return holds;
+  public TransactionGate transactionGate() {
+    return gate;
   }
 
   public Eraser newEraser(ScopeId list, ScopeMembership scope) {
@@ -318,13 +329,13 @@ public final class Engine {
         storage,
         isPublic,
         ports,
-        lane,
+        executor,
         local,
         scopes,
         author,
         events,
         erasures,
-        intake,
+        receiver,
         links,
         members::agreed);
   }
@@ -333,7 +344,7 @@ public final class Engine {
     return new ArchiveSnapshot(calls, local, scopes, events, ports.entropy());
   }
 
-  public ArchiveImporter newArchiveIntake(LaneCalls calls, List<DatabaseId> databases) {
+  public ArchiveImporter newArchiveImporter(LaneCalls calls, List<DatabaseId> databases) {
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     return new ArchiveImporter(
         calls, local, scopes, events, committer, self, ports.entropy(), databases);
@@ -343,27 +354,20 @@ public final class Engine {
     return commits;
   }
 
-  public TransactionWorkspace rehearsal() {
+  public TransactionWorkspace newTransactionWorkspace() {
     return new TransactionWorkspace(
-        documents,
-        local,
-        scopes,
-        author,
-        holds.sequenceLock(),
-        committer,
-        commits,
-        ports.entropy());
+        documents, local, scopes, author, gate.sequenceLock(), committer, commits, ports.entropy());
   }
 
   /** Queues local edits. May be called from any thread. */
   public <R> CompletionStage<List<R>> submit(List<LocalEdit<R>> edits) {
-    return lane.isOpen()
+    return executor.isOpen()
         ? commits.submit(edits)
         : CompletableFuture.failedFuture(new ReplicaClosedException());
   }
 
-  public DeliveryIntake intake() {
-    return intake;
+  public DeliveryIntake blockReceiver() {
+    return receiver;
   }
 
   public Quotas quotas() {
@@ -383,13 +387,13 @@ public final class Engine {
     scopes.resume(ports.store());
     stored.resume();
     scopes.all().forEach(stored::join);
-    intake.resume(new PeerId(ports.keys().peerKey().publicKey()));
+    receiver.resume(new PeerId(ports.keys().peerKey().publicKey()));
     replicators.resume();
     local.damage().start(ports.scheduler()::run);
     pins.resume();
     pins.all().forEach(this::load);
     views.resume();
-    resting.resume();
+    compactor.resume();
     releaser.releaseExpired();
     erasures.resume();
     members.resume();
@@ -414,15 +418,15 @@ public final class Engine {
   }
 
   /** Starts the garbage collection of the chunks that documents refer to. */
-  public Collector collect(ChunkSet.Finder finder, OptionalLong limit) {
-    if (collector.isPresent()) {
+  public Collector startAttachmentGc(ChunkSet.Finder finder, OptionalLong limit) {
+    if (attachmentGc.isPresent()) {
       throw new IllegalStateException("the chunk sets are already open");
     }
-    Collector made =
+    Collector created =
         new Collector(ports, jobs, local, scopes, histories, this::readLatest, finder, limit);
-    collector = Optional.of(made);
-    events.listen(made);
-    return made;
+    attachmentGc = Optional.of(created);
+    events.listen(created);
+    return created;
   }
 
   public ChunkFetcher fetches() {
@@ -436,9 +440,9 @@ public final class Engine {
   }
 
   public boolean unpin(DocumentId document) {
-    boolean was = pins.remove(document);
+    boolean wasPinned = pins.remove(document);
     documents.trim();
-    return was;
+    return wasPinned;
   }
 
   public ScopeId join(ScopeMembership membership) {
@@ -447,9 +451,9 @@ public final class Engine {
       write(Scopes.record(membership));
       scopes.add(membership);
       stored.join(membership);
-      membership.closedDatabase().ifPresent(members::moved);
+      membership.closedDatabase().ifPresent(members::onLogChanged);
       links.scopeChanged(id);
-      events.tell(any -> any.joined(id));
+      events.tell(listener -> listener.joined(id));
     }
     return id;
   }
@@ -465,7 +469,7 @@ public final class Engine {
   }
 
   private void leaveAndDrop(ScopeId scope) {
-    members.scopeErased();
+    members.onScopeErased();
     leave(scope);
     var unused = views.dropAll(scope); // If interrupted, resumes at the next start.
   }
@@ -493,9 +497,9 @@ public final class Engine {
   }
 
   public boolean pauseReplicator(PeerAddress address, boolean isPaused) {
-    boolean isThere = replicators.pause(address, isPaused);
+    boolean exists = replicators.pause(address, isPaused);
     links.reselect();
-    return isThere;
+    return exists;
   }
 
   private void write(StateRecord record) {
@@ -530,10 +534,10 @@ public final class Engine {
   }
 
   public Subscription subscribe(
-      ScopeId scope, BiConsumer<DocumentId, DocumentSnapshot> visit, DocumentListener listener) {
+      ScopeId scope, BiConsumer<DocumentId, DocumentSnapshot> visitor, DocumentListener listener) {
     scopes.require(scope);
     for (DocumentId document : local.documentsOf(scope)) {
-      readSound(document).ifPresent(state -> visit.accept(document, state));
+      readIfIntact(document).ifPresent(state -> visitor.accept(document, state));
     }
     return subscribe(scope, listener);
   }
@@ -541,17 +545,17 @@ public final class Engine {
   public Subscription subscribe(ScopeId scope, DocumentListener listener) {
     scopes.require(scope);
     subscriptions.scopeListeners().add(scope, listener);
-    return () -> lane.call(() -> unsubscribe(scope, listener));
+    return () -> executor.call(() -> unsubscribe(scope, listener));
   }
 
   /** Calls a watcher with a document's current value, and again after each change. */
   public <V> Subscription watch(DocumentName name, DataType<?, V, ?> type, Consumer<V> watcher) {
     scopes.require(name.scope());
     watcher.accept(read(name, type));
-    DocumentWatch watch =
-        new DocumentWatch(
+    DocumentWatcher watch =
+        new DocumentWatcher(
             subscriptions, local.erased(), name, () -> watcher.accept(reader.visible(name, type)));
-    return () -> lane.call(watch::end);
+    return () -> executor.call(watch::stop);
   }
 
   /**
@@ -570,7 +574,7 @@ public final class Engine {
    * Returns the visible state, or empty for a corrupt document, so that the other documents can
    * still be read.
    */
-  private Optional<DocumentSnapshot> readSound(DocumentId document) {
+  private Optional<DocumentSnapshot> readIfIntact(DocumentId document) {
     try {
       return read(document);
     } catch (CorruptDataException e) {
@@ -589,17 +593,17 @@ public final class Engine {
     return histories.read(document);
   }
 
-  public Set<Cid> uncounted(DocumentId document) {
+  public Set<Cid> revokedBlocks(DocumentId document) {
     return histories.access(document).revokedBlocks(local.blocks().history(document));
   }
 
   /** Returns the documents with revoked local writes, grouped by collection. */
-  public CompletionStage<Map<ScopeId, List<DocumentId>>> ownUncounted(DatabaseId database) {
-    return OwnUncounted.in(jobs, local, scopes, recount.scopes(memberLog(database)));
+  public CompletionStage<Map<ScopeId, List<DocumentId>>> revokedLocalWrites(DatabaseId database) {
+    return RevokedWriteScan.scan(jobs, local, scopes, authorization.scopes(memberLog(database)));
   }
 
   /** Returns the blocks that are excluded from a document on this device. */
-  public Set<Cid> hidden(DocumentId document) {
+  public Set<Cid> hiddenBlocks(DocumentId document) {
     return histories.access(document).excludedBlocks(local.blocks().history(document));
   }
 
@@ -607,7 +611,7 @@ public final class Engine {
     return roots.compute();
   }
 
-  public List<Conviction> convictions() {
+  public List<Conviction> equivocations() {
     return forks.all();
   }
 
@@ -626,8 +630,8 @@ public final class Engine {
         author.id(),
         scopes.all().size(),
         count,
-        awaitingParents.blocks(),
-        awaitingParents.bytes(),
+        orphans.blocks(),
+        orphans.bytes(),
         commits.queued(),
         documents.size(),
         forks.count(),
@@ -640,7 +644,7 @@ public final class Engine {
   }
 
   /** Stores the sync states, if possible, so that the next sync with each peer is cheaper. */
-  private void remember() {
+  private void storeSyncStates() {
     write(stored::takeUnwritten);
   }
 
@@ -648,7 +652,7 @@ public final class Engine {
    * Stores the scope summaries after a clean shutdown, so that the next start need not read every
    * document.
    */
-  public void keepTallies() {
+  public void storeScopeSummaries() {
     if (!pipeline.isInDoubt()) {
       write(stored::tallies);
     }
@@ -671,13 +675,13 @@ public final class Engine {
     replicators.close();
     links.close();
     fetches.close();
-    collector.ifPresent(Collector::close);
+    attachmentGc.ifPresent(Collector::close);
     changes.close();
 
     members.close();
 
     views.close();
-    remember();
-    resting.close();
+    storeSyncStates();
+    compactor.close();
   }
 }

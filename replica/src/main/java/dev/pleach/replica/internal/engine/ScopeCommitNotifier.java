@@ -10,13 +10,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Notifies a listener of the scope of each commit. Must be used only on the engine thread. */
-public final class ScopeWatch implements ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(ScopeWatch.class);
+public final class ScopeCommitNotifier implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ScopeCommitNotifier.class);
 
   private final Scopes scopes;
   private final Consumer<ScopeMembership> listener;
 
-  public ScopeWatch(Scopes scopes, Consumer<ScopeMembership> listener) {
+  public ScopeCommitNotifier(Scopes scopes, Consumer<ScopeMembership> listener) {
     this.scopes = scopes;
     this.listener = listener;
   }

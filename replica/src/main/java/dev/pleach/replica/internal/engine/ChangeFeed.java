@@ -19,16 +19,16 @@ import java.util.concurrent.CompletableFuture;
  * Serves reads of the change log, and completes waiting reads when a scope changes. Must be used
  * only on the engine thread.
  */
-final class ChangeReaders implements ReplicaEvents.Listener {
+final class ChangeFeed implements ReplicaEvents.Listener {
   private record Reader(Position after, int max, CompletableFuture<Changes> result) {}
 
   private final Scopes scopes;
-  private final MovedDocuments moved;
+  private final MovedDocuments changeLog;
   private final Map<ScopeId, List<Reader>> waiting = new HashMap<>();
 
-  ChangeReaders(Scopes scopes, MovedDocuments moved) {
+  ChangeFeed(Scopes scopes, MovedDocuments changeLog) {
     this.scopes = scopes;
-    this.moved = moved;
+    this.changeLog = changeLog;
   }
 
   Changes read(ScopeId scope, Position after, int max) {
@@ -37,32 +37,32 @@ final class ChangeReaders implements ReplicaEvents.Listener {
           "max must be between 1 and " + Changes.DOCUMENTS_MAX + " documents, got " + max);
     }
     scopes.require(scope);
-    return moved.changes(scope, after, max);
+    return changeLog.changes(scope, after, max);
   }
 
   /** Completes the result like {@link #read}, as soon as there is at least one change. */
   void await(ScopeId scope, Position after, int max, CompletableFuture<Changes> result) {
-    Changes now = read(scope, after, max);
-    if (now.documents().isEmpty()) {
+    Changes current = read(scope, after, max);
+    if (current.documents().isEmpty()) {
       List<Reader> readers = waiting.computeIfAbsent(scope, any -> new ArrayList<>());
       // A caller stops waiting by completing its result.
       readers.removeIf(reader -> reader.result().isDone());
-      readers.add(new Reader(now.next(), max, result));
+      readers.add(new Reader(current.next(), max, result));
     } else {
-      result.complete(now);
+      result.complete(current);
     }
   }
 
-  private void wake(ScopeId scope) {
+  private void completeWaiting(ScopeId scope) {
     List<Reader> readers = waiting.remove(scope);
     if (readers != null) {
-      readers.forEach(reader -> answer(scope, reader));
+      readers.forEach(reader -> complete(scope, reader));
     }
   }
 
-  private void answer(ScopeId scope, Reader reader) {
+  private void complete(ScopeId scope, Reader reader) {
     try {
-      reader.result().complete(moved.changes(scope, reader.after(), reader.max()));
+      reader.result().complete(changeLog.changes(scope, reader.after(), reader.max()));
     } catch (RuntimeException e) {
       reader.result().completeExceptionally(e);
     }
@@ -71,7 +71,7 @@ final class ChangeReaders implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     if (change.cause() != ChangeCause.DISCARDED) {
-      wake(change.scope());
+      completeWaiting(change.scope());
     }
   }
 

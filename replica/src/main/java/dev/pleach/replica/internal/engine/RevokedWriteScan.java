@@ -21,57 +21,57 @@ import java.util.function.Predicate;
  * access. Scans only the collections that may be affected, in time slices. Must be used only on the
  * engine thread.
  */
-final class OwnUncounted {
+final class RevokedWriteScan {
   /** The number of document ids that are read at a time. */
-  private static final int PAGE = 256;
+  private static final int PAGE_SIZE = 256;
 
   private final LocalStore local;
   private final Scopes scopes;
 
-  private final ArrayDeque<ScopeId> left;
+  private final ArrayDeque<ScopeId> remaining;
   private final Map<ScopeId, List<DocumentId>> found = new TreeMap<>();
 
   private byte[] from = new byte[0];
 
-  private OwnUncounted(LocalStore local, Scopes scopes, List<ScopeId> searched) {
+  private RevokedWriteScan(LocalStore local, Scopes scopes, List<ScopeId> searched) {
 
     this.local = local;
     this.scopes = scopes;
 
-    this.left = new ArrayDeque<>(searched);
+    this.remaining = new ArrayDeque<>(searched);
   }
 
   /**
    * Returns the documents grouped by collection. Collections without such a document are omitted.
    */
-  static CompletionStage<Map<ScopeId, List<DocumentId>>> in(
+  static CompletionStage<Map<ScopeId, List<DocumentId>>> scan(
       JobRunner jobs, LocalStore local, Scopes scopes, List<ScopeId> searched) {
-    OwnUncounted search = new OwnUncounted(local, scopes, searched);
+    RevokedWriteScan search = new RevokedWriteScan(local, scopes, searched);
     return jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(search::step))
         .thenApply(done -> search.found);
   }
 
   private boolean step() {
-    if (!left.isEmpty()) {
-      step(left.element());
+    if (!remaining.isEmpty()) {
+      step(remaining.element());
     }
-    return !left.isEmpty();
+    return !remaining.isEmpty();
   }
 
   private void step(ScopeId scope) {
-    Optional<Predicate<Tip>> uncounted = scopes.access(scope).revokedLocalTips();
+    Optional<Predicate<Tip>> isRevoked = scopes.access(scope).revokedLocalTips();
     List<DocumentId> page =
-        uncounted.isPresent() ? local.rows().pageOfScope(scope, from, PAGE) : List.of();
+        isRevoked.isPresent() ? local.rows().pageOfScope(scope, from, PAGE_SIZE) : List.of();
     for (DocumentId document : page) {
-      if (local.rows().tips(document).stream().anyMatch(uncounted.orElseThrow())) {
+      if (local.rows().tips(document).stream().anyMatch(isRevoked.orElseThrow())) {
         found.computeIfAbsent(scope, any -> new ArrayList<>()).add(document);
       }
     }
-    if (page.size() < PAGE) {
-      left.remove();
+    if (page.size() < PAGE_SIZE) {
+      remaining.remove();
       from = new byte[0];
     } else {
-      byte[] last = page.get(PAGE - 1).bytes();
+      byte[] last = page.get(PAGE_SIZE - 1).bytes();
       from = Arrays.copyOf(last, last.length + 1);
     }
   }

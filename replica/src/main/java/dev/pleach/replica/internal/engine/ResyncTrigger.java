@@ -18,21 +18,21 @@ import java.util.Set;
  * erased. Peers then learn promptly which documents this replica lacks. Must be used only on the
  * engine thread.
  */
-final class Comparisons implements ReplicaEvents.Listener {
+final class ResyncTrigger implements ReplicaEvents.Listener {
   /**
    * The delay after an erasure. Erasures are applied in steps, and peers apply them at about the
    * same time.
    */
-  private static final Duration AFTER_ERASURE = Duration.ofMillis(500);
+  private static final Duration ERASURE_DELAY = Duration.ofMillis(500);
 
   private final Scheduler scheduler;
   private final PeerLinks links;
-  private Optional<Scheduler.Cancellation> afterErasure = Optional.empty();
-  private boolean isDue;
+  private Optional<Scheduler.Cancellation> erasureTimer = Optional.empty();
+  private boolean isScheduled;
   private final Set<ScopeId> scopes = new HashSet<>();
-  private final Set<ScopeId> erasedIn = new HashSet<>();
+  private final Set<ScopeId> scopesWithErasures = new HashSet<>();
 
-  Comparisons(Scheduler scheduler, PeerLinks links) {
+  ResyncTrigger(Scheduler scheduler, PeerLinks links) {
     this.scheduler = scheduler;
     this.links = links;
   }
@@ -40,36 +40,36 @@ final class Comparisons implements ReplicaEvents.Listener {
   @Override
   public void damaged(ScopeId scope, DocumentId document) {
     scopes.add(scope);
-    compareSoon();
+    scheduleComparison();
   }
 
   @Override
   public void changed(ChangeEvent change) {
     if (change.cause() == ChangeCause.REPAIRED) {
       scopes.add(change.scope());
-      compareSoon();
+      scheduleComparison();
     } else if (change.cause() == ChangeCause.ERASED) {
-      erasedIn.add(change.scope());
-      afterErasure.ifPresent(Scheduler.Cancellation::cancel);
-      afterErasure = Optional.of(scheduler.runAfter(AFTER_ERASURE, this::erased));
+      scopesWithErasures.add(change.scope());
+      erasureTimer.ifPresent(Scheduler.Cancellation::cancel);
+      erasureTimer = Optional.of(scheduler.runAfter(ERASURE_DELAY, this::compareAfterErasure));
     }
   }
 
-  private void erased() {
-    scopes.addAll(erasedIn);
-    erasedIn.clear();
-    compareSoon();
+  private void compareAfterErasure() {
+    scopes.addAll(scopesWithErasures);
+    scopesWithErasures.clear();
+    scheduleComparison();
   }
 
-  private void compareSoon() {
-    if (!isDue) {
-      isDue = true;
+  private void scheduleComparison() {
+    if (!isScheduled) {
+      isScheduled = true;
       scheduler.run(this::compare);
     }
   }
 
   private void compare() {
-    isDue = false;
+    isScheduled = false;
     List<ScopeId> due = List.copyOf(scopes);
     scopes.clear();
     links.compare(due);

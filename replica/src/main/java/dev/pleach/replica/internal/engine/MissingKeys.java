@@ -20,12 +20,12 @@ import java.util.TreeSet;
  * <p>The state record is named {@code missed/} plus the id of the member log's scope in
  * hexadecimal. For each key, the record contains the scope id (32 bytes) and the key id (4 bytes).
  *
- * @param mended the scopes for which a missing key has arrived
+ * @param scopesWithNewKeys the scopes for which a missing key has arrived
  * @param record the state record to store after these scopes are merged again; empty if the record
  *     is unchanged
  */
-record MissedKeys(Set<ScopeId> mended, Optional<StateRecord> record) {
-  private static final String MISSED = StoreSchema.Records.MISSING_KEYS;
+record MissingKeys(Set<ScopeId> scopesWithNewKeys, Optional<StateRecord> record) {
+  private static final String RECORD = StoreSchema.Records.MISSING_KEYS;
   private static final int SCOPE_BYTES = 32;
   private static final int KEY_BYTES = SCOPE_BYTES + Integer.BYTES;
 
@@ -39,25 +39,26 @@ record MissedKeys(Set<ScopeId> mended, Optional<StateRecord> record) {
    *
    * @param scopes the scopes to check for further missing keys
    */
-  static MissedKeys of(LocalMemberLog log, List<ScopeId> scopes, Store store) {
-    String name = MISSED + log.name().scope().hex();
+  static MissingKeys of(LocalMemberLog log, List<ScopeId> scopes, Store store) {
+    String name = RECORD + log.name().scope().hex();
     Set<Key> before = read(store.states().get(name).orElse(new byte[0]));
-    Set<Key> now = new LinkedHashSet<>();
-    Set<ScopeId> mended = new TreeSet<>();
+    Set<Key> stillMissing = new LinkedHashSet<>();
+    Set<ScopeId> scopesWithNewKeys = new TreeSet<>();
     for (Key key : before) {
       if (log.keys().has(key.scope(), key.id())) {
-        mended.add(key.scope());
+        scopesWithNewKeys.add(key.scope());
       } else {
-        now.add(key);
+        stillMissing.add(key);
       }
     }
     for (ScopeId scope : scopes) {
       log.keys().missing(log.state(), scope).stream()
-          .limit(KEYS_MAX - now.size())
-          .forEach(id -> now.add(new Key(scope, id)));
+          .limit(KEYS_MAX - stillMissing.size())
+          .forEach(id -> stillMissing.add(new Key(scope, id)));
     }
-    return new MissedKeys(
-        mended, now.equals(before) ? Optional.empty() : Optional.of(record(name, now)));
+    return new MissingKeys(
+        scopesWithNewKeys,
+        stillMissing.equals(before) ? Optional.empty() : Optional.of(record(name, stillMissing)));
   }
 
   private static Set<Key> read(byte[] bytes) {

@@ -11,39 +11,43 @@ import dev.pleach.replica.internal.store.Erased;
  * Watches the document with one key, and follows the document to its new name after an erasure or a
  * history purge. Must be used only on the engine thread.
  */
-final class DocumentWatch implements DocumentListener {
+final class DocumentWatcher implements DocumentListener {
   private final Subscriptions.Listeners<DocumentId> listeners;
-  private final Erased erased;
-  private final DocumentName first;
-  private final Runnable changed;
+  private final Erased tombstones;
+  private final DocumentName originalName;
+  private final Runnable onChange;
   private DocumentId watched;
 
   /**
    * Starts watching.
    *
-   * @param changed runs after each change
+   * @param onChange runs after each change
    */
-  DocumentWatch(Subscriptions subscriptions, Erased erased, DocumentName first, Runnable changed) {
+  DocumentWatcher(
+      Subscriptions subscriptions,
+      Erased tombstones,
+      DocumentName originalName,
+      Runnable onChange) {
     this.listeners = subscriptions.documentListeners();
-    this.erased = erased;
-    this.first = first;
-    this.changed = changed;
-    this.watched = erased.current(first).documentId();
+    this.tombstones = tombstones;
+    this.originalName = originalName;
+    this.onChange = onChange;
+    this.watched = tombstones.current(originalName).documentId();
     listeners.add(watched, this);
   }
 
   @Override
   public void changed(DocumentChange change) {
-    DocumentName now = erased.current(first);
-    if (!now.documentId().equals(watched)) {
+    DocumentName currentName = tombstones.current(originalName);
+    if (!currentName.documentId().equals(watched)) {
       listeners.remove(watched, this);
-      watched = now.documentId();
+      watched = currentName.documentId();
       listeners.add(watched, this);
     }
-    changed.run();
+    onChange.run();
   }
 
-  boolean end() {
+  boolean stop() {
     listeners.remove(watched, this);
     return true;
   }

@@ -11,36 +11,37 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /** Creates the local edits that append entries to a member log. */
-final class MemberEntry {
-  private MemberEntry() {}
+final class MemberLogEdits {
+  private MemberLogEdits() {}
 
   /**
    * Returns an edit that appends entries, and validates each entry against the log at that point.
    * The edit also appends a new content key if the set of readers has changed.
    */
-  static LocalEdit<Boolean> of(
+  static LocalEdit<Boolean> appendEntries(
       LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> payloads) {
     return new LocalEdit<>(
         log.name(),
         document -> {
-          List<Block> made = new ArrayList<>();
-          log.pendingAuthorEntry().ifPresent(payload -> made.add(write(log, document, payload)));
+          List<Block> created = new ArrayList<>();
+          log.pendingAuthorEntry().ifPresent(payload -> created.add(write(log, document, payload)));
           if (log.state().hasKeyPerCollection()) {
             // A label is encrypted like any content, so the keys must exist first.
-            writeKeys(log, document, made);
+            writeKeys(log, document, created);
           }
-          allowed(log, payloads).forEach(payload -> made.add(write(log, document, payload)));
-          writeKeys(log, document, made);
-          return made;
+          createEntries(log, payloads)
+              .forEach(payload -> created.add(write(log, document, payload)));
+          writeKeys(log, document, created);
+          return created;
         },
-        (document, made) -> true);
+        (document, created) -> true);
   }
 
-  private static void writeKeys(LocalMemberLog log, CachedDocument document, List<Block> made) {
+  private static void writeKeys(LocalMemberLog log, CachedDocument document, List<Block> created) {
     for (Optional<byte[]> key = log.pendingKeyEntry();
         key.isPresent();
         key = log.pendingKeyEntry()) {
-      made.add(write(log, document, key.get()));
+      created.add(write(log, document, key.get()));
     }
   }
 
@@ -48,7 +49,7 @@ final class MemberEntry {
    * Creates the entries. The entry factory throws for entries that the log would reject, which is
    * reported as {@link NotAllowedException}.
    */
-  private static List<byte[]> allowed(
+  private static List<byte[]> createEntries(
       LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> payloads) {
     try {
       return payloads.apply(log);
@@ -58,8 +59,8 @@ final class MemberEntry {
   }
 
   private static Block write(LocalMemberLog log, CachedDocument document, byte[] payload) {
-    Block made = document.appendMemberLogEntry(payload, log.heads());
-    log.addLocalEntry(made);
-    return made;
+    Block created = document.appendMemberLogEntry(payload, log.heads());
+    log.addLocalEntry(created);
+    return created;
   }
 }

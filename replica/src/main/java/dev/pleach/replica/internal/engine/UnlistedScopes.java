@@ -18,42 +18,42 @@ import java.util.TreeSet;
  * updated incrementally from the log and from joins, so a new collection does not require a scan of
  * all collections. Must be used only on the engine thread.
  */
-final class UntoldScopes {
+final class UnlistedScopes {
   private final Scopes scopes;
   private final DatabaseId database;
-  private final Set<ScopeSecret> told = new HashSet<>();
+  private final Set<ScopeSecret> listed = new HashSet<>();
 
   /** All unlisted scopes, and possibly some scopes that have been listed since. */
   private final SortedSet<ScopeId> candidates = new TreeSet<>();
 
-  private Optional<MemberState> followed = Optional.empty();
+  private Optional<MemberState> lastState = Optional.empty();
 
-  UntoldScopes(Scopes scopes, DatabaseId database) {
+  UnlistedScopes(Scopes scopes, DatabaseId database) {
     this.scopes = scopes;
     this.database = database;
   }
 
-  void joined(ScopeId scope) {
+  void onJoined(ScopeId scope) {
     candidates.add(scope);
   }
 
   /** Returns the scopes that the given state of the log does not list, sorted by id. */
-  List<ScopeMembership> by(MemberState now) {
-    followed.flatMap(now::scopesAfter).ifPresentOrElse(told::addAll, () -> beginAnew(now));
-    followed = Optional.of(now);
-    candidates.removeIf(scope -> scopes.find(scope).filter(this::isUntold).isEmpty());
+  List<ScopeMembership> find(MemberState state) {
+    lastState.flatMap(state::scopesAfter).ifPresentOrElse(listed::addAll, () -> rebuild(state));
+    lastState = Optional.of(state);
+    candidates.removeIf(scope -> scopes.find(scope).filter(this::isUnlisted).isEmpty());
     return candidates.stream().map(scopes::require).toList();
   }
 
-  private void beginAnew(MemberState now) {
-    told.clear();
-    told.addAll(now.scopes());
+  private void rebuild(MemberState state) {
+    listed.clear();
+    listed.addAll(state.scopes());
     candidates.addAll(scopes.of(database));
   }
 
-  private boolean isUntold(ScopeMembership one) {
-    return one.closedDatabase().equals(Optional.of(database))
-        && !one.isMemberLog()
-        && !told.contains(one.secret());
+  private boolean isUnlisted(ScopeMembership membership) {
+    return membership.closedDatabase().equals(Optional.of(database))
+        && !membership.isMemberLog()
+        && !listed.contains(membership.secret());
   }
 }

@@ -38,16 +38,16 @@ import java.util.concurrent.CompletionStage;
  * computation uses at most half of the engine thread's time. Must be used only on the engine
  * thread.
  */
-final class Roots implements ReplicaEvents.Listener {
+final class RootHashCalculator implements ReplicaEvents.Listener {
   /**
    * The maximum size of the cached content hashes, enough for at most 400,000 documents. Other
    * documents are read every time.
    */
-  private static final long REMEMBERED_BYTES_MAX =
-      Math.min(400_000L * KnownContents.ROW, Runtime.getRuntime().maxMemory() / 10);
+  private static final long CACHE_BYTES_MAX =
+      Math.min(400_000L * ContentHashCache.ROW_BYTES, Runtime.getRuntime().maxMemory() / 10);
 
   /** The number of document ids that are read at a time. */
-  private static final int PAGE = 256;
+  private static final int PAGE_SIZE = 256;
 
   private final JobRunner jobs;
   private final HeadStore heads;
@@ -55,47 +55,47 @@ final class Roots implements ReplicaEvents.Listener {
   private final Scopes scopes;
 
   private final DocumentCache documents;
-  private final RestingDocuments resting;
-  private Map<ScopeId, byte[]> remembered = new HashMap<>();
-  private Optional<Answer> last = Optional.empty();
+  private final RestingDocuments compactor;
+  private Map<ScopeId, byte[]> cachedHashes = new HashMap<>();
+  private Optional<Computation> last = Optional.empty();
 
-  Roots(
+  RootHashCalculator(
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
       DocumentCache documents,
-      RestingDocuments resting) {
+      RestingDocuments compactor) {
     this.jobs = jobs;
     this.heads = local.store().heads();
     this.local = local;
     this.scopes = scopes;
 
     this.documents = documents;
-    this.resting = resting;
+    this.compactor = compactor;
   }
 
   /** Computes the hashes over all documents, in time slices. */
   CompletionStage<ReplicaRoots> compute() {
-    Optional<Answer> same = last.filter(this::isCurrent);
-    if (same.isPresent()) {
-      return same.get().result;
+    Optional<Computation> reusable = last.filter(this::isCurrent);
+    if (reusable.isPresent()) {
+      return reusable.get().result;
     }
-    Optional<Answer> busy = last.filter(answer -> !answer.result.isDone());
-    if (busy.isPresent()) {
+    Optional<Computation> running = last.filter(computation -> !computation.result.isDone());
+    if (running.isPresent()) {
       // The running computation may have missed recent changes, so all callers share the next one.
-      return busy.get().result.handle((roots, failure) -> compute()).thenCompose(next -> next);
+      return running.get().result.handle((roots, failure) -> compute()).thenCompose(next -> next);
     }
-    long time = now();
+    long commitNumber = currentCommitNumber();
     List<ScopeId> joined = scopes();
     Run run = new Run(joined);
     CompletableFuture<ReplicaRoots> result =
         jobs.runNow(JobRunner.Policy.THROTTLED, jobs.timeSliced(run::step))
-            .thenApply(done -> run.end());
-    last = Optional.of(new Answer(time, joined, result));
+            .thenApply(done -> run.finish());
+    last = Optional.of(new Computation(commitNumber, joined, result));
     return result;
   }
 
-  private long now() {
+  private long currentCommitNumber() {
     return StoreTime.read(local.store().indexes()).now();
   }
 
@@ -107,13 +107,14 @@ final class Roots implements ReplicaEvents.Listener {
    * A finished or running computation, and the commit sequence number and scopes for which the
    * result is valid.
    */
-  private record Answer(long time, List<ScopeId> scopes, CompletableFuture<ReplicaRoots> result) {}
+  private record Computation(
+      long commitNumber, List<ScopeId> scopes, CompletableFuture<ReplicaRoots> result) {}
 
   /** Returns true if a new computation would give the same result. */
-  private boolean isCurrent(Answer answer) {
-    return !answer.result.isCompletedExceptionally()
-        && answer.time == now()
-        && answer.scopes.equals(scopes());
+  private boolean isCurrent(Computation computation) {
+    return !computation.result.isCompletedExceptionally()
+        && computation.commitNumber == currentCommitNumber()
+        && computation.scopes.equals(scopes());
   }
 
   /**
@@ -123,38 +124,38 @@ final class Roots implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     if (change.cause() == ChangeCause.REEVALUATED) {
-      remembered = new HashMap<>();
+      cachedHashes = new HashMap<>();
       last = Optional.empty();
     }
   }
 
   private final class Run {
 
-    private final ArrayDeque<ScopeId> left;
-    private final Map<ScopeId, byte[]> before = remembered;
-    private final Map<ScopeId, byte[]> seen = new HashMap<>();
+    private final ArrayDeque<ScopeId> remaining;
+    private final Map<ScopeId, byte[]> previousHashes = cachedHashes;
+    private final Map<ScopeId, byte[]> newHashes = new HashMap<>();
     private final SortedMap<ScopeId, Digest> scopes = new TreeMap<>();
     private final ByteArrayOutputStream contents = new ByteArrayOutputStream();
-    private int bytesSeen;
+    private int newHashBytes;
     private List<Digest> roots = new ArrayList<>();
-    private KnownContents known = new KnownContents(new byte[0]);
+    private ContentHashCache hashCache = new ContentHashCache(new byte[0]);
     private byte[] from = new byte[0];
     private final ArrayDeque<DocumentId> page = new ArrayDeque<>();
 
     Run(List<ScopeId> joined) {
-      this.left = new ArrayDeque<>(joined);
+      this.remaining = new ArrayDeque<>(joined);
     }
 
     boolean step() {
-      if (!left.isEmpty()) {
-        step(left.element());
+      if (!remaining.isEmpty()) {
+        step(remaining.element());
       }
-      return !left.isEmpty();
+      return !remaining.isEmpty();
     }
 
     private void step(ScopeId scope) {
       if (from.length == 0) {
-        known = new KnownContents(before.getOrDefault(scope, new byte[0]));
+        hashCache = new ContentHashCache(previousHashes.getOrDefault(scope, new byte[0]));
         contents.writeBytes(scope.bytes());
       }
       if (page.isEmpty()) {
@@ -162,41 +163,42 @@ final class Roots implements ReplicaEvents.Listener {
       }
       if (page.isEmpty()) {
         scopes.put(scope, StateRoot.ofScope(scope, roots));
-        seen.put(scope, known.rows());
-        bytesSeen += known.bytes();
+        newHashes.put(scope, hashCache.rows());
+        newHashBytes += hashCache.bytes();
         roots = new ArrayList<>();
         from = new byte[0];
-        left.remove();
+        remaining.remove();
       } else {
-        document(page.remove());
+        addDocument(page.remove());
       }
     }
 
     private void readPage(ScopeId scope) {
-      page.addAll(local.rows().pageOfScope(scope, from, PAGE));
-      byte[] behind = page.isEmpty() ? from : page.getLast().bytes();
-      from = Arrays.copyOf(behind, 33);
+      page.addAll(local.rows().pageOfScope(scope, from, PAGE_SIZE));
+      byte[] lastId = page.isEmpty() ? from : page.getLast().bytes();
+      from = Arrays.copyOf(lastId, 33);
     }
 
-    private void document(DocumentId id) {
-      Frontier now = heads.heads(id);
-      if (now.isEmpty() && local.rows().entry(id).isEmpty()) {
+    private void addDocument(DocumentId id) {
+      Frontier currentHeads = heads.heads(id);
+      if (currentHeads.isEmpty() && local.rows().entry(id).isEmpty()) {
         return; // The document was erased after the page was read.
       }
-      Digest content = known.find(id, now).orElseGet(() -> shown(id).contentHash());
-      if (bytesSeen + known.bytes() < REMEMBERED_BYTES_MAX) {
-        known.add(id, now, content);
+      Digest content =
+          hashCache.find(id, currentHeads).orElseGet(() -> readState(id).contentHash());
+      if (newHashBytes + hashCache.bytes() < CACHE_BYTES_MAX) {
+        hashCache.add(id, currentHeads, content);
       }
-      if (!now.isEmpty()) {
-        roots.add(StateRoot.ofDocument(id, now));
+      if (!currentHeads.isEmpty()) {
+        roots.add(StateRoot.ofDocument(id, currentHeads));
       }
       contents.writeBytes(id.bytes());
       contents.writeBytes(content.bytes());
     }
 
-    ReplicaRoots end() {
-      if (remembered == before) { // Otherwise some hashes are stale.
-        remembered = seen;
+    ReplicaRoots finish() {
+      if (cachedHashes == previousHashes) { // Otherwise some hashes are stale.
+        cachedHashes = newHashes;
       }
       return new ReplicaRoots(StateRoot.ofReplica(scopes), Digest.sha256(contents.toByteArray()));
     }
@@ -206,11 +208,11 @@ final class Roots implements ReplicaEvents.Listener {
    * Returns a document's state. A long document may have a stored snapshot. A short document is
    * merged without caching.
    */
-  private DocumentSnapshot shown(DocumentId id) {
+  private DocumentSnapshot readState(DocumentId id) {
     DocumentRows.Entry entry = local.rows().entry(id).orElseThrow();
     if (RestingDocuments.isLong(entry)) {
       documents.trim();
-      return resting.read(id).orElseThrow();
+      return compactor.read(id).orElseThrow();
     }
     return documents.readWithoutCaching(entry.name());
   }

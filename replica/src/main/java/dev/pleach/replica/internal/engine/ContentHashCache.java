@@ -14,29 +14,29 @@ import java.util.Optional;
  * bytes: the first 8 bytes of the id, the first 8 bytes of the digest of the heads, and the content
  * hash.
  */
-final class KnownContents {
-  static final int ROW = 2 * Long.BYTES + 32;
+final class ContentHashCache {
+  static final int ROW_BYTES = 2 * Long.BYTES + 32;
 
-  private final byte[] before;
-  private int at;
-  private final ByteArrayOutputStream now = new ByteArrayOutputStream();
+  private final byte[] previousRows;
+  private int offset;
+  private final ByteArrayOutputStream newRows = new ByteArrayOutputStream();
 
   /**
    * Creates a cache that looks documents up, from the lowest id on, in an earlier result of {@link
    * #rows}.
    */
-  KnownContents(byte[] before) {
-    this.before = before;
+  ContentHashCache(byte[] previousRows) {
+    this.previousRows = previousRows;
   }
 
   /** Returns the added entries, for the next computation. */
   byte[] rows() {
-    return now.toByteArray();
+    return newRows.toByteArray();
   }
 
   /** Returns the size of {@link #rows} in bytes. */
   int bytes() {
-    return now.size();
+    return newRows.size();
   }
 
   /**
@@ -44,18 +44,19 @@ final class KnownContents {
    * ascending ids.
    */
   Optional<Digest> find(DocumentId document, Frontier heads) {
-    while (at < before.length
-        && Arrays.compareUnsigned(before, at, at + 8, document.bytes(), 0, 8) < 0) {
-      at += ROW;
+    while (offset < previousRows.length
+        && Arrays.compareUnsigned(previousRows, offset, offset + 8, document.bytes(), 0, 8) < 0) {
+      offset += ROW_BYTES;
     }
-    return at < before.length && Arrays.equals(before, at, at + 16, key(document, heads), 0, 16)
-        ? Optional.of(Digest.of(Arrays.copyOfRange(before, at + 16, at + ROW)))
+    return offset < previousRows.length
+            && Arrays.equals(previousRows, offset, offset + 16, key(document, heads), 0, 16)
+        ? Optional.of(Digest.of(Arrays.copyOfRange(previousRows, offset + 16, offset + ROW_BYTES)))
         : Optional.empty();
   }
 
   void add(DocumentId document, Frontier heads, Digest content) {
-    now.writeBytes(key(document, heads));
-    now.writeBytes(content.bytes());
+    newRows.writeBytes(key(document, heads));
+    newRows.writeBytes(content.bytes());
   }
 
   private static byte[] key(DocumentId document, Frontier heads) {

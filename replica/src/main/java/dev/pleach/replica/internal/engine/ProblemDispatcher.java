@@ -24,11 +24,11 @@ import org.slf4j.LoggerFactory;
  * Delivers each {@link Problem} to the application's listeners. Each listener has its own queue, so
  * a slow listener blocks neither the engine nor another listener. Thread-safe.
  */
-public final class Problems implements ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(Problems.class);
+public final class ProblemDispatcher implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ProblemDispatcher.class);
 
   /** The maximum number of queued problems per listener. Further problems are only counted. */
-  public static final int WAITING_MAX = 1_024;
+  public static final int QUEUE_SIZE_MAX = 1_024;
 
   private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
 
@@ -36,7 +36,7 @@ public final class Problems implements ReplicaEvents.Listener {
    * The store failure that was reported last. One exception may be reported at several levels of
    * the call stack.
    */
-  private volatile @Nullable Throwable lastOfStore;
+  private volatile @Nullable Throwable lastStoreFailure;
 
   /** Registers a listener, which the executor calls for one problem at a time. */
   public Subscription watch(Executor executor, Consumer<Problem> listener) {
@@ -49,10 +49,10 @@ public final class Problems implements ReplicaEvents.Listener {
   public void problem(Problem problem) {
     if (problem.kind() == Problem.Kind.STORE_FAILED) {
       Throwable cause = problem.cause().orElse(null);
-      if (cause != null && cause.equals(lastOfStore)) {
+      if (cause != null && cause.equals(lastStoreFailure)) {
         return;
       }
-      lastOfStore = cause;
+      lastStoreFailure = cause;
     }
     watchers.forEach(watcher -> watcher.add(problem));
   }
@@ -69,7 +69,7 @@ public final class Problems implements ReplicaEvents.Listener {
   }
 
   /** Returns a wrapper of a store that reports each failed commit as a problem. */
-  public Store watched(Store store) {
+  public Store reportingFailures(Store store) {
     return new ForwardingStore() {
       @Override
       public Store inner() {
@@ -92,9 +92,9 @@ public final class Problems implements ReplicaEvents.Listener {
   private final class Watcher implements Subscription {
     private final Executor executor;
     private final Consumer<Problem> listener;
-    private final ArrayDeque<Problem> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Problem> queue = new ArrayDeque<>();
     private long missed;
-    private boolean isTelling;
+    private boolean isDelivering;
     private volatile boolean isClosed;
 
     Watcher(Executor executor, Consumer<Problem> listener) {
@@ -103,9 +103,9 @@ public final class Problems implements ReplicaEvents.Listener {
     }
 
     void add(Problem problem) {
-      if (queue(problem)) {
+      if (enqueue(problem)) {
         try {
-          executor.execute(this::tell);
+          executor.execute(this::deliver);
         } catch (RuntimeException e) {
           LOG.warn(
               "a problem listener was removed because its executor rejected a task: {}",
@@ -119,21 +119,21 @@ public final class Problems implements ReplicaEvents.Listener {
      * Queues a problem. Returns true if the caller must start the delivery, because no delivery is
      * running.
      */
-    private synchronized boolean queue(Problem problem) {
-      if (waiting.size() < WAITING_MAX) {
-        noteMissed();
-        waiting.add(problem);
+    private synchronized boolean enqueue(Problem problem) {
+      if (queue.size() < QUEUE_SIZE_MAX) {
+        enqueueMissedCount();
+        queue.add(problem);
       } else {
         missed++;
       }
-      boolean isFirst = !isTelling;
-      isTelling = true;
+      boolean isFirst = !isDelivering;
+      isDelivering = true;
       return isFirst;
     }
 
-    private void noteMissed() {
+    private void enqueueMissedCount() {
       if (missed > 0) {
-        waiting.add(
+        queue.add(
             Problem.of(
                     Problem.Kind.MISSED,
                     missed + " problems were dropped because the listener was too slow")
@@ -143,14 +143,14 @@ public final class Problems implements ReplicaEvents.Listener {
     }
 
     private synchronized Optional<Problem> next() {
-      if (waiting.isEmpty()) {
-        noteMissed();
+      if (queue.isEmpty()) {
+        enqueueMissedCount();
       }
-      isTelling = !waiting.isEmpty();
-      return Optional.ofNullable(waiting.poll());
+      isDelivering = !queue.isEmpty();
+      return Optional.ofNullable(queue.poll());
     }
 
-    private void tell() {
+    private void deliver() {
       for (Optional<Problem> next = next(); next.isPresent() && !isClosed; next = next()) {
         try {
           listener.accept(next.get());

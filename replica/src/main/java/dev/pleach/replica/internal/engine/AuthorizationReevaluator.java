@@ -43,48 +43,48 @@ import org.slf4j.LoggerFactory;
  * <p>A state record named {@code counted/} plus the id of the log's scope in hexadecimal contains
  * the heads of the log (32 bytes each) for which the reevaluation is complete.
  */
-final class Recount {
-  private static final Logger LOG = LoggerFactory.getLogger(Recount.class);
-  private static final String COUNTED = StoreSchema.Records.EVALUATED_MEMBER_LOGS;
-  private static final int ID = 32;
+final class AuthorizationReevaluator {
+  private static final Logger LOG = LoggerFactory.getLogger(AuthorizationReevaluator.class);
+  private static final String RECORD = StoreSchema.Records.EVALUATED_MEMBER_LOGS;
+  private static final int ID_BYTES = 32;
 
   /** The number of documents that one task checks and, if necessary, merges again. */
-  private static final int PAGE = 64;
+  private static final int PAGE_SIZE = 64;
 
   private final JobRunner jobs;
   private final LocalStore local;
   private final Scopes scopes;
   private final ReplicaEvents events;
 
-  private final Consumer<List<DocumentId>> again;
+  private final Consumer<List<DocumentId>> reevaluate;
 
   /**
    * Creates an idle instance.
    *
-   * @param again merges documents again and notifies their subscribers and views
+   * @param reevaluate merges documents again and notifies their subscribers and views
    */
-  Recount(
+  AuthorizationReevaluator(
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,
-      Consumer<List<DocumentId>> again) {
+      Consumer<List<DocumentId>> reevaluate) {
     this.jobs = jobs;
     this.local = local;
     this.scopes = scopes;
     this.events = events;
 
-    this.again = again;
+    this.reevaluate = reevaluate;
   }
 
   /** One reevaluation, from the previous state of the log to the current state. */
   private record Run(
       LocalMemberLog log,
-      Set<AuthorId> known,
+      Set<AuthorId> knownAuthors,
       MemberState before,
       MemberState now,
       List<Cid> heads,
-      MissedKeys missed,
+      MissingKeys missingKeys,
       List<ScopeId> scopes) {
 
     /**
@@ -92,48 +92,50 @@ final class Recount {
      * when its first block arrived.
      */
     private Seen before(AuthorId author, ScopeId scope) {
-      return known.contains(author) ? before.counting(author, scope) : Seen.ALL;
+      return knownAuthors.contains(author) ? before.counting(author, scope) : Seen.ALL;
     }
 
     boolean differs(AuthorId author, ScopeId scope) {
       return !before(author, scope).equals(now.counting(author, scope));
     }
 
-    boolean isOtherwise(ScopeId scope, Tip tip) {
-      Seen was = before(tip.author(), scope);
-      Seen is = now.counting(tip.author(), scope);
-      return missed.mended().contains(scope)
-          || !was.equals(is) && !(isWhole(was, tip) && isWhole(is, tip));
+    boolean isAffected(ScopeId scope, Tip tip) {
+      Seen authorizedBefore = before(tip.author(), scope);
+      Seen authorizedNow = now.counting(tip.author(), scope);
+      return missingKeys.scopesWithNewKeys().contains(scope)
+          || !authorizedBefore.equals(authorizedNow)
+              && !(coversTip(authorizedBefore, tip) && coversTip(authorizedNow, tip));
     }
 
-    private static boolean isWhole(Seen seen, Tip tip) {
+    private static boolean coversTip(Seen seen, Tip tip) {
       return seen.isAll() || seen.names(tip.cid());
     }
   }
 
-  void begin(LocalMemberLog log) {
-    Set<DocumentId> unread = log.drainUndecrypted();
-    if (!unread.isEmpty()) {
-      again.accept(List.copyOf(unread));
+  void reevaluateIfNeeded(LocalMemberLog log) {
+    Set<DocumentId> undecrypted = log.drainUndecrypted();
+    if (!undecrypted.isEmpty()) {
+      reevaluate.accept(List.copyOf(undecrypted));
     }
     List<Cid> heads = log.log().heads();
-    List<Cid> counted = counted(log);
-    MissedKeys missed =
-        MissedKeys.of(log, log.isLimited() ? scopes(log) : List.of(), local.store());
-    if (heads.equals(counted) && missed.record().isEmpty()) {
+    List<Cid> evaluatedHeads = readEvaluatedHeads(log);
+    MissingKeys missingKeys =
+        MissingKeys.of(log, log.isLimited() ? scopes(log) : List.of(), local.store());
+    if (heads.equals(evaluatedHeads) && missingKeys.record().isEmpty()) {
       return;
     }
-    MemberState before = log.log().knows(counted) ? log.log().at(counted) : log.log().at(List.of());
+    MemberState before =
+        log.log().knows(evaluatedHeads) ? log.log().at(evaluatedHeads) : log.log().at(List.of());
     MemberState now = log.state();
-    Run all = new Run(log, authors(before), before, now, heads, missed, List.of());
+    Run all = new Run(log, authors(before), before, now, heads, missingKeys, List.of());
     List<ScopeId> affected =
         scopes(log).stream()
             .filter(
                 scope ->
-                    missed.mended().contains(scope)
+                    missingKeys.scopesWithNewKeys().contains(scope)
                         || authors(now).stream().anyMatch(author -> all.differs(author, scope)))
             .toList();
-    start(new Run(log, all.known(), before, now, heads, missed, affected));
+    start(new Run(log, all.knownAuthors(), before, now, heads, missingKeys, affected));
   }
 
   /** Scans the scopes, and then records the heads. The next start repeats an unfinished run. */
@@ -143,7 +145,7 @@ final class Recount {
         .forEach(scope -> parts.add(BackgroundJob.scanning(from -> step(run, scope, from))));
     parts.add(
         () -> {
-          done(run);
+          recordCompletion(run);
           return false;
         });
     var unused =
@@ -166,33 +168,33 @@ final class Recount {
   }
 
   private Optional<byte[]> step(Run run, ScopeId id, byte[] from) {
-    List<DocumentId> page = local.rows().pageOfScope(id, from, PAGE);
+    List<DocumentId> page = local.rows().pageOfScope(id, from, PAGE_SIZE);
     List<DocumentId> found =
         page.stream()
             .filter(
                 document ->
-                    local.rows().tips(document).stream().anyMatch(tip -> run.isOtherwise(id, tip)))
+                    local.rows().tips(document).stream().anyMatch(tip -> run.isAffected(id, tip)))
             .toList();
     if (!found.isEmpty()) {
       LOG.info(
           "merging {} documents again because their authorized blocks have changed", found.size());
-      again.accept(found);
-      reportOwn(id, found);
+      reevaluate.accept(found);
+      reportRevokedLocalWrites(id, found);
     }
-    return page.size() < PAGE
+    return page.size() < PAGE_SIZE
         ? Optional.empty()
-        : Optional.of(Arrays.copyOf(page.get(PAGE - 1).bytes(), ID + 1));
+        : Optional.of(Arrays.copyOf(page.get(PAGE_SIZE - 1).bytes(), ID_BYTES + 1));
   }
 
-  private void reportOwn(ScopeId scope, List<DocumentId> documents) {
-    Predicate<Tip> isUncounted = scopes.access(scope).revokedLocalTips().orElse(tip -> false);
+  private void reportRevokedLocalWrites(ScopeId scope, List<DocumentId> documents) {
+    Predicate<Tip> isRevoked = scopes.access(scope).revokedLocalTips().orElse(tip -> false);
     Problem problem =
         Problem.of(
             Problem.Kind.WRITES_UNCOUNTED,
             "changes of this device have no effect because it may not write any more; ask"
                 + " an admin");
     documents.stream()
-        .filter(document -> local.rows().tips(document).stream().anyMatch(isUncounted))
+        .filter(document -> local.rows().tips(document).stream().anyMatch(isRevoked))
         .forEach(document -> events.report(problem.withDocument(scope, document)));
   }
 
@@ -200,7 +202,7 @@ final class Recount {
    * Returns the latest stored blocks of the selected members' devices, grouped by scope. A scope
    * without such blocks maps to an empty list.
    */
-  Map<ScopeId, List<Cid>> seen(
+  Map<ScopeId, List<Cid>> latestBlocks(
       LocalMemberLog log, Predicate<Member> member, Predicate<Device> device) {
     Set<AuthorId> authors = new HashSet<>();
     log.state().members().stream()
@@ -228,31 +230,31 @@ final class Recount {
         .toList();
   }
 
-  private List<Cid> counted(LocalMemberLog log) {
+  private List<Cid> readEvaluatedHeads(LocalMemberLog log) {
     List<Cid> heads = new ArrayList<>();
     local
         .store()
         .states()
-        .get(record(log))
+        .get(recordName(log))
         .ifPresent(
             bytes -> {
-              for (int at = 0; at + ID <= bytes.length; at += ID) {
-                heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(bytes, at, at + ID))));
+              for (int at = 0; at + ID_BYTES <= bytes.length; at += ID_BYTES) {
+                heads.add(Cid.ofBlock(Digest.of(Arrays.copyOfRange(bytes, at, at + ID_BYTES))));
               }
             });
     return heads;
   }
 
-  private void done(Run run) {
+  private void recordCompletion(Run run) {
     ByteArrayOutputStream heads = new ByteArrayOutputStream();
     run.heads().forEach(head -> heads.writeBytes(head.digest().bytes()));
     List<StateRecord> records = new ArrayList<>();
-    records.add(StateRecord.put(record(run.log()), heads.toByteArray()));
-    run.missed().record().ifPresent(records::add);
+    records.add(StateRecord.put(recordName(run.log()), heads.toByteArray()));
+    run.missingKeys().record().ifPresent(records::add);
     local.store().commit(Batch.ofStates(records));
   }
 
-  private static String record(LocalMemberLog log) {
-    return COUNTED + log.name().scope().hex();
+  private static String recordName(LocalMemberLog log) {
+    return RECORD + log.name().scope().hex();
   }
 }

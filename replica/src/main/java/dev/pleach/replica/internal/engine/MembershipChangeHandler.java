@@ -37,36 +37,36 @@ import org.slf4j.LoggerFactory;
  * lets a relay join the scopes that it must store, and merges documents again whose authorized
  * blocks have changed. Must be used only on the engine thread.
  */
-public final class MemberChanges implements ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
-  private static final Duration PAUSE_MIN = Duration.ofMillis(500);
-  private static final long PAUSE_STEP_MILLIS = 16;
+public final class MembershipChangeHandler implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipChangeHandler.class);
+  private static final Duration WRITE_DELAY_MIN = Duration.ofMillis(500);
+  private static final long WRITE_DELAY_STEP_MILLIS = 16;
 
   /**
    * The interval at which idle member logs are unloaded if there are many logs. A log is unloaded
    * after one to two intervals without use.
    */
-  private static final Duration UNLOAD_EVERY = Duration.ofMinutes(5);
+  private static final Duration UNLOAD_INTERVAL = Duration.ofMinutes(5);
 
   private final Scheduler scheduler;
   private final Scopes scopes;
-  private final Recount recount;
+  private final AuthorizationReevaluator authorization;
   private final Consumer<ScopeMembership> join;
   private final Consumer<List<ScopeId>> offer;
   private final LocalCommitQueue commits;
   private final Entropy entropy;
-  private final Set<DatabaseId> moved = new LinkedHashSet<>();
+  private final Set<DatabaseId> changedLogs = new LinkedHashSet<>();
 
   /** The databases for which this device has scheduled a write of missing log entries. */
-  private final Set<DatabaseId> lacking = new HashSet<>();
+  private final Set<DatabaseId> scheduledWrites = new HashSet<>();
 
   /** The scopes that their member log did not list when the log was last processed. */
-  private final Set<ScopeId> untold = new HashSet<>();
+  private final Set<ScopeId> unlisted = new HashSet<>();
 
-  private final Map<DatabaseId, UntoldScopes> unnamed = new HashMap<>();
+  private final Map<DatabaseId, UnlistedScopes> unlistedByDatabase = new HashMap<>();
 
   private boolean isResumed;
-  private boolean isOver;
+  private boolean isClosed;
   private boolean isUnloading;
   private final Map<DatabaseId, List<Consumer<MemberState>>> watchers = new HashMap<>();
 
@@ -76,11 +76,11 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * @param join joins a scope
    * @param offer announces to peers again which of the given scopes are available to them
    */
-  MemberChanges(
+  MembershipChangeHandler(
       Scheduler scheduler,
       Entropy entropy,
       Scopes scopes,
-      Recount recount,
+      AuthorizationReevaluator authorization,
       LocalCommitQueue commits,
       Consumer<ScopeMembership> join,
       Consumer<List<ScopeId>> offer) {
@@ -88,7 +88,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     this.scheduler = scheduler;
     this.entropy = entropy;
     this.scopes = scopes;
-    this.recount = recount;
+    this.authorization = authorization;
     this.join = join;
     this.offer = offer;
   }
@@ -111,23 +111,23 @@ public final class MemberChanges implements ReplicaEvents.Listener {
       return;
     }
     if (!scopes.of(database).isEmpty()) {
-      moved(database);
+      onLogChanged(database);
     }
     if (!isUnloading && scopes.logs().all().size() > MemberLogs.MAX_EAGERLY_LOADED) {
       isUnloading = true;
-      scheduler.runAfter(UNLOAD_EVERY, this::unload);
+      scheduler.runAfter(UNLOAD_INTERVAL, this::unload);
     }
   }
 
   private void unload() {
-    if (isOver) {
+    if (isClosed) {
       return;
     }
-    scheduler.runAfter(UNLOAD_EVERY, this::unload);
+    scheduler.runAfter(UNLOAD_INTERVAL, this::unload);
     for (LocalMemberLog log : scopes.logs().all()) {
       if (log.unloadIfUnused()) {
         scopes.unload(log.database());
-        unnamed.remove(log.database());
+        unlistedByDatabase.remove(log.database());
       }
     }
   }
@@ -135,20 +135,21 @@ public final class MemberChanges implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     switch (change.cause()) {
-      case COMMITTED -> committed(change.scope(), change.document(), change.added(), change.from());
-      case REPAIRED -> mended(change.scope());
+      case COMMITTED ->
+          onCommitted(change.scope(), change.document(), change.added(), change.from());
+      case REPAIRED -> onRepaired(change.scope());
       default -> {}
     }
   }
 
-  private void committed(
+  private void onCommitted(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
-    if (from.isEmpty() && untold.remove(scope)) {
+    if (from.isEmpty() && unlisted.remove(scope)) {
       // List the scope now, so that relays get this write even if a device disconnects next.
       scopes
           .find(scope)
           .flatMap(ScopeMembership::closedDatabase)
-          .ifPresent(database -> writeLacking(scopes.logs().log(database)));
+          .ifPresent(database -> writeMissingEntries(scopes.logs().log(database)));
     }
     scopes
         .find(scope)
@@ -159,13 +160,13 @@ public final class MemberChanges implements ReplicaEvents.Listener {
               LocalMemberLog log = scopes.logs().log(database);
               if (log.name().documentId().equals(document)) {
                 added.forEach(signed -> log.add(signed.block()));
-                moved(database);
+                onLogChanged(database);
               }
             });
   }
 
   /** Reloads a member log that was corrupt and has been repaired. */
-  private void mended(ScopeId scope) {
+  private void onRepaired(ScopeId scope) {
     scopes
         .find(scope)
         .filter(ScopeMembership::isMemberLog)
@@ -173,7 +174,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
         .ifPresent(
             database -> {
               scopes.logs().log(database).invalidate();
-              moved(database);
+              onLogChanged(database);
             });
   }
 
@@ -181,40 +182,40 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * Processes the logs of limited readers again. A reader without access to the catalogue has no
    * other way to learn that a collection was erased.
    */
-  void scopeErased() {
+  void onScopeErased() {
     scopes.logs().all().stream()
         .filter(LocalMemberLog::wasLimited)
-        .forEach(log -> moved(log.database()));
+        .forEach(log -> onLogChanged(log.database()));
   }
 
   /**
    * Schedules the processing of a changed member log. Changes that arrive together are processed
    * once.
    */
-  public void moved(DatabaseId database) {
-    if (moved.isEmpty()) {
-      scheduler.run(this::follow);
+  public void onLogChanged(DatabaseId database) {
+    if (changedLogs.isEmpty()) {
+      scheduler.run(this::processChangedLogs);
     }
-    moved.add(database);
+    changedLogs.add(database);
   }
 
-  private void follow() {
-    List<DatabaseId> all = List.copyOf(moved);
-    moved.clear();
+  private void processChangedLogs() {
+    List<DatabaseId> all = List.copyOf(changedLogs);
+    changedLogs.clear();
     for (DatabaseId database : all) {
       LocalMemberLog log = scopes.logs().log(database);
       if (log.isJoinPending()) {
-        write(log, known -> known.createJoinEntry().stream().toList());
+        write(log, found -> found.createJoinEntry().stream().toList());
       }
-      untold(log).forEach(one -> untold.add(one.scopeId()));
-      writeLater(log);
+      unlistedScopes(log).forEach(membership -> unlisted.add(membership.scopeId()));
+      scheduleMissingEntries(log);
       if (log.role().equals(Optional.of(Role.RELAY))) {
         joinAll(log);
       } else if (log.isLimited()) {
         join.accept(ScopeMembership.closed(CollectionSecret.catalogue(database), database));
       }
-      recount.begin(log);
-      tell(database, log.state());
+      authorization.reevaluateIfNeeded(log);
+      notifyWatchers(database, log.state());
     }
     offer.accept(all.stream().flatMap(database -> scopes.of(database).stream()).toList());
   }
@@ -223,13 +224,13 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * Returns the joined scopes that the log does not list, and that relays therefore do not know.
    * Returns an empty list if this device may not write.
    */
-  private List<ScopeMembership> untold(LocalMemberLog log) {
+  private List<ScopeMembership> unlistedScopes(LocalMemberLog log) {
     if (log.role().filter(Role::mayWrite).isEmpty()) {
       return List.of();
     }
-    return unnamed
-        .computeIfAbsent(log.database(), database -> new UntoldScopes(scopes, database))
-        .by(log.state());
+    return unlistedByDatabase
+        .computeIfAbsent(log.database(), database -> new UnlistedScopes(scopes, database))
+        .find(log.state());
   }
 
   @Override
@@ -237,21 +238,26 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     scopes
         .find(scope)
         .flatMap(ScopeMembership::closedDatabase)
-        .map(unnamed::get)
-        .ifPresent(known -> known.joined(scope));
+        .map(unlistedByDatabase::get)
+        .ifPresent(found -> found.onJoined(scope));
   }
 
   /**
    * Returns true if the log lacks a scope or a new content key. After concurrent membership
    * changes, a reader may lack the key that other members write with.
    */
-  private boolean lacksSome(LocalMemberLog log) {
-    return log.state().needsKey() && log.isJoined() || !untold(log).isEmpty();
+  private boolean hasMissingEntries(LocalMemberLog log) {
+    return log.state().needsKey() && log.isJoined() || !unlistedScopes(log).isEmpty();
   }
 
-  private void writeLacking(LocalMemberLog log) {
-    if (lacksSome(log) && !isOver) {
-      write(log, it -> untold(it).stream().map(one -> it.entries().scope(one.secret())).toList());
+  private void writeMissingEntries(LocalMemberLog log) {
+    if (hasMissingEntries(log) && !isClosed) {
+      write(
+          log,
+          current ->
+              unlistedScopes(current).stream()
+                  .map(membership -> current.entries().scope(membership.secret()))
+                  .toList());
     }
   }
 
@@ -259,21 +265,21 @@ public final class MemberChanges implements ReplicaEvents.Listener {
    * Writes the missing entries after a random delay, so that usually only one of the eligible
    * devices writes them.
    */
-  private void writeLater(LocalMemberLog log) {
-    if (lacksSome(log) && lacking.add(log.database())) {
-      byte[] chance = new byte[1];
-      entropy.fill(chance);
+  private void scheduleMissingEntries(LocalMemberLog log) {
+    if (hasMissingEntries(log) && scheduledWrites.add(log.database())) {
+      byte[] random = new byte[1];
+      entropy.fill(random);
       scheduler.runAfter(
-          PAUSE_MIN.plusMillis((chance[0] & 0xffL) * PAUSE_STEP_MILLIS),
+          WRITE_DELAY_MIN.plusMillis((random[0] & 0xffL) * WRITE_DELAY_STEP_MILLIS),
           () -> {
-            lacking.remove(log.database());
-            writeLacking(log);
+            scheduledWrites.remove(log.database());
+            writeMissingEntries(log);
           });
     }
   }
 
   void close() {
-    isOver = true;
+    isClosed = true;
   }
 
   @Override
@@ -284,12 +290,12 @@ public final class MemberChanges implements ReplicaEvents.Listener {
         .flatMap(ScopeMembership::closedDatabase)
         .map(scopes.logs()::log)
         .filter(LocalMemberLog::confirmJoin)
-        .ifPresent(log -> tell(log.database(), log.state()));
+        .ifPresent(log -> notifyWatchers(log.database(), log.state()));
   }
 
   private void write(LocalMemberLog log, Function<LocalMemberLog, List<byte[]>> entries) {
     commits
-        .submit(List.of(MemberEntry.of(log, entries)))
+        .submit(List.of(MemberLogEdits.appendEntries(log, entries)))
         .whenComplete(
             (done, failure) -> {
               if (failure != null) {
@@ -304,7 +310,7 @@ public final class MemberChanges implements ReplicaEvents.Listener {
     }
   }
 
-  private void tell(DatabaseId database, MemberState state) {
+  private void notifyWatchers(DatabaseId database, MemberState state) {
     for (Consumer<MemberState> watcher : List.copyOf(watchers.getOrDefault(database, List.of()))) {
       try {
         watcher.accept(state);
