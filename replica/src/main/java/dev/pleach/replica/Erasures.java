@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.erasure.Eraser;
+import dev.pleach.replica.internal.erasure.ErasureWriter;
 import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.LinkedHashSet;
@@ -82,7 +82,7 @@ public final class Erasures {
   public CompletionStage<Integer> forgetHistory(
       ScopeId list, ScopeMembership scope, List<DocumentEdit> documents) {
     documents.forEach(edit -> requireInScope(scope, edit.name()));
-    return writeInBatches(List.copyOf(documents), part -> eraser(list, scope).forget(part));
+    return writeInBatches(List.copyOf(documents), part -> eraser(list, scope).purgeHistory(part));
   }
 
   /**
@@ -105,8 +105,8 @@ public final class Erasures {
         .call(
             () -> {
               names.forEach(name -> requireInScope(engine.scopes().require(list), name));
-              eraser(list, scope).eraseWhole(names);
-              return engine.erasures().done();
+              eraser(list, scope).eraseScope(names);
+              return engine.erasures().whenIdle();
             })
         .thenCompose(done -> done);
   }
@@ -118,7 +118,7 @@ public final class Erasures {
     }
   }
 
-  private Eraser eraser(ScopeId list, ScopeMembership scope) {
+  private ErasureWriter eraser(ScopeId list, ScopeMembership scope) {
     return engine.newEraser(list, scope);
   }
 
@@ -129,8 +129,8 @@ public final class Erasures {
   private <T> CompletionStage<Integer> writeInBatches(
       List<T> all, Function<List<T>, Integer> write) {
     CompletionStage<Integer> count = executor.call(() -> 0); // Runs after the queued edits.
-    for (int from = 0; from < all.size(); from += Eraser.DOCUMENTS_MAX) {
-      List<T> part = all.subList(from, Math.min(all.size(), from + Eraser.DOCUMENTS_MAX));
+    for (int from = 0; from < all.size(); from += ErasureWriter.DOCUMENTS_MAX) {
+      List<T> part = all.subList(from, Math.min(all.size(), from + ErasureWriter.DOCUMENTS_MAX));
       count =
           count
               .thenCompose(before -> executor.call(() -> before + write.apply(part)))
@@ -141,7 +141,7 @@ public final class Erasures {
 
   /** Completes when all locally stored erasures that can be applied have been applied. */
   public CompletionStage<Void> obeyed() {
-    return executor.call(() -> engine.erasures().done()).thenCompose(done -> done);
+    return executor.call(() -> engine.erasures().whenIdle()).thenCompose(done -> done);
   }
 
   /**
@@ -174,12 +174,12 @@ public final class Erasures {
    * {@link #forgetHistory}, and the former document stays visible until its replacement arrives.
    */
   public CompletionStage<List<DocumentId>> awaitedEditions() {
-    return executor.call(() -> engine.erasures().awaitedEditions());
+    return executor.call(() -> engine.erasures().awaitedGenerations());
   }
 
   /** Returns the last 100 erased documents in which this device lost edits, oldest first. */
   public CompletionStage<List<LostEdits>> lostEdits() {
-    return executor.call(() -> engine.erasures().ownEdits().lost());
+    return executor.call(() -> engine.erasures().rebaser().lostEdits());
   }
 
   /**
@@ -188,7 +188,7 @@ public final class Erasures {
    * @param listener called on the engine thread; must return quickly
    */
   public Subscription onLostEdits(Consumer<LostEdits> listener) {
-    return engine.erasures().ownEdits().listen(listener);
+    return engine.erasures().rebaser().listen(listener);
   }
 
   /**

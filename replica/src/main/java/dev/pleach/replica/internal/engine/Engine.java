@@ -57,9 +57,9 @@ import dev.pleach.replica.internal.commit.Subscriptions;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.commit.TransactionReleaser;
 import dev.pleach.replica.internal.commit.TransactionWorkspace;
-import dev.pleach.replica.internal.erasure.Eraser;
-import dev.pleach.replica.internal.erasure.ErasureLists;
-import dev.pleach.replica.internal.erasure.OwnEdits;
+import dev.pleach.replica.internal.erasure.ErasureApplier;
+import dev.pleach.replica.internal.erasure.ErasureWriter;
+import dev.pleach.replica.internal.erasure.LocalEditRebaser;
 import dev.pleach.replica.internal.intake.AwaitingParents;
 import dev.pleach.replica.internal.intake.AwaitingSignature;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
@@ -136,7 +136,7 @@ public final class Engine {
   private final RootHashCalculator roots;
   private final AuthorizationReevaluator authorization;
   private final MembershipChangeHandler members;
-  private final ErasureLists erasures;
+  private final ErasureApplier erasures;
   private Optional<Collector> attachmentGc = Optional.empty();
 
   public Engine(ReplicaPorts ports, EngineExecutor executor, ReplicaOptions options) {
@@ -217,9 +217,10 @@ public final class Engine {
             commits,
             this::join,
             links::offerAgain);
-    var rebaser = new OwnEdits(local, scopes, histories, author, commits, ports.wallClock());
+    var rebaser =
+        new LocalEditRebaser(local, scopes, histories, author, commits, ports.wallClock());
     erasures =
-        new ErasureLists(executor, jobs, local, scopes, committer, rebaser, this::leaveAndDrop);
+        new ErasureApplier(executor, jobs, local, scopes, committer, rebaser, this::leaveAndDrop);
 
     // Listeners are notified in this order.
     List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::listen);
@@ -320,8 +321,8 @@ public final class Engine {
     return gate;
   }
 
-  public Eraser newEraser(ScopeId list, ScopeMembership scope) {
-    return new Eraser(local, scopes, documents, commits, list, scope);
+  public ErasureWriter newEraser(ScopeId list, ScopeMembership scope) {
+    return new ErasureWriter(local, scopes, documents, commits, list, scope);
   }
 
   public StorageWorker newStorageWorker(RemoteStorage storage, boolean isPublic) {
@@ -477,10 +478,10 @@ public final class Engine {
   /** Leaves a scope, and completes when its documents and views are deleted from the store. */
   public CompletionStage<Void> discard(ScopeId scope) {
     erasures.discard(scope);
-    return views.dropAll(scope).thenCompose(dropped -> erasures.done());
+    return views.dropAll(scope).thenCompose(dropped -> erasures.whenIdle());
   }
 
-  public ErasureLists erasures() {
+  public ErasureApplier erasures() {
     return erasures;
   }
 

@@ -21,26 +21,26 @@ import java.util.Optional;
  * policy of the list's own scope, so nobody can erase in a scope where they may not write.
  *
  * @param secret the secret of the target scope
- * @param isWhole true if the entire scope is erased
+ * @param isEntireScope true if the entire scope is erased
  * @param entries the affected documents, unless the entire scope is erased
  */
-record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
+record Erasure(ScopeSecret secret, boolean isEntireScope, List<Entry> entries) {
   private static final int DOCUMENTS = 0;
-  private static final int WHOLE = 1;
-  private static final int ID = 32;
+  private static final int ENTIRE_SCOPE = 1;
+  private static final int ID_BYTES = 32;
 
   /**
    * The erasure or history purge of one document, encoded as {@code [root type, idHash, seen, next
    * generation or null]}.
    *
    * @param seen the blocks that the erasing device had
-   * @param edition for a history purge, the block that completes the state of the next history
-   *     generation; empty if the document is erased, in which case the entry identifies its first
-   *     generation
+   * @param nextGenerationBlock for a history purge, the block that completes the state of the next
+   *     history generation; empty if the document is erased, in which case the entry identifies its
+   *     first generation
    */
-  record Entry(int rootType, Digest idHash, SeenChains seen, Optional<Cid> edition) {
-    Entry(DocumentName name, SeenChains seen, Optional<Cid> edition) {
-      this(name.rootType(), name.idHash(), seen, edition);
+  record Entry(int rootType, Digest idHash, SeenBlockSet seen, Optional<Cid> nextGenerationBlock) {
+    Entry(DocumentName name, SeenBlockSet seen, Optional<Cid> nextGenerationBlock) {
+      this(name.rootType(), name.idHash(), seen, nextGenerationBlock);
     }
 
     DocumentName name(ScopeId scope) {
@@ -49,23 +49,23 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
 
     void write(CborWriter out) {
       out.startList(4).int64(rootType).bytes(idHash.bytes()).bytes(seen.bytes());
-      edition.ifPresentOrElse(block -> out.bytes(block.digest().bytes()), out::nil);
+      nextGenerationBlock.ifPresentOrElse(block -> out.bytes(block.digest().bytes()), out::nil);
       out.endList();
     }
 
     static Entry read(CborReader in) {
       in.startList();
       int rootType = (int) in.int64("root type", 0, 255);
-      Digest idHash = Digest.of(in.bytesOf("idHash", ID));
-      SeenChains seen = new SeenChains(in.bytes("seen", SEEN_BYTES_MAX));
-      Optional<Cid> edition = Optional.empty();
+      Digest idHash = Digest.of(in.bytesOf("idHash", ID_BYTES));
+      SeenBlockSet seen = new SeenBlockSet(in.bytes("seen", SEEN_BYTES_MAX));
+      Optional<Cid> nextGenerationBlock = Optional.empty();
       if (in.atNull()) {
         in.nil();
       } else {
-        edition = Optional.of(Cid.ofBlock(Digest.of(in.bytesOf("edition", ID))));
+        nextGenerationBlock = Optional.of(Cid.ofBlock(Digest.of(in.bytesOf("edition", ID_BYTES))));
       }
       in.endList();
-      return new Entry(rootType, idHash, seen, edition);
+      return new Entry(rootType, idHash, seen, nextGenerationBlock);
     }
   }
 
@@ -79,8 +79,10 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
     return CborWriter.write(
         64 * (1 + entries.size()),
         out -> {
-          out.startList(isWhole ? 2 : 3).int64(isWhole ? WHOLE : DOCUMENTS).bytes(secret.bytes());
-          if (!isWhole) {
+          out.startList(isEntireScope ? 2 : 3)
+              .int64(isEntireScope ? ENTIRE_SCOPE : DOCUMENTS)
+              .bytes(secret.bytes());
+          if (!isEntireScope) {
             out.startList(entries.size());
             entries.forEach(entry -> entry.write(out));
             out.endList();
@@ -101,10 +103,10 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
 
   private static Erasure read(CborReader in) {
     in.startList();
-    boolean isWhole = in.int64("kind", DOCUMENTS, WHOLE) == WHOLE;
-    ScopeSecret secret = ScopeSecret.of(in.bytesOf("scope secret", ID));
+    boolean isEntireScope = in.int64("kind", DOCUMENTS, ENTIRE_SCOPE) == ENTIRE_SCOPE;
+    ScopeSecret secret = ScopeSecret.of(in.bytesOf("scope secret", ID_BYTES));
     List<Entry> entries = new ArrayList<>();
-    if (!isWhole) {
+    if (!isEntireScope) {
       in.startList();
       while (!in.atEnd()) {
         entries.add(Entry.read(in));
@@ -112,7 +114,7 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
       in.endList();
     }
     in.endList();
-    return new Erasure(secret, isWhole, entries);
+    return new Erasure(secret, isEntireScope, entries);
   }
 
   /**
@@ -124,7 +126,7 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
   }
 
   /** Returns true if a document is an erasure list. Erasure lists are never removed. */
-  static boolean isList(DocumentName name) {
+  static boolean isErasureList(DocumentName name) {
     return name.equals(ScopeMembership.erasureListName(name.scope()));
   }
 
@@ -133,14 +135,16 @@ record Erasure(ScopeSecret secret, boolean isWhole, List<Entry> entries) {
    * that the next history generations exist, so that they are erased together with their documents.
    * Each entry waits for a block that does not exist, so no history is purged.
    */
-  Erasure uncounted() {
-    Optional<Cid> never = Optional.of(Cid.ofBlock(Digest.of(new byte[ID])));
+  Erasure asUnauthorized() {
+    Optional<Cid> nonexistentBlock = Optional.of(Cid.ofBlock(Digest.of(new byte[ID_BYTES])));
     return new Erasure(
         secret,
         false,
         entries.stream()
-            .filter(entry -> entry.edition().isPresent())
-            .map(entry -> new Entry(entry.rootType(), entry.idHash(), entry.seen(), never))
+            .filter(entry -> entry.nextGenerationBlock().isPresent())
+            .map(
+                entry ->
+                    new Entry(entry.rootType(), entry.idHash(), entry.seen(), nonexistentBlock))
             .toList());
   }
 }

@@ -19,7 +19,7 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.commit.LocalAuthor;
-import dev.pleach.replica.internal.erasure.ErasureLists;
+import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.intake.DeliveryIntake;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -83,7 +83,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final Scopes scopes;
   private final LocalAuthor author;
   private final ReplicaEvents events;
-  private final ErasureLists erasures;
+  private final ErasureApplier erasures;
   private final DeliveryIntake intake;
   private final PeerLinks links;
 
@@ -151,7 +151,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       Scopes scopes,
       LocalAuthor author,
       ReplicaEvents events,
-      ErasureLists erasures,
+      ErasureApplier erasures,
       DeliveryIntake intake,
       PeerLinks links,
       Consumer<ScopeId> onLogRead) {
@@ -438,7 +438,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       }
       place.sweep().begin(names, place::beginAnew);
       in = read(place, names);
-      lane.await(erasures::done); // so that erased data is not written again
+      lane.await(erasures::whenIdle); // so that erased data is not written again
       boolean areOthers = names.keySet().stream().anyMatch(one -> !one.equals(place.log().name()));
       if (areOthers && place.reader().findings().isEmpty()) {
         lane.run(() -> links.readFromStorage(membership.scopeId()));

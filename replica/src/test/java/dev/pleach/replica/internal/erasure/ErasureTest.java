@@ -49,13 +49,13 @@ class ErasureTest {
   }
 
   @Test
-  void payloads_areTheseBytes() {
-    Cid edition = Cid.ofBlock(Digest.parse("33".repeat(32)));
-    Tip tip = new Tip(AUTHOR, 7, edition);
+  void toBytes_knownErasures_matchesSpecifiedBytes() {
+    Cid generationBlock = Cid.ofBlock(Digest.parse("33".repeat(32)));
+    Tip tip = new Tip(AUTHOR, 7, generationBlock);
     List<Erasure.Entry> entries =
         List.of(
-            new Erasure.Entry(NAME, SeenChains.of(List.of(tip), List.of()), Optional.empty()),
-            new Erasure.Entry(NAME, SeenChains.NONE, Optional.of(edition)));
+            new Erasure.Entry(NAME, SeenBlockSet.of(List.of(tip), List.of()), Optional.empty()),
+            new Erasure.Entry(NAME, SeenBlockSet.NONE, Optional.of(generationBlock)));
     String name = "015820" + "22".repeat(32);
     String documents =
         "83005820"
@@ -63,11 +63,11 @@ class ErasureTest {
             + "82"
             + ("84" + name + "4d" + "aaaaaaaa" + "00000007" + "01" + "33333333" + "f6")
             + ("84" + name + "40" + "5820" + "33".repeat(32));
-    String whole = "82015820" + "11".repeat(32);
+    String encoded = "82015820" + "11".repeat(32);
 
     assertThat(HEX.formatHex(new Erasure(SECRET, false, entries).toBytes())).isEqualTo(documents);
-    assertThat(HEX.formatHex(new Erasure(SECRET, true, List.of()).toBytes())).isEqualTo(whole);
-    for (String payload : List.of(documents, whole)) {
+    assertThat(HEX.formatHex(new Erasure(SECRET, true, List.of()).toBytes())).isEqualTo(encoded);
+    for (String payload : List.of(documents, encoded)) {
       Block block = block(Optional.empty(), Block.TYPE_ERASURE, HEX.parseHex(payload));
       assertThat(HEX.formatHex(Erasure.of(block).orElseThrow().toBytes())).isEqualTo(payload);
     }
@@ -75,7 +75,7 @@ class ErasureTest {
 
   /** The expected values were computed with Python's hashlib and hmac. */
   @Test
-  void names_areTheseHashes() {
+  void derivedNames_knownDocument_matchSpecifiedHashes() {
     assertThat(ScopeMembership.erasureListName(NAME.scope()))
         .isEqualTo(
             new DocumentName(
@@ -89,32 +89,32 @@ class ErasureTest {
   }
 
   @Property(tries = 300)
-  void payloadThatIsCutOrChanged_isReadOrPassedOver(@ForAll Random random) {
-    Erasure.Entry entry = new Erasure.Entry(NAME, new SeenChains(new byte[20]), Optional.empty());
-    byte[] whole = new Erasure(SECRET, false, List.of(entry)).toBytes();
-    byte[] cut = Arrays.copyOf(whole, random.nextInt(whole.length));
-    whole[random.nextInt(whole.length)] = (byte) random.nextInt();
+  void of_truncatedOrModifiedPayload_isDecodedOrIgnored(@ForAll Random random) {
+    Erasure.Entry entry = new Erasure.Entry(NAME, new SeenBlockSet(new byte[20]), Optional.empty());
+    byte[] encoded = new Erasure(SECRET, false, List.of(entry)).toBytes();
+    byte[] truncated = Arrays.copyOf(encoded, random.nextInt(encoded.length));
+    encoded[random.nextInt(encoded.length)] = (byte) random.nextInt();
     Block first = block(Optional.empty(), 0, new byte[0]);
 
-    assertThat(Erasure.of(block(Optional.empty(), Block.TYPE_ERASURE, cut))).isEmpty();
-    Erasure.of(block(Optional.empty(), Block.TYPE_ERASURE, whole)).stream()
+    assertThat(Erasure.of(block(Optional.empty(), Block.TYPE_ERASURE, truncated))).isEmpty();
+    Erasure.of(block(Optional.empty(), Block.TYPE_ERASURE, encoded)).stream()
         .flatMap(read -> read.entries().stream())
-        .forEach(read -> assertThat(read.seen().has(first.tip())).isFalse());
+        .forEach(read -> assertThat(read.seen().contains(first.tip())).isFalse());
   }
 
   @Property(tries = 50)
-  void blocksOfARestoredDevice_areUnseen_thoughTheirNumbersWereSeen(
+  void unseen_restoredDeviceReusesSequenceNumbers_returnsNewBlocks(
       @ForAll @IntRange(max = 300) int backup,
-      @ForAll @IntRange(max = SeenChains.NAMED_MAX) int lost,
+      @ForAll @IntRange(max = SeenBlockSet.MAX_LISTED_PER_CHAIN) int lost,
       @ForAll @IntRange(max = 20) int written) {
     List<Block> common = chain(List.of(), backup + 1, 0);
     List<Block> seen = chain(common, common.size() + lost, 1);
-    List<Block> own = chain(common, common.size() + written, 2);
+    List<Block> restored = chain(common, common.size() + written, 2);
 
-    SeenChains said = SeenChains.of(List.of(seen.get(seen.size() - 1).tip()), seen);
+    SeenBlockSet seenBlocks = SeenBlockSet.of(List.of(seen.get(seen.size() - 1).tip()), seen);
 
-    assertThat(said.unseen(own))
+    assertThat(seenBlocks.unseen(restored))
         .containsExactlyInAnyOrderElementsOf(
-            own.stream().skip(common.size()).map(Block::cid).toList());
+            restored.stream().skip(common.size()).map(Block::cid).toList());
   }
 }

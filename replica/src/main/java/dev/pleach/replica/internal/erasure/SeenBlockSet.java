@@ -23,37 +23,42 @@ import java.util.Set;
  *     chains are used
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared
-record SeenChains(byte[] bytes) {
+record SeenBlockSet(byte[] bytes) {
   /**
    * The maximum number of listed blocks per chain. Earlier blocks are treated as seen based on
    * their sequence number.
    */
-  static final int NAMED_MAX = 255;
+  static final int MAX_LISTED_PER_CHAIN = 255;
 
-  private static final int HEAD = 2 * Integer.BYTES + 1;
+  private static final int HEADER_BYTES = 2 * Integer.BYTES + 1;
 
-  static final SeenChains NONE = new SeenChains(new byte[0]);
+  static final SeenBlockSet NONE = new SeenBlockSet(new byte[0]);
 
   /**
    * Encodes the tips and the blocks that precede them in their chains.
    *
    * @param history the blocks that may be listed; empty if the tips are sufficient
    */
-  static SeenChains of(List<Tip> tips, List<Block> history) {
+  static SeenBlockSet of(List<Tip> tips, List<Block> history) {
     Map<Cid, Cid> backs = new HashMap<>();
     history.forEach(block -> block.back().ifPresent(back -> backs.put(block.cid(), back)));
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     for (Tip tip : tips) {
       List<Cid> chain = new ArrayList<>();
-      for (Cid at = tip.cid(); at != null && chain.size() < NAMED_MAX; at = backs.get(at)) {
+      for (Cid at = tip.cid();
+          at != null && chain.size() < MAX_LISTED_PER_CHAIN;
+          at = backs.get(at)) {
         chain.add(at);
       }
-      ByteBuffer one = ByteBuffer.allocate(HEAD + Integer.BYTES * chain.size());
-      one.putInt(first4(tip.author().prefix64())).putInt((int) tip.seq()).put((byte) chain.size());
-      chain.forEach(cid -> one.putInt(first4(cid.digest().prefix64())));
-      out.writeBytes(one.array());
+      ByteBuffer encoded = ByteBuffer.allocate(HEADER_BYTES + Integer.BYTES * chain.size());
+      encoded
+          .putInt(first4(tip.author().prefix64()))
+          .putInt((int) tip.seq())
+          .put((byte) chain.size());
+      chain.forEach(cid -> encoded.putInt(first4(cid.digest().prefix64())));
+      out.writeBytes(encoded.array());
     }
-    return new SeenChains(out.toByteArray());
+    return new SeenBlockSet(out.toByteArray());
   }
 
   private static int first4(long prefix) {
@@ -61,16 +66,16 @@ record SeenChains(byte[] bytes) {
   }
 
   /** Returns true if the block is in this set. */
-  boolean has(Tip block) {
+  boolean contains(Tip block) {
     ByteBuffer in = ByteBuffer.wrap(bytes);
     int at = 0;
-    while (at + HEAD <= bytes.length) {
-      int count = bytes[at + HEAD - 1] & 0xff;
-      int end = at + HEAD + Integer.BYTES * count;
+    while (at + HEADER_BYTES <= bytes.length) {
+      int count = bytes[at + HEADER_BYTES - 1] & 0xff;
+      int end = at + HEADER_BYTES + Integer.BYTES * count;
       long back = (in.getInt(at + Integer.BYTES) & 0xffff_ffffL) - block.seq();
       if (end <= bytes.length && in.getInt(at) == first4(block.author().prefix64()) && back >= 0) {
-        int place = at + HEAD + Integer.BYTES * (int) Math.min(back, count);
-        if (back >= count || in.getInt(place) == first4(block.cid().digest().prefix64())) {
+        int offset = at + HEADER_BYTES + Integer.BYTES * (int) Math.min(back, count);
+        if (back >= count || in.getInt(offset) == first4(block.cid().digest().prefix64())) {
           return true;
         }
       }
@@ -87,7 +92,7 @@ record SeenChains(byte[] bytes) {
     Set<Cid> unseen = new HashSet<>();
     for (int i = blocks.size() - 1; i >= 0; i--) {
       Block block = blocks.get(i);
-      if (seen.contains(block.cid()) || has(block.tip())) {
+      if (seen.contains(block.cid()) || contains(block.tip())) {
         seen.addAll(block.links());
       } else {
         unseen.add(block.cid());

@@ -22,13 +22,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Writes erasures to an erasure list, with one durable commit per call. {@link ErasureLists} then
+ * Writes erasures to an erasure list, with one durable commit per call. {@link ErasureApplier} then
  * applies them in the same way as erasures from other devices. Must be used only on the engine
  * thread.
  */
-public final class Eraser {
+public final class ErasureWriter {
   /** The maximum number of documents per commit. */
-  public static final int DOCUMENTS_MAX = ErasureLists.DOCUMENTS_PER_STEP;
+  public static final int DOCUMENTS_MAX = ErasureApplier.DOCUMENTS_PER_STEP;
 
   /** The size in bytes at which a block accepts no further entries. */
   private static final int BLOCK_BYTES = 65_536;
@@ -38,7 +38,7 @@ public final class Eraser {
   private final DocumentCache documents;
 
   private final LocalCommitQueue commits;
-  private final Erased erased;
+  private final Erased tombstones;
   private final DocumentName list;
   private final ScopeMembership scope;
 
@@ -48,7 +48,7 @@ public final class Eraser {
    * @param list the scope whose erasure list is written
    * @throws IllegalArgumentException if the two scopes have different policies
    */
-  public Eraser(
+  public ErasureWriter(
       LocalStore local,
       Scopes scopes,
       DocumentCache documents,
@@ -69,7 +69,7 @@ public final class Eraser {
     this.documents = documents;
 
     this.commits = commits;
-    this.erased = local.erased();
+    this.tombstones = local.erased();
     this.list = ScopeMembership.erasureListName(list);
     this.scope = scope;
   }
@@ -77,40 +77,40 @@ public final class Eraser {
   /** Erases documents, and returns how many of them were stored here. */
   public int erase(List<DocumentName> names) {
     List<Erasure.Entry> entries = new ArrayList<>();
-    int here = entries(names, entries);
-    commits.commitNow(List.of(write(scope, () -> entries)), List.of());
-    return here;
+    int storedCount = addEntries(names, entries);
+    commits.commitNow(List.of(erasureListEdit(scope, () -> entries)), List.of());
+    return storedCount;
   }
 
-  private int entries(List<DocumentName> names, List<Erasure.Entry> entries) {
-    int here = 0;
+  private int addEntries(List<DocumentName> names, List<Erasure.Entry> entries) {
+    int storedCount = 0;
     for (DocumentName name : names) {
-      DocumentName first = erased.life(name);
-      List<Tip> tips = local.rows().tips(erased.current(first).documentId());
+      DocumentName first = tombstones.life(name);
+      List<Tip> tips = local.rows().tips(tombstones.current(first).documentId());
       // A repeated call must not erase a new document that another device has created under the
       // same key.
       if (!tips.isEmpty() || first.equals(name)) {
-        entries.add(new Erasure.Entry(first, seen(tips, List.of()), Optional.empty()));
+        entries.add(new Erasure.Entry(first, observedBlocks(tips, List.of()), Optional.empty()));
       }
-      here += tips.isEmpty() ? 0 : 1;
+      storedCount += tips.isEmpty() ? 0 : 1;
     }
-    return here;
+    return storedCount;
   }
 
   /**
    * Erases the entire scope.
    *
-   * @param along documents of the list's own scope that are erased in the same commit
+   * @param additionalDocuments documents of the list's own scope that are erased in the same commit
    */
-  public void eraseWhole(List<DocumentName> along) {
+  public void eraseScope(List<DocumentName> additionalDocuments) {
     List<Erasure.Entry> entries = new ArrayList<>();
-    entries(along, entries);
-    byte[] whole = new Erasure(scope.secret(), true, List.of()).toBytes();
+    addEntries(additionalDocuments, entries);
+    byte[] payload = new Erasure(scope.secret(), true, List.of()).toBytes();
     commits.commitNow(
         List.of(
             new LocalEdit<>(
-                list, document -> document.appendErasure(whole), (document, made) -> made),
-            write(scopes.require(list.scope()), () -> entries)),
+                list, document -> document.appendErasure(payload), (document, blocks) -> blocks),
+            erasureListEdit(scopes.require(list.scope()), () -> entries)),
         List.of());
   }
 
@@ -120,11 +120,11 @@ public final class Eraser {
    *
    * @param edits the edits to apply to the next generations in the same commit
    */
-  public int forget(List<DocumentEdit> edits) {
+  public int purgeHistory(List<DocumentEdit> edits) {
     List<Erasure.Entry> entries = new ArrayList<>();
     List<LocalEdit<?>> all = new ArrayList<>();
     for (DocumentEdit edit : edits) {
-      DocumentName name = erased.current(edit.name());
+      DocumentName name = tombstones.current(edit.name());
       Optional<DocumentSnapshot> state =
           local
               .name(name.documentId())
@@ -134,70 +134,73 @@ public final class Eraser {
       // purged the same document.
       DocumentName next = Erased.nextEdition(name);
       boolean isDone =
-          local.rows().entry(next.documentId()).isPresent() || erased.mark(next).isPresent();
+          local.rows().entry(next.documentId()).isPresent() || tombstones.mark(next).isPresent();
       if (state.isPresent() && !isDone) {
-        all.add(edition(name, state.get(), edit.edit(), entries));
+        all.add(nextGenerationEdit(name, state.get(), edit.edit(), entries));
       }
     }
-    all.add(write(scope, () -> entries));
+    all.add(erasureListEdit(scope, () -> entries));
     commits.commitNow(all, List.of());
     return entries.size();
   }
 
-  private LocalEdit<?> edition(
+  private LocalEdit<?> nextGenerationEdit(
       DocumentName name,
       DocumentSnapshot state,
-      DocumentEdit.Edit more,
+      DocumentEdit.Edit extraEdit,
       List<Erasure.Entry> entries) {
     DocumentId id = name.documentId();
-    SeenChains seen = seen(local.rows().tips(id), local.blocks().history(id));
+    SeenBlockSet observed = observedBlocks(local.rows().tips(id), local.blocks().history(id));
     DocumentName next = Erased.nextEdition(name);
     List<DocumentEdit> edits =
         List.of(
             new DocumentEdit(next, (editor, nothing) -> Transcript.writeOnce(state, editor)),
-            new DocumentEdit(next, more));
+            new DocumentEdit(next, extraEdit));
     return new LocalEdit<>(
         next,
         document -> {
-          List<Block> made = new ArrayList<>();
+          List<Block> blocks = new ArrayList<>();
           edits.forEach(
-              edit -> made.addAll(LocalEdit.withCommitsOnly(edit).change().apply(document)));
-          return made;
+              edit -> blocks.addAll(LocalEdit.withCommitsOnly(edit).change().apply(document)));
+          return blocks;
         },
-        (document, made) ->
-            !made.isEmpty()
+        (document, blocks) ->
+            !blocks.isEmpty()
                 && entries.add(
-                    new Erasure.Entry(name, seen, Optional.of(made.get(made.size() - 1).cid()))));
+                    new Erasure.Entry(
+                        name, observed, Optional.of(blocks.get(blocks.size() - 1).cid()))));
   }
 
   /**
    * Encodes the observed blocks. If a document has very many authors, only their tips are listed.
    */
-  private static SeenChains seen(List<Tip> tips, List<Block> history) {
-    SeenChains seen = SeenChains.of(tips, history);
-    if (seen.bytes().length <= Erasure.SEEN_BYTES_MAX) {
-      return seen;
+  private static SeenBlockSet observedBlocks(List<Tip> tips, List<Block> history) {
+    SeenBlockSet observed = SeenBlockSet.of(tips, history);
+    if (observed.bytes().length <= Erasure.SEEN_BYTES_MAX) {
+      return observed;
     }
     if (history.isEmpty()) {
-      return new SeenChains(Arrays.copyOf(seen.bytes(), Erasure.SEEN_BYTES_MAX));
+      return new SeenBlockSet(Arrays.copyOf(observed.bytes(), Erasure.SEEN_BYTES_MAX));
     }
-    return seen(tips, List.of());
+    return observedBlocks(tips, List.of());
   }
 
-  private LocalEdit<?> write(ScopeMembership of, Supplier<List<Erasure.Entry>> entries) {
+  private LocalEdit<?> erasureListEdit(
+      ScopeMembership target, Supplier<List<Erasure.Entry>> entries) {
     return new LocalEdit<>(
         list,
         document -> {
-          List<Block> made = new ArrayList<>();
-          for (List<Erasure.Entry> some : blocks(entries.get())) {
-            made.addAll(document.appendErasure(new Erasure(of.secret(), false, some).toBytes()));
+          List<Block> blocks = new ArrayList<>();
+          for (List<Erasure.Entry> group : splitIntoBlocks(entries.get())) {
+            blocks.addAll(
+                document.appendErasure(new Erasure(target.secret(), false, group).toBytes()));
           }
-          return made;
+          return blocks;
         },
-        (document, made) -> made);
+        (document, blocks) -> blocks);
   }
 
-  private static List<List<Erasure.Entry>> blocks(List<Erasure.Entry> entries) {
+  private static List<List<Erasure.Entry>> splitIntoBlocks(List<Erasure.Entry> entries) {
     List<List<Erasure.Entry>> blocks = new ArrayList<>();
     int bytes = BLOCK_BYTES;
     for (Erasure.Entry entry : entries) {

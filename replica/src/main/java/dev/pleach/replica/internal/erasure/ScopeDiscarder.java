@@ -23,7 +23,7 @@ import java.util.Objects;
  * erasure list is retained, because no other peer may have received it yet. Must be used only on
  * the engine thread.
  */
-final class Discards {
+final class ScopeDiscarder {
   private static final String RECORD = StoreSchema.Records.PENDING_DISCARDS;
   private static final int PAGE = 64;
 
@@ -34,9 +34,9 @@ final class Discards {
    * The scopes that are being discarded, each with the key at which the scan of its documents
    * continues.
    */
-  private final Map<ScopeId, byte[]> left = new LinkedHashMap<>();
+  private final Map<ScopeId, byte[]> pending = new LinkedHashMap<>();
 
-  Discards(LocalStore local, Committer committer) {
+  ScopeDiscarder(LocalStore local, Committer committer) {
     this.local = local;
     this.committer = committer;
   }
@@ -57,32 +57,32 @@ final class Discards {
 
   /** Starts to discard a scope whose state record has been written. */
   void begin(ScopeId scope) {
-    left.put(scope, new byte[0]);
+    pending.put(scope, new byte[0]);
   }
 
   /** Stops discarding a scope because it was joined again. Its remaining documents are retained. */
   void cancel(ScopeId scope) {
-    if (left.containsKey(scope)) {
+    if (pending.containsKey(scope)) {
       local.store().commit(Batch.ofStates(List.of(StateRecord.delete(RECORD + scope.hex()))));
-      left.remove(scope);
+      pending.remove(scope);
     }
   }
 
   boolean isIdle() {
-    return left.isEmpty();
+    return pending.isEmpty();
   }
 
   void step() {
-    ScopeId scope = left.keySet().iterator().next();
+    ScopeId scope = pending.keySet().iterator().next();
     List<DocumentId> page =
-        local.rows().pageOfScope(scope, Objects.requireNonNull(left.get(scope)), PAGE);
+        local.rows().pageOfScope(scope, Objects.requireNonNull(pending.get(scope)), PAGE);
     DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
     for (DocumentId document : page) {
       local
           .rows()
           .entry(document)
           .map(DocumentRows.Entry::name)
-          .filter(name -> !Erasure.isList(name))
+          .filter(name -> !Erasure.isErasureList(name))
           .ifPresent(removal::remove);
     }
     boolean isLast = page.size() < PAGE;
@@ -91,10 +91,10 @@ final class Discards {
     }
     removal.commit(true);
     if (isLast) {
-      left.remove(scope);
+      pending.remove(scope);
     } else {
       byte[] last = page.get(PAGE - 1).bytes();
-      left.put(scope, Arrays.copyOf(last, last.length + 1));
+      pending.put(scope, Arrays.copyOf(last, last.length + 1));
     }
   }
 }

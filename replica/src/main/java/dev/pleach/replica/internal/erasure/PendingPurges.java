@@ -27,22 +27,22 @@ import java.util.Set;
  *
  * <p>Must be used only on the engine thread.
  */
-final class NextEditions {
+final class PendingPurges {
   private static final String TABLE = StoreSchema.Tables.PENDING_PURGES;
-  private static final int ID = 32;
+  private static final int ID_BYTES = 32;
 
   /** A pending erasure entry, and the document that it replaces. */
-  record Waiting(DocumentName name, Erasure.Entry entry) {
+  record PendingPurge(DocumentName name, Erasure.Entry entry) {
     DocumentName next() {
       return Erased.nextEdition(name);
     }
 
     Cid block() {
-      return entry.edition().orElseThrow();
+      return entry.nextGenerationBlock().orElseThrow();
     }
 
     private byte[] key() {
-      return ByteBuffer.allocate(2 * ID)
+      return ByteBuffer.allocate(2 * ID_BYTES)
           .put(next().documentId().bytes())
           .put(block().digest().bytes())
           .array();
@@ -54,7 +54,7 @@ final class NextEditions {
   /** The generations that are, or were, awaited. */
   private final Set<DocumentId> awaited = new HashSet<>();
 
-  NextEditions(IndexStore index) {
+  PendingPurges(IndexStore index) {
     this.index = index;
   }
 
@@ -65,7 +65,7 @@ final class NextEditions {
         TABLE,
         new byte[0],
         new byte[0],
-        (key, value) -> all.add(DocumentId.of(Arrays.copyOf(key, ID))));
+        (key, value) -> all.add(DocumentId.of(Arrays.copyOf(key, ID_BYTES))));
     awaited.addAll(all);
     return all;
   }
@@ -74,15 +74,16 @@ final class NextEditions {
     return awaited.stream().sorted().toList();
   }
 
-  boolean isAwaited(DocumentId edition) {
-    return awaited.contains(edition);
+  boolean isAwaited(DocumentId generation) {
+    return awaited.contains(generation);
   }
 
   /** Returns the entries that wait for a generation. */
-  List<Waiting> of(DocumentId edition) {
-    List<Waiting> found = new ArrayList<>();
-    if (isAwaited(edition)) {
-      index.scan(TABLE, edition.bytes(), edition.bytes(), (key, value) -> found.add(read(value)));
+  List<PendingPurge> waitingFor(DocumentId generation) {
+    List<PendingPurge> found = new ArrayList<>();
+    if (isAwaited(generation)) {
+      index.scan(
+          TABLE, generation.bytes(), generation.bytes(), (key, value) -> found.add(read(value)));
     }
     return found;
   }
@@ -91,27 +92,29 @@ final class NextEditions {
    * Removes a generation from the in-memory set if no entry waits for it any more, which avoids
    * further lookups.
    */
-  void settled(DocumentId edition) {
-    if (of(edition).isEmpty()) {
-      awaited.remove(edition);
+  void evictIfDone(DocumentId generation) {
+    if (waitingFor(generation).isEmpty()) {
+      awaited.remove(generation);
     }
   }
 
-  private static Waiting read(byte[] value) {
-    byte[] rest = Arrays.copyOfRange(value, ID, value.length);
+  private static PendingPurge read(byte[] value) {
+    byte[] rest = Arrays.copyOfRange(value, ID_BYTES, value.length);
     Erasure.Entry entry = DagCbor.decodeLenient(rest, rest.length, Erasure.Entry::read).orThrow();
-    return new Waiting(entry.name(ScopeId.of(Arrays.copyOf(value, ID))), entry);
+    return new PendingPurge(entry.name(ScopeId.of(Arrays.copyOf(value, ID_BYTES))), entry);
   }
 
-  IndexRow put(Waiting waiting) {
-    awaited.add(waiting.next().documentId());
-    byte[] entry = CborWriter.write(128, waiting.entry()::write);
-    byte[] scope = waiting.name().scope().bytes();
+  IndexRow put(PendingPurge purge) {
+    awaited.add(purge.next().documentId());
+    byte[] entry = CborWriter.write(128, purge.entry()::write);
+    byte[] scope = purge.name().scope().bytes();
     return IndexRow.put(
-        TABLE, waiting.key(), ByteBuffer.allocate(ID + entry.length).put(scope).put(entry).array());
+        TABLE,
+        purge.key(),
+        ByteBuffer.allocate(ID_BYTES + entry.length).put(scope).put(entry).array());
   }
 
-  static IndexRow delete(Waiting waiting) {
-    return IndexRow.delete(TABLE, waiting.key());
+  static IndexRow delete(PendingPurge purge) {
+    return IndexRow.delete(TABLE, purge.key());
   }
 }

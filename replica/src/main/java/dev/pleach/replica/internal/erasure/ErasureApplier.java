@@ -50,9 +50,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class ErasureLists implements ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(ErasureLists.class);
-  private static final String OBEYED = StoreSchema.Records.APPLIED_ERASURES;
+public final class ErasureApplier implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureApplier.class);
+  private static final String APPLIED_PREFIX = StoreSchema.Records.APPLIED_ERASURES;
 
   /**
    * The number of blocks that one step reads. A step also ends after {@link #DOCUMENTS_PER_STEP}
@@ -62,24 +62,24 @@ public final class ErasureLists implements ReplicaEvents.Listener {
 
   static final int DOCUMENTS_PER_STEP = 32;
 
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final LocalStore local;
   private final Scopes scopes;
   private final Committer committer;
 
   private final Consumer<ScopeId> leave;
-  private final NextEditions editions;
-  private final OwnEdits own;
-  private final Discards discards;
+  private final PendingPurges pendingPurges;
+  private final LocalEditRebaser rebaser;
+  private final ScopeDiscarder discarder;
 
   /**
    * The scopes whose lists have unapplied blocks, each with the predicate that selects the
    * authorized blocks.
    */
-  private final Map<ScopeId, Predicate<Block>> dueLists = new LinkedHashMap<>();
+  private final Map<ScopeId, Predicate<Block>> pendingLists = new LinkedHashMap<>();
 
-  private final Set<ScopeId> lists = new HashSet<>();
-  private final Set<DocumentId> dueEditions = new LinkedHashSet<>();
+  private final Set<ScopeId> scopesWithList = new HashSet<>();
+  private final Set<DocumentId> pendingGenerations = new LinkedHashSet<>();
   private final JobRunner.Handle job;
 
   /**
@@ -87,128 +87,128 @@ public final class ErasureLists implements ReplicaEvents.Listener {
    *
    * @param leave leaves a scope and drops its views
    */
-  public ErasureLists(
-      EngineExecutor lane,
+  public ErasureApplier(
+      EngineExecutor executor,
       JobRunner jobs,
       LocalStore local,
       Scopes scopes,
       Committer committer,
-      OwnEdits own,
+      LocalEditRebaser rebaser,
       Consumer<ScopeId> leave) {
-    this.lane = lane;
+    this.executor = executor;
     this.job = jobs.register(JobRunner.Policy.RETRYING, this::runStep);
     this.local = local;
     this.scopes = scopes;
     this.committer = committer;
 
     this.leave = leave;
-    this.editions = new NextEditions(local.store().indexes());
-    this.own = own;
-    this.discards = new Discards(local, committer);
+    this.pendingPurges = new PendingPurges(local.store().indexes());
+    this.rebaser = rebaser;
+    this.discarder = new ScopeDiscarder(local, committer);
   }
 
-  public OwnEdits ownEdits() {
-    return own;
+  public LocalEditRebaser rebaser() {
+    return rebaser;
   }
 
   /** Returns the history generations that erasure entries wait for, sorted. */
-  public List<DocumentId> awaitedEditions() {
-    return editions.awaited();
+  public List<DocumentId> awaitedGenerations() {
+    return pendingPurges.awaited();
   }
 
   /** Resumes the work that was unfinished when the process ended. */
   public void resume() {
-    dueEditions.addAll(editions.resume());
-    discards.unfinished().forEach(this::beginDiscard);
+    pendingGenerations.addAll(pendingPurges.resume());
+    discarder.unfinished().forEach(this::beginDiscard);
     // Uses a copy, because a scope id caches the last document id derived from it, and the
     // originals stay in memory permanently.
-    scopes.all().keySet().forEach(scope -> look(ScopeId.of(scope.bytes())));
-    wake();
+    scopes.all().keySet().forEach(scope -> enqueueList(ScopeId.of(scope.bytes())));
+    startIfNeeded();
   }
 
   @Override
   public void joined(ScopeId scope) {
-    discards.cancel(scope);
-    look(scope);
+    discarder.cancel(scope);
+    enqueueList(scope);
   }
 
   @Override
   public void changed(ChangeEvent change) {
     switch (change.cause()) {
-      case COMMITTED -> committed(change.scope(), change.document(), change.added());
-      case REPAIRED -> mended(change.scope(), change.document());
-      case REEVALUATED -> recount(change.scope(), change.document());
+      case COMMITTED -> onCommitted(change.scope(), change.document(), change.added());
+      case REPAIRED -> onRepaired(change.scope(), change.document());
+      case REEVALUATED -> onReevaluated(change.scope(), change.document());
       default -> {}
     }
   }
 
-  private void committed(ScopeId scope, DocumentId document, List<SignedBlock> added) {
-    if (editions.isAwaited(document)) {
-      dueEditions.add(document);
-      wake();
+  private void onCommitted(ScopeId scope, DocumentId document, List<SignedBlock> added) {
+    if (pendingPurges.isAwaited(document)) {
+      pendingGenerations.add(document);
+      startIfNeeded();
     } else if (added.stream().anyMatch(one -> one.block().payloadType() == Block.TYPE_ERASURE)) {
-      look(scope);
+      enqueueList(scope);
     }
   }
 
   /**
    * Handles a repaired document. The blocks that were received again may have lost their ordinals.
    */
-  private void mended(ScopeId scope, DocumentId document) {
-    recount(scope, document);
-    dueEditions.add(document);
-    local.rows().entry(document).ifPresent(entry -> awaitNext(entry.name()));
+  private void onRepaired(ScopeId scope, DocumentId document) {
+    onReevaluated(scope, document);
+    pendingGenerations.add(document);
+    local.rows().entry(document).ifPresent(entry -> enqueueNextGeneration(entry.name()));
   }
 
-  private void awaitNext(DocumentName name) {
-    dueEditions.add(Erased.nextEdition(name).documentId());
-    wake();
+  private void enqueueNextGeneration(DocumentName name) {
+    pendingGenerations.add(Erased.nextEdition(name).documentId());
+    startIfNeeded();
   }
 
-  private static DocumentId list(ScopeId scope) {
+  private static DocumentId erasureListId(ScopeId scope) {
     return ScopeMembership.erasureListName(scope).documentId();
   }
 
   /** Returns true if the erasure list of a scope contains erasures. */
   public boolean hasList(ScopeId scope) {
-    return lists.contains(scope);
+    return scopesWithList.contains(scope);
   }
 
-  private void look(ScopeId scope) {
-    if (local.rows().entry(list(scope)).isPresent()) {
-      lists.add(scope);
-      dueLists.put(scope, counting(scope));
-      wake();
+  private void enqueueList(ScopeId scope) {
+    if (local.rows().entry(erasureListId(scope)).isPresent()) {
+      scopesWithList.add(scope);
+      pendingLists.put(scope, erasureFilter(scope));
+      startIfNeeded();
     }
   }
 
-  private Predicate<Block> counting(ScopeId scope) {
-    return scopes.access(scope).erasureFilter(() -> local.blocks().history(list(scope)));
+  private Predicate<Block> erasureFilter(ScopeId scope) {
+    return scopes.access(scope).erasureFilter(() -> local.blocks().history(erasureListId(scope)));
   }
 
   /**
    * Handles a change in which blocks of a document are authorized. If the document is an erasure
    * list, undoes the effects of its unauthorized blocks and applies all other blocks again.
    */
-  private void recount(ScopeId scope, DocumentId document) {
+  private void onReevaluated(ScopeId scope, DocumentId document) {
     Optional<ScopeMembership> membership = scopes.find(scope);
-    if (membership.isEmpty() || !document.equals(list(scope))) {
+    if (membership.isEmpty() || !document.equals(erasureListId(scope))) {
       return;
     }
     try {
-      ErasureStep step = new ErasureStep(local, committer, editions, own);
-      Predicate<Block> counts = counting(scope);
+      ErasureBatch batch = new ErasureBatch(local, committer, pendingPurges, rebaser);
+      Predicate<Block> isAuthorized = erasureFilter(scope);
       for (Block block : local.blocks().history(document)) {
-        if (!counts.test(block)) {
-          Erasure.of(block).ifPresent(one -> step.undo(one, one.scope(membership.get())));
+        if (!isAuthorized.test(block)) {
+          Erasure.of(block).ifPresent(one -> batch.undo(one, one.scope(membership.get())));
         }
       }
-      step.removal().put(StateRecord.delete(OBEYED + scope.hex()));
-      step.commit(false);
+      batch.removal().put(StateRecord.delete(APPLIED_PREFIX + scope.hex()));
+      batch.commit(false);
     } finally {
       local.erased().settled();
     }
-    look(scope);
+    enqueueList(scope);
   }
 
   /**
@@ -218,31 +218,31 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   public void discard(ScopeId scope) {
     DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
     removal.updateRemovals(scope, Erased.Losses::withDiscard);
-    removal.put(Discards.record(scope));
+    removal.put(ScopeDiscarder.record(scope));
     removal.commit(true);
     beginDiscard(scope);
   }
 
   private void beginDiscard(ScopeId scope) {
-    discards.begin(scope);
+    discarder.begin(scope);
     leave.accept(scope);
-    wake();
+    startIfNeeded();
   }
 
   /**
    * Returns a stage that completes once all work that is possible with the stored blocks is done.
    * The stage fails if the store fails.
    */
-  public CompletionStage<Void> done() {
-    wake();
+  public CompletionStage<Void> whenIdle() {
+    startIfNeeded();
     return job.whenIdle();
   }
 
   private boolean isIdle() {
-    return dueLists.isEmpty() && dueEditions.isEmpty() && discards.isIdle();
+    return pendingLists.isEmpty() && pendingGenerations.isEmpty() && discarder.isIdle();
   }
 
-  private void wake() {
+  private void startIfNeeded() {
     if (!isIdle()) {
       job.start();
     }
@@ -262,48 +262,50 @@ public final class ErasureLists implements ReplicaEvents.Listener {
   }
 
   private void step() {
-    if (!dueLists.isEmpty()) {
-      Map.Entry<ScopeId, Predicate<Block>> first = dueLists.entrySet().iterator().next();
-      if (!obeyNext(first.getKey(), first.getValue())) {
-        dueLists.remove(first.getKey());
+    if (!pendingLists.isEmpty()) {
+      Map.Entry<ScopeId, Predicate<Block>> first = pendingLists.entrySet().iterator().next();
+      if (!applyNextBlocks(first.getKey(), first.getValue())) {
+        pendingLists.remove(first.getKey());
       }
-    } else if (!dueEditions.isEmpty()) {
-      replaceNext();
-    } else if (!discards.isIdle()) {
-      discards.step();
+    } else if (!pendingGenerations.isEmpty()) {
+      purgeNextHistories();
+    } else if (!discarder.isIdle()) {
+      discarder.step();
     }
   }
 
   /** Applies the next blocks of an erasure list. Returns false if there are none. */
-  private boolean obeyNext(ScopeId scope, Predicate<Block> counts) {
+  private boolean applyNextBlocks(ScopeId scope, Predicate<Block> isAuthorized) {
     Optional<ScopeMembership> membership = scopes.find(scope);
-    long last = local.rows().entry(list(scope)).map(DocumentRows.Entry::ord).orElse(0L);
-    Optional<byte[]> record = local.store().states().get(OBEYED + scope.hex());
-    long obeyed = record.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
-    if (membership.isEmpty() || obeyed >= last || local.damage().isDamaged(list(scope))) {
+    long last = local.rows().entry(erasureListId(scope)).map(DocumentRows.Entry::ord).orElse(0L);
+    Optional<byte[]> record = local.store().states().get(APPLIED_PREFIX + scope.hex());
+    long applied = record.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
+    if (membership.isEmpty() || applied >= last || local.damage().isDamaged(erasureListId(scope))) {
       return false;
     }
     try {
-      obey(membership.get(), obeyed, Math.min(last, obeyed + BLOCKS_PER_STEP), counts);
+      applyBlocks(
+          membership.get(), applied, Math.min(last, applied + BLOCKS_PER_STEP), isAuthorized);
       return true;
     } catch (CorruptDataException e) {
       LOG.error("erasures will be applied once their list is repaired: {}", e.getMessage());
-      local.damage().suspect(list(scope), e);
+      local.damage().suspect(erasureListId(scope), e);
       return false;
     }
   }
 
-  private void obey(ScopeMembership list, long obeyed, long last, Predicate<Block> counts) {
-    ErasureStep step = new ErasureStep(local, committer, editions, own);
+  private void applyBlocks(
+      ScopeMembership list, long applied, long last, Predicate<Block> isAuthorized) {
+    ErasureBatch batch = new ErasureBatch(local, committer, pendingPurges, rebaser);
     long reached = last;
     int documents = 0;
     boolean isLocal = true;
-    for (Arrivals.Arrived next : blocks(list.scopeId(), obeyed, last)) {
+    for (Arrivals.Arrived next : blocks(list.scopeId(), applied, last)) {
       Block block = next.block().block();
       Optional<Erasure> erasure =
-          Erasure.of(block).map(one -> counts.test(block) ? one : one.uncounted());
-      erasure.ifPresent(one -> step.obey(one, one.scope(list)));
-      isLocal &= own.isOwn(block.author());
+          Erasure.of(block).map(one -> isAuthorized.test(block) ? one : one.asUnauthorized());
+      erasure.ifPresent(one -> batch.apply(one, one.scope(list)));
+      isLocal &= rebaser.isLocalAuthor(block.author());
       documents += erasure.map(one -> one.entries().size()).orElse(0);
       if (documents >= DOCUMENTS_PER_STEP && next.ord() > 0) {
         reached = next.ord();
@@ -311,10 +313,10 @@ public final class ErasureLists implements ReplicaEvents.Listener {
       }
     }
     byte[] ord = ByteBuffer.allocate(Long.BYTES).putLong(reached).array();
-    step.removal().put(StateRecord.put(OBEYED + list.scopeId().hex(), ord));
-    dueEditions.addAll(step.due());
-    step.commit(isLocal);
-    step.wholeScopes().forEach(this::beginDiscard);
+    batch.removal().put(StateRecord.put(APPLIED_PREFIX + list.scopeId().hex(), ord));
+    pendingGenerations.addAll(batch.generationsToCheck());
+    batch.commit(isLocal);
+    batch.erasedScopes().forEach(this::beginDiscard);
   }
 
   /**
@@ -326,7 +328,7 @@ public final class ErasureLists implements ReplicaEvents.Listener {
         new ArrayList<>(
             new Arrivals(local.store().blocks(), local.rows())
                 .next(
-                    list(scope),
+                    erasureListId(scope),
                     after == 0 ? 0 : after + 1,
                     (author, ord) -> ord <= last,
                     after == 0 ? Integer.MAX_VALUE : (int) (last - after),
@@ -335,23 +337,25 @@ public final class ErasureLists implements ReplicaEvents.Listener {
     return found;
   }
 
-  private void replaceNext() {
-    ErasureStep step = new ErasureStep(local, committer, editions, own);
-    List<DocumentId> taken = new ArrayList<>();
-    Iterator<DocumentId> next = dueEditions.iterator();
-    List<DocumentId> some = new ArrayList<>();
-    while (next.hasNext() && some.size() < DOCUMENTS_PER_STEP) {
-      some.add(next.next());
+  private void purgeNextHistories() {
+    ErasureBatch batch = new ErasureBatch(local, committer, pendingPurges, rebaser);
+    List<DocumentId> processed = new ArrayList<>();
+    Iterator<DocumentId> next = pendingGenerations.iterator();
+    List<DocumentId> candidates = new ArrayList<>();
+    while (next.hasNext() && candidates.size() < DOCUMENTS_PER_STEP) {
+      candidates.add(next.next());
     }
-    for (DocumentId edition : some) {
-      if (taken.isEmpty() || !lane.isTimeUp()) {
-        step.replaceBy(edition);
-        taken.add(edition);
+    for (DocumentId generation : candidates) {
+      if (processed.isEmpty() || !executor.isTimeUp()) {
+        batch.replaceBy(generation);
+        processed.add(generation);
       }
     }
-    step.commit(false);
-    taken.forEach(dueEditions::remove);
-    taken.forEach(editions::settled);
-    step.due().stream().filter(editions::isAwaited).forEach(dueEditions::add);
+    batch.commit(false);
+    processed.forEach(pendingGenerations::remove);
+    processed.forEach(pendingPurges::evictIfDone);
+    batch.generationsToCheck().stream()
+        .filter(pendingPurges::isAwaited)
+        .forEach(pendingGenerations::add);
   }
 }

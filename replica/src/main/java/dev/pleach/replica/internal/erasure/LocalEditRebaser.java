@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
  * lost.
  *
  * <ul>
- *   <li>State record {@code carried/} and a document id in hexadecimal: the {@link SeenChains} of
+ *   <li>State record {@code carried/} and a document id in hexadecimal: the {@link SeenBlockSet} of
  *       the edits that are already in the next generation. The record is written with those edits
  *       and deleted with the document.
  *   <li>State record {@code lost}: the most recent {@link LostEdits}, each as scope (32), document
@@ -60,12 +60,12 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class OwnEdits {
-  private static final Logger LOG = LoggerFactory.getLogger(OwnEdits.class);
-  private static final String CARRIED = StoreSchema.Records.REBASED_EDITS;
-  private static final String LOST = StoreSchema.Records.LOST_EDITS;
-  private static final int ID = 32;
-  private static final int LOST_BYTES = 2 * ID + Integer.BYTES + Long.BYTES;
+public final class LocalEditRebaser {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalEditRebaser.class);
+  private static final String REBASED_PREFIX = StoreSchema.Records.REBASED_EDITS;
+  private static final String LOST_RECORD = StoreSchema.Records.LOST_EDITS;
+  private static final int ID_BYTES = 32;
+  private static final int LOST_BYTES = 2 * ID_BYTES + Integer.BYTES + Long.BYTES;
 
   /** The maximum number of documents for which lost edits are remembered. */
   private static final int LOST_MAX = 100;
@@ -80,11 +80,11 @@ public final class OwnEdits {
   private final List<Consumer<LostEdits>> listeners = new CopyOnWriteArrayList<>();
 
   /** The edits that are lost by the current batch. */
-  private final List<LostEdits> upcoming = new ArrayList<>();
+  private final List<LostEdits> lostInBatch = new ArrayList<>();
 
   private Set<AuthorId> authors = Set.of();
 
-  public OwnEdits(
+  public LocalEditRebaser(
       LocalStore local,
       Scopes scopes,
       HistoryReader histories,
@@ -101,13 +101,13 @@ public final class OwnEdits {
   }
 
   /** Starts a new batch. */
-  void begin() {
-    upcoming.clear();
+  void beginBatch() {
+    lostInBatch.clear();
     authors = new HashSet<>(author.formerAuthors());
     authors.add(author.id());
   }
 
-  boolean isOwn(AuthorId author) {
+  boolean isLocalAuthor(AuthorId author) {
     return authors.contains(author);
   }
 
@@ -115,31 +115,34 @@ public final class OwnEdits {
    * Returns all blocks of a document if the erasing device had not seen some local blocks.
    * Otherwise returns an empty list.
    */
-  private List<Block> historyIfUnseen(DocumentId document, SeenChains seen) {
+  private List<Block> historyIfUnseen(DocumentId document, SeenBlockSet seen) {
     boolean isAny =
-        local.rows().tips(document).stream().anyMatch(tip -> isOwn(tip.author()) && !seen.has(tip));
+        local.rows().tips(document).stream()
+            .anyMatch(tip -> isLocalAuthor(tip.author()) && !seen.contains(tip));
     return isAny ? histories.read(document) : List.of();
   }
 
-  private Set<Cid> unseen(List<Block> history, SeenChains seen) {
+  private Set<Cid> unseenLocalBlocks(List<Block> history, SeenBlockSet seen) {
     Set<Cid> unseen = seen.unseen(history);
-    history.stream().filter(block -> !isOwn(block.author())).forEach(b -> unseen.remove(b.cid()));
+    history.stream()
+        .filter(block -> !isLocalAuthor(block.author()))
+        .forEach(b -> unseen.remove(b.cid()));
     return unseen;
   }
 
   /** Records the local edits that are lost when a document is erased. */
-  void lose(DocumentName name, SeenChains seen) {
+  void recordLoss(DocumentName name, SeenBlockSet seen) {
     try {
-      lose(name, unseen(historyIfUnseen(name.documentId(), seen), seen).size());
+      recordLoss(name, unseenLocalBlocks(historyIfUnseen(name.documentId(), seen), seen).size());
     } catch (CorruptDataException e) {
-      lose(name, 1); // the edits cannot be counted
+      recordLoss(name, 1); // the edits cannot be counted
     }
   }
 
-  private void lose(DocumentName name, int count) {
+  private void recordLoss(DocumentName name, int count) {
     if (count > 0) {
       Instant now = Instant.ofEpochMilli(clock.millis());
-      upcoming.add(new LostEdits(name.scope(), name.documentId(), count, now));
+      lostInBatch.add(new LostEdits(name.scope(), name.documentId(), count, now));
     }
   }
 
@@ -148,74 +151,75 @@ public final class OwnEdits {
    *
    * @throws RuntimeException if the edits cannot be rebased now; the document must then be retained
    */
-  void carryOver(DocumentName name, SeenChains seen, DocumentRemoval removal) {
+  void rebase(DocumentName name, SeenBlockSet seen, DocumentRemoval removal) {
     DocumentId id = name.documentId();
     List<Block> history = historyIfUnseen(id, seen);
-    Set<Cid> unseen = unseen(history, seen);
+    Set<Cid> unseen = unseenLocalBlocks(history, seen);
     if (unseen.isEmpty()) {
       return;
     }
-    String record = CARRIED + id.hex();
-    Optional<byte[]> carried = local.store().states().get(record);
-    carried.ifPresent(before -> unseen.retainAll(new SeenChains(before).unseen(history)));
+    String record = REBASED_PREFIX + id.hex();
+    Optional<byte[]> rebased = local.store().states().get(record);
+    rebased.ifPresent(before -> unseen.retainAll(new SeenBlockSet(before).unseen(history)));
     try {
-      List<Tip> own = local.rows().tips(id).stream().filter(t -> isOwn(t.author())).toList();
-      StateRecord done = StateRecord.put(record, SeenChains.of(own, List.of()).bytes());
-      commits.commitNow(List.of(again(name, history, unseen)), List.of(done));
+      List<Tip> localTips =
+          local.rows().tips(id).stream().filter(t -> isLocalAuthor(t.author())).toList();
+      StateRecord done = StateRecord.put(record, SeenBlockSet.of(localTips, List.of()).bytes());
+      commits.commitNow(List.of(rebaseEdit(name, history, unseen)), List.of(done));
       removal.put(StateRecord.delete(record));
       LOG.info(
           "the history of {} was purged; local edits that the purging device had not seen"
               + " were rebased",
           id);
     } catch (NotAllowedException e) {
-      lose(name, unseen.size());
+      recordLoss(name, unseen.size());
     }
   }
 
-  private LocalEdit<?> again(DocumentName name, List<Block> history, Set<Cid> unseen) {
+  private LocalEdit<?> rebaseEdit(DocumentName name, List<Block> history, Set<Cid> unseen) {
     ScopeAccess access = scopes.access(name.scope());
-    Set<Cid> hidden = access.excludedBlocks(local.blocks().history(name.documentId()));
-    DocumentSnapshot with = merged(name, history, hidden::contains);
+    Set<Cid> excluded = access.excludedBlocks(local.blocks().history(name.documentId()));
+    DocumentSnapshot with = mergeHistory(name, history, excluded::contains);
     DocumentSnapshot without =
-        merged(name, history, cid -> hidden.contains(cid) || unseen.contains(cid));
+        mergeHistory(name, history, cid -> excluded.contains(cid) || unseen.contains(cid));
     return LocalEdit.withCommitsOnly(
         new DocumentEdit(
             Erased.nextEdition(name),
             (editor, now) -> Transcript.redo(without, with, now, editor)));
   }
 
-  private static DocumentSnapshot merged(
-      DocumentName name, List<Block> history, Predicate<Cid> isLeftOut) {
+  private static DocumentSnapshot mergeHistory(
+      DocumentName name, List<Block> history, Predicate<Cid> isExcluded) {
     EventGraph<Payload> graph = new EventGraph<>();
-    history.forEach(block -> graph.append(block, Payload.of(block), !isLeftOut.test(block.cid())));
+    history.forEach(block -> graph.append(block, Payload.of(block), !isExcluded.test(block.cid())));
     Crdt<DocumentState, Payload> crdt =
         DataType.of(ContainerType.of(name.rootType()).orElseThrow()).crdt();
     return crdt.advance(crdt.empty(), graph, 0).snapshot();
   }
 
   /** Adds the state record with the lost edits of the current batch to the removal. */
-  void remember(DocumentRemoval removal) {
-    if (!upcoming.isEmpty()) {
-      List<LostEdits> all = new ArrayList<>(lost());
-      all.addAll(upcoming);
+  void persistLosses(DocumentRemoval removal) {
+    if (!lostInBatch.isEmpty()) {
+      List<LostEdits> all = new ArrayList<>(lostEdits());
+      all.addAll(lostInBatch);
       List<LostEdits> latest = all.subList(Math.max(0, all.size() - LOST_MAX), all.size());
       ByteBuffer out = ByteBuffer.allocate(LOST_BYTES * latest.size());
       for (LostEdits one : latest) {
         out.put(one.scope().bytes()).put(one.document().bytes());
         out.putInt(one.commits()).putLong(one.at().toEpochMilli());
       }
-      removal.put(StateRecord.put(LOST, out.array()));
+      removal.put(StateRecord.put(LOST_RECORD, out.array()));
     }
   }
 
   /** Logs the lost edits and notifies the listeners. Called once the batch is durable. */
-  void tell() {
-    if (!upcoming.isEmpty()) {
+  void notifyListeners() {
+    if (!lostInBatch.isEmpty()) {
       LOG.warn(
           "local edits that the erasing device had not seen were lost with erased documents: {}",
-          upcoming.size());
+          lostInBatch.size());
     }
-    for (LostEdits one : upcoming) {
+    for (LostEdits one : lostInBatch) {
       for (Consumer<LostEdits> listener : listeners) {
         try {
           listener.accept(one);
@@ -227,12 +231,12 @@ public final class OwnEdits {
   }
 
   /** Returns the most recent lost edits, oldest first. */
-  public List<LostEdits> lost() {
-    ByteBuffer in = ByteBuffer.wrap(local.store().states().get(LOST).orElse(new byte[0]));
+  public List<LostEdits> lostEdits() {
+    ByteBuffer in = ByteBuffer.wrap(local.store().states().get(LOST_RECORD).orElse(new byte[0]));
     List<LostEdits> all = new ArrayList<>();
     while (in.remaining() >= LOST_BYTES) {
-      byte[] scope = new byte[ID];
-      byte[] document = new byte[ID];
+      byte[] scope = new byte[ID_BYTES];
+      byte[] document = new byte[ID_BYTES];
       in.get(scope).get(document);
       all.add(
           new LostEdits(

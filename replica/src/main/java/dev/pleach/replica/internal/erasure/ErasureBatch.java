@@ -25,90 +25,94 @@ import org.slf4j.LoggerFactory;
  * including generations that another device has written concurrently. Must be used only on the
  * engine thread.
  */
-final class ErasureStep {
-  private static final Logger LOG = LoggerFactory.getLogger(ErasureStep.class);
+final class ErasureBatch {
+  private static final Logger LOG = LoggerFactory.getLogger(ErasureBatch.class);
   private static final Optional<Erased.Mark> ERASED = Optional.of(Erased.Mark.ERASED);
   private static final Optional<Erased.Mark> REPLACED = Optional.of(Erased.Mark.REPLACED);
 
   private final LocalStore local;
 
-  private final Erased erased;
-  private final NextEditions editions;
-  private final OwnEdits own;
+  private final Erased tombstones;
+  private final PendingPurges pendingPurges;
+  private final LocalEditRebaser rebaser;
   private final DocumentRemoval removal;
 
   /** The history generations that may need further work after this batch. */
-  private final Set<DocumentId> due = new LinkedHashSet<>();
+  private final Set<DocumentId> generationsToCheck = new LinkedHashSet<>();
 
-  private final Set<ScopeId> wholeScopes = new LinkedHashSet<>();
+  private final Set<ScopeId> erasedScopes = new LinkedHashSet<>();
 
   /**
    * The names that received a tombstone, each with the document that was visible under that name.
    */
-  private final Map<DocumentName, DocumentName> vacated = new LinkedHashMap<>();
+  private final Map<DocumentName, DocumentName> previouslyVisible = new LinkedHashMap<>();
 
-  ErasureStep(LocalStore local, Committer committer, NextEditions editions, OwnEdits own) {
+  ErasureBatch(
+      LocalStore local,
+      Committer committer,
+      PendingPurges pendingPurges,
+      LocalEditRebaser rebaser) {
     this.local = local;
 
-    this.erased = local.erased();
-    this.editions = editions;
-    this.own = own;
+    this.tombstones = local.erased();
+    this.pendingPurges = pendingPurges;
+    this.rebaser = rebaser;
     this.removal = committer.newRemoval(ChangeCause.ERASED);
-    own.begin();
+    rebaser.beginBatch();
   }
 
   DocumentRemoval removal() {
     return removal;
   }
 
-  Set<DocumentId> due() {
-    return due;
+  Set<DocumentId> generationsToCheck() {
+    return generationsToCheck;
   }
 
   /** Returns the scopes that this batch erases entirely. Their documents are still in the store. */
-  Set<ScopeId> wholeScopes() {
-    return wholeScopes;
+  Set<ScopeId> erasedScopes() {
+    return erasedScopes;
   }
 
-  void obey(Erasure erasure, ScopeId scope) {
-    if (erasure.isWhole() && !erased.isWhole(scope)) {
+  void apply(Erasure erasure, ScopeId scope) {
+    if (erasure.isEntireScope() && !tombstones.isWhole(scope)) {
       removal.updateRemovals(
           scope, lost -> lost.withErasure().withWhole(Optional.of(erasure.secret())));
-      removal.put(Discards.record(scope));
-      wholeScopes.add(scope);
+      removal.put(ScopeDiscarder.record(scope));
+      erasedScopes.add(scope);
     }
     for (Erasure.Entry entry : erasure.entries()) {
       DocumentName name = entry.name(scope);
-      if (Erasure.isList(name)) {
+      if (Erasure.isErasureList(name)) {
         continue;
       }
-      if (entry.edition().isEmpty()) {
+      if (entry.nextGenerationBlock().isEmpty()) {
         erase(name, entry.seen());
-      } else if (erased.mark(name).equals(ERASED)) {
-        erase(Erased.nextEdition(name), SeenChains.NONE);
-      } else if (erased.mark(name).isEmpty()) {
-        removal.put(editions.put(new NextEditions.Waiting(name, entry)));
-        due.add(Erased.nextEdition(name).documentId());
+      } else if (tombstones.mark(name).equals(ERASED)) {
+        erase(Erased.nextEdition(name), SeenBlockSet.NONE);
+      } else if (tombstones.mark(name).isEmpty()) {
+        removal.put(pendingPurges.put(new PendingPurges.PendingPurge(name, entry)));
+        generationsToCheck.add(Erased.nextEdition(name).documentId());
       }
     }
   }
 
-  private void erase(DocumentName first, SeenChains seen) {
-    if (erased.mark(first).equals(ERASED)) {
+  private void erase(DocumentName first, SeenBlockSet seen) {
+    if (tombstones.mark(first).equals(ERASED)) {
       return;
     }
-    vacated.put(first, erased.current(first));
+    previouslyVisible.put(first, tombstones.current(first));
     DocumentName name = first;
     boolean hasNext = true;
     while (hasNext) {
       DocumentName next = Erased.nextEdition(name);
-      List<NextEditions.Waiting> waiting = editions.of(next.documentId());
+      List<PendingPurges.PendingPurge> waiting = pendingPurges.waitingFor(next.documentId());
       hasNext =
-          erased.mark(name).equals(REPLACED)
+          tombstones.mark(name).equals(REPLACED)
               || !waiting.isEmpty()
-              || due.contains(next.documentId());
-      own.lose(name, waiting.isEmpty() ? seen : waiting.get(0).entry().seen());
-      waiting.forEach(one -> removal.put(NextEditions.delete(one)));
+              || generationsToCheck.contains(next.documentId());
+      rebaser.recordLoss(name, waiting.isEmpty() ? seen : waiting.get(0).entry().seen());
+      waiting.forEach(one -> removal.put(PendingPurges.delete(one)));
       removal.setTombstone(name, ERASED);
       removal.remove(name);
       name = next;
@@ -119,15 +123,15 @@ final class ErasureStep {
    * Replaces the previous history generation with the given one, if a purge is pending and the
    * given generation has arrived.
    */
-  void replaceBy(DocumentId edition) {
-    List<NextEditions.Waiting> waiting = editions.of(edition);
+  void replaceBy(DocumentId generation) {
+    List<PendingPurges.PendingPurge> waiting = pendingPurges.waitingFor(generation);
     if (waiting.isEmpty()) {
       return;
     }
     DocumentName name = waiting.get(0).name();
     try {
-      if (erased.isGone(name.scope(), name.documentId()) || replaceIfHere(waiting)) {
-        waiting.forEach(one -> removal.put(NextEditions.delete(one)));
+      if (tombstones.isGone(name.scope(), name.documentId()) || replaceIfStored(waiting)) {
+        waiting.forEach(one -> removal.put(PendingPurges.delete(one)));
       }
     } catch (CorruptDataException e) {
       LOG.warn("{} keeps its history until it is repaired", name.documentId());
@@ -138,22 +142,24 @@ final class ErasureStep {
     }
   }
 
-  private boolean replaceIfHere(List<NextEditions.Waiting> waiting) {
-    Optional<NextEditions.Waiting> ready = waiting.stream().filter(this::hasCome).findFirst();
+  private boolean replaceIfStored(List<PendingPurges.PendingPurge> waiting) {
+    Optional<PendingPurges.PendingPurge> ready =
+        waiting.stream().filter(this::hasArrived).findFirst();
     ready.ifPresent(
         one -> {
-          own.carryOver(one.name(), one.entry().seen(), removal);
+          rebaser.rebase(one.name(), one.entry().seen(), removal);
           removal.setTombstone(one.name(), REPLACED);
           removal.remove(one.name());
-          vacated.put(one.name(), one.name());
-          due.add(one.name().documentId()); // the previous generation may wait for this one
+          previouslyVisible.put(one.name(), one.name());
+          generationsToCheck.add(
+              one.name().documentId()); // the previous generation may wait for this one
         });
     return ready.isPresent();
   }
 
-  private boolean hasCome(NextEditions.Waiting waiting) {
+  private boolean hasArrived(PendingPurges.PendingPurge waiting) {
     DocumentId next = waiting.next().documentId();
-    return erased.mark(waiting.next()).isPresent()
+    return tombstones.mark(waiting.next()).isPresent()
         || local.rows().entry(next).isPresent() && local.blocks().contains(next, waiting.block());
   }
 
@@ -162,19 +168,19 @@ final class ErasureStep {
    * have.
    */
   void undo(Erasure erasure, ScopeId scope) {
-    if (erasure.isWhole() && erased.isWhole(scope)) {
+    if (erasure.isEntireScope() && tombstones.isWhole(scope)) {
       removal.updateRemovals(scope, lost -> lost.withDiscard().withWhole(Optional.empty()));
     }
     for (Erasure.Entry entry : erasure.entries()) {
       DocumentName name = entry.name(scope);
-      editions.of(Erased.nextEdition(name).documentId()).stream()
-          .filter(one -> one.entry().edition().equals(entry.edition()))
-          .forEach(one -> removal.put(NextEditions.delete(one)));
-      if (erased.mark(name).isPresent()) {
+      pendingPurges.waitingFor(Erased.nextEdition(name).documentId()).stream()
+          .filter(one -> one.entry().nextGenerationBlock().equals(entry.nextGenerationBlock()))
+          .forEach(one -> removal.put(PendingPurges.delete(one)));
+      if (tombstones.mark(name).isPresent()) {
         removal.addReplacement(
-            erased.current(name), name); // the current generation is no longer visible
+            tombstones.current(name), name); // the current generation is no longer visible
       }
-      while (erased.mark(name).isPresent()) {
+      while (tombstones.mark(name).isPresent()) {
         removal.setTombstone(name, Optional.empty());
         name = Erased.nextEdition(name);
       }
@@ -182,9 +188,10 @@ final class ErasureStep {
   }
 
   void commit(boolean isLocal) {
-    vacated.forEach((name, former) -> removal.addReplacement(erased.current(name), former));
-    own.remember(removal);
+    previouslyVisible.forEach(
+        (name, former) -> removal.addReplacement(tombstones.current(name), former));
+    rebaser.persistLosses(removal);
     removal.commit(isLocal);
-    own.tell();
+    rebaser.notifyListeners();
   }
 }
