@@ -21,12 +21,12 @@ import dev.pleach.replica.internal.archive.ArchiveReader;
 import dev.pleach.replica.internal.archive.BlockRun;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.commit.WriteBatch;
-import dev.pleach.replica.internal.intake.AtHand;
-import dev.pleach.replica.internal.intake.AuthenticBlocks;
-import dev.pleach.replica.internal.intake.AwaitingParents;
-import dev.pleach.replica.internal.intake.AwaitingSignature;
-import dev.pleach.replica.internal.intake.BlockJudge;
-import dev.pleach.replica.internal.intake.KnownInvalid;
+import dev.pleach.replica.internal.intake.BlockAuthenticator;
+import dev.pleach.replica.internal.intake.BlockValidator;
+import dev.pleach.replica.internal.intake.BufferedSignatures;
+import dev.pleach.replica.internal.intake.OrphanBuffer;
+import dev.pleach.replica.internal.intake.RejectionCache;
+import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.migration.LeftOutBlocks;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.Damage;
@@ -60,10 +60,10 @@ public final class StoreImport {
   private final Erased tombstones;
   private final TransferProgress progress;
   private final PeerId sender;
-  private final AwaitingParents orphans;
-  private final AwaitingSignature awaitingSignature;
-  private final BlockJudge validator;
-  private final AtHand bufferedSignatures;
+  private final OrphanBuffer orphans;
+  private final UnsignedBlockBuffer awaitingSignature;
+  private final BlockValidator validator;
+  private final BufferedSignatures bufferedSignatures;
   private final BlockReader blocks;
 
   /** The member logs of the private databases in the archive. */
@@ -90,13 +90,14 @@ public final class StoreImport {
     this.signatureBlocks = new KeptVouchers(rows);
     this.progress = progress;
     this.sender = self;
-    this.orphans = new AwaitingParents(options);
+    this.orphans = new OrphanBuffer(options);
     this.corruption = new Damage(store, rows);
     this.tombstones = new Erased(store);
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption);
-    this.awaitingSignature = AwaitingSignature.ofOneSource(options, blocks::contains);
-    this.bufferedSignatures = new AtHand(orphans, awaitingSignature, signatureBlocks::contains);
-    this.validator = new BlockJudge(orphans, new KnownInvalid(options.rejectedMax()));
+    this.awaitingSignature = UnsignedBlockBuffer.forSingleSource(options, blocks::contains);
+    this.bufferedSignatures =
+        new BufferedSignatures(orphans, awaitingSignature, signatureBlocks::contains);
+    this.validator = new BlockValidator(orphans, new RejectionCache(options.rejectedMax()));
   }
 
   /**
@@ -208,7 +209,8 @@ public final class StoreImport {
    * ancestors of the heads are restored.
    */
   private void repair(DocumentId document, List<SignedBlock> blocks) {
-    Set<Cid> authentic = AuthenticBlocks.of(blocks, bufferedSignatures::isVouched);
+    Set<Cid> authentic =
+        BlockAuthenticator.authenticate(blocks, bufferedSignatures::isAuthenticated);
     corruption.survey(List.of(document));
     corruption.mend(document, blocks, authentic);
   }
@@ -261,12 +263,15 @@ public final class StoreImport {
       skipped += blocks.size();
       return;
     }
-    Set<Cid> authentic = AuthenticBlocks.of(blocks, bufferedSignatures::isVouched);
-    List<SignedBlock> passed = awaitingSignature.pass(sender, name.documentId(), blocks, authentic);
+    Set<Cid> authentic =
+        BlockAuthenticator.authenticate(blocks, bufferedSignatures::isAuthenticated);
+    List<SignedBlock> passed =
+        awaitingSignature.offer(sender, name.documentId(), blocks, authentic);
     writeBatch.addSignatureSource(
-        bufferedSignatures.vouchers(sender, name.documentId(), passed, authentic));
+        bufferedSignatures.descendantSearch(sender, name.documentId(), passed, authentic));
     ScopeAccess access = logs.getOrDefault(name.documentId(), ScopeAccess.PUBLIC);
-    BlockJudge.Report report = validator.take(writeBatch, name, access, passed, authentic, sender);
+    BlockValidator.Report report =
+        validator.validate(writeBatch, name, access, passed, authentic, sender);
     rejected.addAll(report.rejected());
     skipped += report.duplicates();
     blocks.stream()

@@ -19,7 +19,7 @@ import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.commit.PinnedDocuments;
-import dev.pleach.replica.internal.intake.DeliveryFaults;
+import dev.pleach.replica.internal.intake.OrphanFloodDetector;
 import dev.pleach.replica.internal.peers.AgreedStates;
 import dev.pleach.replica.internal.peers.Offenders;
 import dev.pleach.replica.internal.peers.PeerClocks;
@@ -107,11 +107,12 @@ class LimitsTest {
 
   @Test
   void consecutiveEvictedOrphans_reportFaultAtLimitAndAtEachDoubling() {
-    DeliveryFaults faults = new DeliveryFaults();
-    for (int orphans = 1; orphans <= 4 * DeliveryFaults.ORPHANS_MAX; orphans++) {
-      faults.thrownOut(peer(1), orphans);
-      boolean isReported = Integer.bitCount(orphans) == 1 && orphans >= DeliveryFaults.ORPHANS_MAX;
-      assertThat(faults.take(peer(1))).as("%d", orphans).hasSize(isReported ? 1 : 0);
+    OrphanFloodDetector faults = new OrphanFloodDetector();
+    for (int orphans = 1; orphans <= 4 * OrphanFloodDetector.ORPHANS_MAX; orphans++) {
+      faults.recordEvictions(peer(1), orphans);
+      boolean isReported =
+          Integer.bitCount(orphans) == 1 && orphans >= OrphanFloodDetector.ORPHANS_MAX;
+      assertThat(faults.drainFaults(peer(1))).as("%d", orphans).hasSize(isReported ? 1 : 0);
     }
   }
 

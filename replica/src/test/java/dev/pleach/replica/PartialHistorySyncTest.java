@@ -11,7 +11,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.KeyStore;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.intake.IntakeSide;
+import dev.pleach.replica.internal.intake.ReceiverFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +78,7 @@ public class PartialHistorySyncTest {
   }
 
   private static Store storeWith(List<SignedBlock> blocks) {
-    IntakeSide side = new IntakeSide();
+    ReceiverFixture side = new ReceiverFixture();
     side.deliver(blocks);
     return side.store;
   }
@@ -90,7 +90,7 @@ public class PartialHistorySyncTest {
   private static SignedBlock firstBlock(int author, byte... payload) {
     Block block =
         Block.append(
-            Histories.author(author), IntakeSide.DOC, Optional.empty(), List.of(), 0, payload);
+            Histories.author(author), ReceiverFixture.DOC, Optional.empty(), List.of(), 0, payload);
     return SignedBlock.sign(block, Histories.key(author));
   }
 
@@ -99,7 +99,7 @@ public class PartialHistorySyncTest {
   @Test
   void fork_peerReceivedBothBranchesTogether_sendsMissingBranch() {
     SignedBlock one = firstBlock(1, (byte) 0, (byte) 0);
-    IntakeSide both = new IntakeSide();
+    ReceiverFixture both = new ReceiverFixture();
     both.deliver(one, firstBlock(1, (byte) 0, (byte) 1, (byte) 0));
     assertThat(both.isForked(1)).isTrue();
     connect(open(both.store), open(storeWith(List.of(one))));
@@ -110,7 +110,7 @@ public class PartialHistorySyncTest {
   @Test
   void fork_peerReceivedBranchesSeparately_sendsMissingBranch() {
     SignedBlock one = firstBlock(1, (byte) 0, (byte) 0);
-    IntakeSide both = new IntakeSide();
+    ReceiverFixture both = new ReceiverFixture();
     both.deliver(one);
     both.deliver(firstBlock(1, (byte) 0, (byte) 1, (byte) 0));
     assertThat(both.isForked(1)).isTrue();
@@ -163,7 +163,7 @@ public class PartialHistorySyncTest {
     SignedBlock low = new Histories(Histories.NAME).next(1);
     List<SignedBlock> invalidChain =
         List.of(unsigned(low), wrongHeight(1, Optional.of(low), List.of()));
-    Replica newReplica = open(new IntakeSide().store);
+    Replica newReplica = open(new ReceiverFixture().store);
     List<Replica> others = List.of(open(storeWith(invalidChain)), open(storeWith(invalidChain)));
     // Connects to both peers concurrently.
     others.forEach(one -> newReplica.addReplicator(one.listenAddresses().get(0)));
@@ -180,7 +180,7 @@ public class PartialHistorySyncTest {
                 Histories.author(author),
                 back.map(one -> one.block().cid()),
                 List.of(),
-                IntakeSide.DOC,
+                ReceiverFixture.DOC,
                 9,
                 1,
                 0,

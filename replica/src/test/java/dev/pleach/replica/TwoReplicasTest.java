@@ -14,7 +14,7 @@ import dev.pleach.port.PeerAddress;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Store;
 import dev.pleach.port.Transport;
-import dev.pleach.replica.internal.intake.IntakeSide;
+import dev.pleach.replica.internal.intake.ReceiverFixture;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -297,7 +297,7 @@ class TwoReplicasTest {
         blocks.add(new Histories(Histories.NAME).next(author, honest));
       }
     }
-    new IntakeSide(peer.store, ReplicaOptions.defaults()).deliver(blocks);
+    new ReceiverFixture(peer.store, ReplicaOptions.defaults()).deliver(blocks);
     peer.restart();
   }
 

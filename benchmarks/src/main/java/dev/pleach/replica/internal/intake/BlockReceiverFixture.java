@@ -15,7 +15,7 @@ import java.util.List;
 
 /** The intake of a replica without the session that feeds it and the lane that it runs on. */
 public final class BlockReceiverFixture {
-  private final DeliveryIntake receiver;
+  private final BlockReceiver receiver;
 
   /** Makes the intake of a member of one open scope. */
   public BlockReceiverFixture(Store store, ScopeSecret secret, SigningKey key) {
@@ -27,14 +27,14 @@ public final class BlockReceiverFixture {
         StandaloneCommitter.of(store, InMemKeyStore.of(key, key), scopes, options);
     parts.replica().join(membership);
     receiver =
-        new DeliveryIntake(
+        new BlockReceiver(
             parts.local(),
             scopes,
             parts.replica().events(),
             parts.committer(),
-            new AwaitingParents(options),
-            new AwaitingSignature(options, parts.local().blocks()::contains),
-            new KnownInvalid(options.rejectedMax()));
+            new OrphanBuffer(options),
+            new UnsignedBlockBuffer(options, parts.local().blocks()::contains),
+            new RejectionCache(options.rejectedMax()));
   }
 
   /** Judges and stores a delivery, as the engine does on its lane. */

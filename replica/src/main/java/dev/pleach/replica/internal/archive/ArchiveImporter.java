@@ -19,10 +19,10 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.commit.Committer;
-import dev.pleach.replica.internal.intake.AwaitingParents;
-import dev.pleach.replica.internal.intake.AwaitingSignature;
-import dev.pleach.replica.internal.intake.DeliveryIntake;
-import dev.pleach.replica.internal.intake.KnownInvalid;
+import dev.pleach.replica.internal.intake.BlockReceiver;
+import dev.pleach.replica.internal.intake.OrphanBuffer;
+import dev.pleach.replica.internal.intake.RejectionCache;
+import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.remote.LaneCalls;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
@@ -52,7 +52,7 @@ public final class ArchiveImporter implements AutoCloseable {
   private final Scopes scopes;
 
   private final PeerId self;
-  private final DeliveryIntake receiver;
+  private final BlockReceiver receiver;
   private final Map<ScopeId, ScopeMembership> logs = new HashMap<>();
 
   /** Blocks whose validation needs a member log, which may come after them in the archive. */
@@ -100,14 +100,14 @@ public final class ArchiveImporter implements AutoCloseable {
         .forEach(log -> logs.put(log.scopeId(), log));
     ReplicaOptions options = ReplicaOptions.defaults();
     receiver =
-        new DeliveryIntake(
+        new BlockReceiver(
             local,
             scopes,
             events,
             committer,
-            new AwaitingParents(options),
-            AwaitingSignature.ofOneSource(options, local.blocks()::contains),
-            new KnownInvalid(options.rejectedMax()),
+            new OrphanBuffer(options),
+            UnsignedBlockBuffer.forSingleSource(options, local.blocks()::contains),
+            new RejectionCache(options.rejectedMax()),
             scope -> Optional.of(access(scope)));
   }
 

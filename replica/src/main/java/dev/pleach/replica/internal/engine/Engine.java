@@ -60,11 +60,11 @@ import dev.pleach.replica.internal.commit.TransactionWorkspace;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
 import dev.pleach.replica.internal.erasure.ErasureWriter;
 import dev.pleach.replica.internal.erasure.LocalEditRebaser;
-import dev.pleach.replica.internal.intake.AwaitingParents;
-import dev.pleach.replica.internal.intake.AwaitingSignature;
-import dev.pleach.replica.internal.intake.DeliveryIntake;
-import dev.pleach.replica.internal.intake.KnownInvalid;
-import dev.pleach.replica.internal.intake.Quotas;
+import dev.pleach.replica.internal.intake.BlockReceiver;
+import dev.pleach.replica.internal.intake.OrphanBuffer;
+import dev.pleach.replica.internal.intake.QuotaEnforcer;
+import dev.pleach.replica.internal.intake.RejectionCache;
+import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.ledger.Collector;
 import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.pack.RestingDocuments;
@@ -122,11 +122,11 @@ public final class Engine {
   private final StoredReplica stored;
   private final Committer committer;
   private final LocalCommitQueue commits;
-  private final AwaitingParents orphans;
+  private final OrphanBuffer orphans;
   private final Replicators replicators;
   private final PeerLinks links;
-  private final DeliveryIntake receiver;
-  private final Quotas quotas;
+  private final BlockReceiver receiver;
+  private final QuotaEnforcer quotas;
   private final ChunkTable chunks;
   private final ChunkFetcher fetches;
   private final ChangeFeed changes;
@@ -195,15 +195,23 @@ public final class Engine {
     commits = new LocalCommitQueue(executor, options, documents, local, scopes, author, committer);
 
     // Peers.
-    orphans = new AwaitingParents(options);
+    orphans = new OrphanBuffer(options);
     receiver = newBlockReceiver(options);
-    quotas = new Quotas(local, scopes, receiver);
+    quotas = new QuotaEnforcer(local, scopes, receiver);
     replicators = new Replicators(ports, options, events, this::isLinked);
     chunks = new ChunkTable(store);
     fetches = new ChunkFetcher(executor, chunks);
     links =
         new PeerLinks(
-            ports, executor, jobs, stored, quotas, replicators, receiver::forget, fetches, clocks);
+            ports,
+            executor,
+            jobs,
+            stored,
+            quotas,
+            replicators,
+            receiver::removePeer,
+            fetches,
+            clocks);
 
     // Members and erasure.
     authorization =
@@ -228,15 +236,15 @@ public final class Engine {
         .forEach(events::listen);
   }
 
-  private DeliveryIntake newBlockReceiver(ReplicaOptions options) {
-    return new DeliveryIntake(
+  private BlockReceiver newBlockReceiver(ReplicaOptions options) {
+    return new BlockReceiver(
         local,
         scopes,
         events,
         committer,
         orphans,
-        new AwaitingSignature(options, local.blocks()::contains),
-        new KnownInvalid(options.rejectedMax()));
+        new UnsignedBlockBuffer(options, local.blocks()::contains),
+        new RejectionCache(options.rejectedMax()));
   }
 
   /**
@@ -367,11 +375,11 @@ public final class Engine {
         : CompletableFuture.failedFuture(new ReplicaClosedException());
   }
 
-  public DeliveryIntake blockReceiver() {
+  public BlockReceiver blockReceiver() {
     return receiver;
   }
 
-  public Quotas quotas() {
+  public QuotaEnforcer quotas() {
     return quotas;
   }
 

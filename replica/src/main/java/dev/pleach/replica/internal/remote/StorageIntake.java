@@ -8,7 +8,7 @@ import dev.pleach.dag.sync.DeliveryResult;
 import dev.pleach.dag.sync.DocumentPacks;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.intake.DeliveryIntake;
+import dev.pleach.replica.internal.intake.BlockReceiver;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.Erased;
 import java.util.ArrayList;
@@ -23,7 +23,7 @@ import java.util.function.Function;
  */
 final class StorageIntake {
   private final ScopeId scope;
-  private final DeliveryIntake intake;
+  private final BlockReceiver intake;
   private final DocumentRows rows;
   private final Erased erased;
   private final Consumer<Boolean> isTaking;
@@ -35,7 +35,7 @@ final class StorageIntake {
    */
   StorageIntake(
       ScopeId scope,
-      DeliveryIntake intake,
+      BlockReceiver intake,
       DocumentRows rows,
       Erased erased,
       Consumer<Boolean> isTaking) {

@@ -20,7 +20,7 @@ import dev.pleach.replica.StorageFinding;
 import dev.pleach.replica.StorageStatus;
 import dev.pleach.replica.internal.commit.LocalAuthor;
 import dev.pleach.replica.internal.erasure.ErasureApplier;
-import dev.pleach.replica.internal.intake.DeliveryIntake;
+import dev.pleach.replica.internal.intake.BlockReceiver;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
@@ -84,7 +84,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final LocalAuthor author;
   private final ReplicaEvents events;
   private final ErasureApplier erasures;
-  private final DeliveryIntake intake;
+  private final BlockReceiver intake;
   private final PeerLinks links;
 
   /** Called on the engine thread when another device has read this device's log of a scope. */
@@ -152,7 +152,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       LocalAuthor author,
       ReplicaEvents events,
       ErasureApplier erasures,
-      DeliveryIntake intake,
+      BlockReceiver intake,
       PeerLinks links,
       Consumer<ScopeId> onLogRead) {
     this.storage = storage;

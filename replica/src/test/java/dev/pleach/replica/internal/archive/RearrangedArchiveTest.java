@@ -17,7 +17,7 @@ import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.StoreExport;
 import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
-import dev.pleach.replica.internal.intake.IntakeSide;
+import dev.pleach.replica.internal.intake.ReceiverFixture;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -40,7 +40,7 @@ class RearrangedArchiveTest {
 
   private static Store original(long seed) {
     Random random = new Random(seed);
-    IntakeSide side = new IntakeSide();
+    ReceiverFixture side = new ReceiverFixture();
     List<SignedBlock> all = ForkedHistories.generate(random, 5 + random.nextInt(25));
     ForkedHistories.packs(random, all).forEach(side::deliver);
     StoreLoader loader = new StoreLoader(side.store);
@@ -64,7 +64,7 @@ class RearrangedArchiveTest {
   private static Decoded<StoreImport.Report> importArchive(Store target, byte[] archive)
       throws IOException {
     return StoreImport.run(
-        target, new ByteArrayInputStream(archive), IntakeSide.PEER, (at, of) -> {});
+        target, new ByteArrayInputStream(archive), ReceiverFixture.PEER, (at, of) -> {});
   }
 
   private static List<Run> runs(byte[] archive) throws IOException {
@@ -180,7 +180,8 @@ class RearrangedArchiveTest {
         .forEach(
             (document, heads) ->
                 assertThat(copy.heads().heads(document)).as("seed %d", seed).isEqualTo(heads));
-    assertThat(IntakeSide.counting(copy)).isEqualTo(IntakeSide.counting(original));
+    assertThat(ReceiverFixture.acceptedCids(copy))
+        .isEqualTo(ReceiverFixture.acceptedCids(original));
     assertThat(StoreCheck.run(copy, count -> {}).findings()).as("seed %d", seed).isEmpty();
   }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class OrderOfArrivalTest {
   private static final int SEEDS = 40;
 
-  private static ReplicaOptions small(Random random) {
+  private static ReplicaOptions smallLimits(Random random) {
     Duration second = Duration.ofSeconds(1);
     long bytes = 600L + random.nextInt(3_000);
     return new ReplicaOptions(
@@ -38,52 +38,52 @@ class OrderOfArrivalTest {
     return new PeerId(Histories.key(900 + random.nextInt(3)).publicKey());
   }
 
-  private static SignedBlock thinned(Random random, SignedBlock signed) {
+  private static SignedBlock maybeUnsigned(Random random, SignedBlock signed) {
     return random.nextInt(3) == 0 ? new SignedBlock(signed.block(), Optional.empty()) : signed;
   }
 
-  private static IntakeSide disturbed(Random random, List<SignedBlock> all) {
-    ReplicaOptions options = small(random);
-    IntakeSide side = new IntakeSide(InMemStore.create(), options);
+  private static ReceiverFixture deliverWithFaults(Random random, List<SignedBlock> all) {
+    ReplicaOptions options = smallLimits(random);
+    ReceiverFixture fixture = new ReceiverFixture(InMemStore.create(), options);
     List<SignedBlock> order = new ArrayList<>(all);
     order.addAll(all.subList(0, all.size() / 2));
     Collections.shuffle(order, random);
     for (List<SignedBlock> pack : ForkedHistories.packs(random, order)) {
-      List<SignedBlock> sent = pack.stream().map(one -> thinned(random, one)).toList();
+      List<SignedBlock> sent = pack.stream().map(one -> maybeUnsigned(random, one)).toList();
       Delivery.Origin origin =
           random.nextBoolean() ? Delivery.Origin.EXCHANGE : Delivery.Origin.PUSH;
-      side.deliver(sent, peer(random), origin);
+      fixture.deliver(sent, peer(random), origin);
       if (random.nextInt(8) == 0) {
-        side.intake.forget(peer(random));
+        fixture.receiver.removePeer(peer(random));
       }
       if (random.nextInt(20) == 0) {
-        side = new IntakeSide(side.store, options);
+        fixture = new ReceiverFixture(fixture.store, options);
       }
-      assertThat(side.findings()).isEmpty();
+      assertThat(fixture.findings()).isEmpty();
     }
-    return side;
+    return fixture;
   }
 
   /** Delivers the blocks again, ancestors first, as an exchange does for missing blocks. */
-  private static void complete(Random random, IntakeSide side, List<SignedBlock> all) {
+  private static void deliverAll(Random random, ReceiverFixture fixture, List<SignedBlock> all) {
     for (List<SignedBlock> pack : ForkedHistories.packs(random, all)) {
-      side.deliver(pack, IntakeSide.PEER);
+      fixture.deliver(pack, ReceiverFixture.PEER);
     }
   }
 
   @Test
-  void anyOrder_endsInOneState() {
+  void deliver_anyOrder_convergesToSameState() {
     for (long seed = 0; seed < SEEDS; seed++) {
       Random random = new Random(seed);
       List<SignedBlock> all = ForkedHistories.generate(random, 5 + random.nextInt(40));
       Set<Cid> expected = ForkedHistories.cids(all);
-      IntakeSide one = disturbed(random, all);
-      IntakeSide other = disturbed(random, all);
-      for (IntakeSide side : List.of(one, other)) {
-        complete(random, side, ForkedHistories.shuffled(random, all));
-        complete(random, side, ForkedHistories.shuffled(random, all));
-        assertThat(side.counting()).as("seed %d", seed).isEqualTo(expected);
-        assertThat(side.findings()).as("seed %d", seed).isEmpty();
+      ReceiverFixture one = deliverWithFaults(random, all);
+      ReceiverFixture other = deliverWithFaults(random, all);
+      for (ReceiverFixture fixture : List.of(one, other)) {
+        deliverAll(random, fixture, ForkedHistories.shuffled(random, all));
+        deliverAll(random, fixture, ForkedHistories.shuffled(random, all));
+        assertThat(fixture.acceptedCids()).as("seed %d", seed).isEqualTo(expected);
+        assertThat(fixture.findings()).as("seed %d", seed).isEmpty();
       }
       assertThat(one.heads()).as("seed %d", seed).isEqualTo(other.heads());
       assertThat(one.forks.all()).isEqualTo(other.forks.all());

@@ -29,7 +29,7 @@ import dev.pleach.replica.ReplicaOptions;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.StoreCheck;
 import dev.pleach.replica.View;
-import dev.pleach.replica.internal.intake.IntakeSide;
+import dev.pleach.replica.internal.intake.ReceiverFixture;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -342,7 +342,7 @@ class DamageTest {
   @Test
   void damagedBlockThatComesWithoutItsSignature_isNotTakenForWhole() {
     CorruptibleStore store = new CorruptibleStore(InMemStore.create());
-    IntakeSide side = new IntakeSide(store, ReplicaOptions.defaults());
+    ReceiverFixture side = new ReceiverFixture(store, ReplicaOptions.defaults());
     Histories histories = new Histories(Histories.NAME);
     SignedBlock below = histories.next(1);
     SignedBlock block = histories.next(1);
@@ -350,15 +350,15 @@ class DamageTest {
     store.corrupt(below.block().cid());
     store.corrupt(block.block().cid());
     side.local.damage().start(Runnable::run);
-    side.local.damage().suspect(IntakeSide.DOC, new CorruptDataException("as planted"));
-    assertThat(side.local.damage().isDamaged(IntakeSide.DOC)).isTrue();
+    side.local.damage().suspect(ReceiverFixture.DOC, new CorruptDataException("as planted"));
+    assertThat(side.local.damage().isDamaged(ReceiverFixture.DOC)).isTrue();
 
     side.deliver(
         new SignedBlock(below.block(), Optional.empty()),
         new SignedBlock(block.block(), Optional.empty()));
-    assertThat(side.local.damage().isDamaged(IntakeSide.DOC)).isTrue();
+    assertThat(side.local.damage().isDamaged(ReceiverFixture.DOC)).isTrue();
     side.deliver(block);
-    assertThat(side.local.damage().isDamaged(IntakeSide.DOC)).isFalse();
+    assertThat(side.local.damage().isDamaged(ReceiverFixture.DOC)).isFalse();
     assertThat(side.findings()).isEmpty();
   }
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.replica.Histories;
-import dev.pleach.replica.internal.intake.IntakeSide;
+import dev.pleach.replica.internal.intake.ReceiverFixture;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ class VouchersTest {
       Block block =
           Block.append(
               Histories.author(1),
-              IntakeSide.DOC,
+              ReceiverFixture.DOC,
               back,
               List.of(),
               0,

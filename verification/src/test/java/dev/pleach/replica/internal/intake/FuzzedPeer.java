@@ -80,7 +80,7 @@ public final class FuzzedPeer {
           "3 n x S",
           "16 x d n h n 8 f T");
 
-  private final DeliveryIntake intake;
+  private final BlockReceiver intake;
   private final PeerSession session;
   private final ByteSource in;
   private long now = 1_000_000_000L;
@@ -97,14 +97,14 @@ public final class FuzzedPeer {
         StandaloneCommitter.of(store, InMemKeyStore.of(SELF, SELF), scopes, options);
     parts.replica().join(membership);
     intake =
-        new DeliveryIntake(
+        new BlockReceiver(
             parts.local(),
             scopes,
             parts.replica().events(),
             parts.committer(),
-            new AwaitingParents(options),
-            new AwaitingSignature(options, parts.local().blocks()::contains),
-            new KnownInvalid(options.rejectedMax()));
+            new OrphanBuffer(options),
+            new UnsignedBlockBuffer(options, parts.local().blocks()::contains),
+            new RejectionCache(options.rejectedMax()));
     session =
         new PeerSession(
             SessionOptions.DEFAULT,

@@ -18,14 +18,15 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the limit on the length of a chain that one signature releases from {@link WaitingBlocks}.
+ * Tests the limit on the length of a chain that one signature releases from {@link
+ * UnsignedDocumentBuffer}.
  */
-class WaitingBlocksTest {
+class UnsignedDocumentBufferTest {
   private static final SigningKey KEY = Histories.key(1);
   private static final int PAYLOAD = 262_144;
-  private static final long ROOM = 64 << 20;
+  private static final long CAPACITY = 64 << 20;
 
-  private final WaitingBlocks waiting = new WaitingBlocks(cid -> false);
+  private final UnsignedDocumentBuffer buffer = new UnsignedDocumentBuffer(cid -> false);
 
   /** Creates a chain of one author in which only the last block is signed. */
   private static List<SignedBlock> chain(int blocks, Block... parents) {
@@ -47,45 +48,51 @@ class WaitingBlocksTest {
    * Adds the blocks one by one, and returns the blocks that the signature of the last block
    * releases.
    */
-  private List<SignedBlock> pass(List<SignedBlock> chain) {
+  private List<SignedBlock> offerAll(List<SignedBlock> chain) {
     SignedBlock last = chain.get(chain.size() - 1);
     for (SignedBlock signed : chain.subList(0, chain.size() - 1)) {
-      assertThat(waiting.pass(List.of(signed), new HashSet<>(), ROOM)).isEmpty();
+      assertThat(buffer.offer(List.of(signed), new HashSet<>(), CAPACITY)).isEmpty();
     }
-    return waiting.pass(List.of(last), new HashSet<>(Set.of(last.block().cid())), ROOM);
+    return buffer.offer(List.of(last), new HashSet<>(Set.of(last.block().cid())), CAPACITY);
   }
 
   @Test
-  void stretchAsLongAsOneSignatureMaySetFree_isSetFree() {
-    List<SignedBlock> chain = chain((int) (WaitingBlocks.STRETCH_BYTES_MAX / PAYLOAD) - 1);
-    assertThat(pass(chain)).isEqualTo(chain);
-    assertThat(waiting.bytes()).isZero();
+  void offer_unsignedChainWithinLimit_isReleased() {
+    List<SignedBlock> chain =
+        chain((int) (UnsignedDocumentBuffer.MAX_RELEASED_CHAIN_BYTES / PAYLOAD) - 1);
+    assertThat(offerAll(chain)).isEqualTo(chain);
+    assertThat(buffer.bytes()).isZero();
   }
 
   @Test
-  void longerStretch_isDroppedAndAskedForAgain() {
-    List<SignedBlock> chain = chain((int) (WaitingBlocks.STRETCH_BYTES_MAX / PAYLOAD) + 1);
-    assertThat(pass(chain)).containsExactly(chain.get(chain.size() - 1));
-    assertThat(waiting.bytes()).isLessThan(2 * PAYLOAD);
+  void offer_unsignedChainOverLimit_isDropped() {
+    List<SignedBlock> chain =
+        chain((int) (UnsignedDocumentBuffer.MAX_RELEASED_CHAIN_BYTES / PAYLOAD) + 1);
+    assertThat(offerAll(chain)).containsExactly(chain.get(chain.size() - 1));
+    assertThat(buffer.bytes()).isLessThan(2 * PAYLOAD);
   }
 
   /** The chain depends on a block that is never authenticated, and is dropped each time. */
   @Test
-  void longerStretch_thatComesAgainAndAgain_leavesNothingBehind() throws IllegalAccessException {
-    Block never = new Histories(Histories.NAME).next(2).block();
-    waiting.pass(List.of(new SignedBlock(never, Optional.empty())), new HashSet<>(), ROOM);
-    List<SignedBlock> chain = chain((int) (WaitingBlocks.STRETCH_BYTES_MAX / PAYLOAD) + 1, never);
+  void offer_chainOverLimitRepeatedly_leaksNoLinks() throws IllegalAccessException {
+    Block neverAuthenticated = new Histories(Histories.NAME).next(2).block();
+    buffer.offer(
+        List.of(new SignedBlock(neverAuthenticated, Optional.empty())), new HashSet<>(), CAPACITY);
+    List<SignedBlock> chain =
+        chain(
+            (int) (UnsignedDocumentBuffer.MAX_RELEASED_CHAIN_BYTES / PAYLOAD) + 1,
+            neverAuthenticated);
     for (int i = 0; i < 9; i++) {
-      pass(chain);
+      offerAll(chain);
     }
-    assertThat(links()).isLessThan(chain.size());
+    assertThat(countLinks()).isLessThan(chain.size());
   }
 
-  private int links() throws IllegalAccessException {
+  private int countLinks() throws IllegalAccessException {
     int links = 0;
-    for (Field field : WaitingBlocks.class.getDeclaredFields()) {
+    for (Field field : UnsignedDocumentBuffer.class.getDeclaredFields()) {
       field.setAccessible(true);
-      if (field.get(waiting) instanceof Map<?, ?> map) {
+      if (field.get(buffer) instanceof Map<?, ?> map) {
         for (Object value : map.values()) {
           links += value instanceof Collection<?> all ? all.size() : 0;
         }

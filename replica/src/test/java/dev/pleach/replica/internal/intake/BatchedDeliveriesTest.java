@@ -20,11 +20,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests that deliveries that arrive together share one disk sync but are otherwise independent. */
-class GroupedIntakeTest {
+class BatchedDeliveriesTest {
   private final FaultyStore store = FaultyStore.counting(InMemStore.create());
   private final List<Delivery> deliveries = new ArrayList<>();
 
-  private void arrives(DocumentName name, SignedBlock... blocks) {
+  private void addDelivery(DocumentName name, SignedBlock... blocks) {
     List<PackRecord> records =
         List.of(blocks).stream()
             .map(one -> new PackRecord(one.block().bytes(), one.signature()))
@@ -39,8 +39,9 @@ class GroupedIntakeTest {
             records));
   }
 
-  private List<DeliveryResult> take(Store of) {
-    return new IntakeSide(of, ReplicaOptions.defaults()).intake.take(deliveries, IntakeSide.PEER);
+  private List<DeliveryResult> receiveAll(Store target) {
+    return new ReceiverFixture(target, ReplicaOptions.defaults())
+        .receiver.take(deliveries, ReceiverFixture.PEER);
   }
 
   private static SignedBlock first(DocumentName name) {
@@ -48,54 +49,54 @@ class GroupedIntakeTest {
   }
 
   @Test
-  void deliveriesOfDifferentDocuments_areOneCommit() {
+  void receive_differentDocuments_usesOneCommit() {
     List<DocumentName> names =
         List.of(Histories.name("a"), Histories.name("b"), Histories.name("c"));
-    names.forEach(name -> arrives(name, first(name)));
-    assertThat(take(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 1);
+    names.forEach(name -> addDelivery(name, first(name)));
+    assertThat(receiveAll(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 1);
     assertThat(store.commits()).isEqualTo(1);
     assertThat(names).allMatch(name -> !store.heads().heads(name.documentId()).isEmpty());
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
   }
 
   @Test
-  void deliveriesOfOneDocument_standOnEachOther() {
+  void receive_sameDocumentTwice_commitsInOrder() {
     DocumentName name = Histories.name("a");
     DocumentName other = Histories.name("b");
     Histories history = new Histories(name);
-    arrives(name, history.next(1));
-    arrives(other, first(other));
-    arrives(name, history.next(1), history.next(2));
-    assertThat(take(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 2);
+    addDelivery(name, history.next(1));
+    addDelivery(other, first(other));
+    addDelivery(name, history.next(1), history.next(2));
+    assertThat(receiveAll(store)).extracting(DeliveryResult::added).containsExactly(1, 1, 2);
     assertThat(store.commits()).isEqualTo(2);
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
   }
 
   @Test
-  void deliveryThatCannotBeJudged_leavesTheOthersAlone() {
+  void receive_oneDocumentCorrupt_storesOtherDeliveries() {
     DocumentName name = Histories.name("a");
     Histories history = new Histories(name);
     SignedBlock old = history.next(1);
-    arrives(name, old);
-    CorruptibleStore damaged = new CorruptibleStore(store);
-    take(damaged);
-    damaged.corrupt(old.block().cid());
+    addDelivery(name, old);
+    CorruptibleStore corrupt = new CorruptibleStore(store);
+    receiveAll(corrupt);
+    corrupt.corrupt(old.block().cid());
     deliveries.clear();
-    arrives(Histories.name("b"), first(Histories.name("b")));
-    arrives(name, history.next(1));
-    arrives(Histories.name("c"), first(Histories.name("c")));
-    List<DeliveryResult> results = take(damaged);
+    addDelivery(Histories.name("b"), first(Histories.name("b")));
+    addDelivery(name, history.next(1));
+    addDelivery(Histories.name("c"), first(Histories.name("c")));
+    List<DeliveryResult> results = receiveAll(corrupt);
     assertThat(results).extracting(DeliveryResult::isRefused).containsExactly(false, true, false);
     assertThat(results).extracting(DeliveryResult::added).containsExactly(1, 0, 1);
   }
 
   @Test
-  void storeThatFails_refusesAll_andNothingIsHere() {
-    Store under = InMemStore.create();
-    Store failing = FaultyStore.failingAt(1, FaultyStore.Moment.BEFORE_WRITING, under);
+  void receive_storeFails_refusesAllAndStoresNothing() {
+    Store delegate = InMemStore.create();
+    Store failing = FaultyStore.failingAt(1, FaultyStore.Moment.BEFORE_WRITING, delegate);
     List<DocumentName> names = List.of(Histories.name("a"), Histories.name("b"));
-    names.forEach(name -> arrives(name, first(name)));
-    assertThat(take(failing)).allMatch(DeliveryResult::isRefused).hasSize(2);
-    assertThat(names).allMatch(name -> under.heads().heads(name.documentId()).isEmpty());
+    names.forEach(name -> addDelivery(name, first(name)));
+    assertThat(receiveAll(failing)).allMatch(DeliveryResult::isRefused).hasSize(2);
+    assertThat(names).allMatch(name -> delegate.heads().heads(name.documentId()).isEmpty());
   }
 }

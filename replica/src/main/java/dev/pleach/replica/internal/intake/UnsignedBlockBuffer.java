@@ -29,24 +29,25 @@ import java.util.function.BiPredicate;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class AwaitingSignature {
+public final class UnsignedBlockBuffer {
   private final long bytesMax;
   private final long peerBytesMax;
   private final BiPredicate<DocumentId, Cid> isStored;
-  private final Map<PeerId, Own> held = new HashMap<>();
+  private final Map<PeerId, PeerBuffer> byPeer = new HashMap<>();
   private long bytes;
 
   /** The buffered blocks of one peer. */
-  private static final class Own {
-    private final LinkedHashMap<DocumentId, WaitingBlocks> documents = new LinkedHashMap<>();
+  private static final class PeerBuffer {
+    private final LinkedHashMap<DocumentId, UnsignedDocumentBuffer> documents =
+        new LinkedHashMap<>();
     private long bytes;
   }
 
-  public AwaitingSignature(ReplicaOptions options, BiPredicate<DocumentId, Cid> isStored) {
+  public UnsignedBlockBuffer(ReplicaOptions options, BiPredicate<DocumentId, Cid> isStored) {
     this(options.pendingBytesMax(), options.pendingPeerBytesMax(), isStored);
   }
 
-  private AwaitingSignature(
+  private UnsignedBlockBuffer(
       long bytesMax, long peerBytesMax, BiPredicate<DocumentId, Cid> isStored) {
     this.bytesMax = bytesMax;
     this.peerBytesMax = peerBytesMax;
@@ -56,9 +57,9 @@ public final class AwaitingSignature {
   /**
    * Creates a buffer that gives its entire capacity to a single source that the user has chosen.
    */
-  public static AwaitingSignature ofOneSource(
+  public static UnsignedBlockBuffer forSingleSource(
       ReplicaOptions options, BiPredicate<DocumentId, Cid> isStored) {
-    return new AwaitingSignature(options.pendingBytesMax(), options.pendingBytesMax(), isStored);
+    return new UnsignedBlockBuffer(options.pendingBytesMax(), options.pendingBytesMax(), isStored);
   }
 
   /**
@@ -68,59 +69,62 @@ public final class AwaitingSignature {
    * @param authentic the CIDs of the given blocks that a signature covers; this method adds the
    *     CIDs of the buffered blocks that it returns
    */
-  public List<SignedBlock> pass(
+  public List<SignedBlock> offer(
       PeerId peer, DocumentId document, List<SignedBlock> blocks, Set<Cid> authentic) {
-    Own own = held.computeIfAbsent(peer, key -> new Own());
-    WaitingBlocks waiting =
-        own.documents.computeIfAbsent(
-            document, key -> new WaitingBlocks(cid -> isStored.test(document, cid)));
-    long most = roomFor(own, document, blocks);
+    PeerBuffer peerBuffer = byPeer.computeIfAbsent(peer, key -> new PeerBuffer());
+    UnsignedDocumentBuffer waiting =
+        peerBuffer.documents.computeIfAbsent(
+            document, key -> new UnsignedDocumentBuffer(cid -> isStored.test(document, cid)));
+    long capacity = freeCapacityFor(peerBuffer, document, blocks);
     long before = waiting.bytes();
-    List<SignedBlock> passed = waiting.pass(blocks, authentic, most);
-    count(own, waiting.bytes() - before);
+    List<SignedBlock> released = waiting.offer(blocks, authentic, capacity);
+    adjustBytes(peerBuffer, waiting.bytes() - before);
     if (waiting.isEmpty()) {
-      own.documents.remove(document);
+      peerBuffer.documents.remove(document);
     }
-    if (own.documents.isEmpty()) {
-      held.remove(peer);
+    if (peerBuffer.documents.isEmpty()) {
+      byPeer.remove(peer);
     }
-    return passed;
+    return released;
   }
 
   /** Returns true if a block of a peer is buffered. */
   boolean contains(PeerId peer, Cid cid) {
-    Own own = held.get(peer);
-    return own != null && own.documents.values().stream().anyMatch(all -> all.contains(cid));
+    PeerBuffer peerBuffer = byPeer.get(peer);
+    return peerBuffer != null
+        && peerBuffer.documents.values().stream().anyMatch(all -> all.contains(cid));
   }
 
   /** Returns the buffered authentic blocks of a peer whose {@code back} is the given block. */
-  List<SignedBlock> above(PeerId peer, DocumentId document, Cid back) {
-    return Optional.ofNullable(held.get(peer))
-        .flatMap(own -> Optional.ofNullable(own.documents.get(document)))
-        .map(waiting -> waiting.above(back))
+  List<SignedBlock> authenticSuccessors(PeerId peer, DocumentId document, Cid back) {
+    return Optional.ofNullable(byPeer.get(peer))
+        .flatMap(peerBuffer -> Optional.ofNullable(peerBuffer.documents.get(document)))
+        .map(waiting -> waiting.authenticSuccessors(back))
         .orElse(List.of());
   }
 
-  private void count(Own own, long delta) {
-    own.bytes += delta;
+  private void adjustBytes(PeerBuffer peerBuffer, long delta) {
+    peerBuffer.bytes += delta;
     bytes += delta;
   }
 
-  private long roomFor(Own own, DocumentId document, List<SignedBlock> news) {
-    long wanted = news.stream().mapToLong(signed -> signed.block().length()).sum();
-    Iterator<Map.Entry<DocumentId, WaitingBlocks>> oldest = own.documents.entrySet().iterator();
-    while (own.bytes + wanted > peerBytesMax && oldest.hasNext()) {
-      Map.Entry<DocumentId, WaitingBlocks> entry = oldest.next();
+  private long freeCapacityFor(
+      PeerBuffer peerBuffer, DocumentId document, List<SignedBlock> received) {
+    long neededBytes = received.stream().mapToLong(signed -> signed.block().length()).sum();
+    Iterator<Map.Entry<DocumentId, UnsignedDocumentBuffer>> oldest =
+        peerBuffer.documents.entrySet().iterator();
+    while (peerBuffer.bytes + neededBytes > peerBytesMax && oldest.hasNext()) {
+      Map.Entry<DocumentId, UnsignedDocumentBuffer> entry = oldest.next();
       if (!entry.getKey().equals(document)) {
-        count(own, -entry.getValue().bytes());
+        adjustBytes(peerBuffer, -entry.getValue().bytes());
         oldest.remove();
       }
     }
     boolean isDropped = true;
-    while (isDropped && bytes + wanted > bytesMax) {
-      isDropped = dropOfGreatest(own.bytes + wanted);
+    while (isDropped && bytes + neededBytes > bytesMax) {
+      isDropped = evictFromLargestPeer(peerBuffer.bytes + neededBytes);
     }
-    return Math.min(peerBytesMax - own.bytes, bytesMax - bytes);
+    return Math.min(peerBytesMax - peerBuffer.bytes, bytesMax - bytes);
   }
 
   /**
@@ -128,28 +132,29 @@ public final class AwaitingSignature {
    * the requesting peer would have. Otherwise a few peers that fill the buffer and never send a
    * signature could keep all other peers from using it.
    */
-  private boolean dropOfGreatest(long bytesFair) {
-    Own greatest = Collections.max(held.values(), Comparator.comparingLong(own -> own.bytes));
-    Iterator<WaitingBlocks> oldest = greatest.documents.values().iterator();
-    if (greatest.bytes <= bytesFair || !oldest.hasNext()) {
+  private boolean evictFromLargestPeer(long requesterBytes) {
+    PeerBuffer largest =
+        Collections.max(byPeer.values(), Comparator.comparingLong(peerBuffer -> peerBuffer.bytes));
+    Iterator<UnsignedDocumentBuffer> oldest = largest.documents.values().iterator();
+    if (largest.bytes <= requesterBytes || !oldest.hasNext()) {
       return false;
     }
-    count(greatest, -oldest.next().bytes());
+    adjustBytes(largest, -oldest.next().bytes());
     oldest.remove();
     return true;
   }
 
-  void forget(PeerId peer) {
-    Own own = held.remove(peer);
-    if (own != null) {
-      bytes -= own.bytes;
+  void removePeer(PeerId peer) {
+    PeerBuffer peerBuffer = byPeer.remove(peer);
+    if (peerBuffer != null) {
+      bytes -= peerBuffer.bytes;
     }
   }
 
   /** Returns the buffered bytes of one peer. */
   long bytes(PeerId peer) {
-    Own own = held.get(peer);
-    return own == null ? 0 : own.bytes;
+    PeerBuffer peerBuffer = byPeer.get(peer);
+    return peerBuffer == null ? 0 : peerBuffer.bytes;
   }
 
   /** Returns the buffered bytes of all peers. */

@@ -29,45 +29,45 @@ import org.slf4j.LoggerFactory;
  * Refuses deliveries that exceed a {@link Quota} before they reach the block receiver, and reports
  * added and removed blocks to the quotas. Must be used only on the engine thread.
  */
-public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
+public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(QuotaEnforcer.class);
 
   private final LocalStore local;
   private final Scopes scopes;
 
-  private final PeerLink.BlockSink intake;
+  private final PeerLink.BlockSink receiver;
   private Optional<Function<ScopeMembership, Optional<Quota>>> quotas = Optional.empty();
 
-  public Quotas(LocalStore local, Scopes scopes, PeerLink.BlockSink intake) {
+  public QuotaEnforcer(LocalStore local, Scopes scopes, PeerLink.BlockSink receiver) {
     this.local = local;
     this.scopes = scopes;
 
-    this.intake = intake;
+    this.receiver = receiver;
   }
 
-  public void set(Function<ScopeMembership, Optional<Quota>> given) {
-    quotas = Optional.of(given);
+  public void set(Function<ScopeMembership, Optional<Quota>> quotaByScope) {
+    quotas = Optional.of(quotaByScope);
   }
 
-  private Optional<Quota> of(ScopeId scope) {
+  private Optional<Quota> quotaOf(ScopeId scope) {
     return quotas.flatMap(all -> scopes.find(scope).flatMap(all));
   }
 
   @Override
   public List<DeliveryResult> take(List<Delivery> deliveries, PeerId from) {
     if (quotas.isEmpty()) {
-      return intake.take(deliveries, from);
+      return receiver.take(deliveries, from);
     }
-    List<Delivery> passed = new ArrayList<>();
+    List<Delivery> admitted = new ArrayList<>();
     List<DeliveryResult> results = new ArrayList<>();
     for (Delivery delivery : deliveries) {
-      if (of(delivery.scope()).filter(quota -> !quota.admits(blocks(delivery))).isEmpty()) {
-        passed.add(delivery);
+      if (quotaOf(delivery.scope()).filter(quota -> !quota.admits(blocks(delivery))).isEmpty()) {
+        admitted.add(delivery);
       } else {
         results.add(DeliveryResult.refused(delivery.number()));
       }
     }
-    results.addAll(passed.isEmpty() ? List.of() : intake.take(passed, from));
+    results.addAll(admitted.isEmpty() ? List.of() : receiver.take(admitted, from));
     results.sort(Comparator.comparingLong(DeliveryResult::number));
     return results;
   }
@@ -78,13 +78,13 @@ public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener 
 
   @Override
   public List<SessionOutput.PeerFault> takeFaults(PeerId from) {
-    return intake.takeFaults(from);
+    return receiver.takeFaults(from);
   }
 
   @Override
   public void changed(ChangeEvent change) {
     if (change.cause() == ChangeCause.COMMITTED) {
-      of(change.scope())
+      quotaOf(change.scope())
           .ifPresent(
               quota -> quota.added(change.added().stream().map(SignedBlock::block).toList()));
     }
@@ -93,7 +93,7 @@ public final class Quotas implements PeerLink.BlockSink, ReplicaEvents.Listener 
   @Override
   public void removing(DocumentName document) {
     try {
-      of(document.scope())
+      quotaOf(document.scope())
           .ifPresent(quota -> quota.removed(local.blocks().history(document.documentId())));
     } catch (CorruptDataException e) {
       LOG.debug("the quota used by a corrupt document is not released", e);

@@ -11,7 +11,7 @@ import java.util.Map;
  * Detects connected peers that keep sending blocks whose parents never arrive. This fault is
  * visible only across many blocks. Must be used only on the engine thread.
  */
-public final class DeliveryFaults {
+public final class OrphanFloodDetector {
   /**
    * The number of consecutive evicted orphans of a peer, with no parent arriving in between, at
    * which a fault is reported.
@@ -21,49 +21,49 @@ public final class DeliveryFaults {
   /**
    * The unreported faults of one peer, and the eviction count at which the next fault is reported.
    */
-  private static final class Counts {
-    private int orphansTold = ORPHANS_MAX;
+  private static final class PeerState {
+    private int nextReportAt = ORPHANS_MAX;
     private final List<SessionOutput.PeerFault> faults = new ArrayList<>();
   }
 
-  private final Map<PeerId, Counts> byPeer = new HashMap<>();
+  private final Map<PeerId, PeerState> byPeer = new HashMap<>();
 
-  private Counts of(PeerId peer) {
-    return byPeer.computeIfAbsent(peer, any -> new Counts());
+  private PeerState stateOf(PeerId peer) {
+    return byPeer.computeIfAbsent(peer, any -> new PeerState());
   }
 
   /**
    * Records the number of orphans of a peer that were evicted since one of them last received a
    * parent.
    */
-  public void thrownOut(PeerId peer, int orphans) {
+  public void recordEvictions(PeerId peer, int orphans) {
     if (orphans >= ORPHANS_MAX) {
-      Counts counts = of(peer);
-      if (orphans >= counts.orphansTold) {
-        counts.orphansTold *= 2;
-        add(
-            counts,
+      PeerState state = stateOf(peer);
+      if (orphans >= state.nextReportAt) {
+        state.nextReportAt *= 2;
+        addFault(
+            state,
             SessionOutput.Cause.FLOOD,
             orphans + " blocks evicted because the peer does not send their parents");
       }
     }
   }
 
-  private static void add(Counts counts, SessionOutput.Cause cause, String reason) {
-    counts.faults.add(new SessionOutput.PeerFault(SessionOutput.Severity.MINOR, cause, reason));
+  private static void addFault(PeerState state, SessionOutput.Cause cause, String reason) {
+    state.faults.add(new SessionOutput.PeerFault(SessionOutput.Severity.MINOR, cause, reason));
   }
 
-  public List<SessionOutput.PeerFault> take(PeerId peer) {
-    Counts counts = byPeer.get(peer);
-    if (counts == null || counts.faults.isEmpty()) {
+  public List<SessionOutput.PeerFault> drainFaults(PeerId peer) {
+    PeerState state = byPeer.get(peer);
+    if (state == null || state.faults.isEmpty()) {
       return List.of();
     }
-    List<SessionOutput.PeerFault> taken = List.copyOf(counts.faults);
-    counts.faults.clear();
-    return taken;
+    List<SessionOutput.PeerFault> drained = List.copyOf(state.faults);
+    state.faults.clear();
+    return drained;
   }
 
-  void forget(PeerId peer) {
+  void removePeer(PeerId peer) {
     byPeer.remove(peer);
   }
 }

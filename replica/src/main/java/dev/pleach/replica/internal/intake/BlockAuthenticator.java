@@ -23,13 +23,13 @@ import java.util.function.Predicate;
  * intervals, because a proof that the author forked its chain can contain only a limited number of
  * blocks.
  */
-public final class AuthenticBlocks {
+public final class BlockAuthenticator {
   /** The {@code back} link of an authentic block, together with that block's author. */
   private record Link(AuthorId author, Cid back) {}
 
   /** The number and size of the blocks of a chain below the most recently verified signature. */
   private record Run(int blocks, long bytes) {
-    static final Run BEGUN = new Run(0, 0);
+    static final Run EMPTY = new Run(0, 0);
 
     Run with(Block block) {
       return new Run(blocks + 1, bytes + block.length());
@@ -41,18 +41,18 @@ public final class AuthenticBlocks {
   }
 
   private final List<SignedBlock> blocks;
-  private final Predicate<Block> isVouched;
-  private final Function<Cid, Optional<SignedBlock>> checkedBefore;
+  private final Predicate<Block> isAuthenticatedElsewhere;
+  private final Function<Cid, Optional<SignedBlock>> findVerified;
   private final Set<Cid> authentic = new HashSet<>();
   private final Map<Link, Run> runs = new HashMap<>();
 
-  private AuthenticBlocks(
+  private BlockAuthenticator(
       List<SignedBlock> blocks,
-      Predicate<Block> isVouched,
-      Function<Cid, Optional<SignedBlock>> checkedBefore) {
+      Predicate<Block> isAuthenticatedElsewhere,
+      Function<Cid, Optional<SignedBlock>> findVerified) {
     this.blocks = blocks;
-    this.isVouched = isVouched;
-    this.checkedBefore = checkedBefore;
+    this.isAuthenticatedElsewhere = isAuthenticatedElsewhere;
+    this.findVerified = findVerified;
   }
 
   /**
@@ -60,50 +60,52 @@ public final class AuthenticBlocks {
    *
    * @param blocks the blocks, ancestors first; signatures that are not retained are removed in
    *     place
-   * @param isVouched tests whether a block is the {@code back} of an authentic block outside this
-   *     list
+   * @param isAuthenticatedElsewhere tests whether a block is the {@code back} of an authentic block
+   *     outside this list
    */
-  public static Set<Cid> of(List<SignedBlock> blocks, Predicate<Block> isVouched) {
-    return of(blocks, isVouched, cid -> Optional.empty());
+  public static Set<Cid> authenticate(
+      List<SignedBlock> blocks, Predicate<Block> isAuthenticatedElsewhere) {
+    return authenticate(blocks, isAuthenticatedElsewhere, cid -> Optional.empty());
   }
 
   /**
    * Returns the CIDs of the authentic blocks, without verifying the signatures of blocks that were
    * authenticated earlier.
    *
-   * @param checkedBefore returns the authentic local block with a given CID
+   * @param findVerified returns the authentic local block with a given CID
    */
-  static Set<Cid> of(
+  static Set<Cid> authenticate(
       List<SignedBlock> blocks,
-      Predicate<Block> isVouched,
-      Function<Cid, Optional<SignedBlock>> checkedBefore) {
-    AuthenticBlocks found = new AuthenticBlocks(blocks, isVouched, checkedBefore);
+      Predicate<Block> isAuthenticatedElsewhere,
+      Function<Cid, Optional<SignedBlock>> findVerified) {
+    BlockAuthenticator authenticator =
+        new BlockAuthenticator(blocks, isAuthenticatedElsewhere, findVerified);
     for (int i = blocks.size() - 1; i >= 0; i--) {
-      found.judge(i);
+      authenticator.authenticateAt(i);
     }
-    return found.authentic;
+    return authenticator.authentic;
   }
 
-  private void judge(int at) {
-    SignedBlock signed = blocks.get(at);
+  private void authenticateAt(int index) {
+    SignedBlock signed = blocks.get(index);
     Block block = signed.block();
     Optional<Run> run =
         Optional.ofNullable(runs.get(new Link(block.author(), block.cid())))
             .map(above -> above.with(block));
-    boolean isTried = run.isEmpty() || run.get().isLong();
+    boolean shouldVerify = run.isEmpty() || run.get().isLong();
     Optional<SignedBlock> checked =
-        isTried && signed.signature().isPresent()
-            ? checkedBefore.apply(block.cid())
+        shouldVerify && signed.signature().isPresent()
+            ? findVerified.apply(block.cid())
             : Optional.empty();
-    boolean isVerified = checked.isPresent() || (isTried && signed.isVerified());
-    if (isVerified || run.isPresent() || isVouched.test(block)) {
+    boolean isVerified = checked.isPresent() || (shouldVerify && signed.isVerified());
+    if (isVerified || run.isPresent() || isAuthenticatedElsewhere.test(block)) {
       authentic.add(block.cid());
-      Run next = isTried ? Run.BEGUN : run.orElse(Run.BEGUN);
+      Run next = shouldVerify ? Run.EMPTY : run.orElse(Run.EMPTY);
       block.back().ifPresent(back -> runs.put(new Link(block.author(), back), next));
       if (!isVerified) {
-        blocks.set(at, new SignedBlock(block, Optional.empty()));
+        blocks.set(index, new SignedBlock(block, Optional.empty()));
       } else {
-        checked.ifPresent(known -> blocks.set(at, known)); // use the signature that was verified
+        checked.ifPresent(known -> blocks.set(index, known)); // use the signature that was verified
       }
     }
   }

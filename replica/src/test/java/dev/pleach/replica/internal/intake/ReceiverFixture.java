@@ -34,7 +34,7 @@ import java.util.TreeSet;
  * Wires a block receiver to a store, so that tests can deliver blocks of the document {@link
  * Histories#NAME}.
  */
-public final class IntakeSide {
+public final class ReceiverFixture {
   public static final DocumentId DOC = Histories.NAME.documentId();
   public static final PeerId PEER = new PeerId(Histories.key(900).publicKey());
 
@@ -43,15 +43,15 @@ public final class IntakeSide {
   final StoredReplica stored;
   public final LocalStore local;
   public final ForkTracker forks;
-  final AwaitingParents awaitingParents;
-  final DeliveryIntake intake;
+  final OrphanBuffer orphans;
+  final BlockReceiver receiver;
 
-  public IntakeSide() {
+  public ReceiverFixture() {
     this(InMemStore.create(), ReplicaOptions.defaults());
   }
 
   /** Creates a fixture over a store that may already contain data. */
-  public IntakeSide(Store store, ReplicaOptions options) {
+  public ReceiverFixture(Store store, ReplicaOptions options) {
     Scopes scopes = new Scopes();
     scopes.add(ScopeMembership.open(Histories.SECRET));
     this.store = store;
@@ -63,17 +63,17 @@ public final class IntakeSide {
     this.local = parts.local();
     this.forks = parts.forks();
     stored.resume();
-    this.awaitingParents = new AwaitingParents(options);
-    this.intake =
-        new DeliveryIntake(
+    this.orphans = new OrphanBuffer(options);
+    this.receiver =
+        new BlockReceiver(
             local,
             scopes,
             parts.replica().events(),
             parts.committer(),
-            awaitingParents,
-            new AwaitingSignature(options, local.blocks()::contains),
-            new KnownInvalid(options.rejectedMax()));
-    intake.resume(PEER);
+            orphans,
+            new UnsignedBlockBuffer(options, local.blocks()::contains),
+            new RejectionCache(options.rejectedMax()));
+    receiver.resume(PEER);
   }
 
   public DeliveryResult deliver(SignedBlock... blocks) {
@@ -93,7 +93,7 @@ public final class IntakeSide {
         blocks.stream().map(b -> new PackRecord(b.block().bytes(), b.signature())).toList();
     Optional<DocumentName> name = Optional.of(Histories.NAME);
     Delivery one = new Delivery(1, Histories.NAME.scope(), DOC, name, origin, records);
-    return intake.take(List.of(one), from).get(0);
+    return receiver.take(List.of(one), from).get(0);
   }
 
   Frontier heads() {
@@ -105,7 +105,7 @@ public final class IntakeSide {
   }
 
   /** Returns all blocks that would be sent to a peer that has none. */
-  List<SignedBlock> sent() {
+  List<SignedBlock> blocksToSend() {
     List<SignedBlock> sent = new ArrayList<>();
     DocumentRows.Entry entry = local.rows().entry(DOC).orElseThrow();
     DocumentBlocks.forEach(
@@ -113,11 +113,11 @@ public final class IntakeSide {
     return sent;
   }
 
-  Set<Cid> counting() {
-    return counting(store);
+  Set<Cid> acceptedCids() {
+    return acceptedCids(store);
   }
 
-  public static Set<Cid> counting(Store store) {
+  public static Set<Cid> acceptedCids(Store store) {
     Set<Cid> cids = new TreeSet<>();
     new DocumentRows(store.indexes()).allBlocks(DOC).forEach(tip -> cids.add(tip.cid()));
     return cids;

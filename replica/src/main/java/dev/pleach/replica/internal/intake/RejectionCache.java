@@ -10,11 +10,11 @@ import java.util.Optional;
  * Caches permanent block rejections by CID, and evicts the oldest first. An eviction only causes
  * the block to be validated again.
  */
-public final class KnownInvalid {
-  private final Map<Cid, Rejection> verdicts;
+public final class RejectionCache {
+  private final Map<Cid, Rejection> rejections;
 
-  public KnownInvalid(int max) {
-    verdicts =
+  public RejectionCache(int max) {
+    rejections =
         new LinkedHashMap<>() {
           private static final long serialVersionUID = 1;
 
@@ -27,11 +27,11 @@ public final class KnownInvalid {
 
   void add(Cid cid, Rejection rejection) {
     if (rejection.isLasting()) {
-      verdicts.put(cid, rejection);
+      rejections.put(cid, rejection);
     }
   }
 
-  Optional<Rejection> of(Cid cid) {
-    return Optional.ofNullable(verdicts.get(cid));
+  Optional<Rejection> find(Cid cid) {
+    return Optional.ofNullable(rejections.get(cid));
   }
 }

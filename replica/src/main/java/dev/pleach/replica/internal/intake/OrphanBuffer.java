@@ -26,7 +26,7 @@ import java.util.Set;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class AwaitingParents {
+public final class OrphanBuffer {
   /** A buffered block and its sender. */
   record Entry(SignedBlock block, PeerId sender) {
     Cid cid() {
@@ -47,13 +47,13 @@ public final class AwaitingParents {
   private final int peerBlocksMax;
 
   private final Map<Cid, Entry> entries = new HashMap<>();
-  private final Map<Cid, Set<Cid>> waiting = new HashMap<>();
+  private final Map<Cid, Set<Cid>> childrenByParent = new HashMap<>();
   private final Map<PeerId, LinkedHashMap<Cid, Entry>> bySender = new HashMap<>();
   private final Map<PeerId, Long> bytesBySender = new HashMap<>();
-  private final Map<PeerId, Integer> thrownOut = new HashMap<>();
+  private final Map<PeerId, Integer> evictionCounts = new HashMap<>();
   private long bytes;
 
-  public AwaitingParents(ReplicaOptions options) {
+  public OrphanBuffer(ReplicaOptions options) {
     bytesMax = options.pendingBytesMax();
     peerBytesMax = options.pendingPeerBytesMax();
     peerBlocksMax = options.pendingPeerBlocksMax();
@@ -77,12 +77,12 @@ public final class AwaitingParents {
   }
 
   /** Returns the remaining total capacity in bytes. */
-  long room() {
+  long remainingBytes() {
     return bytesMax - bytes;
   }
 
   /** Returns the remaining capacity of a peer in bytes. */
-  long roomOf(PeerId sender) {
+  long remainingBytesOf(PeerId sender) {
     return peerBytesMax - bytesBySender.getOrDefault(sender, 0L);
   }
 
@@ -93,22 +93,23 @@ public final class AwaitingParents {
       return;
     }
     bySender.computeIfAbsent(sender, key -> new LinkedHashMap<>()).put(entry.cid(), entry);
-    count(entry, entry.bytes());
+    adjustBytes(entry, entry.bytes());
     missing.forEach(
-        cid -> waiting.computeIfAbsent(cid, key -> new LinkedHashSet<>()).add(entry.cid()));
-    makeRoom(sender);
+        cid ->
+            childrenByParent.computeIfAbsent(cid, key -> new LinkedHashSet<>()).add(entry.cid()));
+    evictIfOverLimit(sender);
   }
 
   /** Returns true if buffered blocks wait for the given block. */
   boolean isAwaited(Cid cid) {
-    return waiting.containsKey(cid);
+    return childrenByParent.containsKey(cid);
   }
 
   /**
    * Returns the blocks that wait for the given block. Some of them may also wait for other blocks.
    */
   List<SignedBlock> waitingFor(Cid cid) {
-    return waiting.getOrDefault(cid, Set.of()).stream()
+    return childrenByParent.getOrDefault(cid, Set.of()).stream()
         .flatMap(child -> Optional.ofNullable(entries.get(child)).stream())
         .map(Entry::block)
         .toList();
@@ -119,14 +120,14 @@ public final class AwaitingParents {
    * other blocks.
    */
   List<Entry> takeWaitingFor(Cid cid) {
-    Set<Cid> children = waiting.remove(cid);
+    Set<Cid> children = childrenByParent.remove(cid);
     List<Entry> taken = new ArrayList<>();
     if (children != null) {
       for (Cid child : children) {
         Entry entry = entries.get(child);
         if (entry != null) {
           remove(entry);
-          thrownOut.remove(entry.sender());
+          evictionCounts.remove(entry.sender());
           taken.add(entry);
         }
       }
@@ -138,68 +139,69 @@ public final class AwaitingParents {
    * Returns how many blocks of a peer were evicted since one of its blocks last received a missing
    * parent.
    */
-  int thrownOut(PeerId sender) {
-    return thrownOut.getOrDefault(sender, 0);
+  int evictionCount(PeerId sender) {
+    return evictionCounts.getOrDefault(sender, 0);
   }
 
   /** Resets the eviction count of a peer. */
-  void excuse(PeerId sender) {
-    thrownOut.remove(sender);
+  void resetEvictionCount(PeerId sender) {
+    evictionCounts.remove(sender);
   }
 
   /** Drops all buffered blocks of a peer. */
-  void forget(PeerId sender) {
-    thrownOut.remove(sender);
-    Map<Cid, Entry> own = bySender.get(sender);
-    if (own != null) {
-      List.copyOf(own.values()).forEach(this::remove);
+  void removePeer(PeerId sender) {
+    evictionCounts.remove(sender);
+    Map<Cid, Entry> ofSender = bySender.get(sender);
+    if (ofSender != null) {
+      List.copyOf(ofSender.values()).forEach(this::remove);
     }
   }
 
-  private void makeRoom(PeerId sender) {
-    while (isOver(sender)) {
-      throwOutOldest(sender);
+  private void evictIfOverLimit(PeerId sender) {
+    while (isOverLimit(sender)) {
+      evictOldest(sender);
     }
     while (bytes > bytesMax) {
-      throwOutOldest(Collections.max(bytesBySender.entrySet(), BY_BYTES).getKey());
+      evictOldest(Collections.max(bytesBySender.entrySet(), BY_BYTES).getKey());
     }
   }
 
-  private boolean isOver(PeerId sender) {
-    Map<Cid, Entry> own = bySender.get(sender);
-    return own != null
-        && (bytesBySender.getOrDefault(sender, 0L) > peerBytesMax || own.size() > peerBlocksMax);
+  private boolean isOverLimit(PeerId sender) {
+    Map<Cid, Entry> ofSender = bySender.get(sender);
+    return ofSender != null
+        && (bytesBySender.getOrDefault(sender, 0L) > peerBytesMax
+            || ofSender.size() > peerBlocksMax);
   }
 
-  private void throwOutOldest(PeerId sender) {
-    Map<Cid, Entry> own = bySender.get(sender);
-    if (own == null) {
+  private void evictOldest(PeerId sender) {
+    Map<Cid, Entry> ofSender = bySender.get(sender);
+    if (ofSender == null) {
       throw new IllegalStateException(
           "bytes of " + sender + " are counted, but none of its blocks are buffered");
     }
-    remove(own.values().iterator().next());
-    thrownOut.merge(sender, 1, Integer::sum);
+    remove(ofSender.values().iterator().next());
+    evictionCounts.merge(sender, 1, Integer::sum);
   }
 
   private void remove(Entry entry) {
     entries.remove(entry.cid());
-    Map<Cid, Entry> own = bySender.get(entry.sender());
-    if (own != null && own.remove(entry.cid()) != null && own.isEmpty()) {
+    Map<Cid, Entry> ofSender = bySender.get(entry.sender());
+    if (ofSender != null && ofSender.remove(entry.cid()) != null && ofSender.isEmpty()) {
       bySender.remove(entry.sender());
     }
-    count(entry, -entry.bytes());
+    adjustBytes(entry, -entry.bytes());
     for (Cid link : entry.block().block().links()) {
-      Set<Cid> children = waiting.get(link);
+      Set<Cid> children = childrenByParent.get(link);
       if (children != null && children.remove(entry.cid()) && children.isEmpty()) {
-        waiting.remove(link);
+        childrenByParent.remove(link);
       }
     }
   }
 
-  private void count(Entry entry, long delta) {
+  private void adjustBytes(Entry entry, long delta) {
     bytes += delta;
-    long own = bytesBySender.merge(entry.sender(), delta, Long::sum);
-    if (own == 0) {
+    long ofSender = bytesBySender.merge(entry.sender(), delta, Long::sum);
+    if (ofSender == 0) {
       bytesBySender.remove(entry.sender());
     }
   }

@@ -18,38 +18,37 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Tests the release order and the capacity limits of {@link AwaitingSignature}. */
-class AwaitingSignatureTest {
+/** Tests the release order and the capacity limits of {@link UnsignedBlockBuffer}. */
+class UnsignedBlockBufferTest {
   private static final PeerId PEER = new PeerId(Histories.key(900).publicKey());
   private static final int PEER_BYTES = 4_000;
 
   private final Set<Cid> stored = new HashSet<>();
-  private final AwaitingSignature awaitingSignature =
-      new AwaitingSignature(options(), (document, cid) -> stored.contains(cid));
+  private final UnsignedBlockBuffer buffer =
+      new UnsignedBlockBuffer(options(), (document, cid) -> stored.contains(cid));
 
   private static ReplicaOptions options() {
     Duration second = Duration.ofSeconds(1);
     return new ReplicaOptions(1, 1 << 20, 6_000, PEER_BYTES, 1, 1, 1, 1, second, second);
   }
 
-  private List<SignedBlock> pass(List<SignedBlock> blocks, Set<Cid> authentic) {
-    return awaitingSignature.pass(
-        PEER, Histories.NAME.documentId(), blocks, new HashSet<>(authentic));
+  private List<SignedBlock> offer(List<SignedBlock> blocks, Set<Cid> authentic) {
+    return buffer.offer(PEER, Histories.NAME.documentId(), blocks, new HashSet<>(authentic));
   }
 
   private static List<SignedBlock> history(Random random, int blocks) {
     Histories history = new Histories(Histories.NAME);
-    List<SignedBlock> made = new ArrayList<>();
+    List<SignedBlock> created = new ArrayList<>();
     for (int i = 0; i < blocks; i++) {
-      SignedBlock on = made.isEmpty() ? null : made.get(random.nextInt(made.size()));
+      SignedBlock parent = created.isEmpty() ? null : created.get(random.nextInt(created.size()));
       int author = 1 + random.nextInt(4);
-      made.add(on == null ? history.next(author) : history.next(author, on));
+      created.add(parent == null ? history.next(author) : history.next(author, parent));
     }
-    return made;
+    return created;
   }
 
   /** Removes most signatures, but retains the signature of each author's last block. */
-  private static List<SignedBlock> sparse(Random random, List<SignedBlock> blocks) {
+  private static List<SignedBlock> withFewSignatures(Random random, List<SignedBlock> blocks) {
     Map<Object, Cid> newest = new HashMap<>();
     blocks.forEach(signed -> newest.put(signed.block().author(), signed.block().cid()));
     return blocks.stream()
@@ -76,98 +75,96 @@ class AwaitingSignatureTest {
   }
 
   @Test
-  void pass_givesEachBlockOnceAndAfterItsLinks() {
+  void offer_fewSignatures_releasesEachBlockOnceAfterItsLinks() {
     for (long seed = 0; seed < 50; seed++) {
       Random random = new Random(seed);
-      List<SignedBlock> blocks = sparse(random, history(random, 18));
-      Set<Cid> given = new HashSet<>();
+      List<SignedBlock> blocks = withFewSignatures(random, history(random, 18));
+      Set<Cid> released = new HashSet<>();
       for (int from = 0; from < blocks.size(); ) {
         int to = Math.min(blocks.size(), from + 1 + random.nextInt(5));
         List<SignedBlock> pack = blocks.subList(from, to);
-        for (SignedBlock signed : pass(pack, authentic(pack))) {
-          assertThat(given).as("seed %d", seed).containsAll(signed.block().links());
-          assertThat(given.add(signed.block().cid())).as("seed %d", seed).isTrue();
+        for (SignedBlock signed : offer(pack, authentic(pack))) {
+          assertThat(released).as("seed %d", seed).containsAll(signed.block().links());
+          assertThat(released.add(signed.block().cid())).as("seed %d", seed).isTrue();
         }
         from = to;
       }
-      assertThat(given).as("seed %d", seed).hasSize(blocks.size());
-      assertThat(awaitingSignature.bytes()).isZero();
+      assertThat(released).as("seed %d", seed).hasSize(blocks.size());
+      assertThat(buffer.bytes()).isZero();
     }
   }
 
   @Test
-  void pass_moreThanFits_isNotKept() {
+  void offer_overCapacity_dropsBlocks() {
     List<SignedBlock> blocks =
         history(new Random(1), 60).stream()
             .map(signed -> new SignedBlock(signed.block(), Optional.empty()))
             .toList();
     for (SignedBlock block : blocks) {
-      assertThat(pass(List.of(block), Set.of()).size()).isLessThanOrEqualTo(1);
-      assertThat(awaitingSignature.bytes()).isLessThanOrEqualTo(PEER_BYTES);
+      assertThat(offer(List.of(block), Set.of()).size()).isLessThanOrEqualTo(1);
+      assertThat(buffer.bytes()).isLessThanOrEqualTo(PEER_BYTES);
     }
-    assertThat(awaitingSignature.bytes()).isPositive();
-    awaitingSignature.forget(PEER);
-    assertThat(awaitingSignature.bytes()).isZero();
+    assertThat(buffer.bytes()).isPositive();
+    buffer.removePeer(PEER);
+    assertThat(buffer.bytes()).isZero();
   }
 
   @Test
-  void pass_ofManyDocumentsAndPeers_countsWhatWaitsOfEach() {
+  void offer_manyDocumentsAndPeers_countsBytesPerPeer() {
     for (long seed = 0; seed < 20; seed++) {
       Random random = new Random(seed);
       PeerId other = new PeerId(Histories.key(901).publicKey());
       for (int i = 0; i < 60; i++) {
         PeerId peer = random.nextBoolean() ? PEER : other;
-        List<SignedBlock> pack = sparse(random, history(random, 1 + random.nextInt(9)));
-        awaitingSignature.pass(
-            peer, Histories.name("doc" + i % 7).documentId(), pack, new HashSet<>());
-        assertThat(awaitingSignature.bytes(peer)).isBetween(0L, (long) PEER_BYTES);
-        assertThat(awaitingSignature.bytes())
+        List<SignedBlock> pack = withFewSignatures(random, history(random, 1 + random.nextInt(9)));
+        buffer.offer(peer, Histories.name("doc" + i % 7).documentId(), pack, new HashSet<>());
+        assertThat(buffer.bytes(peer)).isBetween(0L, (long) PEER_BYTES);
+        assertThat(buffer.bytes())
             .as("seed %d", seed)
             .isLessThanOrEqualTo(6_000)
-            .isEqualTo(awaitingSignature.bytes(PEER) + awaitingSignature.bytes(other));
+            .isEqualTo(buffer.bytes(PEER) + buffer.bytes(other));
       }
-      assertThat(awaitingSignature.bytes()).isPositive();
-      awaitingSignature.forget(PEER);
-      assertThat(awaitingSignature.bytes(PEER)).isZero();
-      awaitingSignature.forget(other);
-      assertThat(awaitingSignature.bytes()).isZero();
+      assertThat(buffer.bytes()).isPositive();
+      buffer.removePeer(PEER);
+      assertThat(buffer.bytes(PEER)).isZero();
+      buffer.removePeer(other);
+      assertThat(buffer.bytes()).isZero();
     }
   }
 
   /** Several peers fill the buffer with unsigned blocks, and never send a signed descendant. */
   @Test
-  void pass_whereStrangersHoldAllRoom_isGivenAShare() {
-    for (int stranger = 0; stranger < 3; stranger++) {
-      PeerId peer = new PeerId(Histories.key(910 + stranger).publicKey());
+  void offer_bufferFilledByOtherPeers_freesCapacity() {
+    for (int floodingPeer = 0; floodingPeer < 3; floodingPeer++) {
+      PeerId peer = new PeerId(Histories.key(910 + floodingPeer).publicKey());
       Histories history = new Histories(Histories.NAME);
       for (int i = 0; i < 60; i++) {
         SignedBlock unsigned = new SignedBlock(history.next(50).block(), Optional.empty());
-        awaitingSignature.pass(
-            peer, Histories.NAME.documentId(), List.of(unsigned), new HashSet<>());
+        buffer.offer(peer, Histories.NAME.documentId(), List.of(unsigned), new HashSet<>());
       }
     }
     Histories history = new Histories(Histories.NAME);
     List<SignedBlock> chain = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       chain.add(history.next(1));
-      assertThat(pass(List.of(new SignedBlock(chain.get(i).block(), Optional.empty())), Set.of()))
+      assertThat(offer(List.of(new SignedBlock(chain.get(i).block(), Optional.empty())), Set.of()))
           .isEmpty();
-      assertThat(awaitingSignature.bytes()).isLessThanOrEqualTo(6_000);
+      assertThat(buffer.bytes()).isLessThanOrEqualTo(6_000);
     }
     SignedBlock last = history.next(1);
-    assertThat(pass(List.of(last), Set.of(last.block().cid()))).hasSize(11);
+    assertThat(offer(List.of(last), Set.of(last.block().cid()))).hasSize(11);
   }
 
   @Test
-  void pass_whatCameByAnotherWay_isNotWaitedFor() {
+  void offer_parentStoredFromAnotherSource_releasesChild() {
     Histories history = new Histories(Histories.NAME);
-    SignedBlock below = history.next(1);
-    SignedBlock above = history.next(2, below);
-    SignedBlock unsigned = new SignedBlock(below.block(), Optional.empty());
-    assertThat(pass(List.of(unsigned, above), Set.of(above.block().cid()))).isEmpty();
+    SignedBlock parent = history.next(1);
+    SignedBlock child = history.next(2, parent);
+    SignedBlock unsigned = new SignedBlock(parent.block(), Optional.empty());
+    assertThat(offer(List.of(unsigned, child), Set.of(child.block().cid()))).isEmpty();
 
-    stored.add(below.block().cid());
-    assertThat(pass(List.of(above), Set.of(above.block().cid()))).containsExactly(above);
-    assertThat(awaitingSignature.bytes()).isZero();
+    stored.add(parent.block().cid());
+    assertThat(offer(List.of(child), Set.of(child.block().cid()))).containsExactly(child);
+    assertThat(buffer.bytes()).isZero();
   }
 }

@@ -30,33 +30,33 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** Tests which delivered blocks {@link BlockJudge} accepts, buffers and rejects. */
-class BlockJudgeTest {
+/** Tests which delivered blocks {@link BlockValidator} accepts, buffers and rejects. */
+class BlockValidatorTest {
   private static final PeerId HONEST = new PeerId(Histories.key(900).publicKey());
   private static final PeerId HOSTILE = new PeerId(Histories.key(901).publicKey());
 
   private final Store store = InMemStore.create();
   private final Scopes scopes = new Scopes();
   private final ReplicaOptions options = ReplicaOptions.defaults();
-  private final AwaitingParents awaitingParents = new AwaitingParents(options);
+  private final OrphanBuffer orphans = new OrphanBuffer(options);
   private final StandaloneCommitter parts =
       StandaloneCommitter.of(
           store, InMemKeyStore.of(Histories.key(900), Histories.key(0)), scopes, options);
   private final LocalStore local = parts.local();
-  private final AwaitingSignature awaitingSignature =
-      new AwaitingSignature(options, local.blocks()::contains);
-  private final DeliveryIntake intake =
-      new DeliveryIntake(
+  private final UnsignedBlockBuffer unsignedBlocks =
+      new UnsignedBlockBuffer(options, local.blocks()::contains);
+  private final BlockReceiver receiver =
+      new BlockReceiver(
           local,
           scopes,
           parts.replica().events(),
           parts.committer(),
-          awaitingParents,
-          awaitingSignature,
-          new KnownInvalid(options.rejectedMax()));
+          orphans,
+          unsignedBlocks,
+          new RejectionCache(options.rejectedMax()));
   private final Histories history = new Histories(Histories.NAME);
 
-  BlockJudgeTest() {
+  BlockValidatorTest() {
     scopes.add(ScopeMembership.open(Histories.SECRET));
   }
 
@@ -72,7 +72,7 @@ class BlockJudgeTest {
 
   private DeliveryResult deliverRecords(
       PeerId from, Delivery.Origin origin, List<PackRecord> records) {
-    return intake
+    return receiver
         .take(
             List.of(
                 new Delivery(
@@ -95,7 +95,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_chain_movesHeadsTipsAndCount() {
+  void receive_chain_updatesHeadsTipsAndCount() {
     SignedBlock first = history.next(1);
     SignedBlock second = history.next(1);
     SignedBlock other = history.next(2, first);
@@ -112,7 +112,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_twice_changesNothing() {
+  void receive_sameBlocksTwice_changesNothing() {
     List<SignedBlock> blocks = List.of(history.next(1), history.next(1));
     deliver(HONEST, blocks);
     Frontier before = heads();
@@ -125,7 +125,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_childrenFirst_waitsAndThenEntersAll() {
+  void receive_childrenFirst_buffersAndThenStoresAll() {
     List<SignedBlock> blocks = new ArrayList<>();
     for (int i = 0; i < 50; i++) {
       blocks.add(history.next(1 + i % 3, blocks.isEmpty() ? new SignedBlock[0] : last(blocks)));
@@ -136,8 +136,8 @@ class BlockJudgeTest {
       added += deliver(HONEST, List.of(block)).added();
     }
     assertThat(added).isEqualTo(50);
-    assertThat(awaitingParents.blocks()).isZero();
-    assertThat(awaitingParents.bytes()).isZero();
+    assertThat(orphans.blocks()).isZero();
+    assertThat(orphans.bytes()).isZero();
     assertThat(heads().heads()).containsExactly(blocks.get(0).block().cid());
   }
 
@@ -146,7 +146,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_orphan_namesWhatIsMissing() {
+  void receive_orphan_reportsMissingParent() {
     SignedBlock parent = history.next(1);
     SignedBlock child = history.next(2, parent);
 
@@ -157,7 +157,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_unsignedBelowSigned_isVouchedForByBackLinks() {
+  void receive_unsignedBeforeSigned_isAuthenticatedByBackLink() {
     SignedBlock first = history.next(1);
     SignedBlock second = history.next(1);
 
@@ -168,7 +168,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_unsignedInExchange_waitsForALaterPackToVouch() {
+  void receive_unsignedInExchange_waitsForSignatureInLaterPack() {
     SignedBlock first = history.next(1);
     SignedBlock second = history.next(1);
 
@@ -181,7 +181,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_unsignedParentOfAnotherAuthor_isNotVouchedFor() {
+  void receive_unsignedParentOfAnotherAuthor_isNotAuthenticated() {
     SignedBlock victims = history.next(1);
     SignedBlock signed = history.next(2, victims);
 
@@ -198,7 +198,7 @@ class BlockJudgeTest {
    * block authenticated.
    */
   @Test
-  void take_forgedBackOfAnotherAuthor_isRefused() {
+  void receive_forgedBackOfAnotherAuthor_isRejected() {
     Block forged =
         Block.append(
             Histories.author(1),
@@ -208,7 +208,7 @@ class BlockJudgeTest {
             0,
             new byte[] {0, 0});
     BlockFields f = forged.fields();
-    Block liar =
+    Block malicious =
         Block.of(
             new BlockFields(
                 Histories.author(2),
@@ -226,14 +226,15 @@ class BlockJudgeTest {
     deliver(
         HOSTILE,
         List.of(
-            new SignedBlock(forged, Optional.empty()), SignedBlock.sign(liar, Histories.key(2))));
+            new SignedBlock(forged, Optional.empty()),
+            SignedBlock.sign(malicious, Histories.key(2))));
 
     assertThat(store.blocks().contains(forged.cid())).isFalse();
-    assertThat(store.blocks().contains(liar.cid())).isFalse();
+    assertThat(store.blocks().contains(malicious.cid())).isFalse();
   }
 
   @Test
-  void defra3525_signatureResultCounts() {
+  void defra3525_modifiedSignature_isRejected() {
     SignedBlock block = history.next(1);
     byte[] bytes = block.signature().orElseThrow().bytes();
     for (int bit = 0; bit < bytes.length * 8; bit += 7) {
@@ -247,11 +248,11 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_wrongHeight_isRejectedForEverWithItsDescendants() {
+  void receive_wrongHeight_isRejectedPermanentlyWithDescendants() {
     SignedBlock first = history.next(1);
     deliver(HONEST, List.of(first));
     BlockFields f = first.block().fields();
-    Block liar =
+    Block malicious =
         Block.of(
             new BlockFields(
                 Histories.author(2),
@@ -265,14 +266,14 @@ class BlockJudgeTest {
                 List.of(first.block().cid()),
                 1,
                 0));
-    SignedBlock signed = SignedBlock.sign(liar, Histories.key(2));
+    SignedBlock signed = SignedBlock.sign(malicious, Histories.key(2));
     SignedBlock child =
         SignedBlock.sign(
             Block.append(
                 Histories.author(3),
                 f.document(),
                 Optional.empty(),
-                List.of(liar),
+                List.of(malicious),
                 0,
                 new byte[] {0, 0}),
             Histories.key(3));
@@ -283,13 +284,13 @@ class BlockJudgeTest {
     assertThat(result.rejections())
         .hasAtLeastOneElementOfType(Rejection.BrokenStructure.class)
         .hasAtLeastOneElementOfType(Rejection.RejectedAncestor.class);
-    assertThat(awaitingParents.blocks()).isZero();
+    assertThat(orphans.blocks()).isZero();
     assertThat(deliver(HONEST, List.of(child)).rejections())
         .hasOnlyElementsOfType(Rejection.RejectedAncestor.class);
   }
 
   @Test
-  void take_garbage_isRefusedAndHarmsNobody() {
+  void receive_malformedRecord_isRejectedAndOthersAreStored() {
     SignedBlock good = history.next(1);
     DeliveryResult result =
         deliverRecords(
@@ -303,7 +304,7 @@ class BlockJudgeTest {
   }
 
   @Test
-  void take_blockOfAnotherDocument_isRefused() {
+  void receive_blockOfAnotherDocument_isRejected() {
     SignedBlock foreign = new Histories(Histories.name("other")).next(1);
     assertThat(deliver(HOSTILE, List.of(foreign)).rejections())
         .hasOnlyElementsOfType(Rejection.WrongDocument.class);
@@ -323,7 +324,7 @@ class BlockJudgeTest {
       flood.next(3 + i);
       deliver(HOSTILE, List.of(flood.next(3 + i)));
     }
-    assertThat(awaitingParents.blocks()).isEqualTo(options.pendingPeerBlocksMax() + 1);
+    assertThat(orphans.blocks()).isEqualTo(options.pendingPeerBlocksMax() + 1);
     assertThat(deliver(HONEST, List.of(parent)).added()).isEqualTo(2);
   }
 
@@ -332,7 +333,7 @@ class BlockJudgeTest {
    * author is recorded.
    */
   @Test
-  void d4_equivocation_isNoted_andEveryBlockCounts() {
+  void d4_equivocation_isRecordedAndAllBlocksTakeEffect() {
     SignedBlock one = history.next(1);
     SignedBlock merge = history.next(2, one);
     SignedBlock other = new Histories(Histories.NAME).next(1, merge);
@@ -343,8 +344,10 @@ class BlockJudgeTest {
     assertThat(local.rows().at(Histories.NAME.documentId(), Histories.author(1), 1))
         .containsExactlyInAnyOrder(one.block().cid(), other.block().cid());
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
-    Conviction noted = new Conviction(Histories.NAME.documentId(), Histories.author(1));
-    assertThat(parts.forks().all()).containsExactly(noted);
-    assertThat(new ForkTracker(local.rows()).all()).as("after a restart").containsExactly(noted);
+    Conviction equivocation = new Conviction(Histories.NAME.documentId(), Histories.author(1));
+    assertThat(parts.forks().all()).containsExactly(equivocation);
+    assertThat(new ForkTracker(local.rows()).all())
+        .as("after a restart")
+        .containsExactly(equivocation);
   }
 }

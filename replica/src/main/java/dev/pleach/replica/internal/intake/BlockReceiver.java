@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
  * Ingests the blocks that a peer delivers: decodes them, authenticates them, validates each block,
  * and commits the valid ones. Must be used only on the engine thread.
  */
-public final class DeliveryIntake implements PeerLink.BlockSink {
-  private static final Logger LOG = LoggerFactory.getLogger(DeliveryIntake.class);
+public final class BlockReceiver implements PeerLink.BlockSink {
+  private static final Logger LOG = LoggerFactory.getLogger(BlockReceiver.class);
   private static final String UNSUPPORTED = "unsupported version";
 
   private final LocalStore local;
@@ -52,28 +52,28 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   private final Committer committer;
 
   private final Function<ScopeId, Optional<ScopeAccess>> accessOf;
-  private final BlockJudge judge;
-  private final AwaitingParents awaitingParents;
-  private final AwaitingSignature awaitingSignature;
-  private final AtHand atHand;
-  private final DeliveryFaults faults = new DeliveryFaults();
+  private final BlockValidator validator;
+  private final OrphanBuffer orphans;
+  private final UnsignedBlockBuffer unsignedBlocks;
+  private final BufferedSignatures bufferedSignatures;
+  private final OrphanFloodDetector floodDetector = new OrphanFloodDetector();
 
-  public DeliveryIntake(
+  public BlockReceiver(
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,
       Committer committer,
-      AwaitingParents awaitingParents,
-      AwaitingSignature awaitingSignature,
-      KnownInvalid knownInvalid) {
+      OrphanBuffer orphans,
+      UnsignedBlockBuffer unsignedBlocks,
+      RejectionCache rejectionCache) {
     this(
         local,
         scopes,
         events,
         committer,
-        awaitingParents,
-        awaitingSignature,
-        knownInvalid,
+        orphans,
+        unsignedBlocks,
+        rejectionCache,
         scope -> scopes.find(scope).map(joined -> scopes.access(scope)));
   }
 
@@ -83,14 +83,14 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    * @param accessOf returns the access rules of a scope, or empty if blocks of the scope are not
    *     accepted
    */
-  public DeliveryIntake(
+  public BlockReceiver(
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,
       Committer committer,
-      AwaitingParents awaitingParents,
-      AwaitingSignature awaitingSignature,
-      KnownInvalid knownInvalid,
+      OrphanBuffer orphans,
+      UnsignedBlockBuffer unsignedBlocks,
+      RejectionCache rejectionCache,
       Function<ScopeId, Optional<ScopeAccess>> accessOf) {
     this.accessOf = accessOf;
     this.local = local;
@@ -98,10 +98,11 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
     this.events = events;
     this.committer = committer;
 
-    this.awaitingParents = awaitingParents;
-    this.awaitingSignature = awaitingSignature;
-    this.atHand = new AtHand(awaitingParents, awaitingSignature, local.vouchers()::contains);
-    this.judge = new BlockJudge(awaitingParents, knownInvalid);
+    this.orphans = orphans;
+    this.unsignedBlocks = unsignedBlocks;
+    this.bufferedSignatures =
+        new BufferedSignatures(orphans, unsignedBlocks, local.vouchers()::contains);
+    this.validator = new BlockValidator(orphans, rejectionCache);
   }
 
   /**
@@ -111,42 +112,43 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    * @param self the peer whose buffer capacity the blocks use
    */
   public void resume(PeerId self) {
-    Map<DocumentId, List<Cid>> vouchers = new LinkedHashMap<>();
+    Map<DocumentId, List<Cid>> descendants = new LinkedHashMap<>();
     local
         .rows()
         .forEachVoucher(
-            (id, cid) -> vouchers.computeIfAbsent(id, any -> new ArrayList<>()).add(cid));
-    vouchers.forEach((document, cids) -> resume(document, cids, self));
+            (id, cid) -> descendants.computeIfAbsent(id, any -> new ArrayList<>()).add(cid));
+    descendants.forEach((document, cids) -> resume(document, cids, self));
   }
 
   private void resume(DocumentId document, List<Cid> cids, PeerId self) {
     List<SignedBlock> blocks = new ArrayList<>();
-    cids.forEach(cid -> readable(document, cid).ifPresent(blocks::add));
+    cids.forEach(cid -> readIfIntact(document, cid).ifPresent(blocks::add));
     Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
     Optional<ScopeMembership> membership = name.flatMap(n -> scopes.find(n.scope()));
     if (membership.isPresent()) {
       blocks.sort(Comparator.comparing(SignedBlock::block, Block.TOPOLOGICAL));
       Set<Cid> authentic = new HashSet<>();
       blocks.forEach(signed -> authentic.add(signed.block().cid()));
-      WriteBatch unit = committer.newWriteBatch();
-      unit.addSignatureSource(atHand.vouchers(self, document, blocks, authentic));
+      WriteBatch batch = committer.newWriteBatch();
+      batch.addSignatureSource(
+          bufferedSignatures.descendantSearch(self, document, blocks, authentic));
       ScopeAccess access = scopes.access(membership.get().scopeId());
-      judge.take(unit, name.orElseThrow(), access, blocks, authentic, self);
-      committer.commit(unit, Optional.of(self));
+      validator.validate(batch, name.orElseThrow(), access, blocks, authentic, self);
+      committer.commit(batch, Optional.of(self));
     }
   }
 
   /** Drops the blocks from a peer that are not durable yet. */
-  public void forget(PeerId peer) {
-    awaitingParents.forget(peer);
-    awaitingSignature.forget(peer);
-    faults.forget(peer);
+  public void removePeer(PeerId peer) {
+    orphans.removePeer(peer);
+    unsignedBlocks.removePeer(peer);
+    floodDetector.removePeer(peer);
   }
 
   @Override
   public List<DeliveryResult> take(List<Delivery> deliveries, PeerId from) {
     List<DeliveryResult> results = new ArrayList<>();
-    Map<DocumentId, Judged> ready = new LinkedHashMap<>();
+    Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
     for (Delivery delivery : deliveries) {
       if (ready.containsKey(delivery.document())) {
         results.addAll(
@@ -159,12 +161,12 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
           results.add(DeliveryResult.stored(delivery.number(), 0)); // erased, so nothing is missing
           continue;
         }
-        judge(delivery, from)
+        validate(delivery, from)
             .ifPresentOrElse(
-                judged -> ready.put(delivery.document(), judged),
+                validated -> ready.put(delivery.document(), validated),
                 () -> results.add(DeliveryResult.refused(delivery.number())));
       } catch (RuntimeException e) {
-        results.add(refused(delivery, e));
+        results.add(refuse(delivery, e));
       }
     }
     results.addAll(store(ready.values(), from));
@@ -176,7 +178,7 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
    * Refuses a delivery whose processing failed. Other deliveries are not affected unless the store
    * has failed.
    */
-  private DeliveryResult refused(Delivery delivery, RuntimeException cause) {
+  private DeliveryResult refuse(Delivery delivery, RuntimeException cause) {
     // A member log adds its entries during validation, and those entries may not have been stored.
     accessOf.apply(delivery.scope()).ifPresent(ScopeAccess::onWriteFailed);
     if (cause instanceof CorruptDataException corrupt) {
@@ -188,128 +190,135 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
   }
 
   /** Writes the valid blocks durably with one disk sync. */
-  private List<DeliveryResult> store(Collection<Judged> judged, PeerId from) {
+  private List<DeliveryResult> store(Collection<ValidatedDelivery> validated, PeerId from) {
     try {
-      committer.write(judged.stream().map(Judged::unit).toList(), Optional.of(from));
-      return judged.stream().map(one -> settle(one, from)).toList();
+      committer.write(validated.stream().map(ValidatedDelivery::batch).toList(), Optional.of(from));
+      return validated.stream().map(one -> publish(one, from)).toList();
     } catch (RuntimeException e) {
-      return judged.stream().map(one -> refused(one.delivery(), e)).toList();
+      return validated.stream().map(one -> refuse(one.delivery(), e)).toList();
     } finally {
       committer.trim();
     }
   }
 
-  private DeliveryResult settle(Judged judged, PeerId from) {
+  private DeliveryResult publish(ValidatedDelivery validated, PeerId from) {
     try {
-      committer.publish(judged.unit(), Optional.of(from));
-      return resultOf(judged, from);
+      committer.publish(validated.batch(), Optional.of(from));
+      return resultOf(validated, from);
     } catch (RuntimeException e) {
-      return refused(judged.delivery(), e);
+      return refuse(validated.delivery(), e);
     }
   }
 
   @Override
   public List<SessionOutput.PeerFault> takeFaults(PeerId from) {
-    return faults.take(from);
+    return floodDetector.drainFaults(from);
   }
 
   /**
    * A delivery that has been validated and is ready to be stored.
    *
-   * @param mended the number of corrupt local blocks that the delivery has repaired
+   * @param repaired the number of corrupt local blocks that the delivery has repaired
    */
-  private record Judged(
+  private record ValidatedDelivery(
       Delivery delivery,
       List<Rejection> malformed,
-      int mended,
-      BlockJudge.Report report,
-      WriteBatch unit) {}
+      int repaired,
+      BlockValidator.Report report,
+      WriteBatch batch) {}
 
   /**
    * Validates a delivery. Returns empty if blocks of the document are not accepted here, or cannot
    * be validated yet.
    */
-  private Optional<Judged> judge(Delivery delivery, PeerId from) {
-    Optional<ScopeAccess> place = accessOf.apply(delivery.scope());
-    WriteBatch judged = committer.newWriteBatch();
+  private Optional<ValidatedDelivery> validate(Delivery delivery, PeerId from) {
+    Optional<ScopeAccess> scopeAccess = accessOf.apply(delivery.scope());
+    WriteBatch validated = committer.newWriteBatch();
     Optional<DocumentName> name =
-        judged
+        validated
             .entry(delivery.document())
             .map(DocumentRows.Entry::name)
             .or(delivery::name)
             .filter(known -> known.scope().equals(delivery.scope()));
-    if (place.isEmpty() || name.isEmpty()) {
+    if (scopeAccess.isEmpty() || name.isEmpty()) {
       return Optional.empty();
     }
     List<Rejection> malformed = new ArrayList<>();
     List<SignedBlock> received = new ArrayList<>();
     delivery.records().forEach(record -> decode(record, received, malformed));
-    ScopeAccess access = place.get();
+    ScopeAccess access = scopeAccess.get();
     if (!received.stream().allMatch(one -> access.canValidate(one.block(), from.key()))) {
       return Optional.empty(); // the delivery is repeated once the member log has arrived
     }
     DocumentId document = delivery.document();
     Set<Cid> authentic =
-        AuthenticBlocks.of(
-            received, atHand::isVouched, cid -> checkedBefore(judged, document, cid));
+        BlockAuthenticator.authenticate(
+            received,
+            bufferedSignatures::isAuthenticated,
+            cid -> findVerified(validated, document, cid));
     List<SignedBlock> passed =
         delivery.origin() == Delivery.Origin.PUSH
             ? received
-            : awaitingSignature.pass(from, document, received, authentic);
-    List<Cid> mended = local.damage().mend(document, passed, authentic);
-    List<SignedBlock> news = new ArrayList<>(passed);
-    mended.forEach(
-        cid -> awaitingParents.takeWaitingFor(cid).forEach(one -> news.add(one.block())));
-    news.subList(passed.size(), news.size()).forEach(one -> authentic.add(one.block().cid()));
+            : unsignedBlocks.offer(from, document, received, authentic);
+    List<Cid> repaired = local.damage().mend(document, passed, authentic);
+    List<SignedBlock> candidates = new ArrayList<>(passed);
+    repaired.forEach(
+        cid -> orphans.takeWaitingFor(cid).forEach(one -> candidates.add(one.block())));
+    candidates
+        .subList(passed.size(), candidates.size())
+        .forEach(one -> authentic.add(one.block().cid()));
     if (local.damage().lacksPack(document)) {
-      news.clear(); // the blocks are sent again once the stored blocks are known
+      candidates.clear(); // the blocks are sent again once the stored blocks are known
     }
-    judged.addSignatureSource(atHand.vouchers(from, document, news, authentic));
-    BlockJudge.Report report = judge.take(judged, name.get(), access, news, authentic, from);
-    WriteBatch unit = judged.withoutUnauthenticated();
-    committer.prepare(unit);
-    return Optional.of(new Judged(delivery, malformed, mended.size(), report, unit));
+    validated.addSignatureSource(
+        bufferedSignatures.descendantSearch(from, document, candidates, authentic));
+    BlockValidator.Report report =
+        validator.validate(validated, name.get(), access, candidates, authentic, from);
+    WriteBatch batch = validated.withoutUnauthenticated();
+    committer.prepare(batch);
+    return Optional.of(new ValidatedDelivery(delivery, malformed, repaired.size(), report, batch));
   }
 
-  private DeliveryResult resultOf(Judged judged, PeerId from) {
-    WriteBatch unit = judged.unit();
-    if (!unit.addedSignatureBlocks().isEmpty()) {
-      awaitingParents.excuse(from); // the peer sends signed descendants ahead of their ancestors
+  private DeliveryResult resultOf(ValidatedDelivery validated, PeerId from) {
+    WriteBatch batch = validated.batch();
+    if (!batch.addedSignatureBlocks().isEmpty()) {
+      orphans.resetEvictionCount(
+          from); // the peer sends signed descendants ahead of their ancestors
     }
-    faults.thrownOut(from, awaitingParents.thrownOut(from));
-    List<Rejection> rejected = new ArrayList<>(judged.malformed());
-    judged.report().rejected().stream()
-        .filter(one -> !unit.storesAsSignatureBlock(one))
+    floodDetector.recordEvictions(from, orphans.evictionCount(from));
+    List<Rejection> rejected = new ArrayList<>(validated.malformed());
+    validated.report().rejected().stream()
+        .filter(one -> !batch.storesAsSignatureBlock(one))
         .forEach(rejected::add);
     if (!rejected.isEmpty()) {
       events.report(
           Problem.of(Problem.Kind.BLOCKS_REJECTED, rejected.get(0).reason())
               .withPeer(from, Direction.PULL)
-              .withDocument(judged.delivery().scope(), judged.delivery().document())
+              .withDocument(validated.delivery().scope(), validated.delivery().document())
               .withCount(rejected.size()));
     }
-    int added = unit.blockCount() - unit.addedSignatureBlocks().size() + judged.mended();
+    int added = batch.blockCount() - batch.addedSignatureBlocks().size() + validated.repaired();
     return new DeliveryResult(
-        judged.delivery().number(), added, missing(judged.report()), rejected, false);
+        validated.delivery().number(), added, missing(validated.report()), rejected, false);
   }
 
-  private static List<Cid> missing(BlockJudge.Report report) {
+  private static List<Cid> missing(BlockValidator.Report report) {
     return report.missing().stream().limit(DeliveryResult.MISSING_MAX).toList();
   }
 
   /**
    * Returns the stored or buffered block with a CID. Such a block has already been authenticated.
    */
-  private Optional<SignedBlock> checkedBefore(WriteBatch unit, DocumentId document, Cid cid) {
-    Optional<SignedBlock> waiting = awaitingParents.find(cid);
+  private Optional<SignedBlock> findVerified(WriteBatch batch, DocumentId document, Cid cid) {
+    Optional<SignedBlock> waiting = orphans.find(cid);
     return waiting.isPresent()
-            || unit.entry(document).isEmpty()
+            || batch.entry(document).isEmpty()
             || !local.blocks().contains(document, cid)
         ? waiting
-        : readable(document, cid);
+        : readIfIntact(document, cid);
   }
 
-  private Optional<SignedBlock> readable(DocumentId document, Cid cid) {
+  private Optional<SignedBlock> readIfIntact(DocumentId document, Cid cid) {
     try {
       return local.blocks().get(document, cid);
     } catch (CorruptDataException e) {
@@ -321,10 +330,10 @@ public final class DeliveryIntake implements PeerLink.BlockSink {
       PackRecord record, List<SignedBlock> blocks, List<Rejection> malformed) {
     Decoded<Block> decoded = record.block();
     decoded.value().ifPresent(block -> blocks.add(new SignedBlock(block, record.signature())));
-    decoded.refusal().ifPresent(reason -> malformed.add(refusal(reason)));
+    decoded.refusal().ifPresent(reason -> malformed.add(toRejection(reason)));
   }
 
-  private static Rejection refusal(String reason) {
+  private static Rejection toRejection(String reason) {
     return reason.startsWith(UNSUPPORTED)
         ? new Rejection.Unsupported(reason)
         : new Rejection.Malformed(reason);

@@ -34,13 +34,13 @@ import java.util.TreeSet;
  * <p>This class does not write to the store. It adds accepted blocks to a {@link WriteBatch}. Must
  * be used only on the engine thread.
  */
-public final class BlockJudge {
-  private final AwaitingParents awaitingParents;
-  private final KnownInvalid knownInvalid;
+public final class BlockValidator {
+  private final OrphanBuffer orphans;
+  private final RejectionCache rejectionCache;
 
-  public BlockJudge(AwaitingParents awaitingParents, KnownInvalid knownInvalid) {
-    this.awaitingParents = awaitingParents;
-    this.knownInvalid = knownInvalid;
+  public BlockValidator(OrphanBuffer orphans, RejectionCache rejectionCache) {
+    this.orphans = orphans;
+    this.rejectionCache = rejectionCache;
   }
 
   /** The validation results for one delivery. */
@@ -79,24 +79,24 @@ public final class BlockJudge {
    * @param authentic the CIDs of the blocks that a signature covers, directly or through {@code
    *     back} links
    */
-  public Report take(
-      WriteBatch unit,
+  public Report validate(
+      WriteBatch batch,
       DocumentName name,
       ScopeAccess access,
       List<SignedBlock> blocks,
       Set<Cid> authentic,
       PeerId sender) {
     Report report = new Report();
-    Trial trial = new Trial(unit, name, access, sender, report);
+    Validation validation = new Validation(batch, name, access, sender, report);
     for (SignedBlock block : blocks) {
-      trial.judge(block, authentic.contains(block.block().cid()));
+      validation.validateBlock(block, authentic.contains(block.block().cid()));
     }
     return report;
   }
 
   /** The state of the validation of one delivery. */
-  private final class Trial {
-    private final WriteBatch unit;
+  private final class Validation {
+    private final WriteBatch batch;
     private final DocumentName name;
     private final DocumentId document;
     private final ScopeAccess access;
@@ -104,10 +104,11 @@ public final class BlockJudge {
     private final Report report;
 
     /** The blocks from the orphan buffer that other peers had sent. */
-    private final Set<Cid> ofOthers = new HashSet<>();
+    private final Set<Cid> fromOtherPeers = new HashSet<>();
 
-    Trial(WriteBatch unit, DocumentName name, ScopeAccess access, PeerId sender, Report report) {
-      this.unit = unit;
+    Validation(
+        WriteBatch batch, DocumentName name, ScopeAccess access, PeerId sender, Report report) {
+      this.batch = batch;
       this.name = name;
       this.document = name.documentId();
       this.access = access;
@@ -115,35 +116,33 @@ public final class BlockJudge {
       this.report = report;
     }
 
-    void judge(SignedBlock signed, boolean authentic) {
+    void validateBlock(SignedBlock signed, boolean authentic) {
       Cid cid = signed.block().cid();
-      boolean isHere = unit.contains(document, cid) || awaitingParents.contains(cid);
-      if (isHere || unit.isUnreadable(signed.block())) {
+      boolean isKnown = batch.contains(document, cid) || orphans.contains(cid);
+      if (isKnown || batch.isUnreadable(signed.block())) {
         report.duplicates++;
         return;
       }
-      Optional<Rejection> verdict = verdictAtSight(signed, authentic);
-      if (verdict.isPresent()) {
-        reject(cid, verdict.get());
+      Optional<Rejection> rejection = checkWithoutParents(signed, authentic);
+      if (rejection.isPresent()) {
+        reject(cid, rejection.get());
         return;
       }
       List<Cid> missing =
-          signed.block().links().stream().filter(link -> !unit.contains(document, link)).toList();
+          signed.block().links().stream().filter(link -> !batch.contains(document, link)).toList();
       if (missing.isEmpty()) {
-        enter(signed);
+        acceptWithDescendants(signed);
       } else {
-        awaitingParents.add(signed, sender, missing);
-        missing.stream()
-            .filter(link -> !awaitingParents.contains(link))
-            .forEach(report.missing::add);
+        orphans.add(signed, sender, missing);
+        missing.stream().filter(link -> !orphans.contains(link)).forEach(report.missing::add);
       }
     }
 
     /** Runs the checks that do not need the block's parents. */
-    private Optional<Rejection> verdictAtSight(SignedBlock signed, boolean authentic) {
+    private Optional<Rejection> checkWithoutParents(SignedBlock signed, boolean authentic) {
       Block block = signed.block();
       Cid cid = block.cid();
-      Optional<Rejection> known = knownInvalid.of(cid);
+      Optional<Rejection> known = rejectionCache.find(cid);
       if (known.isPresent()) {
         return known;
       }
@@ -151,7 +150,7 @@ public final class BlockJudge {
         return Optional.of(new Rejection.WrongDocument(cid));
       }
       for (Cid link : block.links()) {
-        if (knownInvalid.of(link).isPresent()) {
+        if (rejectionCache.find(link).isPresent()) {
           return Optional.of(new Rejection.RejectedAncestor(cid, link));
         }
       }
@@ -166,53 +165,53 @@ public final class BlockJudge {
      * Validates and accepts a block whose links are all present, and then the blocks that waited
      * for it.
      */
-    private void enter(SignedBlock first) {
+    private void acceptWithDescendants(SignedBlock first) {
       ArrayDeque<SignedBlock> ready = new ArrayDeque<>();
       ready.add(first);
       while (!ready.isEmpty()) {
         SignedBlock signed = ready.remove();
-        Optional<Rejection> verdict = verdictOnParents(signed.block());
-        if (verdict.isPresent()) {
-          reject(signed.block().cid(), verdict.get());
+        Optional<Rejection> rejection = checkWithParents(signed.block());
+        if (rejection.isPresent()) {
+          reject(signed.block().cid(), rejection.get());
         } else {
-          unit.add(name, signed);
+          batch.add(name, signed);
           access.onAccepted(signed.block());
           report.accepted++;
           report.missing.remove(signed.block().cid());
-          ready.addAll(released(signed.block().cid()));
+          ready.addAll(releaseOrphans(signed.block().cid()));
         }
       }
     }
 
-    private List<AwaitingParents.Entry> taken(Cid cid) {
-      List<AwaitingParents.Entry> waited = awaitingParents.takeWaitingFor(cid);
+    private List<OrphanBuffer.Entry> takeOrphans(Cid cid) {
+      List<OrphanBuffer.Entry> waited = orphans.takeWaitingFor(cid);
       waited.stream()
           .filter(entry -> !entry.sender().equals(sender))
-          .forEach(entry -> ofOthers.add(entry.cid()));
+          .forEach(entry -> fromOtherPeers.add(entry.cid()));
       return waited;
     }
 
-    private List<SignedBlock> released(Cid cid) {
+    private List<SignedBlock> releaseOrphans(Cid cid) {
       List<SignedBlock> ready = new ArrayList<>();
-      for (AwaitingParents.Entry entry : taken(cid)) {
+      for (OrphanBuffer.Entry entry : takeOrphans(cid)) {
         List<Cid> missing =
             entry.block().block().links().stream()
-                .filter(link -> !unit.contains(document, link))
+                .filter(link -> !batch.contains(document, link))
                 .toList();
         if (missing.isEmpty()) {
           ready.add(entry.block());
         } else {
-          awaitingParents.add(entry.block(), entry.sender(), missing);
+          orphans.add(entry.block(), entry.sender(), missing);
         }
       }
       return ready;
     }
 
-    private Optional<Rejection> verdictOnParents(Block block) {
-      Optional<Rejection> broken =
-          BlockStructure.check(block, link -> unit.block(document, link).orElseThrow());
-      if (broken.isPresent()) {
-        return broken;
+    private Optional<Rejection> checkWithParents(Block block) {
+      Optional<Rejection> violation =
+          BlockStructure.check(block, link -> batch.block(document, link).orElseThrow());
+      if (violation.isPresent()) {
+        return violation;
       }
       return access.isAllowed(block)
           ? Optional.empty()
@@ -223,25 +222,25 @@ public final class BlockJudge {
      * Records a rejection. The sender is notified only of its own blocks, not of descendants that
      * other peers sent.
      */
-    private void refuse(Cid cid, Rejection rejection) {
-      knownInvalid.add(cid, rejection);
-      if (!ofOthers.contains(cid)) {
+    private void recordRejection(Cid cid, Rejection rejection) {
+      rejectionCache.add(cid, rejection);
+      if (!fromOtherPeers.contains(cid)) {
         report.rejected.add(rejection);
       }
     }
 
     /** Rejects a block. A permanent rejection also applies to the block's buffered descendants. */
     private void reject(Cid cid, Rejection rejection) {
-      refuse(cid, rejection);
+      recordRejection(cid, rejection);
       if (!rejection.isLasting()) {
         return;
       }
-      ArrayDeque<Cid> condemned = new ArrayDeque<>(List.of(cid));
-      while (!condemned.isEmpty()) {
-        Cid ancestor = condemned.remove();
-        for (AwaitingParents.Entry entry : taken(ancestor)) {
-          refuse(entry.cid(), new Rejection.RejectedAncestor(entry.cid(), ancestor));
-          condemned.add(entry.cid());
+      ArrayDeque<Cid> rejectedQueue = new ArrayDeque<>(List.of(cid));
+      while (!rejectedQueue.isEmpty()) {
+        Cid ancestor = rejectedQueue.remove();
+        for (OrphanBuffer.Entry entry : takeOrphans(ancestor)) {
+          recordRejection(entry.cid(), new Rejection.RejectedAncestor(entry.cid(), ancestor));
+          rejectedQueue.add(entry.cid());
         }
       }
     }
