@@ -2,8 +2,8 @@ package dev.pleach.replica;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.ledger.Collector;
-import dev.pleach.replica.internal.ledger.Hold;
+import dev.pleach.replica.internal.ledger.AttachmentGc;
+import dev.pleach.replica.internal.ledger.ChunkLease;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.HashMap;
@@ -31,13 +31,13 @@ import java.util.concurrent.CompletionStage;
 public final class ChunkSets {
   private final EngineExecutor executor;
   private final ChunkTable table;
-  private final Collector collector;
+  private final AttachmentGc collector;
   private final List<StorageWorker> storages;
 
   ChunkSets(
       EngineExecutor executor,
       ChunkTable table,
-      Collector collector,
+      AttachmentGc collector,
       List<StorageWorker> storages) {
     this.executor = executor;
     this.table = table;
@@ -47,7 +47,7 @@ public final class ChunkSets {
 
   /** Acquires a lease on the chunk set with the given id. */
   public ChunkHold hold(Digest id, ChunkHold.Purpose purpose) {
-    Hold lease = collector.hold(id, purpose);
+    ChunkLease lease = collector.acquireLease(id, purpose);
     return new ChunkHold() {
       @Override
       public CompletionStage<List<Digest>> put(List<byte[]> chunks) {
@@ -82,7 +82,7 @@ public final class ChunkSets {
    * there is no limit.
    */
   public CompletionStage<Boolean> hasRoomFor(long bytes) {
-    return executor.call(() -> collector.hasRoomFor(bytes));
+    return executor.call(() -> collector.hasCapacityFor(bytes));
   }
 
   /**

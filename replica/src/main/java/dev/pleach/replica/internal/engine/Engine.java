@@ -65,7 +65,7 @@ import dev.pleach.replica.internal.intake.OrphanBuffer;
 import dev.pleach.replica.internal.intake.QuotaEnforcer;
 import dev.pleach.replica.internal.intake.RejectionCache;
 import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
-import dev.pleach.replica.internal.ledger.Collector;
+import dev.pleach.replica.internal.ledger.AttachmentGc;
 import dev.pleach.replica.internal.migration.FormerStates;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.peers.PeerClocks;
@@ -137,7 +137,7 @@ public final class Engine {
   private final AuthorizationReevaluator authorization;
   private final MembershipChangeHandler members;
   private final ErasureApplier erasures;
-  private Optional<Collector> attachmentGc = Optional.empty();
+  private Optional<AttachmentGc> attachmentGc = Optional.empty();
 
   public Engine(ReplicaPorts ports, EngineExecutor executor, ReplicaOptions options) {
     this.ports = ports;
@@ -427,12 +427,12 @@ public final class Engine {
   }
 
   /** Starts the garbage collection of the chunks that documents refer to. */
-  public Collector startAttachmentGc(ChunkSet.Finder finder, OptionalLong limit) {
+  public AttachmentGc startAttachmentGc(ChunkSet.Finder finder, OptionalLong limit) {
     if (attachmentGc.isPresent()) {
       throw new IllegalStateException("the chunk sets are already open");
     }
-    Collector created =
-        new Collector(ports, jobs, local, scopes, histories, this::readLatest, finder, limit);
+    AttachmentGc created =
+        new AttachmentGc(ports, jobs, local, scopes, histories, this::readLatest, finder, limit);
     attachmentGc = Optional.of(created);
     events.listen(created);
     return created;
@@ -684,7 +684,7 @@ public final class Engine {
     replicators.close();
     links.close();
     fetches.close();
-    attachmentGc.ifPresent(Collector::close);
+    attachmentGc.ifPresent(AttachmentGc::close);
     changes.close();
 
     members.close();

@@ -42,37 +42,37 @@ import org.slf4j.LoggerFactory;
  * <p>Must be used only on the engine thread, except for the methods for leases and {@link
  * #isErased}.
  */
-public final class Collector implements ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(Collector.class);
+public final class AttachmentGc implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(AttachmentGc.class);
 
   /**
    * The delay before the reference counts are updated, so that the changes in this period share one
    * batch.
    */
-  private static final Duration LOOK_AFTER = Duration.ofSeconds(1);
+  private static final Duration UPDATE_DELAY = Duration.ofSeconds(1);
 
-  private static final Duration FIRST_SWEEP = Duration.ofMinutes(1);
-  private static final Duration NEXT_SWEEP = Duration.ofMinutes(15);
+  private static final Duration FIRST_SWEEP_DELAY = Duration.ofMinutes(1);
+  private static final Duration SWEEP_INTERVAL = Duration.ofMinutes(15);
 
   private record Job(BackgroundJob work, CompletableFuture<Void> done) {}
 
-  private final Scheduler lane;
+  private final Scheduler scheduler;
   private final Ticker ticker;
-  private final Ledger ledger;
-  private final Members members;
-  private final Namers namers;
-  private final Sweeps sweeps;
+  private final ChunkRefCounts refCounts;
+  private final ChunkSetIndex chunkSets;
+  private final ChunkReferrers referrers;
+  private final AttachmentSweeper sweeper;
   private final boolean hasLimit;
-  private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkLease> leases = ConcurrentHashMap.newKeySet();
   private final Deque<Job> jobs = new ArrayDeque<>();
 
   /** The chunk sets that were read since their last use was persisted, most recent last. */
-  private final Set<Digest> read = new LinkedHashSet<>();
+  private final Set<Digest> recentlyRead = new LinkedHashSet<>();
 
   private Scheduler.Cancellation nextSweep;
   private final JobRunner.Handle runner;
-  private boolean isLookDue;
-  private boolean isRoomDue;
+  private boolean isUpdateScheduled;
+  private boolean isEvictionPending;
   private boolean isClosed;
 
   /**
@@ -81,7 +81,7 @@ public final class Collector implements ReplicaEvents.Listener {
    * @param states returns the state of a document in the cheapest available way
    * @param limit the maximum size of the store in bytes
    */
-  public Collector(
+  public AttachmentGc(
       ReplicaPorts ports,
       JobRunner jobRunner,
       LocalStore local,
@@ -90,16 +90,16 @@ public final class Collector implements ReplicaEvents.Listener {
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder,
       OptionalLong limit) {
-    lane = ports.scheduler();
+    scheduler = ports.scheduler();
     ticker = ports.ticker();
-    ledger = new Ledger(ports.store(), ticker);
-    members = new Members(ledger, new ChunkTable(ports.store()));
-    namers = new Namers(ledger, members, local, scopes, histories, states, finder);
-    sweeps = new Sweeps(ports.store(), ledger, members, holds, limit);
+    refCounts = new ChunkRefCounts(ports.store(), ticker);
+    chunkSets = new ChunkSetIndex(refCounts, new ChunkTable(ports.store()));
+    referrers = new ChunkReferrers(refCounts, chunkSets, local, scopes, histories, states, finder);
+    sweeper = new AttachmentSweeper(ports.store(), refCounts, chunkSets, leases, limit);
     hasLimit = limit.isPresent();
     runner = jobRunner.register(JobRunner.Policy.CONTINUOUS, this::step);
-    nextSweep = lane.runAfter(FIRST_SWEEP, () -> sweep(true));
-    lookSoon();
+    nextSweep = scheduler.runAfter(FIRST_SWEEP_DELAY, () -> sweep(true));
+    scheduleUpdate();
   }
 
   // ---- events
@@ -107,137 +107,143 @@ public final class Collector implements ReplicaEvents.Listener {
   @Override
   public void changed(ChangeEvent change) {
     switch (change.cause()) {
-      case COMMITTED -> namers.committed(change.scope(), change.document(), change.added());
-      case ERASED, DISCARDED -> change.documents().forEach(namers::moved);
-      case REPAIRED, REEVALUATED -> namers.again(change.document());
+      case COMMITTED -> referrers.onCommitted(change.scope(), change.document(), change.added());
+      case ERASED, DISCARDED -> change.documents().forEach(referrers::onChanged);
+      case REPAIRED, REEVALUATED -> referrers.rescan(change.document());
       case RELEASED,
           REPLACED -> {} // References are counted in the latest state, whether visible or not.
     }
-    lookSoon();
+    scheduleUpdate();
   }
 
   @Override
   public void removing(DocumentName document) {
-    namers.removing(document);
+    referrers.beforeRemoval(document);
   }
 
   @Override
   public void chunksRestored() {
-    namers.lookAtAll();
-    lookSoon();
+    referrers.rescanAll();
+    scheduleUpdate();
   }
 
-  public Hold hold(Digest id, ChunkHold.Purpose purpose) {
-    Hold hold = new Hold(id, purpose, ticker);
-    holds.add(hold);
+  public ChunkLease acquireLease(Digest id, ChunkHold.Purpose purpose) {
+    ChunkLease lease = new ChunkLease(id, purpose, ticker);
+    leases.add(lease);
     if (purpose == ChunkHold.Purpose.READ) {
-      lane.run(
+      scheduler.run(
           () -> {
-            read.remove(id);
-            read.add(id);
+            recentlyRead.remove(id);
+            recentlyRead.add(id);
           });
     }
-    return hold;
+    return lease;
   }
 
-  public void release(Hold hold) {
-    if (holds.remove(hold) && hasLimit) {
-      lane.run(this::lookSoon);
+  public void release(ChunkLease lease) {
+    if (leases.remove(lease) && hasLimit) {
+      scheduler.run(this::scheduleUpdate);
     }
   }
 
-  public void put(Hold hold, List<Digest> names, List<byte[]> chunks) {
-    hold.renew();
-    members.put(hold, names, chunks);
-    namers.chunksCame();
-    lookSoon();
+  public void put(ChunkLease lease, List<Digest> hashes, List<byte[]> chunks) {
+    lease.renew();
+    chunkSets.put(lease, hashes, chunks);
+    referrers.onChunksStored();
+    scheduleUpdate();
   }
 
   // ---- queries and commands
 
   public RoomUsage usage() {
     try {
-      namers.step(); // so that the result includes the caller's latest changes
+      referrers.step(); // so that the result includes the caller's latest changes
     } catch (StoreException e) {
       LOG.debug("cannot update the disk usage; reporting the previous values", e);
     }
-    return sweeps.usage();
+    return sweeper.usage();
   }
 
-  public boolean hasRoomFor(long bytes) {
-    return sweeps.hasRoomFor(bytes);
+  public boolean hasCapacityFor(long bytes) {
+    return sweeper.hasCapacityFor(bytes);
   }
 
   public boolean isErased(Digest id) {
     try {
-      return ledger.find(id).filter(set -> set.isAny(SetRow.ERASED)).isPresent();
+      return refCounts.find(id).filter(set -> set.hasAnyFlag(ChunkSetRow.ERASED)).isPresent();
     } catch (CorruptDataException e) {
       return false; // an attachment that is corrupt here may still be read from peers
     }
   }
 
   public CompletableFuture<Void> collect() {
-    return begin(BackgroundJob.inOrder(List.of(checking(), sweeps.unnamed(true), makingRoom())));
+    return submit(
+        BackgroundJob.inOrder(
+            List.of(recheckReferencesJob(), sweeper.deleteUnreferencedJob(true), evictionJob())));
   }
 
   public CompletableFuture<Void> erase(ChunkSet set) {
-    Ledger.Edit edit = ledger.edit();
-    edit.set(set.id()).set(SetRow.ERASED);
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    edit.rowFor(set.id()).setFlags(ChunkSetRow.ERASED);
     edit.write();
-    members.adoptIfHere(set);
-    return begin(() -> !sweeps.deleteSome(set.id()));
+    chunkSets.adoptIfStored(set);
+    return submit(() -> !sweeper.deleteSome(set.id()));
   }
 
   // ---- steps
 
-  private BackgroundJob checking() {
+  private BackgroundJob recheckReferencesJob() {
     return BackgroundJob.inOrder(
         List.of(
-            BackgroundJob.scanning(from -> namers.check(Namers.NAMED, from)),
-            BackgroundJob.scanning(from -> namers.check(Namers.UNREAD, from))));
+            BackgroundJob.scanning(
+                from -> referrers.recheckPage(ChunkReferrers.REFERENCES_TABLE, from)),
+            BackgroundJob.scanning(
+                from -> referrers.recheckPage(ChunkReferrers.UNREADABLE_TABLE, from))));
   }
 
-  private BackgroundJob makingRoom() {
-    BackgroundJob work = sweeps.makingRoom();
-    boolean[] isBegun = {false};
+  private BackgroundJob evictionJob() {
+    BackgroundJob work = sweeper.evictionJob();
+    boolean[] isStarted = {false};
     return () -> {
-      if (!isBegun[0] && sweeps.isCrowded()) {
-        isBegun[0] = true;
-        writeDown();
+      if (!isStarted[0] && sweeper.needsEviction()) {
+        isStarted[0] = true;
+        persistUsage();
       }
-      return isBegun[0] && work.step();
+      return isStarted[0] && work.step();
     };
   }
 
-  private void lookSoon() {
-    if (!isLookDue && !isClosed && (hasLimit || namers.isBehind())) {
-      isLookDue = true;
-      var unused = lane.runAfter(LOOK_AFTER, this::look);
+  private void scheduleUpdate() {
+    if (!isUpdateScheduled && !isClosed && (hasLimit || referrers.isBehind())) {
+      isUpdateScheduled = true;
+      var unused = scheduler.runAfter(UPDATE_DELAY, this::update);
     }
   }
 
-  private void look() {
-    isLookDue = false;
-    if (hasLimit && !isRoomDue) {
-      isRoomDue = true;
-      var unused = begin(makingRoom()).whenComplete((done, failure) -> isRoomDue = false);
+  private void update() {
+    isUpdateScheduled = false;
+    if (hasLimit && !isEvictionPending) {
+      isEvictionPending = true;
+      var unused = submit(evictionJob()).whenComplete((done, failure) -> isEvictionPending = false);
     }
-    stepSoon();
+    startIfNeeded();
   }
 
   /** Starts a periodic sweep. The first sweep also finds work that a crash has left unfinished. */
   private void sweep(boolean isFirst) {
-    nextSweep = lane.runAfter(NEXT_SWEEP, () -> sweep(false));
-    holds.stream().filter(Hold::isLeft).forEach(this::forget);
-    BackgroundJob unnamed = sweeps.unnamed(false);
+    nextSweep = scheduler.runAfter(SWEEP_INTERVAL, () -> sweep(false));
+    leases.stream().filter(ChunkLease::isExpired).forEach(this::expireLease);
+    BackgroundJob unreferenced = sweeper.deleteUnreferencedJob(false);
     var unused =
-        begin(
+        submit(
             BackgroundJob.inOrder(
                 List.of(
-                    isFirst ? checking() : () -> false,
-                    () -> (isFirst || ledger.totals().unnamedBytes() != 0) && unnamed.step(),
+                    isFirst ? recheckReferencesJob() : () -> false,
+                    () ->
+                        (isFirst || refCounts.totals().unreferencedBytes() != 0)
+                            && unreferenced.step(),
                     () -> {
-                      writeDown();
+                      persistUsage();
                       return false;
                     })));
   }
@@ -246,30 +252,30 @@ public final class Collector implements ReplicaEvents.Listener {
    * Removes an expired lease. A lease for writing stays valid: a locally created attachment that
    * was never referenced is never deleted, so its writer may take any amount of time.
    */
-  private void forget(Hold hold) {
-    hold.isBroken |= hold.purpose != ChunkHold.Purpose.PUT;
-    holds.remove(hold);
+  private void expireLease(ChunkLease lease) {
+    lease.isInvalidated |= lease.purpose != ChunkHold.Purpose.PUT;
+    leases.remove(lease);
   }
 
-  private CompletableFuture<Void> begin(BackgroundJob work) {
+  private CompletableFuture<Void> submit(BackgroundJob work) {
     if (isClosed) {
       return CompletableFuture.failedFuture(new ReplicaClosedException());
     }
     Job job = new Job(work, new CompletableFuture<>());
     jobs.add(job);
-    stepSoon();
+    startIfNeeded();
     return job.done();
   }
 
   private boolean isBehind() {
-    return namers.isBehind() || members.isAdopting();
+    return referrers.isBehind() || chunkSets.isAdopting();
   }
 
   private boolean hasWork() {
     return isBehind() || !jobs.isEmpty();
   }
 
-  private void stepSoon() {
+  private void startIfNeeded() {
     if (hasWork()) {
       runner.start();
     }
@@ -278,10 +284,10 @@ public final class Collector implements ReplicaEvents.Listener {
   /** Runs one step. Work that fails is retried with the next commit or sweep. */
   private boolean step() {
     try {
-      if (members.isAdopting()) {
-        members.adoptSome();
-      } else if (namers.isBehind()) {
-        namers.step();
+      if (chunkSets.isAdopting()) {
+        chunkSets.adoptSome();
+      } else if (referrers.isBehind()) {
+        referrers.step();
       }
       if (!isBehind() && !jobs.isEmpty() && !jobs.element().work().step()) {
         jobs.removeFirst().done().complete(null);
@@ -307,20 +313,20 @@ public final class Collector implements ReplicaEvents.Listener {
    * Persists the values that do not justify a batch of their own: last uses, scan progress and
    * uptime.
    */
-  private void writeDown() {
-    Ledger.Totals totals = ledger.totals();
-    Ledger.Edit edit = ledger.edit();
+  private void persistUsage() {
+    ChunkRefCounts.Totals totals = refCounts.totals();
+    ChunkRefCounts.Edit edit = refCounts.edit();
     long uses = totals.uses();
-    for (Digest id : read) {
-      edit.set(id).used = ++uses;
+    for (Digest id : recentlyRead) {
+      edit.rowFor(id).lastUse = ++uses;
     }
-    namers.progress().ifPresent(edit::add);
-    if (totals.unnamedBytes() > 0) {
-      edit.writeAnyway();
+    referrers.progressRecord().ifPresent(edit::add);
+    if (totals.unreferencedBytes() > 0) {
+      edit.forceWrite();
     } else {
       edit.write();
     }
-    read.clear();
+    recentlyRead.clear();
   }
 
   public void close() {
@@ -328,8 +334,8 @@ public final class Collector implements ReplicaEvents.Listener {
     nextSweep.cancel();
     failJobs(new ReplicaClosedException());
     try {
-      namers.step();
-      writeDown();
+      referrers.step();
+      persistUsage();
     } catch (StoreException e) {
       LOG.debug("the next start will scan these documents for attachments", e);
     }

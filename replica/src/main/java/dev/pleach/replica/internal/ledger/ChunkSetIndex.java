@@ -25,13 +25,13 @@ import java.util.Set;
  *       length (4)
  * </ul>
  */
-final class Members {
-  private static final String MEMBERS = StoreSchema.Tables.ATTACHMENT_CHUNKS;
+final class ChunkSetIndex {
+  private static final String TABLE = StoreSchema.Tables.ATTACHMENT_CHUNKS;
 
   /** The number of chunks that are deleted in one batch: 64 MB. */
   private static final int DELETED_PER_STEP = 1_024;
 
-  private final Ledger ledger;
+  private final ChunkRefCounts refCounts;
   private final ChunkTable table;
 
   /**
@@ -40,43 +40,43 @@ final class Members {
    */
   private final Map<Digest, Deque<ChunkSet.Part>> adopting = new LinkedHashMap<>();
 
-  Members(Ledger ledger, ChunkTable table) {
-    this.ledger = ledger;
+  ChunkSetIndex(ChunkRefCounts refCounts, ChunkTable table) {
+    this.refCounts = refCounts;
     this.table = table;
   }
 
   /** Writes chunks of a set. A chunk that is already stored remains assigned to its current set. */
-  void put(Hold hold, List<Digest> names, List<byte[]> chunks) {
-    Ledger.Edit edit = ledger.edit();
-    SetRow set = edit.set(hold.id);
-    if (hold.isBroken || set.isAny(SetRow.GOING | SetRow.ERASED)) {
+  void put(ChunkLease lease, List<Digest> hashes, List<byte[]> chunks) {
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    ChunkSetRow set = edit.rowFor(lease.id);
+    if (lease.isInvalidated || set.hasAnyFlag(ChunkSetRow.DELETING | ChunkSetRow.ERASED)) {
       throw new StoreException("it was erased here, or evicted to free disk space");
     }
     long number = table.lastNumber();
     Set<Digest> seen = new HashSet<>();
-    for (int i = 0; i < names.size(); i++) {
-      Digest name = names.get(i);
-      if (seen.add(name) && table.find(name).isEmpty()) {
-        ChunkTable.rows(name, chunks.get(i), ++number).forEach(edit::add);
-        add(edit, hold.id, name, number, chunks.get(i).length);
+    for (int i = 0; i < hashes.size(); i++) {
+      Digest hash = hashes.get(i);
+      if (seen.add(hash) && table.find(hash).isEmpty()) {
+        ChunkTable.rows(hash, chunks.get(i), ++number).forEach(edit::add);
+        add(edit, lease.id, hash, number, chunks.get(i).length);
       }
     }
-    if (hold.purpose == ChunkHold.Purpose.PUT) {
-      set.set(SetRow.OWN);
+    if (lease.purpose == ChunkHold.Purpose.PUT) {
+      set.setFlags(ChunkSetRow.LOCAL_ONLY);
     }
-    set.idleSinceMillis = ledger.nowMillis();
+    set.idleSinceMillis = refCounts.currentUptimeMillis();
     edit.write();
   }
 
   /** Adds a chunk to a set. Returns false if the set already contains the chunk. */
-  private boolean add(Ledger.Edit edit, Digest id, Digest name, long number, int length) {
-    byte[] key = Ledger.key(id.bytes(), name.bytes());
-    if (ledger.get(MEMBERS, key).isPresent()) {
+  private boolean add(ChunkRefCounts.Edit edit, Digest id, Digest hash, long number, int length) {
+    byte[] key = ChunkRefCounts.key(id.bytes(), hash.bytes());
+    if (refCounts.get(TABLE, key).isPresent()) {
       return false;
     }
     ByteBuffer value = ByteBuffer.allocate(Long.BYTES + Integer.BYTES);
-    edit.add(IndexRow.put(MEMBERS, key, value.putLong(number).putInt(length).array()));
-    edit.set(id).bytes += length;
+    edit.add(IndexRow.put(TABLE, key, value.putLong(number).putInt(length).array()));
+    edit.rowFor(id).bytes += length;
     return true;
   }
 
@@ -84,8 +84,8 @@ final class Members {
    * Schedules the indexing of a set whose chunks were stored by an earlier release or by an archive
    * import.
    */
-  void adoptIfHere(ChunkSet set) {
-    long known = ledger.find(set.id()).map(row -> row.bytes).orElse(0L);
+  void adoptIfStored(ChunkSet set) {
+    long known = refCounts.find(set.id()).map(row -> row.bytes).orElse(0L);
     if (known <= set.length()
         && !adopting.containsKey(set.id())
         && table.find(set.top().name()).isPresent()) {
@@ -104,7 +104,7 @@ final class Members {
   void adoptSome() {
     Digest id = adopting.keySet().iterator().next();
     Deque<ChunkSet.Part> parts = new ArrayDeque<>(adopting.getOrDefault(id, new ArrayDeque<>()));
-    Ledger.Edit edit = ledger.edit();
+    ChunkRefCounts.Edit edit = refCounts.edit();
     Set<Digest> seen = new HashSet<>();
     for (int i = 0; i < ChunkTable.CHUNKS_PER_BATCH && !parts.isEmpty(); i++) {
       ChunkSet.Part part = parts.pop();
@@ -121,15 +121,20 @@ final class Members {
   }
 
   private void adopt(
-      Ledger.Edit edit, Digest id, ChunkSet.Part part, byte[] chunk, Deque<ChunkSet.Part> parts) {
+      ChunkRefCounts.Edit edit,
+      Digest id,
+      ChunkSet.Part part,
+      byte[] chunk,
+      Deque<ChunkSet.Part> parts) {
     part.open(chunk)
         .ifPresent(
-            below -> {
-              below.forEach(parts::push);
+            children -> {
+              children.forEach(parts::push);
               if (add(edit, id, part.name(), 0, chunk.length)) {
-                SetRow set = edit.set(id);
-                set.set(SetRow.OWN | SetRow.ADOPTED | SetRow.NAMED);
-                set.idleSinceMillis = ledger.nowMillis();
+                ChunkSetRow set = edit.rowFor(id);
+                set.setFlags(
+                    ChunkSetRow.LOCAL_ONLY | ChunkSetRow.ADOPTED | ChunkSetRow.WAS_REFERENCED);
+                set.idleSinceMillis = refCounts.currentUptimeMillis();
               }
             });
   }
@@ -139,23 +144,25 @@ final class Members {
    * always completed later.
    */
   boolean deleteSome(Digest id) {
-    Ledger.Edit edit = ledger.edit();
-    SetRow set = edit.set(id);
-    List<Ledger.Row> rows = ledger.page(MEMBERS, id.bytes(), Ledger.ANY, DELETED_PER_STEP);
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    ChunkSetRow set = edit.rowFor(id);
+    List<ChunkRefCounts.Row> rows =
+        refCounts.page(TABLE, id.bytes(), ChunkRefCounts.EMPTY_KEY, DELETED_PER_STEP);
     long last = table.lastNumber();
-    for (Ledger.Row row : rows) {
+    for (ChunkRefCounts.Row row : rows) {
       ByteBuffer value = ByteBuffer.wrap(row.value());
-      ChunkTable.deletion(Ledger.second(row.key()), value.getLong(), last).forEach(edit::add);
-      edit.add(IndexRow.delete(MEMBERS, row.key()));
+      ChunkTable.deletion(ChunkRefCounts.secondId(row.key()), value.getLong(), last)
+          .forEach(edit::add);
+      edit.add(IndexRow.delete(TABLE, row.key()));
       set.bytes -= value.getInt();
     }
-    boolean isOver = rows.size() < DELETED_PER_STEP;
-    if (isOver) {
-      set.clear(SetRow.GOING | SetRow.OWN | SetRow.ADOPTED);
+    boolean isDone = rows.size() < DELETED_PER_STEP;
+    if (isDone) {
+      set.clearFlags(ChunkSetRow.DELETING | ChunkSetRow.LOCAL_ONLY | ChunkSetRow.ADOPTED);
     } else {
-      set.set(SetRow.GOING);
+      set.setFlags(ChunkSetRow.DELETING);
     }
     edit.write();
-    return isOver;
+    return isDone;
   }
 }

@@ -24,13 +24,13 @@ import java.util.Optional;
  * <p>Must be used only on the engine thread, except for {@link #find}.
  *
  * <ul>
- *   <li>{@code chunk-set}: id (32) → a {@link SetRow}
+ *   <li>{@code chunk-set}: id (32) → a {@link ChunkSetRow}
  *   <li>state record {@code chunk-sets}: the {@link Totals}, 8 bytes each
  * </ul>
  */
-final class Ledger {
+final class ChunkRefCounts {
   static final String SETS = StoreSchema.Tables.ATTACHMENTS;
-  static final byte[] ANY = {};
+  static final byte[] EMPTY_KEY = {};
 
   private static final String TOTALS = StoreSchema.Records.ATTACHMENT_TOTALS;
   private static final long NANOS_PER_MILLI = 1_000_000;
@@ -38,29 +38,30 @@ final class Ledger {
   /**
    * The totals over all chunk sets.
    *
-   * @param runMillis the total time for which replicas have been open on this store; unlike a wall
-   *     clock, it cannot be set ahead, and time that is lost in a crash only extends the grace
+   * @param uptimeMillis the total time for which replicas have been open on this store; unlike a
+   *     wall clock, it cannot be set ahead, and time that is lost in a crash only extends the grace
    *     period of one day
-   * @param uses the greatest {@link SetRow#used}
+   * @param uses the greatest {@link ChunkSetRow#lastUse}
    */
-  record Totals(long runMillis, long uses, long bytes, long unnamedBytes, long fetchedBytes) {
+  record Totals(
+      long uptimeMillis, long uses, long bytes, long unreferencedBytes, long fetchedBytes) {
     static Totals read(byte[] value) {
       ByteBuffer in = ByteBuffer.wrap(value);
       return new Totals(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
     }
 
     byte[] value() {
-      ByteBuffer out = ByteBuffer.allocate(5 * Long.BYTES).putLong(runMillis).putLong(uses);
-      return out.putLong(bytes).putLong(unnamedBytes).putLong(fetchedBytes).array();
+      ByteBuffer out = ByteBuffer.allocate(5 * Long.BYTES).putLong(uptimeMillis).putLong(uses);
+      return out.putLong(bytes).putLong(unreferencedBytes).putLong(fetchedBytes).array();
     }
 
-    Totals plus(SetRow row, int times, long nowMillis) {
+    Totals plus(ChunkSetRow row, int sign, long nowMillis) {
       return new Totals(
           nowMillis,
-          Math.max(uses, row.used),
-          bytes + times * row.bytes,
-          unnamedBytes + times * row.unnamedBytes(),
-          fetchedBytes + times * row.fetchedBytes());
+          Math.max(uses, row.lastUse),
+          bytes + sign * row.bytes,
+          unreferencedBytes + sign * row.unreferencedBytes(),
+          fetchedBytes + sign * row.fetchedBytes());
     }
   }
 
@@ -68,7 +69,7 @@ final class Ledger {
   @SuppressWarnings("ArrayRecordComponent") // read, never compared
   record Row(byte[] key, byte[] value) {
     /** Returns the smallest key that is greater than this row's key. */
-    byte[] next() {
+    byte[] nextKey() {
       return Arrays.copyOf(key, key.length + 1);
     }
   }
@@ -76,9 +77,9 @@ final class Ledger {
   private final Store store;
   private final Ticker ticker;
   private final long openedNanos;
-  private long runBeforeMillis = -1;
+  private long previousUptimeMillis = -1;
 
-  Ledger(Store store, Ticker ticker) {
+  ChunkRefCounts(Store store, Ticker ticker) {
     this.store = store;
     this.ticker = ticker;
     this.openedNanos = ticker.nanos();
@@ -89,15 +90,15 @@ final class Ledger {
   }
 
   /** Returns the total uptime of the store in milliseconds. */
-  long nowMillis() {
-    if (runBeforeMillis < 0) {
-      runBeforeMillis = totals().runMillis();
+  long currentUptimeMillis() {
+    if (previousUptimeMillis < 0) {
+      previousUptimeMillis = totals().uptimeMillis();
     }
-    return runBeforeMillis + (ticker.nanos() - openedNanos) / NANOS_PER_MILLI;
+    return previousUptimeMillis + (ticker.nanos() - openedNanos) / NANOS_PER_MILLI;
   }
 
-  Optional<SetRow> find(Digest id) {
-    return get(SETS, id.bytes()).map(SetRow::read);
+  Optional<ChunkSetRow> find(Digest id) {
+    return get(SETS, id.bytes()).map(ChunkSetRow::read);
   }
 
   Optional<byte[]> get(String index, byte[] key) {
@@ -120,7 +121,7 @@ final class Ledger {
   /** Returns true if an index has at least one row, even a corrupt one. */
   boolean hasAny(String index) {
     try {
-      return !page(index, ANY, ANY, 1).isEmpty();
+      return !page(index, EMPTY_KEY, EMPTY_KEY, 1).isEmpty();
     } catch (CorruptDataException e) {
       return true;
     }
@@ -131,7 +132,7 @@ final class Ledger {
   }
 
   /** Returns the second id of a key that consists of two ids. */
-  static Digest second(byte[] key) {
+  static Digest secondId(byte[] key) {
     return Digest.of(Arrays.copyOfRange(key, key.length / 2, key.length));
   }
 
@@ -141,13 +142,13 @@ final class Ledger {
 
   /** A group of changes that is written atomically or discarded. */
   final class Edit {
-    private final Map<Digest, SetRow> sets = new LinkedHashMap<>();
+    private final Map<Digest, ChunkSetRow> sets = new LinkedHashMap<>();
     private final List<IndexRow> rows = new ArrayList<>();
     private final List<StateRecord> records = new ArrayList<>();
 
     /** Returns the mutable row of a chunk set, or an empty row if the set is unknown. */
-    SetRow set(Digest id) {
-      return sets.computeIfAbsent(id, any -> find(id).orElseGet(SetRow::new));
+    ChunkSetRow rowFor(Digest id) {
+      return sets.computeIfAbsent(id, any -> find(id).orElseGet(ChunkSetRow::new));
     }
 
     void add(IndexRow row) {
@@ -161,19 +162,20 @@ final class Ledger {
     /** Writes the changes, if there are any. */
     void write() {
       if (!sets.isEmpty() || !rows.isEmpty() || !records.isEmpty()) {
-        writeAnyway();
+        forceWrite();
       }
     }
 
     /** Writes the changes, and at least the uptime. */
-    void writeAnyway() {
-      long now = nowMillis();
-      Totals totals = totals().plus(new SetRow(), 0, now);
-      for (Map.Entry<Digest, SetRow> set : sets.entrySet()) {
-        SetRow row = set.getValue();
+    void forceWrite() {
+      long now = currentUptimeMillis();
+      Totals totals = totals().plus(new ChunkSetRow(), 0, now);
+      for (Map.Entry<Digest, ChunkSetRow> set : sets.entrySet()) {
+        ChunkSetRow row = set.getValue();
         byte[] key = set.getKey().bytes();
-        totals = totals.plus(find(set.getKey()).orElseGet(SetRow::new), -1, now).plus(row, 1, now);
-        rows.add(row.isVoid() ? IndexRow.delete(SETS, key) : IndexRow.put(SETS, key, row.value()));
+        totals =
+            totals.plus(find(set.getKey()).orElseGet(ChunkSetRow::new), -1, now).plus(row, 1, now);
+        rows.add(row.isEmpty() ? IndexRow.delete(SETS, key) : IndexRow.put(SETS, key, row.value()));
       }
       records.add(StateRecord.put(TOTALS, totals.value()));
       store.commit(new Batch(List.of(), List.of(), rows, records));

@@ -49,9 +49,9 @@ import java.util.stream.Collectors;
  *       all references are known (8)
  * </ul>
  */
-final class Namers {
-  static final String NAMED = StoreSchema.Tables.ATTACHMENT_REFERENCES;
-  static final String UNREAD = StoreSchema.Tables.UNKNOWN_REFERENCES;
+final class ChunkReferrers {
+  static final String REFERENCES_TABLE = StoreSchema.Tables.ATTACHMENT_REFERENCES;
+  static final String UNREADABLE_TABLE = StoreSchema.Tables.UNKNOWN_REFERENCES;
 
   private static final int ID_BYTES = 32;
   private static final int DOCUMENTS_PER_STEP = 256;
@@ -59,41 +59,41 @@ final class Namers {
   private static final int ENTRIES_PER_STEP = 1_024;
 
   /** The pending scan of one document. */
-  private static final class Due {
+  private static final class PendingScan {
     final Map<Digest, ChunkSet> mentioned = new HashMap<>();
-    boolean isWhole;
+    boolean needsFullHistory;
   }
 
-  private final Ledger ledger;
-  private final Members members;
+  private final ChunkRefCounts refCounts;
+  private final ChunkSetIndex chunkSets;
   private final LocalStore local;
   private final Scopes scopes;
   private final HistoryReader histories;
 
   private final Function<DocumentId, Optional<DocumentSnapshot>> states;
   private final ChunkSet.Finder finder;
-  private final Map<DocumentId, Due> due = new LinkedHashMap<>();
+  private final Map<DocumentId, PendingScan> pending = new LinkedHashMap<>();
 
   /**
    * The key at which the scan continues over documents that changed while no collector was
    * listening. Empty once the scan is complete.
    */
-  private Optional<byte[]> behind;
+  private Optional<byte[]> scanCursor;
 
-  private long looked;
+  private long scannedUpTo;
   private boolean hasRows;
   private boolean hasChunks;
 
-  Namers(
-      Ledger ledger,
-      Members members,
+  ChunkReferrers(
+      ChunkRefCounts refCounts,
+      ChunkSetIndex chunkSets,
       LocalStore local,
       Scopes scopes,
       HistoryReader histories,
       Function<DocumentId, Optional<DocumentSnapshot>> states,
       ChunkSet.Finder finder) {
-    this.ledger = ledger;
-    this.members = members;
+    this.refCounts = refCounts;
+    this.chunkSets = chunkSets;
     this.local = local;
     this.scopes = scopes;
     this.histories = histories;
@@ -101,13 +101,14 @@ final class Namers {
     this.states = states;
     this.finder = finder;
     Optional<byte[]> record = local.store().states().get(ChunkTable.REFERENCE_SCAN_RECORD);
-    looked = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
-    behind = looked == storeTime() ? Optional.empty() : Optional.of(Ledger.ANY);
-    hasRows = ledger.hasAny(NAMED);
-    hasChunks = ledger.hasAny(ChunkTable.CHUNK);
+    scannedUpTo = record.map(value -> ByteBuffer.wrap(value).getLong()).orElse(-1L);
+    scanCursor =
+        scannedUpTo == commitSequence() ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
+    hasRows = refCounts.hasAny(REFERENCES_TABLE);
+    hasChunks = refCounts.hasAny(ChunkTable.CHUNK);
   }
 
-  private long storeTime() {
+  private long commitSequence() {
     return StoreTime.read(local.store().indexes()).now();
   }
 
@@ -115,15 +116,15 @@ final class Namers {
    * Records that the store has chunks. A store without chunks has nothing to delete, so it skips
    * the scan.
    */
-  void chunksCame() {
+  void onChunksStored() {
     hasChunks = true;
   }
 
   /** Schedules a scan of all documents, because chunks with unknown references have been stored. */
-  void lookAtAll() {
+  void rescanAll() {
     hasChunks = true;
-    looked = -1;
-    behind = Optional.of(Ledger.ANY);
+    scannedUpTo = -1;
+    scanCursor = Optional.of(ChunkRefCounts.EMPTY_KEY);
   }
 
   /**
@@ -131,27 +132,27 @@ final class Namers {
    * based on them in that case.
    */
   boolean isBehind() {
-    return !due.isEmpty() || hasChunks && behind.isPresent();
+    return !pending.isEmpty() || hasChunks && scanCursor.isPresent();
   }
 
-  void committed(ScopeId scope, DocumentId document, List<SignedBlock> added) {
+  void onCommitted(ScopeId scope, DocumentId document, List<SignedBlock> added) {
     ScopeAccess access = scopes.access(scope);
     for (SignedBlock block : added) {
       for (ChunkSet set : finder.in(access.decrypt(block.block()).payload())) {
-        dueOf(document).mentioned.put(set.id(), set);
+        pendingScanOf(document).mentioned.put(set.id(), set);
         hasRows = true;
       }
     }
-    moved(document);
+    onChanged(document);
   }
 
   /**
    * Records that the state of a document has changed, or that the document was removed from the
    * store.
    */
-  void moved(DocumentId document) {
+  void onChanged(DocumentId document) {
     if (hasRows) {
-      Due unused = dueOf(document);
+      PendingScan unused = pendingScanOf(document);
     }
   }
 
@@ -159,10 +160,10 @@ final class Namers {
    * Reads the references of a document before the document is removed. Otherwise its chunks would
    * never be deleted.
    */
-  void removing(DocumentName name) {
-    Due known = due.get(name.documentId());
-    if (hasChunks && (behind.isPresent() || known != null && known.isWhole)) {
-      boolean unused = readHistory(name, dueOf(name.documentId()));
+  void beforeRemoval(DocumentName name) {
+    PendingScan known = pending.get(name.documentId());
+    if (hasChunks && (scanCursor.isPresent() || known != null && known.needsFullHistory)) {
+      boolean unused = readHistory(name, pendingScanOf(name.documentId()));
     }
   }
 
@@ -170,12 +171,12 @@ final class Namers {
    * Schedules a scan of a document's entire history, for example because blocks have become
    * readable.
    */
-  void again(DocumentId document) {
-    dueOf(document).isWhole = true;
+  void rescan(DocumentId document) {
+    pendingScanOf(document).needsFullHistory = true;
   }
 
-  private Due dueOf(DocumentId document) {
-    return due.computeIfAbsent(document, any -> new Due());
+  private PendingScan pendingScanOf(DocumentId document) {
+    return pending.computeIfAbsent(document, any -> new PendingScan());
   }
 
   /** Scans some of the pending documents. */
@@ -183,36 +184,36 @@ final class Namers {
     if (!isBehind()) {
       return;
     }
-    if (due.size() < DOCUMENTS_PER_STEP) {
-      behind.filter(any -> hasChunks).ifPresent(this::walk);
+    if (pending.size() < DOCUMENTS_PER_STEP) {
+      scanCursor.filter(any -> hasChunks).ifPresent(this::enqueueChangedPage);
     }
-    Ledger.Edit edit = ledger.edit();
-    List<DocumentId> some = new ArrayList<>();
-    long end = ledger.nowMillis() + STEP_MILLIS;
-    for (DocumentId document : due.keySet().stream().limit(DOCUMENTS_PER_STEP).toList()) {
-      look(document, dueOf(document), edit);
-      some.add(document);
-      if (ledger.nowMillis() > end) {
+    ChunkRefCounts.Edit edit = refCounts.edit();
+    List<DocumentId> scanned = new ArrayList<>();
+    long end = refCounts.currentUptimeMillis() + STEP_MILLIS;
+    for (DocumentId document : pending.keySet().stream().limit(DOCUMENTS_PER_STEP).toList()) {
+      scanDocument(document, pendingScanOf(document), edit);
+      scanned.add(document);
+      if (refCounts.currentUptimeMillis() > end) {
         break;
       }
     }
     edit.write();
-    some.forEach(due::remove);
+    scanned.forEach(pending::remove);
   }
 
-  private void walk(byte[] from) {
+  private void enqueueChangedPage(byte[] from) {
     List<DocumentId> page = new ArrayList<>();
     local
         .rows()
         .forEachEntry(
             from,
             (document, entry) -> {
-              if (entry.moved() > looked) {
-                again(document);
+              if (entry.moved() > scannedUpTo) {
+                rescan(document);
               }
               return page.add(document) && page.size() < ENTRIES_PER_STEP;
             });
-    behind =
+    scanCursor =
         Optional.of(page)
             .filter(full -> full.size() == ENTRIES_PER_STEP)
             .map(full -> full.get(full.size() - 1).bytes())
@@ -223,18 +224,19 @@ final class Namers {
    * Schedules a scan for those documents in one page of a table that left the store unnoticed, or
    * whose scope was joined again. Returns the key at which to continue.
    */
-  Optional<byte[]> check(String table, byte[] from) {
-    List<Ledger.Row> rows = ledger.page(table, Ledger.ANY, from, ENTRIES_PER_STEP);
-    for (Ledger.Row row : rows) {
+  Optional<byte[]> recheckPage(String table, byte[] from) {
+    List<ChunkRefCounts.Row> rows =
+        refCounts.page(table, ChunkRefCounts.EMPTY_KEY, from, ENTRIES_PER_STEP);
+    for (ChunkRefCounts.Row row : rows) {
       DocumentId document = DocumentId.of(Arrays.copyOf(row.key(), ID_BYTES));
       Optional<DocumentRows.Entry> entry = local.rows().entry(document);
-      if (entry.isEmpty() || table.equals(UNREAD) && isJoined(entry.get().name())) {
-        again(document);
+      if (entry.isEmpty() || table.equals(UNREADABLE_TABLE) && isJoined(entry.get().name())) {
+        rescan(document);
       }
     }
     return rows.size() < ENTRIES_PER_STEP
         ? Optional.empty()
-        : Optional.of(rows.get(rows.size() - 1).next());
+        : Optional.of(rows.get(rows.size() - 1).nextKey());
   }
 
   private boolean isJoined(DocumentName name) {
@@ -245,58 +247,60 @@ final class Namers {
    * Returns the record that lets the next start skip the scan. Returns empty unless all references
    * are known and the stored record is out of date.
    */
-  Optional<StateRecord> progress() {
-    if (!hasChunks || isBehind() || members.isAdopting() || looked == storeTime()) {
+  Optional<StateRecord> progressRecord() {
+    if (!hasChunks || isBehind() || chunkSets.isAdopting() || scannedUpTo == commitSequence()) {
       return Optional.empty();
     }
-    looked = storeTime();
-    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(looked).array();
+    scannedUpTo = commitSequence();
+    byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(scannedUpTo).array();
     return Optional.of(StateRecord.put(ChunkTable.REFERENCE_SCAN_RECORD, value));
   }
 
-  private void look(DocumentId document, Due what, Ledger.Edit edit) {
+  private void scanDocument(DocumentId document, PendingScan scan, ChunkRefCounts.Edit edit) {
     Optional<DocumentName> name = local.rows().entry(document).map(DocumentRows.Entry::name);
-    if (what.isWhole) {
-      boolean isRead = name.map(one -> readHistory(one, what)).orElse(true);
-      if (isRead == ledger.get(UNREAD, document.bytes()).isPresent()) {
-        Optional<byte[]> value = isRead ? Optional.empty() : Optional.of(Ledger.ANY);
-        edit.add(new IndexRow(UNREAD, document.bytes(), value));
+    if (scan.needsFullHistory) {
+      boolean isRead = name.map(one -> readHistory(one, scan)).orElse(true);
+      if (isRead == refCounts.get(UNREADABLE_TABLE, document.bytes()).isPresent()) {
+        Optional<byte[]> value = isRead ? Optional.empty() : Optional.of(ChunkRefCounts.EMPTY_KEY);
+        edit.add(new IndexRow(UNREADABLE_TABLE, document.bytes(), value));
       }
     }
     Map<Digest, Boolean> before = new HashMap<>();
-    ledger
-        .page(NAMED, document.bytes(), Ledger.ANY, Integer.MAX_VALUE)
-        .forEach(row -> before.put(Ledger.second(row.key()), row.value()[0] == 1));
-    Set<Digest> ever = new HashSet<>(before.keySet());
-    ever.addAll(what.mentioned.keySet());
-    if (ever.isEmpty()) {
+    refCounts
+        .page(REFERENCES_TABLE, document.bytes(), ChunkRefCounts.EMPTY_KEY, Integer.MAX_VALUE)
+        .forEach(row -> before.put(ChunkRefCounts.secondId(row.key()), row.value()[0] == 1));
+    Set<Digest> everReferenced = new HashSet<>(before.keySet());
+    everReferenced.addAll(scan.mentioned.keySet());
+    if (everReferenced.isEmpty()) {
       return;
     }
     hasRows = true;
-    what.mentioned.values().forEach(members::adoptIfHere);
-    Optional<Set<Digest>> now = name.map(one -> namedNow(one).orElse(ever));
-    for (Digest id : ever) {
-      Optional<Boolean> was = Optional.ofNullable(before.get(id));
-      Optional<Boolean> is = now.map(named -> named.contains(id));
-      if (!was.equals(is) || what.mentioned.containsKey(id)) {
-        note(document, id, was, is, edit);
+    scan.mentioned.values().forEach(chunkSets::adoptIfStored);
+    Optional<Set<Digest>> current = name.map(one -> currentReferences(one).orElse(everReferenced));
+    for (Digest id : everReferenced) {
+      Optional<Boolean> oldReference = Optional.ofNullable(before.get(id));
+      Optional<Boolean> newReference = current.map(named -> named.contains(id));
+      if (!oldReference.equals(newReference) || scan.mentioned.containsKey(id)) {
+        updateReference(document, id, oldReference, newReference, edit);
       }
     }
   }
 
-  private void note(
+  private void updateReference(
       DocumentId document,
       Digest id,
-      Optional<Boolean> was,
-      Optional<Boolean> is,
-      Ledger.Edit edit) {
-    SetRow set = edit.set(id);
-    set.set(SetRow.NAMED);
-    set.documents += count(is.isPresent()) - count(was.isPresent());
-    set.naming += count(is.orElse(false)) - count(was.orElse(false));
-    set.idleSinceMillis = ledger.nowMillis();
-    byte[] key = Ledger.key(document.bytes(), id.bytes());
-    edit.add(new IndexRow(NAMED, key, is.map(names -> new byte[] {(byte) count(names)})));
+      Optional<Boolean> oldReference,
+      Optional<Boolean> newReference,
+      ChunkRefCounts.Edit edit) {
+    ChunkSetRow set = edit.rowFor(id);
+    set.setFlags(ChunkSetRow.WAS_REFERENCED);
+    set.everReferencing += count(newReference.isPresent()) - count(oldReference.isPresent());
+    set.referencing += count(newReference.orElse(false)) - count(oldReference.orElse(false));
+    set.idleSinceMillis = refCounts.currentUptimeMillis();
+    byte[] key = ChunkRefCounts.key(document.bytes(), id.bytes());
+    edit.add(
+        new IndexRow(
+            REFERENCES_TABLE, key, newReference.map(names -> new byte[] {(byte) count(names)})));
   }
 
   private static int count(boolean isOne) {
@@ -308,14 +312,14 @@ final class Namers {
    * have written cannot be read. Blocks that stay encrypted in a joined scope are ignored, because
    * this device was never able to read them.
    */
-  private boolean readHistory(DocumentName name, Due what) {
+  private boolean readHistory(DocumentName name, PendingScan scan) {
     try {
-      boolean isSealed = false;
+      boolean isEncrypted = false;
       for (Block block : histories.read(name.documentId())) {
-        isSealed |= block.payloadType() == Block.TYPE_SEALED;
-        finder.in(block.payload()).forEach(set -> what.mentioned.put(set.id(), set));
+        isEncrypted |= block.payloadType() == Block.TYPE_SEALED;
+        finder.in(block.payload()).forEach(set -> scan.mentioned.put(set.id(), set));
       }
-      return !isSealed || isJoined(name);
+      return !isEncrypted || isJoined(name);
     } catch (CorruptDataException e) {
       return false;
     }
@@ -325,7 +329,7 @@ final class Namers {
    * Returns the sets that a document currently references, or empty if they cannot be determined.
    * The canonical state also includes the values that lost a conflict.
    */
-  private Optional<Set<Digest>> namedNow(DocumentName name) {
+  private Optional<Set<Digest>> currentReferences(DocumentName name) {
     DocumentId document = name.documentId();
     if (name.rootType() != ContainerType.MAP.number()
         || !isJoined(name)

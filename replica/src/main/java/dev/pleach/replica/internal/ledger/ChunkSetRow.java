@@ -4,21 +4,21 @@ import java.nio.ByteBuffer;
 
 /**
  * The flags, reference counts and size of one chunk set. The fields are stored in declaration
- * order, big-endian. A row is mutable, and is modified only by the {@link Ledger.Edit} that has
- * read it.
+ * order, big-endian. A row is mutable, and is modified only by the {@link ChunkRefCounts.Edit} that
+ * has read it.
  */
-final class SetRow {
+final class ChunkSetRow {
   /** Flag: no other device is known to have the set. */
-  static final int OWN = 1;
+  static final int LOCAL_ONLY = 1;
 
   /** Flag: a document has referenced the set at some time. */
-  static final int NAMED = 2;
+  static final int WAS_REFERENCED = 2;
 
   /** Flag: the set's chunks were stored before the set was indexed. */
   static final int ADOPTED = 4;
 
   /** Flag: the set's chunks are being deleted. */
-  static final int GOING = 8;
+  static final int DELETING = 8;
 
   /** Flag: the set is erased and is never stored here again. */
   static final int ERASED = 16;
@@ -28,28 +28,28 @@ final class SetRow {
   private int flags;
 
   /** The number of stored documents that have ever referenced the set. */
-  int documents;
+  int everReferencing;
 
   /** The number of stored documents that currently reference the set. */
-  int naming;
+  int referencing;
 
   /** The total length of the set's locally stored chunks. */
   long bytes;
 
   /** The position of the set in the order of last use; 0 if the set was never read. */
-  long used;
+  long lastUse;
 
   /** The uptime at which the set was stored or lost its last reference, whichever was later. */
   long idleSinceMillis;
 
-  static SetRow read(byte[] value) {
+  static ChunkSetRow read(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
-    SetRow row = new SetRow();
+    ChunkSetRow row = new ChunkSetRow();
     row.flags = in.get();
-    row.documents = in.getInt();
-    row.naming = in.getInt();
+    row.everReferencing = in.getInt();
+    row.referencing = in.getInt();
     row.bytes = in.getLong();
-    row.used = in.getLong();
+    row.lastUse = in.getLong();
     row.idleSinceMillis = in.getLong();
     return row;
   }
@@ -57,37 +57,37 @@ final class SetRow {
   byte[] value() {
     return ByteBuffer.allocate(BYTES)
         .put((byte) flags)
-        .putInt(documents)
-        .putInt(naming)
+        .putInt(everReferencing)
+        .putInt(referencing)
         .putLong(bytes)
-        .putLong(used)
+        .putLong(lastUse)
         .putLong(idleSinceMillis)
         .array();
   }
 
-  boolean isAny(int some) {
-    return (flags & some) != 0;
+  boolean hasAnyFlag(int mask) {
+    return (flags & mask) != 0;
   }
 
-  void set(int some) {
-    flags |= some;
+  void setFlags(int mask) {
+    flags |= mask;
   }
 
-  void clear(int some) {
-    flags &= ~some;
+  void clearFlags(int mask) {
+    flags &= ~mask;
   }
 
   /** Returns true if the row contains nothing that must be stored. */
-  boolean isVoid() {
-    return bytes == 0 && documents == 0 && !isAny(ERASED | GOING);
+  boolean isEmpty() {
+    return bytes == 0 && everReferencing == 0 && !hasAnyFlag(ERASED | DELETING);
   }
 
-  long unnamedBytes() {
-    return naming == 0 ? bytes : 0;
+  long unreferencedBytes() {
+    return referencing == 0 ? bytes : 0;
   }
 
   /** Returns the stored bytes that other devices also have. */
   long fetchedBytes() {
-    return isAny(OWN) ? 0 : bytes;
+    return hasAnyFlag(LOCAL_ONLY) ? 0 : bytes;
   }
 }

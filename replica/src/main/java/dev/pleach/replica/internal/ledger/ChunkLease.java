@@ -6,7 +6,7 @@ import dev.pleach.replica.ChunkHold;
 import java.time.Duration;
 
 /** A lease on a chunk set, for one reader or writer. Thread-safe. */
-public final class Hold {
+public final class ChunkLease {
   /**
    * The idle time after which a lease expires, because applications abandon streams without closing
    * them.
@@ -21,12 +21,12 @@ public final class Hold {
    * then stored under this lease, because a chunk could otherwise be stored without the chunks that
    * it references.
    */
-  volatile boolean isBroken;
+  volatile boolean isInvalidated;
 
   private final Ticker ticker;
   private volatile long usedNanos;
 
-  Hold(Digest id, ChunkHold.Purpose purpose, Ticker ticker) {
+  ChunkLease(Digest id, ChunkHold.Purpose purpose, Ticker ticker) {
     this.id = id;
     this.purpose = purpose;
     this.ticker = ticker;
@@ -37,7 +37,7 @@ public final class Hold {
     usedNanos = ticker.nanos();
   }
 
-  boolean isLeft() {
+  boolean isExpired() {
     return ticker.nanos() - usedNanos > IDLE_MAX.toNanos();
   }
 }
