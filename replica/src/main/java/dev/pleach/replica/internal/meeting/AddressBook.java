@@ -37,7 +37,7 @@ public final class AddressBook {
   static final int ADDRESSES_MAX = 4;
 
   /** The minimum change of the last-seen time, in seconds, for which a record is written again. */
-  private static final long SECONDS_EXACT = 3_600;
+  private static final long TIME_RESOLUTION_SECONDS = 3_600;
 
   private static final int VALUE_BYTES_MAX = 32_768;
 
@@ -54,14 +54,14 @@ public final class AddressBook {
         .forEach(
             RECORD,
             (name, value) ->
-                read(name, value).ifPresent(entry -> entries.put(entry.peer(), known(entry))));
+                read(name, value).ifPresent(entry -> entries.put(entry.peer(), clampTime(entry))));
   }
 
   /**
    * Limits the time of an entry to the present. Entries from a clock that was ahead would otherwise
    * displace newer peers.
    */
-  private Entry known(Entry entry) {
+  private Entry clampTime(Entry entry) {
     return new Entry(entry.peer(), Math.min(entry.seconds(), now()), entry.addresses());
   }
 
@@ -81,7 +81,7 @@ public final class AddressBook {
   }
 
   /** Records that a peer has answered at an address. */
-  public void answered(PeerId peer, PeerAddress address) {
+  public void recordAddress(PeerId peer, PeerAddress address) {
     Entry old = entries.getOrDefault(peer, new Entry(peer, 0, List.of()));
     List<PeerAddress> addresses =
         Stream.concat(Stream.of(address), old.addresses().stream())
@@ -92,13 +92,13 @@ public final class AddressBook {
   }
 
   /** Records that a peer was connected until now. */
-  public void seen(PeerId peer) {
+  public void recordSeen(PeerId peer) {
     Optional.ofNullable(entries.get(peer))
         .ifPresent(old -> write(old, new Entry(peer, now(), old.addresses())));
   }
 
   /** Removes a peer, so that it is no longer dialled. */
-  public void forget(PeerId peer) {
+  public void remove(PeerId peer) {
     if (entries.remove(peer) != null) {
       commit(List.of(StateRecord.delete(name(peer))));
     }
@@ -109,10 +109,10 @@ public final class AddressBook {
   }
 
   private void write(Entry old, Entry entry) {
-    boolean isKnown =
+    boolean isUnchanged =
         old.addresses().equals(entry.addresses())
-            && Math.abs(entry.seconds() - old.seconds()) < SECONDS_EXACT;
-    if (isKnown) {
+            && Math.abs(entry.seconds() - old.seconds()) < TIME_RESOLUTION_SECONDS;
+    if (isUnchanged) {
       return;
     }
     List<StateRecord> records = new ArrayList<>();

@@ -14,15 +14,15 @@ import java.util.Optional;
  * optional third item, 1, means that the peer requests no reply. Further items are reserved for
  * later versions. An empty address list means that the peer cannot be dialled or is leaving.
  *
- * @param isAsking true if receivers that do not know the sender yet should reply with their own
- *     announcement
+ * @param requestsReply true if receivers that do not know the sender yet should reply with their
+ *     own announcement
  */
-record Announcement(List<PeerAddress> addresses, boolean isAsking) {
+record Announcement(List<PeerAddress> addresses, boolean requestsReply) {
   static final int ADDRESSES_MAX = 8;
   static final int BYTES_MAX = 16_384;
 
   private static final int VERSION = 1;
-  private static final int NOT_ASKING = 1;
+  private static final int NO_REPLY = 1;
   private static final int NESTING_MAX = 8;
 
   Announcement {
@@ -33,11 +33,11 @@ record Announcement(List<PeerAddress> addresses, boolean isAsking) {
     return CborWriter.write(
         256,
         writer -> {
-          writer.startList(isAsking ? 2 : 3).int64(VERSION).startList(addresses.size());
+          writer.startList(requestsReply ? 2 : 3).int64(VERSION).startList(addresses.size());
           addresses.forEach(address -> writer.text(address.text()));
           writer.endList();
-          if (!isAsking) {
-            writer.int64(NOT_ASKING);
+          if (!requestsReply) {
+            writer.int64(NO_REPLY);
           }
           writer.endList();
         });
@@ -60,8 +60,8 @@ record Announcement(List<PeerAddress> addresses, boolean isAsking) {
       addresses.add(new PeerAddress(reader.text("address", PeerAddress.CHARS_MAX)));
     }
     reader.skipToEndOfList();
-    boolean isAsking = reader.atEnd() || reader.int64("answer", 0, Long.MAX_VALUE) != NOT_ASKING;
+    boolean requestsReply = reader.atEnd() || reader.int64("answer", 0, Long.MAX_VALUE) != NO_REPLY;
     reader.skipToEndOfList();
-    return new Announcement(addresses, isAsking);
+    return new Announcement(addresses, requestsReply);
   }
 }

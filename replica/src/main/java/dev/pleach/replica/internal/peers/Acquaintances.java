@@ -62,7 +62,7 @@ final class Acquaintances {
     String text = address.text();
     PeerAddress named = new PeerAddress(text.endsWith("/" + peer) ? text : text + "/p2p/" + peer);
     boolean isForm = Dial.transportFor(ports, named).isPresent();
-    book.answered(peer, isForm ? named : address);
+    book.recordAddress(peer, isForm ? named : address);
   }
 
   /** Records that a connection was opened. */
@@ -74,7 +74,7 @@ final class Acquaintances {
 
   /** Records that a connection has ended. */
   void ended(PeerId peer) {
-    book.seen(peer);
+    book.recordSeen(peer);
     if (linked.isEmpty()) {
       stop();
       nextRound.ended(false, ports.ticker().nanos() - linkedSince);
@@ -82,7 +82,7 @@ final class Acquaintances {
   }
 
   void forget(PeerId peer) {
-    book.forget(peer);
+    book.remove(peer);
     round.removeIf(entry -> entry.peer().equals(peer));
   }
 

@@ -9,7 +9,7 @@ import dev.pleach.port.Transport;
 import dev.pleach.replica.PoolOptions;
 import dev.pleach.replica.ReplicaPorts;
 import dev.pleach.replica.Replicator;
-import dev.pleach.replica.internal.meeting.Announcements;
+import dev.pleach.replica.internal.meeting.BroadcastDiscovery;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ public final class Pools implements PoolLinks {
    */
   private final List<Pool> background = new ArrayList<>();
 
-  private final Map<Transport, Announcements> announcements = new LinkedHashMap<>();
+  private final Map<Transport, BroadcastDiscovery> announcements = new LinkedHashMap<>();
 
   /**
    * The pools that may have a listener or a waiting caller. The other pools need no link state
@@ -144,7 +144,9 @@ public final class Pools implements PoolLinks {
     singleDials.check(peer);
     all().forEach(pool -> pool.connected(peer));
     if (!isCrowded() || link(peer).filter(PeerLink::isDialler).isPresent()) {
-      announcements.values().forEach(Announcements::linked); // otherwise the peer announces itself
+      announcements
+          .values()
+          .forEach(BroadcastDiscovery::onConnected); // otherwise the peer announces itself
     }
   }
 
@@ -227,8 +229,9 @@ public final class Pools implements PoolLinks {
     return ways;
   }
 
-  private Announcements announcements(Transport transport, Broadcaster broadcaster) {
-    return announcements.computeIfAbsent(transport, key -> new Announcements(ports, broadcaster));
+  private BroadcastDiscovery announcements(Transport transport, Broadcaster broadcaster) {
+    return announcements.computeIfAbsent(
+        transport, key -> new BroadcastDiscovery(ports, broadcaster));
   }
 
   /**

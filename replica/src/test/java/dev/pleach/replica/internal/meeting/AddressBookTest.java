@@ -37,11 +37,11 @@ class AddressBookTest {
   }
 
   @Test
-  void whoAnswered_isKnownAfterARestart_theLatestFirst() {
-    book.answered(peer(1), address(1));
+  void latest_afterRestart_returnsMostRecentPeerFirst() {
+    book.recordAddress(peer(1), address(1));
     millis.addAndGet(1_000);
-    book.answered(peer(2), address(2));
-    book.answered(peer(2), address(3));
+    book.recordAddress(peer(2), address(2));
+    book.recordAddress(peer(2), address(3));
     assertThat(open().latest())
         .containsExactly(
             new AddressBook.Entry(peer(2), 1_001, List.of(address(3), address(2))),
@@ -49,23 +49,23 @@ class AddressBookTest {
   }
 
   @Test
-  void addressesOfAPeer_areBounded() {
+  void recordAddress_manyAddresses_retainsMostRecent() {
     for (int i = 0; i < 10; i++) {
-      book.answered(peer(1), address(i));
+      book.recordAddress(peer(1), address(i));
     }
     assertThat(open().latest().get(0).addresses())
         .containsExactly(address(9), address(8), address(7), address(6));
   }
 
   @Test
-  void peers_areBounded_andWhoWasNotThereForLongestGoes() {
+  void recordAddress_bookIsFull_evictsLeastRecentlySeenPeer() {
     for (int i = 0; i < AddressBook.PEERS_MAX; i++) {
       millis.addAndGet(1_000);
-      book.answered(peer(i), address(i));
+      book.recordAddress(peer(i), address(i));
     }
     millis.addAndGet(10_000_000);
-    book.seen(peer(0));
-    book.answered(peer(1_000), address(1));
+    book.recordSeen(peer(0));
+    book.recordAddress(peer(1_000), address(1));
     assertThat(open().latest())
         .hasSize(AddressBook.PEERS_MAX)
         .extracting(AddressBook.Entry::peer)
@@ -75,17 +75,17 @@ class AddressBookTest {
   }
 
   @Test
-  void clockThatWasAhead_keepsNobodyOut() {
-    long right = millis.get();
+  void recordAddress_clockWasAhead_retainsNewPeers() {
+    long correctTime = millis.get();
     millis.addAndGet(1_000_000_000_000L);
     for (int i = 0; i < AddressBook.PEERS_MAX; i++) {
-      book.answered(peer(i), address(i));
+      book.recordAddress(peer(i), address(i));
     }
-    millis.set(right);
+    millis.set(correctTime);
     AddressBook restarted = open();
     for (int i = 1_000; i < 1_003; i++) {
       millis.addAndGet(1_000);
-      restarted.answered(peer(i), address(1));
+      restarted.recordAddress(peer(i), address(1));
     }
     assertThat(open().latest())
         .hasSize(AddressBook.PEERS_MAX)
@@ -94,10 +94,10 @@ class AddressBookTest {
   }
 
   @Test
-  void forgotten_isForgottenForGood() {
-    book.answered(peer(1), address(1));
-    book.forget(peer(1));
-    book.seen(peer(1));
+  void remove_peerSeenAgain_staysRemoved() {
+    book.recordAddress(peer(1), address(1));
+    book.remove(peer(1));
+    book.recordSeen(peer(1));
     assertThat(open().latest()).isEmpty();
   }
 }

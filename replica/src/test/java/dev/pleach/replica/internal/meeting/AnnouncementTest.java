@@ -13,10 +13,10 @@ class AnnouncementTest {
   /** Earlier releases send only the first form. */
   @ParameterizedTest
   @CsvSource({"820181622f61, true", "830181622f6101, false"})
-  void announcement_saysWhetherItAsksForAnswers(String hex, boolean isAsking) {
-    Announcement said = new Announcement(List.of(new PeerAddress("/a")), isAsking);
+  void encode_withAndWithoutReplyRequest_matchesBytesAndDecodes(String hex, boolean requestsReply) {
+    Announcement announcement = new Announcement(List.of(new PeerAddress("/a")), requestsReply);
 
-    assertThat(Hex.format(said.encode())).isEqualTo(hex);
-    assertThat(Announcement.decode(Hex.parse(hex))).contains(said);
+    assertThat(Hex.format(announcement.encode())).isEqualTo(hex);
+    assertThat(Announcement.decode(Hex.parse(hex))).contains(announcement);
   }
 }

@@ -24,31 +24,31 @@ import org.jspecify.annotations.Nullable;
  * when it learns of a new peer. A peer that does not know the topic string can neither read nor
  * publish announcements. Must be used only on the engine thread.
  */
-public final class Announcements implements PeerDiscovery {
+public final class BroadcastDiscovery implements PeerDiscovery {
   /** The normal interval between two announcements. Each member beyond 60 adds one second. */
-  private static final long BEAT_SECONDS_MIN = 60;
+  private static final long MIN_INTERVAL_SECONDS = 60;
 
   /** The number of intervals without an announcement after which a member is removed. */
-  private static final int BEATS_SILENT_MAX = 4;
+  private static final int MAX_SILENT_INTERVALS = 4;
 
   /**
    * The period of frequent announcements after a new connection, which may need some time before it
    * carries messages.
    */
-  private static final Duration EAGER = Duration.ofSeconds(5);
+  private static final Duration EAGER_PERIOD = Duration.ofSeconds(5);
 
-  private static final Duration EAGER_BEAT = Duration.ofSeconds(2);
+  private static final Duration EAGER_INTERVAL = Duration.ofSeconds(2);
 
   /**
    * The minimum gap between two announcements. It is multiplied by the number of members divided by
-   * {@link #ANSWERS}, if there are more members than that.
+   * {@link #EXPECTED_REPLIES}, if there are more members than that.
    */
-  private static final Duration APART_MIN = Duration.ofSeconds(1);
+  private static final Duration MIN_GAP = Duration.ofSeconds(1);
 
   /**
    * The expected number of members that reply to a new peer, if there are more members than this.
    */
-  private static final int ANSWERS = 16;
+  private static final int EXPECTED_REPLIES = 16;
 
   private static final int MEMBERS_MAX = 1_024;
 
@@ -63,9 +63,9 @@ public final class Announcements implements PeerDiscovery {
   private final ReplicaPorts ports;
   private final Broadcaster broadcaster;
   private final PeerId self;
-  private final List<Presence> presences = new ArrayList<>();
+  private final List<TopicMembership> memberships = new ArrayList<>();
 
-  public Announcements(ReplicaPorts ports, Broadcaster broadcaster) {
+  public BroadcastDiscovery(ReplicaPorts ports, Broadcaster broadcaster) {
     this.ports = ports;
     this.broadcaster = broadcaster;
     this.self = new PeerId(ports.keys().peerKey().publicKey());
@@ -78,22 +78,22 @@ public final class Announcements implements PeerDiscovery {
 
   @Override
   public Gathering join(Topic topic, Listener listener) {
-    Presence presence = new Presence(topic, listener);
-    presences.add(presence);
+    TopicMembership membership = new TopicMembership(topic, listener);
+    memberships.add(membership);
     listener.reachable(true, "");
-    presence.begin();
-    return presence;
+    membership.begin();
+    return membership;
   }
 
   /**
    * Announces again soon, because a new connection may lead to peers that do not know this peer
    * yet.
    */
-  public void linked() {
-    presences.forEach(Presence::hasten);
+  public void onConnected() {
+    memberships.forEach(TopicMembership::announceEagerly);
   }
 
-  private double chance() {
+  private double randomFraction() {
     byte[] random = new byte[4];
     ports.entropy().fill(random);
     return (ByteBuffer.wrap(random).getInt() & 0xffff_ffffL) / (double) (1L << 32);
@@ -105,33 +105,33 @@ public final class Announcements implements PeerDiscovery {
   }
 
   /** This peer's membership in one topic. */
-  private final class Presence implements Gathering {
+  private final class TopicMembership implements Gathering {
     private final Listener listener;
-    private final Broadcaster secretly;
-    private final Map<PeerId, Seen> members = new LinkedHashMap<>();
+    private final Broadcaster encrypted;
+    private final Map<PeerId, MemberInfo> members = new LinkedHashMap<>();
     private final AtomicInteger waiting = new AtomicInteger();
     private Broadcaster.@Nullable Subscription subscription;
     private Scheduler.@Nullable Cancellation next;
     private long nextNanos;
-    private long saidNanos;
+    private long announcedNanos;
     private long eagerUntilNanos;
-    private boolean isAsking;
+    private boolean requestsReply;
     private boolean closed;
 
-    Presence(Topic topic, Listener listener) {
+    TopicMembership(Topic topic, Listener listener) {
       this.listener = listener;
       byte[] secret = topic.text().getBytes(StandardCharsets.UTF_8);
-      this.secretly = new SealedBroadcaster(broadcaster, self, secret, ports.entropy());
+      this.encrypted = new SealedBroadcaster(broadcaster, self, secret, ports.entropy());
     }
 
     void begin() {
-      saidNanos = ports.ticker().nanos() - APART_MIN.toNanos();
-      subscription = secretly.subscribeToHints(PEERS, this::message);
-      hasten();
+      announcedNanos = ports.ticker().nanos() - MIN_GAP.toNanos();
+      subscription = encrypted.subscribeToHints(PEERS, this::onMessage);
+      announceEagerly();
     }
 
     /** Receives a message. May be called on any thread. */
-    private void message(PeerId from, byte[] message) {
+    private void onMessage(PeerId from, byte[] message) {
       if (waiting.incrementAndGet() > WAITING_MAX) {
         waiting.decrementAndGet();
         return;
@@ -142,86 +142,88 @@ public final class Announcements implements PeerDiscovery {
               () -> {
                 waiting.decrementAndGet();
                 if (!closed && !from.equals(self)) {
-                  Announcement.decode(message).ifPresent(said -> heard(from, said));
+                  Announcement.decode(message)
+                      .ifPresent(announcement -> onAnnouncement(from, announcement));
                 }
               });
     }
 
-    private void heard(PeerId from, Announcement said) {
-      Seen seen = members.get(from);
-      if (seen == null) {
+    private void onAnnouncement(PeerId from, Announcement announcement) {
+      MemberInfo info = members.get(from);
+      if (info == null) {
         if (members.size() >= MEMBERS_MAX) {
           return;
         }
-        seen = new Seen();
-        members.put(from, seen);
-        if (said.isAsking() && chance() * members.size() < ANSWERS) {
-          sayWithin(Duration.ofMillis((long) (1_000 * chance())));
+        info = new MemberInfo();
+        members.put(from, info);
+        if (announcement.requestsReply() && randomFraction() * members.size() < EXPECTED_REPLIES) {
+          announceWithin(Duration.ofMillis((long) (1_000 * randomFraction())));
         }
       }
-      seen.heardNanos = ports.ticker().nanos();
+      info.receivedNanos = ports.ticker().nanos();
       List<PeerAddress> usable =
-          said.addresses().stream().filter(address -> canFollow(from, address)).toList();
-      if (!usable.equals(seen.addresses)) {
-        seen.forget(from, listener);
-        seen.addresses = usable;
+          announcement.addresses().stream().filter(address -> canFollow(from, address)).toList();
+      if (!usable.equals(info.addresses)) {
+        info.reportLost(from, listener);
+        info.addresses = usable;
         if (!usable.isEmpty()) {
           listener.found(from, usable);
         }
       }
     }
 
-    void hasten() {
-      isAsking = true;
-      eagerUntilNanos = ports.ticker().nanos() + EAGER.toNanos();
-      sayWithin(Duration.ofMillis(200 + (long) (200 * chance())));
+    void announceEagerly() {
+      requestsReply = true;
+      eagerUntilNanos = ports.ticker().nanos() + EAGER_PERIOD.toNanos();
+      announceWithin(Duration.ofMillis(200 + (long) (200 * randomFraction())));
     }
 
-    private void sayWithin(Duration wait) {
+    private void announceWithin(Duration wait) {
       long now = ports.ticker().nanos();
-      long apartNanos = APART_MIN.toNanos() * Math.max(1, members.size() / ANSWERS);
-      long at = Math.max(now + wait.toNanos(), saidNanos + apartNanos);
+      long gapNanos = MIN_GAP.toNanos() * Math.max(1, members.size() / EXPECTED_REPLIES);
+      long at = Math.max(now + wait.toNanos(), announcedNanos + gapNanos);
       if (next == null || at - nextNanos < 0) {
         if (next != null) {
           next.cancel();
         }
         nextNanos = at;
-        next = ports.scheduler().runAfter(Duration.ofNanos(at - now), this::say);
+        next = ports.scheduler().runAfter(Duration.ofNanos(at - now), this::announce);
       }
     }
 
-    private void say() {
+    private void announce() {
       next = null;
       if (closed) {
         return;
       }
       List<PeerAddress> own =
           ports.transports().stream().flatMap(one -> one.listenAddresses().stream()).toList();
-      secretly.publish(PEERS, new Announcement(own, isAsking).encode());
-      saidNanos = ports.ticker().nanos();
+      encrypted.publish(PEERS, new Announcement(own, requestsReply).encode());
+      announcedNanos = ports.ticker().nanos();
       dropSilent();
-      isAsking = saidNanos - eagerUntilNanos < 0;
-      sayWithin(
-          isAsking
-              ? EAGER_BEAT
-              : Duration.ofMillis((long) (beatMillis() * (0.8 + 0.4 * chance()))));
+      requestsReply = announcedNanos - eagerUntilNanos < 0;
+      announceWithin(
+          requestsReply
+              ? EAGER_INTERVAL
+              : Duration.ofMillis((long) (intervalMillis() * (0.8 + 0.4 * randomFraction()))));
     }
 
-    private long beatMillis() {
-      return 1_000 * Math.max(BEAT_SECONDS_MIN, members.size());
+    private long intervalMillis() {
+      return 1_000 * Math.max(MIN_INTERVAL_SECONDS, members.size());
     }
 
     private void dropSilent() {
-      long silentNanosMax = BEATS_SILENT_MAX * beatMillis() * 1_000_000;
+      long silentNanosMax = MAX_SILENT_INTERVALS * intervalMillis() * 1_000_000;
       members
           .entrySet()
           .removeIf(
               member -> {
-                boolean isGone = saidNanos - member.getValue().heardNanos > silentNanosMax;
-                if (isGone) {
-                  member.getValue().forget(member.getKey(), listener);
+                boolean isExpired =
+                    announcedNanos - member.getValue().receivedNanos > silentNanosMax;
+                if (isExpired) {
+                  member.getValue().reportLost(member.getKey(), listener);
                 }
-                return isGone;
+                return isExpired;
               });
     }
 
@@ -231,23 +233,23 @@ public final class Announcements implements PeerDiscovery {
         return;
       }
       closed = true;
-      presences.remove(this);
+      memberships.remove(this);
       if (next != null) {
         next.cancel();
       }
       if (subscription != null) {
         subscription.close();
       }
-      secretly.publish(PEERS, new Announcement(List.of(), false).encode());
+      encrypted.publish(PEERS, new Announcement(List.of(), false).encode());
     }
   }
 
   /** The time and the addresses of a member's last announcement. */
-  private static final class Seen {
-    private long heardNanos;
+  private static final class MemberInfo {
+    private long receivedNanos;
     private List<PeerAddress> addresses = List.of();
 
-    void forget(PeerId peer, Listener listener) {
+    void reportLost(PeerId peer, Listener listener) {
       if (!addresses.isEmpty()) {
         addresses = List.of();
         listener.lost(peer);
