@@ -26,7 +26,7 @@ import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.ProblemDispatcher;
 import dev.pleach.replica.internal.engine.ScopeCommitNotifier;
-import dev.pleach.replica.internal.migration.LeftOutBlocks;
+import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.peers.Pool;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -86,7 +86,7 @@ public final class Replica implements AutoCloseable {
    * @throws TransportException if a listen address cannot be bound
    */
   public static Replica open(ReplicaPorts ports, ReplicaOptions options) {
-    LeftOutBlocks.bringBack(ports.store());
+    ExcludedBlockMigration.migrate(ports.store());
     Replica replica = new Replica(ports, options);
     replica.engine.resume();
     replica.engine.links().start();

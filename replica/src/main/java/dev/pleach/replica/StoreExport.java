@@ -10,7 +10,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.archive.ArchiveWriter;
 import dev.pleach.replica.internal.chunk.ChunkTable;
-import dev.pleach.replica.internal.migration.LeftOutBlocks;
+import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.KeptVouchers;
@@ -108,7 +108,7 @@ public final class StoreExport {
       OutputStream out,
       TransferProgress progress)
       throws IOException {
-    LeftOutBlocks.bringBack(store);
+    ExcludedBlockMigration.migrate(store);
     StoreExport export = new StoreExport(store, scopes);
     ArchiveFormat.Manifest written =
         new ArchiveWriter(export::forEachBlock, progress)

@@ -27,7 +27,7 @@ import dev.pleach.replica.internal.intake.BufferedSignatures;
 import dev.pleach.replica.internal.intake.OrphanBuffer;
 import dev.pleach.replica.internal.intake.RejectionCache;
 import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
-import dev.pleach.replica.internal.migration.LeftOutBlocks;
+import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.store.BlockReader;
 import dev.pleach.replica.internal.store.Damage;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -142,7 +142,7 @@ public final class StoreImport {
     if (opened.refusal().isPresent()) {
       return new Decoded.Bad<>(opened.refusal().get());
     }
-    LeftOutBlocks.bringBack(store);
+    ExcludedBlockMigration.migrate(store);
     StoreImport run = new StoreImport(store, self, progress);
     try {
       return new Decoded.Ok<>(run.run(new ArchiveReader(opened.orThrow())));

@@ -6,7 +6,7 @@ import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.CommitResult;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.commit.WriteBatch;
-import dev.pleach.replica.internal.migration.LeftOutBlocks;
+import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.KeptVouchers;
 
@@ -28,7 +28,7 @@ public final class StoreLoader {
   /** Creates a loader with no pending blocks. */
   public StoreLoader(Store store) {
     this.store = store;
-    LeftOutBlocks.bringBack(store);
+    ExcludedBlockMigration.migrate(store);
     this.rows = new DocumentRows(store.indexes());
     this.signatureBlocks = new KeptVouchers(rows);
     this.writeBatch = newWriteBatch();

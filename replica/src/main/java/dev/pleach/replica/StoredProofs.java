@@ -3,7 +3,7 @@ package dev.pleach.replica;
 import dev.pleach.dag.block.EquivocationProof;
 import dev.pleach.dag.codec.Decoded;
 import dev.pleach.port.StateRecord;
-import dev.pleach.replica.internal.migration.LeftOutBlocks;
+import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import java.util.Optional;
 
 /**
@@ -19,7 +19,10 @@ public final class StoredProofs {
   /** Returns a record that deletes the proof. */
   public static StateRecord record(EquivocationProof proof) {
     return StateRecord.delete(
-        LeftOutBlocks.PROOFS + proof.document().hex() + "/" + proof.author().key().hex());
+        ExcludedBlockMigration.PROOF_PREFIX
+            + proof.document().hex()
+            + "/"
+            + proof.author().key().hex());
   }
 
   /** Always returns empty. */

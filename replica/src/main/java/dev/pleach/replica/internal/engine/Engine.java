@@ -66,7 +66,7 @@ import dev.pleach.replica.internal.intake.QuotaEnforcer;
 import dev.pleach.replica.internal.intake.RejectionCache;
 import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.ledger.AttachmentGc;
-import dev.pleach.replica.internal.migration.FormerStates;
+import dev.pleach.replica.internal.migration.OldStatesCleanup;
 import dev.pleach.replica.internal.pack.RestingDocuments;
 import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerLinks;
@@ -406,7 +406,7 @@ public final class Engine {
     releaser.releaseExpired();
     erasures.resume();
     members.resume();
-    FormerStates.delete(ports.store(), jobs);
+    OldStatesCleanup.delete(ports.store(), jobs);
   }
 
   public Changes changes(ScopeId scope, Position after, int max) {

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Not thread-safe. Must run before anything else uses the store.
  */
-public final class LeftOutBlocks {
-  private static final Logger LOG = LoggerFactory.getLogger(LeftOutBlocks.class);
+public final class ExcludedBlockMigration {
+  private static final Logger LOG = LoggerFactory.getLogger(ExcludedBlockMigration.class);
 
   /**
    * The table of excluded blocks. Key: document id (32), author (32), sequence number (4), digest
@@ -49,12 +49,12 @@ public final class LeftOutBlocks {
    * The table of the blocks that excluded blocks were missing. Key: document id (32), digest (32),
    * digest (32).
    */
-  static final String LACKED = StoreSchema.Tables.OLD_MISSING_BLOCKS;
+  static final String MISSING_TABLE = StoreSchema.Tables.OLD_MISSING_BLOCKS;
 
   /** The name prefix of the state records that contain fork proofs. */
-  public static final String PROOFS = StoreSchema.Records.OLD_FORK_PROOFS;
+  public static final String PROOF_PREFIX = StoreSchema.Records.OLD_FORK_PROOFS;
 
-  private static final int ID = 32;
+  private static final int ID_BYTES = 32;
   private static final int ROWS_PER_BATCH = 4_096;
   private static final int BLOCKS_PER_BATCH = 1_024;
   private static final long BYTES_PER_BATCH = 4 << 20;
@@ -64,32 +64,32 @@ public final class LeftOutBlocks {
   private long blocks;
   private long documents;
 
-  private LeftOutBlocks(Store store) {
+  private ExcludedBlockMigration(Store store) {
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
   }
 
   /** Adds the excluded blocks back to their documents, if there are any. */
-  public static void bringBack(Store store) {
-    new LeftOutBlocks(store).run();
+  public static void migrate(Store store) {
+    new ExcludedBlockMigration(store).run();
   }
 
-  private record Place(long height, Cid cid) {}
+  private record BlockAtHeight(long height, Cid cid) {}
 
   private void run() {
-    Optional<byte[]> next = first(TABLE);
-    List<StateRecord> proofs = proofs();
+    Optional<byte[]> next = firstKey(TABLE);
+    List<StateRecord> proofs = proofDeletions();
     if (next.isEmpty() && proofs.isEmpty()) {
       return;
     }
     while (next.isPresent()) {
-      DocumentId document = DocumentId.of(Arrays.copyOf(next.get(), ID));
-      rows.entry(document).ifPresent(entry -> bringBack(document, entry.name()));
+      DocumentId document = DocumentId.of(Arrays.copyOf(next.get(), ID_BYTES));
+      rows.entry(document).ifPresent(entry -> migrate(document, entry.name()));
       clear(TABLE, document.bytes());
-      next = first(TABLE);
+      next = firstKey(TABLE);
     }
-    clear(LACKED, new byte[0]);
-    forgetEmptyDocuments();
+    clear(MISSING_TABLE, new byte[0]);
+    deleteEmptyDocuments();
     if (!proofs.isEmpty()) {
       store.commit(Batch.ofStates(proofs)); // last, because they mark the migration as unfinished
     }
@@ -98,11 +98,11 @@ public final class LeftOutBlocks {
     }
   }
 
-  private Optional<byte[]> first(String table) {
+  private Optional<byte[]> firstKey(String table) {
     return keys(table, new byte[0], 1).stream().findFirst();
   }
 
-  private List<byte[]> keys(String table, byte[] prefix, int most) {
+  private List<byte[]> keys(String table, byte[] prefix, int limit) {
     List<byte[]> found = new ArrayList<>();
     IndexStore index = store.indexes();
     index.scan(
@@ -111,34 +111,35 @@ public final class LeftOutBlocks {
         prefix,
         (key, value) -> {
           found.add(key);
-          return found.size() < most;
+          return found.size() < limit;
         });
     return found;
   }
 
-  private void bringBack(DocumentId document, DocumentName name) {
-    List<Place> places = new ArrayList<>();
+  private void migrate(DocumentId document, DocumentName name) {
+    List<BlockAtHeight> excluded = new ArrayList<>();
     for (byte[] key : keys(TABLE, document.bytes(), Integer.MAX_VALUE)) {
       Cid cid = DocumentRows.cidOfBlockKey(key);
-      read(cid).ifPresent(signed -> places.add(new Place(signed.block().height(), cid)));
+      read(cid).ifPresent(signed -> excluded.add(new BlockAtHeight(signed.block().height(), cid)));
     }
-    places.sort(Comparator.comparingLong(Place::height)); // dependencies have a lower height
+    excluded.sort(
+        Comparator.comparingLong(BlockAtHeight::height)); // dependencies have a lower height
     long before = blocks;
     int next = 0;
-    while (next < places.size()) {
-      WriteBatch unit = new WriteBatch(store, rows, new KeptVouchers(rows));
+    while (next < excluded.size()) {
+      WriteBatch batch = new WriteBatch(store, rows, new KeptVouchers(rows));
       long bytes = 0;
-      while (next < places.size()
-          && unit.blockCount() < BLOCKS_PER_BATCH
+      while (next < excluded.size()
+          && batch.blockCount() < BLOCKS_PER_BATCH
           && bytes < BYTES_PER_BATCH) {
-        Optional<SignedBlock> signed = read(places.get(next++).cid());
-        if (signed.isPresent() && isComplete(unit, signed.get().block())) {
-          unit.add(name, signed.get());
+        Optional<SignedBlock> signed = read(excluded.get(next++).cid());
+        if (signed.isPresent() && isComplete(batch, signed.get().block())) {
+          batch.add(name, signed.get());
           bytes += signed.get().block().length();
           blocks++;
         }
       }
-      commit(unit);
+      commit(batch);
     }
     documents += blocks > before ? 1 : 0;
   }
@@ -153,15 +154,16 @@ public final class LeftOutBlocks {
     }
   }
 
-  private static boolean isComplete(WriteBatch unit, Block block) {
+  private static boolean isComplete(WriteBatch batch, Block block) {
     DocumentId document = block.document();
-    return !unit.contains(document, block.cid())
-        && block.links().stream().allMatch(link -> unit.contains(document, link))
-        && BlockStructure.check(block, link -> unit.block(document, link).orElseThrow()).isEmpty();
+    return !batch.contains(document, block.cid())
+        && block.links().stream().allMatch(link -> batch.contains(document, link))
+        && BlockStructure.check(block, link -> batch.block(document, link).orElseThrow()).isEmpty();
   }
 
-  private void commit(WriteBatch unit) {
-    if (!unit.isEmpty() && store.commit(unit.toBatch()) instanceof CommitResult.HeadsMoved moved) {
+  private void commit(WriteBatch batch) {
+    if (!batch.isEmpty()
+        && store.commit(batch.toBatch()) instanceof CommitResult.HeadsMoved moved) {
       throw new IllegalStateException(
           "heads of "
               + moved.document()
@@ -173,16 +175,16 @@ public final class LeftOutBlocks {
    * Deletes the entries of documents without heads. Format 1 recorded documents in which all blocks
    * were excluded, but for peers such documents do not exist here.
    */
-  private void forgetEmptyDocuments() {
-    List<IndexRow> gone = new ArrayList<>();
+  private void deleteEmptyDocuments() {
+    List<IndexRow> deletions = new ArrayList<>();
     rows.forEachEntry(
         (document, entry) -> {
           if (store.heads().heads(document).isEmpty()) {
-            gone.addAll(DocumentRows.deleteEntry(document, entry.name().scope()));
+            deletions.addAll(DocumentRows.deleteEntry(document, entry.name().scope()));
           }
         });
-    if (!gone.isEmpty()) {
-      write(gone);
+    if (!deletions.isEmpty()) {
+      write(deletions);
     }
   }
 
@@ -195,9 +197,9 @@ public final class LeftOutBlocks {
   }
 
   /** Returns the records that delete the fork proofs. */
-  private List<StateRecord> proofs() {
+  private List<StateRecord> proofDeletions() {
     List<StateRecord> proofs = new ArrayList<>();
-    store.states().forEach(PROOFS, (name, value) -> proofs.add(StateRecord.delete(name)));
+    store.states().forEach(PROOF_PREFIX, (name, value) -> proofs.add(StateRecord.delete(name)));
     return proofs;
   }
 

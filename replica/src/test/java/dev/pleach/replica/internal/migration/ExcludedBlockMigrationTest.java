@@ -16,10 +16,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the cleanup that {@link LeftOutBlocks} performs. The migration of a complete format 1 store
- * is tested with golden data in the node module.
+ * Tests the cleanup that {@link ExcludedBlockMigration} performs. The migration of a complete
+ * format 1 store is tested with golden data in the node module.
  */
-class LeftOutBlocksTest {
+class ExcludedBlockMigrationTest {
   private final Store store = InMemStore.create();
 
   /**
@@ -27,7 +27,7 @@ class LeftOutBlocksTest {
    * exchange.
    */
   @Test
-  void documentOfWhichNothingCounted_isForgotten_andSoAreTheProofs() {
+  void migrate_documentWithOnlyExcludedBlocks_deletesEntryAndProofs() {
     ScopeId scope = ScopeId.of(new byte[32]);
     DocumentName name = new DocumentName(scope, 1, Digest.sha256(new byte[0]));
     DocumentId document = name.documentId();
@@ -38,10 +38,10 @@ class LeftOutBlocksTest {
     StateRecord proof = StateRecord.put("proof/" + document.hex() + "/00", new byte[] {1});
     store.commit(new Batch(List.of(), List.of(), rows, List.of(proof)));
 
-    LeftOutBlocks.bringBack(store);
-    DocumentRows left = new DocumentRows(store.indexes());
-    assertThat(left.entry(document)).isEmpty();
-    assertThat(left.isMember(scope, document)).isFalse();
+    ExcludedBlockMigration.migrate(store);
+    DocumentRows remaining = new DocumentRows(store.indexes());
+    assertThat(remaining.entry(document)).isEmpty();
+    assertThat(remaining.isMember(scope, document)).isFalse();
     assertThat(store.states().get(proof.name())).isEmpty();
   }
 }

@@ -15,10 +15,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests that {@link FormerStates} deletes the obsolete table in steps, and resumes after a
+ * Tests that {@link OldStatesCleanup} deletes the obsolete table in steps, and resumes after a
  * shutdown.
  */
-class FormerStatesTest {
+class OldStatesCleanupTest {
   private static final int ROWS = 5_000;
 
   private final Store store = InMemStore.create();
@@ -30,29 +30,32 @@ class FormerStatesTest {
   }
 
   @Test
-  void allGo_inSeveralTasks_andNothingElse_alsoIfTheReplicaWasClosedMeanwhile() {
+  void delete_interruptedAndRestarted_deletesOnlyOldStates() {
     List<IndexRow> rows = new ArrayList<>();
     for (int i = 0; i < ROWS; i++) {
       byte[] key = ByteBuffer.allocate(33).putInt(i).array();
-      rows.add(IndexRow.put(FormerStates.TABLE, key, new byte[32]));
+      rows.add(IndexRow.put(OldStatesCleanup.TABLE, key, new byte[32]));
       rows.add(IndexRow.put("moved", key, new byte[0]));
     }
     store.commit(new Batch(List.of(), List.of(), rows, List.of()));
-    ManualScheduler lane = new ManualScheduler();
-    EngineExecutor executor = new EngineExecutor(lane, lane);
-    JobRunner jobs = new JobRunner(executor, lane);
+    ManualScheduler scheduler = new ManualScheduler();
+    EngineExecutor executor = new EngineExecutor(scheduler, scheduler);
+    JobRunner jobs = new JobRunner(executor, scheduler);
 
-    FormerStates.delete(store, jobs);
-    lane.runTasks(1);
+    OldStatesCleanup.delete(store, jobs);
+    scheduler.runTasks(1);
     jobs.close();
-    int left = rowsOf(FormerStates.TABLE);
-    lane.runUntilIdle();
-    assertThat(rowsOf(FormerStates.TABLE)).as("closed").isEqualTo(left).isBetween(1, ROWS - 1);
+    int remaining = rowsOf(OldStatesCleanup.TABLE);
+    scheduler.runUntilIdle();
+    assertThat(rowsOf(OldStatesCleanup.TABLE))
+        .as("closed")
+        .isEqualTo(remaining)
+        .isBetween(1, ROWS - 1);
 
-    FormerStates.delete(store, new JobRunner(executor, lane));
-    lane.runUntilIdle();
+    OldStatesCleanup.delete(store, new JobRunner(executor, scheduler));
+    scheduler.runUntilIdle();
 
-    assertThat(rowsOf(FormerStates.TABLE)).isZero();
+    assertThat(rowsOf(OldStatesCleanup.TABLE)).isZero();
     assertThat(rowsOf("moved")).isEqualTo(ROWS);
   }
 }

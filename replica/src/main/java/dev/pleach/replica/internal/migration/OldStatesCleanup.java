@@ -14,13 +14,13 @@ import java.util.Optional;
  * Deletes the table {@code past}, in which earlier releases stored up to 64 states of each
  * document. The deletion runs in small steps, so that other work continues in the meantime.
  */
-public final class FormerStates {
+public final class OldStatesCleanup {
 
   static final String TABLE = StoreSchema.Tables.OLD_STATES;
-  private static final int ROWS_EACH = 1_024;
+  private static final int ROWS_PER_STEP = 1_024;
   private static final byte[] ALL = {};
 
-  private FormerStates() {}
+  private OldStatesCleanup() {}
 
   /** Starts the deletion. After a failure or a shutdown, the next start continues the deletion. */
   public static void delete(Store store, JobRunner jobs) {
@@ -33,7 +33,7 @@ public final class FormerStates {
     List<byte[]> keys = new ArrayList<>();
     store
         .indexes()
-        .scan(TABLE, ALL, from, (key, value) -> keys.add(key) && keys.size() < ROWS_EACH);
+        .scan(TABLE, ALL, from, (key, value) -> keys.add(key) && keys.size() < ROWS_PER_STEP);
     if (keys.isEmpty()) {
       return Optional.empty();
     }
