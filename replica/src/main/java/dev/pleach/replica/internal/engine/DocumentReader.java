@@ -7,7 +7,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.TransactionGate;
-import dev.pleach.replica.internal.pack.RestingDocuments;
+import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.store.Erased;
 import java.util.Optional;
 
@@ -21,13 +21,13 @@ import java.util.Optional;
  */
 final class DocumentReader {
   private final DocumentCache documents;
-  private final RestingDocuments snapshots;
+  private final HistoryCompactor snapshots;
   private final TransactionGate gate;
   private final Erased tombstones;
 
   DocumentReader(
       DocumentCache documents,
-      RestingDocuments snapshots,
+      HistoryCompactor snapshots,
       TransactionGate gate,
       Erased tombstones) {
     this.documents = documents;

@@ -67,7 +67,7 @@ import dev.pleach.replica.internal.intake.RejectionCache;
 import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.ledger.AttachmentGc;
 import dev.pleach.replica.internal.migration.OldStatesCleanup;
-import dev.pleach.replica.internal.pack.RestingDocuments;
+import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
@@ -131,7 +131,7 @@ public final class Engine {
   private final ChunkFetcher fetches;
   private final ChangeFeed changes;
   private final Views views;
-  private final RestingDocuments compactor;
+  private final HistoryCompactor compactor;
   private final DocumentReader reader;
   private final RootHashCalculator roots;
   private final AuthorizationReevaluator authorization;
@@ -164,7 +164,7 @@ public final class Engine {
             clocks,
             pins.ids());
     gate = new TransactionGate(local, scopes, documents, ports.wallClock(), this::maySync);
-    compactor = new RestingDocuments(executor, jobs, ports.ticker(), local, scopes, documents);
+    compactor = new HistoryCompactor(executor, jobs, ports.ticker(), local, scopes, documents);
     reader = new DocumentReader(documents, compactor, gate, local.erased());
     views = new Views(store, executor, jobs, scopes, histories, documents, reader::visible);
     roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
@@ -173,7 +173,7 @@ public final class Engine {
     // The commit pipeline.
     pipeline = new CommitPipeline(store, jobs);
     stored = new StoredReplica(local, scopes, events, pipeline::isInDoubt);
-    var derived = new DerivedRows(documents, histories, views, compactor::forget);
+    var derived = new DerivedRows(documents, histories, views, compactor::snapshotCacheDeletes);
     var publisher =
         new ChangePublisher(local, scopes, documents, pins, gate, subscriptions, events);
     var reevaluator = new Reevaluator(local, documents, pipeline, derived, publisher);

@@ -10,7 +10,7 @@ import dev.pleach.port.HeadStore;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.ReplicaRoots;
 import dev.pleach.replica.internal.commit.DocumentCache;
-import dev.pleach.replica.internal.pack.RestingDocuments;
+import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
@@ -55,7 +55,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
   private final Scopes scopes;
 
   private final DocumentCache documents;
-  private final RestingDocuments compactor;
+  private final HistoryCompactor compactor;
   private Map<ScopeId, byte[]> cachedHashes = new HashMap<>();
   private Optional<Computation> last = Optional.empty();
 
@@ -64,7 +64,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
       LocalStore local,
       Scopes scopes,
       DocumentCache documents,
-      RestingDocuments compactor) {
+      HistoryCompactor compactor) {
     this.jobs = jobs;
     this.heads = local.store().heads();
     this.local = local;
@@ -210,7 +210,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
    */
   private DocumentSnapshot readState(DocumentId id) {
     DocumentRows.Entry entry = local.rows().entry(id).orElseThrow();
-    if (RestingDocuments.isLong(entry)) {
+    if (HistoryCompactor.hasLongHistory(entry)) {
       documents.trim();
       return compactor.read(id).orElseThrow();
     }

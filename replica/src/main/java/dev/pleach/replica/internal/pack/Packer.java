@@ -38,7 +38,7 @@ final class Packer {
   static final int BYTES_MIN = 32 << 10;
 
   /** The size of a new block that makes a document with few blocks a candidate for packing. */
-  private static final int LONG_BYTES = 8 << 10;
+  private static final int LARGE_BLOCK_BYTES = 8 << 10;
 
   /**
    * The maximum size of a pack. A pack is read as a unit, and is lost entirely if it is corrupt.
@@ -61,22 +61,22 @@ final class Packer {
 
   private final Store store;
   private final DocumentRows rows;
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
 
   /** The document that is being packed. Its next steps are in {@link #steps}. */
   private @Nullable DocumentId current;
 
   private final ArrayDeque<Runnable> steps = new ArrayDeque<>();
 
-  private boolean isMaking;
+  private boolean isBuilding;
 
   /** The remaining blocks of the current document that are not in a pack. */
-  private List<Placed> loose = List.of();
+  private List<Placed> unpacked = List.of();
 
-  Packer(Store store, DocumentRows rows, EngineExecutor lane) {
+  Packer(Store store, DocumentRows rows, EngineExecutor executor) {
     this.store = store;
     this.rows = rows;
-    this.lane = lane;
+    this.executor = executor;
   }
 
   /** Consecutive blocks, and the ordinal of the first one. */
@@ -92,7 +92,7 @@ final class Packer {
     double fullness() {
       long bytes = 0;
       for (SignedBlock signed : blocks) {
-        bytes += weight(signed);
+        bytes += packedSize(signed);
       }
       return Math.max((double) blocks.size() / BLOCKS_MAX, (double) bytes / BYTES_MAX);
     }
@@ -102,7 +102,7 @@ final class Packer {
    * The pack that replaces a run, and the deletions of the preceding packs that were merged into
    * it.
    */
-  private record Joined(Run run, Run whole, List<IndexRow> before, Packs.Row pack) {}
+  private record MergedPack(Run run, Run merged, List<IndexRow> preceding, Packs.Row pack) {}
 
   /**
    * Performs the next step of packing a document's unpacked blocks, if there are enough of them for
@@ -114,64 +114,66 @@ final class Packer {
   boolean packNext(DocumentId document) {
     if (!document.equals(current)) {
       steps.clear();
-      steps.add(() -> list(document));
+      steps.add(() -> listUnpacked(document));
     }
     current = null;
-    isMaking = false;
+    isBuilding = false;
     steps.remove().run();
     current = steps.isEmpty() ? null : document;
     return current != null;
   }
 
   /** Returns true while a pack has been started but not written. */
-  boolean isMaking() {
-    return isMaking;
+  boolean isBuilding() {
+    return isBuilding;
   }
 
-  private void then(Runnable step) {
+  private void enqueueStep(Runnable step) {
     steps.add(step);
-    isMaking = true;
+    isBuilding = true;
   }
 
   /** Returns true if this block may give its document enough blocks for a pack. */
   static boolean mayBeEnough(Block block) {
-    return block.height() >= BLOCKS_MIN || (block.height() > 1 && block.length() >= LONG_BYTES);
+    return block.height() >= BLOCKS_MIN
+        || (block.height() > 1 && block.length() >= LARGE_BLOCK_BYTES);
   }
 
-  private void list(DocumentId document) {
+  private void listUnpacked(DocumentId document) {
     // The list is built once, however many packs result from it. Blocks that a peer has resent for
     // a corrupt pack have the ordinal 0, and therefore no position among the other blocks.
-    loose = rows.loose(document).stream().filter(placed -> placed.ord() > 0).toList();
-    if (loose.size() >= BLOCKS_MIN || areLong()) {
-      then(() -> read(document, new ArrayList<>(), 0));
+    unpacked = rows.loose(document).stream().filter(placed -> placed.ord() > 0).toList();
+    if (unpacked.size() >= BLOCKS_MIN || areLargeEnough()) {
+      enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
     }
   }
 
   /** Returns true if the few unpacked blocks are large enough to justify a pack. */
-  private boolean areLong() {
+  private boolean areLargeEnough() {
     long bytes = 0;
-    for (int i = 0; loose.size() > 1 && i < loose.size() && bytes < BYTES_MIN; i++) {
-      bytes += store.blocks().get(loose.get(i).tip().cid()).map(Packer::weight).orElse(0);
+    for (int i = 0; unpacked.size() > 1 && i < unpacked.size() && bytes < BYTES_MIN; i++) {
+      bytes += store.blocks().get(unpacked.get(i).tip().cid()).map(Packer::packedSize).orElse(0);
     }
     return bytes >= BYTES_MIN;
   }
 
   /** Reads blocks from the oldest up to the first gap, or until a pack is full. */
-  private void read(DocumentId document, List<SignedBlock> blocks, int bytesBefore) {
+  private void readRun(DocumentId document, List<SignedBlock> blocks, int bytesBefore) {
     int bytes = bytesBefore;
-    int few = blocks.size() + BLOCKS_MIN; // also on close, when everything runs in one task
-    Optional<SignedBlock> next = next(blocks.size(), bytes);
-    while (next.isPresent() && (blocks.size() < few || !lane.isTimeUp())) {
+    int minimumCount =
+        blocks.size() + BLOCKS_MIN; // also on close, when everything runs in one task
+    Optional<SignedBlock> next = nextBlock(blocks.size(), bytes);
+    while (next.isPresent() && (blocks.size() < minimumCount || !executor.isTimeUp())) {
       blocks.add(next.get());
-      bytes += weight(next.get());
-      next = next(blocks.size(), bytes);
+      bytes += packedSize(next.get());
+      next = nextBlock(blocks.size(), bytes);
     }
-    int read = bytes;
+    int bytesRead = bytes;
     if (next.isPresent()) {
-      then(() -> read(document, blocks, read));
+      enqueueStep(() -> readRun(document, blocks, bytesRead));
     } else if (!blocks.isEmpty()) {
-      Run run = new Run(loose.get(0).ord(), blocks);
-      then(() -> join(document, run));
+      Run run = new Run(unpacked.get(0).ord(), blocks);
+      enqueueStep(() -> buildPack(document, run));
     }
   }
 
@@ -179,29 +181,29 @@ final class Packer {
    * Returns the block that follows the given number of oldest blocks, if it fits into the same
    * pack.
    */
-  private Optional<SignedBlock> next(int oldest, int bytes) {
-    return oldest < Math.min(loose.size(), BLOCKS_MAX)
-            && loose.get(oldest).ord() == loose.get(0).ord() + oldest
+  private Optional<SignedBlock> nextBlock(int count, int bytes) {
+    return count < Math.min(unpacked.size(), BLOCKS_MAX)
+            && unpacked.get(count).ord() == unpacked.get(0).ord() + count
         ? store
             .blocks()
-            .get(loose.get(oldest).tip().cid())
-            .filter(signed -> bytes + weight(signed) <= BYTES_MAX)
+            .get(unpacked.get(count).tip().cid())
+            .filter(signed -> bytes + packedSize(signed) <= BYTES_MAX)
         : Optional.empty();
   }
 
   /** Returns the approximate size of a block in the columnar format, before compression. */
-  private static int weight(SignedBlock signed) {
+  private static int packedSize(SignedBlock signed) {
     return Math.max(0, signed.block().length() - FIELDS_BYTES);
   }
 
-  private void join(DocumentId document, Run run) {
-    List<IndexRow> before = new ArrayList<>();
-    Run joined = withSmallerBefore(document, run, before);
-    Run whole = new Run(joined.first(), fewerSignatures(joined.blocks()));
-    then(
+  private void buildPack(DocumentId document, Run run) {
+    List<IndexRow> preceding = new ArrayList<>();
+    Run joined = mergeWithPreceding(document, run, preceding);
+    Run merged = new Run(joined.first(), removeRedundantSignatures(joined.blocks()));
+    enqueueStep(
         () -> {
-          Packs.Row pack = new Packs.Row(whole.first(), BlockColumns.write(whole.blocks()));
-          then(() -> check(document, new Joined(run, whole, before, pack)));
+          Packs.Row pack = new Packs.Row(merged.first(), BlockColumns.write(merged.blocks()));
+          enqueueStep(() -> verify(document, new MergedPack(run, merged, preceding, pack)));
         });
   }
 
@@ -209,16 +211,16 @@ final class Packer {
    * Merges a run with the directly preceding packs that are not much larger, and adds the deletions
    * of their rows.
    */
-  private Run withSmallerBefore(DocumentId document, Run run, List<IndexRow> changes) {
-    List<Packs.Row> before =
+  private Run mergeWithPreceding(DocumentId document, Run run, List<IndexRow> changes) {
+    List<Packs.Row> preceding =
         rows.packs().rows(document, Math.max(0, run.first() - BLOCKS_MAX), run.first());
     Run joined = run;
-    for (int i = before.size() - 1; i >= 0 && joined.fullness() < 1; i--) {
-      Packs.Row row = before.get(i);
+    for (int i = preceding.size() - 1; i >= 0 && joined.fullness() < 1; i--) {
+      Packs.Row row = preceding.get(i);
       if (row.columns().length >= 2 * joined.fullness() * BYTES_MAX) {
         return joined; // its compressed size already shows that it is much larger
       }
-      Run last = new Run(row.first(), readable(document, row));
+      Run last = new Run(row.first(), readIfIntact(document, row));
       List<SignedBlock> blocks = new ArrayList<>(last.blocks());
       blocks.addAll(joined.blocks());
       Run both = new Run(last.first(), blocks);
@@ -237,7 +239,7 @@ final class Packer {
    * Returns the blocks of a pack, or an empty list if the pack is corrupt. A corrupt pack is left
    * unchanged, and a later read reports it.
    */
-  private static List<SignedBlock> readable(DocumentId document, Packs.Row row) {
+  private static List<SignedBlock> readIfIntact(DocumentId document, Packs.Row row) {
     try {
       return BlockColumns.read(document, row.columns());
     } catch (MalformedException e) {
@@ -245,22 +247,22 @@ final class Packer {
     }
   }
 
-  private void check(DocumentId document, Joined made) {
-    if (!BlockColumns.read(document, made.pack().columns()).equals(made.whole().blocks())) {
+  private void verify(DocumentId document, MergedPack built) {
+    if (!BlockColumns.read(document, built.pack().columns()).equals(built.merged().blocks())) {
       throw new IllegalStateException(
           "blocks of " + document + " differ after packing and unpacking");
     }
-    then(() -> write(document, made));
+    enqueueStep(() -> write(document, built));
   }
 
-  private void write(DocumentId document, Joined made) {
-    if (rows.entry(document).filter(entry -> entry.ord() >= made.run().end() - 1).isEmpty()) {
+  private void write(DocumentId document, MergedPack built) {
+    if (rows.entry(document).filter(entry -> entry.ord() >= built.run().end() - 1).isEmpty()) {
       return; // the document was removed in the meantime
     }
-    List<IndexRow> changes = new ArrayList<>(made.before());
-    changes.addAll(Packs.put(document, made.pack()));
+    List<IndexRow> changes = new ArrayList<>(built.preceding());
+    changes.addAll(Packs.put(document, built.pack()));
     List<Cid> dropped = new ArrayList<>();
-    for (SignedBlock signed : made.run().blocks()) {
+    for (SignedBlock signed : built.run().blocks()) {
       changes.add(DocumentRows.deleteSeq(document, signed.block().tip()));
       dropped.add(signed.block().cid());
     }
@@ -270,14 +272,14 @@ final class Packer {
     } finally {
       rows.packs().changed(document); // a database server may have committed before it failed
     }
-    loose = loose.subList(made.run().blocks().size(), loose.size());
-    then(() -> read(document, new ArrayList<>(), 0));
-    isMaking = false;
+    unpacked = unpacked.subList(built.run().blocks().size(), unpacked.size());
+    enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
+    isBuilding = false;
   }
 
   /** The number and size of the blocks between a retained signature and the next one below it. */
   private record Covered(int blocks, int bytes) {
-    Covered and(SignedBlock signed) {
+    Covered plus(SignedBlock signed) {
       return new Covered(blocks + 1, bytes + signed.block().length());
     }
 
@@ -290,7 +292,7 @@ final class Packer {
    * Removes the signatures that a later signature of the same chain covers. Some are retained at
    * intervals, so that peers need not buffer many blocks before they can authenticate them.
    */
-  private static List<SignedBlock> fewerSignatures(List<SignedBlock> blocks) {
+  private static List<SignedBlock> removeRedundantSignatures(List<SignedBlock> blocks) {
     Map<Cid, Covered> covered = new HashMap<>();
     List<SignedBlock> kept = new ArrayList<>(blocks);
     for (int i = blocks.size() - 1; i >= 0; i--) {
@@ -305,7 +307,7 @@ final class Packer {
       signed
           .block()
           .back()
-          .ifPresent(back -> below.ifPresent(run -> covered.put(back, run.and(signed))));
+          .ifPresent(back -> below.ifPresent(run -> covered.put(back, run.plus(signed))));
     }
     return kept;
   }

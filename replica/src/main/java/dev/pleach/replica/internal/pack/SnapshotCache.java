@@ -30,16 +30,16 @@ import java.util.zip.Inflater;
  *
  * <p>Must be used only on the engine thread.
  */
-public final class ShownDocuments {
-  private static final String SHOWN = StoreSchema.Tables.SNAPSHOTS;
-  private static final int HEAD = Integer.BYTES + 32 + Integer.BYTES;
+public final class SnapshotCache {
+  private static final String TABLE = StoreSchema.Tables.SNAPSHOTS;
+  private static final int HEADER_BYTES = Integer.BYTES + 32 + Integer.BYTES;
 
   /** The maximum size of a cached state, in bytes. */
   private static final int STATE_BYTES_MAX = 4 << 20;
 
   private final Store store;
 
-  public ShownDocuments(Store store) {
+  public SnapshotCache(Store store) {
     this.store = store;
   }
 
@@ -48,40 +48,40 @@ public final class ShownDocuments {
     ByteArrayOutputStream parts = new ByteArrayOutputStream();
     IndexStore index = store.indexes();
     index.scan(
-        SHOWN,
+        TABLE,
         document.bytes(),
         document.bytes(),
         (key, value) -> {
           parts.writeBytes(value);
-          return parts.size() > value.length || isOf(document, value);
+          return parts.size() > value.length || isCurrent(document, value);
         });
     byte[] all = parts.toByteArray();
-    return isOf(document, all)
+    return isCurrent(document, all)
         ? inflate(all).flatMap(DocumentSnapshot::ofCanonical)
         : Optional.empty();
   }
 
-  private boolean isOf(DocumentId document, byte[] bytes) {
-    return bytes.length > HEAD && Arrays.equals(head(document), Arrays.copyOf(bytes, 36));
+  private boolean isCurrent(DocumentId document, byte[] bytes) {
+    return bytes.length > HEADER_BYTES && Arrays.equals(header(document), Arrays.copyOf(bytes, 36));
   }
 
-  private byte[] head(DocumentId document) {
+  private byte[] header(DocumentId document) {
     Digest heads = store.heads().heads(document).stateDigest();
     return ByteBuffer.allocate(36).putInt(ViewRecord.READING).put(heads.bytes()).array();
   }
 
   /** Caches the state of a document, unless it is already cached. */
-  void keep(DocumentId document, DocumentSnapshot state) {
-    Optional<byte[]> first = store.indexes().get(SHOWN, key(document, 0));
-    if (first.filter(bytes -> isOf(document, bytes)).isPresent()) {
+  void put(DocumentId document, DocumentSnapshot state) {
+    Optional<byte[]> first = store.indexes().get(TABLE, key(document, 0));
+    if (first.filter(bytes -> isCurrent(document, bytes)).isPresent()) {
       return;
     }
     byte[] canonical = state.canonicalBytes();
-    if (canonical.length > STATE_BYTES_MAX || !isReadBack(state, canonical)) {
+    if (canonical.length > STATE_BYTES_MAX || !survivesRoundTrip(state, canonical)) {
       return;
     }
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    all.writeBytes(head(document));
+    all.writeBytes(header(document));
     all.writeBytes(ByteBuffer.allocate(Integer.BYTES).putInt(canonical.length).array());
     all.writeBytes(deflate(canonical));
     store.commit(new Batch(List.of(), List.of(), rows(document, all.toByteArray()), List.of()));
@@ -91,7 +91,7 @@ public final class ShownDocuments {
    * Returns true if the state survives encoding and decoding. A data type that cannot be decoded
    * yet is merged from its blocks on every read.
    */
-  private static boolean isReadBack(DocumentSnapshot state, byte[] canonical) {
+  private static boolean survivesRoundTrip(DocumentSnapshot state, byte[] canonical) {
     return DocumentSnapshot.ofCanonical(canonical)
         .filter(read -> Arrays.equals(read.canonicalBytes(), canonical))
         .filter(read -> read.toValue().equals(state.toValue()))
@@ -99,24 +99,24 @@ public final class ShownDocuments {
   }
 
   /** Returns the rows that delete the cached state of a document. */
-  List<IndexRow> forget(DocumentId document) {
+  List<IndexRow> deletions(DocumentId document) {
     List<IndexRow> rows = new ArrayList<>();
     store
         .indexes()
         .scan(
-            SHOWN,
+            TABLE,
             document.bytes(),
             document.bytes(),
-            (key, value) -> rows.add(IndexRow.delete(SHOWN, key)));
+            (key, value) -> rows.add(IndexRow.delete(TABLE, key)));
     return rows;
   }
 
   private List<IndexRow> rows(DocumentId document, byte[] all) {
-    List<IndexRow> rows = forget(document);
+    List<IndexRow> rows = deletions(document);
     int part = 0;
     for (int at = 0; at < all.length; at += IndexRow.VALUE_BYTES_MAX) {
       int end = Math.min(all.length, at + IndexRow.VALUE_BYTES_MAX);
-      rows.add(IndexRow.put(SHOWN, key(document, part), Arrays.copyOfRange(all, at, end)));
+      rows.add(IndexRow.put(TABLE, key(document, part), Arrays.copyOfRange(all, at, end)));
       part++;
     }
     return rows;
@@ -149,7 +149,7 @@ public final class ShownDocuments {
     }
     Inflater inflater = new Inflater(true);
     try {
-      inflater.setInput(all, HEAD, all.length - HEAD);
+      inflater.setInput(all, HEADER_BYTES, all.length - HEADER_BYTES);
       byte[] bytes = new byte[length];
       return inflater.inflate(bytes) == length ? Optional.of(bytes) : Optional.empty();
     } catch (DataFormatException e) {

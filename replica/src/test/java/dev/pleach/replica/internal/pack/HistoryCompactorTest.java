@@ -47,16 +47,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Tests that {@link RestingDocuments} packs idle documents and caches their state, and that corrupt
+ * Tests that {@link HistoryCompactor} packs idle documents and caches their state, and that corrupt
  * packs are repaired.
  */
-class RestingDocumentsTest {
+class HistoryCompactorTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
   private static final DocumentId DOC = Histories.NAME.documentId();
-  private static final Duration LONG = RestingDocuments.REST.multipliedBy(3);
+  private static final Duration LONG_IDLE = HistoryCompactor.IDLE_DELAY.multipliedBy(3);
 
-  private final ManualScheduler lane = new ManualScheduler();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
 
@@ -76,13 +76,14 @@ class RestingDocumentsTest {
       random = new Random(number);
       keys = InMemKeyStore.create(random::nextBytes);
       open();
-      lane.await(replica.join(SCOPE));
+      scheduler.await(replica.join(SCOPE));
     }
 
     private void open() {
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
-      replica = Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
-      lane.runUntilIdle();
+      replica =
+          Replica.open(scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
+      scheduler.runUntilIdle();
     }
 
     void restart() {
@@ -91,14 +92,14 @@ class RestingDocumentsTest {
     }
 
     void close() {
-      lane.await(replica.closeAsync());
+      scheduler.await(replica.closeAsync());
       transport.close();
-      lane.runUntilIdle();
+      scheduler.runUntilIdle();
     }
 
     void write(int times) {
       for (int i = 0; i < times; i++) {
-        lane.await(
+        scheduler.await(
             replica.edit(Histories.NAME, (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
       }
     }
@@ -110,16 +111,17 @@ class RestingDocumentsTest {
       for (int i = 0; i < times; i++) {
         bytes[random.nextInt(length)]++;
         Value value = Value.of(bytes);
-        lane.await(replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("b"), value)));
+        scheduler.await(
+            replica.edit(Histories.NAME, (editor, now) -> editor.set(Path.of("b"), value)));
       }
     }
 
-    Value shown() {
-      return lane.await(replica.read(DOC)).orElseThrow().toValue();
+    Value state() {
+      return scheduler.await(replica.read(DOC)).orElseThrow().toValue();
     }
 
     List<Block> history() {
-      return lane.await(replica.history(DOC));
+      return scheduler.await(replica.history(DOC));
     }
 
     int records() {
@@ -128,51 +130,51 @@ class RestingDocumentsTest {
       return found.size();
     }
 
-    void assertSound() {
+    void assertIntact() {
       assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
     }
   }
 
   private void connect(Peer from, Peer to) {
-    lane.await(from.replica.addReplicator(to.replica.listenAddresses().get(0)));
-    lane.advance(Duration.ofSeconds(2));
+    scheduler.await(from.replica.addReplicator(to.replica.listenAddresses().get(0)));
+    scheduler.advance(Duration.ofSeconds(2));
   }
 
   @Test
-  void documentRests_itsBlocksLieInPacks_andAreTheSame() {
+  void idleDocument_isPackedWithUnchangedBlocks() {
     alice.write(500);
     List<Block> before = alice.history();
-    Value shown = alice.shown();
+    Value stateBefore = alice.state();
     assertThat(alice.records()).isEqualTo(500);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     assertThat(alice.records()).isZero();
     assertThat(alice.history()).isEqualTo(before);
     alice.restart();
     assertThat(alice.history()).isEqualTo(before);
-    assertThat(alice.shown()).isEqualTo(shown);
-    alice.assertSound();
+    assertThat(alice.state()).isEqualTo(stateBefore);
+    alice.assertIntact();
   }
 
   @Test
-  void whatALongDocumentShows_isReadWithoutItsBlocks_untilItMoves() {
+  void read_longHistory_usesCachedStateUntilDocumentChanges() {
     alice.write(200);
-    Value shown = alice.shown();
-    lane.advance(LONG);
+    Value stateBefore = alice.state();
+    scheduler.advance(LONG_IDLE);
     alice.restart();
-    assertThat(alice.shown()).isEqualTo(shown);
-    assertThat(lane.await(alice.replica.status()).documentsHot()).isZero();
-    lane.await(alice.replica.pin(Histories.NAME));
-    assertThat(lane.await(alice.replica.status()).documentsHot()).isEqualTo(1);
+    assertThat(alice.state()).isEqualTo(stateBefore);
+    assertThat(scheduler.await(alice.replica.status()).documentsHot()).isZero();
+    scheduler.await(alice.replica.pin(Histories.NAME));
+    assertThat(scheduler.await(alice.replica.status()).documentsHot()).isEqualTo(1);
     alice.restart();
-    assertThat(lane.await(alice.replica.status()).documentsHot()).isEqualTo(1);
+    assertThat(scheduler.await(alice.replica.status()).documentsHot()).isEqualTo(1);
     alice.write(1);
-    assertThat(alice.shown()).isNotEqualTo(shown);
+    assertThat(alice.state()).isNotEqualTo(stateBefore);
   }
 
   /**
    * Generates small batches of blocks by several authors, with random parents and occasional forks.
    */
-  private static List<List<SignedBlock>> drawn(long seed) {
+  private static List<List<SignedBlock>> randomBatches(long seed) {
     Random random = new Random(seed);
     List<SignedBlock> all = new ArrayList<>();
     List<List<SignedBlock>> batches = new ArrayList<>();
@@ -186,11 +188,11 @@ class RestingDocumentsTest {
                 .filter(block -> block.author().equals(Histories.author(author)))
                 .toList();
         int back = random.nextInt(40) == 0 ? random.nextInt(own.size() + 1) : own.size();
-        Optional<Block> on = back == 0 ? Optional.empty() : Optional.of(own.get(back - 1));
+        Optional<Block> backBlock = back == 0 ? Optional.empty() : Optional.of(own.get(back - 1));
         List<Block> seen =
             all.isEmpty() ? List.of() : List.of(all.get(random.nextInt(all.size())).block());
         byte[] payload = {0, (byte) random.nextInt(256), (byte) random.nextInt(256)};
-        Block block = Block.append(Histories.author(author), DOC, on, seen, 0, payload);
+        Block block = Block.append(Histories.author(author), DOC, backBlock, seen, 0, payload);
         if (all.stream().noneMatch(one -> one.block().equals(block))) {
           batch.add(SignedBlock.sign(block, Histories.key(author)));
           all.add(batch.get(batch.size() - 1));
@@ -208,11 +210,11 @@ class RestingDocumentsTest {
   }
 
   @Test
-  void whatPeersSeeOfADocument_isTheSame_packedOrNot() {
+  void storedDocument_packedOrUnpacked_looksIdenticalToPeers() {
     for (long seed = 0; seed < 6; seed++) {
       List<Store> stores = List.of(InMemStore.create(), InMemStore.create());
       List<Long> states = new ArrayList<>();
-      for (List<SignedBlock> batch : drawn(seed)) {
+      for (List<SignedBlock> batch : randomBatches(seed)) {
         for (Store store : stores) {
           StoreLoader loader = new StoreLoader(store);
           batch.forEach(block -> loader.add(Histories.NAME, block));
@@ -221,9 +223,9 @@ class RestingDocumentsTest {
         states.add(stores.get(0).heads().heads(DOC).stateDigest().prefix64());
       }
       Peer packing = new Peer(10 + (int) seed, stores.get(1));
-      lane.advance(LONG);
+      scheduler.advance(LONG_IDLE);
       assertThat(packing.records()).isLessThan(Packer.BLOCKS_MIN);
-      packing.assertSound();
+      packing.assertIntact();
       StoredDocument plain = view(stores.get(0));
       StoredDocument packed = view(stores.get(1));
       assertThat(packed.tips()).isEqualTo(plain.tips());
@@ -243,10 +245,10 @@ class RestingDocumentsTest {
   }
 
   @Test
-  void packedDocument_goesOn_andIsPackedAgain() {
+  void packedDocument_editedAgain_isPackedAgain() {
     for (int i = 0; i < 12; i++) {
       alice.write(Packer.BLOCKS_MIN - 1 + i);
-      lane.advance(LONG);
+      scheduler.advance(LONG_IDLE);
       assertThat(alice.records()).isLessThan(Packer.BLOCKS_MIN);
       if (i % 4 == 0) {
         alice.restart();
@@ -255,17 +257,17 @@ class RestingDocumentsTest {
     int all = alice.history().size();
     int packs = packs(alice).size();
     assertThat(packs).as("packs of %d blocks", all).isBetween(1, 5);
-    alice.assertSound();
+    alice.assertIntact();
   }
 
   @Test
-  void fewLongBlocks_arePacked_inSeveralRows_andWhatTheyRepeatOnce() {
+  void fewLargeBlocks_arePackedIntoSeveralRowsAndDeduplicated() {
     alice.replace(150_000, 1);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     assertThat(alice.records()).isOne();
     alice.replace(150_000, 5);
     List<Block> before = alice.history();
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     assertThat(alice.records()).isZero();
     assertThat(packs(alice)).hasSize(2 * 150_000 / IndexRow.VALUE_BYTES_MAX + 1);
     alice.restart();
@@ -274,14 +276,14 @@ class RestingDocumentsTest {
     assertThat(bob.history()).isEqualTo(before);
     alice.write(1);
     assertThat(alice.history()).hasSize(7);
-    alice.assertSound();
+    alice.assertIntact();
   }
 
   @Test
-  void packsOfLongBlocks_areJoined_upToTheirBytes() {
+  void packsOfLargeBlocks_areMergedUpToSizeLimit() {
     for (int i = 0; i < 12; i++) {
       alice.replace(100_000, 2);
-      lane.advance(LONG);
+      scheduler.advance(LONG_IDLE);
     }
     List<Packs.Row> packs =
         new DocumentRows(alice.store.indexes()).packs().rows(DOC, 0, Long.MAX_VALUE);
@@ -291,25 +293,25 @@ class RestingDocumentsTest {
         .allMatch(blocks -> blocks <= Packer.BYTES_MAX / 100_000);
     assertThat(packs(alice)).hasSize(packs.stream().mapToInt(Packs.Row::parts).sum());
     assertThat(alice.history()).hasSize(24);
-    alice.assertSound();
+    alice.assertIntact();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {0, 1, 2})
-  void packThatLacksARow_comesAgainFromAPeer_andLeavesNoRowBehind(int row) {
+  void packWithMissingRow_isRepairedFromPeerAndDeleted(int row) {
     alice.replace(150_000, 3);
     connect(bob, alice);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     alice.close();
     IndexRow lost = IndexRow.delete("pack", packs(alice).get(row));
     alice.store.commit(new Batch(List.of(), List.of(), List.of(lost), List.of()));
     assertThat(StoreCheck.run(alice.store, blocks -> {}).isSound()).isFalse();
     alice.open();
     var read = alice.replica.history(DOC);
-    lane.runUntilIdle();
+    scheduler.runUntilIdle();
     assertThat(read.toCompletableFuture()).isCompletedExceptionally();
     connect(alice, bob);
-    assertMended(3);
+    assertRepaired(3);
     assertThat(packs(alice)).isEmpty();
   }
 
@@ -320,41 +322,41 @@ class RestingDocumentsTest {
   }
 
   @Test
-  void peersOfAPackedDocument_getItWhole_andWriteOnIt() {
+  void packedDocument_syncedToPeer_isCompleteAndEditable() {
     alice.write(300);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     connect(bob, alice);
-    assertThat(bob.shown()).isEqualTo(alice.shown());
-    lane.advance(LONG);
+    assertThat(bob.state()).isEqualTo(alice.state());
+    scheduler.advance(LONG_IDLE);
     bob.write(100);
     alice.write(100);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     assertThat(bob.history()).isEqualTo(alice.history()).hasSize(500);
-    assertThat(bob.shown()).isEqualTo(alice.shown());
-    alice.assertSound();
-    bob.assertSound();
+    assertThat(bob.state()).isEqualTo(alice.state());
+    alice.assertIntact();
+    bob.assertIntact();
   }
 
   @Test
-  void writtenApartWhilePacked_bothHaveAll() {
+  void packedDocument_editedConcurrently_converges() {
     alice.write(200);
     connect(bob, alice);
     bob.close();
     alice.write(150);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     bob.open();
     bob.write(130);
     connect(bob, alice);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     bob.restart();
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     assertThat(bob.history()).isEqualTo(alice.history()).hasSize(480);
-    alice.assertSound();
-    bob.assertSound();
+    alice.assertIntact();
+    bob.assertIntact();
   }
 
   @Test
-  void storeOfAnEarlierBuild_isPackedOnce() {
+  void storeOfEarlierRelease_isPackedAfterStart() {
     Store store = InMemStore.create();
     StoreLoader loader = new StoreLoader(store);
     Histories history = new Histories(Histories.NAME);
@@ -363,19 +365,19 @@ class RestingDocumentsTest {
     }
     loader.finish();
     Peer carol = new Peer(3, store);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     assertThat(carol.records()).isZero();
     assertThat(carol.history()).hasSize(200);
-    carol.assertSound();
+    carol.assertIntact();
   }
 
   /** Gives both peers 303 blocks, then closes Alice and corrupts her packs. */
-  private List<Block> damageAlice() {
+  private List<Block> corruptAlicesPacks() {
     alice.write(300);
     connect(bob, alice);
-    lane.advance(LONG);
+    scheduler.advance(LONG_IDLE);
     alice.write(3);
-    lane.advance(Duration.ofSeconds(2));
+    scheduler.advance(Duration.ofSeconds(2));
     List<Block> all = alice.history();
     alice.close();
     for (byte[] key : packs(alice)) {
@@ -387,80 +389,81 @@ class RestingDocumentsTest {
     return all;
   }
 
-  private void assertMended(int blocks) {
+  private void assertRepaired(int blocks) {
     for (int i = 0; i < 10; i++) {
-      lane.advance(LONG);
-      lane.await(alice.replica.compareNow());
+      scheduler.advance(LONG_IDLE);
+      scheduler.await(alice.replica.compareNow());
     }
     assertThat(alice.history()).hasSize(blocks).isEqualTo(bob.history());
-    assertThat(alice.shown()).isEqualTo(bob.shown());
-    alice.assertSound();
+    assertThat(alice.state()).isEqualTo(bob.state());
+    alice.assertIntact();
   }
 
   @Test
-  void damagedPack_comesAgainFromAPeer() {
-    damageAlice();
+  void corruptPack_isRepairedFromPeer() {
+    corruptAlicesPacks();
     alice.open();
-    assertThat(lane.await(alice.replica.documents(SCOPE.scopeId()))).hasSize(1);
+    assertThat(scheduler.await(alice.replica.documents(SCOPE.scopeId()))).hasSize(1);
     var read = alice.replica.history(DOC);
-    lane.runUntilIdle();
+    scheduler.runUntilIdle();
     assertThat(read.toCompletableFuture()).isCompletedExceptionally();
     connect(alice, bob);
-    assertMended(303);
+    assertRepaired(303);
   }
 
   @Test
-  void damagedPack_thatNobodyHasNoticed_isFoundByWhatStandsOnIt() {
-    damageAlice();
+  void corruptPack_undetected_isRepairedWhenDescendantArrives() {
+    corruptAlicesPacks();
     bob.write(5);
     alice.open();
     connect(alice, bob);
     bob.write(5);
-    assertMended(313);
+    assertRepaired(313);
   }
 
   @Test
-  void damagedPack_comesBackFromAnArchive() throws IOException {
-    List<Block> all = damageAlice();
+  void corruptPack_isRepairedFromArchive() throws IOException {
+    List<Block> all = corruptAlicesPacks();
     bob.close();
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     StoreExport.run(bob.store, List.of(), scope -> true, archive, (done, of) -> {});
     PeerId self = new PeerId(alice.keys.peerKey().publicKey());
     ByteArrayInputStream in = new ByteArrayInputStream(archive.toByteArray());
     StoreImport.run(alice.store, in, self, (done, of) -> {}).orThrow();
-    alice.assertSound();
+    alice.assertIntact();
     alice.open();
     assertThat(alice.history()).isEqualTo(all);
   }
 
   @Test
-  void damagedPack_comesBackFromAnArchive_whileTheReplicaRuns() throws IOException {
-    List<Block> all = damageAlice();
+  void corruptPack_replicaRunning_isRepairedFromArchive() throws IOException {
+    List<Block> all = corruptAlicesPacks();
     bob.close();
     ByteArrayOutputStream archive = new ByteArrayOutputStream();
     StoreExport.run(bob.store, List.of(), scope -> true, archive, (done, of) -> {});
     RunningReplicaImporter.run(alice.store, alice.keys, archive.toByteArray()).orThrow();
-    alice.assertSound();
+    alice.assertIntact();
     alice.open();
     assertThat(alice.history()).isEqualTo(all);
   }
 
   @Test
-  void whoUsesTheStore_keepsItWhole() {
+  void packing_interleavedWithEdits_preservesStoreInvariants() {
     KeyStore keys = InMemKeyStore.create(new Random(9)::nextBytes);
     Transport transport = network.transport(new PeerId(keys.peerKey().publicKey()));
     Replica replica =
         Replica.open(
-            lane.ports(AssertingStore.around(InMemStore.create()), keys, new Random(9), transport),
+            scheduler.ports(
+                AssertingStore.around(InMemStore.create()), keys, new Random(9), transport),
             ReplicaOptions.defaults());
-    lane.await(replica.join(SCOPE));
+    scheduler.await(replica.join(SCOPE));
     for (int i = 0; i < 300; i++) {
-      lane.await(
+      scheduler.await(
           replica.edit(Histories.NAME, (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
       if (i % 90 == 0) {
-        lane.advance(LONG);
+        scheduler.advance(LONG_IDLE);
       }
     }
-    assertThat(lane.await(replica.history(DOC))).hasSize(300);
+    assertThat(scheduler.await(replica.history(DOC))).hasSize(300);
   }
 }

@@ -35,17 +35,17 @@ import org.slf4j.LoggerFactory;
  * documents that have been idle for the same time. The work runs one step per time slice. On close,
  * the remaining work is done as far as time allows. Must be used only on the engine thread.
  */
-public final class RestingDocuments implements ReplicaEvents.Listener {
-  private static final Logger LOG = LoggerFactory.getLogger(RestingDocuments.class);
+public final class HistoryCompactor implements ReplicaEvents.Listener {
+  private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
 
   /** The delay from the first change of any document until packing starts. */
-  static final Duration REST = Duration.ofSeconds(10);
+  static final Duration IDLE_DELAY = Duration.ofSeconds(10);
 
   /** The maximum time that closing spends on packing, in addition to finishing the last pack. */
-  private static final Duration CLOSING = Duration.ofMillis(500);
+  private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(500);
 
   /** The state record that exists once all documents have been checked for packing. */
-  static final String ALL_TRIED = StoreSchema.Records.ALL_PACKED;
+  static final String ALL_CHECKED_RECORD = StoreSchema.Records.ALL_PACKED;
 
   /** The number of documents that are examined in one time slice. */
   private static final int PAGE = 1_000;
@@ -58,7 +58,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private final DocumentCache documents;
 
   private final Packer packer;
-  private final ShownDocuments shown;
+  private final SnapshotCache snapshots;
 
   /**
    * The documents with a long history whose state is not cached, each with the time of its last
@@ -70,10 +70,10 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   private final Set<DocumentId> queue = new LinkedHashSet<>();
 
   private boolean isPacking;
-  private boolean isOver;
+  private boolean isClosing;
 
-  public RestingDocuments(
-      EngineExecutor lane,
+  public HistoryCompactor(
+      EngineExecutor executor,
       JobRunner jobs,
       Ticker ticker,
       LocalStore local,
@@ -86,8 +86,8 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     this.scopes = scopes;
     this.documents = documents;
 
-    this.packer = new Packer(local.store(), local.rows(), lane);
-    this.shown = new ShownDocuments(local.store());
+    this.packer = new Packer(local.store(), local.rows(), executor);
+    this.snapshots = new SnapshotCache(local.store());
   }
 
   /**
@@ -95,13 +95,13 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
    * not pack blocks.
    */
   public void resume() {
-    if (local.store().states().get(ALL_TRIED).isEmpty()) {
-      jobs.register(JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(this::tryAll))
-          .startAfter(REST);
+    if (local.store().states().get(ALL_CHECKED_RECORD).isEmpty()) {
+      jobs.register(JobRunner.Policy.CONTINUOUS, BackgroundJob.scanning(this::checkAllDocuments))
+          .startAfter(IDLE_DELAY);
     }
   }
 
-  private Optional<byte[]> tryAll(byte[] from) {
+  private Optional<byte[]> checkAllDocuments(byte[] from) {
     if (!queue.isEmpty()) { // the documents of the previous page
       packNext();
       return Optional.of(from);
@@ -113,7 +113,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
             from,
             (document, entry) -> {
               page.add(document);
-              if (isLong(entry)) {
+              if (hasLongHistory(entry)) {
                 queue.add(document);
               }
               return page.size() < PAGE;
@@ -122,8 +122,10 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
       byte[] last = page.get(PAGE - 1).bytes();
       return Optional.of(Arrays.copyOf(last, last.length + 1));
     }
-    packing.startAfter(REST); // Packs the documents of the last page.
-    local.store().commit(Batch.ofStates(List.of(StateRecord.put(ALL_TRIED, new byte[] {1}))));
+    packing.startAfter(IDLE_DELAY); // Packs the documents of the last page.
+    local
+        .store()
+        .commit(Batch.ofStates(List.of(StateRecord.put(ALL_CHECKED_RECORD, new byte[] {1}))));
     return Optional.empty();
   }
 
@@ -134,13 +136,13 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     // Nearly all documents are short and cost nothing here. An archive may contain documents that
     // cannot be read yet.
     if (mayBeLong && scopes.find(change.scope()).isPresent()) {
-      changes(change.document());
+      markChanged(change.document());
     }
   }
 
-  private void changes(DocumentId document) {
+  private void markChanged(DocumentId document) {
     changed.put(document, ticker.nanos());
-    packing.startAfter(REST);
+    packing.startAfter(IDLE_DELAY);
   }
 
   /** Packs the documents that had changed when the round began, and then plans the next round. */
@@ -150,7 +152,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
     }
     isPacking = packNext();
     if (!isPacking && !changed.isEmpty()) {
-      packing.startAfter(REST);
+      packing.startAfter(IDLE_DELAY);
     }
     return isPacking;
   }
@@ -158,7 +160,7 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   /** Performs the next packing step. Returns false if nothing is left to do. */
   private boolean packNext() {
     Optional<DocumentId> next = queue.stream().findFirst();
-    next.filter(document -> !pack(document)).ifPresent(this::packed);
+    next.filter(document -> !pack(document)).ifPresent(this::onPacked);
     return !queue.isEmpty();
   }
 
@@ -183,16 +185,16 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
    * Finishes a document that has nothing left to pack. Caches its state, unless the document is
    * still changing.
    */
-  private void packed(DocumentId document) {
+  private void onPacked(DocumentId document) {
     queue.remove(document);
     Long since = changed.get(document);
-    if (since != null && !isOver && ticker.nanos() - since < REST.toNanos()) {
+    if (since != null && !isClosing && ticker.nanos() - since < IDLE_DELAY.toNanos()) {
       return;
     }
     changed.remove(document);
     try {
-      if (!local.damage().isDamaged(document) && isToBeShown(document)) {
-        documents.cachedState(document).ifPresent(state -> shown.keep(document, state));
+      if (!local.damage().isDamaged(document) && shouldCacheState(document)) {
+        documents.cachedState(document).ifPresent(state -> snapshots.put(document, state));
       }
     } catch (StoreException e) {
       LOG.debug("cannot cache the state of {}", document, e);
@@ -203,16 +205,16 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
    * Returns true if a document's state should be cached. A document with few blocks is merged on
    * every read, however large the blocks are.
    */
-  private boolean isToBeShown(DocumentId document) {
-    return local.rows().entry(document).filter(RestingDocuments::isLong).isPresent()
-        && !isRuled(document);
+  private boolean shouldCacheState(DocumentId document) {
+    return local.rows().entry(document).filter(HistoryCompactor::hasLongHistory).isPresent()
+        && !hasWriteRule(document);
   }
 
   /**
    * Returns true if the document's scope has a write rule. The state of such a document is not
    * cached, because the rule may change.
    */
-  private boolean isRuled(DocumentId document) {
+  private boolean hasWriteRule(DocumentId document) {
     return local
         .rows()
         .entry(document)
@@ -221,24 +223,24 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
   }
 
   /** Returns true if a document has enough blocks for a pack. */
-  public static boolean isLong(DocumentRows.Entry entry) {
+  public static boolean hasLongHistory(DocumentRows.Entry entry) {
     return entry.blockCount() >= Packer.BLOCKS_MIN;
   }
 
   /** Returns the state of a document, or empty if none of its blocks is stored here. */
   public Optional<DocumentSnapshot> read(DocumentId document) {
     Optional<DocumentRows.Entry> entry = local.rows().entry(document);
-    if (entry.isEmpty() || !isLong(entry.get())) {
+    if (entry.isEmpty() || !hasLongHistory(entry.get())) {
       return entry.map(found -> documents.open(found.name()).snapshot());
     }
     Optional<DocumentSnapshot> known =
         documents
             .cachedState(document)
-            .or(() -> isRuled(document) ? Optional.empty() : shown.find(document));
+            .or(() -> hasWriteRule(document) ? Optional.empty() : snapshots.find(document));
     if (known.isPresent()) {
       return known;
     }
-    changes(document);
+    markChanged(document);
     return Optional.of(documents.open(entry.get().name()).snapshot());
   }
 
@@ -246,16 +248,16 @@ public final class RestingDocuments implements ReplicaEvents.Listener {
    * Returns the rows that delete the cached state of a document, for use when its state has
    * changed.
    */
-  public List<IndexRow> forget(DocumentId document) {
-    return shown.forget(document);
+  public List<IndexRow> snapshotCacheDeletes(DocumentId document) {
+    return snapshots.deletions(document);
   }
 
   /** Packs the remaining documents, as far as time allows. */
   public void close() {
-    isOver = true;
+    isClosing = true;
     queue.addAll(changed.keySet());
-    long end = ticker.nanos() + CLOSING.toNanos();
-    while ((ticker.nanos() < end || packer.isMaking()) && packNext()) {
+    long end = ticker.nanos() + CLOSE_TIMEOUT.toNanos();
+    while ((ticker.nanos() < end || packer.isBuilding()) && packNext()) {
       LOG.trace("packed while closing");
     }
   }
