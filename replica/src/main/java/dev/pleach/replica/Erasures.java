@@ -196,6 +196,6 @@ public final class Erasures {
    * erasure. These peers forward erasures, and apply them after an upgrade.
    */
   public CompletionStage<List<PeerId>> peersThatKeep() {
-    return executor.call(() -> engine.links().keepingErased());
+    return executor.call(() -> engine.links().peersRetainingErasedData());
   }
 }

@@ -27,7 +27,7 @@ import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.engine.ProblemDispatcher;
 import dev.pleach.replica.internal.engine.ScopeCommitNotifier;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
-import dev.pleach.replica.internal.peers.Pool;
+import dev.pleach.replica.internal.peers.PeerPool;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
@@ -577,7 +577,7 @@ public final class Replica implements AutoCloseable {
   }
 
   private PeerId recordDial(PeerId peer, PeerAddress address) {
-    var unused = run(() -> engine.links().pools().dialledOnce(peer, address));
+    var unused = run(() -> engine.links().pools().onOneOffDialAnswered(peer, address));
     return peer;
   }
 
@@ -669,7 +669,7 @@ public final class Replica implements AutoCloseable {
    * persisted.
    */
   public CompletionStage<Void> stayConnected(PeerAddress address) {
-    return run(() -> engine.replicators().begin(address));
+    return run(() -> engine.replicators().addAndDial(address));
   }
 
   /**
@@ -677,7 +677,7 @@ public final class Replica implements AutoCloseable {
    * Several pools can run independently, even for the same topic.
    */
   public ReplicationPool replicate(Topic topic, PoolOptions options) {
-    return startPool(topic, engine.links().pools().make(topic, options));
+    return startPool(topic, engine.links().pools().create(topic, options));
   }
 
   /**
@@ -691,11 +691,11 @@ public final class Replica implements AutoCloseable {
    *     is never sent
    */
   public ReplicationPool meet(Topic topic) {
-    return startPool(topic, engine.links().pools().makeBackground(topic));
+    return startPool(topic, engine.links().pools().createBackground(topic));
   }
 
-  private ReplicationPool startPool(Topic topic, Pool pool) {
-    var unused = executor.call(() -> engine.links().pools().begin(pool));
+  private ReplicationPool startPool(Topic topic, PeerPool pool) {
+    var unused = executor.call(() -> engine.links().pools().start(pool));
     return new ReplicationPool(topic, executor, pool);
   }
 
@@ -767,7 +767,7 @@ public final class Replica implements AutoCloseable {
   public CompletionStage<Boolean> awaitPeers(List<Cid> commits, int peers, Duration timeout) {
     List<Cid> all = List.copyOf(commits);
     return executor.callWithFuture(
-        result -> engine.links().receipts().await(all, peers, timeout, result));
+        result -> engine.links().acks().await(all, peers, timeout, result));
   }
 
   /**
@@ -776,7 +776,7 @@ public final class Replica implements AutoCloseable {
    */
   public CompletionStage<Boolean> awaitPeers(DocumentId document, int peers, Duration timeout) {
     return executor.callWithFuture(
-        result -> engine.links().receipts().await(document, peers, timeout, result));
+        result -> engine.links().acks().await(document, peers, timeout, result));
   }
 
   /**

@@ -2,7 +2,7 @@ package dev.pleach.replica;
 
 import dev.pleach.port.PeerId;
 import dev.pleach.port.Topic;
-import dev.pleach.replica.internal.peers.Pool;
+import dev.pleach.replica.internal.peers.PeerPool;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.concurrent.CompletionStage;
 
@@ -16,9 +16,9 @@ import java.util.concurrent.CompletionStage;
 public final class ReplicationPool implements AutoCloseable {
   private final Topic topic;
   private final EngineExecutor executor;
-  private final Pool pool;
+  private final PeerPool pool;
 
-  ReplicationPool(Topic topic, EngineExecutor executor, Pool pool) {
+  ReplicationPool(Topic topic, EngineExecutor executor, PeerPool pool) {
     this.topic = topic;
     this.executor = executor;
     this.pool = pool;

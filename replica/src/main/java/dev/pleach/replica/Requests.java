@@ -41,7 +41,7 @@ public final class Requests {
   public CompletionStage<Optional<byte[]>> ask(PeerId peer, byte[] request, Duration timeout) {
     byte[] copy = request.clone();
     return executor.callWithFuture(
-        result -> engine.links().requests().ask(peer, copy, timeout, result));
+        result -> engine.links().requests().sendRequest(peer, copy, timeout, result));
   }
 
   /**
@@ -55,6 +55,6 @@ public final class Requests {
       BiFunction<PeerId, byte[], CompletionStage<byte[]>> handler) {
     return executor
         .call(() -> engine.links().requests())
-        .thenAccept(exchange -> exchange.answerBy(handler));
+        .thenAccept(exchange -> exchange.setHandler(handler));
   }
 }

@@ -21,9 +21,9 @@ import dev.pleach.replica.internal.archive.ArchiveFormat;
 import dev.pleach.replica.internal.commit.PinnedDocuments;
 import dev.pleach.replica.internal.intake.OrphanFloodDetector;
 import dev.pleach.replica.internal.peers.AgreedStates;
-import dev.pleach.replica.internal.peers.Offenders;
 import dev.pleach.replica.internal.peers.PeerClocks;
-import dev.pleach.replica.internal.peers.PeerMemories;
+import dev.pleach.replica.internal.peers.PeerFaultLog;
+import dev.pleach.replica.internal.peers.SyncStateCache;
 import dev.pleach.replica.internal.scope.LastAgreements;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -61,17 +61,17 @@ class LimitsTest {
 
   @Test
   void peerSketches_overLimit_evictsOldest() {
-    PeerMemories cache = new PeerMemories(store, new PeerClocks(() -> 0, () -> 0));
+    SyncStateCache cache = new SyncStateCache(store, new PeerClocks(() -> 0, () -> 0));
     Symbols prefix = Symbols.none(SketchKind.DOCUMENTS, 0, ScopeAgreement.PREFIX_SYMBOLS);
-    for (int peer = 0; peer <= PeerMemories.RECORDS_MAX; peer++) {
-      cache.of(peer(peer)).remember(SCOPE, new ScopeAgreement(Sum128.ZERO, 1, prefix));
+    for (int peer = 0; peer <= SyncStateCache.RECORDS_MAX; peer++) {
+      cache.forPeer(peer(peer)).remember(SCOPE, new ScopeAgreement(Sum128.ZERO, 1, prefix));
     }
     cache.flush();
     List<String> records = new ArrayList<>();
-    store.states().forEach(PeerMemories.RECORD, (name, value) -> records.add(name));
-    assertThat(records).hasSize(PeerMemories.RECORDS_MAX);
-    assertThat(cache.of(peer(0)).recall(SCOPE)).isEmpty();
-    assertThat(cache.of(peer(1)).recall(SCOPE)).isPresent();
+    store.states().forEach(SyncStateCache.RECORD, (name, value) -> records.add(name));
+    assertThat(records).hasSize(SyncStateCache.RECORDS_MAX);
+    assertThat(cache.forPeer(peer(0)).recall(SCOPE)).isEmpty();
+    assertThat(cache.forPeer(peer(1)).recall(SCOPE)).isPresent();
   }
 
   @Test
@@ -90,17 +90,17 @@ class LimitsTest {
   void agreedDocumentStates_overLimit_evictsOldest() {
     AgreedStates agreed = new AgreedStates();
     for (int document = 0; document <= AgreedStates.DOCUMENTS_MAX; document++) {
-      assertThat(agreed.isNews(DocumentId.of(id(document)), Frontier.EMPTY)).isTrue();
+      assertThat(agreed.recordIfChanged(DocumentId.of(id(document)), Frontier.EMPTY)).isTrue();
     }
-    assertThat(agreed.isNews(DocumentId.of(id(2)), Frontier.EMPTY)).isFalse();
-    assertThat(agreed.isNews(DocumentId.of(id(0)), Frontier.EMPTY)).isTrue();
+    assertThat(agreed.recordIfChanged(DocumentId.of(id(2)), Frontier.EMPTY)).isFalse();
+    assertThat(agreed.recordIfChanged(DocumentId.of(id(0)), Frontier.EMPTY)).isTrue();
   }
 
   @Test
   void offenders_overLimit_evictsOldest() {
-    Offenders offenders = new Offenders();
+    PeerFaultLog offenders = new PeerFaultLog();
     for (int peer = 0; peer < 300; peer++) {
-      offenders.note(peer(peer), SessionOutput.Cause.FLOOD, "as if");
+      offenders.recordFault(peer(peer), SessionOutput.Cause.FLOOD, "as if");
     }
     assertThat(offenders.list()).hasSize(256).extracting(Offender::peer).endsWith(peer(299));
   }

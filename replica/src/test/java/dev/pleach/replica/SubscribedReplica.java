@@ -106,7 +106,11 @@ final class SubscribedReplica {
             1, name.scope(), id(document), Optional.of(name), Delivery.Origin.EXCHANGE, records);
     await(
         replica.executor.call(
-            () -> replica.engine.blockReceiver().take(List.of(delivery), sender.replica.peerId())));
+            () ->
+                replica
+                    .engine
+                    .blockReceiver()
+                    .receive(List.of(delivery), sender.replica.peerId())));
   }
 
   List<DocumentChange> changesOf(String document) {

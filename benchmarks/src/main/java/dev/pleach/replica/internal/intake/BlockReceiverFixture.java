@@ -39,6 +39,6 @@ public final class BlockReceiverFixture {
 
   /** Judges and stores a delivery, as the engine does on its lane. */
   public DeliveryResult ingest(Delivery delivery, PeerId from) {
-    return receiver.take(List.of(delivery), from).get(0);
+    return receiver.receive(List.of(delivery), from).get(0);
   }
 }

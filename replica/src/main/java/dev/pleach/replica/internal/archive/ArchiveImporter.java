@@ -195,7 +195,7 @@ public final class ArchiveImporter implements AutoCloseable {
     }
     List<Delivery> deliveries = new ArrayList<>();
     runs.forEach(run -> deliveries.add(delivery(deliveries.size(), run)));
-    for (DeliveryResult result : receiver.take(deliveries, self)) {
+    for (DeliveryResult result : receiver.receive(deliveries, self)) {
       added += result.added();
       if (result.isRefused()) {
         throw new StoreException(

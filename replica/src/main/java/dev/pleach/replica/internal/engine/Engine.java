@@ -224,7 +224,7 @@ public final class Engine {
             authorization,
             commits,
             this::join,
-            links::offerAgain);
+            links::readvertise);
     var rebaser =
         new LocalEditRebaser(local, scopes, histories, author, commits, ports.wallClock());
     erasures =
@@ -306,7 +306,7 @@ public final class Engine {
   }
 
   private boolean maySync(PeerId peer, ScopeId scope) {
-    return links.mayBring(peer, scope);
+    return links.mayReceiveFrom(peer, scope);
   }
 
   public ReplicaEvents events() {
@@ -495,8 +495,8 @@ public final class Engine {
 
   public void addReplicator(
       PeerAddress address, Selection selection, Optional<Direction> direction) {
-    replicators.keep(address, selection, direction);
-    links.reselect();
+    replicators.addPersistent(address, selection, direction);
+    links.reconnectIfSelectionChanged();
   }
 
   public boolean removeReplicator(PeerAddress address) {
@@ -507,7 +507,7 @@ public final class Engine {
 
   public boolean pauseReplicator(PeerAddress address, boolean isPaused) {
     boolean exists = replicators.pause(address, isPaused);
-    links.reselect();
+    links.reconnectIfSelectionChanged();
     return exists;
   }
 
@@ -645,7 +645,7 @@ public final class Engine {
         documents.size(),
         forks.count(),
         links.status(),
-        replicators.list(links::behind),
+        replicators.list(links::unsyncedDocuments),
         links.offenders(),
         local.damage().list(),
         List.copyOf(pins.ids()),

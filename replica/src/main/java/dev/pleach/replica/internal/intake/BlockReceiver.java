@@ -146,7 +146,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
   }
 
   @Override
-  public List<DeliveryResult> take(List<Delivery> deliveries, PeerId from) {
+  public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
     List<DeliveryResult> results = new ArrayList<>();
     Map<DocumentId, ValidatedDelivery> ready = new LinkedHashMap<>();
     for (Delivery delivery : deliveries) {
@@ -211,7 +211,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
   }
 
   @Override
-  public List<SessionOutput.PeerFault> takeFaults(PeerId from) {
+  public List<SessionOutput.PeerFault> drainFaults(PeerId from) {
     return floodDetector.drainFaults(from);
   }
 

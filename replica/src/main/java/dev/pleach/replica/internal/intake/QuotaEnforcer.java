@@ -54,9 +54,9 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   }
 
   @Override
-  public List<DeliveryResult> take(List<Delivery> deliveries, PeerId from) {
+  public List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from) {
     if (quotas.isEmpty()) {
-      return receiver.take(deliveries, from);
+      return receiver.receive(deliveries, from);
     }
     List<Delivery> admitted = new ArrayList<>();
     List<DeliveryResult> results = new ArrayList<>();
@@ -67,7 +67,7 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
         results.add(DeliveryResult.refused(delivery.number()));
       }
     }
-    results.addAll(admitted.isEmpty() ? List.of() : receiver.take(admitted, from));
+    results.addAll(admitted.isEmpty() ? List.of() : receiver.receive(admitted, from));
     results.sort(Comparator.comparingLong(DeliveryResult::number));
     return results;
   }
@@ -77,8 +77,8 @@ public final class QuotaEnforcer implements PeerLink.BlockSink, ReplicaEvents.Li
   }
 
   @Override
-  public List<SessionOutput.PeerFault> takeFaults(PeerId from) {
-    return receiver.takeFaults(from);
+  public List<SessionOutput.PeerFault> drainFaults(PeerId from) {
+    return receiver.drainFaults(from);
   }
 
   @Override

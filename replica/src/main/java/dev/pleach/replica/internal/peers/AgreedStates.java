@@ -27,7 +27,7 @@ public final class AgreedStates {
   /**
    * Records an agreement, and returns true if the state differs from the previously agreed state.
    */
-  public boolean isNews(DocumentId document, Frontier heads) {
+  public boolean recordIfChanged(DocumentId document, Frontier heads) {
     long state8 = heads.stateDigest().prefix64();
     Long before = states.remove(document);
     states.put(document, state8);

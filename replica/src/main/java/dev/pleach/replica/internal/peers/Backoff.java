@@ -10,31 +10,31 @@ import java.time.Duration;
  */
 final class Backoff {
   private final long firstMillis;
-  private final long greatestMillis;
+  private final long maxMillis;
   private final Entropy entropy;
   private int failures;
 
-  Backoff(Duration first, Duration greatest, Entropy entropy) {
+  Backoff(Duration first, Duration max, Entropy entropy) {
     this.firstMillis = first.toMillis();
-    this.greatestMillis = greatest.toMillis();
+    this.maxMillis = max.toMillis();
     this.entropy = entropy;
   }
 
   /**
    * Counts a failure and returns the next delay.
    *
-   * @param most the maximum delay for this kind of failure; later delays grow from that value
+   * @param cap the maximum delay for this kind of failure; later delays grow from that value
    */
-  Duration next(Duration most) {
-    long mostMillis = Math.min(most.toMillis(), greatestMillis);
+  Duration next(Duration cap) {
+    long capMillis = Math.min(cap.toMillis(), maxMillis);
     long millis = firstMillis;
     int doubled = 0;
-    while (doubled < failures && millis < mostMillis) {
+    while (doubled < failures && millis < capMillis) {
       millis *= 2;
       doubled++;
     }
     failures = doubled + 1;
-    return jittered(Math.min(millis, mostMillis));
+    return jittered(Math.min(millis, capMillis));
   }
 
   /** Resets the delay after a success. */
@@ -45,7 +45,7 @@ final class Backoff {
   private Duration jittered(long millis) {
     byte[] random = new byte[4];
     entropy.fill(random);
-    double unit = (ByteBuffer.wrap(random).getInt() & 0xffff_ffffL) / (double) (1L << 32);
-    return Duration.ofMillis(Math.max(1, Math.round(millis * (0.8 + 0.4 * unit))));
+    double fraction = (ByteBuffer.wrap(random).getInt() & 0xffff_ffffL) / (double) (1L << 32);
+    return Duration.ofMillis(Math.max(1, Math.round(millis * (0.8 + 0.4 * fraction))));
   }
 }

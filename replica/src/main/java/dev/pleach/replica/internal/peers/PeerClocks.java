@@ -22,57 +22,57 @@ public final class PeerClocks implements WallClock {
 
   private static final long JUMP_MILLIS = 10_000;
 
-  private final WallClock own;
+  private final WallClock localClock;
   private final Ticker ticker;
 
   /**
    * The offset of each peer's clock from the local clock, in milliseconds. Negative if the peer's
    * clock is behind.
    */
-  private final Map<PeerId, Long> ahead = new LinkedHashMap<>();
+  private final Map<PeerId, Long> offsets = new LinkedHashMap<>();
 
   private long correction;
 
   /** The time of day at which the ticker was 0, as computed when a peer last reported its time. */
-  private long start;
+  private long tickerOrigin;
 
-  public PeerClocks(WallClock own, Ticker ticker) {
-    this.own = own;
+  public PeerClocks(WallClock localClock, Ticker ticker) {
+    this.localClock = localClock;
     this.ticker = ticker;
   }
 
   /** Records the time that a peer has reported, in milliseconds since 1970-01-01T00:00Z. */
-  void told(PeerId peer, long millis) {
-    forgetAfterJump();
-    start = start();
-    ahead.remove(peer);
-    ahead.put(peer, millis - own.millis());
-    if (ahead.size() > PEERS_MAX) {
-      ahead.remove(ahead.keySet().iterator().next());
+  void recordPeerTime(PeerId peer, long millis) {
+    resetAfterJump();
+    tickerOrigin = currentTickerOrigin();
+    offsets.remove(peer);
+    offsets.put(peer, millis - localClock.millis());
+    if (offsets.size() > PEERS_MAX) {
+      offsets.remove(offsets.keySet().iterator().next());
     }
-    long[] all = new long[ahead.size() + 1]; // one slot is the local clock, with offset 0
+    long[] all = new long[offsets.size() + 1]; // one slot is the local clock, with offset 0
     int next = 1;
-    for (long one : ahead.values()) {
+    for (long one : offsets.values()) {
       all[next++] = one;
     }
     Arrays.sort(all);
     correction = all[all.length / 2];
   }
 
-  private long start() {
-    return own.millis() - ticker.nanos() / 1_000_000;
+  private long currentTickerOrigin() {
+    return localClock.millis() - ticker.nanos() / 1_000_000;
   }
 
-  private void forgetAfterJump() {
-    if (!ahead.isEmpty() && Math.abs(start() - start) > JUMP_MILLIS) {
-      ahead.clear();
+  private void resetAfterJump() {
+    if (!offsets.isEmpty() && Math.abs(currentTickerOrigin() - tickerOrigin) > JUMP_MILLIS) {
+      offsets.clear();
       correction = 0;
     }
   }
 
   @Override
   public long millis() {
-    forgetAfterJump();
-    return own.millis() + correction;
+    resetAfterJump();
+    return localClock.millis() + correction;
   }
 }

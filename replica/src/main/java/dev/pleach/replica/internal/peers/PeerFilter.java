@@ -8,12 +8,12 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the application's predicate for valid peers. A peer is rejected if the predicate throws.
  */
-record PeerFilter(Predicate<PeerId> word) {
+record PeerFilter(Predicate<PeerId> predicate) {
   private static final Logger LOG = LoggerFactory.getLogger(PeerFilter.class);
 
   boolean accepts(PeerId peer) {
     try {
-      return word.test(peer);
+      return predicate.test(peer);
     } catch (RuntimeException e) {
       LOG.error("the peer filter failed for {}", peer, e);
       return false;

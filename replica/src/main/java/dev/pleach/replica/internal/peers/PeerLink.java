@@ -46,13 +46,13 @@ public final class PeerLink {
    * The maximum wait for the handshake. After this time, a pool treats the peer as one that shares
    * nothing.
    */
-  private static final long GREETING_NANOS_MAX = 30_000_000_000L;
+  private static final long HANDSHAKE_TIMEOUT_NANOS = 30_000_000_000L;
 
   /**
    * The maximum wait for progress. After this time, a pool no longer waits for this peer to be in
    * sync.
    */
-  private static final long PROGRESS_NANOS_MAX = 60_000_000_000L;
+  private static final long PROGRESS_TIMEOUT_NANOS = 60_000_000_000L;
 
   /**
    * The number of bytes sent in one step that indicates that the peer is fetching blocks.
@@ -64,23 +64,23 @@ public final class PeerLink {
    * The delay between a store failure and closing the connection. The store may be temporarily
    * unavailable, and a peer that is disconnected immediately would reconnect immediately.
    */
-  private static final Duration FAILING = Duration.ofSeconds(10);
+  private static final Duration STORE_FAILURE_CLOSE_DELAY = Duration.ofSeconds(10);
 
   /**
    * The maximum number of blocks that wait to share a disk sync. They are validated and stored in
    * one task.
    */
-  private static final int GATHERED_MAX = 64;
+  private static final int MAX_BUFFERED_BLOCKS = 64;
 
   /** Validates and stores the blocks that a peer has sent. */
   public interface BlockSink {
     /** Ingests deliveries, with one disk sync if possible, and returns the result of each. */
-    List<DeliveryResult> take(List<Delivery> deliveries, PeerId from);
+    List<DeliveryResult> receive(List<Delivery> deliveries, PeerId from);
 
     /**
      * Returns and clears the faults that were detected in a peer's deliveries since the last call.
      */
-    default List<SessionOutput.PeerFault> takeFaults(PeerId from) {
+    default List<SessionOutput.PeerFault> drainFaults(PeerId from) {
       return List.of();
     }
   }
@@ -106,28 +106,28 @@ public final class PeerLink {
   private final ReplicaPorts ports;
   private final Connection connection;
   private final StoredReplica replica;
-  private final SelectedReplica shown;
-  private final LinkProblems problems;
+  private final SelectedReplica visibleReplica;
+  private final LinkProblemReporter problems;
   private final PeerSession session;
   private final BlockSink sink;
   private final Replicators replicators;
-  private final Offenders offenders;
-  private final PeerMemories memories;
-  private final ChunkFetcher fetches;
+  private final PeerFaultLog faultLog;
+  private final SyncStateCache syncStates;
+  private final ChunkFetcher fetcher;
   private final ChunkExchange chunks;
-  private Scheduler.@Nullable Cancellation wake;
-  private boolean isTickAsked;
+  private Scheduler.@Nullable Cancellation wakeTimer;
+  private boolean isTickQueued;
   private boolean isBlocked;
   private boolean isFailing;
 
   /** True while sending is suspended so that other work gets a time slice. */
-  private boolean isResting;
+  private boolean isYielding;
 
   private final Set<ScopeId> inSync = new HashSet<>();
   private boolean open = true;
-  private boolean told;
-  private final Instant begunAt;
-  private final long begunNanos;
+  private boolean isHandshakeDone;
+  private final Instant connectedAt;
+  private final long connectedNanos;
   private long progressNanos;
 
   /** True if the peer has violated the protocol, and no scope has been found in sync since then. */
@@ -142,11 +142,11 @@ public final class PeerLink {
    */
   private int arrivedBytes;
 
-  private final TurnResult turnResult = new TurnResult();
+  private final TurnResult sliceResult = new TurnResult();
   private final AgreedStates agreed = new AgreedStates();
   private final Listener listener;
-  private final Consumer<Runnable> runBehind;
-  private final EngineExecutor lane;
+  private final Consumer<Runnable> runAfterQueuedFrames;
+  private final EngineExecutor executor;
   private long bytesIn;
   private long bytesOut;
   private long blocksIn;
@@ -157,57 +157,57 @@ public final class PeerLink {
   /**
    * Creates a link that sends nothing until {@link #start} is called.
    *
-   * @param runBehind runs a task after the frames that are already queued, because the response
-   *     that a timer is waiting for may be among them
+   * @param runAfterQueuedFrames runs a task after the frames that are already queued, because the
+   *     response that a timer is waiting for may be among them
    */
   PeerLink(
       ReplicaPorts ports,
-      EngineExecutor lane,
-      Consumer<Runnable> runBehind,
+      EngineExecutor executor,
+      Consumer<Runnable> runAfterQueuedFrames,
       Connection connection,
       StoredReplica replica,
-      SelectedReplica shown,
+      SelectedReplica visibleReplica,
       BlockSink sink,
       Replicators replicators,
-      Offenders offenders,
-      PeerMemories memories,
-      ChunkFetcher fetches,
+      PeerFaultLog faultLog,
+      SyncStateCache syncStates,
+      ChunkFetcher fetcher,
       Listener listener) {
     this.listener = listener;
     this.ports = ports;
-    this.lane = lane;
-    this.runBehind = runBehind;
-    this.fetches = fetches;
+    this.executor = executor;
+    this.runAfterQueuedFrames = runAfterQueuedFrames;
+    this.fetcher = fetcher;
     this.chunks =
-        fetches.newExchange(
+        fetcher.newExchange(
             connection.frameBytesMax(),
-            () -> lane.run(() -> step(() -> {})),
+            () -> executor.run(() -> step(() -> {})),
             frame -> listener.requestReceived(this, frame));
-    this.memories = memories;
+    this.syncStates = syncStates;
     this.connection = connection;
     this.replica = replica;
-    this.shown = shown;
-    this.problems = new LinkProblems(connection.remote(), replica);
-    this.begunAt = Instant.ofEpochMilli(ports.wallClock().millis());
+    this.visibleReplica = visibleReplica;
+    this.problems = new LinkProblemReporter(connection.remote(), replica);
+    this.connectedAt = Instant.ofEpochMilli(ports.wallClock().millis());
     this.sink = sink;
     this.replicators = replicators;
-    this.offenders = offenders;
-    this.begunNanos = now();
-    this.progressNanos = begunNanos;
-    this.isSuspect = offenders.contains(peer());
+    this.faultLog = faultLog;
+    this.connectedNanos = now();
+    this.progressNanos = connectedNanos;
+    this.isSuspect = faultLog.contains(peer());
     this.session =
         new PeerSession(
             SessionOptions.DEFAULT.withFrameBytesMax(connection.frameBytesMax()),
             ports.keys().peerKey().publicKey(),
             connection.remote().key(),
             connection.isDialler(),
-            shown,
+            visibleReplica,
             () -> {
               byte[] bytes = new byte[Long.BYTES];
               ports.entropy().fill(bytes);
               return ByteBuffer.wrap(bytes).getLong();
             },
-            memories.of(connection.remote()));
+            syncStates.forPeer(connection.remote()));
   }
 
   PeerId peer() {
@@ -215,15 +215,15 @@ public final class PeerLink {
   }
 
   /** Returns the view of the replica that the peer sees over this connection. */
-  SelectedReplica shown() {
-    return shown;
+  SelectedReplica visibleReplica() {
+    return visibleReplica;
   }
 
   /**
    * Returns the channel for frames outside the sync session, once the peer has reported that it
    * supports them.
    */
-  Optional<ChunkExchange> beside() {
+  Optional<ChunkExchange> sideChannel() {
     return Optional.of(chunks).filter(any -> open && session.isPeerServingChunks());
   }
 
@@ -232,28 +232,28 @@ public final class PeerLink {
   }
 
   /** Handles a received frame. Its blocks are buffered until {@link #store} is called. */
-  void frame(byte[] frame) {
+  void onFrame(byte[] frame) {
     arrivedBytes += frame.length;
     if (open) {
       bytesIn += frame.length;
-      guard(() -> take(frame));
+      runGuarded(() -> receive(frame));
     }
   }
 
-  private void take(byte[] frame) {
+  private void receive(byte[] frame) {
     if (!ChunkExchange.isFrame(frame)) {
       session.frame(frame, now());
     } else if (chunks.receive(frame)) {
-      turnResult.delivered(1, 1); // requested chunk bytes count like blocks
+      sliceResult.delivered(1, 1); // requested chunk bytes count like blocks
     }
   }
 
   /**
    * Returns true if blocks are buffered and further frames can still share a disk sync with them.
    */
-  boolean isGathering() {
+  boolean isBatching() {
     int blocks = arrived.stream().mapToInt(delivery -> delivery.records().size()).sum();
-    return blocks > 0 && blocks < GATHERED_MAX && !lane.isTimeUp();
+    return blocks > 0 && blocks < MAX_BUFFERED_BLOCKS && !executor.isTimeUp();
   }
 
   /**
@@ -264,7 +264,7 @@ public final class PeerLink {
     arrivedBytes = 0;
     try {
       if (!arrived.isEmpty()) {
-        guard(this::storeArrived);
+        runGuarded(this::storeArrived);
       }
     } finally {
       if (bytes > 0) {
@@ -277,9 +277,9 @@ public final class PeerLink {
     while (open && !arrived.isEmpty()) {
       List<Delivery> deliveries = List.copyOf(arrived);
       arrived.clear();
-      List<DeliveryResult> results = sink.take(deliveries, peer());
+      List<DeliveryResult> results = sink.receive(deliveries, peer());
       for (int i = 0; i < results.size(); i++) {
-        stored(deliveries.get(i), results.get(i));
+        onStored(deliveries.get(i), results.get(i));
       }
       drain();
     }
@@ -287,7 +287,7 @@ public final class PeerLink {
 
   void writable() {
     isBlocked = false;
-    if (!isResting) {
+    if (!isYielding) {
       step(() -> session.writable(now()));
     }
   }
@@ -296,7 +296,7 @@ public final class PeerLink {
    * Passes an input to the session, performs the resulting outputs and stores the received blocks.
    */
   private void step(Runnable input) {
-    guard(input);
+    runGuarded(input);
     store();
   }
 
@@ -305,24 +305,24 @@ public final class PeerLink {
    * interrupted by an exception is not continued: the connection is closed, and the next connection
    * starts a new session.
    */
-  private void guard(Runnable input) {
+  private void runGuarded(Runnable input) {
     if (isFailing) {
       return;
     }
     try {
       input.run();
       drain();
-      boolean isFetching = turnResult.bytesSent() >= FETCHED_BYTES_MIN;
-      if (isFetching || turnResult.isGain() || turnResult.isDelivery()) {
+      boolean isFetching = sliceResult.bytesSent() >= FETCHED_BYTES_MIN;
+      if (isFetching || sliceResult.isGain() || sliceResult.isDelivery()) {
         progressNanos = now();
       }
       listener.stepped(this);
     } catch (StoreException e) {
       LOG.error("peer {} cannot be served: {}", peer(), e.getMessage());
       isFailing = true;
-      problems.storeFailed(e);
+      problems.reportStoreFailure(e);
       inSync.clear();
-      ports.scheduler().runAfter(FAILING, () -> close("the store fails here"));
+      ports.scheduler().runAfter(STORE_FAILURE_CLOSE_DELAY, () -> close("the store fails here"));
     } catch (RuntimeException e) {
       close("failure here");
       throw e;
@@ -345,7 +345,7 @@ public final class PeerLink {
   }
 
   /** Returns true if the peer does not support erasures and shares a scope that has some. */
-  boolean keepsErased() {
+  boolean retainsErasedData() {
     return !session.isPeerErasing()
         && session.sharedScopes().stream()
             .map(ScopeMembership::erasureListName)
@@ -367,7 +367,7 @@ public final class PeerLink {
   }
 
   /** Makes the peer report its state of a document soon. */
-  void ask(DocumentId document) {
+  void requestDocumentState(DocumentId document) {
     step(() -> session.wish(document, now()));
   }
 
@@ -394,30 +394,30 @@ public final class PeerLink {
 
   void close(String reason) {
     if (open) {
-      ended();
+      onEnded();
       connection.close(reason);
     }
   }
 
   /** Cleans up after the connection has ended. */
-  void ended() {
+  void onEnded() {
     if (open) {
-      remember();
+      flushSyncState();
     }
     boolean wasOpen = open;
     open = false;
-    if (wake != null) {
-      wake.cancel();
+    if (wakeTimer != null) {
+      wakeTimer.cancel();
     }
     if (wasOpen) {
-      fetches.disconnected(chunks);
+      fetcher.disconnected(chunks);
       listener.closed(this);
     }
   }
 
-  private void remember() {
+  private void flushSyncState() {
     try {
-      memories.flush();
+      syncStates.flush();
     } catch (StoreException e) {
       LOG.warn("cannot store the sync state of {}: {}", peer(), e.getMessage());
     }
@@ -429,20 +429,20 @@ public final class PeerLink {
    */
   private void drain() {
     while (open) {
-      if (!isBlocked && !isResting && lane.isTimeUp()) {
-        isResting = true;
+      if (!isBlocked && !isYielding && executor.isTimeUp()) {
+        isYielding = true;
         session.blocked();
-        runBehind.accept(this::goOn);
+        runAfterQueuedFrames.accept(this::resumeSending);
       }
       long began = now();
       Optional<SessionOutput> next = session.poll();
       if (next.isPresent()) {
         perform(next.get());
         if (next.get() instanceof SessionOutput.Send && session.isSendingBlocks()) {
-          turnResult.gave(now() - began);
+          sliceResult.gave(now() - began);
         }
       } else {
-        Optional<byte[]> frame = isBlocked || isResting ? Optional.empty() : chunks.nextFrame();
+        Optional<byte[]> frame = isBlocked || isYielding ? Optional.empty() : chunks.nextFrame();
         if (frame.isEmpty()) {
           return;
         }
@@ -451,15 +451,15 @@ public final class PeerLink {
     }
   }
 
-  private void goOn() {
-    isResting = false;
+  private void resumeSending() {
+    isYielding = false;
     if (open && !isBlocked) {
       step(() -> session.writable(now()));
     }
   }
 
   private void perform(SessionOutput output) {
-    problems.output(output);
+    problems.onOutput(output);
     if (output instanceof SessionOutput.Send send) {
       send(send.frame());
     } else if (output instanceof SessionOutput.Deliver deliver) {
@@ -469,100 +469,101 @@ public final class PeerLink {
     } else if (output instanceof SessionOutput.ScopeInSync scope) {
       isSuspect = false;
       if (inSync.add(scope.scope())) {
-        turnResult.agreed();
+        sliceResult.agreed();
       }
       replica.agreed(peer(), scope.scope(), flow(scope.scope()).sends());
     } else if (output instanceof SessionOutput.DocumentInSync same) {
-      if (agreed.isNews(same.document(), same.heads())) {
-        turnResult.agreed();
+      if (agreed.recordIfChanged(same.document(), same.heads())) {
+        sliceResult.agreed();
       }
     } else if (output instanceof SessionOutput.PeerScopes scopes) {
-      told = true;
+      isHandshakeDone = true;
       if (session.isPeerServingChunks()) {
-        fetches.connected(chunks);
+        fetcher.connected(chunks);
       }
-      replicators.greeted(peer(), scopes.shared().isEmpty());
+      replicators.onHandshake(peer(), scopes.shared().isEmpty());
     } else if (output instanceof SessionOutput.PeerFault fault) {
-      fault(fault);
+      onFault(fault);
     } else if (output instanceof SessionOutput.ExchangeFailed failed) {
       LOG.debug("exchange of {} with {}: {}", failed.document(), peer(), failed.code());
     } else if (output instanceof SessionOutput.Close closing) {
       LOG.info("closing the connection to {}: {}", peer(), closing.reason());
-      throwOut(closing.reason());
+      expel(closing.reason());
     } else if (output instanceof SessionOutput.ScopesNamed
         || output instanceof SessionOutput.AllScopesWanted) {
-      runBehind.accept(() -> listener.scopesRequested(this, output));
+      runAfterQueuedFrames.accept(() -> listener.scopesRequested(this, output));
     }
   }
 
   private void send(byte[] frame) {
     bytesOut += frame.length;
-    turnResult.sent(frame.length);
+    sliceResult.sent(frame.length);
     if (!connection.send(frame)) {
       isBlocked = true;
       session.blocked();
     }
   }
 
-  private void stored(Delivery delivery, DeliveryResult result) {
+  private void onStored(Delivery delivery, DeliveryResult result) {
     blocksIn += result.added();
-    turnResult.delivered(delivery.records().size(), result.added());
+    sliceResult.delivered(delivery.records().size(), result.added());
     if (result.added() > 0) {
       inSync.remove(delivery.scope());
-      fetches.recordProvider(chunks);
+      fetcher.recordProvider(chunks);
     }
     result.rejections().stream()
         .filter(Rejection::isSendersFault)
-        .forEach(bad -> noteFault(SessionOutput.Cause.BAD_BLOCKS, bad.reason()));
-    for (SessionOutput.PeerFault fault : sink.takeFaults(peer())) {
-      noteFault(fault.cause(), fault.reason());
-      problems.fault(fault);
+        .forEach(bad -> recordFault(SessionOutput.Cause.BAD_BLOCKS, bad.reason()));
+    for (SessionOutput.PeerFault fault : sink.drainFaults(peer())) {
+      recordFault(fault.cause(), fault.reason());
+      problems.reportFault(fault);
     }
-    problems.stored(result);
+    problems.onStored(result);
     session.stored(result, now());
   }
 
   private void wakeAt(long nanos) {
-    if (wake != null) {
-      wake.cancel();
+    if (wakeTimer != null) {
+      wakeTimer.cancel();
     }
-    wake = ports.scheduler().runAfter(Duration.ofNanos(Math.max(0, nanos - now())), this::comesDue);
+    wakeTimer =
+        ports.scheduler().runAfter(Duration.ofNanos(Math.max(0, nanos - now())), this::onWakeTimer);
   }
 
-  private void comesDue() {
-    wake = null;
-    if (open && !isTickAsked) {
-      isTickAsked = true;
-      runBehind.accept(this::tick);
+  private void onWakeTimer() {
+    wakeTimer = null;
+    if (open && !isTickQueued) {
+      isTickQueued = true;
+      runAfterQueuedFrames.accept(this::tick);
     }
   }
 
   private void tick() {
-    isTickAsked = false;
+    isTickQueued = false;
     if (open) {
       step(() -> session.tick(now()));
     }
   }
 
-  private void fault(SessionOutput.PeerFault fault) {
-    noteFault(fault.cause(), fault.reason());
+  private void onFault(SessionOutput.PeerFault fault) {
+    recordFault(fault.cause(), fault.reason());
     if (fault.severity() == SessionOutput.Severity.GRAVE && ++graveFaults >= GRAVE_FAULTS_MAX) {
-      throwOut("repeated faults: " + fault.reason());
+      expel("repeated faults: " + fault.reason());
     }
   }
 
   /** Closes the connection because of grave faults. Must not be used for any other reason. */
-  private void throwOut(String reason) {
+  private void expel(String reason) {
     listener.expelled();
     close(reason);
   }
 
-  private void noteFault(SessionOutput.Cause cause, String reason) {
+  private void recordFault(SessionOutput.Cause cause, String reason) {
     faults++;
     isSuspect = true;
-    turnResult.fault();
+    sliceResult.fault();
     lastFault = Optional.of(reason);
-    offenders.note(peer(), cause, reason);
+    faultLog.recordFault(peer(), cause, reason);
   }
 
   private long now() {
@@ -570,8 +571,8 @@ public final class PeerLink {
   }
 
   /** Returns the accumulated outcome of this link's steps since the outcome was last cleared. */
-  TurnResult turnResult() {
-    return turnResult;
+  TurnResult sliceResult() {
+    return sliceResult;
   }
 
   boolean isDialler() {
@@ -583,7 +584,7 @@ public final class PeerLink {
    * handshake.
    */
   PoolPeer.State poolState() {
-    if (!told && now() - begunNanos < GREETING_NANOS_MAX) {
+    if (!isHandshakeDone && now() - connectedNanos < HANDSHAKE_TIMEOUT_NANOS) {
       return PoolPeer.State.CONNECTED;
     }
     if (!isSharing()) {
@@ -598,7 +599,7 @@ public final class PeerLink {
    * more data.
    */
   boolean isWorthAwaiting(long sinceNanos) {
-    return !isSuspect && now() - Math.max(sinceNanos, progressNanos) < PROGRESS_NANOS_MAX;
+    return !isSuspect && now() - Math.max(sinceNanos, progressNanos) < PROGRESS_TIMEOUT_NANOS;
   }
 
   /**
@@ -609,7 +610,7 @@ public final class PeerLink {
   }
 
   /** Returns the number of documents that are being synchronized. */
-  long behind() {
+  long unsyncedDocuments() {
     return session.unsettledDocuments();
   }
 
@@ -627,7 +628,7 @@ public final class PeerLink {
         faults,
         lastFault,
         connection.route(),
-        begunAt,
-        behind());
+        connectedAt,
+        unsyncedDocuments());
   }
 }

@@ -49,23 +49,23 @@ import org.slf4j.LoggerFactory;
  */
 public final class PeerLinks implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(PeerLinks.class);
-  private static final int PEERS_TOLD_MAX = 16;
+  private static final int MAX_PEERS_LOGGED_AT_INFO = 16;
 
   private final ReplicaPorts ports;
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final StoredReplica replica;
   private final PeerLink.BlockSink sink;
   private final Replicators replicators;
-  private final Consumer<PeerId> forget;
+  private final Consumer<PeerId> onPeerRemoved;
   private final PeerClocks clocks;
-  private final PeerMemories memories;
-  private final ChunkFetcher fetches;
+  private final SyncStateCache syncStates;
+  private final ChunkFetcher fetcher;
   private final Map<PeerId, PeerLink> links = new TreeMap<>();
-  private final Offenders offenders = new Offenders();
-  private final Pools pools;
-  private final Turns turns;
-  private final Receipts receipts;
-  private final Audiences audiences;
+  private final PeerFaultLog faultLog = new PeerFaultLog();
+  private final PoolManager pools;
+  private final Turns fairScheduler;
+  private final ReplicationAcks acks;
+  private final ScopeAdvertiser advertiser;
   private final RequestExchange requests;
   private final SyncWaits awaitSync = new SyncWaits();
   private final ScopeWaits awaitScopes = new ScopeWaits();
@@ -73,55 +73,55 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   public PeerLinks(
       ReplicaPorts ports,
-      EngineExecutor lane,
+      EngineExecutor executor,
       JobRunner jobs,
       StoredReplica replica,
       PeerLink.BlockSink sink,
       Replicators replicators,
-      Consumer<PeerId> forget,
-      ChunkFetcher fetches,
+      Consumer<PeerId> onPeerRemoved,
+      ChunkFetcher fetcher,
       PeerClocks clocks) {
     this.ports = ports;
-    this.lane = lane;
+    this.executor = executor;
     this.replica = replica;
     this.sink = sink;
     this.replicators = replicators;
-    this.forget = forget;
-    this.fetches = fetches;
-    this.audiences = new Audiences(ports, lane, replica);
-    this.requests = new RequestExchange(ports, this::sendBeside);
-    this.pools = new Pools(ports, links, this::end, replicators);
+    this.onPeerRemoved = onPeerRemoved;
+    this.fetcher = fetcher;
+    this.advertiser = new ScopeAdvertiser(ports, executor, replica);
+    this.requests = new RequestExchange(ports, this::sendOnSideChannel);
+    this.pools = new PoolManager(ports, links, this::closeLink, replicators);
     this.clocks = clocks;
-    this.memories = new PeerMemories(ports.store(), clocks, replica.events());
-    this.receipts = new Receipts(lane, jobs, ports.store(), replica, audiences::of);
+    this.syncStates = new SyncStateCache(ports.store(), clocks, replica.events());
+    this.acks = new ReplicationAcks(executor, jobs, ports.store(), replica, advertiser::linksFor);
 
-    this.turns = new Turns(ports.scheduler(), ports.ticker());
+    this.fairScheduler = new Turns(ports.scheduler(), ports.ticker());
   }
 
   /** Starts to listen on every transport. */
   public void start() {
-    memories.resume();
-    replica.events().listen(receipts);
+    syncStates.resume();
+    replica.events().listen(acks);
     for (Transport transport : ports.transports()) {
-      transport.start(new Gate());
+      transport.start(new TransportEvents());
     }
   }
 
-  public Receipts receipts() {
-    return receipts;
+  public ReplicationAcks acks() {
+    return acks;
   }
 
   public RequestExchange requests() {
     return requests;
   }
 
-  private void sendBeside(PeerId peer, byte[] frame) {
+  private void sendOnSideChannel(PeerId peer, byte[] frame) {
     Optional.ofNullable(links.get(peer))
-        .flatMap(PeerLink::beside)
-        .ifPresent(way -> way.sendOther(frame));
+        .flatMap(PeerLink::sideChannel)
+        .ifPresent(channel -> channel.sendOther(frame));
   }
 
-  public Pools pools() {
+  public PoolManager pools() {
     return pools;
   }
 
@@ -130,7 +130,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   /** Returns false if the peer is connected but this replica does not receive the scope from it. */
-  public boolean mayBring(PeerId peer, ScopeId scope) {
+  public boolean mayReceiveFrom(PeerId peer, ScopeId scope) {
     PeerLink link = links.get(peer);
     return link == null || link.shares(scope) && link.flow(scope).takes();
   }
@@ -139,10 +139,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * Advertises scopes again to the affected peers after the permissions for those scopes have
    * changed.
    */
-  public void offerAgain(Collection<ScopeId> scopes) {
-    List<PeerLink> concerned = audiences.of(scopes);
-    concerned.forEach(PeerLink::scopesChanged);
-    concerned.forEach(PeerLink::compare);
+  public void readvertise(Collection<ScopeId> scopes) {
+    List<PeerLink> affected = advertiser.linksFor(scopes);
+    affected.forEach(PeerLink::scopesChanged);
+    affected.forEach(PeerLink::compare);
   }
 
   /** Updates the links after a scope was joined or left. */
@@ -150,14 +150,14 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     if (replica.scope(scope).isEmpty()) {
       awaitScopes.fail(scope, new UnknownScopeException(scope));
     }
-    audiences.joined(scope);
-    audiences.of(List.of(scope)).forEach(link -> link.scopeChanged(scope));
-    audiences.keepWithinBudget();
+    advertiser.joined(scope);
+    advertiser.linksFor(List.of(scope)).forEach(link -> link.scopeChanged(scope));
+    advertiser.keepWithinBudget();
   }
 
   /** Starts a comparison with each peer that may have one of these scopes. */
   public void compare(Collection<ScopeId> scopes) {
-    audiences.of(scopes).forEach(PeerLink::compare);
+    advertiser.linksFor(scopes).forEach(PeerLink::compare);
   }
 
   public void compareAll() {
@@ -168,23 +168,24 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * Reconnects to the peers whose selection of scopes has changed. A peer learns in the handshake
    * what is offered, and is not notified of scopes that are no longer offered.
    */
-  public void reselect() {
+  public void reconnectIfSelectionChanged() {
     for (PeerLink link : all()) {
       PeerId peer = link.peer();
-      if (links.get(peer) == link && !link.shown().selection().equals(replicators.offers(peer))) {
-        end(peer);
-        replicators.dialAnew(peer);
+      if (links.get(peer) == link
+          && !link.visibleReplica().selection().equals(replicators.selectionFor(peer))) {
+        closeLink(peer);
+        replicators.redialNow(peer);
       }
     }
   }
 
   /** Disconnects a peer on request. The peer is not redialled automatically. */
   public boolean disconnect(PeerId peer) {
-    pools.part(peer);
-    return end(peer);
+    pools.stopDialling(peer);
+    return closeLink(peer);
   }
 
-  private boolean end(PeerId peer) {
+  private boolean closeLink(PeerId peer) {
     PeerLink link = links.get(peer);
     if (link == null) {
       return false;
@@ -197,7 +198,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public void close() {
     closed = true;
     pools.close();
-    receipts.close();
+    acks.close();
     requests.close();
     all().forEach(link -> link.close("the replica closes"));
     links.clear();
@@ -232,9 +233,9 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   @Override
   public void agreed(ScopeId scope) {
     if (awaitScopes.isAwaited(scope)
-        && sharing(scope).stream()
+        && linksSharing(scope).stream()
             .anyMatch(link -> link.isInSync(scope) && link.flow(scope).takes())) {
-      awaitScopes.given(scope);
+      awaitScopes.markDelivered(scope);
     }
   }
 
@@ -243,12 +244,12 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * received.
    */
   public void readFromStorage(ScopeId scope) {
-    awaitScopes.given(scope);
+    awaitScopes.markDelivered(scope);
     checkSync();
   }
 
   private boolean isMoreComing(ScopeId scope, long sinceNanos) {
-    return sharing(scope).stream()
+    return linksSharing(scope).stream()
         .anyMatch(
             link ->
                 link.flow(scope).takes()
@@ -258,8 +259,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
   @Override
   public void replicatorDialEnded() {
-    reselect();
-    pools.dutyDialled();
+    reconnectIfSelectionChanged();
+    pools.onReplicatorDialled();
     checkSync();
   }
 
@@ -288,15 +289,15 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * Returns the number of documents that are not known to be identical on a peer. See {@link
    * Replicator}.
    */
-  public long behind(PeerId peer, Selection selection) {
+  public long unsyncedDocuments(PeerId peer, Selection selection) {
     PeerLink link = links.get(peer);
     return link == null || !link.isSharing()
         ? replica.movedSinceAgreed(peer.key(), selection)
-        : link.behind();
+        : link.unsyncedDocuments();
   }
 
   public List<Offender> offenders() {
-    return offenders.list();
+    return faultLog.list();
   }
 
   @Override
@@ -304,17 +305,17 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     if (change.cause() == ChangeCause.COMMITTED) {
       committed(change.scope(), change.document(), change.added(), change.from());
     } else if (change.isRemoval() && !change.documents().isEmpty()) {
-      sharing(change.scope()).forEach(link -> link.removed(change.scope()));
+      linksSharing(change.scope()).forEach(link -> link.removed(change.scope()));
     }
   }
 
   private void committed(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
     if (from.isEmpty()) {
-      turns.ownWork();
-      pools.written();
+      fairScheduler.ownWork();
+      pools.onLocalWrite();
     }
-    for (PeerLink link : sharing(scope)) {
+    for (PeerLink link : linksSharing(scope)) {
       if (from.filter(link.peer()::equals).isEmpty()) {
         offer(link, scope, document, added);
       }
@@ -322,8 +323,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   /** Returns the peers that retain erased data because they do not support erasures. */
-  public List<PeerId> keepingErased() {
-    return links.values().stream().filter(PeerLink::keepsErased).map(PeerLink::peer).toList();
+  public List<PeerId> peersRetainingErasedData() {
+    return links.values().stream().filter(PeerLink::retainsErasedData).map(PeerLink::peer).toList();
   }
 
   /**
@@ -343,8 +344,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
   }
 
-  private List<PeerLink> sharing(ScopeId scope) {
-    return audiences.of(List.of(scope)).stream().filter(link -> link.shares(scope)).toList();
+  private List<PeerLink> linksSharing(ScopeId scope) {
+    return advertiser.linksFor(List.of(scope)).stream().filter(link -> link.shares(scope)).toList();
   }
 
   private List<PeerLink> all() {
@@ -356,15 +357,15 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * reconnects too soon.
    */
   private void connected(Connection connection, Inbox inbox) {
-    PeerAccount account = inbox.begin();
+    PeerAccount budget = inbox.begin();
     long now = ports.ticker().nanos();
-    boolean isRefused = account.isRefused(now);
+    boolean isRefused = budget.isRefused(now);
     if (isRefused) {
       inbox.open(() -> refuse(connection));
       inbox.discard();
     } else {
-      account.admitted(now);
-      inbox.open(() -> admit(connection, inbox, account));
+      budget.admitted(now);
+      inbox.open(() -> admit(connection, inbox, budget));
     }
   }
 
@@ -373,69 +374,69 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     return new Inbox.Nobody(new TurnResult());
   }
 
-  private Inbox.Handler admit(Connection connection, Inbox inbox, PeerAccount account) {
-    Selection offers = replicators.offersAtFirst(connection.remote(), connection.isDialler());
+  private Inbox.Handler admit(Connection connection, Inbox inbox, PeerAccount budget) {
+    Selection offers = replicators.initialSelectionFor(connection.remote(), connection.isDialler());
     PeerLink link =
         new PeerLink(
             ports,
-            lane,
+            executor,
             inbox::runBehind,
             connection,
             replica,
             new SelectedReplica(replica, offers, connection.remote().key(), ports.wallClock()),
             sink,
             replicators,
-            offenders,
-            memories,
-            fetches,
-            new LinkEvents(inbox, account));
-    begin(link, connection);
-    return new Ear(link);
+            faultLog,
+            syncStates,
+            fetcher,
+            new LinkEvents(inbox, budget));
+    register(link, connection);
+    return new ConnectionHandler(link);
   }
 
   /** Forwards the events of one link. */
   private final class LinkEvents implements PeerLink.Listener {
     private final Inbox inbox;
-    private final PeerAccount account;
+    private final PeerAccount budget;
     private boolean isHandshakeDone;
 
-    LinkEvents(Inbox inbox, PeerAccount account) {
+    LinkEvents(Inbox inbox, PeerAccount budget) {
       this.inbox = inbox;
-      this.account = account;
+      this.budget = budget;
     }
 
     @Override
     public void stepped(PeerLink link) {
-      if (!isHandshakeDone && link.beside().isPresent()) {
+      if (!isHandshakeDone && link.sideChannel().isPresent()) {
         isHandshakeDone = true;
-        requests.greeted(link.peer());
+        requests.onHandshake(link.peer());
       }
-      moved(link.peer());
+      onLinkStateChanged(link.peer());
     }
 
     @Override
     public void scopesRequested(PeerLink link, SessionOutput output) {
-      audiences.heard(link, output);
+      advertiser.onScopesRequested(link, output);
     }
 
     @Override
     public void requestReceived(PeerLink link, byte[] frame) {
-      requests.take(link.peer(), frame);
+      requests.receive(link.peer(), frame);
     }
 
     @Override
     public void expelled() {
-      account.thrownOut(ports.ticker().nanos());
+      budget.thrownOut(ports.ticker().nanos());
     }
 
     @Override
     public void closed(PeerLink link) {
-      audiences.remove(link);
+      advertiser.remove(link);
       inbox.discard();
     }
   }
 
-  private void begin(PeerLink link, Connection connection) {
+  private void register(PeerLink link, Connection connection) {
     if (closed) {
       link.close("the replica closes");
       return;
@@ -448,8 +449,8 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     if (older != null) {
       older.close("replaced by a newer connection");
     }
-    tell("connected to {}", link.peer());
-    audiences.add(link);
+    logConnectionEvent("connected to {}", link.peer());
+    advertiser.add(link);
     pools.connected(link.peer());
     link.start();
     replicators.connected(link.peer());
@@ -459,30 +460,30 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * Logs a connection event. The level is debug on a node with many peers, where these lines would
    * dominate the log.
    */
-  private void tell(String format, Object... arguments) {
-    if (links.size() <= PEERS_TOLD_MAX) {
+  private void logConnectionEvent(String format, Object... arguments) {
+    if (links.size() <= MAX_PEERS_LOGGED_AT_INFO) {
       LOG.info(format, arguments);
     } else {
       LOG.debug(format, arguments);
     }
   }
 
-  private void moved(PeerId peer) {
-    pools.moved(peer);
+  private void onLinkStateChanged(PeerId peer) {
+    pools.onLinkStateChanged(peer);
     checkSync();
   }
 
-  private void ended(PeerLink link, String reason) {
-    link.ended();
+  private void onLinkEnded(PeerLink link, String reason) {
+    link.onEnded();
     if (links.get(link.peer()) == link) {
-      tell("connection to {} ended: {}", link.peer(), reason);
+      logConnectionEvent("connection to {} ended: {}", link.peer(), reason);
       remove(link, reason);
     }
   }
 
   private void remove(PeerLink link, String reason) {
     links.remove(link.peer());
-    forget.accept(link.peer());
+    onPeerRemoved.accept(link.peer());
     replicators.disconnected(link.peer(), reason);
     pools.disconnected(link.peer(), reason);
     checkSync();
@@ -492,10 +493,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * Moves the calls of a transport to the engine thread, and preserves their order for each
    * connection.
    */
-  private final class Gate implements TransportListener {
+  private final class TransportEvents implements TransportListener {
     @Override
     public ConnectionListener connected(Connection connection) {
-      Inbox inbox = new Inbox(turns, connection);
+      Inbox inbox = new Inbox(fairScheduler, connection);
       ports.scheduler().run(() -> PeerLinks.this.connected(connection, inbox));
       return inbox;
     }
@@ -513,21 +514,21 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   }
 
   /** Forwards the events of one connection to its link, on the engine thread. */
-  private final class Ear implements Inbox.Handler {
+  private final class ConnectionHandler implements Inbox.Handler {
     private final PeerLink link;
 
-    Ear(PeerLink link) {
+    ConnectionHandler(PeerLink link) {
       this.link = link;
     }
 
     @Override
     public void frame(byte[] frame) {
-      link.frame(frame);
+      link.onFrame(frame);
     }
 
     @Override
     public boolean isGathering() {
-      return link.isGathering();
+      return link.isBatching();
     }
 
     @Override
@@ -542,12 +543,12 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
     @Override
     public void closed(String reason) {
-      ended(link, reason);
+      onLinkEnded(link, reason);
     }
 
     @Override
     public TurnResult turnResult() {
-      return link.turnResult();
+      return link.sliceResult();
     }
   }
 }

@@ -12,39 +12,39 @@ interface PoolLinks {
   Optional<PeerLink> link(PeerId peer);
 
   /** Returns true if there are so many links that background pools need not seek further peers. */
-  boolean isCrowded();
+  boolean hasManyLinks();
 
   /** Returns the connected peers. */
-  List<PeerId> linked();
+  List<PeerId> connectedPeers();
 
   /** Returns the discovery mechanisms for a pool's topic. */
-  List<PeerDiscovery> ways(Pool pool);
+  List<PeerDiscovery> discoveries(PeerPool pool);
 
   /** Disconnects from a peer, unless another pool or a replicator needs the connection. */
-  void release(Pool pool, PeerId peer);
+  void release(PeerPool pool, PeerId peer);
 
   /** Marks a running dial of a stopped pool as abandoned, so that its connection is refused. */
-  void abandon(Pool pool, PeerId peer);
+  void abandon(PeerPool pool, PeerId peer);
 
   /**
    * Records that an abandoned dial has ended. Any resulting connection has already been reported.
    */
   void abandonedDialEnded(PeerId peer);
 
-  void forget(Pool pool);
+  void removePool(PeerPool pool);
 
   /**
    * Records that a pool has a listener or a waiting caller, and must be notified of link state
    * changes.
    */
-  void watched(Pool pool);
+  void markWatched(PeerPool pool);
 
   /** Records that a peer has answered a dial at an address. */
-  void answered(PeerId peer, PeerAddress address);
+  void recordAddress(PeerId peer, PeerAddress address);
 
   /** Records that a peer was discovered under a topic. */
-  void seen(PeerId peer);
+  void onDiscovered(PeerId peer);
 
   /** Updates the background pools after a pool was paused or resumed. */
-  void settle();
+  void updateBackgroundPause();
 }

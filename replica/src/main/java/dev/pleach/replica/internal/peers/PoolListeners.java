@@ -34,15 +34,15 @@ final class PoolListeners {
     listeners.clear();
   }
 
-  void tellAll(Consumer<PoolListener> call) {
-    List.copyOf(listeners).forEach(listener -> tell(listener, call));
+  void notifyEach(Consumer<PoolListener> call) {
+    List.copyOf(listeners).forEach(listener -> notifyListener(listener, call));
   }
 
-  void fail(Optional<PeerId> peer, String reason) {
-    tellAll(listener -> listener.failed(peer, reason));
+  void notifyFailure(Optional<PeerId> peer, String reason) {
+    notifyEach(listener -> listener.failed(peer, reason));
   }
 
-  static void tell(PoolListener listener, Consumer<PoolListener> call) {
+  static void notifyListener(PoolListener listener, Consumer<PoolListener> call) {
     try {
       call.accept(listener);
     } catch (RuntimeException e) {

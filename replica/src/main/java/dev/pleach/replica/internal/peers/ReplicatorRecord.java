@@ -31,7 +31,7 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
   private static final int ID_BYTES = 32;
 
   /** The settings that replicate everything with any peer that answers. */
-  static final ReplicatorRecord PLAIN =
+  static final ReplicatorRecord DEFAULT =
       new ReplicatorRecord(Selection.ALL, false, Optional.empty());
 
   ReplicatorRecord withSelection(Selection other) {
@@ -47,7 +47,7 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
   }
 
   /** Returns the scopes that are currently exchanged with the peer. */
-  Selection offers() {
+  Selection effectiveSelection() {
     return isPaused ? Selection.NOTHING.with(selection.direction()) : selection;
   }
 
@@ -55,22 +55,22 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
     return StateRecord.delete(PREFIX + address.text());
   }
 
-  StateRecord under(PeerAddress address) {
+  StateRecord toStateRecord(PeerAddress address) {
     byte[] value =
         CborWriter.write(
             64 + selection.scopes().size() * (ID_BYTES + 2),
             writer -> {
-              Direction way = selection.direction();
+              Direction direction = selection.direction();
               writer
-                  .startList(way == Direction.BOTH ? 4 : 5)
+                  .startList(direction == Direction.BOTH ? 4 : 5)
                   .bool(isPaused)
                   .bool(selection.isAll());
               writer.startList(selection.scopes().size());
               selection.scopes().stream().sorted().forEach(scope -> writer.bytes(scope.bytes()));
               writer.endList();
               peer.ifPresentOrElse(id -> writer.bytes(id.key().bytes()), writer::nil);
-              if (way != Direction.BOTH) {
-                writer.int64(way == Direction.PULL ? 1 : 2);
+              if (direction != Direction.BOTH) {
+                writer.int64(direction == Direction.PULL ? 1 : 2);
               }
               writer.endList();
             });
@@ -79,7 +79,7 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
 
   static ReplicatorRecord read(String name, byte[] value) {
     if (value.length == 1) {
-      return PLAIN;
+      return DEFAULT;
     }
     return DagCbor.decodeLenient(value, StateRecord.VALUE_BYTES_MAX, ReplicatorRecord::readFields)
         .value()
@@ -102,11 +102,11 @@ record ReplicatorRecord(Selection selection, boolean isPaused, Optional<PeerId> 
     } else {
       peer = Optional.of(new PeerId(PublicKey.of(reader.bytesOf("peer key", ID_BYTES))));
     }
-    Direction way = Direction.BOTH;
+    Direction direction = Direction.BOTH;
     if (!reader.atEnd()) {
-      way = reader.int64("direction", 1, 2) == 1 ? Direction.PULL : Direction.PUSH;
+      direction = reader.int64("direction", 1, 2) == 1 ? Direction.PULL : Direction.PUSH;
     }
     reader.endList();
-    return new ReplicatorRecord(new Selection(isAll, scopes, way), isPaused, peer);
+    return new ReplicatorRecord(new Selection(isAll, scopes, direction), isPaused, peer);
   }
 }

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the replicators: dials their peers, and dials again when a connection ends (see {@link
- * Redial}). The replicators also determine which scopes are exchanged with their peers, regardless
- * of which side has dialled. Must be used only on the engine thread.
+ * RedialTimer}). The replicators also determine which scopes are exchanged with their peers,
+ * regardless of which side has dialled. Must be used only on the engine thread.
  */
 public final class Replicators {
   private static final String DENIED = "DENIED: the peer has joined none of our scopes yet";
@@ -39,14 +39,14 @@ public final class Replicators {
 
   private final ReplicaPorts ports;
   private final ReplicaOptions options;
-  private final Predicate<PeerId> linked;
-  private final Map<PeerAddress, Duty> duties = new LinkedHashMap<>();
+  private final Predicate<PeerId> isConnected;
+  private final Map<PeerAddress, ReplicatorTask> tasks = new LinkedHashMap<>();
 
   /**
    * The connected peers that have completed the handshake, each with a flag that is true if the
    * peer shares no scope with this replica.
    */
-  private final Map<PeerId, Boolean> greeted = new HashMap<>();
+  private final Map<PeerId, Boolean> handshakes = new HashMap<>();
 
   private final ReplicaEvents events;
   private boolean running = true;
@@ -54,19 +54,22 @@ public final class Replicators {
   /**
    * Creates an instance without replicators.
    *
-   * @param linked tests whether a connection to a peer is currently open
+   * @param isConnected tests whether a connection to a peer is currently open
    */
   public Replicators(
-      ReplicaPorts ports, ReplicaOptions options, ReplicaEvents events, Predicate<PeerId> linked) {
+      ReplicaPorts ports,
+      ReplicaOptions options,
+      ReplicaEvents events,
+      Predicate<PeerId> isConnected) {
     this.events = events;
     this.ports = ports;
     this.options = options;
-    this.linked = linked;
+    this.isConnected = isConnected;
   }
 
   /** Returns true if a peer is being dialled for which no dial has failed yet. */
   boolean isFirstDial() {
-    return duties.values().stream().anyMatch(Duty::isBegun);
+    return tasks.values().stream().anyMatch(ReplicatorTask::isFirstDialPending);
   }
 
   /** Loads the persistent replicators from the store. Must be called before any peer connects. */
@@ -79,36 +82,37 @@ public final class Replicators {
             (name, value) -> {
               PeerAddress address =
                   new PeerAddress(name.substring(ReplicatorRecord.PREFIX.length()));
-              duties.put(address, new Duty(address, ReplicatorRecord.read(name, value), true));
+              tasks.put(
+                  address, new ReplicatorTask(address, ReplicatorRecord.read(name, value), true));
             });
   }
 
   /** Starts to dial. */
   public void start() {
-    List.copyOf(duties.values()).forEach(Duty::dial);
+    List.copyOf(tasks.values()).forEach(ReplicatorTask::dial);
   }
 
   /** Returns the transport that can dial the address. */
   public Optional<Transport> transportFor(PeerAddress address) {
-    return Dial.transportFor(ports, address);
+    return DialAttempt.transportFor(ports, address);
   }
 
   /**
    * Adds a replicator that lasts only while this replica is open, unless the address already has a
    * replicator.
    */
-  public void begin(PeerAddress address) {
-    Duty known = duties.get(address);
-    if (known != null && known.terms.isPaused()) {
+  public void addAndDial(PeerAddress address) {
+    ReplicatorTask known = tasks.get(address);
+    if (known != null && known.settings.isPaused()) {
       LOG.warn("{} is not dialled: its replicator is paused", address);
     } else if (known == null && running) {
-      begin(new Duty(address, ReplicatorRecord.PLAIN, false));
+      addAndDial(new ReplicatorTask(address, ReplicatorRecord.DEFAULT, false));
     }
   }
 
-  private void begin(Duty duty) {
-    duties.put(duty.address, duty);
-    duty.dial();
+  private void addAndDial(ReplicatorTask task) {
+    tasks.put(task.address, task);
+    task.dial();
   }
 
   /**
@@ -117,47 +121,48 @@ public final class Replicators {
    * @param direction the direction; if empty, an existing replicator keeps its direction and a new
    *     one uses both directions
    */
-  public void keep(PeerAddress address, Selection scopes, Optional<Direction> direction) {
+  public void addPersistent(PeerAddress address, Selection scopes, Optional<Direction> direction) {
     if (transportFor(address).isEmpty()) {
       throw new IllegalArgumentException("no transport dials '" + address + "'");
     }
-    Duty known = duties.get(address);
+    ReplicatorTask known = tasks.get(address);
     Selection selection =
         scopes.with(
-            direction.orElse(known == null ? Direction.BOTH : known.terms.selection().direction()));
-    if (known == null || !known.isKept) {
-      ReplicatorRecord terms = known == null ? ReplicatorRecord.PLAIN : known.terms;
-      Duty duty = new Duty(address, terms.withSelection(selection), true);
-      write(duty.terms.under(address));
+            direction.orElse(
+                known == null ? Direction.BOTH : known.settings.selection().direction()));
+    if (known == null || !known.isPersistent) {
+      ReplicatorRecord settings = known == null ? ReplicatorRecord.DEFAULT : known.settings;
+      ReplicatorTask task = new ReplicatorTask(address, settings.withSelection(selection), true);
+      write(task.settings.toStateRecord(address));
       if (known != null) {
         known.stop();
       }
-      begin(duty);
-    } else if (known.terms.selection().isAll() && !selection.isAll()) {
+      addAndDial(task);
+    } else if (known.settings.selection().isAll() && !selection.isAll()) {
       throw new IllegalArgumentException(
           "everything is replicated with '" + address + "': remove that replicator first");
-    } else if (selection.direction() != known.terms.selection().direction()
-        && !known.terms.selection().scopes().stream().allMatch(selection::covers)) {
+    } else if (selection.direction() != known.settings.selection().direction()
+        && !known.settings.selection().scopes().stream().allMatch(selection::covers)) {
       throw new IllegalArgumentException(
           "a replicator has one direction, and the replicator to '"
               + address
               + "' has other collections with "
-              + known.terms.selection().direction()
+              + known.settings.selection().direction()
               + ": include them too, to change the direction for all");
     } else {
-      known.change(known.terms.withSelection(selection.and(known.terms.selection())));
+      known.updateSettings(known.settings.withSelection(selection.and(known.settings.selection())));
     }
   }
 
   /** Pauses or resumes a replicator. Returns false if the address has no replicator. */
   public boolean pause(PeerAddress address, boolean isPaused) {
-    Duty duty = duties.get(address);
-    if (duty == null) {
+    ReplicatorTask task = tasks.get(address);
+    if (task == null) {
       return false;
     }
-    if (duty.terms.isPaused() != isPaused) {
-      duty.change(duty.terms.withPaused(isPaused));
-      duty.dialAnew();
+    if (task.settings.isPaused() != isPaused) {
+      task.updateSettings(task.settings.withPaused(isPaused));
+      task.redialNow();
     }
     return true;
   }
@@ -167,14 +172,14 @@ public final class Replicators {
    * that peer is known.
    */
   public Optional<Optional<PeerId>> remove(PeerAddress address) {
-    Duty duty = duties.get(address);
-    if (duty == null) {
+    ReplicatorTask task = tasks.get(address);
+    if (task == null) {
       return Optional.empty();
     }
     write(ReplicatorRecord.removal(address));
-    duties.remove(address);
-    duty.stop();
-    return Optional.of(duty.terms.peer());
+    tasks.remove(address);
+    task.stop();
+    return Optional.of(task.settings.peer());
   }
 
   private void write(StateRecord record) {
@@ -186,88 +191,91 @@ public final class Replicators {
    * replicators, or everything if it has none. A one-way replicator takes precedence over two-way
    * replicators, because an invite may add a two-way replicator.
    */
-  Selection offers(PeerId peer) {
+  Selection selectionFor(PeerId peer) {
     List<Selection> all =
-        duties.values().stream()
-            .filter(duty -> duty.limits(peer))
-            .map(duty -> duty.terms.offers())
+        tasks.values().stream()
+            .filter(task -> task.appliesTo(peer))
+            .map(task -> task.settings.effectiveSelection())
             .toList();
-    List<Direction> ways =
+    List<Direction> directions =
         all.stream()
             .map(Selection::direction)
-            .filter(way -> way != Direction.BOTH)
+            .filter(direction -> direction != Direction.BOTH)
             .distinct()
             .toList();
     return all.stream()
         .reduce(Selection::and)
         .orElse(Selection.ALL)
-        .with(ways.size() == 1 ? ways.get(0) : Direction.BOTH);
+        .with(directions.size() == 1 ? directions.get(0) : Direction.BOTH);
   }
 
   /**
-   * Returns the result of {@link #offers} for a new connection. The peer that answers a first dial
-   * is identified only a moment later. If such a dial is limited to some scopes, nothing is offered
-   * on a dialled connection until then.
+   * Returns the result of {@link #selectionFor} for a new connection. The peer that answers a first
+   * dial is identified only a moment later. If such a dial is limited to some scopes, nothing is
+   * offered on a dialled connection until then.
    */
-  Selection offersAtFirst(PeerId peer, boolean isDialler) {
-    boolean mayBeAsked =
+  Selection initialSelectionFor(PeerId peer, boolean isDialler) {
+    boolean mayBeLimited =
         isDialler
-            && duties.values().stream().noneMatch(duty -> duty.limits(peer))
-            && duties.values().stream().anyMatch(Duty::isSeekingForSome);
-    return mayBeAsked ? Selection.NOTHING : offers(peer);
+            && tasks.values().stream().noneMatch(task -> task.appliesTo(peer))
+            && tasks.values().stream().anyMatch(ReplicatorTask::isDiallingWithPartialSelection);
+    return mayBeLimited ? Selection.NOTHING : selectionFor(peer);
   }
 
-  private Stream<Duty> about(PeerId peer) {
-    return duties.values().stream().filter(duty -> duty.isAbout(peer));
+  private Stream<ReplicatorTask> tasksFor(PeerId peer) {
+    return tasks.values().stream().filter(task -> task.targets(peer));
   }
 
   /** Reconnects to a peer immediately, without treating the last connection as a failure. */
-  void dialAnew(PeerId peer) {
-    about(peer).toList().forEach(Duty::dialAnew);
+  void redialNow(PeerId peer) {
+    tasksFor(peer).toList().forEach(ReplicatorTask::redialNow);
   }
 
   /** Returns true if the peer has a replicator that is not paused. */
-  boolean isAbout(PeerId peer) {
-    return about(peer).anyMatch(duty -> !duty.terms.isPaused());
+  boolean targets(PeerId peer) {
+    return tasksFor(peer).anyMatch(task -> !task.settings.isPaused());
   }
 
   /** Immediately redials the peers that did not answer on the previous network. */
   void networkChanged() {
-    duties.values().stream().filter(duty -> !duty.connected).toList().forEach(Duty::dialAnew);
+    tasks.values().stream()
+        .filter(task -> !task.connected)
+        .toList()
+        .forEach(ReplicatorTask::redialNow);
   }
 
   /** Dials absent peers sooner because there is new data for them. */
-  void hasten() {
-    duties.values().forEach(duty -> duty.redial.hasten());
+  void expedite() {
+    tasks.values().forEach(task -> task.redial.expedite());
   }
 
   /** Dials a peer sooner because it was discovered. */
-  void seen(PeerId peer) {
-    about(peer).forEach(duty -> duty.redial.hasten());
+  void onDiscovered(PeerId peer) {
+    tasksFor(peer).forEach(task -> task.redial.expedite());
   }
 
   void connected(PeerId peer) {
-    about(peer).forEach(duty -> duty.up(peer));
+    tasksFor(peer).forEach(task -> task.markConnected(peer));
   }
 
   void disconnected(PeerId peer, String reason) {
-    greeted.remove(peer);
-    about(peer).forEach(duty -> duty.down(reason, true));
+    handshakes.remove(peer);
+    tasksFor(peer).forEach(task -> task.markDisconnected(reason, true));
   }
 
   /**
    * Records a completed handshake. If the peer shares no scope with this replica, its replicators
    * report an error.
    */
-  void greeted(PeerId peer, boolean sharesNothing) {
-    greeted.put(peer, sharesNothing);
-    about(peer).forEach(duty -> duty.greeted(sharesNothing));
+  void onHandshake(PeerId peer, boolean sharesNothing) {
+    handshakes.put(peer, sharesNothing);
+    tasksFor(peer).forEach(task -> task.onHandshake(sharesNothing));
   }
 
   public void close() {
     running = false;
-    duties.values().forEach(Duty::stop);
-    duties.clear();
+    tasks.values().forEach(ReplicatorTask::stop);
+    tasks.clear();
   }
 
   /**
@@ -277,98 +285,98 @@ public final class Replicators {
    *     peer
    */
   public List<Replicator> list(ToLongBiFunction<PeerId, Selection> behind) {
-    return duties.values().stream().map(duty -> duty.view(behind)).toList();
+    return tasks.values().stream().map(task -> task.status(behind)).toList();
   }
 
-  private final class Duty {
+  private final class ReplicatorTask {
     private final PeerAddress address;
-    private final Redial redial;
+    private final RedialTimer redial;
 
     /** True if the replicator is persistent. */
-    private final boolean isKept;
+    private final boolean isPersistent;
 
-    private ReplicatorRecord terms;
+    private ReplicatorRecord settings;
     private boolean dialling;
     private boolean connected;
     private boolean stopped;
-    private OptionalLong greetedAt = OptionalLong.empty();
+    private OptionalLong handshakeNanos = OptionalLong.empty();
     private long failures;
     private @Nullable String lastError;
     private Instant lastErrorAt = Instant.EPOCH;
 
-    Duty(PeerAddress address, ReplicatorRecord terms, boolean isKept) {
+    ReplicatorTask(PeerAddress address, ReplicatorRecord settings, boolean isPersistent) {
       this.address = address;
-      this.terms = terms;
-      this.isKept = isKept;
-      this.redial = new Redial(ports, options.redialFirst(), options.redialMax(), this::dial);
+      this.settings = settings;
+      this.isPersistent = isPersistent;
+      this.redial = new RedialTimer(ports, options.redialFirst(), options.redialMax(), this::dial);
     }
 
-    boolean isAbout(PeerId peer) {
-      return terms.peer().equals(Optional.of(peer));
+    boolean targets(PeerId peer) {
+      return settings.peer().equals(Optional.of(peer));
     }
 
     /**
-     * Returns true if this replicator's selection applies to a peer. Unlike {@link #isAbout}, this
+     * Returns true if this replicator's selection applies to a peer. Unlike {@link #targets}, this
      * is also true before any dial was answered if the address contains the peer's id.
      */
-    boolean limits(PeerId peer) {
-      return isAbout(peer) || terms.peer().isEmpty() && address.text().endsWith("/p2p/" + peer);
+    boolean appliesTo(PeerId peer) {
+      return targets(peer) || settings.peer().isEmpty() && address.text().endsWith("/p2p/" + peer);
     }
 
     /**
      * Returns true while a dial is running for a partial selection and the peer at the address is
      * still unknown.
      */
-    boolean isSeekingForSome() {
-      return dialling && terms.peer().isEmpty() && !terms.selection().equals(Selection.ALL);
+    boolean isDiallingWithPartialSelection() {
+      return dialling && settings.peer().isEmpty() && !settings.selection().equals(Selection.ALL);
     }
 
     /** Returns true until a dial has succeeded or failed. */
-    boolean isBegun() {
-      return !connected && lastError == null && !terms.isPaused();
+    boolean isFirstDialPending() {
+      return !connected && lastError == null && !settings.isPaused();
     }
 
-    void change(ReplicatorRecord other) {
-      if (isKept) {
-        write(other.under(address));
+    void updateSettings(ReplicatorRecord other) {
+      if (isPersistent) {
+        write(other.toStateRecord(address));
       }
-      terms = other;
+      settings = other;
     }
 
-    void dialAnew() {
+    void redialNow() {
       redial.reset();
       lastError = null;
       dial();
     }
 
     void dial() {
-      if (terms.isPaused() || dialling) {
+      if (settings.isPaused() || dialling) {
         return;
       }
       if (transportFor(address).isEmpty()) {
-        failed("no transport dials " + address);
+        recordError("no transport dials " + address);
         report("no transport dials it", null);
         return;
       }
       dialling = true;
-      Dial.begin(ports, List.of(address), (peer, at) -> {}).whenComplete(this::dialled);
+      DialAttempt.start(ports, List.of(address), (peer, at) -> {}).whenComplete(this::dialled);
     }
 
     private void dialled(@Nullable PeerId found, @Nullable Throwable failure) {
       dialling = false;
       if (!stopped && running) {
-        ended(found, failure);
+        onDialResult(found, failure);
       }
       events.tell(ReplicaEvents.Listener::replicatorDialEnded);
     }
 
-    private void ended(@Nullable PeerId found, @Nullable Throwable failure) {
-      if (found != null && linked.test(found)) {
-        up(found);
-        Optional.ofNullable(greeted.get(found)).ifPresent(this::greeted);
+    private void onDialResult(@Nullable PeerId found, @Nullable Throwable failure) {
+      if (found != null && isConnected.test(found)) {
+        markConnected(found);
+        Optional.ofNullable(handshakes.get(found)).ifPresent(this::onHandshake);
       } else if (found != null) {
-        met(found);
-        down("the connection ended at once", true);
+        rememberPeer(found);
+        markDisconnected("the connection ended at once", true);
       } else {
         String reason = failure == null ? "no answer" : messageOf(failure);
         if (failures == 0) {
@@ -376,7 +384,7 @@ public final class Replicators {
         }
         failures++;
         report(reason, failure);
-        down(reason, false);
+        markDisconnected(reason, false);
       }
     }
 
@@ -384,8 +392,8 @@ public final class Replicators {
       events.report(
           new Problem(
               Problem.Kind.DIAL_FAILED,
-              terms.peer(),
-              terms.selection().direction(),
+              settings.peer(),
+              settings.selection().direction(),
               Optional.empty(),
               Optional.empty(),
               address + ": " + reason,
@@ -393,51 +401,51 @@ public final class Replicators {
               1));
     }
 
-    private void met(PeerId remote) {
-      if (isAbout(remote)) {
+    private void rememberPeer(PeerId remote) {
+      if (targets(remote)) {
         return;
       }
-      terms = terms.withPeer(remote);
+      settings = settings.withPeer(remote);
       try {
-        change(terms);
+        updateSettings(settings);
       } catch (StoreException e) {
         LOG.warn("cannot store which peer answers at {}: {}", address, e.getMessage());
       }
     }
 
-    private void failed(String reason) {
+    private void recordError(String reason) {
       lastError = reason;
       lastErrorAt = Instant.ofEpochMilli(ports.wallClock().millis());
     }
 
-    void up(PeerId remote) {
-      met(remote);
+    void markConnected(PeerId remote) {
+      rememberPeer(remote);
       redial.stop();
       connected = true;
       failures = 0;
       lastError = null;
     }
 
-    void greeted(boolean sharesNothing) {
+    void onHandshake(boolean sharesNothing) {
       lastError = null;
-      if (sharesNothing && !terms.isPaused()) {
-        failed(DENIED);
+      if (sharesNothing && !settings.isPaused()) {
+        recordError(DENIED);
       }
-      greetedAt = OptionalLong.of(ports.ticker().nanos());
+      handshakeNanos = OptionalLong.of(ports.ticker().nanos());
     }
 
-    void down(String reason, boolean isAnswered) {
+    void markDisconnected(String reason, boolean isAnswered) {
       long now = ports.ticker().nanos();
-      boolean hasGreeted = greetedAt.isPresent();
-      long lastedNanos = now - greetedAt.orElse(now);
-      greetedAt = OptionalLong.empty();
+      boolean hadHandshake = handshakeNanos.isPresent();
+      long lastedNanos = now - handshakeNanos.orElse(now);
+      handshakeNanos = OptionalLong.empty();
       connected = false;
-      if (terms.isPaused() || stopped) {
+      if (settings.isPaused() || stopped) {
         return;
       }
-      failed(reason);
+      recordError(reason);
       if (isAnswered) {
-        redial.ended(hasGreeted, lastedNanos);
+        redial.ended(hadHandshake, lastedNanos);
       } else {
         redial.failed();
       }
@@ -448,19 +456,21 @@ public final class Replicators {
       redial.stop();
     }
 
-    Replicator view(ToLongBiFunction<PeerId, Selection> behind) {
+    Replicator status(ToLongBiFunction<PeerId, Selection> behind) {
       Optional<String> error = Optional.ofNullable(lastError);
       return new Replicator(
           address,
-          terms.peer(),
+          settings.peer(),
           connected,
           failures,
           error,
           error.map(any -> lastErrorAt),
-          terms.selection().scopes(),
-          terms.isPaused(),
-          terms.peer().stream().mapToLong(p -> behind.applyAsLong(p, terms.selection())).findAny(),
-          terms.selection().direction());
+          settings.selection().scopes(),
+          settings.isPaused(),
+          settings.peer().stream()
+              .mapToLong(p -> behind.applyAsLong(p, settings.selection()))
+              .findAny(),
+          settings.selection().direction());
     }
   }
 

@@ -27,25 +27,26 @@ import org.slf4j.LoggerFactory;
  * payload. The frames use the frame kind of chunks, in which earlier releases ignore unknown
  * messages.
  *
- * <p>Must be used only on the engine thread, except for {@link #answerBy}.
+ * <p>Must be used only on the engine thread, except for {@link #setHandler}.
  */
 public final class RequestExchange {
   public static final int BYTES_MAX = 1_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(RequestExchange.class);
   private static final byte REQUEST = 3;
-  private static final byte ANSWER = 4;
-  private static final int HEAD_BYTES = 2 + Long.BYTES;
-  private static final Duration AGAIN = Duration.ofSeconds(2);
+  private static final byte RESPONSE = 4;
+  private static final int HEADER_BYTES = 2 + Long.BYTES;
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
 
   @SuppressWarnings("ArrayRecordComponent") // sent unchanged, never compared
-  private record Asked(PeerId peer, byte[] frame, CompletableFuture<Optional<byte[]>> result) {}
+  private record PendingRequest(
+      PeerId peer, byte[] frame, CompletableFuture<Optional<byte[]>> result) {}
 
   private final ReplicaPorts ports;
   private final BiConsumer<PeerId, byte[]> send;
-  private final Map<Long, Asked> asked = new LinkedHashMap<>();
-  private final Set<PeerId> answering = new HashSet<>();
-  private volatile Optional<BiFunction<PeerId, byte[], CompletionStage<byte[]>>> answers =
+  private final Map<Long, PendingRequest> pending = new LinkedHashMap<>();
+  private final Set<PeerId> peersBeingAnswered = new HashSet<>();
+  private volatile Optional<BiFunction<PeerId, byte[], CompletionStage<byte[]>>> handler =
       Optional.empty();
 
   /**
@@ -58,41 +59,41 @@ public final class RequestExchange {
     this.send = send;
   }
 
-  public void answerBy(BiFunction<PeerId, byte[], CompletionStage<byte[]>> given) {
-    answers = Optional.of(given);
+  public void setHandler(BiFunction<PeerId, byte[], CompletionStage<byte[]>> newHandler) {
+    handler = Optional.of(newHandler);
   }
 
-  public void ask(
+  public void sendRequest(
       PeerId peer, byte[] request, Duration timeout, CompletableFuture<Optional<byte[]>> result) {
     byte[] random =
         new byte[Long.BYTES]; // random, so that responses from before a restart never match
     ports.entropy().fill(random);
     long number = ByteBuffer.wrap(random).getLong();
-    asked.put(number, new Asked(peer, frame(REQUEST, number, request), result));
-    repeat(number, timeout);
+    pending.put(number, new PendingRequest(peer, frame(REQUEST, number, request), result));
+    sendWithRetry(number, timeout);
   }
 
-  private void repeat(long number, Duration left) {
-    Asked one = asked.get(number);
+  private void sendWithRetry(long number, Duration remaining) {
+    PendingRequest one = pending.get(number);
     if (one == null) {
       return;
     }
-    if (left.compareTo(Duration.ZERO) <= 0 || one.result().isDone()) {
-      asked.remove(number);
+    if (remaining.compareTo(Duration.ZERO) <= 0 || one.result().isDone()) {
+      pending.remove(number);
       one.result().complete(Optional.empty());
       return;
     }
     send.accept(one.peer(), one.frame());
-    Duration pause = left.compareTo(AGAIN) < 0 ? left : AGAIN;
-    ports.scheduler().runAfter(pause, () -> repeat(number, left.minus(pause)));
+    Duration pause = remaining.compareTo(RETRY_INTERVAL) < 0 ? remaining : RETRY_INTERVAL;
+    ports.scheduler().runAfter(pause, () -> sendWithRetry(number, remaining.minus(pause)));
   }
 
   /**
    * Sends the pending requests to a peer as soon as its handshake is complete, without waiting for
    * the next retry.
    */
-  void greeted(PeerId peer) {
-    List.copyOf(asked.values()).stream()
+  void onHandshake(PeerId peer) {
+    List.copyOf(pending.values()).stream()
         .filter(one -> one.peer().equals(peer))
         .forEach(one -> send.accept(peer, one.frame()));
   }
@@ -102,7 +103,7 @@ public final class RequestExchange {
       throw new IllegalArgumentException(
           "a request or a response has at most " + BYTES_MAX + " bytes, got " + bytes.length);
     }
-    return ByteBuffer.allocate(HEAD_BYTES + bytes.length)
+    return ByteBuffer.allocate(HEADER_BYTES + bytes.length)
         .put((byte) FrameCodec.KIND_CHUNK)
         .put(kind)
         .putLong(number)
@@ -111,32 +112,33 @@ public final class RequestExchange {
   }
 
   /** Handles a frame of kind 3 that is not about a chunk. */
-  void take(PeerId peer, byte[] frame) {
-    if (frame.length < HEAD_BYTES || frame.length > HEAD_BYTES + BYTES_MAX) {
+  void receive(PeerId peer, byte[] frame) {
+    if (frame.length < HEADER_BYTES || frame.length > HEADER_BYTES + BYTES_MAX) {
       return;
     }
     long number = ByteBuffer.wrap(frame).getLong(2);
-    byte[] bytes = Arrays.copyOfRange(frame, HEAD_BYTES, frame.length);
-    Asked one = asked.get(number);
-    if (frame[1] == ANSWER && one != null && one.peer().equals(peer)) {
-      asked.remove(number);
+    byte[] bytes = Arrays.copyOfRange(frame, HEADER_BYTES, frame.length);
+    PendingRequest one = pending.get(number);
+    if (frame[1] == RESPONSE && one != null && one.peer().equals(peer)) {
+      pending.remove(number);
       ports.scheduler().run(() -> one.result().complete(Optional.of(bytes)));
-    } else if (frame[1] == REQUEST && answers.isPresent() && answering.add(peer)) {
-      ports.scheduler().run(() -> answer(peer, number, bytes));
+    } else if (frame[1] == REQUEST && handler.isPresent() && peersBeingAnswered.add(peer)) {
+      ports.scheduler().run(() -> handleRequest(peer, number, bytes));
     }
   }
 
-  private void answer(PeerId peer, long number, byte[] request) {
+  private void handleRequest(PeerId peer, long number, byte[] request) {
     var unused =
-        CompletableFuture.completedFuture(answers.orElseThrow())
-            .thenCompose(by -> by.apply(peer, request))
-            .thenApply(answer -> frame(ANSWER, number, answer))
+        CompletableFuture.completedFuture(handler.orElseThrow())
+            .thenCompose(function -> function.apply(peer, request))
+            .thenApply(answer -> frame(RESPONSE, number, answer))
             .whenComplete(
-                (frame, failure) -> ports.scheduler().run(() -> answered(peer, frame, failure)));
+                (frame, failure) ->
+                    ports.scheduler().run(() -> sendResponse(peer, frame, failure)));
   }
 
-  private void answered(PeerId peer, byte @Nullable [] frame, @Nullable Throwable failure) {
-    answering.remove(peer);
+  private void sendResponse(PeerId peer, byte @Nullable [] frame, @Nullable Throwable failure) {
+    peersBeingAnswered.remove(peer);
     if (frame != null) {
       send.accept(peer, frame);
     } else {
@@ -145,8 +147,8 @@ public final class RequestExchange {
   }
 
   void close() {
-    List<Asked> all = List.copyOf(asked.values());
-    asked.clear();
+    List<PendingRequest> all = List.copyOf(pending.values());
+    pending.clear();
     all.forEach(one -> one.result().completeExceptionally(new ReplicaClosedException()));
   }
 }

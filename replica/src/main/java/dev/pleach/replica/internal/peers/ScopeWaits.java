@@ -19,7 +19,7 @@ final class ScopeWaits {
   private final Map<ScopeId, Wait> waits = new HashMap<>();
 
   /** The awaited scopes that a peer or a remote storage has delivered completely. */
-  private final Set<ScopeId> given = new LinkedHashSet<>();
+  private final Set<ScopeId> delivered = new LinkedHashSet<>();
 
   /** Returns a separate future for each caller, who may complete it to stop waiting. */
   CompletableFuture<Void> add(ScopeId scope, long nowNanos) {
@@ -34,9 +34,9 @@ final class ScopeWaits {
   }
 
   /** Records that everything that one peer or remote storage has of a scope has been received. */
-  void given(ScopeId scope) {
+  void markDelivered(ScopeId scope) {
     if (isAwaited(scope)) {
-      given.add(scope);
+      delivered.add(scope);
     }
   }
 
@@ -45,10 +45,10 @@ final class ScopeWaits {
    * receives the scope and the start time of the wait.
    */
   void check(BiPredicate<ScopeId, Long> isMoreComing) {
-    for (ScopeId scope : List.copyOf(given)) {
+    for (ScopeId scope : List.copyOf(delivered)) {
       Wait wait = waits.get(scope);
       if (wait != null && !isMoreComing.test(scope, wait.sinceNanos())) {
-        forget(scope);
+        remove(scope);
         wait.result().complete(null);
       }
     }
@@ -57,7 +57,7 @@ final class ScopeWaits {
   void fail(ScopeId scope, RuntimeException reason) {
     Wait wait = waits.get(scope);
     if (wait != null) {
-      forget(scope);
+      remove(scope);
       wait.result().completeExceptionally(reason);
     }
   }
@@ -66,8 +66,8 @@ final class ScopeWaits {
     List.copyOf(waits.keySet()).forEach(scope -> fail(scope, reason));
   }
 
-  private void forget(ScopeId scope) {
+  private void remove(ScopeId scope) {
     waits.remove(scope);
-    given.remove(scope);
+    delivered.remove(scope);
   }
 }

@@ -27,9 +27,9 @@ final class SyncWaits {
   /** Completes each wait whose start time satisfies the predicate. */
   void check(LongPredicate isInSync) {
     if (!waits.isEmpty()) {
-      List<Wait> over = waits.stream().filter(one -> isInSync.test(one.sinceNanos())).toList();
-      waits.removeAll(over);
-      over.forEach(wait -> wait.result().complete(null));
+      List<Wait> finished = waits.stream().filter(one -> isInSync.test(one.sinceNanos())).toList();
+      waits.removeAll(finished);
+      finished.forEach(wait -> wait.result().complete(null));
     }
   }
 

@@ -79,11 +79,11 @@ final class StorageIntake {
     isTaking.accept(true);
     List<DeliveryResult> results;
     try {
-      results = intake.take(deliveries, writer);
+      results = intake.receive(deliveries, writer);
     } finally {
       isTaking.accept(false);
     }
-    var unused = intake.takeFaults(writer);
+    var unused = intake.drainFaults(writer);
     int added = 0;
     List<Block> waiting = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {

@@ -41,7 +41,7 @@ class BatchedDeliveriesTest {
 
   private List<DeliveryResult> receiveAll(Store target) {
     return new ReceiverFixture(target, ReplicaOptions.defaults())
-        .receiver.take(deliveries, ReceiverFixture.PEER);
+        .receiver.receive(deliveries, ReceiverFixture.PEER);
   }
 
   private static SignedBlock first(DocumentName name) {

@@ -168,7 +168,7 @@ class BlockForwardingTest {
     sent.set(sent.size() - 1, descendant);
     fixture.deliver(sent);
     assertThat(fixture.acceptedCids()).containsExactly(first.block().cid());
-    assertThat(fixture.receiver.takeFaults(ReceiverFixture.PEER)).isEmpty();
+    assertThat(fixture.receiver.drainFaults(ReceiverFixture.PEER)).isEmpty();
     assertThat(fixture.findings()).isEmpty();
   }
 

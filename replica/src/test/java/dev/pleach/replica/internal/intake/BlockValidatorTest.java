@@ -73,7 +73,7 @@ class BlockValidatorTest {
   private DeliveryResult deliverRecords(
       PeerId from, Delivery.Origin origin, List<PackRecord> records) {
     return receiver
-        .take(
+        .receive(
             List.of(
                 new Delivery(
                     1,

@@ -93,7 +93,7 @@ public final class ReceiverFixture {
         blocks.stream().map(b -> new PackRecord(b.block().bytes(), b.signature())).toList();
     Optional<DocumentName> name = Optional.of(Histories.NAME);
     Delivery one = new Delivery(1, Histories.NAME.scope(), DOC, name, origin, records);
-    return receiver.take(List.of(one), from).get(0);
+    return receiver.receive(List.of(one), from).get(0);
   }
 
   Frontier heads() {

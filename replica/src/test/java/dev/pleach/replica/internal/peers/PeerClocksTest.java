@@ -12,53 +12,53 @@ class PeerClocksTest {
   private static final long NOW = 1_798_000_000_000L;
   private static final long YEAR = 365 * 86_400_000L;
 
-  private long own = NOW;
+  private long localMillis = NOW;
   private long elapsed;
   private final PeerClocks clocks =
-      new PeerClocks(() -> own, () -> TimeUnit.MILLISECONDS.toNanos(elapsed));
+      new PeerClocks(() -> localMillis, () -> TimeUnit.MILLISECONDS.toNanos(elapsed));
 
-  private void told(int peer, long millis) {
+  private void reportTime(int peer, long millis) {
     byte[] key = new byte[32];
     key[0] = (byte) peer;
-    clocks.told(new PeerId(PublicKey.of(key)), millis);
+    clocks.recordPeerTime(new PeerId(PublicKey.of(key)), millis);
   }
 
-  private void pass(long millis) {
-    own += millis;
+  private void advance(long millis) {
+    localMillis += millis;
     elapsed += millis;
   }
 
   @Test
-  void aloneThereIsOneClock() {
+  void millis_noPeers_returnsLocalTime() {
     assertThat(clocks.millis()).isEqualTo(NOW);
   }
 
   @Test
-  void aClockThatHasForgottenTheTime_isPutRightByTheFirstPeer() {
-    own = 0;
-    told(1, NOW);
-    pass(5_000);
+  void millis_localClockWasReset_isCorrectedByFirstPeer() {
+    localMillis = 0;
+    reportTime(1, NOW);
+    advance(5_000);
     assertThat(clocks.millis()).isEqualTo(NOW + 5_000);
   }
 
   @Test
-  void ofSeveralTheOneInTheMiddleCounts() {
-    own = NOW + YEAR;
-    told(1, NOW);
+  void millis_severalClocks_returnsMedian() {
+    localMillis = NOW + YEAR;
+    reportTime(1, NOW);
     assertThat(clocks.millis()).isEqualTo(NOW + YEAR);
-    told(2, NOW + 20);
+    reportTime(2, NOW + 20);
     assertThat(clocks.millis()).isEqualTo(NOW + 20);
-    told(2, NOW + 10);
+    reportTime(2, NOW + 10);
     assertThat(clocks.millis()).isEqualTo(NOW + 10);
   }
 
   @Test
-  void aClockThatIsSet_countsUntilAPeerIsMetAgain() {
-    own = 0;
-    told(1, NOW);
-    own = NOW;
+  void millis_localClockJumps_usesLocalTimeUntilNextPeerReport() {
+    localMillis = 0;
+    reportTime(1, NOW);
+    localMillis = NOW;
     assertThat(clocks.millis()).isEqualTo(NOW);
-    told(1, NOW + 100);
+    reportTime(1, NOW + 100);
     assertThat(clocks.millis()).isEqualTo(NOW + 100);
   }
 }

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.Test;
 class ReplicatorsTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  private final ManualScheduler lane = new ManualScheduler();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
 
   private static KeyStore keys(int number) {
     return InMemKeyStore.create(new Random(number)::nextBytes);
@@ -39,91 +39,94 @@ class ReplicatorsTest {
   }
 
   /** Closes a connection immediately, like a peer at its capacity or a proxy without a backend. */
-  private ConnectionListener closeAtOnce(Connection connection) {
-    lane.run(() -> connection.close("no room"));
+  private ConnectionListener closeImmediately(Connection connection) {
+    scheduler.run(() -> connection.close("no room"));
     return new NoOpConnectionListener();
   }
 
   @Test
-  void peerThatClosesEachConnectionAtOnce_isDialledLessAndLessOften() {
+  void redial_peerClosesEachConnectionImmediately_backsOff() {
     Transport full = transport(keys(9));
-    full.start(this::closeAtOnce);
+    full.start(this::closeImmediately);
     KeyStore keys = keys(1);
     DialCountingTransport dials = new DialCountingTransport(transport(keys), true);
-    Replica replica = Replica.open(lane.ports(keys, 1, dials), ReplicaOptions.defaults());
-    lane.await(replica.addReplicator(full.listenAddresses().get(0)));
-    lane.advance(Duration.ofMinutes(10));
+    Replica replica = Replica.open(scheduler.ports(keys, 1, dials), ReplicaOptions.defaults());
+    scheduler.await(replica.addReplicator(full.listenAddresses().get(0)));
+    scheduler.advance(Duration.ofMinutes(10));
     assertThat(dials.dials).isBetween(10, 65);
     int before = dials.dials;
     dials.changeNetwork();
-    lane.advance(Duration.ofMillis(1));
+    scheduler.advance(Duration.ofMillis(1));
     assertThat(dials.dials).as("immediately after a network change").isEqualTo(before + 1);
   }
 
   /** Many short connections, as on an unreliable network, must not cause a long delay. */
   @Test
-  void peerThatWasThereAMomentAgo_isDialledAgainWithinSeconds() {
+  void redial_peerWasRecentlyConnected_happensWithinSeconds() {
     KeyStore keys = keys(1);
-    Replica here = Replica.open(lane.ports(keys, 1, transport(keys)), ReplicaOptions.defaults());
-    KeyStore others = keys(9);
-    Replica there =
-        Replica.open(lane.ports(others, 9, transport(others)), ReplicaOptions.defaults());
-    lane.await(here.addReplicator(there.listenAddresses().get(0)));
+    Replica local =
+        Replica.open(scheduler.ports(keys, 1, transport(keys)), ReplicaOptions.defaults());
+    KeyStore remoteKeys = keys(9);
+    Replica remote =
+        Replica.open(
+            scheduler.ports(remoteKeys, 9, transport(remoteKeys)), ReplicaOptions.defaults());
+    scheduler.await(local.addReplicator(remote.listenAddresses().get(0)));
     for (int i = 0; i < 100; i++) {
-      lane.advance(Duration.ofSeconds(1));
-      lane.await(there.disconnect(here.peerId()));
+      scheduler.advance(Duration.ofSeconds(1));
+      scheduler.await(remote.disconnect(local.peerId()));
     }
-    network.cut(here.peerId(), there.peerId());
-    lane.advance(Duration.ofSeconds(4)); // long enough for a dial to fail
-    network.mend(here.peerId(), there.peerId());
-    lane.advance(Duration.ofSeconds(5));
-    assertThat(lane.await(here.status()).peers()).hasSize(1);
+    network.cut(local.peerId(), remote.peerId());
+    scheduler.advance(Duration.ofSeconds(4)); // long enough for a dial to fail
+    network.mend(local.peerId(), remote.peerId());
+    scheduler.advance(Duration.ofSeconds(5));
+    assertThat(scheduler.await(local.status()).peers()).hasSize(1);
   }
 
   /** A scenario in which Bob cannot reach his only peer, Alice, for eight hours. */
-  private final class Night {
+  private final class LongOutage {
     final KeyStore keys = keys(1);
-    final KeyStore others = keys(9);
+    final KeyStore remoteKeys = keys(9);
     final DialCountingTransport dials = new DialCountingTransport(transport(keys), false);
-    final Replica bob = Replica.open(lane.ports(keys, 1, dials), ReplicaOptions.defaults());
+    final Replica bob = Replica.open(scheduler.ports(keys, 1, dials), ReplicaOptions.defaults());
     final Replica alice =
-        Replica.open(lane.ports(others, 9, transport(others)), ReplicaOptions.defaults());
+        Replica.open(
+            scheduler.ports(remoteKeys, 9, transport(remoteKeys)), ReplicaOptions.defaults());
 
-    Night() {
-      lane.await(bob.join(SCOPE));
-      lane.await(alice.join(SCOPE));
-      lane.await(bob.addReplicator(alice.listenAddresses().get(0)));
-      lane.advance(Duration.ofMinutes(1));
+    LongOutage() {
+      scheduler.await(bob.join(SCOPE));
+      scheduler.await(alice.join(SCOPE));
+      scheduler.await(bob.addReplicator(alice.listenAddresses().get(0)));
+      scheduler.advance(Duration.ofMinutes(1));
       network.cut(alice.peerId(), bob.peerId());
-      lane.advance(Duration.ofHours(8));
+      scheduler.advance(Duration.ofHours(8));
     }
 
     void write() {
-      lane.await(
+      scheduler.await(
           bob.edit(Histories.NAME, (editor, now) -> editor.addToCounter(Path.of("letters"), 1)));
     }
 
     boolean isConnected() {
-      return !lane.await(bob.status()).peers().isEmpty();
+      return !scheduler.await(bob.status()).peers().isEmpty();
     }
   }
 
   @Test
-  void peerThatIsAway_isDialledEachFewMinutes() {
-    Night night = new Night();
-    assertThat(night.dials.dials).as("in eight hours").isBetween(85, 125);
-    network.mend(night.alice.peerId(), night.bob.peerId());
-    lane.advance(Duration.ofMinutes(6));
-    assertThat(night.isConnected()).isTrue();
+  void redial_peerIsOffline_happensEveryFewMinutes() {
+    LongOutage outage = new LongOutage();
+    assertThat(outage.dials.dials).as("in eight hours").isBetween(85, 125);
+    network.mend(outage.alice.peerId(), outage.bob.peerId());
+    scheduler.advance(Duration.ofMinutes(6));
+    assertThat(outage.isConnected()).isTrue();
   }
 
   @Test
-  void write_bringsADialAtOnce() {
-    Night night = new Night();
-    network.mend(night.alice.peerId(), night.bob.peerId());
-    night.write();
-    lane.advance(Duration.ofSeconds(1));
-    assertThat(night.isConnected()).isTrue();
+  void redial_afterLocalWrite_happensImmediately() {
+    LongOutage outage = new LongOutage();
+    network.mend(outage.alice.peerId(), outage.bob.peerId());
+    outage.write();
+    scheduler.advance(Duration.ofSeconds(1));
+    assertThat(outage.isConnected()).isTrue();
   }
 
   /**
@@ -131,31 +134,31 @@ class ReplicatorsTest {
    * dial her.
    */
   @Test
-  void peerThatIsSeen_isDialledAtOnce() {
-    Night night = new Night();
-    network.mend(night.alice.peerId(), night.bob.peerId());
+  void redial_peerIsDiscovered_happensImmediately() {
+    LongOutage outage = new LongOutage();
+    network.mend(outage.alice.peerId(), outage.bob.peerId());
     Topic topic = new Topic("hedge");
-    night.bob.replicate(topic, PoolOptions.defaults().withPeers(peer -> false));
-    lane.advance(Duration.ofSeconds(1));
-    assertThat(night.isConnected()).isFalse();
-    night.alice.replicate(topic, PoolOptions.defaults().withPeers(peer -> false));
-    lane.advance(Duration.ofSeconds(1));
-    assertThat(night.isConnected()).isTrue();
+    outage.bob.replicate(topic, PoolOptions.defaults().withPeers(peer -> false));
+    scheduler.advance(Duration.ofSeconds(1));
+    assertThat(outage.isConnected()).isFalse();
+    outage.alice.replicate(topic, PoolOptions.defaults().withPeers(peer -> false));
+    scheduler.advance(Duration.ofSeconds(1));
+    assertThat(outage.isConnected()).isTrue();
   }
 
   @Test
-  void manyWrites_bringNoMoreThanFourDialsAMinute() {
-    Night night = new Night();
-    int before = night.dials.dials;
-    for (int letter = 0; letter < 3_000; letter++) {
-      night.write();
-      lane.advance(Duration.ofMillis(200));
+  void redial_manyWrites_happensAtMostFourTimesPerMinute() {
+    LongOutage outage = new LongOutage();
+    int before = outage.dials.dials;
+    for (int keystroke = 0; keystroke < 3_000; keystroke++) {
+      outage.write();
+      scheduler.advance(Duration.ofMillis(200));
     }
-    assertThat(night.dials.dials - before).as("in ten minutes").isBetween(35, 42);
-    network.mend(night.alice.peerId(), night.bob.peerId());
-    night.write();
-    lane.advance(Duration.ofSeconds(16));
-    assertThat(night.isConnected()).as("soon after the last write").isTrue();
+    assertThat(outage.dials.dials - before).as("in ten minutes").isBetween(35, 42);
+    network.mend(outage.alice.peerId(), outage.bob.peerId());
+    outage.write();
+    scheduler.advance(Duration.ofSeconds(16));
+    assertThat(outage.isConnected()).as("soon after the last write").isTrue();
   }
 
   /**
@@ -163,23 +166,24 @@ class ReplicatorsTest {
    * connections.
    */
   @Test
-  void connectionThatNeverLasts_isMadeEachFewSeconds_andAtOnceAfterOneThatDid() {
+  void redial_shortConnections_waitsSecondsUntilOneIsStable() {
     KeyStore keys = keys(1);
     DialCountingTransport dials = new DialCountingTransport(transport(keys), true);
-    Replica here = Replica.open(lane.ports(keys, 1, dials), ReplicaOptions.defaults());
-    KeyStore others = keys(9);
-    Replica there =
-        Replica.open(lane.ports(others, 9, transport(others)), ReplicaOptions.defaults());
-    lane.await(here.addReplicator(there.listenAddresses().get(0)));
+    Replica local = Replica.open(scheduler.ports(keys, 1, dials), ReplicaOptions.defaults());
+    KeyStore remoteKeys = keys(9);
+    Replica remote =
+        Replica.open(
+            scheduler.ports(remoteKeys, 9, transport(remoteKeys)), ReplicaOptions.defaults());
+    scheduler.await(local.addReplicator(remote.listenAddresses().get(0)));
     for (int second = 0; second < 600; second++) {
-      lane.advance(Duration.ofSeconds(1));
-      lane.await(there.disconnect(here.peerId()));
+      scheduler.advance(Duration.ofSeconds(1));
+      scheduler.await(remote.disconnect(local.peerId()));
     }
     assertThat(dials.dials).isBetween(100, 320);
-    lane.advance(Duration.ofMinutes(2));
+    scheduler.advance(Duration.ofMinutes(2));
     int before = dials.dials;
-    lane.await(there.disconnect(here.peerId()));
-    lane.advance(Duration.ofSeconds(2));
+    scheduler.await(remote.disconnect(local.peerId()));
+    scheduler.advance(Duration.ofSeconds(2));
     assertThat(dials.dials).isEqualTo(before + 1);
   }
 }

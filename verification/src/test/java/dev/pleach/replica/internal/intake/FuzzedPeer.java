@@ -191,7 +191,7 @@ public final class FuzzedPeer {
       }
       if (output.get() instanceof SessionOutput.Deliver deliver) {
         List<Delivery> one = List.of(deliver.delivery());
-        session.stored(intake.take(one, new PeerId(STRANGER.publicKey())).get(0), now);
+        session.stored(intake.receive(one, new PeerId(STRANGER.publicKey())).get(0), now);
       } else if (output.get() instanceof SessionOutput.Close) {
         isClosed = true;
       }

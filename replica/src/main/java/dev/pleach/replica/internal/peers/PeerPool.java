@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Implements a {@link ReplicationPool}: discovers the peers of a topic, connects to them and tracks
  * their state. Must be used only on the engine thread.
  */
-public final class Pool {
+public final class PeerPool {
   /** The discovery index for the fixed addresses in the pool's options. */
   private static final int FIXED = -1;
 
@@ -35,7 +35,7 @@ public final class Pool {
    * The time to wait for a peer that was discovered through a hint to dial this peer. The other
    * peer may be unable to dial.
    */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration INCOMING_DIAL_TIMEOUT = Duration.ofSeconds(3);
 
   private final ReplicaPorts ports;
   private final Topic topic;
@@ -50,8 +50,8 @@ public final class Pool {
   private final PeerId self;
   private final PoolLinks links;
   private final Map<PeerId, Member> members = new LinkedHashMap<>();
-  private final List<PeerDiscovery.Gathering> gatherings = new ArrayList<>();
-  private final List<Fixed> fixed = new ArrayList<>();
+  private final List<PeerDiscovery.Gathering> subscriptions = new ArrayList<>();
+  private final List<FixedAddress> fixed = new ArrayList<>();
   private final Map<Integer, String> unreachable = new LinkedHashMap<>();
   private final PeerFilter filter;
   private final PoolListeners listeners = new PoolListeners();
@@ -59,7 +59,7 @@ public final class Pool {
   private final SyncWaits awaitSync = new SyncWaits();
 
   /** The number of discovery mechanisms that find all peers. */
-  private int places;
+  private int completeDiscoveries;
 
   /** Incremented at each pause, so that late events from earlier discoveries are ignored. */
   private int round;
@@ -68,12 +68,12 @@ public final class Pool {
    * True if no discovery mechanism finds all peers of the topic. Every connected peer is then
    * treated as a member.
    */
-  private boolean isOpenHouse;
+  private boolean acceptsAnyPeer;
 
   private boolean paused;
   private boolean cancelled;
 
-  Pool(
+  PeerPool(
       ReplicaPorts ports, Topic topic, PoolOptions options, boolean isBackground, PoolLinks links) {
     this.ports = ports;
     this.topic = topic;
@@ -86,58 +86,61 @@ public final class Pool {
 
   // ---- discovery
 
-  void gather() {
+  void startDiscovery() {
     unreachable.clear();
-    List<PeerDiscovery> ways = links.ways(this);
-    places = (int) ways.stream().filter(PeerDiscovery::findsAll).count();
-    isOpenHouse = !isBackground && places == 0;
-    if (isOpenHouse) {
-      links.linked().forEach(this::connected);
+    List<PeerDiscovery> discoveries = links.discoveries(this);
+    completeDiscoveries = (int) discoveries.stream().filter(PeerDiscovery::findsAll).count();
+    acceptsAnyPeer = !isBackground && completeDiscoveries == 0;
+    if (acceptsAnyPeer) {
+      links.connectedPeers().forEach(this::connected);
     }
-    for (int way = 0; way < ways.size(); way++) {
-      boolean findsAll = ways.get(way).findsAll();
+    for (int discoveryIndex = 0; discoveryIndex < discoveries.size(); discoveryIndex++) {
+      boolean findsAll = discoveries.get(discoveryIndex).findsAll();
       if (findsAll) {
-        unreachable.put(way, "not connected yet");
+        unreachable.put(discoveryIndex, "not connected yet");
       }
-      gatherings.add(ways.get(way).join(topic, new PoolEar(this, round, way, !findsAll)));
+      subscriptions.add(
+          discoveries
+              .get(discoveryIndex)
+              .join(topic, new DiscoveryListener(this, round, discoveryIndex, !findsAll)));
     }
-    options.fixed().forEach(address -> fixed.add(new Fixed(address)));
-    fixed.forEach(Fixed::dial);
+    options.fixed().forEach(address -> fixed.add(new FixedAddress(address)));
+    fixed.forEach(FixedAddress::dial);
   }
 
   /** A fixed address from the options. The peer at the address is known once it has answered. */
-  private final class Fixed {
+  private final class FixedAddress {
     private final PeerAddress address;
-    private final Redial redial =
-        new Redial(ports, options.redialFirst(), options.redialMax(), this::dial);
+    private final RedialTimer redial =
+        new RedialTimer(ports, options.redialFirst(), options.redialMax(), this::dial);
 
-    Fixed(PeerAddress address) {
+    FixedAddress(PeerAddress address) {
       this.address = address;
     }
 
     void dial() {
       int now = round;
-      Dial.begin(ports, List.of(address), (peer, where) -> {})
+      DialAttempt.start(ports, List.of(address), (peer, where) -> {})
           .whenComplete((peer, failure) -> dialled(now, peer, failure));
     }
 
-    private void dialled(int then, @Nullable PeerId peer, @Nullable Throwable failure) {
-      if (then != round || cancelled) {
+    private void dialled(int startRound, @Nullable PeerId peer, @Nullable Throwable failure) {
+      if (startRound != round || cancelled) {
         if (peer != null && !wants(peer)) {
-          links.release(Pool.this, peer);
+          links.release(PeerPool.this, peer);
         }
       } else if (peer != null && filter.accepts(peer)) {
         found(FIXED, false, peer, List.of(address));
       } else {
         if (peer != null) {
-          links.release(Pool.this, peer);
+          links.release(PeerPool.this, peer);
         }
-        listeners.fail(
+        listeners.notifyFailure(
             Optional.empty(),
             peer == null
                 ? Replicators.messageOf(failure)
                 : "not valid: " + peer + " at " + address);
-        if (Dial.transportFor(ports, address).isPresent()) {
+        if (DialAttempt.transportFor(ports, address).isPresent()) {
           redial.failed();
         }
       }
@@ -148,54 +151,56 @@ public final class Pool {
    * Runs the handler of a discovery event on the engine thread, unless the event's round has ended
    * by then. Thread-safe.
    */
-  void heardIn(int then, Runnable task) {
+  void runIfRoundActive(int startRound, Runnable task) {
     ports
         .scheduler()
         .run(
             () -> {
-              if (then == round && !cancelled) {
+              if (startRound == round && !cancelled) {
                 task.run();
               }
             });
   }
 
-  void reachable(int way, boolean isHint, boolean isReachable, String reason) {
+  void reachable(int discoveryIndex, boolean isHint, boolean isReachable, String reason) {
     if (isReachable) {
-      unreachable.remove(way);
-    } else if (isHint || !reason.equals(unreachable.put(way, reason))) {
-      listeners.fail(Optional.empty(), reason);
+      unreachable.remove(discoveryIndex);
+    } else if (isHint || !reason.equals(unreachable.put(discoveryIndex, reason))) {
+      listeners.notifyFailure(Optional.empty(), reason);
     }
   }
 
-  void found(int way, boolean isHint, PeerId peer, List<PeerAddress> addresses) {
-    links.seen(peer);
+  void found(int discoveryIndex, boolean isHint, PeerId peer, List<PeerAddress> addresses) {
+    links.onDiscovered(peer);
     boolean isFull = !members.containsKey(peer) && members.size() >= options.membersMax();
     if (peer.equals(self) || isFull || !filter.accepts(peer)) {
       return;
     }
     Member member = members.computeIfAbsent(peer, Member::new);
-    member.foundBy.put(way, addresses);
+    member.foundBy.put(discoveryIndex, addresses);
     member.isByHint = isHint;
-    member.redial.hasten();
-    links.link(peer).ifPresent(link -> member.up());
-    member.awaitOther();
-    member.tell();
-    arrange();
+    member.redial.expedite();
+    links.link(peer).ifPresent(link -> member.markConnected());
+    member.awaitIncomingDial();
+    member.notifyIfChanged();
+    updateConnections();
   }
 
-  void lost(int way, PeerId peer) {
+  void lost(int discoveryIndex, PeerId peer) {
     Member member = members.get(peer);
-    if (member != null && member.foundBy.remove(way) != null && member.foundBy.isEmpty()) {
+    if (member != null
+        && member.foundBy.remove(discoveryIndex) != null
+        && member.foundBy.isEmpty()) {
       member.redial.stop();
-      dropIfGone(member);
-      arrange();
+      removeIfAbsent(member);
+      updateConnections();
     }
   }
 
-  private void dropIfGone(Member member) {
+  private void removeIfAbsent(Member member) {
     if (!member.isPresent() && !member.connected && !member.dialling) {
       members.remove(member.peer);
-      listeners.tellAll(listener -> listener.gone(member.peer));
+      listeners.notifyEach(listener -> listener.gone(member.peer));
       checkSync();
     }
   }
@@ -204,7 +209,7 @@ public final class Pool {
    * Dials the peers that this peer should dial, and releases the peers that it dialled when the
    * topic had fewer members.
    */
-  private void arrange() {
+  private void updateConnections() {
     if (paused || cancelled) {
       return;
     }
@@ -212,13 +217,13 @@ public final class Pool {
     members.values().stream()
         .filter(one -> !one.foundBy.isEmpty())
         .forEach(one -> found.add(one.peer));
-    Set<PeerId> ahead = Mesh.toDial(self, found, options.neighboursMax());
-    Set<PeerId> behind = Mesh.toAwait(self, found, options.neighboursMax());
+    Set<PeerId> ahead = MeshTopology.toDial(self, found, options.neighboursMax());
+    Set<PeerId> behind = MeshTopology.toAwait(self, found, options.neighboursMax());
     for (Member member : List.copyOf(members.values())) {
       boolean isNear =
           ahead.contains(member.peer) || (member.isOverdue && behind.contains(member.peer));
-      member.wanted = member.isFixed() || (isNear && !member.isParted);
-      if (member.isGuest()) {
+      member.wanted = member.isFixed() || (isNear && !member.isDiallingStopped);
+      if (member.isUndiscovered()) {
         continue; // it connected without being discovered
       }
       if (member.wanted) {
@@ -226,7 +231,9 @@ public final class Pool {
       } else {
         member.redial.stop();
         boolean isNeighbour = behind.contains(member.peer);
-        if (found.size() > options.neighboursMax() && !isNeighbour && member.isOurs()) {
+        if (found.size() > options.neighboursMax()
+            && !isNeighbour
+            && member.isDialledByThisPool()) {
           links.release(this, member.peer);
         }
       }
@@ -237,21 +244,21 @@ public final class Pool {
 
   void connected(PeerId peer) {
     Member member = members.get(peer);
-    boolean isGuest = member == null && isOpenHouse && !paused && filter.accepts(peer);
-    if (isGuest && members.size() < options.membersMax()) {
+    boolean isUndiscovered = member == null && acceptsAnyPeer && !paused && filter.accepts(peer);
+    if (isUndiscovered && members.size() < options.membersMax()) {
       member = new Member(peer);
       members.put(peer, member);
     }
     if (member != null) {
-      member.up();
-      member.tell();
+      member.markConnected();
+      member.notifyIfChanged();
     }
   }
 
-  void part(PeerId peer) {
+  void stopDialling(PeerId peer) {
     Member member = members.get(peer);
     if (member != null) {
-      member.isParted = true;
+      member.isDiallingStopped = true;
       member.redial.stop();
     }
   }
@@ -259,8 +266,8 @@ public final class Pool {
   void disconnected(PeerId peer, String reason) {
     Member member = members.get(peer);
     if (member != null) {
-      member.down(reason, true);
-      dropIfGone(member);
+      member.markDisconnected(reason, true);
+      removeIfAbsent(member);
     }
   }
 
@@ -271,17 +278,20 @@ public final class Pool {
   /**
    * Reports the state of a peer after its link has run a step, which may have changed the state.
    */
-  void moved(PeerId peer) {
+  void onLinkStateChanged(PeerId peer) {
     Member member = members.get(peer);
     if (member != null && member.connected) {
-      member.tell();
+      member.notifyIfChanged();
       checkSync();
     }
   }
 
   boolean wants(PeerId peer) {
     Member member = members.get(peer);
-    return !cancelled && !paused && member != null && (member.wanted || !member.isOurs());
+    return !cancelled
+        && !paused
+        && member != null
+        && (member.wanted || !member.isDialledByThisPool());
   }
 
   boolean isPaused() {
@@ -298,19 +308,20 @@ public final class Pool {
     return new PoolStatus(
         topic,
         paused,
-        unreachable.size() < Math.max(1, places)
+        unreachable.size() < Math.max(1, completeDiscoveries)
             ? Optional.empty()
             : unreachable.values().stream().findFirst(),
-        members.values().stream().map(Member::view).toList());
+        members.values().stream().map(Member::status).toList());
   }
 
   public CompletableFuture<PeerId> firstPeer() {
     CompletableFuture<PeerId> result = new CompletableFuture<>();
-    Optional<Member> there = members.values().stream().filter(one -> one.connected).findFirst();
+    Optional<Member> connectedMember =
+        members.values().stream().filter(one -> one.connected).findFirst();
     if (cancelled) {
       result.completeExceptionally(new PoolCancelledException(topic));
-    } else if (there.isPresent()) {
-      result.complete(there.get().peer);
+    } else if (connectedMember.isPresent()) {
+      result.complete(connectedMember.get().peer);
     } else {
       awaitFirst.add(result);
     }
@@ -322,7 +333,7 @@ public final class Pool {
       return CompletableFuture.failedFuture(new PoolCancelledException(topic));
     }
     CompletableFuture<Void> result = awaitSync.add(ports.ticker().nanos());
-    links.watched(this);
+    links.markWatched(this);
     checkSync();
     return result;
   }
@@ -336,8 +347,8 @@ public final class Pool {
     for (Member member : members.values()) {
       PoolPeer.State state = member.state();
       boolean isFirstDial = state == PoolPeer.State.DIALLING && member.failures == 0;
-      boolean isUnderWay = state == PoolPeer.State.CONNECTED && member.isWorthAwaiting(sinceNanos);
-      if (isUnderWay || isFirstDial) {
+      boolean isSyncing = state == PoolPeer.State.CONNECTED && member.isWorthAwaiting(sinceNanos);
+      if (isSyncing || isFirstDial) {
         return false;
       }
       isAny |= state == PoolPeer.State.IN_SYNC;
@@ -347,11 +358,11 @@ public final class Pool {
 
   public boolean add(PoolListener listener) {
     for (Member member : members.values()) {
-      PoolPeer now = member.view();
-      member.told = now;
-      PoolListeners.tell(listener, it -> it.changed(now));
+      PoolPeer now = member.status();
+      member.lastReported = now;
+      PoolListeners.notifyListener(listener, it -> it.changed(now));
     }
-    links.watched(this);
+    links.markWatched(this);
     return !cancelled && listeners.add(listener);
   }
 
@@ -365,18 +376,18 @@ public final class Pool {
     }
     paused = isPaused;
     if (isPaused) {
-      scatter();
+      stopDiscovery();
     } else {
-      gather();
+      startDiscovery();
     }
-    links.settle();
+    links.updateBackgroundPause();
     return true;
   }
 
-  private void scatter() {
+  private void stopDiscovery() {
     round++;
-    gatherings.forEach(PeerDiscovery.Gathering::close);
-    gatherings.clear();
+    subscriptions.forEach(PeerDiscovery.Gathering::close);
+    subscriptions.clear();
     fixed.forEach(one -> one.redial.stop());
     fixed.clear();
     for (Member member : List.copyOf(members.values())) {
@@ -385,10 +396,10 @@ public final class Pool {
         links.abandon(this, member.peer);
       }
       members.remove(member.peer);
-      if (!isBackground || member.isOurs() || (paused && member.connected)) {
+      if (!isBackground || member.isDialledByThisPool() || (paused && member.connected)) {
         links.release(this, member.peer);
       }
-      listeners.tellAll(listener -> listener.gone(member.peer));
+      listeners.notifyEach(listener -> listener.gone(member.peer));
     }
   }
 
@@ -396,37 +407,37 @@ public final class Pool {
     if (cancelled) {
       return false;
     }
-    scatter();
+    stopDiscovery();
     cancelled = true;
     listeners.clear();
     PoolCancelledException reason = new PoolCancelledException(topic);
     awaitFirst.forEach(one -> one.completeExceptionally(reason));
     awaitSync.fail(reason);
     awaitFirst.clear();
-    links.forget(this);
+    links.removePool(this);
     return true;
   }
 
   /** Immediately redials the peers that did not answer on the previous network. */
   void networkChanged() {
-    redials().forEach(Redial::dialAnew);
+    redials().forEach(RedialTimer::resetAndDial);
   }
 
   /**
    * Dials absent peers sooner after a local write, including the peers that should normally dial
    * this peer.
    */
-  void hasten() {
-    redials().forEach(Redial::hasten);
+  void expedite() {
+    redials().forEach(RedialTimer::expedite);
     List<Member> awaited =
         members.values().stream().filter(one -> !one.connected && !one.isOverdue).toList();
     awaited.forEach(one -> one.isOverdue = true);
     if (!awaited.isEmpty()) {
-      arrange();
+      updateConnections();
     }
   }
 
-  private List<Redial> redials() {
+  private List<RedialTimer> redials() {
     return Stream.concat(
             members.values().stream().map(one -> one.redial), fixed.stream().map(one -> one.redial))
         .toList();
@@ -435,8 +446,8 @@ public final class Pool {
   /** One peer of the topic. */
   private final class Member {
     private final PeerId peer;
-    private final Redial redial =
-        new Redial(ports, options.redialFirst(), options.redialMax(), this::dial);
+    private final RedialTimer redial =
+        new RedialTimer(ports, options.redialFirst(), options.redialMax(), this::dial);
 
     /** The addresses of the peer, by the index of the discovery mechanism that found them. */
     private final Map<Integer, List<PeerAddress>> foundBy = new TreeMap<>();
@@ -444,21 +455,21 @@ public final class Pool {
     private boolean isByHint;
     private boolean isOverdue;
     private boolean isDialledHere;
-    private boolean isParted;
+    private boolean isDiallingStopped;
     private boolean wanted;
     private boolean connected;
     private boolean dialling;
-    private long upNanos;
+    private long connectedNanos;
     private long failures;
     private @Nullable String lastError;
-    private @Nullable PoolPeer told;
+    private @Nullable PoolPeer lastReported;
 
     Member(PeerId peer) {
       this.peer = peer;
     }
 
     /** Returns true if this pool dialled the current connection, and may therefore close it. */
-    boolean isOurs() {
+    boolean isDialledByThisPool() {
       return (isDialledHere || !isBackground)
           && links.link(peer).map(PeerLink::isDialler).orElse(false);
     }
@@ -467,26 +478,26 @@ public final class Pool {
       return foundBy.containsKey(FIXED);
     }
 
-    boolean isGuest() {
-      return isOpenHouse && foundBy.isEmpty();
+    boolean isUndiscovered() {
+      return acceptsAnyPeer && foundBy.isEmpty();
     }
 
     boolean isPresent() {
-      return !foundBy.isEmpty() || (isOpenHouse && connected);
+      return !foundBy.isEmpty() || (acceptsAnyPeer && connected);
     }
 
     /** Gives the peer time to dial this peer, if the peer is the one that should dial. */
-    void awaitOther() {
-      if (isByHint && !connected && !isOverdue && !isParted) {
-        int then = round;
+    void awaitIncomingDial() {
+      if (isByHint && !connected && !isOverdue && !isDiallingStopped) {
+        int startRound = round;
         ports
             .scheduler()
             .runAfter(
-                PATIENCE,
+                INCOMING_DIAL_TIMEOUT,
                 () -> {
-                  if (then == round && !cancelled && !connected && !foundBy.isEmpty()) {
+                  if (startRound == round && !cancelled && !connected && !foundBy.isEmpty()) {
                     isOverdue = true;
-                    arrange();
+                    updateConnections();
                   }
                 });
       }
@@ -504,17 +515,17 @@ public final class Pool {
 
     private void dial() {
       dialling = true;
-      tell();
-      int then = round;
+      notifyIfChanged();
+      int startRound = round;
       List<PeerAddress> addresses =
           foundBy.values().stream().flatMap(List::stream).distinct().toList();
-      Dial.begin(ports, addresses, links::answered)
-          .whenComplete((p, failure) -> dialled(then, failure));
+      DialAttempt.start(ports, addresses, links::recordAddress)
+          .whenComplete((p, failure) -> dialled(startRound, failure));
     }
 
-    private void dialled(int then, @Nullable Throwable failure) {
+    private void dialled(int startRound, @Nullable Throwable failure) {
       dialling = false;
-      if (then != round || cancelled) {
+      if (startRound != round || cancelled) {
         links.abandonedDialEnded(peer);
         return;
       }
@@ -523,50 +534,51 @@ public final class Pool {
         return;
       }
       if (links.link(peer).isPresent()) {
-        up();
-        tell();
+        markConnected();
+        notifyIfChanged();
       } else {
         boolean isAnswered = failure == null;
-        down(
+        markDisconnected(
             isAnswered ? "the connection ended at once" : Replicators.messageOf(failure),
             isAnswered);
-        dropIfGone(this);
+        removeIfAbsent(this);
       }
     }
 
-    void up() {
+    void markConnected() {
       if (!connected) {
         connected = true;
-        upNanos = ports.ticker().nanos();
+        connectedNanos = ports.ticker().nanos();
       }
-      isOverdue &= isOurs();
-      isParted = false;
+      isOverdue &= isDialledByThisPool();
+      isDiallingStopped = false;
       failures = 0;
       lastError = null;
       redial.stop();
       // Deferred, because the link is still being set up and updating the connections may close it.
-      ports.scheduler().run(Pool.this::arrange);
+      ports.scheduler().run(PeerPool.this::updateConnections);
       awaitFirst.forEach(one -> one.complete(peer));
       awaitFirst.clear();
     }
 
-    void down(String reason, boolean isAnswered) {
+    void markDisconnected(String reason, boolean isAnswered) {
       failures += connected ? 0 : 1;
-      long lastedNanos = connected ? ports.ticker().nanos() - upNanos : 0;
+      long lastedNanos = connected ? ports.ticker().nanos() - connectedNanos : 0;
       connected = false;
       isDialledHere = false;
       lastError = reason;
-      isParted |= isBackground && links.isCrowded(); // most peers are phones, which reconnect
-      listeners.fail(Optional.of(peer), reason);
-      awaitOther();
-      if (wanted && !isParted && !foundBy.isEmpty() && !dialling) {
+      isDiallingStopped |=
+          isBackground && links.hasManyLinks(); // most peers are phones, which reconnect
+      listeners.notifyFailure(Optional.of(peer), reason);
+      awaitIncomingDial();
+      if (wanted && !isDiallingStopped && !foundBy.isEmpty() && !dialling) {
         if (isAnswered) {
           redial.ended(false, lastedNanos);
         } else {
           redial.failed();
         }
       }
-      tell();
+      notifyIfChanged();
     }
 
     PoolPeer.State state() {
@@ -579,15 +591,15 @@ public final class Pool {
       return redial.isWaiting() ? PoolPeer.State.WAITING : PoolPeer.State.FOUND;
     }
 
-    PoolPeer view() {
+    PoolPeer status() {
       return new PoolPeer(peer, state(), isPresent(), failures, Optional.ofNullable(lastError));
     }
 
-    void tell() {
-      PoolPeer now = view();
-      if (!now.equals(told)) {
-        told = now;
-        listeners.tellAll(listener -> listener.changed(now));
+    void notifyIfChanged() {
+      PoolPeer now = status();
+      if (!now.equals(lastReported)) {
+        lastReported = now;
+        listeners.notifyEach(listener -> listener.changed(now));
         checkSync();
       }
     }

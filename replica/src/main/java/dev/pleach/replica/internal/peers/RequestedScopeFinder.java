@@ -18,13 +18,13 @@ import java.util.Map;
  * round-robin and use at most one third of the engine thread's time. Must be used only on the
  * engine thread.
  */
-final class ScopeSearches {
+final class RequestedScopeFinder {
   /**
    * The maximum number of scopes that are tested first. A waiting search keeps a reference to each.
    */
   private static final int LIKELY_MAX = 4_096;
 
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final Ticker ticker;
   private final StoredReplica replica;
 
@@ -32,80 +32,80 @@ final class ScopeSearches {
    * The searches that have not had a time slice yet. They run first, because most of them need only
    * one.
    */
-  private final Map<NamedScopes, Search> fresh = new LinkedHashMap<>();
+  private final Map<RequestedScopes, Search> fresh = new LinkedHashMap<>();
 
-  private final Map<NamedScopes, Search> older = new LinkedHashMap<>();
-  private boolean isDue;
+  private final Map<RequestedScopes, Search> older = new LinkedHashMap<>();
+  private boolean isScheduled;
 
-  ScopeSearches(EngineExecutor lane, Ticker ticker, StoredReplica replica) {
-    this.lane = lane;
+  RequestedScopeFinder(EngineExecutor executor, Ticker ticker, StoredReplica replica) {
+    this.executor = executor;
     this.ticker = ticker;
     this.replica = replica;
   }
 
   /** Starts or restarts the search for one peer. */
-  void begin(NamedScopes named, Collection<ScopeId> likely) {
-    older.remove(named);
-    fresh.put(named, new Search(named, likely));
-    if (!isDue) {
-      isDue = true;
-      lane.run(this::turn);
+  void start(RequestedScopes requested, Collection<ScopeId> likely) {
+    older.remove(requested);
+    fresh.put(requested, new Search(requested, likely));
+    if (!isScheduled) {
+      isScheduled = true;
+      executor.run(this::runSlice);
     }
   }
 
-  void end(NamedScopes named) {
-    fresh.remove(named);
-    older.remove(named);
+  void cancel(RequestedScopes requested) {
+    fresh.remove(requested);
+    older.remove(requested);
   }
 
-  private void turn() {
+  private void runSlice() {
     long began = ticker.nanos();
     try {
-      while (!(fresh.isEmpty() && older.isEmpty()) && !lane.isTimeUp()) {
+      while (!(fresh.isEmpty() && older.isEmpty()) && !executor.isTimeUp()) {
         Search search = (fresh.isEmpty() ? older : fresh).values().iterator().next();
-        end(search.named);
-        if (search.goesOn()) {
-          older.put(search.named, search);
+        cancel(search.requested);
+        if (search.advance()) {
+          older.put(search.requested, search);
         } else {
-          search.named.showFound();
+          search.requested.advertiseFound();
         }
       }
     } finally {
-      isDue = !(fresh.isEmpty() && older.isEmpty());
-      if (isDue) {
-        lane.runAfter(Duration.ofNanos(2 * (ticker.nanos() - began)), this::turn);
+      isScheduled = !(fresh.isEmpty() && older.isEmpty());
+      if (isScheduled) {
+        executor.runAfter(Duration.ofNanos(2 * (ticker.nanos() - began)), this::runSlice);
       }
     }
   }
 
   private final class Search {
-    private final NamedScopes named;
+    private final RequestedScopes requested;
     private Iterator<ScopeId> likely;
     private ScopeId next = ScopeId.of(new byte[32]);
 
-    Search(NamedScopes named, Collection<ScopeId> likely) {
-      this.named = named;
+    Search(RequestedScopes requested, Collection<ScopeId> likely) {
+      this.requested = requested;
       this.likely = likely.stream().limit(LIKELY_MAX).toList().iterator();
     }
 
     /** Tests scopes until the time slice ends. Returns false if nothing is left to test. */
-    boolean goesOn() {
+    boolean advance() {
       if (likely.hasNext()) {
-        while (likely.hasNext() && named.isSearching() && !lane.isTimeUp()) {
-          replica.scope(likely.next()).ifPresent(named::offer);
+        while (likely.hasNext() && requested.isSearching() && !executor.isTimeUp()) {
+          replica.scope(likely.next()).ifPresent(requested::match);
         }
         if (!likely.hasNext()) {
           likely = Collections.emptyIterator();
-          named.showFound(); // the peer is probably the only one with the missing scopes
+          requested.advertiseFound(); // the peer is probably the only one with the missing scopes
         }
-        return named.isSearching();
+        return requested.isSearching();
       }
       for (ScopeView scope : replica.scopesFrom(next)) {
-        if (!named.isSearching() || lane.isTimeUp()) {
+        if (!requested.isSearching() || executor.isTimeUp()) {
           next = scope.id();
-          return named.isSearching();
+          return requested.isSearching();
         }
-        named.offer(scope);
+        requested.match(scope);
       }
       return false;
     }

@@ -39,32 +39,32 @@ import java.util.function.Function;
  * of the document. This class requests such exchanges, because a scope with continuous writes is
  * never agreed on. Must be used only on the engine thread.
  */
-public final class Receipts implements ReplicaEvents.Listener {
+public final class ReplicationAcks implements ReplicaEvents.Listener {
   /**
    * The maximum number of documents that one peer is queried about at a time. An agreement on a
    * scope covers any number of documents.
    */
-  private static final int ASKED_MAX = 128;
+  private static final int MAX_QUERIED_DOCUMENTS = 128;
 
-  private static final Duration AGAIN_FIRST = Duration.ofSeconds(1);
-  private static final Duration AGAIN_MAX = Duration.ofSeconds(30);
+  private static final Duration FIRST_RETRY_DELAY = Duration.ofSeconds(1);
+  private static final Duration MAX_RETRY_DELAY = Duration.ofSeconds(30);
 
-  private final EngineExecutor lane;
+  private final EngineExecutor executor;
   private final JobRunner jobs;
   private final Store store;
   private final StoredReplica replica;
   private final Function<Collection<ScopeId>, List<PeerLink>> links;
   private final Set<Wait> waits = new LinkedHashSet<>();
-  private final Map<DocumentId, Set<Need>> byDocument = new HashMap<>();
-  private final Map<ScopeId, Set<Need>> byScope = new LinkedHashMap<>();
-  private Optional<Scheduler.Cancellation> asking = Optional.empty();
-  private Duration again = AGAIN_FIRST;
-  private boolean isAskedSoon;
+  private final Map<DocumentId, Set<Requirement>> byDocument = new HashMap<>();
+  private final Map<ScopeId, Set<Requirement>> byScope = new LinkedHashMap<>();
+  private Optional<Scheduler.Cancellation> queryTimer = Optional.empty();
+  private Duration retryDelay = FIRST_RETRY_DELAY;
+  private boolean isQueryImminent;
 
   private static final class Wait {
     private final int peers;
     private final CompletableFuture<Boolean> result;
-    private final List<Need> needs = new ArrayList<>();
+    private final List<Requirement> requirements = new ArrayList<>();
 
     /** The number of requirements that each peer has met. */
     private final Map<PeerId, Integer> met = new HashMap<>();
@@ -83,20 +83,21 @@ public final class Receipts implements ReplicaEvents.Listener {
     boolean isMet() {
       return isListed
           && !isLost
-          && (needs.isEmpty()
-              || met.values().stream().filter(count -> count == needs.size()).count() >= peers);
+          && (requirements.isEmpty()
+              || met.values().stream().filter(count -> count == requirements.size()).count()
+                  >= peers);
     }
   }
 
   /** The state that a document had when a wait began, which peers are required to have. */
-  private static final class Need {
+  private static final class Requirement {
     private final Wait wait;
     private final DocumentId document;
     private final ScopeId scope;
     private final long blocks;
-    private final Set<PeerId> holders = new HashSet<>(2);
+    private final Set<PeerId> acknowledgedBy = new HashSet<>(2);
 
-    Need(Wait wait, DocumentId document, DocumentRows.Entry entry) {
+    Requirement(Wait wait, DocumentId document, DocumentRows.Entry entry) {
       this.wait = wait;
       this.document = document;
       this.scope = entry.name().scope();
@@ -104,13 +105,13 @@ public final class Receipts implements ReplicaEvents.Listener {
     }
   }
 
-  Receipts(
-      EngineExecutor lane,
+  ReplicationAcks(
+      EngineExecutor executor,
       JobRunner jobs,
       Store store,
       StoredReplica replica,
       Function<Collection<ScopeId>, List<PeerLink>> links) {
-    this.lane = lane;
+    this.executor = executor;
     this.jobs = jobs;
     this.store = store;
     this.replica = replica;
@@ -124,7 +125,7 @@ public final class Receipts implements ReplicaEvents.Listener {
   public void await(
       DocumentId document, int peers, Duration timeout, CompletableFuture<Boolean> result) {
     Wait wait = begin(peers, result);
-    inSlices(wait, () -> false, () -> list(wait, Set.of(document), timeout));
+    runInSlices(wait, () -> false, () -> collectRequirements(wait, Set.of(document), timeout));
   }
 
   /**
@@ -135,13 +136,14 @@ public final class Receipts implements ReplicaEvents.Listener {
       List<Cid> commits, int peers, Duration timeout, CompletableFuture<Boolean> result) {
     Wait wait = begin(peers, result);
     CommitSearch search = new CommitSearch(store.blocks(), replica.rows().packs(), commits);
-    inSlices(
+    runInSlices(
         wait,
         search,
         () ->
             search
                 .documents()
-                .ifPresentOrElse(all -> list(wait, all, timeout), () -> end(wait, false)));
+                .ifPresentOrElse(
+                    all -> collectRequirements(wait, all, timeout), () -> end(wait, false)));
   }
 
   private Wait begin(int peers, CompletableFuture<Boolean> result) {
@@ -150,12 +152,12 @@ public final class Receipts implements ReplicaEvents.Listener {
     }
     Wait wait = new Wait(peers, result);
     waits.add(wait);
-    var unused = result.whenComplete((any, failure) -> lane.run(() -> forget(wait)));
+    var unused = result.whenComplete((any, failure) -> executor.run(() -> unregister(wait)));
     return wait;
   }
 
   /** Runs a job and then an action, unless the wait ends first. */
-  private void inSlices(Wait wait, BackgroundJob job, Runnable then) {
+  private void runInSlices(Wait wait, BackgroundJob job, Runnable then) {
     BackgroundJob untilWaitEnds = () -> !wait.result.isDone() && job.step();
     var unused =
         jobs.runNow(JobRunner.Policy.CONTINUOUS, jobs.timeSliced(untilWaitEnds))
@@ -173,9 +175,10 @@ public final class Receipts implements ReplicaEvents.Listener {
                 });
   }
 
-  private void list(Wait wait, Set<DocumentId> documents, Duration timeout) {
+  private void collectRequirements(Wait wait, Set<DocumentId> documents, Duration timeout) {
     Iterator<DocumentId> next = documents.iterator();
-    inSlices(wait, () -> next.hasNext() && add(wait, next.next()), () -> listed(wait, timeout));
+    runInSlices(
+        wait, () -> next.hasNext() && add(wait, next.next()), () -> startTimeout(wait, timeout));
   }
 
   private boolean add(Wait wait, DocumentId document) {
@@ -184,14 +187,14 @@ public final class Receipts implements ReplicaEvents.Listener {
       end(wait, false);
       return true;
     }
-    Need need = new Need(wait, document, entry.get());
-    wait.needs.add(need);
-    byDocument.computeIfAbsent(document, any -> new LinkedHashSet<>()).add(need);
-    byScope.computeIfAbsent(need.scope, any -> new LinkedHashSet<>()).add(need);
-    long moved = entry.get().moved();
+    Requirement requirement = new Requirement(wait, document, entry.get());
+    wait.requirements.add(requirement);
+    byDocument.computeIfAbsent(document, any -> new LinkedHashSet<>()).add(requirement);
+    byScope.computeIfAbsent(requirement.scope, any -> new LinkedHashSet<>()).add(requirement);
+    long changedAt = entry.get().moved();
     // A document without a recorded change was written before changes were recorded.
-    long time = moved > 0 ? moved : StoreTime.read(store.indexes()).since();
-    replica.agreedSince(need.scope, time).forEach(peer -> agreed(need, peer));
+    long time = changedAt > 0 ? changedAt : StoreTime.read(store.indexes()).since();
+    replica.agreedSince(requirement.scope, time).forEach(peer -> agreed(requirement, peer));
     return true;
   }
 
@@ -199,18 +202,18 @@ public final class Receipts implements ReplicaEvents.Listener {
    * Starts the timeout once all requirements are known, so that existing acknowledgements count
    * even with a very short timeout.
    */
-  private void listed(Wait wait, Duration timeout) {
+  private void startTimeout(Wait wait, Duration timeout) {
     wait.isListed = true;
     if (wait.isMet()) {
       end(wait, true);
       return;
     }
-    Scheduler.Cancellation timer = lane.runAfter(bounded(timeout), () -> end(wait, false));
+    Scheduler.Cancellation timer = executor.runAfter(bounded(timeout), () -> end(wait, false));
     var unused = wait.result.whenComplete((any, failure) -> timer.cancel());
-    if (!isAskedSoon) {
-      isAskedSoon = true;
-      again = AGAIN_FIRST;
-      askAfter(Duration.ZERO);
+    if (!isQueryImminent) {
+      isQueryImminent = true;
+      retryDelay = FIRST_RETRY_DELAY;
+      scheduleQuery(Duration.ZERO);
     }
   }
 
@@ -219,76 +222,78 @@ public final class Receipts implements ReplicaEvents.Listener {
    * overflow.
    */
   private static Duration bounded(Duration timeout) {
-    Duration most = Duration.ofDays(36_500);
+    Duration max = Duration.ofDays(36_500);
     if (timeout.isNegative()) {
       return Duration.ZERO;
     }
-    return timeout.compareTo(most) > 0 ? most : timeout;
+    return timeout.compareTo(max) > 0 ? max : timeout;
   }
 
-  private void askAfter(Duration delay) {
-    asking.ifPresent(Scheduler.Cancellation::cancel);
-    asking = Optional.of(lane.runAfter(delay, this::ask));
+  private void scheduleQuery(Duration delay) {
+    queryTimer.ifPresent(Scheduler.Cancellation::cancel);
+    queryTimer = Optional.of(executor.runAfter(delay, this::queryPeers));
   }
 
-  private void ask() {
-    isAskedSoon = false;
+  private void queryPeers() {
+    isQueryImminent = false;
     if (!waits.isEmpty()) {
-      askAfter(again);
-      Duration doubled = again.multipliedBy(2);
-      again = doubled.compareTo(AGAIN_MAX) > 0 ? AGAIN_MAX : doubled;
-      links.apply(byScope.keySet()).forEach(link -> unproven(link).forEach(link::ask));
+      scheduleQuery(retryDelay);
+      Duration doubled = retryDelay.multipliedBy(2);
+      retryDelay = doubled.compareTo(MAX_RETRY_DELAY) > 0 ? MAX_RETRY_DELAY : doubled;
+      links
+          .apply(byScope.keySet())
+          .forEach(link -> unacknowledged(link).forEach(link::requestDocumentState));
     }
   }
 
-  private Set<DocumentId> unproven(PeerLink link) {
-    Set<DocumentId> some = new LinkedHashSet<>();
+  private Set<DocumentId> unacknowledged(PeerLink link) {
+    Set<DocumentId> documents = new LinkedHashSet<>();
     byScope.forEach(
-        (scope, needs) -> {
+        (scope, requirements) -> {
           if (link.shares(scope) && link.flow(scope).sends()) {
-            for (Iterator<Need> all = needs.iterator();
-                all.hasNext() && some.size() < ASKED_MAX; ) {
-              Need need = all.next();
-              if (!need.holders.contains(link.peer())) {
-                some.add(need.document);
+            for (Iterator<Requirement> all = requirements.iterator();
+                all.hasNext() && documents.size() < MAX_QUERIED_DOCUMENTS; ) {
+              Requirement requirement = all.next();
+              if (!requirement.acknowledgedBy.contains(link.peer())) {
+                documents.add(requirement.document);
               }
             }
           }
         });
-    return some;
+    return documents;
   }
 
   @Override
   public void held(PeerId peer, ScopeId scope) {
-    byScope.getOrDefault(scope, Set.of()).forEach(need -> agreed(need, peer));
+    byScope.getOrDefault(scope, Set.of()).forEach(requirement -> agreed(requirement, peer));
   }
 
   /**
    * Counts an agreement on a scope for one document, unless the document is corrupt. Agreements do
    * not cover corrupt documents.
    */
-  private void agreed(Need need, PeerId peer) {
-    if (!replica.damage().isDamaged(need.document)) {
-      meet(need, peer);
+  private void agreed(Requirement requirement, PeerId peer) {
+    if (!replica.damage().isDamaged(requirement.document)) {
+      acknowledge(requirement, peer);
     }
   }
 
   @Override
   public void held(PeerId peer, DocumentId document, long blocks) {
-    for (Need need : byDocument.getOrDefault(document, Set.of())) {
-      if (need.blocks <= blocks) {
-        meet(need, peer);
+    for (Requirement requirement : byDocument.getOrDefault(document, Set.of())) {
+      if (requirement.blocks <= blocks) {
+        acknowledge(requirement, peer);
       }
     }
   }
 
-  private void meet(Need need, PeerId peer) {
-    Wait wait = need.wait;
-    if (need.holders.add(peer)
-        && wait.met.merge(peer, 1, Integer::sum) == wait.needs.size()
+  private void acknowledge(Requirement requirement, PeerId peer) {
+    Wait wait = requirement.wait;
+    if (requirement.acknowledgedBy.add(peer)
+        && wait.met.merge(peer, 1, Integer::sum) == wait.requirements.size()
         && wait.isMet()) {
-      again = AGAIN_FIRST;
-      lane.run(() -> end(wait, true)); // not in the middle of a session's step
+      retryDelay = FIRST_RETRY_DELAY;
+      executor.run(() -> end(wait, true)); // not in the middle of a session's step
     }
   }
 
@@ -302,10 +307,10 @@ public final class Receipts implements ReplicaEvents.Listener {
       return;
     }
     for (DocumentId document : change.documents()) {
-      for (Need need : List.copyOf(byDocument.getOrDefault(document, Set.of()))) {
-        forget(need.wait);
-        need.wait.isLost = !need.wait.isMet();
-        lane.run(() -> end(need.wait, !need.wait.isLost));
+      for (Requirement requirement : List.copyOf(byDocument.getOrDefault(document, Set.of()))) {
+        unregister(requirement.wait);
+        requirement.wait.isLost = !requirement.wait.isMet();
+        executor.run(() -> end(requirement.wait, !requirement.wait.isLost));
       }
     }
   }
@@ -314,23 +319,23 @@ public final class Receipts implements ReplicaEvents.Listener {
     wait.result.complete(isMet);
   }
 
-  private void forget(Wait wait) {
+  private void unregister(Wait wait) {
     waits.remove(wait);
-    for (Need need : wait.needs) {
-      remove(byDocument, need.document, need);
-      remove(byScope, need.scope, need);
+    for (Requirement requirement : wait.requirements) {
+      remove(byDocument, requirement.document, requirement);
+      remove(byScope, requirement.scope, requirement);
     }
   }
 
-  private static <K> void remove(Map<K, Set<Need>> all, K key, Need need) {
-    Set<Need> needs = all.get(key);
-    if (needs != null && needs.remove(need) && needs.isEmpty()) {
+  private static <K> void remove(Map<K, Set<Requirement>> all, K key, Requirement requirement) {
+    Set<Requirement> requirements = all.get(key);
+    if (requirements != null && requirements.remove(requirement) && requirements.isEmpty()) {
       all.remove(key);
     }
   }
 
   void close() {
-    asking.ifPresent(Scheduler.Cancellation::cancel);
+    queryTimer.ifPresent(Scheduler.Cancellation::cancel);
     List.copyOf(waits)
         .forEach(wait -> wait.result.completeExceptionally(new ReplicaClosedException()));
   }

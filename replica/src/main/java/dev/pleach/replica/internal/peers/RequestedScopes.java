@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * Tracks the scopes that one peer has requested: the scopes that were found on this replica, and
  * the tags of the others. Must be used only on the engine thread.
  */
-final class NamedScopes {
+final class RequestedScopes {
   /** The maximum number of tags. A session retains the same number of scope claims. */
   private static final int TAGS_MAX = 8_192;
 
@@ -29,27 +29,28 @@ final class NamedScopes {
 
   private final PublicKey peer;
   private final PublicKey self;
-  private final Consumer<ScopeId> whenFound;
-  private final Runnable show;
+  private final Consumer<ScopeId> onFound;
+  private final Runnable refreshSession;
   private final SortedSet<ScopeId> found = new TreeSet<>();
-  private final Set<Long> heard = new HashSet<>();
+  private final Set<Long> receivedTags = new HashSet<>();
 
   /** The tags of the scopes that were not found, grouped by their hints. */
   private final Map<OptionalInt, Set<Long>> missing = new HashMap<>();
 
   private byte[] nonce = {};
-  private int shown;
+  private int advertisedCount;
 
   /**
    * Creates an empty instance.
    *
-   * @param show makes the session reread its scopes
+   * @param refreshSession makes the session reread its scopes
    */
-  NamedScopes(PublicKey peer, PublicKey self, Consumer<ScopeId> whenFound, Runnable show) {
+  RequestedScopes(
+      PublicKey peer, PublicKey self, Consumer<ScopeId> onFound, Runnable refreshSession) {
     this.peer = peer;
     this.self = self;
-    this.whenFound = whenFound;
-    this.show = show;
+    this.onFound = onFound;
+    this.refreshSession = refreshSession;
   }
 
   /** Returns a live view of the scopes that were found. */
@@ -59,37 +60,37 @@ final class NamedScopes {
 
   void add(ScopeId scope) {
     found.add(scope);
-    whenFound.accept(scope);
+    onFound.accept(scope);
   }
 
   /**
    * Handles a request, and advertises the scopes that its hints identify. Returns true if other
    * scopes must be searched for.
    */
-  boolean take(SessionOutput.ScopesNamed named, StoredReplica replica) {
-    nonce = named.nonce().bytes();
+  boolean onRequest(SessionOutput.ScopesNamed request, StoredReplica replica) {
+    nonce = request.nonce().bytes();
     Set<OptionalInt> hints = new HashSet<>();
-    named
+    request
         .hints()
         .forEach(
             (tag, hint) -> {
-              if (heard.size() < TAGS_MAX && heard.add(tag)) {
+              if (receivedTags.size() < TAGS_MAX && receivedTags.add(tag)) {
                 missing.computeIfAbsent(hint, any -> new HashSet<>()).add(tag);
                 hints.add(hint);
               }
             });
-    hints.forEach(hint -> hint.ifPresent(begin -> lookAt(begin, replica)));
-    showFound();
+    hints.forEach(hint -> hint.ifPresent(value -> matchByHint(value, replica)));
+    advertiseFound();
     return hints.contains(OptionalInt.empty());
   }
 
-  private void lookAt(int hint, StoredReplica replica) {
+  private void matchByHint(int hint, StoredReplica replica) {
     byte[] first = ByteBuffer.allocate(32).putLong((long) hint << HINT_SHIFT).array();
     for (ScopeView scope : replica.scopesFrom(ScopeId.of(first))) {
       if (hint(scope) != hint) {
         return;
       }
-      offer(scope);
+      match(scope);
     }
   }
 
@@ -106,31 +107,31 @@ final class NamedScopes {
    * Adds a scope if it is one of the missing scopes. The check costs one hash, unless the hints
    * rule the scope out.
    */
-  void offer(ScopeView scope) {
+  void match(ScopeView scope) {
     OptionalInt hint = OptionalInt.of(hint(scope));
     if (isSearching() || missing.containsKey(hint)) {
       long tag = Sum128.of(scope.secret().tag(peer, self, nonce)).high();
-      if (isTaken(hint, tag) || isTaken(OptionalInt.empty(), tag)) {
+      if (removeMissing(hint, tag) || removeMissing(OptionalInt.empty(), tag)) {
         add(scope.id());
       }
     }
   }
 
-  private boolean isTaken(OptionalInt hint, long tag) {
+  private boolean removeMissing(OptionalInt hint, long tag) {
     Set<Long> tags = missing.get(hint);
-    boolean isTaken = tags != null && tags.remove(tag);
+    boolean isRemoved = tags != null && tags.remove(tag);
     missing.remove(hint, Set.of());
-    return isTaken;
+    return isRemoved;
   }
 
   /**
    * Advertises all newly found scopes together, because a peer decides whether it is in sync from
    * the advertised scopes.
    */
-  void showFound() {
-    if (found.size() > shown) {
-      shown = found.size();
-      show.run();
+  void advertiseFound() {
+    if (found.size() > advertisedCount) {
+      advertisedCount = found.size();
+      refreshSession.run();
     }
   }
 }

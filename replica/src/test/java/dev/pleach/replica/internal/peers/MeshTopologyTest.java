@@ -17,10 +17,10 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.IntRange;
 
-/** Tests the topology that {@link Mesh} computes for any number of peers. */
-class MeshTest {
+/** Tests the topology that {@link MeshTopology} computes for any number of peers. */
+class MeshTopologyTest {
   @Property
-  void everybodyIsReached_andNobodyHasTooMany(
+  void toDial_anyNumberOfPeers_givesConnectedGraphWithBoundedDegree(
       @ForAll @IntRange(min = 2, max = 100) int peers,
       @ForAll @IntRange(min = 2, max = 12) int neighbours,
       @ForAll long seed) {
@@ -30,26 +30,27 @@ class MeshTest {
             .ints(peers)
             .mapToObj(n -> new PeerId(PublicKey.of(bytes(random))))
             .collect(Collectors.toList());
-    Map<PeerId, Set<PeerId>> linked = new HashMap<>();
-    all.forEach(peer -> linked.put(peer, new HashSet<>()));
+    Map<PeerId, Set<PeerId>> neighboursByPeer = new HashMap<>();
+    all.forEach(peer -> neighboursByPeer.put(peer, new HashSet<>()));
     for (PeerId peer : all) {
-      for (PeerId other : Mesh.toDial(peer, all, neighbours)) {
+      for (PeerId other : MeshTopology.toDial(peer, all, neighbours)) {
         assertThat(other).isNotEqualTo(peer);
-        linked.get(peer).add(other);
-        linked.get(other).add(peer);
+        neighboursByPeer.get(peer).add(other);
+        neighboursByPeer.get(other).add(peer);
       }
     }
     boolean isFull = peers - 1 <= neighbours;
     for (PeerId peer : all) {
-      assertThat(linked.get(peer).size())
+      assertThat(neighboursByPeer.get(peer).size())
           .isLessThanOrEqualTo(isFull ? peers - 1 : 2 * (neighbours / 2))
           .isGreaterThanOrEqualTo(isFull ? peers - 1 : 1);
     }
-    assertThat(reached(all.get(0), linked)).hasSize(peers);
+    assertThat(reachable(all.get(0), neighboursByPeer)).hasSize(peers);
   }
 
   @Property
-  void inAFullMesh_oneOfTwoDials(@ForAll @IntRange(min = 2, max = 9) int peers, @ForAll long seed) {
+  void toDial_fullMesh_exactlyOnePeerOfEachPairDials(
+      @ForAll @IntRange(min = 2, max = 9) int peers, @ForAll long seed) {
     Random random = new Random(seed);
     TreeSet<PeerId> all = new TreeSet<>();
     while (all.size() < peers) {
@@ -58,8 +59,8 @@ class MeshTest {
     for (PeerId one : all) {
       for (PeerId other : all) {
         if (!one.equals(other)) {
-          assertThat(Mesh.toDial(one, all, 8).contains(other))
-              .isNotEqualTo(Mesh.toDial(other, all, 8).contains(one));
+          assertThat(MeshTopology.toDial(one, all, 8).contains(other))
+              .isNotEqualTo(MeshTopology.toDial(other, all, 8).contains(one));
         }
       }
     }
@@ -71,11 +72,11 @@ class MeshTest {
     return bytes;
   }
 
-  private static Set<PeerId> reached(PeerId from, Map<PeerId, Set<PeerId>> linked) {
+  private static Set<PeerId> reachable(PeerId from, Map<PeerId, Set<PeerId>> neighboursByPeer) {
     Set<PeerId> seen = new HashSet<>(Set.of(from));
     ArrayDeque<PeerId> next = new ArrayDeque<>(seen);
     while (!next.isEmpty()) {
-      for (PeerId peer : linked.get(next.remove())) {
+      for (PeerId peer : neighboursByPeer.get(next.remove())) {
         if (seen.add(peer)) {
           next.add(peer);
         }

@@ -18,8 +18,8 @@ import java.util.TreeSet;
  * ahead. Peers that know the same members compute the same ring. The ring is connected, each peer
  * has a bounded number of neighbours, and all paths are short.
  */
-final class Mesh {
-  private Mesh() {}
+final class MeshTopology {
+  private MeshTopology() {}
 
   /**
    * Returns the peers that this peer should dial. Of two connected peers, exactly one dials the
@@ -29,17 +29,17 @@ final class Mesh {
    * @param neighboursMax the number of other peers up to which all peers connect; at least 2
    */
   static Set<PeerId> toDial(PeerId self, Collection<PeerId> others, int neighboursMax) {
-    return near(self, new TreeSet<>(others), neighboursMax);
+    return neighboursAhead(self, new TreeSet<>(others), neighboursMax);
   }
 
   /** Returns the peers that should dial this peer, by the same rule as {@link #toDial}. */
   static Set<PeerId> toAwait(PeerId self, Collection<PeerId> others, int neighboursMax) {
     TreeSet<PeerId> backwards = new TreeSet<>(Comparator.reverseOrder());
     backwards.addAll(others);
-    return near(self, backwards, neighboursMax);
+    return neighboursAhead(self, backwards, neighboursMax);
   }
 
-  private static Set<PeerId> near(PeerId self, TreeSet<PeerId> ring, int neighboursMax) {
+  private static Set<PeerId> neighboursAhead(PeerId self, TreeSet<PeerId> ring, int neighboursMax) {
     ring.remove(self);
     if (ring.size() <= neighboursMax) {
       return new HashSet<>(ring.tailSet(self, false));

@@ -16,79 +16,81 @@ import java.util.function.Predicate;
  * start at short intervals without waiting for earlier dials, so that a dead address does not delay
  * a live one. Must be used only on the engine thread.
  */
-final class Acquaintances {
+final class KnownPeerDialer {
   /** The number of connections at which no further peers are dialled. */
-  private static final int ENOUGH = 8;
+  private static final int ENOUGH_CONNECTIONS = 8;
 
-  private static final Duration APART = Duration.ofMillis(250);
+  private static final Duration DIAL_INTERVAL = Duration.ofMillis(250);
 
   /** The delay before the first round, which gives replicators and incoming connections time. */
-  private static final Duration ROUND_FIRST = Duration.ofSeconds(1);
+  private static final Duration FIRST_ROUND_DELAY = Duration.ofSeconds(1);
 
-  private static final Duration ROUND_MAX = Duration.ofMinutes(10);
+  private static final Duration MAX_ROUND_DELAY = Duration.ofMinutes(10);
 
   private final ReplicaPorts ports;
   private final AddressBook book;
-  private final Set<PeerId> linked;
-  private final Predicate<PeerAddress> isDuty;
+  private final Set<PeerId> connected;
+  private final Predicate<PeerAddress> isReplicatorAddress;
   private final Queue<AddressBook.Entry> round = new ArrayDeque<>();
-  private final Redial nextRound;
+  private final RedialTimer nextRound;
   private Scheduler.Cancellation step = () -> {};
-  private boolean isQuiet;
+  private boolean isPaused;
 
   /**
    * The time since which at least one peer has been connected. Valid only while a peer is
    * connected.
    */
-  private long linkedSince;
+  private long connectedSinceNanos;
 
   /**
    * Creates the dialer and schedules its first round.
    *
-   * @param linked a live view of the connected peers
-   * @param isDuty tests whether a replicator dials an address anyway
+   * @param connected a live view of the connected peers
+   * @param isReplicatorAddress tests whether a replicator dials an address anyway
    */
-  Acquaintances(ReplicaPorts ports, Set<PeerId> linked, Predicate<PeerAddress> isDuty) {
+  KnownPeerDialer(
+      ReplicaPorts ports, Set<PeerId> connected, Predicate<PeerAddress> isReplicatorAddress) {
     this.ports = ports;
     this.book = new AddressBook(ports.store(), ports.wallClock());
-    this.linked = linked;
-    this.isDuty = isDuty;
-    this.nextRound = new Redial(ports, ROUND_FIRST, ROUND_MAX, this::begin);
+    this.connected = connected;
+    this.isReplicatorAddress = isReplicatorAddress;
+    this.nextRound = new RedialTimer(ports, FIRST_ROUND_DELAY, MAX_ROUND_DELAY, this::startRound);
     nextRound.failed();
   }
 
   /** Records that a peer has answered at an address. */
-  void answered(PeerId peer, PeerAddress address) {
+  void recordAddress(PeerId peer, PeerAddress address) {
     String text = address.text();
-    PeerAddress named = new PeerAddress(text.endsWith("/" + peer) ? text : text + "/p2p/" + peer);
-    boolean isForm = Dial.transportFor(ports, named).isPresent();
-    book.recordAddress(peer, isForm ? named : address);
+    PeerAddress withPeerId =
+        new PeerAddress(text.endsWith("/" + peer) ? text : text + "/p2p/" + peer);
+    boolean isDialable = DialAttempt.transportFor(ports, withPeerId).isPresent();
+    book.recordAddress(peer, isDialable ? withPeerId : address);
   }
 
   /** Records that a connection was opened. */
-  void begun() {
-    if (linked.size() == 1) {
-      linkedSince = ports.ticker().nanos();
+  void onConnected() {
+    if (connected.size() == 1) {
+      connectedSinceNanos = ports.ticker().nanos();
     }
   }
 
   /** Records that a connection has ended. */
-  void ended(PeerId peer) {
+  void onDisconnected(PeerId peer) {
     book.recordSeen(peer);
-    if (linked.isEmpty()) {
+    if (connected.isEmpty()) {
       stop();
-      nextRound.ended(false, ports.ticker().nanos() - linkedSince);
+      nextRound.ended(false, ports.ticker().nanos() - connectedSinceNanos);
     }
   }
 
-  void forget(PeerId peer) {
+  void remove(PeerId peer) {
     book.remove(peer);
     round.removeIf(entry -> entry.peer().equals(peer));
   }
 
   /** Pauses or resumes dialling. */
-  void quiet(boolean isWanted) {
-    isQuiet = isWanted;
+  void setPaused(boolean paused) {
+    isPaused = paused;
   }
 
   /**
@@ -98,16 +100,16 @@ final class Acquaintances {
   void networkChanged() {
     step.cancel();
     nextRound.reset();
-    begin();
+    startRound();
   }
 
   /**
    * Shortens the wait for the next round after a local write, unless a connected peer can forward
    * the write.
    */
-  void hasten() {
-    if (linked.isEmpty()) {
-      nextRound.hasten();
+  void expedite() {
+    if (connected.isEmpty()) {
+      nextRound.expedite();
     }
   }
 
@@ -116,29 +118,29 @@ final class Acquaintances {
     step.cancel();
   }
 
-  private void begin() {
+  private void startRound() {
     round.clear();
     round.addAll(book.latest());
-    next();
+    dialNext();
   }
 
-  private void next() {
+  private void dialNext() {
     AddressBook.Entry entry = round.poll();
-    while (entry != null && !isWanted(entry)) {
+    while (entry != null && !shouldDial(entry)) {
       entry = round.poll();
     }
     if (entry != null) {
-      var unused = Dial.begin(ports, entry.addresses(), this::answered);
-      step = ports.scheduler().runAfter(APART, this::next);
+      var unused = DialAttempt.start(ports, entry.addresses(), this::recordAddress);
+      step = ports.scheduler().runAfter(DIAL_INTERVAL, this::dialNext);
     } else {
       nextRound.failed();
     }
   }
 
-  private boolean isWanted(AddressBook.Entry entry) {
-    return !isQuiet
-        && linked.size() < ENOUGH
-        && !linked.contains(entry.peer())
-        && entry.addresses().stream().noneMatch(isDuty);
+  private boolean shouldDial(AddressBook.Entry entry) {
+    return !isPaused
+        && connected.size() < ENOUGH_CONNECTIONS
+        && !connected.contains(entry.peer())
+        && entry.addresses().stream().noneMatch(isReplicatorAddress);
   }
 }

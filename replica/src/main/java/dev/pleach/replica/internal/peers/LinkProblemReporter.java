@@ -13,7 +13,7 @@ import dev.pleach.replica.internal.scope.StoredReplica;
  * Reports each failure on a connection as exactly one {@link Problem}. Must be used only on the
  * engine thread.
  */
-final class LinkProblems {
+final class LinkProblemReporter {
   private final PeerId peer;
   private final StoredReplica replica;
 
@@ -21,42 +21,42 @@ final class LinkProblems {
    * The reason of the last block rejection. The block receiver has already reported it, and the
    * session repeats it as a fault.
    */
-  private String rejected = "";
+  private String lastRejection = "";
 
   /** True if an exchange is about to fail because of a fault that has already been reported. */
-  private boolean isFailureTold;
+  private boolean isFailureReported;
 
-  LinkProblems(PeerId peer, StoredReplica replica) {
+  LinkProblemReporter(PeerId peer, StoredReplica replica) {
     this.peer = peer;
     this.replica = replica;
   }
 
-  void stored(DeliveryResult result) {
+  void onStored(DeliveryResult result) {
     if (!result.rejections().isEmpty()) {
-      rejected = result.rejections().get(0).reason();
+      lastRejection = result.rejections().get(0).reason();
     }
   }
 
-  void output(SessionOutput output) {
+  void onOutput(SessionOutput output) {
     if (output instanceof SessionOutput.PeerFault fault) {
-      fault(fault);
-    } else if (output instanceof SessionOutput.ExchangeFailed failed && !isFailureTold) {
-      failed(failed);
+      reportFault(fault);
+    } else if (output instanceof SessionOutput.ExchangeFailed failed && !isFailureReported) {
+      reportFailedExchange(failed);
     }
-    isFailureTold =
+    isFailureReported =
         output instanceof SessionOutput.PeerFault fault
             && fault.severity() == SessionOutput.Severity.GRAVE;
   }
 
-  void fault(SessionOutput.PeerFault fault) {
-    if (!fault.reason().equals(rejected)) {
+  void reportFault(SessionOutput.PeerFault fault) {
+    if (!fault.reason().equals(lastRejection)) {
       report(
           Problem.of(Problem.Kind.RULE_BROKEN, fault.cause() + ": " + fault.reason())
               .withPeer(peer, Direction.PULL));
     }
   }
 
-  private void failed(SessionOutput.ExchangeFailed failed) {
+  private void reportFailedExchange(SessionOutput.ExchangeFailed failed) {
     Problem problem =
         failed.code() == ErrorCode.GARBAGE
             ? Problem.of(Problem.Kind.BLOCKS_REJECTED, "the peer rejects blocks from this replica")
@@ -70,7 +70,7 @@ final class LinkProblems {
             .orElse(problem));
   }
 
-  void storeFailed(StoreException cause) {
+  void reportStoreFailure(StoreException cause) {
     report(
         Problem.of(Problem.Kind.STORE_FAILED, String.valueOf(cause.getMessage()))
             .withPeer(peer, Direction.BOTH)

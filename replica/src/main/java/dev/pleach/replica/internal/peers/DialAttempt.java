@@ -21,21 +21,21 @@ import org.jspecify.annotations.Nullable;
  * answered for one second, so that a dead address does not delay a live one. Must be used only on
  * the engine thread.
  */
-final class Dial {
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+final class DialAttempt {
+  private static final Duration NEXT_ADDRESS_DELAY = Duration.ofSeconds(1);
 
   private final ReplicaPorts ports;
-  private final Queue<PeerAddress> next;
-  private final BiConsumer<PeerId, PeerAddress> answered;
+  private final Queue<PeerAddress> remaining;
+  private final BiConsumer<PeerId, PeerAddress> onAnswered;
   private final CompletableFuture<PeerId> result = new CompletableFuture<>();
-  private int underWay;
-  private Scheduler.@Nullable Cancellation patience;
+  private int inFlight;
+  private Scheduler.@Nullable Cancellation nextAddressTimer;
 
-  private Dial(
-      ReplicaPorts ports, List<PeerAddress> addresses, BiConsumer<PeerId, PeerAddress> answered) {
+  private DialAttempt(
+      ReplicaPorts ports, List<PeerAddress> addresses, BiConsumer<PeerId, PeerAddress> onAnswered) {
     this.ports = ports;
-    this.answered = answered;
-    this.next = new ArrayDeque<>(addresses);
+    this.onAnswered = onAnswered;
+    this.remaining = new ArrayDeque<>(addresses);
   }
 
   /**
@@ -43,12 +43,12 @@ final class Dial {
    * fails once all addresses have failed.
    *
    * @param addresses at least one address
-   * @param answered receives each peer that answers, with its address
+   * @param onAnswered receives each peer that answers, with its address
    */
-  static CompletionStage<PeerId> begin(
-      ReplicaPorts ports, List<PeerAddress> addresses, BiConsumer<PeerId, PeerAddress> answered) {
-    Dial dial = new Dial(ports, addresses, answered);
-    dial.goOn();
+  static CompletionStage<PeerId> start(
+      ReplicaPorts ports, List<PeerAddress> addresses, BiConsumer<PeerId, PeerAddress> onAnswered) {
+    DialAttempt dial = new DialAttempt(ports, addresses, onAnswered);
+    dial.dialNext();
     return dial.result;
   }
 
@@ -56,16 +56,16 @@ final class Dial {
     return ports.transports().stream().filter(one -> one.canDial(address)).findFirst();
   }
 
-  private void goOn() {
-    if (patience != null) {
-      patience.cancel();
-      patience = null;
+  private void dialNext() {
+    if (nextAddressTimer != null) {
+      nextAddressTimer.cancel();
+      nextAddressTimer = null;
     }
-    PeerAddress address = next.poll();
+    PeerAddress address = remaining.poll();
     if (address == null || result.isDone()) {
       return;
     }
-    underWay++;
+    inFlight++;
     transportFor(ports, address)
         .map(transport -> transport.dial(address))
         .orElseGet(
@@ -73,20 +73,21 @@ final class Dial {
                 CompletableFuture.failedFuture(
                     new TransportException("no transport dials " + address)))
         .whenComplete(
-            (peer, failure) -> ports.scheduler().run(() -> ended(address, peer, failure)));
-    if (!next.isEmpty()) {
-      patience = ports.scheduler().runAfter(PATIENCE, this::goOn);
+            (peer, failure) -> ports.scheduler().run(() -> onDialEnded(address, peer, failure)));
+    if (!remaining.isEmpty()) {
+      nextAddressTimer = ports.scheduler().runAfter(NEXT_ADDRESS_DELAY, this::dialNext);
     }
   }
 
-  private void ended(PeerAddress address, @Nullable PeerId peer, @Nullable Throwable failure) {
-    underWay--;
+  private void onDialEnded(
+      PeerAddress address, @Nullable PeerId peer, @Nullable Throwable failure) {
+    inFlight--;
     if (peer != null) {
-      answered.accept(peer, address);
+      onAnswered.accept(peer, address);
       result.complete(peer);
-    } else if (next.isEmpty() && underWay == 0) {
+    } else if (remaining.isEmpty() && inFlight == 0) {
       result.completeExceptionally(failure == null ? new TransportException("no answer") : failure);
     }
-    goOn();
+    dialNext();
   }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * minutes, so that an absent peer does not drain the battery. The delay is shorter for a peer that
  * has answered, because that peer is online. Must be used only on the engine thread.
  */
-final class Redial {
+final class RedialTimer {
   /** The maximum delay for a peer whose last connection worked but was lost soon afterwards. */
   private static final Duration WORKED_WAIT_MAX = Duration.ofSeconds(2);
 
@@ -25,19 +25,19 @@ final class Redial {
    * working connection, because two devices that run on copies of one directory have the same peer
    * id and keep displacing each other.
    */
-  private static final Duration LASTING = Duration.ofSeconds(5);
+  private static final Duration STABLE_CONNECTION = Duration.ofSeconds(5);
 
   /**
    * The factor by which a reason to dial shortens the delay. A typing user thus causes an
    * occasional dial, not one per character.
    */
-  private static final int HASTE = 20;
+  private static final int EXPEDITE_FACTOR = 20;
 
   /** The lower bound for a shortened delay. */
-  private static final Duration HASTY_WAIT_MIN = Duration.ofSeconds(5);
+  private static final Duration EXPEDITED_WAIT_MIN = Duration.ofSeconds(5);
 
   private final ReplicaPorts ports;
-  private final Duration greatest;
+  private final Duration maxDelay;
   private final Backoff backoff;
   private final Runnable dial;
   private Scheduler.@Nullable Cancellation timer;
@@ -45,18 +45,18 @@ final class Redial {
   private long waitNanos;
 
   /** True if there has been a reason to dial since the last dial began. */
-  private boolean isHasty;
+  private boolean isExpedited;
 
   /**
    * Creates a timer that is not running yet.
    *
    * @param first the delay after the first failure
-   * @param greatest the maximum delay
+   * @param maxDelay the maximum delay
    */
-  Redial(ReplicaPorts ports, Duration first, Duration greatest, Runnable dial) {
+  RedialTimer(ReplicaPorts ports, Duration first, Duration maxDelay, Runnable dial) {
     this.ports = ports;
-    this.greatest = greatest;
-    this.backoff = new Backoff(first, greatest, ports.entropy());
+    this.maxDelay = maxDelay;
+    this.backoff = new Backoff(first, maxDelay, ports.entropy());
     this.dial = dial;
   }
 
@@ -66,7 +66,7 @@ final class Redial {
 
   /** Schedules the next dial after a dial was not answered. */
   void failed() {
-    await(greatest);
+    schedule(maxDelay);
   }
 
   /**
@@ -76,30 +76,30 @@ final class Redial {
    * @param lastedNanos the time for which the connection was usable
    */
   void ended(boolean hasWorked, long lastedNanos) {
-    if (lastedNanos >= LASTING.toNanos()) {
+    if (lastedNanos >= STABLE_CONNECTION.toNanos()) {
       backoff.reset();
     }
-    await(hasWorked ? WORKED_WAIT_MAX : ANSWERED_WAIT_MAX);
+    schedule(hasWorked ? WORKED_WAIT_MAX : ANSWERED_WAIT_MAX);
   }
 
-  private void await(Duration most) {
+  private void schedule(Duration cap) {
     if (timer == null) {
       sinceNanos = ports.ticker().nanos();
-      waitNanos = backoff.next(most).toNanos();
-      begin();
+      waitNanos = backoff.next(cap).toNanos();
+      startTimer();
     }
   }
 
-  private void begin() {
-    long hasty = Math.max(HASTY_WAIT_MIN.toNanos(), waitNanos / HASTE);
-    long wait = isHasty ? Math.min(hasty, waitNanos) : waitNanos;
-    long rest = Math.max(0, sinceNanos + wait - ports.ticker().nanos());
-    timer = ports.scheduler().runAfter(Duration.ofNanos(rest), this::due);
+  private void startTimer() {
+    long expedited = Math.max(EXPEDITED_WAIT_MIN.toNanos(), waitNanos / EXPEDITE_FACTOR);
+    long wait = isExpedited ? Math.min(expedited, waitNanos) : waitNanos;
+    long remaining = Math.max(0, sinceNanos + wait - ports.ticker().nanos());
+    timer = ports.scheduler().runAfter(Duration.ofNanos(remaining), this::onTimer);
   }
 
-  private void due() {
+  private void onTimer() {
     timer = null;
-    isHasty = false;
+    isExpedited = false;
     dial.run();
   }
 
@@ -107,18 +107,18 @@ final class Redial {
    * Shortens the delay because there is a reason to dial: there is new data for the peer, or the
    * peer was discovered.
    */
-  void hasten() {
-    if (!isHasty) {
-      isHasty = true;
+  void expedite() {
+    if (!isExpedited) {
+      isExpedited = true;
       if (timer != null) {
         timer.cancel();
-        begin();
+        startTimer();
       }
     }
   }
 
   /** Resets the failure count, and dials immediately if a dial was scheduled. */
-  void dialAnew() {
+  void resetAndDial() {
     boolean hasWaited = timer != null;
     reset();
     if (hasWaited) {
@@ -129,7 +129,7 @@ final class Redial {
   /** Resets the failure count and cancels the timer. */
   void reset() {
     backoff.reset();
-    isHasty = false;
+    isExpedited = false;
     stop();
   }
 

@@ -9,10 +9,11 @@ import java.util.List;
  * Forwards the events of one discovery mechanism to its pool, on the engine thread.
  *
  * @param round the pool's round when the discovery was started
- * @param way the index of the discovery mechanism
+ * @param discoveryIndex the index of the discovery mechanism
  * @param isHint true if the mechanism finds only some of the peers
  */
-record PoolEar(Pool pool, int round, int way, boolean isHint) implements PeerDiscovery.Listener {
+record DiscoveryListener(PeerPool pool, int round, int discoveryIndex, boolean isHint)
+    implements PeerDiscovery.Listener {
   @Override
   public void found(PeerId peer, PeerAddress address) {
     found(peer, List.of(address));
@@ -20,16 +21,16 @@ record PoolEar(Pool pool, int round, int way, boolean isHint) implements PeerDis
 
   @Override
   public void found(PeerId peer, List<PeerAddress> addresses) {
-    pool.heardIn(round, () -> pool.found(way, isHint, peer, addresses));
+    pool.runIfRoundActive(round, () -> pool.found(discoveryIndex, isHint, peer, addresses));
   }
 
   @Override
   public void lost(PeerId peer) {
-    pool.heardIn(round, () -> pool.lost(way, peer));
+    pool.runIfRoundActive(round, () -> pool.lost(discoveryIndex, peer));
   }
 
   @Override
   public void reachable(boolean isReachable, String reason) {
-    pool.heardIn(round, () -> pool.reachable(way, isHint, isReachable, reason));
+    pool.runIfRoundActive(round, () -> pool.reachable(discoveryIndex, isHint, isReachable, reason));
   }
 }

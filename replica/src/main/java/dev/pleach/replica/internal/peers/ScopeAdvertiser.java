@@ -21,9 +21,9 @@ import java.util.TreeSet;
  * A replica with many scopes and many peers advertises only the scopes that a peer requests
  * (docs/design/0020-many-databases.md). Must be used only on the engine thread.
  */
-final class Audiences {
+final class ScopeAdvertiser {
   /** The number of scopes up to which all scopes are advertised to any number of peers. */
-  private static final int SCOPES_FEW = 64;
+  private static final int MAX_ALWAYS_ADVERTISED = 64;
 
   /**
    * With more scopes, the maximum number of advertised pairs of scope and peer. Each pair costs 130
@@ -35,44 +35,44 @@ final class Audiences {
 
   private final ReplicaPorts ports;
   private final StoredReplica replica;
-  private final ScopeSearches searches;
+  private final RequestedScopeFinder searches;
 
   /** The links to which all scopes are advertised, or all scopes that their replicator selects. */
-  private final NavigableSet<PeerLink> shownAll = new TreeSet<>(BY_PEER);
+  private final NavigableSet<PeerLink> fullyAdvertised = new TreeSet<>(BY_PEER);
 
-  /** The links in {@link #shownAll} that could be switched to advertising on request. */
-  private final NavigableSet<PeerLink> askable = new TreeSet<>(BY_PEER);
+  /** The links in {@link #fullyAdvertised} that could be switched to advertising on request. */
+  private final NavigableSet<PeerLink> switchable = new TreeSet<>(BY_PEER);
 
-  private final Map<PeerLink, NamedScopes> asked = new LinkedHashMap<>();
+  private final Map<PeerLink, RequestedScopes> onRequest = new LinkedHashMap<>();
   private final Map<ScopeId, Set<PeerLink>> byScope = new LinkedHashMap<>();
 
-  Audiences(ReplicaPorts ports, EngineExecutor lane, StoredReplica replica) {
+  ScopeAdvertiser(ReplicaPorts ports, EngineExecutor executor, StoredReplica replica) {
     this.ports = ports;
     this.replica = replica;
-    this.searches = new ScopeSearches(lane, ports.ticker(), replica);
+    this.searches = new RequestedScopeFinder(executor, ports.ticker(), replica);
   }
 
   /** Adds a link before its handshake. Any earlier link to the same peer must have been removed. */
   void add(PeerLink link) {
 
-    shownAll.add(link);
-    if (link.shown().selection().isAll()) {
-      askable.add(link);
+    fullyAdvertised.add(link);
+    if (link.visibleReplica().selection().isAll()) {
+      switchable.add(link);
       if (isOverBudget()) {
-        ask(link);
+        switchToOnRequest(link);
       }
     }
   }
 
   void remove(PeerLink link) {
-    if (shownAll.ceiling(link) == link) {
-      shownAll.remove(link);
-      askable.remove(link);
+    if (fullyAdvertised.ceiling(link) == link) {
+      fullyAdvertised.remove(link);
+      switchable.remove(link);
     }
-    NamedScopes named = asked.remove(link);
-    if (named != null) {
-      searches.end(named);
-      for (ScopeId scope : named.found()) {
+    RequestedScopes requested = onRequest.remove(link);
+    if (requested != null) {
+      searches.cancel(requested);
+      for (ScopeId scope : requested.found()) {
         byScope.computeIfPresent(
             scope, (id, all) -> all.remove(link) && all.isEmpty() ? null : all);
       }
@@ -80,8 +80,8 @@ final class Audiences {
   }
 
   /** Returns the links to which one of these scopes may be advertised, ordered by peer id. */
-  List<PeerLink> of(Collection<ScopeId> scopes) {
-    SortedSet<PeerLink> found = new TreeSet<>(shownAll);
+  List<PeerLink> linksFor(Collection<ScopeId> scopes) {
+    SortedSet<PeerLink> found = new TreeSet<>(fullyAdvertised);
     scopes.forEach(scope -> found.addAll(byScope.getOrDefault(scope, Set.of())));
     return List.copyOf(found);
   }
@@ -91,7 +91,9 @@ final class Audiences {
    * scope earlier.
    */
   void joined(ScopeId id) {
-    replica.scope(id).ifPresent(scope -> asked.values().forEach(named -> named.offer(scope)));
+    replica
+        .scope(id)
+        .ifPresent(scope -> onRequest.values().forEach(requested -> requested.match(scope)));
   }
 
   /**
@@ -99,45 +101,45 @@ final class Audiences {
    */
   void keepWithinBudget() {
     while (isOverBudget()) {
-      PeerLink link = askable.last();
+      PeerLink link = switchable.last();
       List<ScopeId> shared = List.copyOf(link.status().shared());
-      shared.forEach(ask(link)::add);
+      shared.forEach(switchToOnRequest(link)::add);
       link.scopesChanged();
     }
   }
 
   private boolean isOverBudget() {
     long scopes = replica.scopes().size();
-    return scopes > SCOPES_FEW && scopes * askable.size() > PAIRS_MAX;
+    return scopes > MAX_ALWAYS_ADVERTISED && scopes * switchable.size() > PAIRS_MAX;
   }
 
-  private NamedScopes ask(PeerLink link) {
-    shownAll.remove(link);
-    askable.remove(link);
-    NamedScopes named =
-        new NamedScopes(
+  private RequestedScopes switchToOnRequest(PeerLink link) {
+    fullyAdvertised.remove(link);
+    switchable.remove(link);
+    RequestedScopes requested =
+        new RequestedScopes(
             link.peer().key(),
             ports.keys().peerKey().publicKey(),
             scope -> byScope.computeIfAbsent(scope, id -> new TreeSet<>(BY_PEER)).add(link),
             link::scopesChanged);
-    asked.put(link, named);
-    link.shown().showOnly(Optional.of(named.found()));
-    return named;
+    onRequest.put(link, requested);
+    link.visibleReplica().showOnly(Optional.of(requested.found()));
+    return requested;
   }
 
-  void heard(PeerLink link, SessionOutput output) {
-    NamedScopes named = asked.get(link);
-    if (named == null) {
+  void onScopesRequested(PeerLink link, SessionOutput output) {
+    RequestedScopes requested = onRequest.get(link);
+    if (requested == null) {
       return;
     }
     if (output instanceof SessionOutput.ScopesNamed more) {
-      if (named.take(more, replica)) {
-        searches.begin(named, byScope.keySet());
+      if (requested.onRequest(more, replica)) {
+        searches.start(requested, byScope.keySet());
       }
     } else {
       remove(link);
-      shownAll.add(link);
-      link.shown().showOnly(Optional.empty());
+      fullyAdvertised.add(link);
+      link.visibleReplica().showOnly(Optional.empty());
       link.scopesChanged();
     }
   }

@@ -31,7 +31,7 @@ import java.util.Set;
  * written when a connection ends. Losing a record costs half a round trip. Must be used only on the
  * engine thread.
  */
-public final class PeerMemories {
+public final class SyncStateCache {
   public static final String RECORD = StoreSchema.Records.SYNC_STATES;
 
   /** The maximum number of records, which have about 7 KB each. */
@@ -43,12 +43,12 @@ public final class PeerMemories {
   private final Set<String> names = new LinkedHashSet<>();
   private final Map<String, ScopeAgreement> unwritten = new LinkedHashMap<>();
 
-  public PeerMemories(Store store, PeerClocks clocks) {
+  public SyncStateCache(Store store, PeerClocks clocks) {
     this(store, clocks, new ReplicaEvents());
   }
 
   /** Creates a cache that also publishes an event when a peer is found to have a document. */
-  PeerMemories(Store store, PeerClocks clocks, ReplicaEvents events) {
+  SyncStateCache(Store store, PeerClocks clocks, ReplicaEvents events) {
     this.events = events;
     this.store = store;
     this.clocks = clocks;
@@ -60,7 +60,7 @@ public final class PeerMemories {
   }
 
   /** Returns the object in which a session with this peer stores its sync state. */
-  public ScopeMemory of(PeerId peer) {
+  public ScopeMemory forPeer(PeerId peer) {
     return new ScopeMemory() {
       @Override
       public Optional<ScopeAgreement> recall(ScopeId scope) {
@@ -80,7 +80,7 @@ public final class PeerMemories {
 
       @Override
       public void timeOfDay(long millis) {
-        clocks.told(peer, millis);
+        clocks.recordPeerTime(peer, millis);
       }
     };
   }
@@ -91,7 +91,7 @@ public final class PeerMemories {
 
   private Optional<ScopeAgreement> read(String name) {
     return names.contains(name)
-        ? store.states().get(name).flatMap(PeerMemories::decode)
+        ? store.states().get(name).flatMap(SyncStateCache::decode)
         : Optional.empty();
   }
 
@@ -129,7 +129,7 @@ public final class PeerMemories {
   }
 
   private static Optional<ScopeAgreement> decode(byte[] value) {
-    return DagCbor.decodeLenient(value, StateRecord.VALUE_BYTES_MAX, PeerMemories::readFields)
+    return DagCbor.decodeLenient(value, StateRecord.VALUE_BYTES_MAX, SyncStateCache::readFields)
         .value()
         .flatMap(read -> read);
   }

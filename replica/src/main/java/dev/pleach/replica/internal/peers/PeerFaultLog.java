@@ -15,8 +15,8 @@ import org.slf4j.LoggerFactory;
  * reconnect. The first fault of each peer is logged, and later faults are logged at a decreasing
  * rate, so that a peer cannot fill the disk. Must be used only on the engine thread.
  */
-public final class Offenders {
-  private static final Logger LOG = LoggerFactory.getLogger(Offenders.class);
+public final class PeerFaultLog {
+  private static final Logger LOG = LoggerFactory.getLogger(PeerFaultLog.class);
 
   /**
    * The number of most recently misbehaving peers that are remembered. A limit is needed because an
@@ -26,7 +26,7 @@ public final class Offenders {
 
   private final LinkedHashMap<PeerId, Offender> byPeer = new LinkedHashMap<>();
 
-  public void note(PeerId peer, SessionOutput.Cause cause, String fault) {
+  public void recordFault(PeerId peer, SessionOutput.Cause cause, String fault) {
     Offender before = byPeer.remove(peer);
     long faults = before == null ? 1 : before.faults() + 1;
     Map<SessionOutput.Cause, Long> causes = new EnumMap<>(SessionOutput.Cause.class);
