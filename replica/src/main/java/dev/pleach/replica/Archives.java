@@ -15,7 +15,7 @@ import dev.pleach.replica.internal.archive.ArchiveSnapshot;
 import dev.pleach.replica.internal.archive.ArchiveWriter;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.engine.Engine;
-import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -43,7 +43,7 @@ public final class Archives {
   private final Replica replica;
   private final Engine engine;
   private final ChunkTable chunks;
-  private final LaneCalls engineCalls;
+  private final BlockingEngineCalls engineCalls;
 
   /**
    * The selection of data to export.
@@ -73,7 +73,8 @@ public final class Archives {
     this.engine = replica.engine;
     this.chunks = replica.engine.chunks();
     this.engineCalls =
-        new LaneCalls(replica.executor, engine.localStore().store(), engine.localStore().rows());
+        new BlockingEngineCalls(
+            replica.executor, engine.localStore().store(), engine.localStore().rows());
   }
 
   /**

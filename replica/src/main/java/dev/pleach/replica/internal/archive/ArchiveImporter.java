@@ -23,7 +23,7 @@ import dev.pleach.replica.internal.intake.BlockReceiver;
 import dev.pleach.replica.internal.intake.OrphanBuffer;
 import dev.pleach.replica.internal.intake.RejectionCache;
 import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
-import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -47,7 +47,7 @@ import java.util.stream.Collectors;
 public final class ArchiveImporter implements AutoCloseable {
   private static final int BLOCKS_PER_BATCH = 128;
 
-  private final LaneCalls engineCalls;
+  private final BlockingEngineCalls engineCalls;
   private final LocalStore local;
   private final Scopes scopes;
 
@@ -80,7 +80,7 @@ public final class ArchiveImporter implements AutoCloseable {
    *     members have not granted
    */
   public ArchiveImporter(
-      LaneCalls engineCalls,
+      BlockingEngineCalls engineCalls,
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,

@@ -7,7 +7,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.Entropy;
 import dev.pleach.replica.ChunkSet;
-import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
@@ -28,7 +28,7 @@ import java.util.function.Predicate;
  * <p>Not thread-safe. Must not be used on the engine thread.
  */
 public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoCloseable {
-  private final LaneCalls engineCalls;
+  private final BlockingEngineCalls engineCalls;
   private final LocalStore local;
   private final Scopes scopes;
   private final ReplicaEvents events;
@@ -45,7 +45,7 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
   private long blocks;
 
   public ArchiveSnapshot(
-      LaneCalls engineCalls,
+      BlockingEngineCalls engineCalls,
       LocalStore local,
       Scopes scopes,
       ReplicaEvents events,

@@ -71,7 +71,7 @@ import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.peers.PeerClocks;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.peers.Replicators;
-import dev.pleach.replica.internal.remote.LaneCalls;
+import dev.pleach.replica.internal.remote.BlockingEngineCalls;
 import dev.pleach.replica.internal.remote.StorageWorker;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
@@ -349,11 +349,11 @@ public final class Engine {
         members::agreed);
   }
 
-  public ArchiveSnapshot newSnapshot(LaneCalls calls) {
+  public ArchiveSnapshot newSnapshot(BlockingEngineCalls calls) {
     return new ArchiveSnapshot(calls, local, scopes, events, ports.entropy());
   }
 
-  public ArchiveImporter newArchiveImporter(LaneCalls calls, List<DatabaseId> databases) {
+  public ArchiveImporter newArchiveImporter(BlockingEngineCalls calls, List<DatabaseId> databases) {
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
     return new ArchiveImporter(
         calls, local, scopes, events, committer, self, ports.entropy(), databases);

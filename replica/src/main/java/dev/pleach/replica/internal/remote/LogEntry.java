@@ -106,7 +106,7 @@ record LogEntry(
         data,
         end.orElse(id.get()),
         seconds,
-        data.map(here -> (long) here.length).orElse(length));
+        data.map(inline -> (long) inline.length).orElse(length));
   }
 
   static Digest digest(byte[] value) {

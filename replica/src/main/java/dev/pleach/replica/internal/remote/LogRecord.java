@@ -25,7 +25,7 @@ import java.util.TreeSet;
  * @param log the random name of the log, 32 hexadecimal digits
  * @param number increases with each record of the log
  * @param seen for other logs, the record numbers up to which the writer has read them
- * @param lacking the objects that the writer needed but could not find
+ * @param missing the objects that the writer needed but could not find
  * @param replaced the objects that the log no longer references but that still exist, so that a
  *     device that deletes the log can delete them too
  */
@@ -35,7 +35,7 @@ record LogRecord(
     String log,
     long number,
     Map<String, Long> seen,
-    Set<Digest> lacking,
+    Set<Digest> missing,
     Set<Digest> replaced) {
   private static final int WRITER = ProtoWriter.bytesTag(7001);
   private static final int LOG = ProtoWriter.bytesTag(7002);
@@ -49,11 +49,11 @@ record LogRecord(
   private static final int LOG_BYTES = 16;
 
   /** The size of the tag and the length that precede the signature, which is the last field. */
-  private static final int SIGNATURE_HEAD_BYTES = 4;
+  private static final int SIGNATURE_HEADER_BYTES = 4;
 
   LogRecord {
     seen = Map.copyOf(seen);
-    lacking = Set.copyOf(lacking);
+    missing = Set.copyOf(missing);
     replaced = Set.copyOf(replaced);
   }
 
@@ -77,15 +77,15 @@ record LogRecord(
                         .bytes(SEEN_LOG, Hex.parse(other))
                         .number(SEEN_NUMBER, upTo)
                         .toBytes()));
-    new TreeSet<>(lacking).forEach(content -> out.bytes(LACKING, content.bytes()));
+    new TreeSet<>(missing).forEach(content -> out.bytes(LACKING, content.bytes()));
     new TreeSet<>(replaced).forEach(content -> out.bytes(REPLACED, content.bytes()));
-    return out.bytes(SIGNATURE, key.sign(said(out.toBytes(), folder)).bytes()).toBytes();
+    return out.bytes(SIGNATURE, key.sign(signedBytes(out.toBytes(), folder)).bytes()).toBytes();
   }
 
-  private static byte[] said(byte[] unsigned, String folder) {
-    byte[] head = ("pleach log " + folder + " ").getBytes(StandardCharsets.US_ASCII);
-    byte[] all = Arrays.copyOf(head, head.length + unsigned.length);
-    System.arraycopy(unsigned, 0, all, head.length, unsigned.length);
+  private static byte[] signedBytes(byte[] unsigned, String folder) {
+    byte[] prefix = ("pleach log " + folder + " ").getBytes(StandardCharsets.US_ASCII);
+    byte[] all = Arrays.copyOf(prefix, prefix.length + unsigned.length);
+    System.arraycopy(unsigned, 0, all, prefix.length, unsigned.length);
     return all;
   }
 
@@ -101,7 +101,7 @@ record LogRecord(
     byte[] signature = {};
     long number = 0;
     Map<String, Long> seen = new TreeMap<>();
-    Set<Digest> lacking = new TreeSet<>();
+    Set<Digest> missing = new TreeSet<>();
     Set<Digest> replaced = new TreeSet<>();
     ProtoReader in = new ProtoReader(bytes);
     while (in.next()) {
@@ -116,7 +116,7 @@ record LogRecord(
       } else if (in.tag() == SEEN) {
         readSeen(in.bytes(), seen);
       } else if (in.tag() == LACKING) {
-        lacking.add(LogEntry.digest(in.bytes()));
+        missing.add(LogEntry.digest(in.bytes()));
       } else if (in.tag() == REPLACED) {
         replaced.add(LogEntry.digest(in.bytes()));
       }
@@ -127,12 +127,12 @@ record LogRecord(
       throw new MalformedException("a log without a signature");
     }
     PublicKey writer = PublicKey.of(key);
-    byte[] unsigned = Arrays.copyOf(bytes, bytes.length - Signature.BYTES - SIGNATURE_HEAD_BYTES);
-    if (!writer.verifies(said(unsigned, folder), Signature.of(signature))) {
+    byte[] unsigned = Arrays.copyOf(bytes, bytes.length - Signature.BYTES - SIGNATURE_HEADER_BYTES);
+    if (!writer.verifies(signedBytes(unsigned, folder), Signature.of(signature))) {
       throw new MalformedException("a log whose signature does not match its writer");
     }
     return new LogRecord(
-        LogPage.read(unsigned), writer, Hex.format(log), number, seen, lacking, replaced);
+        LogPage.read(unsigned), writer, Hex.format(log), number, seen, missing, replaced);
   }
 
   private static void readSeen(byte[] bytes, Map<String, Long> seen) {

@@ -17,17 +17,18 @@ import java.util.Optional;
  */
 final class LogWriter {
   /** The maximum total size of the inline messages of a page, in bytes. */
-  static final int HERE_BYTES_MAX = 2_048;
+  static final int INLINE_BYTES_MAX = 2_048;
 
   /** The size below which an object is merged with its neighbours. */
-  static final int SHORT_BYTES = 1 << 18;
+  static final int SMALL_OBJECT_BYTES = 1 << 18;
 
   /**
-   * The number of small objects at which the oldest {@link #MERGED} of them are merged into one.
+   * The number of small objects at which the oldest {@link #MERGE_COUNT} of them are merged into
+   * one.
    */
-  static final int SHORT_MAX = 16;
+  static final int MAX_SMALL_OBJECTS = 16;
 
-  static final int MERGED = 12;
+  static final int MERGE_COUNT = 12;
 
   /**
    * The maximum number of entries on a page. If there are more, half of them move to an older page.
@@ -36,25 +37,30 @@ final class LogWriter {
 
   private final ScopeId scope;
   private final ContentStore contents;
-  private final Seal seal;
+  private final LogCipher cipher;
 
-  private final int shortBytes;
+  private final int smallObjectBytes;
   private final int entriesMax;
 
-  LogWriter(ScopeId scope, ContentStore contents, Seal seal) {
-    this(scope, contents, seal, SHORT_BYTES, ENTRIES_MAX);
+  LogWriter(ScopeId scope, ContentStore contents, LogCipher cipher) {
+    this(scope, contents, cipher, SMALL_OBJECT_BYTES, ENTRIES_MAX);
   }
 
   /**
    * Creates a writer with custom limits, so that tests need not write gigabytes to get a log of
    * many pages.
    */
-  LogWriter(ScopeId scope, ContentStore contents, Seal seal, int shortBytes, int entriesMax) {
-    this.shortBytes = shortBytes;
+  LogWriter(
+      ScopeId scope,
+      ContentStore contents,
+      LogCipher cipher,
+      int smallObjectBytes,
+      int entriesMax) {
+    this.smallObjectBytes = smallObjectBytes;
     this.entriesMax = entriesMax;
     this.scope = scope;
     this.contents = contents;
-    this.seal = seal;
+    this.cipher = cipher;
   }
 
   /**
@@ -62,7 +68,7 @@ final class LogWriter {
    *
    * @param replaced the addresses of those objects
    */
-  record Written(LogPage page, List<Digest> replaced) {}
+  record AppendResult(LogPage page, List<Digest> replaced) {}
 
   /**
    * Appends a message. All objects that the returned page references are in the storage when this
@@ -70,35 +76,35 @@ final class LogWriter {
    *
    * @param seconds the time of writing, in seconds since 1970
    */
-  Written append(LogPage page, LogMessage message, long seconds) {
+  AppendResult append(LogPage page, LogMessage message, long seconds) {
     List<LogEntry> entries = new ArrayList<>(page.entries());
     byte[] bytes = message.toBytes();
     Digest id = message.id();
     entries.add(
         0, new LogEntry(Optional.empty(), id, Optional.of(bytes), id, seconds, bytes.length));
     List<Digest> replaced = new ArrayList<>();
-    mergeHere(entries);
-    mergeShort(entries, replaced);
+    mergeInline(entries);
+    mergeSmallObjects(entries, replaced);
     Optional<Digest> older = page.older();
     if (entries.size() > entriesMax) {
       List<LogEntry> oldest = entries.subList(entriesMax / 2, entries.size());
-      older = Optional.of(contents.put(seal.close(new LogPage(oldest, older).toBytes())));
+      older = Optional.of(contents.put(cipher.encrypt(new LogPage(oldest, older).toBytes())));
       oldest.clear();
     }
-    return new Written(new LogPage(entries, older), replaced);
+    return new AppendResult(new LogPage(entries, older), replaced);
   }
 
   /** Merges the inline messages into one object if their total size exceeds the limit. */
-  private void mergeHere(List<LogEntry> entries) {
+  private void mergeInline(List<LogEntry> entries) {
     int count = 0;
     long bytes = 0;
     while (count < entries.size() && entries.get(count).data().isPresent()) {
       bytes += entries.get(count).length();
       count++;
     }
-    if (bytes > HERE_BYTES_MAX) {
-      List<LogEntry> here = entries.subList(0, count);
-      merge(here, here.stream().flatMap(entry -> entry.data().stream()).toList());
+    if (bytes > INLINE_BYTES_MAX) {
+      List<LogEntry> inline = entries.subList(0, count);
+      merge(inline, inline.stream().flatMap(entry -> entry.data().stream()).toList());
     }
   }
 
@@ -106,29 +112,33 @@ final class LogWriter {
    * Merges the oldest small objects. If one of them is missing, they are left unchanged, because
    * the entire log is then rewritten.
    */
-  private void mergeShort(List<LogEntry> entries, List<Digest> replaced) {
+  private void mergeSmallObjects(List<LogEntry> entries, List<Digest> replaced) {
     int from = 0;
     while (from < entries.size() && entries.get(from).data().isPresent()) {
       from++;
     }
     int to = from;
-    while (to < entries.size() && entries.get(to).length() < shortBytes) {
+    while (to < entries.size() && entries.get(to).length() < smallObjectBytes) {
       to++;
     }
-    if (to - from >= SHORT_MAX) {
+    if (to - from >= MAX_SMALL_OBJECTS) {
       int first = to;
       long bytes = 0;
-      while (to - first < MERGED && bytes + entries.get(first - 1).length() < 3L * shortBytes) {
+      while (to - first < MERGE_COUNT
+          && bytes + entries.get(first - 1).length() < 3L * smallObjectBytes) {
         first--;
         bytes += entries.get(first).length();
       }
       List<LogEntry> oldest = entries.subList(first, to);
       List<Digest> addresses = oldest.stream().flatMap(one -> one.address().stream()).toList();
-      List<byte[]> there =
-          addresses.stream().flatMap(one -> contents.get(one).stream()).map(seal::open).toList();
-      if (there.size() == addresses.size()) {
+      List<byte[]> stored =
+          addresses.stream()
+              .flatMap(one -> contents.get(one).stream())
+              .map(cipher::decrypt)
+              .toList();
+      if (stored.size() == addresses.size()) {
         replaced.addAll(addresses);
-        merge(oldest, there);
+        merge(oldest, stored);
       }
     }
   }
@@ -141,16 +151,16 @@ final class LogWriter {
     bytes.forEach(one -> messages.add(LogMessage.read(scope, one)));
     Collections.reverse(messages);
     LogMessage merged = messages.size() == 1 ? messages.get(0) : LogMessage.merged(scope, messages);
-    byte[] sealed = seal.close(merged.toBytes());
+    byte[] encrypted = cipher.encrypt(merged.toBytes());
     LogEntry newest = newestFirst.get(0);
     LogEntry entry =
         new LogEntry(
-            Optional.of(contents.put(sealed)),
+            Optional.of(contents.put(encrypted)),
             merged.id(),
             Optional.empty(),
             newest.end(),
             newest.seconds(),
-            sealed.length);
+            encrypted.length);
     newestFirst.clear();
     newestFirst.add(entry);
   }

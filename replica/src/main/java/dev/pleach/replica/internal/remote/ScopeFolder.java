@@ -13,6 +13,6 @@ record ScopeFolder(
     ScopeId scope,
     String name,
     RemoteStorage storage,
-    StorageMemory memory,
-    Seal seal,
-    LaneCalls lane) {}
+    StorageSyncState syncState,
+    LogCipher cipher,
+    BlockingEngineCalls engineCalls) {}

@@ -56,25 +56,25 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorageWorker implements ReplicaEvents.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(StorageWorker.class);
-  private static final Duration OWN_AFTER = Duration.ofSeconds(5);
-  private static final Duration ALL_AFTER = Duration.ofSeconds(60);
+  private static final Duration LOCAL_WRITE_DELAY = Duration.ofSeconds(5);
+  private static final Duration PEER_WRITE_DELAY = Duration.ofSeconds(60);
 
   /**
    * The delays that combine several events: collections are joined one by one, and sync tools
    * deliver files one by one.
    */
-  private static final Duration JOINED_AFTER = Duration.ofMillis(100);
+  private static final Duration JOIN_DELAY = Duration.ofMillis(100);
 
-  private static final Duration CHANGED_AFTER = Duration.ofMillis(500);
+  private static final Duration CHANGE_DELAY = Duration.ofMillis(500);
 
-  private static final Duration LOOK_AFTER_MIN = Duration.ofSeconds(15);
-  private static final Duration LOOK_AFTER_MAX = Duration.ofMinutes(5);
+  private static final Duration MIN_POLL_INTERVAL = Duration.ofSeconds(15);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofMinutes(5);
 
   /**
    * The maximum poll interval after a failure. For example, a USB drive may be removed and plugged
    * in again.
    */
-  private static final Duration LOOK_AFTER_TROUBLE = Duration.ofSeconds(30);
+  private static final Duration FAILURE_POLL_INTERVAL = Duration.ofSeconds(30);
 
   private final RemoteStorage storage;
   private final boolean isPublic;
@@ -84,33 +84,33 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final LocalAuthor author;
   private final ReplicaEvents events;
   private final ErasureApplier erasures;
-  private final BlockReceiver intake;
+  private final BlockReceiver receiver;
   private final PeerLinks links;
 
   /** Called on the engine thread when another device has read this device's log of a scope. */
   private final Consumer<ScopeId> onLogRead;
 
-  private final LaneCalls lane;
+  private final BlockingEngineCalls engineThread;
   private final Scheduler thread;
-  private final Fetches fetches;
-  private final StoredChunks chunks;
+  private final ContentFetcher fetcher;
+  private final ChunkUploader chunks;
 
-  private record Place(ScopeLog log, ScopeReader reader, Sweep sweep) {
-    void beginAnew() {
-      reader.forget();
-      log.beginAnew();
+  private record ScopeSync(LocalLogPublisher log, RemoteLogReader reader, ErasureSweep sweep) {
+    void startNewLog() {
+      reader.discardProgress();
+      log.startNewLog();
     }
 
     long read(SortedMap<String, String> names) {
-      long blocks = reader.read(names, log.name());
+      long blocks = reader.read(names, log.recordName());
       if (reader.isOwnBroken()) {
-        log.doubt();
+        log.markSuspect();
       }
       return blocks;
     }
   }
 
-  private final Map<ScopeId, Place> places = new HashMap<>();
+  private final Map<ScopeId, ScopeSync> scopeSyncs = new HashMap<>();
 
   /** The erased scopes whose logs have been deleted since the start. */
   private final Set<ScopeId> wiped = new HashSet<>();
@@ -119,21 +119,21 @@ public final class StorageWorker implements ReplicaEvents.Listener {
   private final Map<ScopeId, Set<DocumentId>> written = new HashMap<>();
 
   /**
-   * The number of local commits since the start. {@link #commitsThere} counts those that are in the
-   * storage.
+   * The number of local commits since the start. {@link #commitsUploaded} counts those that are in
+   * the storage.
    */
   private final AtomicLong commits = new AtomicLong();
 
-  private volatile long commitsThere;
-  private long commitsTaken;
+  private volatile long commitsUploaded;
+  private long commitsInUpload;
 
-  private Optional<Scheduler.Cancellation> ownDue = Optional.empty();
-  private Optional<Scheduler.Cancellation> allDue = Optional.empty();
+  private Optional<Scheduler.Cancellation> uploadTimer = Optional.empty();
+  private Optional<Scheduler.Cancellation> fullSyncTimer = Optional.empty();
   private Optional<AutoCloseable> watch = Optional.empty();
-  private long allAt;
-  private Duration lookAfter = LOOK_AFTER_MIN;
-  private boolean hasFound;
-  private volatile boolean isEnding;
+  private long fullSyncNanos;
+  private Duration pollInterval = MIN_POLL_INTERVAL;
+  private boolean hadActivity;
+  private volatile boolean isFinishing;
   private volatile boolean isClosed;
   private volatile StorageStatus status;
 
@@ -146,13 +146,13 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       RemoteStorage storage,
       boolean isPublic,
       ReplicaPorts ports,
-      EngineExecutor lane,
+      EngineExecutor engineThread,
       LocalStore local,
       Scopes scopes,
       LocalAuthor author,
       ReplicaEvents events,
       ErasureApplier erasures,
-      BlockReceiver intake,
+      BlockReceiver receiver,
       PeerLinks links,
       Consumer<ScopeId> onLogRead) {
     this.storage = storage;
@@ -163,13 +163,14 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     this.author = author;
     this.events = events;
     this.erasures = erasures;
-    this.intake = intake;
+    this.receiver = receiver;
     this.links = links;
     this.onLogRead = onLogRead;
-    this.lane = new LaneCalls(lane, ports.store(), local.rows());
+    this.engineThread = new BlockingEngineCalls(engineThread, ports.store(), local.rows());
     this.thread = Workers.newWorker(ports.scheduler());
-    this.fetches = new Fetches(storage.contents(), ports.scheduler());
-    this.chunks = new StoredChunks(ports.store(), storage.contents(), storage.address(), this.lane);
+    this.fetcher = new ContentFetcher(storage.contents(), ports.scheduler());
+    this.chunks =
+        new ChunkUploader(ports.store(), storage.contents(), storage.address(), this.engineThread);
     this.status =
         new StorageStatus(
             storage.address(), Optional.empty(), false, 0, 0, 0, List.of(), Optional.empty());
@@ -189,30 +190,30 @@ public final class StorageWorker implements ReplicaEvents.Listener {
         now.isBusy(),
         now.blocksIn(),
         now.blocksOut(),
-        commits.get() - commitsThere,
+        commits.get() - commitsUploaded,
         now.findings(),
         now.trouble());
   }
 
   /** Returns the object that the storage has under this hash, or empty. */
   public CompletableFuture<Optional<byte[]>> fetch(Digest name) {
-    return fetches
-        .begin(name)
+    return fetcher
+        .getAsync(name)
         .thenApply(
             found -> {
-              chunks.looked(name, found.isPresent());
+              chunks.recordLookup(name, found.isPresent());
               return found;
             });
   }
 
   /**
    * Deletes the chunks of a set from the storage, after all pending work. See {@link
-   * StoredChunks#drop}.
+   * ChunkUploader#delete}.
    */
   public CompletableFuture<Void> drop(ChunkSet set, Map<Digest, byte[]> known) {
     return CompletableFuture.supplyAsync(
             () -> {
-              chunks.drop(set.top(), known);
+              chunks.delete(set.top(), known);
               return true;
             },
             thread::run)
@@ -229,7 +230,8 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             StorageStatus now = status();
             now.trouble()
                 .ifPresentOrElse(
-                    trouble -> result.completeExceptionally(new StorageException(trouble)),
+                    failureMessage ->
+                        result.completeExceptionally(new StorageException(failureMessage)),
                     () -> result.complete(now));
           } catch (RuntimeException | Error e) {
             result.completeExceptionally(e);
@@ -241,12 +243,12 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Runs a final sync, and then stops the worker. */
   public CompletableFuture<StorageStatus> finish() {
-    isEnding = true;
+    isFinishing = true;
     return sync()
         .whenComplete(
             (last, failure) -> {
               isClosed = true;
-              thread.run(this::end);
+              thread.run(this::stop);
             });
   }
 
@@ -256,16 +258,16 @@ public final class StorageWorker implements ReplicaEvents.Listener {
    */
   private void watch() {
     if (watch.isEmpty()) {
-      watch = storage.names().watch(() -> thread.run(() -> allWithin(CHANGED_AFTER)));
+      watch = storage.names().watch(() -> thread.run(() -> scheduleFullSync(CHANGE_DELAY)));
     }
   }
 
-  private void end() {
+  private void stop() {
     watch.ifPresent(StorageWorker::close);
-    ownDue.ifPresent(Scheduler.Cancellation::cancel);
-    allDue.ifPresent(Scheduler.Cancellation::cancel);
+    uploadTimer.ifPresent(Scheduler.Cancellation::cancel);
+    fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
     try {
-      lane.run(() -> events.ignore(this));
+      engineThread.run(() -> events.ignore(this));
     } catch (ReplicaClosedException e) {
       LOG.debug("the replica is closed and sends no more events");
     }
@@ -273,23 +275,23 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   @Override
   public void joined(ScopeId scope) {
-    thread.run(() -> allWithin(JOINED_AFTER));
+    thread.run(() -> scheduleFullSync(JOIN_DELAY));
   }
 
   @Override
   public void changed(ChangeEvent change) {
     if (change.cause() == ChangeCause.COMMITTED) {
-      committed(change.scope(), change.document(), change.from());
+      onCommitted(change.scope(), change.document(), change.from());
     } else if (change.isRemoval()) {
-      thread.run(() -> allWithin(OWN_AFTER));
+      thread.run(() -> scheduleFullSync(LOCAL_WRITE_DELAY));
     }
   }
 
   /** True while the committed blocks come from this storage. Used only on the engine thread. */
-  private boolean isTaking;
+  private boolean isIngesting;
 
   /** Schedules an upload after a commit. Called on the engine thread. */
-  private void committed(ScopeId scope, DocumentId document, Optional<PeerId> from) {
+  private void onCommitted(ScopeId scope, DocumentId document, Optional<PeerId> from) {
     if (isClosed) {
       return;
     }
@@ -298,23 +300,26 @@ public final class StorageWorker implements ReplicaEvents.Listener {
       boolean isFirst = written.isEmpty();
       written.computeIfAbsent(scope, any -> new HashSet<>()).add(document);
       if (isFirst) {
-        thread.run(() -> ownDue = Optional.of(thread.runAfter(OWN_AFTER, this::writeOwn)));
+        thread.run(
+            () ->
+                uploadTimer =
+                    Optional.of(thread.runAfter(LOCAL_WRITE_DELAY, this::uploadLocalWrites)));
       }
-    } else if (!isTaking) {
-      thread.run(() -> allWithin(ALL_AFTER));
+    } else if (!isIngesting) {
+      thread.run(() -> scheduleFullSync(PEER_WRITE_DELAY));
     }
   }
 
   /** Schedules a full sync after the delay, unless one is already scheduled earlier. */
-  private void allWithin(Duration delay) {
+  private void scheduleFullSync(Duration delay) {
     if (isClosed) {
       return;
     }
     long at = ports.ticker().nanos() + delay.toNanos();
-    if (allDue.isEmpty() || at - allAt < 0) {
-      allDue.ifPresent(Scheduler.Cancellation::cancel);
-      allAt = at;
-      allDue = Optional.of(thread.runAfter(delay, this::syncAll));
+    if (fullSyncTimer.isEmpty() || at - fullSyncNanos < 0) {
+      fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
+      fullSyncNanos = at;
+      fullSyncTimer = Optional.of(thread.runAfter(delay, this::syncAll));
     }
   }
 
@@ -322,75 +327,75 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     run(true);
   }
 
-  private void writeOwn() {
+  private void uploadLocalWrites() {
     run(false);
   }
 
   /** Runs one sync. A failure is reported in the status, and the sync is retried. */
-  private void run(boolean isAllAsked) {
+  private void run(boolean isFullRequested) {
     if (isClosed) {
       return;
     }
-    boolean isAll = isAllAsked || status.trouble().isPresent();
-    say(true, status.lastSync(), status.trouble());
+    boolean isFull = isFullRequested || status.trouble().isPresent();
+    updateStatus(true, status.lastSync(), status.trouble());
     try {
-      if (isAll && !isEnding) {
+      if (isFull && !isFinishing) {
         watch();
       }
-      Map<ScopeId, Set<DocumentId>> own = lane.call(this::takeWritten);
-      hasFound = false;
-      for (ScopeMembership membership : lane.call(this::memberships)) {
-        sync(membership, isAll, own.getOrDefault(membership.scopeId(), Set.of()));
+      Map<ScopeId, Set<DocumentId>> localWrites = engineThread.call(this::drainWritten);
+      hadActivity = false;
+      for (ScopeMembership membership : engineThread.call(this::memberships)) {
+        sync(membership, isFull, localWrites.getOrDefault(membership.scopeId(), Set.of()));
       }
-      hasFound |= chunks.write() > 0;
-      if (isAll) {
-        mend();
-        forgetLost();
+      hadActivity |= chunks.upload() > 0;
+      if (isFull) {
+        repairLogs();
+        cleanUpRemovedScopes();
       }
-      commitsThere = commitsTaken;
+      commitsUploaded = commitsInUpload;
       Optional<Instant> now = Optional.of(Instant.ofEpochMilli(ports.wallClock().millis()));
-      say(false, isAll ? now : status.lastSync(), Optional.empty());
+      updateStatus(false, isFull ? now : status.lastSync(), Optional.empty());
     } catch (ReplicaClosedException e) {
       isClosed = true;
-      say(false, status.lastSync(), Optional.empty());
+      updateStatus(false, status.lastSync(), Optional.empty());
       return;
     } catch (StorageException | StoreException e) { // the storage or the store is unavailable
-      trouble(String.valueOf(e.getMessage()), e);
+      reportFailure(String.valueOf(e.getMessage()), e);
     } catch (RuntimeException e) {
       LOG.error("{}: cannot be synced with this device", storage.address(), e);
-      trouble(storage.address() + ": " + e, e);
+      reportFailure(storage.address() + ": " + e, e);
     }
-    lookLater(isAll);
+    scheduleNextPoll(isFull);
   }
 
-  private void trouble(String message, RuntimeException cause) {
+  private void reportFailure(String message, RuntimeException cause) {
     Problem.Kind kind =
         cause instanceof StoreException ? Problem.Kind.STORE_FAILED : Problem.Kind.STORAGE_FAILED;
     Problem problem = Problem.of(kind, message).withCause(cause);
     ports.scheduler().run(() -> events.report(problem));
-    if (isEnding) {
+    if (isFinishing) {
       LOG.warn("{}; the latest writes stay on this device until it starts again", message);
     } else if (!status.trouble().equals(Optional.of(message))) {
       LOG.warn("{}; trying again", message);
     }
-    say(false, status.lastSync(), Optional.of(message));
+    updateStatus(false, status.lastSync(), Optional.of(message));
   }
 
   /**
    * Schedules the next poll. The interval is short after activity, because a response may follow
    * soon, and grows while nothing changes.
    */
-  private void lookLater(boolean isAll) {
-    if (isAll) {
-      allDue.ifPresent(Scheduler.Cancellation::cancel);
-      allDue = Optional.empty();
+  private void scheduleNextPoll(boolean isFull) {
+    if (isFull) {
+      fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
+      fullSyncTimer = Optional.empty();
     }
-    lookAfter = isAll && !hasFound ? lookAfter.multipliedBy(2) : LOOK_AFTER_MIN;
-    Duration longest = status.trouble().isPresent() ? LOOK_AFTER_TROUBLE : LOOK_AFTER_MAX;
-    if (lookAfter.compareTo(longest) > 0) {
-      lookAfter = longest;
+    pollInterval = isFull && !hadActivity ? pollInterval.multipliedBy(2) : MIN_POLL_INTERVAL;
+    Duration longest = status.trouble().isPresent() ? FAILURE_POLL_INTERVAL : MAX_POLL_INTERVAL;
+    if (pollInterval.compareTo(longest) > 0) {
+      pollInterval = longest;
     }
-    allWithin(lookAfter); // also with change notifications, which may miss changes
+    scheduleFullSync(pollInterval); // also with change notifications, which may miss changes
   }
 
   private static void close(AutoCloseable watch) {
@@ -401,11 +406,11 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     }
   }
 
-  private Map<ScopeId, Set<DocumentId>> takeWritten() {
-    Map<ScopeId, Set<DocumentId>> taken = Map.copyOf(written);
+  private Map<ScopeId, Set<DocumentId>> drainWritten() {
+    Map<ScopeId, Set<DocumentId>> drained = Map.copyOf(written);
     written.clear();
-    commitsTaken = commits.get();
-    return taken;
+    commitsInUpload = commits.get();
+    return drained;
   }
 
   /**
@@ -425,82 +430,88 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     return erasures.hasList(scope.scopeId());
   }
 
-  private void sync(ScopeMembership membership, boolean isAll, Set<DocumentId> own) {
-    Place place = places.computeIfAbsent(membership.scopeId(), any -> place(membership));
+  private void sync(ScopeMembership membership, boolean isFull, Set<DocumentId> localWrites) {
+    ScopeSync scopeSync =
+        scopeSyncs.computeIfAbsent(membership.scopeId(), any -> createScopeSync(membership));
     long in = 0;
     long out = 0;
-    if (isAll || !place.log().isFound() || place.sweep().isDue()) {
+    if (isFull || !scopeSync.log().isFound() || scopeSync.sweep().isDue()) {
       SortedMap<String, String> names = storage.names().list(membership.secret().storageFolder());
-      if (place.log().find(names) == ScopeLog.Found.CHANGED) {
-        place.reader().forget();
-        place.sweep().forget();
-        chunks.forget();
+      if (scopeSync.log().verifyOrRestart(names) == LocalLogPublisher.LogStatus.CHANGED) {
+        scopeSync.reader().discardProgress();
+        scopeSync.sweep().reset();
+        chunks.resetProgress();
       }
-      place.sweep().begin(names, place::beginAnew);
-      in = read(place, names);
-      lane.await(erasures::whenIdle); // so that erased data is not written again
-      boolean areOthers = names.keySet().stream().anyMatch(one -> !one.equals(place.log().name()));
-      if (areOthers && place.reader().findings().isEmpty()) {
-        lane.run(() -> links.readFromStorage(membership.scopeId()));
+      scopeSync.sweep().begin(names, scopeSync::startNewLog);
+      in = read(scopeSync, names);
+      engineThread.await(erasures::whenIdle); // so that erased data is not written again
+      boolean hasOtherLogs =
+          names.keySet().stream().anyMatch(one -> !one.equals(scopeSync.log().recordName()));
+      if (hasOtherLogs && scopeSync.reader().findings().isEmpty()) {
+        engineThread.run(() -> links.readFromStorage(membership.scopeId()));
       }
-      Set<Digest> lacking = new HashSet<>(place.reader().lacking());
-      lacking.addAll(chunks.lacking());
-      out = place.log().writeAll(place.reader().logs(), lacking);
-      place.reader().forget(place.sweep().end(place.reader().logs()));
+      Set<Digest> missing = new HashSet<>(scopeSync.reader().missingObjects());
+      missing.addAll(chunks.missingChunks());
+      out = scopeSync.log().writeAll(scopeSync.reader().logs(), missing);
+      scopeSync.reader().discardProgress(scopeSync.sweep().finish(scopeSync.reader().logs()));
       if (membership.isMemberLog()) {
-        tellMembers(place, membership.scopeId(), in > 0 && out == 0);
+        acknowledgeMemberLog(scopeSync, membership.scopeId(), in > 0 && out == 0);
       }
-    } else if (!own.isEmpty()) {
-      out = place.log().write(place.reader().logs(), lane.call(this::authors), own);
+    } else if (!localWrites.isEmpty()) {
+      out =
+          scopeSync
+              .log()
+              .write(scopeSync.reader().logs(), engineThread.call(this::authors), localWrites);
     }
-    hasFound |= in > 0 || out > 0;
+    hadActivity |= in > 0 || out > 0;
   }
 
   /**
    * Ingests the new entries. If stored data has been lost, determines again which blocks the
    * storage has.
    */
-  private long read(Place place, SortedMap<String, String> names) {
-    ScopeReader reader = place.reader();
-    reader.relies(!place.sweep().isDeleting() && !place.log().isAnew());
-    long in = place.read(names);
-    Set<Digest> asked = reader.takeAsked();
-    chunks.asked(asked);
-    if (reader.isMistaken(names.keySet(), asked)) {
+  private long read(ScopeSync scopeSync, SortedMap<String, String> names) {
+    RemoteLogReader reader = scopeSync.reader();
+    reader.setReliesOnOtherLogs(!scopeSync.sweep().isDeleting() && !scopeSync.log().isRewriting());
+    long in = scopeSync.read(names);
+    Set<Digest> requested = reader.drainRequested();
+    chunks.reupload(requested);
+    if (reader.hasLostData(names.keySet(), requested)) {
       LOG.warn("{}: some stored data is missing; reading everything again", storage.address());
-      place.log().rewind();
-      reader.recount(place.log().name());
-      chunks.forget();
-      in += place.read(names);
+      scopeSync.log().rewind();
+      reader.resetStoredBlocks(scopeSync.log().recordName());
+      chunks.resetProgress();
+      in += scopeSync.read(names);
     }
     return in;
   }
 
   /** Writes lost data again, once all logs have been read. */
-  private void mend() {
-    for (ScopeMembership membership : lane.call(this::memberships)) {
-      Place place = places.get(membership.scopeId());
-      if (place != null && !isEnding && !place.log().isSound()) {
-        place.reader().forget();
-        chunks.forget();
+  private void repairLogs() {
+    for (ScopeMembership membership : engineThread.call(this::memberships)) {
+      ScopeSync scopeSync = scopeSyncs.get(membership.scopeId());
+      if (scopeSync != null && !isFinishing && !scopeSync.log().checkIntact()) {
+        scopeSync.reader().discardProgress();
+        chunks.resetProgress();
         sync(membership, true, Set.of());
       }
     }
   }
 
   /** Deletes the logs of erased scopes, and the local sync state of discarded scopes. */
-  private void forgetLost() {
-    Erased erased = local.erased();
-    for (Map.Entry<ScopeId, ScopeSecret> scope : erased.wholeScopes().entrySet()) {
+  private void cleanUpRemovedScopes() {
+    Erased tombstones = local.erased();
+    for (Map.Entry<ScopeId, ScopeSecret> scope : tombstones.wholeScopes().entrySet()) {
       if (!wiped.contains(scope.getKey())) {
-        new Sweep(folder(scope.getKey(), scope.getValue()), erased, fetches).wipe();
+        new ErasureSweep(folder(scope.getKey(), scope.getValue()), tombstones, fetcher)
+            .deleteAllLogs();
         wiped.add(scope.getKey());
       }
     }
-    Set<ScopeId> left = new HashSet<>(places.keySet());
-    lane.call(this::memberships).forEach(joined -> left.remove(joined.scopeId()));
+    Set<ScopeId> left = new HashSet<>(scopeSyncs.keySet());
+    engineThread.call(this::memberships).forEach(joined -> left.remove(joined.scopeId()));
     for (ScopeId scope : left) {
-      Objects.requireNonNull(places.remove(scope)).sweep().forgetIfDiscarded();
+      Objects.requireNonNull(scopeSyncs.remove(scope)).sweep().deleteStateIfDiscarded();
     }
   }
 
@@ -508,12 +519,12 @@ public final class StorageWorker implements ReplicaEvents.Listener {
    * Acknowledges new member log entries, and checks whether this device's entries were
    * acknowledged. A joining device must know that a member has received its join.
    */
-  private void tellMembers(Place place, ScopeId scope, boolean isNews) {
-    if (isNews) {
-      place.log().acknowledge(place.reader().logs());
+  private void acknowledgeMemberLog(ScopeSync scopeSync, ScopeId scope, boolean hasUnacknowledged) {
+    if (hasUnacknowledged) {
+      scopeSync.log().acknowledge(scopeSync.reader().logs());
     }
-    if (place.log().isSaid(place.reader().readByOthers(place.log().log()))) {
-      lane.run(() -> onLogRead.accept(scope));
+    if (scopeSync.log().isFullyReadAt(scopeSync.reader().readByOthers(scopeSync.log().logName()))) {
+      engineThread.run(() -> onLogRead.accept(scope));
     }
   }
 
@@ -528,32 +539,33 @@ public final class StorageWorker implements ReplicaEvents.Listener {
         scope,
         secret.storageFolder(),
         storage,
-        new StorageMemory(ports.store(), storage.address(), scope),
-        new Seal(secret, ports.entropy(), isPublic),
-        lane);
+        new StorageSyncState(ports.store(), storage.address(), scope),
+        new LogCipher(secret, ports.entropy(), isPublic),
+        engineThread);
   }
 
-  private Place place(ScopeMembership membership) {
+  private ScopeSync createScopeSync(ScopeMembership membership) {
     ScopeId scope = membership.scopeId();
-    Erased erased = local.erased();
+    Erased tombstones = local.erased();
     ScopeFolder folder = folder(scope, membership.secret());
-    ScopeLog log =
-        new ScopeLog(
+    LocalLogPublisher log =
+        new LocalLogPublisher(
             folder,
             ports.keys().peerKey(),
             ports.entropy(),
             ports.wallClock(),
-            blocks -> count(0, blocks));
-    StorageIntake intake =
-        new StorageIntake(scope, this.intake, local.rows(), erased, on -> isTaking = on);
+            blocks -> addBlockCounts(0, blocks));
+    StorageBlockReceiver receiver =
+        new StorageBlockReceiver(
+            scope, this.receiver, local.rows(), tombstones, on -> isIngesting = on);
     PeerId self = new PeerId(ports.keys().peerKey().publicKey());
-    return new Place(
+    return new ScopeSync(
         log,
-        new ScopeReader(folder, self, intake, fetches, blocks -> count(blocks, 0)),
-        new Sweep(folder, erased, fetches));
+        new RemoteLogReader(folder, self, receiver, fetcher, blocks -> addBlockCounts(blocks, 0)),
+        new ErasureSweep(folder, tombstones, fetcher));
   }
 
-  private void count(long in, long out) {
+  private void addBlockCounts(long in, long out) {
     status =
         new StorageStatus(
             status.address(),
@@ -566,9 +578,12 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             status.trouble());
   }
 
-  private void say(boolean isBusy, Optional<Instant> lastSync, Optional<String> trouble) {
+  private void updateStatus(
+      boolean isBusy, Optional<Instant> lastSync, Optional<String> failureMessage) {
     List<StorageFinding> findings =
-        places.values().stream().flatMap(place -> place.reader().findings().stream()).toList();
+        scopeSyncs.values().stream()
+            .flatMap(scopeSync -> scopeSync.reader().findings().stream())
+            .toList();
     status =
         new StorageStatus(
             status.address(),
@@ -578,6 +593,6 @@ public final class StorageWorker implements ReplicaEvents.Listener {
             status.blocksOut(),
             0,
             findings,
-            trouble);
+            failureMessage);
   }
 }

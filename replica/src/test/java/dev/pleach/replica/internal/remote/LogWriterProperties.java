@@ -14,7 +14,7 @@ import dev.pleach.dag.sync.DocumentPacks;
 import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.ContentStore;
 import dev.pleach.replica.Histories;
-import dev.pleach.replica.internal.remote.StorageMemory.ReadLog;
+import dev.pleach.replica.internal.remote.StorageSyncState.ReadProgress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -35,15 +35,16 @@ import net.jqwik.api.constraints.IntRange;
 class LogWriterProperties {
   private static final DocumentName NAME = Histories.name("doc");
   private static final ScopeId SCOPE = NAME.scope();
-  private static final int SHORT_BYTES = 20_000;
+  private static final int SMALL_OBJECT_BYTES = 20_000;
   private static final int ENTRIES_MAX = 48;
 
   /** The size limit of a record: the inline messages plus the metadata of each entry. */
-  private static final int RECORD_BYTES_MAX = 2 * LogWriter.HERE_BYTES_MAX + 150 * ENTRIES_MAX;
+  private static final int RECORD_BYTES_MAX = 2 * LogWriter.INLINE_BYTES_MAX + 150 * ENTRIES_MAX;
 
   private final ContentStore contents = new InMemStorage().open().contents();
-  private final Seal seal = new Seal(Histories.SECRET, SystemPorts.entropy(), false);
-  private final LogWriter writer = new LogWriter(SCOPE, contents, seal, SHORT_BYTES, ENTRIES_MAX);
+  private final LogCipher cipher = new LogCipher(Histories.SECRET, SystemPorts.entropy(), false);
+  private final LogWriter writer =
+      new LogWriter(SCOPE, contents, cipher, SMALL_OBJECT_BYTES, ENTRIES_MAX);
   private final Set<Cid> written = new HashSet<>();
   private Optional<Block> newest = Optional.empty();
   private LogPage page = LogPage.EMPTY;
@@ -72,16 +73,16 @@ class LogWriterProperties {
     assertThat(page.entries()).hasSizeLessThanOrEqualTo(ENTRIES_MAX);
   }
 
-  /** Reads the log in the same way as {@link ScopeReader}. */
+  /** Reads the log in the same way as {@link RemoteLogReader}. */
   private final class Reader {
     private final Set<Cid> read = new HashSet<>();
-    private List<ReadLog> memory = List.of();
+    private List<ReadProgress> progress = List.of();
 
     /**
      * Reads the new entries, except for a random percentage of parts that are treated as not yet
      * available.
      */
-    void read(Random random, int lost) {
+    void read(Random random, int missingPercent) {
       LogRecord record =
           new LogRecord(
               page,
@@ -91,35 +92,38 @@ class LogWriterProperties {
               Map.of(),
               Set.of(),
               Set.of());
-      LogReading log =
-          new LogReading("name", false, "version", record, Digest.sha256(new byte[0]), memory);
-      LogPage at = page;
-      while (log.add(at)) {
-        if (random.nextInt(100) < lost) {
+      LogReadState log =
+          new LogReadState("name", false, "version", record, Digest.sha256(new byte[0]), progress);
+      LogPage current = page;
+      while (log.add(current)) {
+        if (random.nextInt(100) < missingPercent) {
           break;
         }
-        at = LogPage.read(seal.open(contents.get(at.older().orElseThrow()).orElseThrow()));
+        current =
+            LogPage.read(cipher.decrypt(contents.get(current.older().orElseThrow()).orElseThrow()));
       }
-      for (LogEntry entry : log.todo()) {
-        if (random.nextInt(100) >= lost) {
+      for (LogEntry entry : log.remaining()) {
+        if (random.nextInt(100) >= missingPercent) {
           byte[] message =
               entry
                   .data()
                   .orElseGet(
-                      () -> seal.open(contents.get(entry.address().orElseThrow()).orElseThrow()));
+                      () ->
+                          cipher.decrypt(
+                              contents.get(entry.address().orElseThrow()).orElseThrow()));
           LogMessage.read(SCOPE, message).parts().stream()
               .flatMap(part -> part.records().stream())
               .map(PackRecord::block)
               .forEach(block -> read.add(block.orThrow().cid()));
-          log.taken(entry);
+          log.markIngested(entry);
         }
       }
-      memory = List.of(log.toMemory());
+      progress = List.of(log.toProgress());
     }
   }
 
   @Property(tries = 30)
-  void ofAnyLength_andReadAtAnyTime_everythingIsReadInTheEnd(
+  void append_anyLengthAndReadTimes_readersEventuallyGetAllBlocks(
       @ForAll Random random, @ForAll @IntRange(min = 1, max = 900) int messages) {
     List<Reader> readers = new ArrayList<>(List.of(new Reader(), new Reader(), new Reader()));
     for (int i = 0; i < messages; i++) {

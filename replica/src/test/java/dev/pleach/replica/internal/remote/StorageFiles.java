@@ -17,14 +17,14 @@ public final class StorageFiles {
 
   /** Returns the documents that have blocks in these records, pages and messages. */
   public static Set<DocumentId> documents(ScopeMembership scope, List<byte[]> files) {
-    Seal seal = new Seal(scope.secret(), SystemPorts.entropy(), false);
+    LogCipher cipher = new LogCipher(scope.secret(), SystemPorts.entropy(), false);
     Set<DocumentId> found = new HashSet<>();
     for (byte[] file : files) {
-      byte[] open = seal.open(file);
-      List<LogEntry> entries = LogPage.read(open).entries();
+      byte[] plain = cipher.decrypt(file);
+      List<LogEntry> entries = LogPage.read(plain).entries();
       List<byte[]> messages = entries.stream().flatMap(entry -> entry.data().stream()).toList();
       for (byte[] message :
-          entries.isEmpty() && !isRecord(open, scope) ? List.of(open) : messages) {
+          entries.isEmpty() && !isRecord(plain, scope) ? List.of(plain) : messages) {
         LogMessage.read(scope.scopeId(), message)
             .parts()
             .forEach(part -> found.add(part.name().documentId()));
@@ -38,9 +38,9 @@ public final class StorageFiles {
    * as replaced.
    */
   public static byte[] withAllReplaced(ScopeMembership scope, byte[] record, SigningKey key) {
-    Seal seal = new Seal(scope.secret(), SystemPorts.entropy(), false);
+    LogCipher cipher = new LogCipher(scope.secret(), SystemPorts.entropy(), false);
     String folder = scope.secret().storageFolder();
-    LogRecord last = LogRecord.read(seal.open(record), folder);
+    LogRecord last = LogRecord.read(cipher.decrypt(record), folder);
     Set<Digest> contents = new HashSet<>();
     last.page().entries().forEach(entry -> entry.address().ifPresent(contents::add));
     LogRecord next =
@@ -52,7 +52,7 @@ public final class StorageFiles {
             Map.of(),
             Set.of(),
             contents);
-    return seal.close(next.toBytes(key, folder));
+    return cipher.encrypt(next.toBytes(key, folder));
   }
 
   private static boolean isRecord(byte[] bytes, ScopeMembership scope) {

@@ -2,7 +2,7 @@ package dev.pleach.replica.internal.remote;
 
 import dev.pleach.dag.Digest;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.remote.StorageMemory.ReadLog;
+import dev.pleach.replica.internal.remote.StorageSyncState.ReadProgress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -16,7 +16,7 @@ import java.util.TreeSet;
  * merged entry is identified by its last original message, so that merging entries does not cause
  * readers to read them again.
  */
-final class LogReading {
+final class LogReadState {
   private final String name;
   private final boolean isOwn;
   private final String version;
@@ -24,43 +24,43 @@ final class LogReading {
   private final Digest digest;
 
   /**
-   * The entry ends up to which everything was ingested. {@link #apart} has the entries that were
-   * ingested after a gap.
+   * The entry ends up to which everything was ingested. {@link #ingestedAfterGap} has the entries
+   * that were ingested after a gap.
    */
   private final Set<Long> ends = new HashSet<>();
 
-  private final Set<Long> apart = new HashSet<>();
+  private final Set<Long> ingestedAfterGap = new HashSet<>();
 
   /** The entries that may have to be ingested, newest first. */
   private final List<LogEntry> entries = new ArrayList<>();
 
-  private final Set<Digest> taken = new HashSet<>();
+  private final Set<Digest> ingested = new HashSet<>();
 
   /**
    * True if the entries reach back to an entry that was ingested earlier, or to the start of the
    * log.
    */
-  private boolean hasBottom;
+  private boolean reachesBase;
 
   /** The end of the ingested entry that precedes the entries, if there is one. */
-  private Optional<Long> bottom = Optional.empty();
+  private Optional<Long> baseEnd = Optional.empty();
 
-  LogReading(
+  LogReadState(
       String name,
       boolean isOwn,
       String version,
       LogRecord record,
       Digest digest,
-      Collection<ReadLog> before) {
+      Collection<ReadProgress> before) {
     this.name = name;
     this.isOwn = isOwn;
     this.version = version;
     this.record = record;
     this.digest = digest;
-    for (ReadLog one : before) {
+    for (ReadProgress one : before) {
       if (one.log().equals(record.log())) {
         ends.addAll(one.ends());
-        apart.addAll(one.apart());
+        ingestedAfterGap.addAll(one.ingestedAfterGap());
       }
     }
   }
@@ -89,62 +89,67 @@ final class LogReading {
   boolean add(LogPage page) {
     for (LogEntry entry : page.entries()) {
       if (ends.contains(entry.end().prefix64())) {
-        hasBottom = true;
-        bottom = Optional.of(entry.end().prefix64());
+        reachesBase = true;
+        baseEnd = Optional.of(entry.end().prefix64());
         return false;
       }
       entries.add(entry);
-      if (apart.contains(entry.id().prefix64())) {
-        taken.add(entry.id());
+      if (ingestedAfterGap.contains(entry.id().prefix64())) {
+        ingested.add(entry.id());
       }
     }
-    hasBottom = page.older().isEmpty();
-    return !hasBottom;
+    reachesBase = page.older().isEmpty();
+    return !reachesBase;
   }
 
   /** Returns the entries that remain to be ingested, oldest first. */
-  List<LogEntry> todo() {
-    List<LogEntry> todo = new ArrayList<>();
+  List<LogEntry> remaining() {
+    List<LogEntry> remaining = new ArrayList<>();
     for (int i = entries.size() - 1; i >= 0; i--) {
-      if (!taken.contains(entries.get(i).id())) {
-        todo.add(entries.get(i));
+      if (!ingested.contains(entries.get(i).id())) {
+        remaining.add(entries.get(i));
       }
     }
-    return todo;
+    return remaining;
   }
 
-  void taken(LogEntry entry) {
-    taken.add(entry.id());
+  void markIngested(LogEntry entry) {
+    ingested.add(entry.id());
   }
 
-  boolean isWhole() {
-    return hasBottom && todo().isEmpty();
+  boolean isComplete() {
+    return reachesBase && remaining().isEmpty();
   }
 
   /** Returns the progress to persist. An incompletely read record is read again later. */
-  ReadLog toMemory() {
-    Set<Long> shown = new HashSet<>();
-    record.page().entries().forEach(entry -> shown.add(entry.end().prefix64()));
-    Set<Long> whole = new TreeSet<>(ends);
-    if (hasBottom) {
-      whole.retainAll(shown); // entries of later records end at ends from this record
-      bottom.ifPresent(whole::add);
+  ReadProgress toProgress() {
+    Set<Long> endsOnPage = new HashSet<>();
+    record.page().entries().forEach(entry -> endsOnPage.add(entry.end().prefix64()));
+    Set<Long> completeEnds = new TreeSet<>(ends);
+    if (reachesBase) {
+      completeEnds.retainAll(endsOnPage); // entries of later records end at ends from this record
+      baseEnd.ifPresent(completeEnds::add);
     }
     int gap = entries.size() - 1;
-    while (hasBottom && gap >= 0 && taken.contains(entries.get(gap).id())) {
+    while (reachesBase && gap >= 0 && ingested.contains(entries.get(gap).id())) {
       long end = entries.get(gap).end().prefix64();
       gap--;
-      if (shown.contains(end) || gap < 0 || !taken.contains(entries.get(gap).id())) {
-        whole.add(end);
+      if (endsOnPage.contains(end) || gap < 0 || !ingested.contains(entries.get(gap).id())) {
+        completeEnds.add(end);
       }
     }
-    List<Long> above =
+    List<Long> afterGap =
         entries.subList(0, gap + 1).stream()
             .map(LogEntry::id)
-            .filter(taken::contains)
+            .filter(ingested::contains)
             .map(Digest::prefix64)
             .toList();
-    return new ReadLog(
-        isWhole() ? version : "", record.log(), record.number(), digest, List.copyOf(whole), above);
+    return new ReadProgress(
+        isComplete() ? version : "",
+        record.log(),
+        record.number(),
+        digest,
+        List.copyOf(completeEnds),
+        afterGap);
   }
 }

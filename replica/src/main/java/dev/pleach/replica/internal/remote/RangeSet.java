@@ -8,11 +8,11 @@ import java.util.TreeMap;
  * A set of mostly consecutive numbers, stored as ranges. The encoding is the first and last number
  * of each range (8 bytes each), in ascending order.
  */
-final class Ranges {
+final class RangeSet {
   private final TreeMap<Long, Long> lastByFirst = new TreeMap<>();
 
-  static Ranges read(byte[] bytes) {
-    Ranges ranges = new Ranges();
+  static RangeSet read(byte[] bytes) {
+    RangeSet ranges = new RangeSet();
     ByteBuffer in = ByteBuffer.wrap(bytes);
     while (in.hasRemaining()) {
       ranges.lastByFirst.put(in.getLong(), in.getLong());
@@ -37,7 +37,7 @@ final class Ranges {
   }
 
   /** Returns the smallest positive number that is not in the set. */
-  long firstLacking() {
+  long firstMissing() {
     Long last = lastByFirst.get(1L);
     return last == null ? 1 : last + 1;
   }

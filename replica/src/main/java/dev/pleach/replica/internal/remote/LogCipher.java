@@ -13,7 +13,7 @@ import java.util.Arrays;
  * ciphertext of ChaCha20-Poly1305 (RFC 8439). No plaintext message of a log begins with the byte
  * 00, so data that was written unencrypted is read unchanged.
  */
-final class Seal {
+final class LogCipher {
   private static final int NONCE_BYTES = SealingKey.NONCE_BYTES;
 
   /** The number of bytes that encryption adds. */
@@ -28,23 +28,23 @@ final class Seal {
    *
    * @param isPublic true to write unencrypted data that everyone can read
    */
-  Seal(ScopeSecret secret, Entropy entropy, boolean isPublic) {
+  LogCipher(ScopeSecret secret, Entropy entropy, boolean isPublic) {
     this.key = SealingKey.of(secret.storageKey());
     this.entropy = entropy;
     this.isPublic = isPublic;
   }
 
-  byte[] close(byte[] plain) {
+  byte[] encrypt(byte[] plain) {
     if (isPublic) {
       return plain;
     }
     byte[] nonce = new byte[NONCE_BYTES];
     entropy.fill(nonce);
-    byte[] closed = key.seal(nonce, plain);
-    return ByteBuffer.allocate(1 + NONCE_BYTES + closed.length)
+    byte[] ciphertext = key.seal(nonce, plain);
+    return ByteBuffer.allocate(1 + NONCE_BYTES + ciphertext.length)
         .put((byte) 0)
         .put(nonce)
-        .put(closed)
+        .put(ciphertext)
         .array();
   }
 
@@ -53,7 +53,7 @@ final class Seal {
    *
    * @throws MalformedException if the data was modified, or was not encrypted with this scope's key
    */
-  byte[] open(byte[] bytes) {
+  byte[] decrypt(byte[] bytes) {
     if (bytes.length == 0 || bytes[0] != 0) {
       return bytes;
     }

@@ -14,10 +14,10 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.port.StorageException;
 import dev.pleach.port.WallClock;
 import dev.pleach.replica.Position;
-import dev.pleach.replica.internal.remote.LogWriter.Written;
-import dev.pleach.replica.internal.remote.StorageMemory.OwnLog;
-import dev.pleach.replica.internal.remote.StorageMemory.ReadLog;
-import dev.pleach.replica.internal.remote.StorageMemory.Replaced;
+import dev.pleach.replica.internal.remote.LogWriter.AppendResult;
+import dev.pleach.replica.internal.remote.StorageSyncState.OwnLog;
+import dev.pleach.replica.internal.remote.StorageSyncState.ReadProgress;
+import dev.pleach.replica.internal.remote.StorageSyncState.ReplacedObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -38,8 +38,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes this device's log of one scope to a remote storage. {@link ScopeReader} reads the logs of
- * other devices.
+ * Writes this device's log of one scope to a remote storage. {@link RemoteLogReader} reads the logs
+ * of other devices.
  *
  * <p>If the stored record is not as this device left it, the storage or this device was emptied,
  * restored or replaced, and everything that this device knows about the storage may be wrong. That
@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Must be used only on the storage's worker thread.
  */
-final class ScopeLog {
-  private static final Logger LOG = LoggerFactory.getLogger(ScopeLog.class);
+final class LocalLogPublisher {
+  private static final Logger LOG = LoggerFactory.getLogger(LocalLogPublisher.class);
   private static final int NAME_BYTES = 16;
 
   /** The size of the packs that are written as one message, in bytes. */
@@ -59,7 +59,7 @@ final class ScopeLog {
    * The time for which merged objects are retained, for readers that have an older record and until
    * the new record reaches them.
    */
-  private static final long REPLACED_SECONDS = 7L * 24 * 60 * 60;
+  private static final long REPLACED_RETENTION_SECONDS = 7L * 24 * 60 * 60;
 
   private static final int REPLACED_MAX = 128;
 
@@ -67,15 +67,15 @@ final class ScopeLog {
   private static final int SEEN_MAX = 800;
 
   /** The maximum number of missing objects that a record requests. */
-  private static final int LACKING_MAX = 64;
+  private static final int MAX_REPORTED_MISSING = 64;
 
   private static final byte[] NONE = {};
 
   private final ScopeId scope;
   private final RemoteStorage storage;
-  private final StorageMemory memory;
-  private final Seal seal;
-  private final LaneCalls lane;
+  private final StorageSyncState syncState;
+  private final LogCipher cipher;
+  private final BlockingEngineCalls engineCalls;
   private final SigningKey key;
   private final Entropy entropy;
   private final WallClock clock;
@@ -90,7 +90,7 @@ final class ScopeLog {
    * True if {@link #page} is the page of the current record. Otherwise the page is loaded when the
    * record is found.
    */
-  private boolean isRead;
+  private boolean isPageLoaded;
 
   private boolean isChecked;
 
@@ -98,13 +98,13 @@ final class ScopeLog {
    * True if a part of the log cannot be read, even though an object with the right name and length
    * may exist.
    */
-  private boolean isDoubted;
+  private boolean isSuspect;
 
   /** The objects that the log reports as missing on this device. */
-  private Set<Digest> said = Set.of();
+  private Set<Digest> reportedMissing = Set.of();
 
   /** True if the stored record references objects that no longer exist. */
-  private boolean isAnew;
+  private boolean isRewriting;
 
   /**
    * Creates the publisher of this device's log.
@@ -112,19 +112,23 @@ final class ScopeLog {
    * @param key the key that signs the log
    * @param written receives the number of blocks each time blocks have been written
    */
-  ScopeLog(
-      ScopeFolder place, SigningKey key, Entropy entropy, WallClock clock, LongConsumer written) {
-    this.scope = place.scope();
-    this.folder = place.name();
-    this.storage = place.storage();
-    this.memory = place.memory();
-    this.seal = place.seal();
-    this.lane = place.lane();
+  LocalLogPublisher(
+      ScopeFolder scopeFolder,
+      SigningKey key,
+      Entropy entropy,
+      WallClock clock,
+      LongConsumer written) {
+    this.scope = scopeFolder.scope();
+    this.folder = scopeFolder.name();
+    this.storage = scopeFolder.storage();
+    this.syncState = scopeFolder.syncState();
+    this.cipher = scopeFolder.cipher();
+    this.engineCalls = scopeFolder.engineCalls();
     this.key = key;
     this.entropy = entropy;
     this.clock = clock;
     this.written = written;
-    this.writer = new LogWriter(scope, storage.contents(), seal);
+    this.writer = new LogWriter(scope, storage.contents(), cipher);
   }
 
   private OwnLog own() {
@@ -137,19 +141,19 @@ final class ScopeLog {
   }
 
   /** Returns the name of the log. */
-  String log() {
+  String logName() {
     return own().name();
   }
 
   /** Returns the name of the log's record. */
-  String name() {
+  String recordName() {
     return folder + "/" + own().name();
   }
 
   /** The state in which the log was found in the storage. */
-  enum Found {
+  enum LogStatus {
     /** The log is as this device left it. */
-    AS_LEFT,
+    UNCHANGED,
     /** There is no log, because this device has never written to the storage. */
     NEW,
     /** The log was changed or deleted, so the local state about the storage was discarded. */
@@ -161,16 +165,16 @@ final class ScopeLog {
    *
    * @param names the records in the folder, with their versions
    */
-  Found find(SortedMap<String, String> names) {
+  LogStatus verifyOrRestart(SortedMap<String, String> names) {
     if (own.isEmpty()) {
-      own = lane.call(memory::own);
+      own = engineCalls.call(syncState::own);
     }
     if (own.isEmpty()) {
-      begin(newName(), 0);
-      return Found.NEW;
+      reset(newName(), 0);
+      return LogStatus.NEW;
     }
-    if (!isAsLeft(names.get(name()))) {
-      if (names.containsKey(name())) {
+    if (!isUnchanged(names.get(recordName()))) {
+      if (names.containsKey(recordName())) {
         LOG.warn(
             "{}: the log of this device is not as it was left; starting a new log and"
                 + " writing everything that the storage lacks",
@@ -181,10 +185,10 @@ final class ScopeLog {
                 + " new log",
             storage.address());
       }
-      begin(newName(), 0);
-      return Found.CHANGED;
+      reset(newName(), 0);
+      return LogStatus.CHANGED;
     }
-    return Found.AS_LEFT;
+    return LogStatus.UNCHANGED;
   }
 
   /**
@@ -192,32 +196,35 @@ final class ScopeLog {
    * suspect, discards the local state about the storage, so that everything is written again under
    * the same name. Returns true if the log is intact.
    */
-  boolean isSound() {
-    if (!isDoubted && (isChecked || isComplete())) {
+  boolean checkIntact() {
+    if (!isSuspect && (isChecked || isComplete())) {
       isChecked = true;
       return true;
     }
     LOG.warn("{}: some stored data is missing; writing it again", storage.address());
     // Objects that nothing lists would remain permanently, even after an erasure.
     List<Digest> former =
-        new ArrayList<>(own().replaced().stream().map(Replaced::content).toList());
+        new ArrayList<>(own().replaced().stream().map(ReplacedObject::content).toList());
     var unused = walk(entry -> entry.address().map(former::add).orElse(true), former::add);
-    begin(own().name(), own().number());
+    reset(own().name(), own().number());
     long now = clock.millis() / 1_000;
     former
         .subList(Math.min(former.size(), REPLACED_MAX), former.size())
         .forEach(storage.contents()::drop);
-    remember(
+    persist(
         own()
-            .replacing(
-                former.stream().limit(REPLACED_MAX).map(one -> new Replaced(one, now)).toList()));
-    isAnew = true;
+            .withReplaced(
+                former.stream()
+                    .limit(REPLACED_MAX)
+                    .map(one -> new ReplacedObject(one, now))
+                    .toList()));
+    isRewriting = true;
     return false;
   }
 
   /** Discards the local state about the storage, and starts a new log. */
-  void beginAnew() {
-    begin(newName(), 0);
+  void startNewLog() {
+    reset(newName(), 0);
   }
 
   private String newName() {
@@ -230,58 +237,59 @@ final class ScopeLog {
    * Discards the local state about the storage, and starts an empty log with the given name and
    * number.
    */
-  private void begin(String name, long number) {
+  private void reset(String name, long number) {
     own.filter(log -> !log.name().equals(name) && log.record().length > 0).ifPresent(this::abandon);
-    while (lane.call(memory::forgetSome)) {
+    while (engineCalls.call(syncState::deleteSome)) {
       LOG.debug("{}: discarding the local state about the storage", storage.address());
     }
     byte[] record = own.filter(log -> log.name().equals(name)).map(OwnLog::record).orElse(NONE);
     Optional<String> version = record.length == 0 ? Optional.empty() : own().version();
-    remember(
+    persist(
         new OwnLog(
             name, number, number, record, version, Optional.empty(), Position.START, List.of()));
     page = LogPage.EMPTY;
-    isRead = true;
+    isPageLoaded = true;
     isChecked = true;
-    isDoubted = false;
+    isSuspect = false;
   }
 
   /**
-   * Remembers the last record of a log, so that a {@link Sweep} can find its objects whatever
-   * happens to the log.
+   * Remembers the last record of a log, so that a {@link ErasureSweep} can find its objects
+   * whatever happens to the log.
    */
   private void abandon(OwnLog log) {
-    lane.run(
+    engineCalls.run(
         () ->
-            memory.write(
+            syncState.write(
                 List.of(
-                    memory.put(
-                        new StorageMemory.Abandoned(memory.swept().discards(), log.record())))));
+                    syncState.put(
+                        new StorageSyncState.AbandonedLog(
+                            syncState.swept().discards(), log.record())))));
   }
 
   /**
    * Returns true if the stored record is as this device left it. A record that was being written
    * when the device stopped may not have arrived, and is written again.
    */
-  private boolean isAsLeft(@Nullable String present) {
+  private boolean isUnchanged(@Nullable String present) {
     if (own().number() == 0) {
       return present == null;
     }
     if (present == null || !own().version().equals(Optional.of(present))) {
-      Optional<NameSystem.Named> there = storage.names().read(name());
-      Optional<String> version = there.map(NameSystem.Named::version);
-      Optional<Digest> digest = there.map(named -> Digest.sha256(named.bytes()));
+      Optional<NameSystem.Named> storedRecord = storage.names().read(recordName());
+      Optional<String> version = storedRecord.map(NameSystem.Named::version);
+      Optional<Digest> digest = storedRecord.map(named -> Digest.sha256(named.bytes()));
       if (!digest.equals(Optional.of(Digest.sha256(own().record())))) {
         if (own().version().isPresent() || !digest.equals(own().before())) {
           return false;
         }
         version = put(version);
       }
-      arrived(version);
+      recordVersion(version);
     }
-    if (!isRead && isFound()) {
-      page = LogRecord.read(seal.open(own().record()), folder).page();
-      isRead = true;
+    if (!isPageLoaded && isFound()) {
+      page = LogRecord.read(cipher.decrypt(own().record()), folder).page();
+      isPageLoaded = true;
     }
     return isFound();
   }
@@ -290,26 +298,26 @@ final class ScopeLog {
    * Persists the version of the stored record, so that the next start need not read the record to
    * recognize it.
    */
-  private void arrived(Optional<String> version) {
-    remember(own().at(version));
+  private void recordVersion(Optional<String> version) {
+    persist(own().withVersion(version));
   }
 
-  private void remember(OwnLog log) {
-    lane.run(() -> memory.write(List.of(memory.put(log))));
+  private void persist(OwnLog log) {
+    engineCalls.run(() -> syncState.write(List.of(syncState.put(log))));
     own = Optional.of(log);
   }
 
   /** Records that the log could not be read completely. */
-  void doubt() {
-    isDoubted = true;
+  void markSuspect() {
+    isSuspect = true;
   }
 
   /**
    * Returns true while the log is being rewritten. The log then relies on no other log, because the
    * other writers may also be rewriting theirs, and each would omit what the other had.
    */
-  boolean isAnew() {
-    return isAnew;
+  boolean isRewriting() {
+    return isRewriting;
   }
 
   /**
@@ -317,17 +325,17 @@ final class ScopeLog {
    * changed ones.
    */
   void rewind() {
-    reached(Position.START);
+    setPosition(Position.START);
   }
 
-  private boolean isThere(LogEntry entry) {
+  private boolean exists(LogEntry entry) {
     return entry.address().isEmpty()
         || storage.contents().has(entry.address().get(), (int) entry.length());
   }
 
   /** Returns true if all objects that the log references exist. */
   private boolean isComplete() {
-    return walk(this::isThere, older -> {});
+    return walk(this::exists, older -> {});
   }
 
   /**
@@ -345,21 +353,24 @@ final class ScopeLog {
         return true;
       }
       pages.accept(older.get());
-      at = storage.contents().get(older.get()).map(bytes -> LogPage.read(seal.open(bytes)));
+      at = storage.contents().get(older.get()).map(bytes -> LogPage.read(cipher.decrypt(bytes)));
     }
     return false;
   }
 
   /** Writes all local blocks that the storage lacks, and returns their number. */
-  long writeAll(Map<String, ReadLog> seen, Set<Digest> lacking) {
-    boolean isToSay = isToSay(lacking);
+  long writeAll(Map<String, ReadProgress> seen, Set<Digest> missing) {
+    boolean shouldReport = updateReportedMissing(missing);
     long blocks =
         write(
-            seen, () -> Outgoing.since(scope, memory, lane.store(), lane.rows(), own().position()));
-    if (blocks == 0 && (isAnew || isToSay)) {
+            seen,
+            () ->
+                UploadScanner.since(
+                    scope, syncState, engineCalls.store(), engineCalls.rows(), own().position()));
+    if (blocks == 0 && (isRewriting || shouldReport)) {
       acknowledge(seen);
     }
-    isAnew = false;
+    isRewriting = false;
     return blocks;
   }
 
@@ -368,48 +379,53 @@ final class ScopeLog {
    * sync tool downloads a large folder, the list is long and keeps shrinking. It is therefore
    * published again only after half of the reported objects have arrived.
    */
-  private boolean isToSay(Set<Digest> lacking) {
-    Set<Digest> still = new TreeSet<>(said);
-    still.retainAll(lacking);
-    boolean isNews = still.size() <= LACKING_MAX / 2 && !still.containsAll(lacking);
-    if (isNews) {
-      Set<Digest> more = new TreeSet<>(lacking);
-      more.removeAll(still);
-      more.stream().limit(LACKING_MAX / 2).forEach(still::add);
+  private boolean updateReportedMissing(Set<Digest> missing) {
+    Set<Digest> stillMissing = new TreeSet<>(reportedMissing);
+    stillMissing.retainAll(missing);
+    boolean hasChanged =
+        stillMissing.size() <= MAX_REPORTED_MISSING / 2 && !stillMissing.containsAll(missing);
+    if (hasChanged) {
+      Set<Digest> more = new TreeSet<>(missing);
+      more.removeAll(stillMissing);
+      more.stream().limit(MAX_REPORTED_MISSING / 2).forEach(stillMissing::add);
     }
-    said = still;
-    return isNews;
+    reportedMissing = stillMissing;
+    return hasChanged;
   }
 
   /** Publishes how far the other logs have been read, even though there are no new blocks. */
-  void acknowledge(Map<String, ReadLog> seen) {
-    publish(new Written(page, List.of()), seen, Map.of(), Optional.empty());
+  void acknowledge(Map<String, ReadProgress> seen) {
+    publish(new AppendResult(page, List.of()), seen, Map.of(), Optional.empty());
   }
 
   /**
    * Returns true if a reader that has read the log up to the given record number has read all its
    * entries.
    */
-  boolean isSaid(long number) {
+  boolean isFullyReadAt(long number) {
     return own().added() > 0 && number >= own().added();
   }
 
   /** Writes the blocks of the given authors in the given documents. */
-  long write(Map<String, ReadLog> seen, Set<AuthorId> authors, Collection<DocumentId> documents) {
+  long write(
+      Map<String, ReadProgress> seen, Set<AuthorId> authors, Collection<DocumentId> documents) {
     return write(
-        seen, () -> Outgoing.of(scope, memory, lane.store(), lane.rows(), authors, documents));
+        seen,
+        () ->
+            UploadScanner.of(
+                scope, syncState, engineCalls.store(), engineCalls.rows(), authors, documents));
   }
 
-  private long write(Map<String, ReadLog> seen, Supplier<Outgoing> search) {
-    Outgoing outgoing = lane.call(search);
+  private long write(Map<String, ReadProgress> seen, Supplier<UploadScanner> search) {
+    UploadScanner scanner = engineCalls.call(search);
     List<byte[]> packs = new ArrayList<>();
-    Map<DocumentId, Ranges> stored = new HashMap<>();
+    Map<DocumentId, RangeSet> stored = new HashMap<>();
     long blocks = 0;
-    long told = 0;
+    long reported = 0;
     long bytes = 0;
     boolean isLast = false;
     while (!isLast) {
-      Outgoing.Part part = lane.call(() -> outgoing.next(stored));
+      UploadScanner.UploadBatch part = engineCalls.call(() -> scanner.next(stored));
       int known = packs.size();
       part.documents().forEach((name, some) -> packs.addAll(DocumentPacks.write(name, some)));
       bytes += packs.subList(known, packs.size()).stream().mapToLong(pack -> pack.length).sum();
@@ -418,13 +434,13 @@ final class ScopeLog {
       isLast = part.isLast();
       if (bytes >= MESSAGE_BYTES || isLast && !packs.isEmpty()) {
         add(LogMessage.of(scope, packs), seen, stored, part.position());
-        written.accept(blocks - told);
-        told = blocks;
+        written.accept(blocks - reported);
+        reported = blocks;
         packs.clear();
         stored.clear();
         bytes = 0;
       } else if (isLast) {
-        part.position().ifPresent(this::reached);
+        part.position().ifPresent(this::setPosition);
       }
     }
     return blocks;
@@ -432,8 +448,8 @@ final class ScopeLog {
 
   private void add(
       LogMessage message,
-      Map<String, ReadLog> seen,
-      Map<DocumentId, Ranges> stored,
+      Map<String, ReadProgress> seen,
+      Map<DocumentId, RangeSet> stored,
       Optional<Position> position) {
     publish(writer.append(page, message, clock.millis() / 1_000), seen, stored, position);
   }
@@ -443,19 +459,19 @@ final class ScopeLog {
    * other devices can read it.
    */
   private void publish(
-      Written written,
-      Map<String, ReadLog> seen,
-      Map<DocumentId, Ranges> stored,
+      AppendResult written,
+      Map<String, ReadProgress> seen,
+      Map<DocumentId, RangeSet> stored,
       Optional<Position> position) {
     OwnLog last = own();
     Map<String, Long> numbers = new TreeMap<>();
     seen.values().stream()
-        .filter(ReadLog::isWhole)
+        .filter(ReadProgress::isComplete)
         .limit(SEEN_MAX)
         .forEach(log -> numbers.merge(log.log(), log.number(), Math::max));
     numbers.remove(last.name());
-    boolean isNews = !written.page().equals(page);
-    List<Replaced> replaced = replaced(last.replaced(), written.replaced());
+    boolean hasChanged = !written.page().equals(page);
+    List<ReplacedObject> replaced = expireReplaced(last.replaced(), written.replaced());
     LogRecord record =
         new LogRecord(
             written.page(),
@@ -463,14 +479,14 @@ final class ScopeLog {
             last.name(),
             last.number() + 1,
             numbers,
-            said,
-            replaced.stream().map(Replaced::content).collect(Collectors.toSet()));
-    byte[] bytes = seal.close(record.toBytes(key, folder));
+            reportedMissing,
+            replaced.stream().map(ReplacedObject::content).collect(Collectors.toSet()));
+    byte[] bytes = cipher.encrypt(record.toBytes(key, folder));
     OwnLog next =
         new OwnLog(
             last.name(),
             record.number(),
-            isNews ? record.number() : last.added(),
+            hasChanged ? record.number() : last.added(),
             bytes,
             Optional.empty(),
             last.record().length == 0
@@ -478,16 +494,16 @@ final class ScopeLog {
                 : Optional.of(Digest.sha256(last.record())),
             position.orElse(last.position()),
             replaced);
-    lane.run(
+    engineCalls.run(
         () -> {
-          List<IndexRow> rows = new ArrayList<>(List.of(memory.put(next)));
-          stored.forEach((document, ranges) -> rows.add(memory.put(document, ranges)));
-          memory.write(rows);
+          List<IndexRow> rows = new ArrayList<>(List.of(syncState.put(next)));
+          stored.forEach((document, ranges) -> rows.add(syncState.put(document, ranges)));
+          syncState.write(rows);
         });
     own = Optional.of(next);
     page = written.page();
     Optional<String> version = put(last.version());
-    arrived(version);
+    recordVersion(version);
     if (version.isEmpty()) {
       throw new StorageException(
           storage.address() + ": another writer has modified the log of this device");
@@ -500,8 +516,8 @@ final class ScopeLog {
    * would be considered lost, and everything would be rewritten at each poll.
    */
   private Optional<String> put(Optional<String> last) {
-    Optional<String> version = storage.names().write(name(), own().record(), last);
-    if (own().before().isEmpty() && !storage.names().list(folder).containsKey(name())) {
+    Optional<String> version = storage.names().write(recordName(), own().record(), last);
+    if (own().before().isEmpty() && !storage.names().list(folder).containsKey(recordName())) {
       throw new StorageException(
           storage.address()
               + ": the data that this device has just written cannot be found there; a tool"
@@ -514,24 +530,24 @@ final class ScopeLog {
    * Deletes the objects that were merged long ago, and returns the updated list of replaced
    * objects.
    */
-  private List<Replaced> replaced(List<Replaced> before, List<Digest> more) {
+  private List<ReplacedObject> expireReplaced(List<ReplacedObject> before, List<Digest> more) {
     long now = clock.millis() / 1_000;
-    List<Replaced> kept = new ArrayList<>();
-    for (Replaced one : before) {
+    List<ReplacedObject> kept = new ArrayList<>();
+    for (ReplacedObject one : before) {
       boolean isTooMany = before.size() - before.indexOf(one) > REPLACED_MAX;
-      if (one.seconds() + REPLACED_SECONDS < now || isTooMany) {
+      if (one.seconds() + REPLACED_RETENTION_SECONDS < now || isTooMany) {
         storage.contents().drop(one.content());
       } else {
         kept.add(one);
       }
     }
-    more.forEach(content -> kept.add(new Replaced(content, now)));
+    more.forEach(content -> kept.add(new ReplacedObject(content, now)));
     return kept;
   }
 
-  private void reached(Position position) {
+  private void setPosition(Position position) {
     if (!position.equals(own().position())) {
-      remember(own().upTo(position));
+      persist(own().withPosition(position));
     }
   }
 }

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * Finds the local blocks that a remote storage lacks, one batch at a time. Must be used only on the
  * engine thread.
  */
-final class Outgoing {
-  private static final Logger LOG = LoggerFactory.getLogger(Outgoing.class);
+final class UploadScanner {
+  private static final Logger LOG = LoggerFactory.getLogger(UploadScanner.class);
 
   /** The maximum number of blocks that are collected in one time slice. */
   private static final int BLOCKS_MAX = 1_024;
@@ -42,10 +42,10 @@ final class Outgoing {
   private static final int DOCUMENTS_MAX = 256;
 
   private final ScopeId scope;
-  private final StorageMemory memory;
+  private final StorageSyncState syncState;
   private final DocumentRows rows;
   private final Arrivals arrivals;
-  private final MovedDocuments moved;
+  private final MovedDocuments changeLog;
 
   /** The authors whose blocks are selected. An empty set selects all authors. */
   private final Set<AuthorId> authors;
@@ -54,39 +54,44 @@ final class Outgoing {
   private Optional<Position> position;
   private long bytes;
 
-  private Outgoing(
+  private UploadScanner(
       ScopeId scope,
-      StorageMemory memory,
+      StorageSyncState syncState,
       Store store,
       DocumentRows rows,
       Set<AuthorId> authors,
       Collection<DocumentId> documents,
       Optional<Position> position) {
     this.scope = scope;
-    this.memory = memory;
+    this.syncState = syncState;
     this.rows = rows;
     this.arrivals = new Arrivals(store.blocks(), rows);
-    this.moved = new MovedDocuments(store.indexes());
+    this.changeLog = new MovedDocuments(store.indexes());
     this.authors = authors;
     this.documents.addAll(documents);
     this.position = position;
   }
 
   /** Creates a scanner for the blocks of all documents that have changed since a position. */
-  static Outgoing since(
-      ScopeId scope, StorageMemory memory, Store store, DocumentRows rows, Position position) {
-    return new Outgoing(scope, memory, store, rows, Set.of(), List.of(), Optional.of(position));
+  static UploadScanner since(
+      ScopeId scope,
+      StorageSyncState syncState,
+      Store store,
+      DocumentRows rows,
+      Position position) {
+    return new UploadScanner(
+        scope, syncState, store, rows, Set.of(), List.of(), Optional.of(position));
   }
 
   /** Creates a scanner for the blocks of the given authors in the given documents. */
-  static Outgoing of(
+  static UploadScanner of(
       ScopeId scope,
-      StorageMemory memory,
+      StorageSyncState syncState,
       Store store,
       DocumentRows rows,
       Set<AuthorId> authors,
       Collection<DocumentId> documents) {
-    return new Outgoing(scope, memory, store, rows, authors, documents, Optional.empty());
+    return new UploadScanner(scope, syncState, store, rows, authors, documents, Optional.empty());
   }
 
   /**
@@ -99,10 +104,10 @@ final class Outgoing {
    * @param position the position up to which all changes are then in the storage, if it is known
    * @param isLast true if no further batch follows
    */
-  record Part(
+  record UploadBatch(
       Map<DocumentName, List<SignedBlock>> documents,
       int blocks,
-      Map<DocumentId, Ranges> stored,
+      Map<DocumentId, RangeSet> stored,
       Optional<Position> position,
       boolean isLast) {}
 
@@ -111,23 +116,23 @@ final class Outgoing {
    *
    * @param known for each document, the ordinals that are about to be recorded as stored
    */
-  Part next(Map<DocumentId, Ranges> known) {
+  UploadBatch next(Map<DocumentId, RangeSet> known) {
     Map<DocumentName, List<SignedBlock>> found = new LinkedHashMap<>();
-    Map<DocumentId, Ranges> stored = new HashMap<>();
+    Map<DocumentId, RangeSet> stored = new HashMap<>();
     int blocks = 0;
-    int looked = 0;
+    int examined = 0;
     bytes = 0;
-    while (blocks < BLOCKS_MAX && bytes < BYTES_MAX && looked < DOCUMENTS_MAX && mayBeMore()) {
-      looked++;
+    while (blocks < BLOCKS_MAX && bytes < BYTES_MAX && examined < DOCUMENTS_MAX && refillQueue()) {
+      examined++;
       DocumentId document = documents.remove();
       Optional<DocumentRows.Entry> entry = rows.entry(document);
       if (entry.isPresent()) {
-        Ranges there = known.getOrDefault(document, memory.stored(document));
-        List<SignedBlock> lacking = take(document, there, BLOCKS_MAX - blocks);
-        if (!lacking.isEmpty()) {
-          found.put(entry.get().name(), lacking);
-          stored.put(document, there);
-          blocks += lacking.size();
+        RangeSet uploaded = known.getOrDefault(document, syncState.stored(document));
+        List<SignedBlock> missing = collectMissing(document, uploaded, BLOCKS_MAX - blocks);
+        if (!missing.isEmpty()) {
+          found.put(entry.get().name(), missing);
+          stored.put(document, uploaded);
+          blocks += missing.size();
           if (blocks == BLOCKS_MAX || bytes >= BYTES_MAX) {
             documents.addFirst(document); // it may have more blocks
           }
@@ -135,30 +140,30 @@ final class Outgoing {
       }
     }
     Optional<Position> reached = documents.isEmpty() ? position : Optional.empty();
-    return new Part(found, blocks, stored, reached, !mayBeMore());
+    return new UploadBatch(found, blocks, stored, reached, !refillQueue());
   }
 
-  private boolean mayBeMore() {
+  private boolean refillQueue() {
     if (documents.isEmpty() && position.isPresent()) {
-      Changes changes = moved.changes(scope, position.get(), DOCUMENTS_MAX);
+      Changes changes = changeLog.changes(scope, position.get(), DOCUMENTS_MAX);
       position = Optional.of(changes.next());
       documents.addAll(changes.documents());
     }
     return !documents.isEmpty();
   }
 
-  private List<SignedBlock> take(DocumentId document, Ranges there, int max) {
+  private List<SignedBlock> collectMissing(DocumentId document, RangeSet uploaded, int max) {
     try {
       List<Arrivals.Arrived> found =
           arrivals.next(
               document,
-              there.firstLacking(),
+              uploaded.firstMissing(),
               (author, ord) ->
-                  !there.contains(ord) && (authors.isEmpty() || authors.contains(author)),
+                  !uploaded.contains(ord) && (authors.isEmpty() || authors.contains(author)),
               max,
               BYTES_MAX - bytes);
       for (Arrivals.Arrived one : found) {
-        there.add(one.ord(), one.ord());
+        uploaded.add(one.ord(), one.ord());
         bytes += one.block().block().length();
       }
       return found.stream().map(Arrivals.Arrived::block).toList();

@@ -26,41 +26,42 @@ import java.util.stream.Collectors;
  *
  * <p>Must be used only on the storage's worker thread.
  */
-final class StoredChunks {
-  private static final int TOGETHER = 64;
+final class ChunkUploader {
+  private static final int CHUNKS_PER_PAGE = 64;
   private static final int NAME_CHARS = 32;
-  private static final int IN_VAIN_MAX = 32;
+  private static final int MAX_TRACKED_MISSES = 32;
 
   private final Store store;
   private final ChunkTable table;
   private final ContentStore contents;
-  private final LaneCalls lane;
+  private final BlockingEngineCalls engineCalls;
   private final String record;
 
   /** The number of failed lookups for each missing chunk. */
-  private final Map<Digest, Integer> inVain = new ConcurrentHashMap<>();
+  private final Map<Digest, Integer> missCounts = new ConcurrentHashMap<>();
 
-  StoredChunks(Store store, ContentStore contents, String address, LaneCalls lane) {
+  ChunkUploader(
+      Store store, ContentStore contents, String address, BlockingEngineCalls engineCalls) {
     this.store = store;
     this.table = new ChunkTable(store);
     this.contents = contents;
-    this.lane = lane;
-    String place = Digest.sha256(address.getBytes(StandardCharsets.UTF_8)).hex();
-    this.record = StoreSchema.Records.UPLOADED_CHUNKS + place.substring(0, NAME_CHARS);
+    this.engineCalls = engineCalls;
+    String addressHash = Digest.sha256(address.getBytes(StandardCharsets.UTF_8)).hex();
+    this.record = StoreSchema.Records.UPLOADED_CHUNKS + addressHash.substring(0, NAME_CHARS);
   }
 
   /** Records the result of a lookup of a chunk in the storage. Thread-safe. */
-  void looked(Digest name, boolean isThere) {
-    if (isThere) {
-      inVain.remove(name);
-    } else if (inVain.size() < IN_VAIN_MAX || inVain.containsKey(name)) {
-      inVain.merge(name, 1, Integer::sum);
+  void recordLookup(Digest name, boolean isFound) {
+    if (isFound) {
+      missCounts.remove(name);
+    } else if (missCounts.size() < MAX_TRACKED_MISSES || missCounts.containsKey(name)) {
+      missCounts.merge(name, 1, Integer::sum);
     }
   }
 
   /** Returns the chunks that were missing in more than one lookup. */
-  Set<Digest> lacking() {
-    return inVain.entrySet().stream()
+  Set<Digest> missingChunks() {
+    return missCounts.entrySet().stream()
         .filter(one -> one.getValue() > 1)
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
@@ -70,32 +71,32 @@ final class StoredChunks {
    * Uploads again the chunks that other devices report as missing, if they are stored here. This
    * replaces corrupt copies in the storage.
    */
-  void asked(Set<Digest> names) {
+  void reupload(Set<Digest> names) {
     names.forEach(name -> table.find(name).ifPresent(contents::put));
   }
 
   /** Resets the upload progress. */
-  void forget() {
-    lane.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.delete(record)))));
+  void resetProgress() {
+    engineCalls.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.delete(record)))));
   }
 
   /** Uploads the local chunks that the storage lacks, and returns their number. */
-  int write() {
+  int upload() {
     int[] count = {0};
-    Optional<byte[]> reached = store.states().get(record);
+    Optional<byte[]> progress = store.states().get(record);
     long number =
-        reached.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElseGet(table::lastNumber);
-    if (reached.isEmpty()) {
-      count[0] += writeAll();
-      reach(number);
+        progress.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElseGet(table::lastNumber);
+    if (progress.isEmpty()) {
+      count[0] += uploadAll();
+      saveProgress(number);
     }
-    SortedMap<Long, Digest> next = table.since(number, TOGETHER);
+    SortedMap<Long, Digest> next = table.since(number, CHUNKS_PER_PAGE);
     while (!next.isEmpty()) {
       for (Digest name : next.values()) {
         count[0] += table.find(name).filter(bytes -> put(name, bytes)).isPresent() ? 1 : 0;
       }
-      reach(next.lastKey());
-      next = table.since(next.lastKey(), TOGETHER);
+      saveProgress(next.lastKey());
+      next = table.since(next.lastKey(), CHUNKS_PER_PAGE);
     }
     return count[0];
   }
@@ -104,19 +105,19 @@ final class StoredChunks {
    * Uploads all chunks, reading them page by page. A scan that waits for a remote storage would
    * prevent the store from compacting.
    */
-  private int writeAll() {
+  private int uploadAll() {
     int count = 0;
     byte[] from = {};
     for (var page = table.page(from); !page.isEmpty(); page = table.page(from)) {
       for (Map.Entry<Digest, byte[]> chunk : page.entrySet()) {
         count += put(chunk.getKey(), chunk.getValue()) ? 1 : 0;
-        from = behind(chunk.getKey().bytes());
+        from = keyAfter(chunk.getKey().bytes());
       }
     }
     return count;
   }
 
-  private static byte[] behind(byte[] key) {
+  private static byte[] keyAfter(byte[] key) {
     return Arrays.copyOf(key, key.length + 1);
   }
 
@@ -127,13 +128,13 @@ final class StoredChunks {
    * @param known the local chunks that reference other chunks; they are uploaded last, and may be
    *     missing from the storage
    */
-  void drop(ChunkSet.Part part, Map<Digest, byte[]> known) {
-    inVain.remove(part.name());
+  void delete(ChunkSet.Part part, Map<Digest, byte[]> known) {
+    missCounts.remove(part.name());
     if (!part.isLeaf()) {
       Optional.ofNullable(known.get(part.name()))
           .or(() -> contents.get(part.name()))
           .flatMap(part::open)
-          .ifPresent(below -> below.forEach(one -> drop(one, known)));
+          .ifPresent(children -> children.forEach(one -> delete(one, known)));
     }
     contents.drop(part.name());
   }
@@ -146,8 +147,8 @@ final class StoredChunks {
     return true;
   }
 
-  private void reach(long number) {
+  private void saveProgress(long number) {
     byte[] value = ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-    lane.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.put(record, value)))));
+    engineCalls.run(() -> store.commit(Batch.ofStates(List.of(StateRecord.put(record, value)))));
   }
 }

@@ -13,13 +13,13 @@ import java.util.function.Supplier;
  * Runs tasks on the engine thread and waits for their results. The calling thread must be allowed
  * to block.
  */
-public final class LaneCalls {
-  private final EngineExecutor lane;
+public final class BlockingEngineCalls {
+  private final EngineExecutor executor;
   private final Store store;
   private final DocumentRows rows;
 
-  public LaneCalls(EngineExecutor lane, Store store, DocumentRows rows) {
-    this.lane = lane;
+  public BlockingEngineCalls(EngineExecutor executor, Store store, DocumentRows rows) {
+    this.executor = executor;
     this.store = store;
     this.rows = rows;
   }
@@ -33,17 +33,17 @@ public final class LaneCalls {
   }
 
   public <T> T call(Supplier<T> task) {
-    return get(lane.call(task).toCompletableFuture());
+    return get(executor.call(task).toCompletableFuture());
   }
 
   /** Starts an asynchronous operation on the engine thread, and waits until it completes. */
-  void await(Supplier<CompletionStage<Void>> begin) {
-    var unused = get(call(begin).thenApply(done -> true).toCompletableFuture());
+  void await(Supplier<CompletionStage<Void>> operation) {
+    var unused = get(call(operation).thenApply(done -> true).toCompletableFuture());
   }
 
   private <T> T get(CompletableFuture<T> result) {
     try {
-      lane.awaitWhileOpen(result);
+      executor.awaitWhileOpen(result);
       return result.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -21,28 +21,28 @@ import java.util.function.Function;
  * Passes blocks from a remote storage to the same receiver as blocks from peers, and records which
  * blocks exist both locally and in the storage. Must be used only on the engine thread.
  */
-final class StorageIntake {
+final class StorageBlockReceiver {
   private final ScopeId scope;
-  private final BlockReceiver intake;
+  private final BlockReceiver receiver;
   private final DocumentRows rows;
-  private final Erased erased;
-  private final Consumer<Boolean> isTaking;
+  private final Erased tombstones;
+  private final Consumer<Boolean> setIngesting;
 
   /**
    * Creates the receiver for a scope.
    *
-   * @param isTaking receives true when the ingestion of blocks begins, and false when it ends
+   * @param setIngesting receives true when the ingestion of blocks begins, and false when it ends
    */
-  StorageIntake(
+  StorageBlockReceiver(
       ScopeId scope,
-      BlockReceiver intake,
+      BlockReceiver receiver,
       DocumentRows rows,
-      Erased erased,
-      Consumer<Boolean> isTaking) {
-    this.erased = erased;
-    this.isTaking = isTaking;
+      Erased tombstones,
+      Consumer<Boolean> setIngesting) {
+    this.tombstones = tombstones;
+    this.setIngesting = setIngesting;
     this.scope = scope;
-    this.intake = intake;
+    this.receiver = receiver;
     this.rows = rows;
   }
 
@@ -52,7 +52,7 @@ final class StorageIntake {
    * @param added the number of new blocks
    * @param waiting the blocks that were not stored, because they lack a dependency or were rejected
    */
-  record Taken(int added, List<Block> waiting) {}
+  record Result(int added, List<Block> waiting) {}
 
   /**
    * Ingests parts, with one disk sync if possible.
@@ -61,7 +61,8 @@ final class StorageIntake {
    * @param stored returns the ordinals of a document's blocks that are in the storage; this method
    *     adds the ordinals of the parts' blocks
    */
-  Taken take(List<DocumentPacks.Part> parts, PeerId writer, Function<DocumentId, Ranges> stored) {
+  Result ingest(
+      List<DocumentPacks.Part> parts, PeerId writer, Function<DocumentId, RangeSet> stored) {
     List<Delivery> deliveries = new ArrayList<>();
     List<Long> before = new ArrayList<>();
     for (DocumentPacks.Part part : parts) {
@@ -76,14 +77,14 @@ final class StorageIntake {
               Delivery.Origin.EXCHANGE,
               part.records()));
     }
-    isTaking.accept(true);
+    setIngesting.accept(true);
     List<DeliveryResult> results;
     try {
-      results = intake.receive(deliveries, writer);
+      results = receiver.receive(deliveries, writer);
     } finally {
-      isTaking.accept(false);
+      setIngesting.accept(false);
     }
-    var unused = intake.drainFaults(writer);
+    var unused = receiver.drainFaults(writer);
     int added = 0;
     List<Block> waiting = new ArrayList<>();
     for (int i = 0; i < parts.size(); i++) {
@@ -95,10 +96,10 @@ final class StorageIntake {
       if (result.added() == count && now == before.get(i) + count) {
         stored.apply(document).add(before.get(i) + 1, now);
       } else {
-        waiting.addAll(note(blocks(parts.get(i)), stored));
+        waiting.addAll(recordStored(blocks(parts.get(i)), stored));
       }
     }
-    return new Taken(added, waiting);
+    return new Result(added, waiting);
   }
 
   private long ord(DocumentId document) {
@@ -116,10 +117,10 @@ final class StorageIntake {
    * Records the ordinals of blocks that are in the storage. Returns the blocks that are not stored
    * locally.
    */
-  List<Block> note(List<Block> blocks, Function<DocumentId, Ranges> stored) {
+  List<Block> recordStored(List<Block> blocks, Function<DocumentId, RangeSet> stored) {
     List<Block> absent = new ArrayList<>();
     for (Block block : blocks) {
-      if (erased.isGone(scope, block.document())) {
+      if (tombstones.isGone(scope, block.document())) {
         continue;
       }
       Optional<Long> ord =

@@ -18,18 +18,18 @@ import java.util.concurrent.Executor;
  * Fetches several objects from a remote storage in parallel, and returns them in the requested
  * order.
  */
-final class Fetches {
+final class ContentFetcher {
   /** The maximum number of objects that are in flight or wait to be consumed. */
-  private static final int AHEAD_MAX = 8;
+  private static final int MAX_IN_FLIGHT = 8;
 
   private final ContentStore contents;
   private final Scheduler scheduler;
   private final Executor threads;
 
-  Fetches(ContentStore contents, Scheduler scheduler) {
+  ContentFetcher(ContentStore contents, Scheduler scheduler) {
     this.contents = contents;
     this.scheduler = scheduler;
-    this.threads = Workers.newPool(scheduler, AHEAD_MAX);
+    this.threads = Workers.newPool(scheduler, MAX_IN_FLIGHT);
   }
 
   /** Returns an object, or empty if it is missing or does not match its hash. */
@@ -37,20 +37,20 @@ final class Fetches {
     return contents.get(address).filter(bytes -> Digest.sha256(bytes).equals(address));
   }
 
-  CompletableFuture<Optional<byte[]>> begin(Digest address) {
+  CompletableFuture<Optional<byte[]>> getAsync(Digest address) {
     return CompletableFuture.supplyAsync(() -> get(address), threads);
   }
 
-  Ahead ahead(List<Digest> addresses) {
-    return new Ahead(addresses.iterator());
+  Prefetcher prefetch(List<Digest> addresses) {
+    return new Prefetcher(addresses.iterator());
   }
 
   /** Prefetches a sequence of objects. */
-  final class Ahead implements AutoCloseable {
+  final class Prefetcher implements AutoCloseable {
     private final Iterator<Digest> addresses;
-    private final Deque<CompletableFuture<Optional<byte[]>>> coming = new ArrayDeque<>();
+    private final Deque<CompletableFuture<Optional<byte[]>>> inFlight = new ArrayDeque<>();
 
-    private Ahead(Iterator<Digest> addresses) {
+    private Prefetcher(Iterator<Digest> addresses) {
       this.addresses = addresses;
     }
 
@@ -60,10 +60,10 @@ final class Fetches {
      * @throws StorageException if the storage fails
      */
     Optional<byte[]> next() {
-      while (coming.size() < AHEAD_MAX && addresses.hasNext()) {
-        coming.add(begin(addresses.next()));
+      while (inFlight.size() < MAX_IN_FLIGHT && addresses.hasNext()) {
+        inFlight.add(getAsync(addresses.next()));
       }
-      CompletableFuture<Optional<byte[]>> first = coming.remove();
+      CompletableFuture<Optional<byte[]>> first = inFlight.remove();
       Workers.awaitUninterruptibly(scheduler, first);
       try {
         return first.join();
@@ -76,7 +76,7 @@ final class Fetches {
 
     @Override
     public void close() {
-      coming.forEach(one -> one.cancel(false));
+      inFlight.forEach(one -> one.cancel(false));
     }
   }
 }

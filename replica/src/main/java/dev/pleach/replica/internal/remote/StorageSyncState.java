@@ -30,13 +30,13 @@ import java.util.TreeMap;
  *
  * <ul>
  *   <li>0 → {@link OwnLog}
- *   <li>1 name of a record (UTF-8) → {@link ReadLog}
- *   <li>2 document id (32) → {@link Ranges} of the ordinals of the blocks that are in the storage
- *   <li>3 → {@link Swept}, as erasures (8) discards (8)
- *   <li>4 SHA-256 (32) of a record → {@link Abandoned}, as discards (8) and the record
+ *   <li>1 name of a record (UTF-8) → {@link ReadProgress}
+ *   <li>2 document id (32) → {@link RangeSet} of the ordinals of the blocks that are in the storage
+ *   <li>3 → {@link SweepMark}, as erasures (8) discards (8)
+ *   <li>4 SHA-256 (32) of a record → {@link AbandonedLog}, as discards (8) and the record
  * </ul>
  */
-final class StorageMemory {
+final class StorageSyncState {
   private static final String TABLE = StoreSchema.Tables.REMOTE_STORAGES;
   private static final int PREFIX_BYTES = 16;
   private static final byte OWN = 0;
@@ -46,16 +46,16 @@ final class StorageMemory {
   private static final byte ABANDONED = 4;
 
   /** The number of rows that are deleted in one batch. */
-  private static final int FORGOTTEN_AT_ONCE = 4_096;
+  private static final int DELETIONS_PER_BATCH = 4_096;
 
   private final Store store;
   private final byte[] prefix;
 
-  StorageMemory(Store store, String address, ScopeId scope) {
+  StorageSyncState(Store store, String address, ScopeId scope) {
     this.store = store;
-    byte[] place = (address + "\0").getBytes(StandardCharsets.UTF_8);
-    byte[] all = Arrays.copyOf(place, place.length + scope.bytes().length);
-    System.arraycopy(scope.bytes(), 0, all, place.length, scope.bytes().length);
+    byte[] addressBytes = (address + "\0").getBytes(StandardCharsets.UTF_8);
+    byte[] all = Arrays.copyOf(addressBytes, addressBytes.length + scope.bytes().length);
+    System.arraycopy(scope.bytes(), 0, all, addressBytes.length, scope.bytes().length);
     this.prefix = Arrays.copyOf(Digest.sha256(all).bytes(), PREFIX_BYTES);
   }
 
@@ -81,29 +81,29 @@ final class StorageMemory {
       Optional<String> version,
       Optional<Digest> before,
       Position position,
-      List<Replaced> replaced) {
+      List<ReplacedObject> replaced) {
     OwnLog {
       replaced = List.copyOf(replaced);
     }
 
     /** Returns a copy with the given version of the stored record. */
-    OwnLog at(Optional<String> there) {
-      return new OwnLog(name, number, added, record, there, before, position, replaced);
+    OwnLog withVersion(Optional<String> storedVersion) {
+      return new OwnLog(name, number, added, record, storedVersion, before, position, replaced);
     }
 
     /** Returns a copy with the given objects, which are to be deleted later. */
-    OwnLog replacing(List<Replaced> contents) {
+    OwnLog withReplaced(List<ReplacedObject> contents) {
       return new OwnLog(name, number, added, record, version, before, position, contents);
     }
 
     /** Returns a copy with the given position, up to which all changes are in the storage. */
-    OwnLog upTo(Position reached) {
+    OwnLog withPosition(Position reached) {
       return new OwnLog(name, number, added, record, version, before, reached, replaced);
     }
   }
 
   /** An object that was merged into another object. */
-  record Replaced(Digest content, long seconds) {}
+  record ReplacedObject(Digest content, long seconds) {}
 
   /**
    * The read progress of a log.
@@ -115,42 +115,48 @@ final class StorageMemory {
    * @param digest the digest of the record's bytes
    * @param ends the first 8 bytes of each {@link LogEntry#end} up to which all entries were
    *     ingested
-   * @param apart the first 8 bytes of the ids of the entries that were ingested after a gap
+   * @param ingestedAfterGap the first 8 bytes of the ids of the entries that were ingested after a
+   *     gap
    */
-  record ReadLog(
-      String version, String log, long number, Digest digest, List<Long> ends, List<Long> apart) {
-    ReadLog {
+  record ReadProgress(
+      String version,
+      String log,
+      long number,
+      Digest digest,
+      List<Long> ends,
+      List<Long> ingestedAfterGap) {
+    ReadProgress {
       ends = List.copyOf(ends);
-      apart = List.copyOf(apart);
+      ingestedAfterGap = List.copyOf(ingestedAfterGap);
     }
 
     /** The progress of a log that has not been read yet. */
-    static final ReadLog UNREAD =
-        new ReadLog("", "", 0, Digest.sha256(new byte[0]), List.of(), List.of());
+    static final ReadProgress UNREAD =
+        new ReadProgress("", "", 0, Digest.sha256(new byte[0]), List.of(), List.of());
 
     /** Returns true if all entries of the record were ingested. */
-    boolean isWhole() {
+    boolean isComplete() {
       return !version.isEmpty();
     }
   }
 
   /** The {@link Erased.Losses} of the scope at the time of the last sweep of the storage. */
-  record Swept(long erasures, long discards) {
-    static Swept of(Erased.Losses losses) {
-      return new Swept(losses.erasures(), losses.discards());
+  record SweepMark(long erasures, long discards) {
+    static SweepMark of(Erased.Losses losses) {
+      return new SweepMark(losses.erasures(), losses.discards());
     }
   }
 
-  Swept swept() {
+  SweepMark swept() {
     return store
         .indexes()
         .get(TABLE, key(SWEPT, new byte[0]))
         .map(ByteBuffer::wrap)
-        .map(in -> new Swept(in.getLong(), in.getLong()))
-        .orElse(new Swept(0, 0));
+        .map(in -> new SweepMark(in.getLong(), in.getLong()))
+        .orElse(new SweepMark(0, 0));
   }
 
-  IndexRow put(Swept swept) {
+  IndexRow put(SweepMark swept) {
     ByteBuffer value = ByteBuffer.allocate(2 * Long.BYTES);
     value.putLong(swept.erasures()).putLong(swept.discards());
     return IndexRow.put(TABLE, key(SWEPT, new byte[0]), value.array());
@@ -163,23 +169,23 @@ final class StorageMemory {
    *     are on this device
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  record Abandoned(long discards, byte[] record) {}
+  record AbandonedLog(long discards, byte[] record) {}
 
-  IndexRow put(Abandoned log) {
+  IndexRow put(AbandonedLog log) {
     ByteBuffer value = ByteBuffer.allocate(Long.BYTES + log.record().length);
     return IndexRow.put(TABLE, key(log), value.putLong(log.discards()).put(log.record()).array());
   }
 
-  IndexRow delete(Abandoned log) {
+  IndexRow delete(AbandonedLog log) {
     return IndexRow.delete(TABLE, key(log));
   }
 
-  private byte[] key(Abandoned log) {
+  private byte[] key(AbandonedLog log) {
     return key(ABANDONED, Digest.sha256(log.record()).bytes());
   }
 
-  List<Abandoned> abandoned() {
-    List<Abandoned> found = new ArrayList<>();
+  List<AbandonedLog> abandoned() {
+    List<AbandonedLog> found = new ArrayList<>();
     byte[] from = key(ABANDONED, new byte[0]);
     store
         .indexes()
@@ -189,7 +195,7 @@ final class StorageMemory {
             from,
             (key, row) ->
                 found.add(
-                    new Abandoned(
+                    new AbandonedLog(
                         ByteBuffer.wrap(row).getLong(),
                         Arrays.copyOfRange(row, Long.BYTES, row.length))));
     return found;
@@ -204,12 +210,12 @@ final class StorageMemory {
   }
 
   Optional<OwnLog> own() {
-    return store.indexes().get(TABLE, key(OWN, new byte[0])).map(StorageMemory::readOwn);
+    return store.indexes().get(TABLE, key(OWN, new byte[0])).map(StorageSyncState::readOwn);
   }
 
   IndexRow put(OwnLog own) {
     List<Value> replaced = new ArrayList<>();
-    for (Replaced one : own.replaced()) {
+    for (ReplacedObject one : own.replaced()) {
       replaced.add(Value.of(one.content().bytes()));
       replaced.add(Value.of(one.seconds()));
     }
@@ -232,9 +238,9 @@ final class StorageMemory {
     String version = text(fields.get(4));
     byte[] before = bytes(fields.get(5));
     List<Value> replaced = ((Value.ListValue) fields.get(7)).values();
-    List<Replaced> all = new ArrayList<>();
+    List<ReplacedObject> all = new ArrayList<>();
     for (int i = 0; i < replaced.size(); i += 2) {
-      all.add(new Replaced(Digest.of(bytes(replaced.get(i))), number(replaced.get(i + 1))));
+      all.add(new ReplacedObject(Digest.of(bytes(replaced.get(i))), number(replaced.get(i + 1))));
     }
     return new OwnLog(
         text(fields.get(0)),
@@ -248,8 +254,8 @@ final class StorageMemory {
   }
 
   /** Returns the read progress of the logs, by record name. */
-  SortedMap<String, ReadLog> read() {
-    SortedMap<String, ReadLog> found = new TreeMap<>();
+  SortedMap<String, ReadProgress> readProgress() {
+    SortedMap<String, ReadProgress> found = new TreeMap<>();
     byte[] from = key(READ, new byte[0]);
     store
         .indexes()
@@ -266,7 +272,7 @@ final class StorageMemory {
     return found;
   }
 
-  IndexRow put(String name, ReadLog log) {
+  IndexRow put(String name, ReadProgress log) {
     Value value =
         Value.of(
             List.of(
@@ -275,7 +281,7 @@ final class StorageMemory {
                 Value.of(log.number()),
                 Value.of(log.digest().bytes()),
                 Value.of(longs(log.ends())),
-                Value.of(longs(log.apart()))));
+                Value.of(longs(log.ingestedAfterGap()))));
     return IndexRow.put(TABLE, key(name), DagCbor.encode(value));
   }
 
@@ -288,9 +294,9 @@ final class StorageMemory {
     return key(READ, name.getBytes(StandardCharsets.UTF_8));
   }
 
-  private static ReadLog readLog(byte[] row) {
+  private static ReadProgress readLog(byte[] row) {
     List<Value> fields = fields(row);
-    return new ReadLog(
+    return new ReadProgress(
         text(fields.get(0)),
         text(fields.get(1)),
         number(fields.get(2)),
@@ -315,15 +321,15 @@ final class StorageMemory {
   }
 
   /** Returns the ordinals of a document's blocks that are in the storage. */
-  Ranges stored(DocumentId document) {
+  RangeSet stored(DocumentId document) {
     return store
         .indexes()
         .get(TABLE, key(DOCUMENT, document.bytes()))
-        .map(Ranges::read)
-        .orElseGet(Ranges::new);
+        .map(RangeSet::read)
+        .orElseGet(RangeSet::new);
   }
 
-  IndexRow put(DocumentId document, Ranges stored) {
+  IndexRow put(DocumentId document, RangeSet stored) {
     return IndexRow.put(TABLE, key(DOCUMENT, document.bytes()), stored.toBytes());
   }
 
@@ -336,8 +342,8 @@ final class StorageMemory {
   /**
    * Deletes one batch of the state, except for abandoned logs. Returns false once nothing is left.
    */
-  boolean forgetSome() {
-    return forgetSome(OWN, SWEPT);
+  boolean deleteSome() {
+    return deleteSome(OWN, SWEPT);
   }
 
   /**
@@ -345,11 +351,11 @@ final class StorageMemory {
    * is left. The read progress is deleted last, so that it still reveals the loss of data if the
    * deletion is interrupted.
    */
-  boolean forgetSomeBlocks() {
-    return forgetSome(DOCUMENT, DOCUMENT) || forgetSome(READ, READ);
+  boolean deleteSomeBlockState() {
+    return deleteSome(DOCUMENT, DOCUMENT) || deleteSome(READ, READ);
   }
 
-  private boolean forgetSome(byte firstKind, byte lastKind) {
+  private boolean deleteSome(byte firstKind, byte lastKind) {
     List<IndexRow> rows = new ArrayList<>();
     store
         .indexes()
@@ -360,7 +366,7 @@ final class StorageMemory {
             (key, row) -> {
               return key[PREFIX_BYTES] <= lastKind
                   && rows.add(IndexRow.delete(TABLE, key))
-                  && rows.size() < FORGOTTEN_AT_ONCE;
+                  && rows.size() < DELETIONS_PER_BATCH;
             });
     write(rows);
     return !rows.isEmpty();

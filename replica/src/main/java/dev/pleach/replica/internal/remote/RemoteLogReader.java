@@ -11,7 +11,7 @@ import dev.pleach.port.NameSystem;
 import dev.pleach.port.PeerId;
 import dev.pleach.port.RemoteStorage;
 import dev.pleach.replica.StorageFinding;
-import dev.pleach.replica.internal.remote.StorageMemory.ReadLog;
+import dev.pleach.replica.internal.remote.StorageSyncState.ReadProgress;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,61 +33,61 @@ import java.util.stream.Stream;
  *
  * <p>Must be used only on the storage's worker thread.
  */
-final class ScopeReader {
+final class RemoteLogReader {
   /** The number of blocks that are ingested in one time slice of the engine thread. */
-  private static final int BLOCKS_AT_ONCE = 512;
+  private static final int BLOCKS_PER_SLICE = 512;
 
   /** The number of entries after which the read progress is persisted. */
-  private static final int NOTED_AFTER = 16;
+  private static final int ENTRIES_PER_CHECKPOINT = 16;
 
   private final ScopeId scope;
   private final String folder;
   private final RemoteStorage storage;
-  private final StorageMemory memory;
-  private final Seal seal;
-  private final LaneCalls lane;
+  private final StorageSyncState syncState;
+  private final LogCipher cipher;
+  private final BlockingEngineCalls engineCalls;
   private final PeerId self;
-  private final StorageIntake intake;
-  private final Fetches fetches;
-  private final LongConsumer taken;
+  private final StorageBlockReceiver receiver;
+  private final ContentFetcher fetcher;
+  private final LongConsumer received;
 
-  private Optional<SortedMap<String, ReadLog>> logs = Optional.empty();
+  private Optional<SortedMap<String, ReadProgress>> logs = Optional.empty();
   private final List<StorageFinding> findings = new ArrayList<>();
 
   /**
    * The rollbacks and forks that were detected, by record name. Each remains until its log
    * advances.
    */
-  private final SortedMap<String, StorageFinding> turnedBack = new TreeMap<>();
+  private final SortedMap<String, StorageFinding> rollbacks = new TreeMap<>();
 
   /** For each log, the newest record number that any other device reports to have read. */
   private final Map<String, Long> newest = new HashMap<>();
 
   /**
-   * The objects that were missing in the last read. {@link #lacking} has those that were also
+   * The objects that were missing in the last read. {@link #missing} has those that were also
    * missing in the read before.
    */
   private Set<Digest> absent = Set.of();
 
-  private Set<Digest> lacking = Set.of();
+  private Set<Digest> missing = Set.of();
 
   /** The objects that other devices report as missing. */
-  private final Set<Digest> asked = new HashSet<>();
+  private final Set<Digest> requestedByOthers = new HashSet<>();
 
   /**
    * The reported objects that have been handled since the start. Later records repeat the same
    * reports.
    */
-  private final Set<Digest> heard = new HashSet<>();
+  private final Set<Digest> handledRequests = new HashSet<>();
 
   /**
    * The stored ordinals of documents that have not been persisted yet. Used only on the engine
    * thread.
    */
-  private final Map<DocumentId, Ranges> noted = new HashMap<>();
+  private final Map<DocumentId, RangeSet> unpersisted = new HashMap<>();
 
   /** The records that were read earlier, and were missing or unreadable in the last poll. */
-  private Set<String> missed = Set.of();
+  private Set<String> missedRecords = Set.of();
 
   /** True if a record that was read earlier has been rolled back, or was missing twice. */
   private boolean isRecordLost;
@@ -96,44 +96,48 @@ final class ScopeReader {
   private boolean isOwnBroken;
 
   /** False while the blocks in other logs do not count as stored. */
-  private boolean isRelying = true;
+  private boolean reliesOnOtherLogs = true;
 
   /** The entries whose blocks wait for other blocks, together with the waiting blocks. */
-  private final List<Waiting> waiting = new ArrayList<>();
+  private final List<WaitingEntry> waiting = new ArrayList<>();
 
-  private record Waiting(LogReading log, LogEntry entry, List<Block> blocks) {}
+  private record WaitingEntry(LogReadState log, LogEntry entry, List<Block> blocks) {}
 
   /** An entry that remains to be read, and its log. */
-  private record Todo(LogReading log, LogEntry entry) {}
+  private record PendingEntry(LogReadState log, LogEntry entry) {}
 
   /**
    * Creates a reader.
    *
    * @param self this device, which may have former logs that it no longer writes
-   * @param taken receives the number of new blocks each time blocks have been ingested
+   * @param received receives the number of new blocks each time blocks have been ingested
    */
-  ScopeReader(
-      ScopeFolder place, PeerId self, StorageIntake intake, Fetches fetches, LongConsumer taken) {
+  RemoteLogReader(
+      ScopeFolder scopeFolder,
+      PeerId self,
+      StorageBlockReceiver receiver,
+      ContentFetcher fetcher,
+      LongConsumer received) {
     this.self = self;
-    this.scope = place.scope();
-    this.folder = place.name();
-    this.storage = place.storage();
-    this.memory = place.memory();
-    this.seal = place.seal();
-    this.lane = place.lane();
-    this.intake = intake;
-    this.fetches = fetches;
-    this.taken = taken;
+    this.scope = scopeFolder.scope();
+    this.folder = scopeFolder.name();
+    this.storage = scopeFolder.storage();
+    this.syncState = scopeFolder.syncState();
+    this.cipher = scopeFolder.cipher();
+    this.engineCalls = scopeFolder.engineCalls();
+    this.receiver = receiver;
+    this.fetcher = fetcher;
+    this.received = received;
   }
 
   /** Returns the read progress of the logs, by record name. */
-  SortedMap<String, ReadLog> logs() {
+  SortedMap<String, ReadProgress> logs() {
     return logs.orElseGet(TreeMap::new);
   }
 
   /** Returns the problems that the last read has found. */
   List<StorageFinding> findings() {
-    return Stream.concat(turnedBack.values().stream(), findings.stream()).toList();
+    return Stream.concat(rollbacks.values().stream(), findings.stream()).toList();
   }
 
   /** Returns the newest record number of a log that another device is known to have read. */
@@ -142,21 +146,21 @@ final class ScopeReader {
   }
 
   /** Returns the objects that are still missing although they have had time to arrive. */
-  Set<Digest> lacking() {
-    return lacking;
+  Set<Digest> missingObjects() {
+    return missing;
   }
 
   /**
    * Returns and clears the objects that other devices have reported as missing since the last call.
    */
-  Set<Digest> takeAsked() {
-    Set<Digest> taken = Set.copyOf(asked);
-    asked.clear();
-    return taken;
+  Set<Digest> drainRequested() {
+    Set<Digest> received = Set.copyOf(requestedByOthers);
+    requestedByOthers.clear();
+    return received;
   }
 
   /** Discards the in-memory state after the local state about the storage was reset. */
-  void forget() {
+  void discardProgress() {
     isRecordLost = false;
     logs = Optional.empty();
   }
@@ -165,9 +169,9 @@ final class ScopeReader {
    * Removes the progress of records that nothing relies on, so that they are not reported as
    * missing.
    */
-  void forget(Set<String> names) {
+  void discardProgress(Set<String> names) {
     if (logs().keySet().removeAll(names)) {
-      lane.run(() -> memory.write(names.stream().map(memory::delete).toList()));
+      engineCalls.run(() -> syncState.write(names.stream().map(syncState::delete).toList()));
     }
   }
 
@@ -178,13 +182,13 @@ final class ScopeReader {
    *
    * @param own the record name of this device's log
    */
-  void recount(String own) {
+  void resetStoredBlocks(String own) {
     boolean isMore = true;
     while (isMore) {
-      isMore = lane.call(memory::forgetSomeBlocks);
+      isMore = engineCalls.call(syncState::deleteSomeBlockState);
     }
-    lane.run(() -> memory.write(List.of(memory.put(own, ReadLog.UNREAD))));
-    forget();
+    engineCalls.run(() -> syncState.write(List.of(syncState.put(own, ReadProgress.UNREAD))));
+    discardProgress();
   }
 
   /** Returns true if the last poll read this device's log and found it incomplete. */
@@ -193,8 +197,8 @@ final class ScopeReader {
   }
 
   /** Sets whether the blocks in other logs count as stored. */
-  void relies(boolean is) {
-    isRelying = is;
+  void setReliesOnOtherLogs(boolean relies) {
+    reliesOnOtherLogs = relies;
   }
 
   /**
@@ -206,24 +210,24 @@ final class ScopeReader {
    */
   long read(SortedMap<String, String> names, String own) {
     if (logs.isEmpty()) {
-      logs = Optional.of(lane.call(memory::read));
+      logs = Optional.of(engineCalls.call(syncState::readProgress));
     }
     findings.clear();
     waiting.clear();
     Set<Digest> before = absent;
     absent = new HashSet<>();
-    List<LogReading> readings = openChanged(names, own);
-    long blocks = take(readings);
-    isOwnBroken = readings.stream().anyMatch(log -> log.isOwn() && !log.isWhole());
-    readings.removeIf(LogReading::isOwn);
-    forget(Set.of(own));
-    for (LogReading log : readings) {
-      if (!log.isWhole()) {
-        incomplete(log);
+    List<LogReadState> readings = openChanged(names, own);
+    long blocks = ingest(readings);
+    isOwnBroken = readings.stream().anyMatch(log -> log.isOwn() && !log.isComplete());
+    readings.removeIf(LogReadState::isOwn);
+    discardProgress(Set.of(own));
+    for (LogReadState log : readings) {
+      if (!log.isComplete()) {
+        reportIncomplete(log);
       }
     }
     findStale(readings);
-    lacking = absent.stream().filter(before::contains).collect(Collectors.toSet());
+    missing = absent.stream().filter(before::contains).collect(Collectors.toSet());
     return blocks;
   }
 
@@ -231,34 +235,34 @@ final class ScopeReader {
    * Opens the records that have changed. A record may be missing once, while a file sync tool
    * replaces it.
    */
-  private List<LogReading> openChanged(SortedMap<String, String> names, String own) {
-    Set<String> before = missed;
-    missed = new HashSet<>(logs().keySet());
-    List<LogReading> readings = new ArrayList<>();
+  private List<LogReadState> openChanged(SortedMap<String, String> names, String own) {
+    Set<String> before = missedRecords;
+    missedRecords = new HashSet<>(logs().keySet());
+    List<LogReadState> readings = new ArrayList<>();
     names.forEach(
         (name, version) -> {
-          ReadLog known = logs().get(name);
+          ReadProgress known = logs().get(name);
           if (known == null ? name.equals(own) : known.version().equals(version)) {
-            missed.remove(name);
+            missedRecords.remove(name);
           } else {
             open(name, name.equals(own)).ifPresent(readings::add);
           }
         });
-    readings.forEach(log -> missed.remove(log.name()));
-    isRecordLost |= missed.stream().anyMatch(before::contains);
+    readings.forEach(log -> missedRecords.remove(log.name()));
+    isRecordLost |= missedRecords.stream().anyMatch(before::contains);
     return readings;
   }
 
-  private Optional<LogReading> open(String name, boolean isOwn) {
-    Optional<NameSystem.Named> there = storage.names().read(name);
-    if (there.isEmpty()) {
+  private Optional<LogReadState> open(String name, boolean isOwn) {
+    Optional<NameSystem.Named> storedRecord = storage.names().read(name);
+    if (storedRecord.isEmpty()) {
       return Optional.empty(); // it was deleted in the meantime
     }
-    byte[] bytes = there.get().bytes();
+    byte[] bytes = storedRecord.get().bytes();
     Digest digest = Digest.sha256(bytes);
     LogRecord record;
     try {
-      record = LogRecord.read(seal.open(bytes), folder);
+      record = LogRecord.read(cipher.decrypt(bytes), folder);
     } catch (MalformedException e) {
       findings.add(
           new StorageFinding.Incomplete(
@@ -270,23 +274,24 @@ final class ScopeReader {
                   + "); its writer will write it again, and if it stays unreadable it can be deleted"));
       return Optional.empty();
     }
-    findTurnedBack(name, record, digest);
-    LogReading log =
-        new LogReading(name, isOwn, there.get().version(), record, digest, logs().values());
+    detectRollback(name, record, digest);
+    LogReadState log =
+        new LogReadState(
+            name, isOwn, storedRecord.get().version(), record, digest, logs().values());
     addPages(log);
     return Optional.of(log);
   }
 
-  private void findTurnedBack(String name, LogRecord record, Digest digest) {
+  private void detectRollback(String name, LogRecord record, Digest digest) {
     Optional<PeerId> writer = Optional.of(new PeerId(record.writer()));
-    ReadLog before = logs().get(name);
+    ReadProgress before = logs().get(name);
     if (before != null && before.log().equals(record.log())) {
       if (before.number() > record.number()) {
         isRecordLost = true;
-        turnedBack.put(
+        rollbacks.put(
             name, new StorageFinding.RolledBack(name, writer, before.number(), record.number()));
       } else if (before.number() < record.number()) {
-        turnedBack.remove(name);
+        rollbacks.remove(name);
       }
     }
     boolean isForked =
@@ -297,22 +302,22 @@ final class ScopeReader {
                         && other.number() == record.number()
                         && !other.digest().equals(digest));
     if (isForked) {
-      turnedBack.put(name, new StorageFinding.Forked(name, writer, record.number()));
+      rollbacks.put(name, new StorageFinding.Forked(name, writer, record.number()));
     }
     logs()
         .put(
             name,
-            new ReadLog(
+            new ReadProgress(
                 "",
                 record.log(),
                 record.number(),
                 digest,
                 before == null ? List.of() : before.ends(),
-                before == null ? List.of() : before.apart()));
+                before == null ? List.of() : before.ingestedAfterGap()));
   }
 
   /** Adds pages back to the entries that were read earlier, or to the start of the log. */
-  private void addPages(LogReading log) {
+  private void addPages(LogReadState log) {
     Set<Digest> visited = new HashSet<>();
     LogPage page = log.record().page();
     while (log.add(page)) {
@@ -327,12 +332,12 @@ final class ScopeReader {
   }
 
   private Optional<LogPage> page(Digest address) {
-    return page(fetches.get(address));
+    return page(fetcher.get(address));
   }
 
-  private Optional<LogPage> page(Optional<byte[]> sealed) {
+  private Optional<LogPage> page(Optional<byte[]> encrypted) {
     try {
-      return sealed.flatMap(this::opened).map(LogPage::read);
+      return encrypted.flatMap(this::decrypt).map(LogPage::read);
     } catch (MalformedException e) {
       return Optional.empty();
     }
@@ -343,15 +348,16 @@ final class ScopeReader {
    * stored.
    *
    * @param names the records in the folder
-   * @param soughtInVain the objects that other devices report as missing
+   * @param reportedMissing the objects that other devices report as missing
    */
-  boolean isMistaken(Set<String> names, Set<Digest> soughtInVain) {
-    List<Digest> unsure = soughtInVain.stream().filter(one -> !absent.contains(one)).toList();
-    Set<Digest> gone = new HashSet<>();
-    try (Fetches.Ahead ahead = fetches.ahead(unsure)) {
-      unsure.stream().filter(one -> ahead.next().isEmpty()).forEach(gone::add);
+  boolean hasLostData(Set<String> names, Set<Digest> reportedMissing) {
+    List<Digest> candidates =
+        reportedMissing.stream().filter(one -> !absent.contains(one)).toList();
+    Set<Digest> lost = new HashSet<>();
+    try (ContentFetcher.Prefetcher prefetcher = fetcher.prefetch(candidates)) {
+      candidates.stream().filter(one -> prefetcher.next().isEmpty()).forEach(lost::add);
     }
-    return isRecordLost || !gone.isEmpty() && names.stream().anyMatch(name -> refersTo(name, gone));
+    return isRecordLost || !lost.isEmpty() && names.stream().anyMatch(name -> refersTo(name, lost));
   }
 
   private boolean refersTo(String name, Set<Digest> contents) {
@@ -369,44 +375,46 @@ final class ScopeReader {
     return false;
   }
 
-  private long take(List<LogReading> readings) {
-    List<Todo> todo = new ArrayList<>();
-    readings.forEach(log -> log.todo().forEach(entry -> todo.add(new Todo(log, entry))));
-    todo.sort(Comparator.comparingLong(one -> one.entry().seconds())); // stable within each log
+  private long ingest(List<LogReadState> readings) {
+    List<PendingEntry> pending = new ArrayList<>();
+    readings.forEach(
+        log -> log.remaining().forEach(entry -> pending.add(new PendingEntry(log, entry))));
+    pending.sort(Comparator.comparingLong(one -> one.entry().seconds())); // stable within each log
     long blocks = 0;
-    try (Fetches.Ahead ahead =
-        fetches.ahead(todo.stream().flatMap(one -> one.entry().address().stream()).toList())) {
+    try (ContentFetcher.Prefetcher prefetcher =
+        fetcher.prefetch(
+            pending.stream().flatMap(one -> one.entry().address().stream()).toList())) {
       int since = 0;
-      for (Todo one : todo) {
+      for (PendingEntry one : pending) {
         Optional<byte[]> message = one.entry().data();
         if (message.isEmpty()) {
-          message = ahead.next().flatMap(this::opened);
+          message = prefetcher.next().flatMap(this::decrypt);
         }
         if (message.isPresent()) {
-          blocks += take(one, message.get());
+          blocks += ingest(one, message.get());
         } else {
           one.entry().address().ifPresent(absent::add);
         }
-        if (++since % NOTED_AFTER == 0) {
-          write(readings);
+        if (++since % ENTRIES_PER_CHECKPOINT == 0) {
+          persistProgress(readings);
         }
       }
     }
-    settle();
-    write(readings);
+    recheckWaiting();
+    persistProgress(readings);
     return blocks;
   }
 
   /** Decrypts an object. An object that cannot be decrypted is treated as missing. */
-  private Optional<byte[]> opened(byte[] content) {
+  private Optional<byte[]> decrypt(byte[] content) {
     try {
-      return Optional.of(seal.open(content));
+      return Optional.of(cipher.decrypt(content));
     } catch (MalformedException e) {
       return Optional.empty();
     }
   }
 
-  private long take(Todo one, byte[] bytes) {
+  private long ingest(PendingEntry one, byte[] bytes) {
     List<DocumentPacks.Part> parts;
     try {
       parts = LogMessage.read(scope, bytes).parts();
@@ -420,39 +428,39 @@ final class ScopeReader {
       return 0;
     }
     long blocks = 0;
-    List<Block> lacking = new ArrayList<>();
-    for (List<DocumentPacks.Part> together : turns(parts)) {
-      StorageIntake.Taken result =
-          lane.call(() -> intake.take(together, one.log().writer(), storedBy(one.log())));
-      taken.accept(result.added());
+    List<Block> missing = new ArrayList<>();
+    for (List<DocumentPacks.Part> group : splitIntoGroups(parts)) {
+      StorageBlockReceiver.Result result =
+          engineCalls.call(() -> receiver.ingest(group, one.log().writer(), storedBy(one.log())));
+      received.accept(result.added());
       blocks += result.added();
-      lacking.addAll(result.waiting());
+      missing.addAll(result.waiting());
     }
-    if (lacking.isEmpty()) {
-      one.log().taken(one.entry());
+    if (missing.isEmpty()) {
+      one.log().markIngested(one.entry());
     } else {
-      waiting.add(new Waiting(one.log(), one.entry(), lacking));
+      waiting.add(new WaitingEntry(one.log(), one.entry(), missing));
     }
     return blocks;
   }
 
   /** Splits parts into small groups in which no document occurs twice. */
-  private static List<List<DocumentPacks.Part>> turns(List<DocumentPacks.Part> parts) {
-    List<List<DocumentPacks.Part>> turns = new ArrayList<>();
+  private static List<List<DocumentPacks.Part>> splitIntoGroups(List<DocumentPacks.Part> parts) {
+    List<List<DocumentPacks.Part>> groups = new ArrayList<>();
     Set<DocumentId> documents = new HashSet<>();
-    int blocks = BLOCKS_AT_ONCE;
+    int blocks = BLOCKS_PER_SLICE;
     for (DocumentPacks.Part part : parts) {
-      boolean isAgain = !documents.add(part.name().documentId());
-      if (isAgain || blocks >= BLOCKS_AT_ONCE) {
-        turns.add(new ArrayList<>());
+      boolean isRepeated = !documents.add(part.name().documentId());
+      if (isRepeated || blocks >= BLOCKS_PER_SLICE) {
+        groups.add(new ArrayList<>());
         documents.clear();
         documents.add(part.name().documentId());
         blocks = 0;
       }
-      turns.get(turns.size() - 1).add(part);
+      groups.get(groups.size() - 1).add(part);
       blocks += part.records().size();
     }
-    return turns;
+    return groups;
   }
 
   /**
@@ -461,68 +469,76 @@ final class ScopeReader {
    * such a log were lost, no device would write it again. Blocks in other logs are not recorded
    * either while this device must not rely on them.
    */
-  private Function<DocumentId, Ranges> storedBy(LogReading log) {
-    return !log.isOwn() && (log.writer().equals(self) || !isRelying)
-        ? document -> new Ranges()
-        : document -> noted.computeIfAbsent(document, memory::stored);
+  private Function<DocumentId, RangeSet> storedBy(LogReadState log) {
+    return !log.isOwn() && (log.writer().equals(self) || !reliesOnOtherLogs)
+        ? document -> new RangeSet()
+        : document -> unpersisted.computeIfAbsent(document, syncState::stored);
   }
 
   /**
    * Rechecks the waiting entries, because later entries may have supplied the blocks that they
    * depend on.
    */
-  private void settle() {
-    for (Waiting one : waiting) {
-      if (lane.call(() -> intake.note(one.blocks(), storedBy(one.log()))).isEmpty()) {
-        one.log().taken(one.entry());
+  private void recheckWaiting() {
+    for (WaitingEntry one : waiting) {
+      if (engineCalls
+          .call(() -> receiver.recordStored(one.blocks(), storedBy(one.log())))
+          .isEmpty()) {
+        one.log().markIngested(one.entry());
       }
     }
   }
 
-  private void write(List<LogReading> readings) {
-    lane.run(
+  private void persistProgress(List<LogReadState> readings) {
+    engineCalls.run(
         () -> {
           List<IndexRow> rows = new ArrayList<>();
-          noted.forEach((document, stored) -> rows.add(memory.put(document, stored)));
-          for (LogReading log : readings) {
-            ReadLog read = log.toMemory();
+          unpersisted.forEach((document, stored) -> rows.add(syncState.put(document, stored)));
+          for (LogReadState log : readings) {
+            ReadProgress read = log.toProgress();
             if (!read.equals(logs().put(log.name(), read))) {
-              rows.add(memory.put(log.name(), read));
+              rows.add(syncState.put(log.name(), read));
             }
           }
-          memory.write(rows);
-          noted.clear();
+          syncState.write(rows);
+          unpersisted.clear();
         });
   }
 
-  private void incomplete(LogReading log) {
-    long lacking = log.todo().size();
+  private void reportIncomplete(LogReadState log) {
+    long missing = log.remaining().size();
     boolean isWaiting = waiting.stream().anyMatch(one -> one.log() == log);
     findings.add(
         new StorageFinding.Incomplete(
             log.name(),
             Optional.of(log.writer()),
-            lacking,
+            missing,
             isWaiting
-                ? lacking + " of its entries depend on data that is not there yet"
-                : Math.max(1, lacking) + " of its parts are not there yet, or were lost"));
+                ? missing + " of its entries depend on data that is not there yet"
+                : Math.max(1, missing) + " of its parts are not there yet, or were lost"));
   }
 
   /**
    * Detects stale records, using the record numbers up to which other writers report to have read
    * each log.
    */
-  private void findStale(List<LogReading> readings) {
+  private void findStale(List<LogReadState> readings) {
     readings.forEach(
         log -> log.record().seen().forEach((other, upTo) -> newest.merge(other, upTo, Math::max)));
-    readings.forEach(log -> log.record().lacking().stream().filter(heard::add).forEach(asked::add));
-    Map<String, Long> here = new HashMap<>(); // copies made by sync tools are older, and ignored
-    logs().values().forEach(log -> here.merge(log.log(), log.number(), Math::max));
+    readings.forEach(
+        log ->
+            log.record().missing().stream()
+                .filter(handledRequests::add)
+                .forEach(requestedByOthers::add));
+    Map<String, Long> newestStored =
+        new HashMap<>(); // copies made by sync tools are older, and ignored
+    logs().values().forEach(log -> newestStored.merge(log.log(), log.number(), Math::max));
     logs()
         .forEach(
             (name, log) -> {
               long known = newest.getOrDefault(log.log(), 0L);
-              if (known > log.number() && here.getOrDefault(log.log(), 0L) == log.number()) {
+              if (known > log.number()
+                  && newestStored.getOrDefault(log.log(), 0L) == log.number()) {
                 findings.add(new StorageFinding.Stale(name, Optional.empty(), log.number(), known));
               }
             });
