@@ -290,7 +290,7 @@ public final class Replica implements AutoCloseable {
 
   /** Leaves all scopes of a private database, like {@link #leave} does for one scope. */
   public CompletionStage<Void> leaveClosed(DatabaseId database) {
-    return run(() -> engine.scopes().of(database).forEach(engine::leave));
+    return run(() -> engine.scopes().scopesOf(database).forEach(engine::leave));
   }
 
   /** Returns a document's merged state, or empty if no block of the document is stored. */

@@ -53,7 +53,7 @@ class LimitsTest {
   void peerAgreements_overLimit_evictsOldest() {
     LastAgreements agreements = new LastAgreements();
     for (int peer = 0; peer <= LastAgreements.REMEMBERED_MAX; peer++) {
-      agreements.agreed(PublicKey.of(id(peer)), SCOPE, 1);
+      agreements.recordAgreement(PublicKey.of(id(peer)), SCOPE, 1);
     }
     assertThat(agreements.find(PublicKey.of(id(0)), SCOPE)).isEmpty();
     assertThat(agreements.find(PublicKey.of(id(1)), SCOPE)).contains(1L);

@@ -6,16 +6,16 @@ import dev.pleach.dag.block.Frontier;
 
 /** Gives benchmarks access to the in-memory summary of a scope, without a store. */
 public final class ScopeSummaryFixture {
-  private final ScopeTally summary;
+  private final ScopeSummary summary;
 
   /** Creates an empty summary. */
   public ScopeSummaryFixture(ScopeSecret secret) {
-    summary = new ScopeTally(secret);
+    summary = new ScopeSummary(secret);
   }
 
   /** Records that the heads of a document have changed. */
   public void headsChanged(DocumentId document, Frontier before, Frontier after) {
-    summary.moved(document, before, after);
+    summary.onHeadsChanged(document, before, after);
   }
 
   /** Returns a value that depends on all recorded changes. */

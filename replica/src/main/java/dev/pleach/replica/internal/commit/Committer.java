@@ -213,7 +213,7 @@ public final class Committer {
 
     @Override
     public Batch toBatch() {
-      replica.takeUnwritten().forEach(writeBatches.get(0)::put);
+      replica.drainUnwritten().forEach(writeBatches.get(0)::put);
       author.unwrittenRecord().ifPresent(writeBatches.get(0)::put);
       StoreTime sequence = StoreTime.read(local.store().indexes()).next();
       List<Batch> parts = new ArrayList<>();
@@ -235,7 +235,7 @@ public final class Committer {
     public void publish() {
       author.onRecordWritten();
       writeBatches.forEach(writeBatch -> writeBatch.documentWrites().forEach(this::updateSummary));
-      replica.allMoved();
+      replica.onBatchRecorded();
       releaser.publish(gateChange);
     }
 
@@ -259,7 +259,7 @@ public final class Committer {
     }
 
     private void updateSummary(DocumentId id, WriteBatch.DocumentWrite write) {
-      replica.moved(write.name().scope(), id, write.headsBefore(), write.heads());
+      replica.onHeadsChanged(write.name().scope(), id, write.headsBefore(), write.heads());
     }
   }
 }

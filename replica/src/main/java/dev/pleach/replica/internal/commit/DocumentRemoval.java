@@ -218,11 +218,12 @@ public final class DocumentRemoval {
         (id, name) -> {
           local.rows().packs().changed(id);
           documents.evict(id);
-          replica.moved(name.scope(), id, heads.getOrDefault(id, Frontier.EMPTY), Frontier.EMPTY);
+          replica.onHeadsChanged(
+              name.scope(), id, heads.getOrDefault(id, Frontier.EMPTY), Frontier.EMPTY);
           local.damage().forget(id);
           byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(id);
         });
-    replica.allMoved();
+    replica.onBatchRecorded();
     statesBefore.forEach(
         (id, before) ->
             publisher.afterErasure(Objects.requireNonNull(removed.get(id)), before, isLocal));

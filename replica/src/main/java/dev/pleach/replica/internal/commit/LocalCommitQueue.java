@@ -129,7 +129,7 @@ public final class LocalCommitQueue {
       committer.commit(writeBatch, Optional.empty());
     } catch (RuntimeException e) {
       created.forEach(request -> fail(request, e));
-      scopes.failed();
+      scopes.invalidateMemberLogs();
       return;
     } catch (Error e) {
       created.forEach(request -> fail(request, e));
@@ -164,7 +164,7 @@ public final class LocalCommitQueue {
       committer.commit(writeBatch, Optional.empty());
     } catch (RuntimeException e) {
       fail(request, e);
-      scopes.failed();
+      scopes.invalidateMemberLogs();
     }
     if (request.failure.isPresent()) {
       throw request.failure.get() instanceof RuntimeException unchecked

@@ -225,7 +225,7 @@ final class AuthorizationReevaluator {
 
   /** Returns the collections of a database that this device has joined. */
   List<ScopeId> scopes(LocalMemberLog log) {
-    return scopes.of(log.database()).stream()
+    return scopes.scopesOf(log.database()).stream()
         .filter(scope -> !scope.equals(log.name().scope()))
         .toList();
   }

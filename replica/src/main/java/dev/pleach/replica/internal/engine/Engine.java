@@ -654,7 +654,7 @@ public final class Engine {
 
   /** Stores the sync states, if possible, so that the next sync with each peer is cheaper. */
   private void storeSyncStates() {
-    write(stored::takeUnwritten);
+    write(stored::drainUnwritten);
   }
 
   /**
@@ -663,7 +663,7 @@ public final class Engine {
    */
   public void storeScopeSummaries() {
     if (!pipeline.isInDoubt()) {
-      write(stored::tallies);
+      write(stored::summaryRecords);
     }
   }
 

@@ -110,7 +110,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
     if (!isResumed) {
       return;
     }
-    if (!scopes.of(database).isEmpty()) {
+    if (!scopes.scopesOf(database).isEmpty()) {
       onLogChanged(database);
     }
     if (!isUnloading && scopes.logs().all().size() > MemberLogs.MAX_EAGERLY_LOADED) {
@@ -217,7 +217,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
       authorization.reevaluateIfNeeded(log);
       notifyWatchers(database, log.state());
     }
-    offer.accept(all.stream().flatMap(database -> scopes.of(database).stream()).toList());
+    offer.accept(all.stream().flatMap(database -> scopes.scopesOf(database).stream()).toList());
   }
 
   /**

@@ -48,7 +48,7 @@ final class UnlistedScopes {
   private void rebuild(MemberState state) {
     listed.clear();
     listed.addAll(state.scopes());
-    candidates.addAll(scopes.of(database));
+    candidates.addAll(scopes.scopesOf(database));
   }
 
   private boolean isUnlisted(ScopeMembership membership) {

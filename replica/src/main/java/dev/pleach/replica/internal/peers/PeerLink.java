@@ -471,7 +471,7 @@ public final class PeerLink {
       if (inSync.add(scope.scope())) {
         sliceResult.agreed();
       }
-      replica.agreed(peer(), scope.scope(), flow(scope.scope()).sends());
+      replica.recordAgreement(peer(), scope.scope(), flow(scope.scope()).sends());
     } else if (output instanceof SessionOutput.DocumentInSync same) {
       if (agreed.recordIfChanged(same.document(), same.heads())) {
         sliceResult.agreed();

@@ -292,7 +292,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   public long unsyncedDocuments(PeerId peer, Selection selection) {
     PeerLink link = links.get(peer);
     return link == null || !link.isSharing()
-        ? replica.movedSinceAgreed(peer.key(), selection)
+        ? replica.changedSinceAgreed(peer.key(), selection)
         : link.unsyncedDocuments();
   }
 

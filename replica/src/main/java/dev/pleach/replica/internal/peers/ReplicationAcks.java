@@ -273,7 +273,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
    * not cover corrupt documents.
    */
   private void agreed(Requirement requirement, PeerId peer) {
-    if (!replica.damage().isDamaged(requirement.document)) {
+    if (!replica.corruption().isDamaged(requirement.document)) {
       acknowledge(requirement, peer);
     }
   }

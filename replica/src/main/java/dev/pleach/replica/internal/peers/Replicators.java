@@ -150,7 +150,8 @@ public final class Replicators {
               + known.settings.selection().direction()
               + ": include them too, to change the direction for all");
     } else {
-      known.updateSettings(known.settings.withSelection(selection.and(known.settings.selection())));
+      known.updateSettings(
+          known.settings.withSelection(selection.union(known.settings.selection())));
     }
   }
 
@@ -204,7 +205,7 @@ public final class Replicators {
             .distinct()
             .toList();
     return all.stream()
-        .reduce(Selection::and)
+        .reduce(Selection::union)
         .orElse(Selection.ALL)
         .with(directions.size() == 1 ? directions.get(0) : Direction.BOTH);
   }

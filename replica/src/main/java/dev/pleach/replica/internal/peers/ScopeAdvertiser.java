@@ -123,7 +123,7 @@ final class ScopeAdvertiser {
             scope -> byScope.computeIfAbsent(scope, id -> new TreeSet<>(BY_PEER)).add(link),
             link::scopesChanged);
     onRequest.put(link, requested);
-    link.visibleReplica().showOnly(Optional.of(requested.found()));
+    link.visibleReplica().restrictTo(Optional.of(requested.found()));
     return requested;
   }
 
@@ -139,7 +139,7 @@ final class ScopeAdvertiser {
     } else {
       remove(link);
       fullyAdvertised.add(link);
-      link.visibleReplica().showOnly(Optional.empty());
+      link.visibleReplica().restrictTo(Optional.empty());
       link.scopesChanged();
     }
   }

@@ -31,66 +31,70 @@ import java.util.Optional;
 final class JoinedScope implements ScopeView {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
-  private final Damage damage;
-  private final Erased erased;
+  private final KeptVouchers signedDescendants;
+  private final Damage corruption;
+  private final Erased tombstones;
   private final SketchCache sketches;
   private final ScopeId id;
   private final ScopeSecret secret;
-  private final ScopeTally tally;
+  private final ScopeSummary summary;
   private final ReadAhead ids = new ReadAhead(this::page);
 
   /** Initializes the scope from its stored summary, or by scanning its documents once. */
   JoinedScope(
       Store store,
       DocumentRows rows,
-      KeptVouchers vouchers,
-      Damage damage,
-      Erased erased,
+      KeptVouchers signedDescendants,
+      Damage corruption,
+      Erased tombstones,
       SketchCache sketches,
       ScopeId id,
       ScopeSecret secret,
-      Optional<KeptTallies.Tally> kept) {
+      Optional<ScopeSummaryStore.SavedSummary> saved) {
     this.store = store;
     this.rows = rows;
-    this.vouchers = vouchers;
-    this.damage = damage;
-    this.erased = erased;
+    this.signedDescendants = signedDescendants;
+    this.corruption = corruption;
+    this.tombstones = tombstones;
     this.sketches = sketches;
     this.id = id;
     this.secret = secret;
-    this.tally = kept.map(then -> new ScopeTally(secret, then)).orElseGet(this::count);
-    if (tally.sketch().isPresent()) {
-      sketches.used(this, tally);
+    this.summary =
+        saved.map(stored -> new ScopeSummary(secret, stored)).orElseGet(this::scanSummary);
+    if (summary.sketch().isPresent()) {
+      sketches.markUsed(this, summary);
     }
   }
 
   /** Returns the summary that lets the next start avoid scanning every document. */
-  KeptTallies.Tally kept() {
-    return tally.kept();
+  ScopeSummaryStore.SavedSummary savedSummary() {
+    return summary.toSaved();
   }
 
-  private ScopeTally count() {
-    boolean isFew =
-        page(new byte[0], SketchCache.DOCUMENTS_FEW + 1).size() <= SketchCache.DOCUMENTS_FEW;
-    ScopeTally counted =
-        isFew ? new ScopeTally(secret, KeptTallies.Tally.NONE) : new ScopeTally(secret);
+  private ScopeSummary scanSummary() {
+    boolean isSmall =
+        page(new byte[0], SketchCache.SMALL_SCOPE_DOCUMENTS + 1).size()
+            <= SketchCache.SMALL_SCOPE_DOCUMENTS;
+    ScopeSummary counted =
+        isSmall
+            ? new ScopeSummary(secret, ScopeSummaryStore.SavedSummary.NONE)
+            : new ScopeSummary(secret);
     rows.forEachOfScope(
         id,
         new byte[0],
         (document, value) -> {
-          if (!damage.isDamaged(document)) {
-            counted.moved(document, Frontier.EMPTY, store.heads().heads(document));
+          if (!corruption.isDamaged(document)) {
+            counted.onHeadsChanged(document, Frontier.EMPTY, store.heads().heads(document));
           }
           return true;
         });
     return counted;
   }
 
-  void moved(DocumentId document, Frontier before, Frontier after) {
-    ids.forget();
-    if (!damage.isDamaged(document)) {
-      tally.moved(document, before, after);
+  void onHeadsChanged(DocumentId document, Frontier before, Frontier after) {
+    ids.invalidate();
+    if (!corruption.isDamaged(document)) {
+      summary.onHeadsChanged(document, before, after);
     }
   }
 
@@ -99,35 +103,35 @@ final class JoinedScope implements ScopeView {
    * sketch should be maintained from then on.
    */
   boolean isSketchDue() {
-    return tally.documents() == ScopeTally.DOCUMENTS_MANY && tally.sketch().isEmpty();
+    return summary.documents() == ScopeSummary.LARGE_SCOPE_DOCUMENTS && summary.sketch().isEmpty();
   }
 
   Sketch sketch() {
-    Sketch sketch = tally.sketch().orElseGet(() -> tally.newSketch(() -> documents(0)));
-    sketches.used(this, tally);
+    Sketch sketch = summary.sketch().orElseGet(() -> summary.rebuildSketch(() -> documents(0)));
+    sketches.markUsed(this, summary);
     return sketch;
   }
 
   /** Excludes a corrupt document from comparisons with peers. */
-  void hide(DocumentId document) {
-    ids.forget();
-    tally.moved(document, store.heads().heads(document), Frontier.EMPTY);
+  void exclude(DocumentId document) {
+    ids.invalidate();
+    summary.onHeadsChanged(document, store.heads().heads(document), Frontier.EMPTY);
   }
 
   /** Includes a repaired document in comparisons with peers again. */
-  void show(DocumentId document) {
-    ids.forget();
-    tally.moved(document, Frontier.EMPTY, store.heads().heads(document));
+  void include(DocumentId document) {
+    ids.invalidate();
+    summary.onHeadsChanged(document, Frontier.EMPTY, store.heads().heads(document));
   }
 
   @Override
   public boolean isUnreadable(long doc8) {
-    return damage.hasDoc8(doc8);
+    return corruption.hasDoc8(doc8);
   }
 
   @Override
   public boolean isErased(long doc8) {
-    return erased.hasDoc8(id, doc8);
+    return tombstones.hasDoc8(id, doc8);
   }
 
   @Override
@@ -142,12 +146,12 @@ final class JoinedScope implements ScopeView {
 
   @Override
   public long documentCount() {
-    return tally.documents();
+    return summary.documents();
   }
 
   @Override
   public Sum128 digest() {
-    return tally.digest();
+    return summary.digest();
   }
 
   @Override
@@ -155,8 +159,8 @@ final class JoinedScope implements ScopeView {
     if (count <= SketchSizing.SCOPE_SYMBOLS - from) {
       return sketch().symbols(from, count);
     }
-    return sketches.beyond(
-        this, from, count, () -> ScopeSketches.scan(tally.key(), documents(0), from, count));
+    return sketches.uncachedSymbols(
+        this, from, count, () -> ScopeSketches.scan(summary.key(), documents(0), from, count));
   }
 
   @Override
@@ -167,7 +171,7 @@ final class JoinedScope implements ScopeView {
   @Override
   public Iterator<DocumentState> documents(long fromDoc8, StateKey key) {
     byte[] from = ByteBuffer.allocate(Long.BYTES).putLong(fromDoc8).array();
-    return new Pages<>(
+    return new PagingIterator<>(
         from,
         ids,
         document -> new DocumentState(document, key.state8(store.heads().heads(document))));
@@ -177,7 +181,7 @@ final class JoinedScope implements ScopeView {
   public List<DocumentId> named(long doc8) {
     List<DocumentId> found = new ArrayList<>();
     byte[] from = ByteBuffer.allocate(Long.BYTES).putLong(doc8).array();
-    for (Iterator<DocumentId> all = new Pages<>(from, ids, id -> id); all.hasNext(); ) {
+    for (Iterator<DocumentId> all = new PagingIterator<>(from, ids, id -> id); all.hasNext(); ) {
       DocumentId next = all.next();
       if (next.prefix64() != doc8) {
         break;
@@ -194,7 +198,7 @@ final class JoinedScope implements ScopeView {
         id,
         from,
         (document, value) -> {
-          if (!damage.isDamaged(document)) {
+          if (!corruption.isDamaged(document)) {
             page.add(document);
           }
           return page.size() < size;
@@ -205,10 +209,15 @@ final class JoinedScope implements ScopeView {
   @Override
   public Optional<DocumentView> document(DocumentId document) {
     return rows.entry(document)
-        .filter(entry -> entry.name().scope().equals(id) && !damage.isDamaged(document))
+        .filter(entry -> entry.name().scope().equals(id) && !corruption.isDamaged(document))
         .map(
             entry ->
                 new StoredDocument(
-                    store, rows, vouchers, document, entry, e -> damage.unreadable(document, e)));
+                    store,
+                    rows,
+                    signedDescendants,
+                    document,
+                    entry,
+                    e -> corruption.unreadable(document, e)));
   }
 }

@@ -33,7 +33,7 @@ public final class LastAgreements {
 
   private final Map<String, Long> times = new LinkedHashMap<>(16, 0.75f, true);
   private final Set<String> unwritten = new HashSet<>();
-  private final Set<String> forgotten = new HashSet<>();
+  private final Set<String> evicted = new HashSet<>();
 
   /** The entries of {@link #times}, grouped by scope id in hexadecimal. */
   private final Map<String, Map<String, Long>> byScope = new HashMap<>();
@@ -52,7 +52,7 @@ public final class LastAgreements {
   }
 
   /** Records that this replica and a peer have the same data in a scope now. */
-  public void agreed(PublicKey peer, ScopeId scope, long now) {
+  public void recordAgreement(PublicKey peer, ScopeId scope, long now) {
     String name = name(peer, scope);
     Long before = times.get(name);
     put(name, now);
@@ -65,7 +65,7 @@ public final class LastAgreements {
       byScope.computeIfPresent(
           scopeOf(oldest), (any, all) -> all.remove(oldest) != null && all.isEmpty() ? null : all);
       unwritten.remove(oldest);
-      forgotten.add(oldest);
+      evicted.add(oldest);
     }
   }
 
@@ -79,7 +79,7 @@ public final class LastAgreements {
   }
 
   /** Returns the peers that had the same data in a scope at the given time or later. */
-  List<PublicKey> since(ScopeId scope, long time) {
+  List<PublicKey> peersAgreedSince(ScopeId scope, long time) {
     return byScope.getOrDefault(scope.hex(), Map.of()).entrySet().stream()
         .filter(one -> one.getValue() >= time)
         .map(one -> one.getKey().substring(RECORD.length(), one.getKey().lastIndexOf('/')))
@@ -92,16 +92,16 @@ public final class LastAgreements {
   }
 
   /** Returns and clears the records that have not been written yet. */
-  List<StateRecord> takeUnwritten() {
-    if (unwritten.isEmpty() && forgotten.isEmpty()) {
+  List<StateRecord> drainUnwritten() {
+    if (unwritten.isEmpty() && evicted.isEmpty()) {
       return List.of();
     }
     List<StateRecord> records = new ArrayList<>();
     unwritten.stream().sorted().forEach(name -> records.add(record(name)));
-    forgotten.removeAll(unwritten);
-    forgotten.stream().sorted().forEach(name -> records.add(StateRecord.delete(name)));
+    evicted.removeAll(unwritten);
+    evicted.stream().sorted().forEach(name -> records.add(StateRecord.delete(name)));
     unwritten.clear();
-    forgotten.clear();
+    evicted.clear();
     return records;
   }
 

@@ -9,17 +9,17 @@ import java.util.List;
  * an entire scope. Starting a scan takes as long as reading twenty ids. Must be used only on the
  * engine thread.
  */
-final class ReadAhead implements Pages.Reader {
+final class ReadAhead implements PagingIterator.Reader {
   private static final int AHEAD_MAX = 256;
 
-  private final Pages.Reader reader;
-  private byte[] begin = new byte[0];
+  private final PagingIterator.Reader reader;
+  private byte[] lastFrom = new byte[0];
   private List<DocumentId> page = List.of();
 
-  /** The index of the first id that is not less than {@link #begin}. */
-  private int at;
+  /** The index of the first id that is not less than {@link #lastFrom}. */
+  private int index;
 
-  ReadAhead(Pages.Reader reader) {
+  ReadAhead(PagingIterator.Reader reader) {
     this.reader = reader;
   }
 
@@ -28,22 +28,24 @@ final class ReadAhead implements Pages.Reader {
     if (size >= AHEAD_MAX) {
       return reader.read(from, size);
     }
-    boolean goesOn = Arrays.compareUnsigned(from, begin) >= 0;
-    while (goesOn && at < page.size() && Arrays.compareUnsigned(page.get(at).bytes(), from) < 0) {
-      at++;
+    boolean isForward = Arrays.compareUnsigned(from, lastFrom) >= 0;
+    while (isForward
+        && index < page.size()
+        && Arrays.compareUnsigned(page.get(index).bytes(), from) < 0) {
+      index++;
     }
-    if (!goesOn || at + size > page.size()) {
-      int ahead = goesOn && at < page.size() ? Math.min(AHEAD_MAX, 4 * page.size()) : 0;
+    if (!isForward || index + size > page.size()) {
+      int ahead = isForward && index < page.size() ? Math.min(AHEAD_MAX, 4 * page.size()) : 0;
       page = reader.read(from, Math.max(size, ahead));
-      at = 0;
+      index = 0;
     }
-    begin = from;
-    return page.subList(at, Math.min(page.size(), at + size));
+    lastFrom = from;
+    return page.subList(index, Math.min(page.size(), index + size));
   }
 
   /** Discards the prefetched ids because documents were added or removed. */
-  void forget() {
+  void invalidate() {
     page = List.of();
-    at = 0;
+    index = 0;
   }
 }

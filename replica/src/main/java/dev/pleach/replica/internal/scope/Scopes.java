@@ -37,7 +37,7 @@ public final class Scopes {
   private static final Logger LOG = LoggerFactory.getLogger(Scopes.class);
   private static final int POLICY_BYTES_MAX = 65_536;
 
-  private final SortedMap<ScopeId, ScopeMembership> members = new TreeMap<>();
+  private final SortedMap<ScopeId, ScopeMembership> memberships = new TreeMap<>();
   private final Map<ScopeId, ScopeAccess> access = new HashMap<>();
   private final Map<DatabaseId, Set<ScopeId>> byDatabase = new HashMap<>();
   private final Optional<MemberLogs> logs;
@@ -64,7 +64,7 @@ public final class Scopes {
               if (StoreFormat.isNamedBy(name)) {
                 return;
               }
-              Stored stored = read(name, value);
+              StoredMembership stored = read(name, value);
               ScopeMembership.of(stored.secret(), stored.policy())
                   .ifPresentOrElse(
                       this::add,
@@ -77,18 +77,18 @@ public final class Scopes {
   }
 
   @SuppressWarnings("ArrayRecordComponent") // used immediately, never compared
-  private record Stored(ScopeSecret secret, byte[] policy) {}
+  private record StoredMembership(ScopeSecret secret, byte[] policy) {}
 
   public void add(ScopeMembership membership) {
     ScopeId id = membership.scopeId();
-    members.put(id, membership);
+    memberships.put(id, membership);
     membership
         .closedDatabase()
         .ifPresent(one -> byDatabase.computeIfAbsent(one, any -> new TreeSet<>()).add(id));
   }
 
   public void remove(ScopeId scope) {
-    Optional.ofNullable(members.remove(scope))
+    Optional.ofNullable(memberships.remove(scope))
         .flatMap(ScopeMembership::closedDatabase)
         .ifPresent(
             one ->
@@ -98,7 +98,7 @@ public final class Scopes {
   }
 
   public Optional<ScopeMembership> find(ScopeId scope) {
-    return Optional.ofNullable(members.get(scope));
+    return Optional.ofNullable(memberships.get(scope));
   }
 
   public ScopeMembership require(ScopeId scope) {
@@ -121,16 +121,16 @@ public final class Scopes {
   }
 
   /** Returns the joined scopes of a private database, ordered by id. */
-  public List<ScopeId> of(DatabaseId closed) {
-    return List.copyOf(byDatabase.getOrDefault(closed, Set.of()));
+  public List<ScopeId> scopesOf(DatabaseId database) {
+    return List.copyOf(byDatabase.getOrDefault(database, Set.of()));
   }
 
   /**
    * Evicts the cached access rules of a private database, except those that cannot be reloaded
    * because they have a write rule.
    */
-  public void unload(DatabaseId closed) {
-    of(closed)
+  public void unload(DatabaseId database) {
+    scopesOf(database)
         .forEach(id -> access.computeIfPresent(id, (any, one) -> one.hasWriteRule() ? one : null));
   }
 
@@ -143,12 +143,12 @@ public final class Scopes {
    * Marks the member logs to be reloaded after a batch has failed, because the logs in memory may
    * be ahead of the store.
    */
-  public void failed() {
+  public void invalidateMemberLogs() {
     logs.ifPresent(MemberLogs::invalidateAll);
   }
 
   public SortedMap<ScopeId, ScopeMembership> all() {
-    return Collections.unmodifiableSortedMap(members);
+    return Collections.unmodifiableSortedMap(memberships);
   }
 
   /**
@@ -180,17 +180,17 @@ public final class Scopes {
     return StateRecord.delete(RECORD + scope.hex());
   }
 
-  private static Stored read(String name, byte[] value) {
+  private static StoredMembership read(String name, byte[] value) {
     return DagCbor.decodeLenient(value, StateRecord.VALUE_BYTES_MAX, Scopes::readFields)
         .value()
         .orElseThrow(() -> new CorruptDataException("state record " + name + " is corrupt"));
   }
 
-  private static Stored readFields(CborReader reader) {
+  private static StoredMembership readFields(CborReader reader) {
     reader.startList();
     ScopeSecret secret = ScopeSecret.of(reader.bytesOf("scope secret", 32));
     byte[] policy = reader.bytes("policy", POLICY_BYTES_MAX);
     reader.endList();
-    return new Stored(secret, policy);
+    return new StoredMembership(secret, policy);
   }
 }

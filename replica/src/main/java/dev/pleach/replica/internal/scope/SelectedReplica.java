@@ -24,7 +24,7 @@ public final class SelectedReplica implements ReplicaView {
   private final WallClock clock;
 
   /** The scopes that the peer has requested, if no other scopes are advertised to it. */
-  private Optional<SortedSet<ScopeId>> named = Optional.empty();
+  private Optional<SortedSet<ScopeId>> requested = Optional.empty();
 
   public SelectedReplica(
       StoredReplica replica, Selection selection, PublicKey peer, WallClock clock) {
@@ -42,45 +42,45 @@ public final class SelectedReplica implements ReplicaView {
    * Restricts the visible scopes to a set, which may grow later. An empty argument removes the
    * restriction.
    */
-  public void showOnly(Optional<SortedSet<ScopeId>> some) {
-    named = some;
+  public void restrictTo(Optional<SortedSet<ScopeId>> visibleScopes) {
+    requested = visibleScopes;
   }
 
   @Override
   public long scopesOnRequest() {
-    return named.isPresent() ? Math.max(1, replica.scopes().size()) : 0;
+    return requested.isPresent() ? Math.max(1, replica.scopes().size()) : 0;
   }
 
-  private boolean shows(ScopeView scope) {
+  private boolean isVisible(ScopeView scope) {
     return selection.covers(scope.id())
-        && (named.isEmpty() || named.get().contains(scope.id()))
-        && replica.isOffered(scope.id(), peer);
+        && (requested.isEmpty() || requested.get().contains(scope.id()))
+        && replica.isVisibleTo(scope.id(), peer);
   }
 
   @Override
   public Collection<? extends ScopeView> scopes() {
-    if (named.isPresent()) {
-      return named.get().stream().flatMap(id -> scope(id).stream()).toList();
+    if (requested.isPresent()) {
+      return requested.get().stream().flatMap(id -> scope(id).stream()).toList();
     }
     return selection.isAll() && !replica.isRestricted()
         ? replica.scopes()
-        : replica.scopes().stream().filter(this::shows).toList();
+        : replica.scopes().stream().filter(this::isVisible).toList();
   }
 
   @Override
   public Optional<ScopeView> scope(ScopeId scope) {
-    return replica.scope(scope).filter(this::shows);
+    return replica.scope(scope).filter(this::isVisible);
   }
 
   @Override
   public Optional<ScopeView> scopeOf(DocumentId document) {
-    return replica.scopeOf(document).filter(this::shows);
+    return replica.scopeOf(document).filter(this::isVisible);
   }
 
   @Override
   public Optional<Flow> flow() {
-    Direction way = selection.direction();
-    return Optional.of(Flow.of(way != Direction.PUSH, way != Direction.PULL));
+    Direction direction = selection.direction();
+    return Optional.of(Flow.of(direction != Direction.PUSH, direction != Direction.PULL));
   }
 
   @Override

@@ -34,7 +34,7 @@ public record Selection(boolean isAll, Set<ScopeId> scopes, Direction direction)
   }
 
   /** Returns the union of the two selections, with the direction of this selection. */
-  public Selection and(Selection other) {
+  public Selection union(Selection other) {
     if (isAll || other.isAll) {
       return ALL.with(direction);
     }

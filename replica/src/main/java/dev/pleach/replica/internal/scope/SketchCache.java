@@ -20,10 +20,10 @@ final class SketchCache {
   static final int SKETCHES_MAX = 256;
 
   /** The number of documents up to which a scope retains no sketch. */
-  static final int DOCUMENTS_FEW = 100;
+  static final int SMALL_SCOPE_DOCUMENTS = 100;
 
-  private final Map<ScopeId, ScopeTally> cached = new LinkedHashMap<>(16, 0.75f, true);
-  private Optional<Scan> last = Optional.empty();
+  private final Map<ScopeId, ScopeSummary> cached = new LinkedHashMap<>(16, 0.75f, true);
+  private Optional<Scan> lastScan = Optional.empty();
 
   private record Scan(ScopeId scope, Sum128 digest, Symbols symbols) {}
 
@@ -31,34 +31,35 @@ final class SketchCache {
    * Records that a scope's sketch was built or used, and evicts the least recently used sketch if
    * there are too many.
    */
-  void used(JoinedScope scope, ScopeTally tally) {
-    if (tally.documents() <= DOCUMENTS_FEW) {
-      tally.dropSketch();
+  void markUsed(JoinedScope scope, ScopeSummary summary) {
+    if (summary.documents() <= SMALL_SCOPE_DOCUMENTS) {
+      summary.dropSketch();
       cached.remove(scope.id());
       return;
     }
-    cached.put(scope.id(), tally);
+    cached.put(scope.id(), summary);
     if (cached.size() > SKETCHES_MAX) {
-      Iterator<ScopeTally> oldest = cached.values().iterator();
+      Iterator<ScopeSummary> oldest = cached.values().iterator();
       oldest.next().dropSketch();
       oldest.remove();
     }
   }
 
-  void forget(ScopeId scope) {
+  void evict(ScopeId scope) {
     cached.remove(scope);
-    last = last.filter(scan -> !scan.scope().equals(scope));
+    lastScan = lastScan.filter(scan -> !scan.scope().equals(scope));
   }
 
   /** Returns symbols beyond the cached ones, and reuses the last scan if it contains them. */
-  Symbols beyond(JoinedScope scope, int from, int count, Supplier<Symbols> scan) {
+  Symbols uncachedSymbols(JoinedScope scope, int from, int count, Supplier<Symbols> scan) {
     Optional<Symbols> known =
-        last.filter(old -> old.scope().equals(scope.id()) && old.digest().equals(scope.digest()))
+        lastScan
+            .filter(old -> old.scope().equals(scope.id()) && old.digest().equals(scope.digest()))
             .map(Scan::symbols)
             .filter(old -> old.from() <= from && old.end() >= from + count);
     Symbols symbols = known.orElseGet(scan);
     if (known.isEmpty()) {
-      last = Optional.of(new Scan(scope.id(), scope.digest(), symbols));
+      lastScan = Optional.of(new Scan(scope.id(), scope.digest(), symbols));
     }
     return symbols.run(from, count);
   }

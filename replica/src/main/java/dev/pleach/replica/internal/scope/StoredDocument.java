@@ -21,43 +21,43 @@ import java.util.function.Function;
 public final class StoredDocument implements DocumentView {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
+  private final KeptVouchers signedDescendants;
   private final DocumentId id;
   private final DocumentRows.Entry entry;
-  private final Function<CorruptDataException, RuntimeException> unreadable;
+  private final Function<CorruptDataException, RuntimeException> onCorruption;
 
   /**
    * The most recently read block. It is cached because a block's header is requested before the
    * block is sent.
    */
-  private Optional<SignedBlock> last = Optional.empty();
+  private Optional<SignedBlock> lastBlock = Optional.empty();
 
   /** Creates a view that propagates the store's exception if a block cannot be read. */
   public StoredDocument(
       Store store,
       DocumentRows rows,
-      KeptVouchers vouchers,
+      KeptVouchers signedDescendants,
       DocumentId id,
       DocumentRows.Entry entry) {
-    this(store, rows, vouchers, id, entry, e -> e);
+    this(store, rows, signedDescendants, id, entry, e -> e);
   }
 
   /**
    * Creates a view for sync sessions.
    *
-   * @param unreadable returns the exception to throw if the store has corrupt data
+   * @param onCorruption returns the exception to throw if the store has corrupt data
    */
   StoredDocument(
       Store store,
       DocumentRows rows,
-      KeptVouchers vouchers,
+      KeptVouchers signedDescendants,
       DocumentId id,
       DocumentRows.Entry entry,
-      Function<CorruptDataException, RuntimeException> unreadable) {
-    this.unreadable = unreadable;
+      Function<CorruptDataException, RuntimeException> onCorruption) {
+    this.onCorruption = onCorruption;
     this.store = store;
     this.rows = rows;
-    this.vouchers = vouchers;
+    this.signedDescendants = signedDescendants;
     this.id = id;
     this.entry = entry;
   }
@@ -96,7 +96,7 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public boolean known(Cid cid) {
-    return block(cid).isPresent() && !vouchers.contains(cid);
+    return block(cid).isPresent() && !signedDescendants.contains(cid);
   }
 
   @Override
@@ -106,36 +106,38 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public List<Cid> vouchers(Cid cid) {
-    if (!vouchers.mayBeAny()) {
+    if (!signedDescendants.mayBeAny()) {
       return List.of();
     }
     Optional<SignedBlock> end = block(cid).filter(signed -> signed.signature().isEmpty());
-    if (end.isEmpty() || vouchers.contains(cid)) {
+    if (end.isEmpty() || signedDescendants.contains(cid)) {
       return List.of();
     }
     Block block = end.get().block();
-    boolean goesOn =
+    boolean hasSuccessor =
         at(block.author(), block.seq() + 1).stream()
             .flatMap(next -> block(next).stream())
             .anyMatch(next -> next.block().back().equals(Optional.of(cid)));
-    return goesOn
+    return hasSuccessor
         ? List.of()
-        : vouchers.search(this::block).of(block).stream().map(one -> one.block().cid()).toList();
+        : signedDescendants.search(this::block).of(block).stream()
+            .map(one -> one.block().cid())
+            .toList();
   }
 
   @Override
   public Optional<SignedBlock> block(Cid cid) {
-    if (last.isPresent() && last.get().block().cid().equals(cid)) {
-      return last;
+    if (lastBlock.isPresent() && lastBlock.get().block().cid().equals(cid)) {
+      return lastBlock;
     }
     try {
-      last =
+      lastBlock =
           rows.packs()
               .find(store.blocks(), id, cid)
               .filter(signed -> signed.block().document().equals(id));
-      return last;
+      return lastBlock;
     } catch (CorruptDataException e) {
-      throw unreadable.apply(e);
+      throw onCorruption.apply(e);
     }
   }
 }

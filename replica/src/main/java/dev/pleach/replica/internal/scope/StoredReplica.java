@@ -40,14 +40,14 @@ import java.util.function.BooleanSupplier;
 public final class StoredReplica implements ReplicaView {
   private final Store store;
   private final DocumentRows rows;
-  private final MovedDocuments moved;
+  private final MovedDocuments changeLog;
   private final LastAgreements agreements = new LastAgreements();
-  private final KeptVouchers vouchers;
-  private final Damage damage;
-  private final Erased erased;
+  private final KeptVouchers signedDescendants;
+  private final Damage corruption;
+  private final Erased tombstones;
 
   private final SketchCache sketches = new SketchCache();
-  private final KeptTallies tallies = new KeptTallies();
+  private final ScopeSummaryStore summaries = new ScopeSummaryStore();
   private final SortedMap<ScopeId, JoinedScope> joined = new TreeMap<>();
   private final List<JoinedScope> sketchDue = new ArrayList<>();
   private final Scopes memberships;
@@ -65,21 +65,21 @@ public final class StoredReplica implements ReplicaView {
       LocalStore local, Scopes memberships, ReplicaEvents events, BooleanSupplier isInDoubt) {
     this.store = local.store();
     this.rows = local.rows();
-    this.moved = new MovedDocuments(store.indexes());
-    this.vouchers = local.vouchers();
-    this.damage = local.damage();
-    this.erased = local.erased();
+    this.changeLog = new MovedDocuments(store.indexes());
+    this.signedDescendants = local.vouchers();
+    this.corruption = local.damage();
+    this.tombstones = local.erased();
     this.memberships = memberships;
     this.events = events;
     this.isInDoubt = isInDoubt;
-    events.listen(new HideDamaged());
+    events.listen(new CorruptDocumentFilter());
   }
 
   /** Excludes corrupt documents from their scopes until they are repaired. */
-  private final class HideDamaged implements ReplicaEvents.Listener {
+  private final class CorruptDocumentFilter implements ReplicaEvents.Listener {
     @Override
     public void damaged(ScopeId id, DocumentId document) {
-      Optional.ofNullable(joined.get(id)).ifPresent(scope -> scope.hide(document));
+      Optional.ofNullable(joined.get(id)).ifPresent(scope -> scope.exclude(document));
     }
 
     @Override
@@ -87,7 +87,7 @@ public final class StoredReplica implements ReplicaView {
       JoinedScope scope =
           change.cause() == ChangeCause.REPAIRED ? joined.get(change.scope()) : null;
       if (scope != null) {
-        scope.show(change.document());
+        scope.include(change.document());
       }
     }
   }
@@ -97,36 +97,36 @@ public final class StoredReplica implements ReplicaView {
     return events;
   }
 
-  private long now() {
+  private long commitSequence() {
     return StoreTime.read(store.indexes()).now();
   }
 
   /** Returns true if some scope is not visible to every peer. */
   boolean isRestricted() {
-    return closed > 0;
+    return privateScopeCount > 0;
   }
 
-  boolean isOffered(ScopeId scope, PublicKey peer) {
+  boolean isVisibleTo(ScopeId scope, PublicKey peer) {
     return memberships.access(scope).isVisibleTo(peer);
   }
 
   /** Loads the stored agreements with peers, the corrupt documents and the scope summaries. */
   public void resume() {
     agreements.resume(store);
-    damage.resume();
-    tallies.resume(store, now());
+    corruption.resume();
+    summaries.resume(store, commitSequence());
   }
 
   /**
    * Returns the records that let the next start avoid scanning every document. They must be written
    * last, when no document changes any more.
    */
-  public List<StateRecord> tallies() {
-    long now = now();
-    return damage.isAny()
+  public List<StateRecord> summaryRecords() {
+    long now = commitSequence();
+    return corruption.isAny()
         ? List.of()
         : joined.values().stream()
-            .map(scope -> KeptTallies.record(scope.id(), now, scope.kept()))
+            .map(scope -> ScopeSummaryStore.record(scope.id(), now, scope.savedSummary()))
             .toList();
   }
 
@@ -134,12 +134,12 @@ public final class StoredReplica implements ReplicaView {
     return rows;
   }
 
-  public Damage damage() {
-    return damage;
+  public Damage corruption() {
+    return corruption;
   }
 
-  public Erased erased() {
-    return erased;
+  public Erased tombstones() {
+    return tombstones;
   }
 
   /**
@@ -147,7 +147,7 @@ public final class StoredReplica implements ReplicaView {
    * later.
    */
   public List<PeerId> agreedSince(ScopeId scope, long time) {
-    return agreements.since(scope, time).stream().map(PeerId::new).toList();
+    return agreements.peersAgreedSince(scope, time).stream().map(PeerId::new).toList();
   }
 
   /**
@@ -163,9 +163,9 @@ public final class StoredReplica implements ReplicaView {
    *
    * @param isSent false if the reason is that this scope is not sent to the peer
    */
-  public void agreed(PeerId peer, ScopeId scope, boolean isSent) {
+  public void recordAgreement(PeerId peer, ScopeId scope, boolean isSent) {
     if (isSent && !isInDoubt.getAsBoolean()) {
-      agreements.agreed(peer.key(), scope, now());
+      agreements.recordAgreement(peer.key(), scope, commitSequence());
       events.tell(any -> any.held(peer, scope));
     }
     events.tell(any -> any.agreed(scope));
@@ -175,26 +175,26 @@ public final class StoredReplica implements ReplicaView {
    * Returns the number of documents that have changed since a peer and this replica last had the
    * same data in their scopes, up to {@link Replicator#BEHIND_MAX}.
    */
-  public long movedSinceAgreed(PublicKey peer, Selection selection) {
+  public long changedSinceAgreed(PublicKey peer, Selection selection) {
     int count = 0;
     for (ScopeId scope : joined.keySet()) {
       int left = Replicator.BEHIND_MAX - count;
       if (selection.covers(scope) && selection.direction() != Direction.PULL && left > 0) {
         Position agreed =
             agreements.find(peer, scope).map(MovedDocuments::after).orElse(Position.START);
-        count += moved.changes(scope, agreed, left).documents().size();
+        count += changeLog.changes(scope, agreed, left).documents().size();
       }
     }
     return count;
   }
 
   /** Returns and clears the agreement records that must be written with the next batch. */
-  public List<StateRecord> takeUnwritten() {
-    return agreements.takeUnwritten();
+  public List<StateRecord> drainUnwritten() {
+    return agreements.drainUnwritten();
   }
 
   /** The number of scopes that belong to private databases. */
-  private int closed;
+  private int privateScopeCount;
 
   /**
    * Starts to offer a scope. Unless its summary was stored, the summary is built by scanning its
@@ -210,7 +210,7 @@ public final class StoredReplica implements ReplicaView {
    */
   public void join(ScopeId id, ScopeMembership membership) {
     if (!joined.containsKey(id)) {
-      closed += membership.closedDatabase().isPresent() ? 1 : 0;
+      privateScopeCount += membership.closedDatabase().isPresent() ? 1 : 0;
       if (membership.isMemberLog()) {
         memberLogs.add(id);
       }
@@ -219,29 +219,29 @@ public final class StoredReplica implements ReplicaView {
           new JoinedScope(
               store,
               rows,
-              vouchers,
-              damage,
-              erased,
+              signedDescendants,
+              corruption,
+              tombstones,
               sketches,
               id,
               membership.secret(),
-              tallies.take(id)));
+              summaries.take(id)));
     }
   }
 
   public void leave(ScopeId id) {
     joined.remove(id);
-    sketches.forget(id);
+    sketches.evict(id);
   }
 
   /**
-   * Records that the heads of a document have changed. Call {@link #allMoved} after the last
+   * Records that the heads of a document have changed. Call {@link #onBatchRecorded} after the last
    * document of a batch.
    */
-  public void moved(ScopeId id, DocumentId document, Frontier before, Frontier after) {
+  public void onHeadsChanged(ScopeId id, DocumentId document, Frontier before, Frontier after) {
     JoinedScope scope = joined.get(id);
     if (scope != null) {
-      scope.moved(document, before, after);
+      scope.onHeadsChanged(document, before, after);
       if (scope.isSketchDue()) {
         sketchDue.add(scope);
       }
@@ -252,7 +252,7 @@ public final class StoredReplica implements ReplicaView {
    * Builds the sketches that are due. Call this after all changes of a batch are recorded, when the
    * store may be scanned again.
    */
-  public void allMoved() {
+  public void onBatchRecorded() {
     sketchDue.forEach(JoinedScope::sketch);
     sketchDue.clear();
   }

@@ -14,10 +14,10 @@ import net.jqwik.api.Property;
 /** Tests that {@link ReadAhead} returns the same ids as the store, with few scans. */
 class ReadAheadTest {
   private final TreeSet<DocumentId> ids = new TreeSet<>();
-  private final ReadAhead ahead = new ReadAhead(this::counted);
+  private final ReadAhead readAhead = new ReadAhead(this::countingRead);
   private int scans;
 
-  private List<DocumentId> counted(byte[] from, int size) {
+  private List<DocumentId> countingRead(byte[] from, int size) {
     scans++;
     return read(from, size);
   }
@@ -35,11 +35,11 @@ class ReadAheadTest {
       random.nextBytes(id);
       ids.add(DocumentId.of(id));
     }
-    ahead.forget();
+    readAhead.invalidate();
   }
 
   @Property(tries = 50)
-  void read_inAnyOrder_givesWhatTheStoreGives(@ForAll long seed) {
+  void read_inAnyOrder_returnsSameIdsAsStore(@ForAll long seed) {
     Random random = new Random(seed);
     add(random, random.nextInt(300));
     int at = 0;
@@ -47,7 +47,7 @@ class ReadAheadTest {
       at = random.nextInt(20) == 0 ? random.nextInt(256) : (at + random.nextInt(3)) % 256;
       byte[] from = {(byte) at};
       int size = random.nextInt(5) == 0 ? 1 + random.nextInt(300) : 4;
-      assertThat(ahead.read(from, size)).isEqualTo(read(from, size));
+      assertThat(readAhead.read(from, size)).isEqualTo(read(from, size));
       if (random.nextInt(40) == 0) {
         add(random, 20);
       }
@@ -55,10 +55,10 @@ class ReadAheadTest {
   }
 
   @Example
-  void read_ofOneAfterTheOther_beginsFewScans() {
+  void read_consecutiveIds_startsFewScans() {
     add(new Random(1), 2_000);
 
-    ids.forEach(id -> assertThat(ahead.read(id.bytes(), 4)).startsWith(id));
+    ids.forEach(id -> assertThat(readAhead.read(id.bytes(), 4)).startsWith(id));
 
     assertThat(scans).isLessThan(20);
   }

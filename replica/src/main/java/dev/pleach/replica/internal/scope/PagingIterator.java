@@ -11,7 +11,7 @@ import java.util.function.Function;
  * Iterates over an ordered index page by page, so that no iterator of the store stays open. The
  * first page is short, because most callers need only one document.
  */
-final class Pages<T> implements Iterator<T> {
+final class PagingIterator<T> implements Iterator<T> {
   private static final int SIZE_FIRST = 4;
   private static final int SIZE_MAX = 1_024;
 
@@ -21,26 +21,26 @@ final class Pages<T> implements Iterator<T> {
   }
 
   private final Reader reader;
-  private final Function<DocumentId, T> item;
+  private final Function<DocumentId, T> mapper;
   private int size = SIZE_FIRST;
   private List<DocumentId> page;
-  private int at;
+  private int index;
 
-  Pages(byte[] from, Reader reader, Function<DocumentId, T> item) {
+  PagingIterator(byte[] from, Reader reader, Function<DocumentId, T> mapper) {
     this.reader = reader;
-    this.item = item;
+    this.mapper = mapper;
     this.page = reader.read(from, size);
   }
 
   @Override
   public boolean hasNext() {
-    if (at == size) {
+    if (index == size) {
       byte[] from = after(page.get(size - 1));
       size = Math.min(SIZE_MAX, 4 * size);
       page = reader.read(from, size);
-      at = 0;
+      index = 0;
     }
-    return at < page.size();
+    return index < page.size();
   }
 
   @Override
@@ -48,7 +48,7 @@ final class Pages<T> implements Iterator<T> {
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
-    return item.apply(page.get(at++));
+    return mapper.apply(page.get(index++));
   }
 
   /** Returns the smallest key that is greater than an id: the id followed by a zero byte. */

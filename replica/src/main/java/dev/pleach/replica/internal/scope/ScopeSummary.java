@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Maintains the document count, the digest and the sketch of a scope as the heads of its documents
  * change. The sketch needs 128 KiB. It can be dropped, and rebuilt by a scan.
  */
-final class ScopeTally {
+final class ScopeSummary {
   private final ScopeSecret secret;
 
   /** Created lazily, because most scopes on a node with very many scopes never change. */
@@ -29,8 +29,8 @@ final class ScopeTally {
   private Optional<Sketch> sketch;
 
   /** Creates the summary of an empty scope. */
-  ScopeTally(ScopeSecret secret) {
-    this(secret, KeptTallies.Tally.NONE);
+  ScopeSummary(ScopeSecret secret) {
+    this(secret, ScopeSummaryStore.SavedSummary.NONE);
     sketch = Optional.of(emptySketch());
   }
 
@@ -38,20 +38,22 @@ final class ScopeTally {
    * The number of documents at which a scan takes some milliseconds. The sketch of such a scope is
    * retained.
    */
-  static final int DOCUMENTS_MANY = 1_000;
+  static final int LARGE_SCOPE_DOCUMENTS = 1_000;
 
   /** Creates a summary from stored values. */
-  ScopeTally(ScopeSecret secret, KeptTallies.Tally kept) {
+  ScopeSummary(ScopeSecret secret, ScopeSummaryStore.SavedSummary saved) {
     this.secret = secret;
-    documents = kept.documents();
-    digest = kept.digest();
-    sketch = kept.sketch().map(symbols -> new Sketch(key(), symbols));
+    documents = saved.documents();
+    digest = saved.digest();
+    sketch = saved.sketch().map(symbols -> new Sketch(key(), symbols));
   }
 
   /** Returns the values that let the next start avoid scanning every document. */
-  KeptTallies.Tally kept() {
-    return new KeptTallies.Tally(
-        documents, digest, sketch.filter(s -> documents >= DOCUMENTS_MANY).map(Sketch::symbols));
+  ScopeSummaryStore.SavedSummary toSaved() {
+    return new ScopeSummaryStore.SavedSummary(
+        documents,
+        digest,
+        sketch.filter(s -> documents >= LARGE_SCOPE_DOCUMENTS).map(Sketch::symbols));
   }
 
   private Sketch emptySketch() {
@@ -78,11 +80,11 @@ final class ScopeTally {
   }
 
   /** Rebuilds the sketch. */
-  Sketch newSketch(Iterable<DocumentState> all) {
-    Sketch made = emptySketch();
-    all.forEach(state -> made.add(ScopeSketches.item(state)));
-    sketch = Optional.of(made);
-    return made;
+  Sketch rebuildSketch(Iterable<DocumentState> all) {
+    Sketch rebuilt = emptySketch();
+    all.forEach(state -> rebuilt.add(ScopeSketches.item(state)));
+    sketch = Optional.of(rebuilt);
+    return rebuilt;
   }
 
   SketchKey key() {
@@ -96,18 +98,18 @@ final class ScopeTally {
     return hash;
   }
 
-  void moved(DocumentId document, Frontier before, Frontier after) {
+  void onHeadsChanged(DocumentId document, Frontier before, Frontier after) {
     if (!before.isEmpty()) {
       DocumentState old = DocumentState.of(document, before);
       documents--;
       digest = digest.minus(hash().of(old));
-      sketch.ifPresent(kept -> kept.remove(ScopeSketches.item(old)));
+      sketch.ifPresent(saved -> saved.remove(ScopeSketches.item(old)));
     }
     if (!after.isEmpty()) {
       DocumentState state = DocumentState.of(document, after);
       documents++;
       digest = digest.plus(hash().of(state));
-      sketch.ifPresent(kept -> kept.add(ScopeSketches.item(state)));
+      sketch.ifPresent(saved -> saved.add(ScopeSketches.item(state)));
     }
   }
 }

@@ -25,25 +25,25 @@ import java.util.Optional;
  * many documents, the symbols of its sketch in wire format. A record is valid only at that commit
  * sequence number, and is deleted as soon as it is read.
  */
-final class KeptTallies {
+final class ScopeSummaryStore {
   private static final String RECORD = StoreSchema.Records.SCOPE_SUMMARIES;
 
-  private final Map<ScopeId, Tally> kept = new HashMap<>();
+  private final Map<ScopeId, SavedSummary> loaded = new HashMap<>();
 
-  private static final int SUMS = 2 * Long.BYTES + Sum128.BYTES;
+  private static final int HEADER_BYTES = 2 * Long.BYTES + Sum128.BYTES;
 
   /**
    * The stored summary of one scope. It includes the sketch only if the sketch is slow to build.
    */
-  record Tally(long documents, Sum128 digest, Optional<Symbols> sketch) {
-    static final Tally NONE = new Tally(0, Sum128.ZERO, Optional.empty());
+  record SavedSummary(long documents, Sum128 digest, Optional<Symbols> sketch) {
+    static final SavedSummary NONE = new SavedSummary(0, Sum128.ZERO, Optional.empty());
   }
 
   /**
    * Loads the stored summaries if no document has changed since they were written, and deletes
    * their records.
    */
-  void resume(Store store, long now) {
+  void resume(Store store, long commitSequence) {
     List<StateRecord> read = new ArrayList<>();
     store
         .states()
@@ -51,8 +51,9 @@ final class KeptTallies {
             RECORD,
             (name, value) -> {
               read.add(StateRecord.delete(name));
-              if (value.length >= SUMS && ByteBuffer.wrap(value).getLong() == now) {
-                kept.put(ScopeId.parse(name.substring(RECORD.length())), read(value));
+              if (value.length >= HEADER_BYTES
+                  && ByteBuffer.wrap(value).getLong() == commitSequence) {
+                loaded.put(ScopeId.parse(name.substring(RECORD.length())), read(value));
               }
             });
     if (!read.isEmpty()) {
@@ -60,31 +61,31 @@ final class KeptTallies {
     }
   }
 
-  private static Tally read(byte[] value) {
-    ByteBuffer in = ByteBuffer.wrap(value, Long.BYTES, SUMS - Long.BYTES);
+  private static SavedSummary read(byte[] value) {
+    ByteBuffer in = ByteBuffer.wrap(value, Long.BYTES, HEADER_BYTES - Long.BYTES);
     long documents = in.getLong();
     Sum128 digest = new Sum128(in.getLong(), in.getLong());
-    byte[] symbols = Arrays.copyOfRange(value, SUMS, value.length);
+    byte[] symbols = Arrays.copyOfRange(value, HEADER_BYTES, value.length);
     Optional<Symbols> sketch =
         symbols.length == 0
             ? Optional.empty()
             : Symbols.parse(SketchKind.DOCUMENTS, 0, documents, symbols);
-    return new Tally(documents, digest, sketch);
+    return new SavedSummary(documents, digest, sketch);
   }
 
   /** Removes and returns the loaded summary of a scope. */
-  Optional<Tally> take(ScopeId scope) {
-    return Optional.ofNullable(kept.remove(scope));
+  Optional<SavedSummary> take(ScopeId scope) {
+    return Optional.ofNullable(loaded.remove(scope));
   }
 
-  static StateRecord record(ScopeId scope, long now, Tally tally) {
+  static StateRecord record(ScopeId scope, long commitSequence, SavedSummary summary) {
     byte[] symbols =
-        tally.sketch().map(sketch -> sketch.bytes(tally.documents())).orElse(new byte[0]);
+        summary.sketch().map(sketch -> sketch.bytes(summary.documents())).orElse(new byte[0]);
     byte[] value =
-        ByteBuffer.allocate(SUMS + symbols.length)
-            .putLong(now)
-            .putLong(tally.documents())
-            .put(tally.digest().bytes())
+        ByteBuffer.allocate(HEADER_BYTES + symbols.length)
+            .putLong(commitSequence)
+            .putLong(summary.documents())
+            .put(summary.digest().bytes())
             .put(symbols)
             .array();
     return StateRecord.put(RECORD + scope.hex(), value);
