@@ -230,7 +230,8 @@ public final class Archives {
       hasNewChunks |= !newChunks.isEmpty();
     }
     if (hasNewChunks) {
-      engineCalls.run(() -> engine.events().tell(ReplicaEvents.Listener::chunksRestored));
+      engineCalls.run(
+          () -> engine.events().notifyListeners(ReplicaEvents.Listener::chunksRestored));
     }
   }
 }

@@ -6,7 +6,7 @@ import dev.pleach.dag.ScopeId;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.engine.Engine;
 import dev.pleach.replica.internal.erasure.ErasureWriter;
-import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.Tombstones;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -42,12 +42,12 @@ import java.util.function.Function;
 public final class Erasures {
   private final EngineExecutor executor;
   private final Engine engine;
-  private final Erased tombstones;
+  private final Tombstones tombstones;
 
   Erasures(EngineExecutor executor, Engine engine) {
     this.executor = executor;
     this.engine = engine;
-    this.tombstones = engine.localStore().erased();
+    this.tombstones = engine.localStore().tombstones();
   }
 
   /**
@@ -160,10 +160,10 @@ public final class Erasures {
    */
   public int timesErased(DocumentName originalName) {
     int times = 0;
-    DocumentName incarnation = tombstones.life(originalName);
+    DocumentName incarnation = tombstones.currentIncarnation(originalName);
     for (DocumentName name = originalName;
         !name.equals(incarnation);
-        name = Erased.nextLife(name)) {
+        name = Tombstones.nextIncarnation(name)) {
       times++;
     }
     return times;

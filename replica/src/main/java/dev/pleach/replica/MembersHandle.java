@@ -66,7 +66,8 @@ public final class MembersHandle {
    */
   public CompletionStage<ReadAccess> readAccess() {
     return executor.call(
-        () -> engine.memberLog(database).readAccess(engine.localStore().erased()::isWhole));
+        () ->
+            engine.memberLog(database).readAccess(engine.localStore().tombstones()::isScopeErased));
   }
 
   /**

@@ -68,7 +68,7 @@ public final class Replica implements AutoCloseable {
     this.executor = new EngineExecutor(providedPorts.scheduler(), providedPorts.ticker());
     this.ports = providedPorts.with(problems.reportingFailures(providedPorts.store()), executor);
     this.engine = new Engine(ports, executor, options);
-    engine.events().listen(problems);
+    engine.events().addListener(problems);
     executor.failure().thenAccept(this::stop);
   }
 
@@ -186,7 +186,7 @@ public final class Replica implements AutoCloseable {
    * merged.
    */
   public void watchScopes(Consumer<ScopeMembership> listener) {
-    engine.events().listen(new ScopeCommitNotifier(engine.scopes(), listener));
+    engine.events().addListener(new ScopeCommitNotifier(engine.scopes(), listener));
   }
 
   /**

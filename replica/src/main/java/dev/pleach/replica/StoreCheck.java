@@ -15,10 +15,10 @@ import dev.pleach.port.Store;
 import dev.pleach.port.StoreException;
 import dev.pleach.port.StoredBlock;
 import dev.pleach.replica.internal.chunk.ChunkTable;
+import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.KeptVouchers;
-import dev.pleach.replica.internal.store.MovedDocuments;
-import dev.pleach.replica.internal.store.Packed;
+import dev.pleach.replica.internal.store.PackIndex;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -44,8 +44,8 @@ public final class StoreCheck {
 
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers signatureBlocks;
-  private final MovedDocuments changeLog;
+  private final StoredSignatureBlocks signatureBlocks;
+  private final ChangeLog changeLog;
   private final LongConsumer progress;
   private final List<String> findings = new ArrayList<>();
   private long findingCount;
@@ -78,8 +78,8 @@ public final class StoreCheck {
   private StoreCheck(Store store, LongConsumer progress) {
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
-    this.signatureBlocks = new KeptVouchers(rows);
-    this.changeLog = new MovedDocuments(store.indexes());
+    this.signatureBlocks = new StoredSignatureBlocks(rows);
+    this.changeLog = new ChangeLog(store.indexes());
     this.progress = progress;
   }
 
@@ -126,7 +126,7 @@ public final class StoreCheck {
             addFinding("document " + document + " is not listed in the change log");
           }
         });
-    rows.forEachMember(
+    rows.forEachScopeDocument(
         (scope, document) -> {
           if (rows.entry(document).filter(entry -> entry.name().scope().equals(scope)).isEmpty()) {
             addFinding(
@@ -160,7 +160,7 @@ public final class StoreCheck {
     } else if (!name.get().documentId().equals(document)) {
       addFinding(
           "document " + document + " is recorded under the name of " + name.get().documentId());
-    } else if (!rows.isMember(name.get().scope(), document)) {
+    } else if (!rows.isInScope(name.get().scope(), document)) {
       addFinding("document " + document + " is not listed in its scope " + name.get().scope());
     }
   }
@@ -188,8 +188,8 @@ public final class StoreCheck {
       return;
     }
     boolean isListed =
-        rows.isLoose(block.document(), block.tip())
-            || rows.packs().of(block.document()).has(block.cid());
+        rows.isUnpacked(block.document(), block.tip())
+            || rows.packs().indexOf(block.document()).contains(block.cid());
     if (isListed == signatureBlocks.contains(block.cid())) {
       addFinding("block " + block.cid() + " is in no index");
     }
@@ -210,8 +210,8 @@ public final class StoreCheck {
    * blocks' bytes when the pack was read.
    */
   private void checkPacks(DocumentId document) {
-    Packed packIndex = rows.packs().of(document);
-    if (!packIndex.isWhole()) {
+    PackIndex packIndex = rows.packs().indexOf(document);
+    if (!packIndex.isIntact()) {
       addFinding("document " + document + " has a pack of blocks that cannot be read");
     }
     packIndex.forEach(
@@ -277,7 +277,7 @@ public final class StoreCheck {
       boolean isAuthenticated =
           signed.signature().isPresent()
               || block.author().equals(authenticated.get(block.cid()))
-              || !signatureBlocks.search(store.blocks()::get).of(block).isEmpty();
+              || !signatureBlocks.finder(store.blocks()::get).findChain(block).isEmpty();
       if (!isAuthenticated) {
         addFinding("block " + block.cid() + " is covered by no signature");
       }

@@ -13,7 +13,7 @@ import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.List;
@@ -36,14 +36,14 @@ import java.util.function.Predicate;
 public final class StoreExport {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers signatureBlocks;
+  private final StoredSignatureBlocks signatureBlocks;
   private final ChunkTable chunks;
   private final Predicate<ScopeId> scopes;
 
   private StoreExport(Store store, Predicate<ScopeId> scopes) {
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
-    this.signatureBlocks = new KeptVouchers(rows);
+    this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.chunks = new ChunkTable(store);
     this.scopes = scopes;
   }

@@ -29,10 +29,10 @@ import dev.pleach.replica.internal.intake.RejectionCache;
 import dev.pleach.replica.internal.intake.UnsignedBlockBuffer;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.store.BlockReader;
-import dev.pleach.replica.internal.store.Damage;
+import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.Erased;
-import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -55,9 +55,9 @@ import java.util.TreeMap;
 public final class StoreImport {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers signatureBlocks;
-  private final Damage corruption;
-  private final Erased tombstones;
+  private final StoredSignatureBlocks signatureBlocks;
+  private final CorruptionTracker corruption;
+  private final Tombstones tombstones;
   private final TransferProgress progress;
   private final PeerId sender;
   private final OrphanBuffer orphans;
@@ -87,12 +87,12 @@ public final class StoreImport {
     ReplicaOptions options = ReplicaOptions.defaults();
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
-    this.signatureBlocks = new KeptVouchers(rows);
+    this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.progress = progress;
     this.sender = self;
     this.orphans = new OrphanBuffer(options);
-    this.corruption = new Damage(store, rows);
-    this.tombstones = new Erased(store);
+    this.corruption = new CorruptionTracker(store, rows);
+    this.tombstones = new Tombstones(store);
     this.blocks = new BlockReader(store, rows, signatureBlocks, corruption);
     this.awaitingSignature = UnsignedBlockBuffer.forSingleSource(options, blocks::contains);
     this.bufferedSignatures =
@@ -211,8 +211,8 @@ public final class StoreImport {
   private void repair(DocumentId document, List<SignedBlock> blocks) {
     Set<Cid> authentic =
         BlockAuthenticator.authenticate(blocks, bufferedSignatures::isAuthenticated);
-    corruption.survey(List.of(document));
-    corruption.mend(document, blocks, authentic);
+    corruption.check(List.of(document));
+    corruption.repair(document, blocks, authentic);
   }
 
   private void importList(List<BlockRun> list) {
@@ -254,11 +254,11 @@ public final class StoreImport {
   }
 
   private void validate(WriteBatch writeBatch, DocumentName name, List<SignedBlock> blocks) {
-    if (tombstones.isGone(name.scope(), name.documentId())) {
+    if (tombstones.isErased(name.scope(), name.documentId())) {
       skipped += blocks.size();
       return;
     }
-    if (!rows.packs().of(name.documentId()).isWhole()) {
+    if (!rows.packs().indexOf(name.documentId()).isIntact()) {
       unreadable.computeIfAbsent(name.documentId(), any -> new ArrayList<>()).addAll(blocks);
       skipped += blocks.size();
       return;

@@ -8,7 +8,7 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.migration.ExcludedBlockMigration;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 
 /**
  * Writes trusted blocks to a store without validating them, such as the generated histories of a
@@ -22,7 +22,7 @@ public final class StoreLoader {
 
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers signatureBlocks;
+  private final StoredSignatureBlocks signatureBlocks;
   private WriteBatch writeBatch;
 
   /** Creates a loader with no pending blocks. */
@@ -30,7 +30,7 @@ public final class StoreLoader {
     this.store = store;
     ExcludedBlockMigration.migrate(store);
     this.rows = new DocumentRows(store.indexes());
-    this.signatureBlocks = new KeptVouchers(rows);
+    this.signatureBlocks = new StoredSignatureBlocks(rows);
     this.writeBatch = newWriteBatch();
   }
 

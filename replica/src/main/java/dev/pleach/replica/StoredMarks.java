@@ -18,7 +18,7 @@ public final class StoredMarks {
    * row is not such a marker.
    */
   public static Optional<Cid> kept(String index, byte[] key) {
-    return index.equals(DocumentRows.OUT)
+    return index.equals(DocumentRows.SIGNATURE_BLOCKS)
         ? Optional.of(Cid.ofBlock(Digest.of(key)))
         : Optional.empty();
   }

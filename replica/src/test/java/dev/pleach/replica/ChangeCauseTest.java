@@ -101,8 +101,8 @@ class ChangeCauseTest {
         .replica
         .engine
         .localStore()
-        .damage()
-        .suspect(id, new CorruptDataException("the test has corrupted a block"));
+        .corruption()
+        .reportSuspect(id, new CorruptDataException("the test has corrupted a block"));
     device.scheduler.runUntilIdle();
 
     device.receive(sender, "a");

@@ -260,7 +260,7 @@ class ReplicaTest {
     DocumentId document = Histories.NAME.documentId();
     DocumentRows rows = new DocumentRows(store.indexes());
     DocumentRows.Entry entry = rows.entry(document).orElseThrow();
-    IndexRow member = DocumentRows.putScopeMember(Histories.NAME.scope(), document);
+    IndexRow member = DocumentRows.putScopeDocument(Histories.NAME.scope(), document);
 
     store.commit(
         new Batch(

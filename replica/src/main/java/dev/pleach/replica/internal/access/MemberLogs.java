@@ -53,7 +53,11 @@ public final class MemberLogs {
         database,
         id ->
             new LocalMemberLog(
-                id, ports, author, blocks, () -> events.tell(any -> any.memberLogLoaded(id))));
+                id,
+                ports,
+                author,
+                blocks,
+                () -> events.notifyListeners(any -> any.memberLogLoaded(id))));
   }
 
   /** Returns the databases whose logs have been loaded. */

@@ -181,10 +181,12 @@ public final class ArchiveImporter implements AutoCloseable {
   }
 
   private boolean deferIfCorrupt(BlockRun run) {
-    if (local.rows().packs().of(run.document()).isWhole()) {
+    if (local.rows().packs().indexOf(run.document()).isIntact()) {
       return false;
     }
-    local.damage().suspect(run.document(), new CorruptDataException("a pack is unreadable"));
+    local
+        .corruption()
+        .reportSuspect(run.document(), new CorruptDataException("a pack is unreadable"));
     unreadable.computeIfAbsent(run.name(), any -> new ArrayList<>()).addAll(run.blocks());
     return true;
   }
@@ -236,9 +238,9 @@ public final class ArchiveImporter implements AutoCloseable {
 
   private boolean isMissing(DocumentName name, Cid cid) {
     DocumentId document = name.documentId();
-    return !local.erased().isGone(name.scope(), document)
-        && !local.damage().isDamaged(document)
-        && !local.vouchers().contains(cid) // also incomplete on the exporting replica
+    return !local.tombstones().isErased(name.scope(), document)
+        && !local.corruption().isCorrupt(document)
+        && !local.signatureBlocks().contains(cid) // also incomplete on the exporting replica
         && !local.blocks().contains(document, cid);
   }
 

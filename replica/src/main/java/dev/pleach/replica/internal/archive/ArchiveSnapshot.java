@@ -71,7 +71,7 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
   }
 
   private void copy(SnapshotReader reader) {
-    events.listen(reader);
+    events.addListener(reader);
     try {
       SnapshotReader.Slice slice;
       do {
@@ -84,7 +84,7 @@ public final class ArchiveSnapshot implements ArchiveWriter.BlockSource, AutoClo
         slice.sets().forEach(set -> sets.putIfAbsent(set.id(), set));
       } while (!slice.isLast());
     } finally {
-      events.ignore(reader);
+      events.removeListener(reader);
     }
   }
 

@@ -184,7 +184,7 @@ final class SnapshotReader implements ReplicaEvents.Listener {
     }
     DocumentName name = entry.get().name();
     StoredDocument view =
-        new StoredDocument(local.store(), local.rows(), local.vouchers(), id, entry.get());
+        new StoredDocument(local.store(), local.rows(), local.signatureBlocks(), id, entry.get());
     List<Cid> known = tips.getOrDefault(id, List.of());
     changedDocuments.remove(id);
     if (round > 0 && tips.put(id, view.tips().stream().map(Tip::cid).toList()) == null) {

@@ -73,7 +73,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   void afterNewBlocks(DocumentId id, WriteBatch.DocumentWrite write, boolean isLocal) {
     DocumentName name = write.name();
     Optional<DocumentSnapshot> before = write.stateBefore();
-    if (before.isEmpty() && pins.contains(id) && !local.damage().isDamaged(id)) {
+    if (before.isEmpty() && pins.contains(id) && !local.corruption().isCorrupt(id)) {
       documents.open(name).mergeDurable(write.blocks());
     } else {
       documents.findCached(id).ifPresent(document -> document.mergeDurable(write.blocks()));
@@ -123,7 +123,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
 
   /** Notifies listeners that a document is about to leave the store. */
   void beforeRemoval(DocumentName name) {
-    events.tell(listener -> listener.removing(name));
+    events.notifyListeners(listener -> listener.removing(name));
   }
 
   /** Returns the state of a document that is watched and readable, without caching the document. */
@@ -197,7 +197,7 @@ public final class ChangePublisher implements ReplicaEvents.Listener {
   /** A corrupt document that is not cached is published after its repair. */
   private boolean isWatchedAndReadable(ScopeId scope, DocumentId id) {
     return subscriptions.isWatched(scope, id)
-        && (!local.damage().isDamaged(id) || documents.findCached(id).isPresent());
+        && (!local.corruption().isCorrupt(id) || documents.findCached(id).isPresent());
   }
 
   private void notifySubscribers(

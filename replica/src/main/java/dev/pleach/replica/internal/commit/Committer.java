@@ -9,8 +9,8 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.StoreTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -65,7 +65,7 @@ public final class Committer {
   }
 
   public WriteBatch newWriteBatch() {
-    return new WriteBatch(local.store(), local.rows(), local.vouchers(), local.damage());
+    return new WriteBatch(local.store(), local.rows(), local.signatureBlocks(), local.corruption());
   }
 
   /**
@@ -215,14 +215,14 @@ public final class Committer {
     public Batch toBatch() {
       replica.drainUnwritten().forEach(writeBatches.get(0)::put);
       author.unwrittenRecord().ifPresent(writeBatches.get(0)::put);
-      StoreTime sequence = StoreTime.read(local.store().indexes()).next();
+      CommitSequence sequence = CommitSequence.read(local.store().indexes()).next();
       List<Batch> parts = new ArrayList<>();
       writeBatches.forEach(writeBatch -> parts.add(writeBatch.toBatch(sequence)));
       gateChange = gate.plan(writeBatches, from);
       parts.addAll(
           derived.forNewBlocks(
               writeBatches,
-              id -> !local.damage().isDamaged(id) && !gate.contains(id),
+              id -> !local.corruption().isCorrupt(id) && !gate.contains(id),
               from.isPresent()));
       if (!gateChange.records().isEmpty()) {
         parts.add(releaser.toBatch(gateChange, writeBatches));

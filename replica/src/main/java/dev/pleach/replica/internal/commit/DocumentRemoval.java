@@ -15,12 +15,12 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
-import dev.pleach.replica.internal.store.Damage;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.MovedDocuments;
-import dev.pleach.replica.internal.store.StoreTime;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -56,7 +56,7 @@ public final class DocumentRemoval {
   /** Maps each replacement document to the document that it replaces. */
   private final Map<DocumentName, DocumentName> replacements = new LinkedHashMap<>();
 
-  private final Map<ScopeId, Erased.Losses> removals = new TreeMap<>();
+  private final Map<ScopeId, Tombstones.Removals> removals = new TreeMap<>();
   private final List<IndexRow> rows = new ArrayList<>();
   private final List<StateRecord> states = new ArrayList<>();
 
@@ -87,16 +87,19 @@ public final class DocumentRemoval {
   }
 
   /** Sets or clears the tombstone of a name. The change takes effect immediately. */
-  public void setTombstone(DocumentName name, Optional<Erased.Mark> tombstone) {
-    rows.add(local.erased().put(name.documentId(), tombstone));
+  public void setTombstone(DocumentName name, Optional<Tombstones.Tombstone> tombstone) {
+    rows.add(local.tombstones().put(name.documentId(), tombstone));
     updateRemovals(
         name.scope(),
-        tombstone.isPresent() ? Erased.Losses::withErasure : Erased.Losses::withDiscard);
+        tombstone.isPresent()
+            ? Tombstones.Removals::withErasure
+            : Tombstones.Removals::withDiscard);
   }
 
   /** Updates the removal counters of a scope. */
-  public void updateRemovals(ScopeId scope, UnaryOperator<Erased.Losses> change) {
-    removals.put(scope, change.apply(removals.getOrDefault(scope, local.erased().losses(scope))));
+  public void updateRemovals(ScopeId scope, UnaryOperator<Tombstones.Removals> change) {
+    removals.put(
+        scope, change.apply(removals.getOrDefault(scope, local.tombstones().removals(scope))));
   }
 
   /** Publishes a document, if it is stored, as the replacement of another document. */
@@ -145,51 +148,55 @@ public final class DocumentRemoval {
   private boolean isPublishable(DocumentId document) {
     return !removed.containsKey(document)
         && local.rows().entry(document).isPresent()
-        && !local.damage().isDamaged(document);
+        && !local.corruption().isCorrupt(document);
   }
 
   private Batch buildBatch() {
-    long commitNumber = StoreTime.read(store.indexes()).next().now();
+    long commitNumber = CommitSequence.read(store.indexes()).next().current();
     List<HeadMove> moves = new ArrayList<>();
     List<Cid> deletedBlocks = new ArrayList<>();
     removed.forEach(
         (id, name) -> {
           heads.put(id, store.heads().heads(id));
           moves.add(new HeadMove(id, heads.get(id), Frontier.EMPTY));
-          local.rows().loose(id).forEach(position -> deletedBlocks.add(position.tip().cid()));
-          rows.addAll(MovedDocuments.forget(local.rows(), id));
+          local
+              .rows()
+              .unpackedBlocks(id)
+              .forEach(position -> deletedBlocks.add(position.tip().cid()));
+          rows.addAll(ChangeLog.deleteDocumentRows(local.rows(), id));
           rows.addAll(local.rows().deleteForked(id));
           if (cause == ChangeCause.ERASED) {
-            rows.add(MovedDocuments.gone(name, commitNumber));
+            rows.add(ChangeLog.recordErasure(name, commitNumber));
             publisher.stateIfWatched(name).ifPresent(state -> statesBefore.put(id, state));
           }
-          if (local.damage().isDamaged(id)) {
-            states.add(Damage.removal(id));
+          if (local.corruption().isCorrupt(id)) {
+            states.add(CorruptionTracker.deleteMark(id));
           }
         });
     deleteSignatureBlocks(deletedBlocks);
-    removals.forEach((scope, counters) -> states.add(Erased.record(scope, counters)));
+    removals.forEach((scope, counters) -> states.add(Tombstones.record(scope, counters)));
     List<DocumentId> replacementIds =
         replacements.keySet().stream().map(DocumentName::documentId).toList();
-    rows.addAll(new MovedDocuments(store.indexes()).again(replacementIds));
-    rows.add(StoreTime.read(store.indexes()).next().row());
+    rows.addAll(new ChangeLog(store.indexes()).listAgain(replacementIds));
+    rows.add(CommitSequence.read(store.indexes()).next().row());
     Batch own = new Batch(List.of(), moves, rows, states, deletedBlocks);
     return Batch.of(
         List.of(own, derived.forVisibilityChange(removed.values(), replacements.keySet())));
   }
 
   private void deleteSignatureBlocks(List<Cid> deletedBlocks) {
-    if (local.vouchers().mayBeAny() && !removed.isEmpty()) {
+    if (local.signatureBlocks().mayExist() && !removed.isEmpty()) {
       local
           .rows()
-          .forEachVoucher(
+          .forEachSignatureBlock(
               (document, cid) -> {
                 if (removed.containsKey(document)) {
                   deletedBlocks.add(cid);
                   store
                       .blocks()
                       .get(cid)
-                      .ifPresent(signed -> rows.addAll(DocumentRows.deleteVoucher(signed.block())));
+                      .ifPresent(
+                          signed -> rows.addAll(DocumentRows.deleteSignatureBlock(signed.block())));
                 }
               });
     }
@@ -203,24 +210,24 @@ public final class DocumentRemoval {
     boolean isWritten =
         removed.keySet().stream().allMatch(id -> local.rows().entry(id).isEmpty())
             && removals.entrySet().stream()
-                .allMatch(entry -> local.erased().isStored(entry.getKey(), entry.getValue()));
+                .allMatch(entry -> local.tombstones().isStored(entry.getKey(), entry.getValue()));
     if (isWritten) {
       publishRemoval(isLocal);
     }
   }
 
   private void publishRemoval(boolean isLocal) {
-    local.erased().written(removals);
-    local.erased().settled();
+    local.tombstones().onWritten(removals);
+    local.tombstones().clearPending();
     Map<ScopeId, List<DocumentId>> byScope = new TreeMap<>();
     removals.keySet().forEach(scope -> byScope.put(scope, new ArrayList<>()));
     removed.forEach(
         (id, name) -> {
-          local.rows().packs().changed(id);
+          local.rows().packs().invalidate(id);
           documents.evict(id);
           replica.onHeadsChanged(
               name.scope(), id, heads.getOrDefault(id, Frontier.EMPTY), Frontier.EMPTY);
-          local.damage().forget(id);
+          local.corruption().clearMark(id);
           byScope.computeIfAbsent(name.scope(), any -> new ArrayList<>()).add(id);
         });
     replica.onBatchRecorded();

@@ -220,7 +220,7 @@ public final class LocalCommitQueue {
         ScopeAccess access = scopes.access(edit.name().scope());
         access.requireWrite();
         addRequiredLogEntries(access, writeBatch);
-        DocumentName name = local.erased().current(edit.name());
+        DocumentName name = local.tombstones().current(edit.name());
         committer.prepareEdit(name.documentId());
         CachedDocument document = open(name, writeBatch, blocks);
         request.opened.add(document.id());

@@ -5,9 +5,9 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.MovedDocuments;
-import dev.pleach.replica.internal.store.StoreTime;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,9 +51,9 @@ public final class Reevaluator {
 
     @Override
     public Batch toBatch() {
-      commitNumber = StoreTime.read(local.store().indexes()).next().now();
+      commitNumber = CommitSequence.read(local.store().indexes()).next().current();
       List<IndexRow> rows =
-          new ArrayList<>(new MovedDocuments(local.store().indexes()).again(changed));
+          new ArrayList<>(new ChangeLog(local.store().indexes()).listAgain(changed));
       changed.forEach(document -> rows.addAll(derived.snapshotDeletions(document)));
       return new Batch(List.of(), List.of(), rows, List.of());
     }
@@ -74,7 +74,7 @@ public final class Reevaluator {
 
     @Override
     public void recover() {
-      if (StoreTime.read(local.store().indexes()).now() >= commitNumber) {
+      if (CommitSequence.read(local.store().indexes()).current() >= commitNumber) {
         publish();
       }
     }

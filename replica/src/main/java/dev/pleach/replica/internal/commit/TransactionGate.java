@@ -296,7 +296,7 @@ public final class TransactionGate {
   private boolean isMissing(TransactionDependencies.Dependency dependency) {
     TransactionMarker.Part part = dependency.part();
     return scopes.find(part.scope()).isPresent()
-        && !local.erased().isGone(part.scope(), part.document())
+        && !local.tombstones().isErased(part.scope(), part.document())
         && local.rows().seq(part.document(), dependency.author()) < part.seq();
   }
 

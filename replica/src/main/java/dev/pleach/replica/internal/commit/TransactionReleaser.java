@@ -6,8 +6,8 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.StoreException;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.time.Duration;
@@ -94,7 +94,7 @@ public final class TransactionReleaser implements ReplicaEvents.Listener {
     writeBatches.forEach(
         writeBatch -> writeBatch.documentWrites().keySet().forEach(others::remove));
     List<DocumentName> names = others.stream().flatMap(id -> local.name(id).stream()).toList();
-    List<IndexRow> rows = new MovedDocuments(local.store().indexes()).again(others);
+    List<IndexRow> rows = new ChangeLog(local.store().indexes()).listAgain(others);
     Batch own = new Batch(List.of(), List.of(), rows, change.records());
     return Batch.of(List.of(own, derived.forVisibilityChange(List.of(), names)));
   }

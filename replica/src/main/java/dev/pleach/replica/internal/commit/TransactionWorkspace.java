@@ -107,13 +107,13 @@ public final class TransactionWorkspace {
       for (DocumentEdit edit : edits) {
         scopes.require(edit.name().scope());
         scopes.access(edit.name().scope()).requireWrite();
-        DocumentName name = local.erased().current(edit.name());
+        DocumentName name = local.tombstones().current(edit.name());
         CachedDocument copy = workingCopy(name);
         created.add(new RecordedEdit(edit, name, !copy.edit(edit.edit()).isEmpty()));
         results.add(new EditResult(copy.id(), List.of(), copy.snapshot()));
       }
     } catch (RuntimeException e) {
-      edits.forEach(edit -> copies.remove(local.erased().current(edit.name())));
+      edits.forEach(edit -> copies.remove(local.tombstones().current(edit.name())));
       throw e;
     }
     recordedEdits.addAll(created);

@@ -18,12 +18,12 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Conviction;
 import dev.pleach.replica.internal.store.BlockReader;
-import dev.pleach.replica.internal.store.Damage;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.KeptVouchers;
-import dev.pleach.replica.internal.store.MovedDocuments;
-import dev.pleach.replica.internal.store.StoreTime;
-import dev.pleach.replica.internal.store.Vouchers;
+import dev.pleach.replica.internal.store.SignatureChainFinder;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -68,8 +68,8 @@ public final class WriteBatch {
       this.heads = new TreeSet<>(headsBefore.heads());
       this.isNew = entry.isEmpty();
       this.blockCount = entry.map(DocumentRows.Entry::blockCount).orElse(0L);
-      this.ordinal = entry.map(DocumentRows.Entry::ord).orElse(0L);
-      this.lastChange = entry.map(DocumentRows.Entry::moved).orElse(0L);
+      this.ordinal = entry.map(DocumentRows.Entry::ordinal).orElse(0L);
+      this.lastChange = entry.map(DocumentRows.Entry::lastChange).orElse(0L);
     }
 
     DocumentName name() {
@@ -151,8 +151,8 @@ public final class WriteBatch {
 
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers signatureBlocks;
-  private final Damage corruption;
+  private final StoredSignatureBlocks signatureBlocks;
+  private final CorruptionTracker corruption;
   private final BlockReader stored;
 
   /** The blocks to write, including the blocks that are stored only to authenticate others. */
@@ -162,7 +162,8 @@ public final class WriteBatch {
   private final Map<DocumentId, Optional<DocumentRows.Entry>> entries = new HashMap<>();
   private final Set<Cid> addedSignatureBlocks = new HashSet<>();
   private final Set<Conviction> forks = new LinkedHashSet<>();
-  private Vouchers bufferedSignatures = new Vouchers(block -> Stream.empty());
+  private SignatureChainFinder bufferedSignatures =
+      new SignatureChainFinder(block -> Stream.empty());
 
   /**
    * The blocks whose lookup in the store failed because of corruption, so that their presence is
@@ -173,11 +174,15 @@ public final class WriteBatch {
   private final List<IndexRow> indexRows = new ArrayList<>();
   private final List<StateRecord> states = new ArrayList<>();
 
-  public WriteBatch(Store store, DocumentRows rows, KeptVouchers signatureBlocks) {
-    this(store, rows, signatureBlocks, new Damage(store, rows));
+  public WriteBatch(Store store, DocumentRows rows, StoredSignatureBlocks signatureBlocks) {
+    this(store, rows, signatureBlocks, new CorruptionTracker(store, rows));
   }
 
-  WriteBatch(Store store, DocumentRows rows, KeptVouchers signatureBlocks, Damage corruption) {
+  WriteBatch(
+      Store store,
+      DocumentRows rows,
+      StoredSignatureBlocks signatureBlocks,
+      CorruptionTracker corruption) {
     this.corruption = corruption;
     this.store = store;
     this.rows = rows;
@@ -212,9 +217,9 @@ public final class WriteBatch {
   public boolean isUnreadable(Block block) {
     boolean isFound =
         failedLookups.contains(block.cid())
-            && rows.at(block.document(), block.author(), block.seq()).contains(block.cid());
+            && rows.blocksAt(block.document(), block.author(), block.seq()).contains(block.cid());
     if (isFound) {
-      corruption.suspect(
+      corruption.reportSuspect(
           block.document(), new CorruptDataException("block " + block.cid() + " is corrupt"));
     }
     return isFound || corruption.isUnreadable(block.cid());
@@ -272,7 +277,7 @@ public final class WriteBatch {
     block.back().ifPresent(back -> deleteTip(block, back));
     indexRows.add(DocumentRows.putTip(block.document(), block.tip(), write.ordinal));
     if (signatureBlocks.contains(block.cid())) {
-      indexRows.addAll(DocumentRows.deleteVoucher(block));
+      indexRows.addAll(DocumentRows.deleteSignatureBlock(block));
     }
   }
 
@@ -328,7 +333,7 @@ public final class WriteBatch {
   // ---- signature blocks
 
   /** Adds a source of signature blocks, in addition to the stored ones. */
-  public void addSignatureSource(Vouchers source) {
+  public void addSignatureSource(SignatureChainFinder source) {
     bufferedSignatures = bufferedSignatures.and(source);
   }
 
@@ -365,7 +370,8 @@ public final class WriteBatch {
       return this;
     }
     WriteBatch rest = new WriteBatch(store, rows, signatureBlocks, corruption);
-    rest.addSignatureSource(bufferedSignatures.and(Vouchers.among(unauthenticated.values())));
+    rest.addSignatureSource(
+        bufferedSignatures.and(SignatureChainFinder.among(unauthenticated.values())));
     for (DocumentWrite write : documentWrites.values()) {
       write.added.stream()
           .filter(signed -> !unauthenticated.containsKey(signed.block().cid()))
@@ -375,8 +381,8 @@ public final class WriteBatch {
   }
 
   private Map<Cid, SignedBlock> findUnauthenticated() {
-    Vouchers otherSignatures =
-        bufferedSignatures.and(signatureBlocks.search(this::findSignatureBlock));
+    SignatureChainFinder otherSignatures =
+        bufferedSignatures.and(signatureBlocks.finder(this::findSignatureBlock));
     Map<Cid, SignedBlock> unauthenticated = new HashMap<>();
     for (DocumentWrite write : documentWrites.values()) {
       Set<Cid> authenticated = new HashSet<>();
@@ -386,7 +392,7 @@ public final class WriteBatch {
         boolean isAuthenticated =
             signed.signature().isPresent()
                 || authenticated.contains(block.cid())
-                || !otherSignatures.of(block).isEmpty();
+                || !otherSignatures.findChain(block).isEmpty();
         if (isAuthenticated) {
           block.back().ifPresent(authenticated::add);
         } else {
@@ -408,11 +414,11 @@ public final class WriteBatch {
    * be called before {@code toBatch}.
    */
   public void addSignatureBlocks() {
-    Vouchers storedSignatures = signatureBlocks.search(this::findSignatureBlock);
+    SignatureChainFinder storedSignatures = signatureBlocks.finder(this::findSignatureBlock);
     for (DocumentWrite write : documentWrites.values()) {
       for (SignedBlock end : unsignedEnds(write)) {
-        if (storedSignatures.of(end.block()).isEmpty()) {
-          bufferedSignatures.of(end.block()).forEach(this::addSignatureBlock);
+        if (storedSignatures.findChain(end.block()).isEmpty()) {
+          bufferedSignatures.findChain(end.block()).forEach(this::addSignatureBlock);
         }
       }
     }
@@ -423,8 +429,8 @@ public final class WriteBatch {
     if (!signatureBlocks.contains(block.cid()) && !contains(block.document(), block.cid())) {
       blocks.put(block.cid(), signatureBlock);
       addedSignatureBlocks.add(block.cid());
-      signatureBlocks.added();
-      indexRows.addAll(DocumentRows.putVoucher(block));
+      signatureBlocks.enableLookups();
+      indexRows.addAll(DocumentRows.putSignatureBlock(block));
     }
   }
 
@@ -453,14 +459,14 @@ public final class WriteBatch {
   }
 
   public Batch toBatch() {
-    return toBatch(StoreTime.read(store.indexes()).next());
+    return toBatch(CommitSequence.read(store.indexes()).next());
   }
 
   /**
    * Returns the writes of this batch for the commit with the given sequence number. The commit may
    * contain other write batches too.
    */
-  Batch toBatch(StoreTime sequence) {
+  Batch toBatch(CommitSequence sequence) {
     List<HeadMove> moves = new ArrayList<>();
     List<IndexRow> all = new ArrayList<>(indexRows);
     documentWrites.forEach(
@@ -468,9 +474,9 @@ public final class WriteBatch {
           moves.add(new HeadMove(id, write.headsBefore(), write.heads()));
           DocumentRows.Entry entry =
               new DocumentRows.Entry(write.name, write.blockCount, write.ordinal, write.lastChange);
-          all.addAll(MovedDocuments.move(id, entry, sequence.now()));
+          all.addAll(ChangeLog.recordChange(id, entry, sequence.current()));
           if (write.isNew) {
-            all.add(DocumentRows.putScopeMember(write.name.scope(), id));
+            all.add(DocumentRows.putScopeDocument(write.name.scope(), id));
           }
         });
     if (!documentWrites.isEmpty()) {

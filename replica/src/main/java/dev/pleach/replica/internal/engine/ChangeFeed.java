@@ -7,7 +7,7 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
-import dev.pleach.replica.internal.store.MovedDocuments;
+import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,10 +23,10 @@ final class ChangeFeed implements ReplicaEvents.Listener {
   private record Reader(Position after, int max, CompletableFuture<Changes> result) {}
 
   private final Scopes scopes;
-  private final MovedDocuments changeLog;
+  private final ChangeLog changeLog;
   private final Map<ScopeId, List<Reader>> waiting = new HashMap<>();
 
-  ChangeFeed(Scopes scopes, MovedDocuments changeLog) {
+  ChangeFeed(Scopes scopes, ChangeLog changeLog) {
     this.scopes = scopes;
     this.changeLog = changeLog;
   }

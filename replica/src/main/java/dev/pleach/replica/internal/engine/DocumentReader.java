@@ -8,7 +8,7 @@ import dev.pleach.replica.internal.commit.CachedDocument;
 import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.TransactionGate;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
-import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.Optional;
 
 /**
@@ -23,13 +23,13 @@ final class DocumentReader {
   private final DocumentCache documents;
   private final HistoryCompactor snapshots;
   private final TransactionGate gate;
-  private final Erased tombstones;
+  private final Tombstones tombstones;
 
   DocumentReader(
       DocumentCache documents,
       HistoryCompactor snapshots,
       TransactionGate gate,
-      Erased tombstones) {
+      Tombstones tombstones) {
     this.documents = documents;
     this.snapshots = snapshots;
     this.gate = gate;

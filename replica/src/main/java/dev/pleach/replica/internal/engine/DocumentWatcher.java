@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentName;
 import dev.pleach.replica.DocumentChange;
 import dev.pleach.replica.DocumentListener;
 import dev.pleach.replica.internal.commit.Subscriptions;
-import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.Tombstones;
 
 /**
  * Watches the document with one key, and follows the document to its new name after an erasure or a
@@ -13,7 +13,7 @@ import dev.pleach.replica.internal.store.Erased;
  */
 final class DocumentWatcher implements DocumentListener {
   private final Subscriptions.Listeners<DocumentId> listeners;
-  private final Erased tombstones;
+  private final Tombstones tombstones;
   private final DocumentName originalName;
   private final Runnable onChange;
   private DocumentId watched;
@@ -25,7 +25,7 @@ final class DocumentWatcher implements DocumentListener {
    */
   DocumentWatcher(
       Subscriptions subscriptions,
-      Erased tombstones,
+      Tombstones tombstones,
       DocumentName originalName,
       Runnable onChange) {
     this.listeners = subscriptions.documentListeners();

@@ -77,8 +77,8 @@ import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.scope.Selection;
 import dev.pleach.replica.internal.scope.StoredReplica;
+import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
@@ -165,10 +165,10 @@ public final class Engine {
             pins.ids());
     gate = new TransactionGate(local, scopes, documents, ports.wallClock(), this::maySync);
     compactor = new HistoryCompactor(executor, jobs, ports.ticker(), local, scopes, documents);
-    reader = new DocumentReader(documents, compactor, gate, local.erased());
+    reader = new DocumentReader(documents, compactor, gate, local.tombstones());
     views = new Views(store, executor, jobs, scopes, histories, documents, reader::visible);
     roots = new RootHashCalculator(jobs, local, scopes, documents, compactor);
-    changes = new ChangeFeed(scopes, new MovedDocuments(store.indexes()));
+    changes = new ChangeFeed(scopes, new ChangeLog(store.indexes()));
 
     // The commit pipeline.
     pipeline = new CommitPipeline(store, jobs);
@@ -231,9 +231,9 @@ public final class Engine {
         new ErasureApplier(executor, jobs, local, scopes, committer, rebaser, this::leaveAndDrop);
 
     // Listeners are notified in this order.
-    List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::listen);
+    List.of(roots, publisher, releaser, links, quotas, changes, views).forEach(events::addListener);
     List.of(new ResyncTrigger(executor, links), compactor, members, erasures)
-        .forEach(events::listen);
+        .forEach(events::addListener);
   }
 
   private BlockReceiver newBlockReceiver(ReplicaOptions options) {
@@ -346,7 +346,7 @@ public final class Engine {
         erasures,
         receiver,
         links,
-        members::agreed);
+        members::scopeInSync);
   }
 
   public ArchiveSnapshot newSnapshot(BlockingEngineCalls calls) {
@@ -398,7 +398,7 @@ public final class Engine {
     scopes.all().forEach(stored::join);
     receiver.resume(new PeerId(ports.keys().peerKey().publicKey()));
     replicators.resume();
-    local.damage().start(ports.scheduler()::run);
+    local.corruption().start(ports.scheduler()::run);
     pins.resume();
     pins.all().forEach(this::load);
     views.resume();
@@ -434,7 +434,7 @@ public final class Engine {
     AttachmentGc created =
         new AttachmentGc(ports, jobs, local, scopes, histories, this::readLatest, finder, limit);
     attachmentGc = Optional.of(created);
-    events.listen(created);
+    events.addListener(created);
     return created;
   }
 
@@ -456,13 +456,13 @@ public final class Engine {
 
   public ScopeId join(ScopeMembership membership) {
     ScopeId id = membership.scopeId();
-    if (scopes.find(id).isEmpty() && !local.erased().isWhole(id)) {
+    if (scopes.find(id).isEmpty() && !local.tombstones().isScopeErased(id)) {
       write(Scopes.record(membership));
       scopes.add(membership);
       stored.join(membership);
       membership.closedDatabase().ifPresent(members::onLogChanged);
       links.scopeChanged(id);
-      events.tell(listener -> listener.joined(id));
+      events.notifyListeners(listener -> listener.scopeJoined(id));
     }
     return id;
   }
@@ -563,7 +563,10 @@ public final class Engine {
     watcher.accept(read(name, type));
     DocumentWatcher watch =
         new DocumentWatcher(
-            subscriptions, local.erased(), name, () -> watcher.accept(reader.visible(name, type)));
+            subscriptions,
+            local.tombstones(),
+            name,
+            () -> watcher.accept(reader.visible(name, type)));
     return () -> executor.call(watch::stop);
   }
 
@@ -647,7 +650,7 @@ public final class Engine {
         links.status(),
         replicators.list(links::unsyncedDocuments),
         links.offenders(),
-        local.damage().list(),
+        local.corruption().list(),
         List.copyOf(pins.ids()),
         author.formerAuthors());
   }

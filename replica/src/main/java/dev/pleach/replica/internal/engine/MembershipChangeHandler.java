@@ -234,7 +234,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void joined(ScopeId scope) {
+  public void scopeJoined(ScopeId scope) {
     scopes
         .find(scope)
         .flatMap(ScopeMembership::closedDatabase)
@@ -283,7 +283,7 @@ public final class MembershipChangeHandler implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void agreed(ScopeId scope) {
+  public void scopeInSync(ScopeId scope) {
     scopes
         .find(scope)
         .filter(ScopeMembership::isMemberLog)

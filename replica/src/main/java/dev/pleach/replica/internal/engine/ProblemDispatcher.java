@@ -58,7 +58,7 @@ public final class ProblemDispatcher implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void damaged(ScopeId scope, DocumentId document) {
+  public void documentCorrupted(ScopeId scope, DocumentId document) {
     problem(
         Problem.of(
                 Problem.Kind.DOCUMENT_DAMAGED,

@@ -38,7 +38,7 @@ final class ResyncTrigger implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void damaged(ScopeId scope, DocumentId document) {
+  public void documentCorrupted(ScopeId scope, DocumentId document) {
     scopes.add(scope);
     scheduleComparison();
   }

@@ -13,10 +13,10 @@ import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.pack.HistoryCompactor;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import dev.pleach.replica.internal.store.StoreTime;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
@@ -96,7 +96,7 @@ final class RootHashCalculator implements ReplicaEvents.Listener {
   }
 
   private long currentCommitNumber() {
-    return StoreTime.read(local.store().indexes()).now();
+    return CommitSequence.read(local.store().indexes()).current();
   }
 
   private List<ScopeId> scopes() {

@@ -13,13 +13,13 @@ import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.Arrivals;
+import dev.pleach.replica.internal.store.ArrivalOrderReader;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.Tombstones;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
 import java.nio.ByteBuffer;
@@ -127,7 +127,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void joined(ScopeId scope) {
+  public void scopeJoined(ScopeId scope) {
     discarder.cancel(scope);
     enqueueList(scope);
   }
@@ -161,7 +161,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   }
 
   private void enqueueNextGeneration(DocumentName name) {
-    pendingGenerations.add(Erased.nextEdition(name).documentId());
+    pendingGenerations.add(Tombstones.nextGeneration(name).documentId());
     startIfNeeded();
   }
 
@@ -206,7 +206,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
       batch.removal().put(StateRecord.delete(APPLIED_PREFIX + scope.hex()));
       batch.commit(false);
     } finally {
-      local.erased().settled();
+      local.tombstones().clearPending();
     }
     enqueueList(scope);
   }
@@ -217,7 +217,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
    */
   public void discard(ScopeId scope) {
     DocumentRemoval removal = committer.newRemoval(ChangeCause.DISCARDED);
-    removal.updateRemovals(scope, Erased.Losses::withDiscard);
+    removal.updateRemovals(scope, Tombstones.Removals::withDiscard);
     removal.put(ScopeDiscarder.record(scope));
     removal.commit(true);
     beginDiscard(scope);
@@ -255,7 +255,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
       LOG.warn("erasing continues when the store can be written again: {}", e.getMessage());
       throw e;
     } finally {
-      local.erased().settled();
+      local.tombstones().clearPending();
       committer.trim();
     }
     return !isIdle();
@@ -277,10 +277,13 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
   /** Applies the next blocks of an erasure list. Returns false if there are none. */
   private boolean applyNextBlocks(ScopeId scope, Predicate<Block> isAuthorized) {
     Optional<ScopeMembership> membership = scopes.find(scope);
-    long last = local.rows().entry(erasureListId(scope)).map(DocumentRows.Entry::ord).orElse(0L);
+    long last =
+        local.rows().entry(erasureListId(scope)).map(DocumentRows.Entry::ordinal).orElse(0L);
     Optional<byte[]> record = local.store().states().get(APPLIED_PREFIX + scope.hex());
     long applied = record.map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
-    if (membership.isEmpty() || applied >= last || local.damage().isDamaged(erasureListId(scope))) {
+    if (membership.isEmpty()
+        || applied >= last
+        || local.corruption().isCorrupt(erasureListId(scope))) {
       return false;
     }
     try {
@@ -289,7 +292,7 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
       return true;
     } catch (CorruptDataException e) {
       LOG.error("erasures will be applied once their list is repaired: {}", e.getMessage());
-      local.damage().suspect(erasureListId(scope), e);
+      local.corruption().reportSuspect(erasureListId(scope), e);
       return false;
     }
   }
@@ -300,15 +303,15 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
     long reached = last;
     int documents = 0;
     boolean isLocal = true;
-    for (Arrivals.Arrived next : blocks(list.scopeId(), applied, last)) {
+    for (ArrivalOrderReader.OrderedBlock next : blocks(list.scopeId(), applied, last)) {
       Block block = next.block().block();
       Optional<Erasure> erasure =
           Erasure.of(block).map(one -> isAuthorized.test(block) ? one : one.asUnauthorized());
       erasure.ifPresent(one -> batch.apply(one, one.scope(list)));
       isLocal &= rebaser.isLocalAuthor(block.author());
       documents += erasure.map(one -> one.entries().size()).orElse(0);
-      if (documents >= DOCUMENTS_PER_STEP && next.ord() > 0) {
-        reached = next.ord();
+      if (documents >= DOCUMENTS_PER_STEP && next.ordinal() > 0) {
+        reached = next.ordinal();
         break;
       }
     }
@@ -323,17 +326,17 @@ public final class ErasureApplier implements ReplicaEvents.Listener {
    * Returns the blocks of a list in a range of ordinals. Repaired blocks have the ordinal 0 and are
    * returned with the first range.
    */
-  private List<Arrivals.Arrived> blocks(ScopeId scope, long after, long last) {
-    List<Arrivals.Arrived> found =
+  private List<ArrivalOrderReader.OrderedBlock> blocks(ScopeId scope, long after, long last) {
+    List<ArrivalOrderReader.OrderedBlock> found =
         new ArrayList<>(
-            new Arrivals(local.store().blocks(), local.rows())
+            new ArrivalOrderReader(local.store().blocks(), local.rows())
                 .next(
                     erasureListId(scope),
                     after == 0 ? 0 : after + 1,
                     (author, ord) -> ord <= last,
                     after == 0 ? Integer.MAX_VALUE : (int) (last - after),
                     Long.MAX_VALUE));
-    found.sort(Comparator.comparingLong(Arrivals.Arrived::ord));
+    found.sort(Comparator.comparingLong(ArrivalOrderReader.OrderedBlock::ordinal));
     return found;
   }
 

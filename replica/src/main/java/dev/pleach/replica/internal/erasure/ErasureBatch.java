@@ -8,8 +8,8 @@ import dev.pleach.port.StoreException;
 import dev.pleach.replica.ChangeCause;
 import dev.pleach.replica.internal.commit.Committer;
 import dev.pleach.replica.internal.commit.DocumentRemoval;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -27,12 +27,14 @@ import org.slf4j.LoggerFactory;
  */
 final class ErasureBatch {
   private static final Logger LOG = LoggerFactory.getLogger(ErasureBatch.class);
-  private static final Optional<Erased.Mark> ERASED = Optional.of(Erased.Mark.ERASED);
-  private static final Optional<Erased.Mark> REPLACED = Optional.of(Erased.Mark.REPLACED);
+  private static final Optional<Tombstones.Tombstone> ERASED =
+      Optional.of(Tombstones.Tombstone.ERASED);
+  private static final Optional<Tombstones.Tombstone> REPLACED =
+      Optional.of(Tombstones.Tombstone.REPLACED);
 
   private final LocalStore local;
 
-  private final Erased tombstones;
+  private final Tombstones tombstones;
   private final PendingPurges pendingPurges;
   private final LocalEditRebaser rebaser;
   private final DocumentRemoval removal;
@@ -54,7 +56,7 @@ final class ErasureBatch {
       LocalEditRebaser rebaser) {
     this.local = local;
 
-    this.tombstones = local.erased();
+    this.tombstones = local.tombstones();
     this.pendingPurges = pendingPurges;
     this.rebaser = rebaser;
     this.removal = committer.newRemoval(ChangeCause.ERASED);
@@ -75,9 +77,9 @@ final class ErasureBatch {
   }
 
   void apply(Erasure erasure, ScopeId scope) {
-    if (erasure.isEntireScope() && !tombstones.isWhole(scope)) {
+    if (erasure.isEntireScope() && !tombstones.isScopeErased(scope)) {
       removal.updateRemovals(
-          scope, lost -> lost.withErasure().withWhole(Optional.of(erasure.secret())));
+          scope, lost -> lost.withErasure().withErasedScope(Optional.of(erasure.secret())));
       removal.put(ScopeDiscarder.record(scope));
       erasedScopes.add(scope);
     }
@@ -88,27 +90,27 @@ final class ErasureBatch {
       }
       if (entry.nextGenerationBlock().isEmpty()) {
         erase(name, entry.seen());
-      } else if (tombstones.mark(name).equals(ERASED)) {
-        erase(Erased.nextEdition(name), SeenBlockSet.NONE);
-      } else if (tombstones.mark(name).isEmpty()) {
+      } else if (tombstones.find(name).equals(ERASED)) {
+        erase(Tombstones.nextGeneration(name), SeenBlockSet.NONE);
+      } else if (tombstones.find(name).isEmpty()) {
         removal.put(pendingPurges.put(new PendingPurges.PendingPurge(name, entry)));
-        generationsToCheck.add(Erased.nextEdition(name).documentId());
+        generationsToCheck.add(Tombstones.nextGeneration(name).documentId());
       }
     }
   }
 
   private void erase(DocumentName first, SeenBlockSet seen) {
-    if (tombstones.mark(first).equals(ERASED)) {
+    if (tombstones.find(first).equals(ERASED)) {
       return;
     }
     previouslyVisible.put(first, tombstones.current(first));
     DocumentName name = first;
     boolean hasNext = true;
     while (hasNext) {
-      DocumentName next = Erased.nextEdition(name);
+      DocumentName next = Tombstones.nextGeneration(name);
       List<PendingPurges.PendingPurge> waiting = pendingPurges.waitingFor(next.documentId());
       hasNext =
-          tombstones.mark(name).equals(REPLACED)
+          tombstones.find(name).equals(REPLACED)
               || !waiting.isEmpty()
               || generationsToCheck.contains(next.documentId());
       rebaser.recordLoss(name, waiting.isEmpty() ? seen : waiting.get(0).entry().seen());
@@ -130,7 +132,7 @@ final class ErasureBatch {
     }
     DocumentName name = waiting.get(0).name();
     try {
-      if (tombstones.isGone(name.scope(), name.documentId()) || replaceIfStored(waiting)) {
+      if (tombstones.isErased(name.scope(), name.documentId()) || replaceIfStored(waiting)) {
         waiting.forEach(one -> removal.put(PendingPurges.delete(one)));
       }
     } catch (CorruptDataException e) {
@@ -159,7 +161,7 @@ final class ErasureBatch {
 
   private boolean hasArrived(PendingPurges.PendingPurge waiting) {
     DocumentId next = waiting.next().documentId();
-    return tombstones.mark(waiting.next()).isPresent()
+    return tombstones.find(waiting.next()).isPresent()
         || local.rows().entry(next).isPresent() && local.blocks().contains(next, waiting.block());
   }
 
@@ -168,21 +170,21 @@ final class ErasureBatch {
    * have.
    */
   void undo(Erasure erasure, ScopeId scope) {
-    if (erasure.isEntireScope() && tombstones.isWhole(scope)) {
-      removal.updateRemovals(scope, lost -> lost.withDiscard().withWhole(Optional.empty()));
+    if (erasure.isEntireScope() && tombstones.isScopeErased(scope)) {
+      removal.updateRemovals(scope, lost -> lost.withDiscard().withErasedScope(Optional.empty()));
     }
     for (Erasure.Entry entry : erasure.entries()) {
       DocumentName name = entry.name(scope);
-      pendingPurges.waitingFor(Erased.nextEdition(name).documentId()).stream()
+      pendingPurges.waitingFor(Tombstones.nextGeneration(name).documentId()).stream()
           .filter(one -> one.entry().nextGenerationBlock().equals(entry.nextGenerationBlock()))
           .forEach(one -> removal.put(PendingPurges.delete(one)));
-      if (tombstones.mark(name).isPresent()) {
+      if (tombstones.find(name).isPresent()) {
         removal.addReplacement(
             tombstones.current(name), name); // the current generation is no longer visible
       }
-      while (tombstones.mark(name).isPresent()) {
+      while (tombstones.find(name).isPresent()) {
         removal.setTombstone(name, Optional.empty());
-        name = Erased.nextEdition(name);
+        name = Tombstones.nextGeneration(name);
       }
     }
   }

@@ -13,8 +13,8 @@ import dev.pleach.replica.internal.commit.DocumentCache;
 import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -38,7 +38,7 @@ public final class ErasureWriter {
   private final DocumentCache documents;
 
   private final LocalCommitQueue commits;
-  private final Erased tombstones;
+  private final Tombstones tombstones;
   private final DocumentName list;
   private final ScopeMembership scope;
 
@@ -69,7 +69,7 @@ public final class ErasureWriter {
     this.documents = documents;
 
     this.commits = commits;
-    this.tombstones = local.erased();
+    this.tombstones = local.tombstones();
     this.list = ScopeMembership.erasureListName(list);
     this.scope = scope;
   }
@@ -85,7 +85,7 @@ public final class ErasureWriter {
   private int addEntries(List<DocumentName> names, List<Erasure.Entry> entries) {
     int storedCount = 0;
     for (DocumentName name : names) {
-      DocumentName first = tombstones.life(name);
+      DocumentName first = tombstones.currentIncarnation(name);
       List<Tip> tips = local.rows().tips(tombstones.current(first).documentId());
       // A repeated call must not erase a new document that another device has created under the
       // same key.
@@ -132,9 +132,9 @@ public final class ErasureWriter {
               .filter(DocumentSnapshot::exists);
       // A generation that is stored before its erasure entry comes from another device that has
       // purged the same document.
-      DocumentName next = Erased.nextEdition(name);
+      DocumentName next = Tombstones.nextGeneration(name);
       boolean isDone =
-          local.rows().entry(next.documentId()).isPresent() || tombstones.mark(next).isPresent();
+          local.rows().entry(next.documentId()).isPresent() || tombstones.find(next).isPresent();
       if (state.isPresent() && !isDone) {
         all.add(nextGenerationEdit(name, state.get(), edit.edit(), entries));
       }
@@ -151,7 +151,7 @@ public final class ErasureWriter {
       List<Erasure.Entry> entries) {
     DocumentId id = name.documentId();
     SeenBlockSet observed = observedBlocks(local.rows().tips(id), local.blocks().history(id));
-    DocumentName next = Erased.nextEdition(name);
+    DocumentName next = Tombstones.nextGeneration(name);
     List<DocumentEdit> edits =
         List.of(
             new DocumentEdit(next, (editor, nothing) -> Transcript.writeOnce(state, editor)),

@@ -29,9 +29,9 @@ import dev.pleach.replica.internal.commit.LocalCommitQueue;
 import dev.pleach.replica.internal.commit.LocalEdit;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -184,7 +184,7 @@ public final class LocalEditRebaser {
         mergeHistory(name, history, cid -> excluded.contains(cid) || unseen.contains(cid));
     return LocalEdit.withCommitsOnly(
         new DocumentEdit(
-            Erased.nextEdition(name),
+            Tombstones.nextGeneration(name),
             (editor, now) -> Transcript.redo(without, with, now, editor)));
   }
 

@@ -8,8 +8,8 @@ import dev.pleach.dag.codec.CborWriter;
 import dev.pleach.dag.codec.DagCbor;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.IndexStore;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +34,7 @@ final class PendingPurges {
   /** A pending erasure entry, and the document that it replaces. */
   record PendingPurge(DocumentName name, Erasure.Entry entry) {
     DocumentName next() {
-      return Erased.nextEdition(name);
+      return Tombstones.nextGeneration(name);
     }
 
     Cid block() {

@@ -101,7 +101,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     this.orphans = orphans;
     this.unsignedBlocks = unsignedBlocks;
     this.bufferedSignatures =
-        new BufferedSignatures(orphans, unsignedBlocks, local.vouchers()::contains);
+        new BufferedSignatures(orphans, unsignedBlocks, local.signatureBlocks()::contains);
     this.validator = new BlockValidator(orphans, rejectionCache);
   }
 
@@ -115,7 +115,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     Map<DocumentId, List<Cid>> descendants = new LinkedHashMap<>();
     local
         .rows()
-        .forEachVoucher(
+        .forEachSignatureBlock(
             (id, cid) -> descendants.computeIfAbsent(id, any -> new ArrayList<>()).add(cid));
     descendants.forEach((document, cids) -> resume(document, cids, self));
   }
@@ -157,7 +157,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
         ready.clear();
       }
       try {
-        if (local.erased().isGone(delivery.scope(), delivery.document())) {
+        if (local.tombstones().isErased(delivery.scope(), delivery.document())) {
           results.add(DeliveryResult.stored(delivery.number(), 0)); // erased, so nothing is missing
           continue;
         }
@@ -182,7 +182,7 @@ public final class BlockReceiver implements PeerLink.BlockSink {
     // A member log adds its entries during validation, and those entries may not have been stored.
     accessOf.apply(delivery.scope()).ifPresent(ScopeAccess::onWriteFailed);
     if (cause instanceof CorruptDataException corrupt) {
-      local.damage().suspect(delivery.document(), corrupt);
+      local.corruption().reportSuspect(delivery.document(), corrupt);
     } else {
       LOG.error("cannot ingest blocks of {}", delivery.document(), cause);
     }
@@ -260,14 +260,14 @@ public final class BlockReceiver implements PeerLink.BlockSink {
         delivery.origin() == Delivery.Origin.PUSH
             ? received
             : unsignedBlocks.offer(from, document, received, authentic);
-    List<Cid> repaired = local.damage().mend(document, passed, authentic);
+    List<Cid> repaired = local.corruption().repair(document, passed, authentic);
     List<SignedBlock> candidates = new ArrayList<>(passed);
     repaired.forEach(
         cid -> orphans.takeWaitingFor(cid).forEach(one -> candidates.add(one.block())));
     candidates
         .subList(passed.size(), candidates.size())
         .forEach(one -> authentic.add(one.block().cid()));
-    if (local.damage().lacksPack(document)) {
+    if (local.corruption().hasUnreadablePack(document)) {
       candidates.clear(); // the blocks are sent again once the stored blocks are known
     }
     validated.addSignatureSource(

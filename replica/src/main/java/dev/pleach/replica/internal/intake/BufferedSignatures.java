@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.PeerId;
-import dev.pleach.replica.internal.store.Vouchers;
+import dev.pleach.replica.internal.store.SignatureChainFinder;
 import java.util.Collection;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 public final class BufferedSignatures {
   private final UnsignedBlockBuffer unsignedBlocks;
   private final Predicate<Cid> isStoredDescendant;
-  private final Vouchers orphanDescendants;
+  private final SignatureChainFinder orphanDescendants;
 
   /**
    * Creates a view of the two buffers.
@@ -28,7 +28,8 @@ public final class BufferedSignatures {
   public BufferedSignatures(
       OrphanBuffer orphans, UnsignedBlockBuffer unsignedBlocks, Predicate<Cid> isStoredDescendant) {
     this.isStoredDescendant = isStoredDescendant;
-    this.orphanDescendants = new Vouchers(block -> orphans.waitingFor(block.cid()).stream());
+    this.orphanDescendants =
+        new SignatureChainFinder(block -> orphans.waitingFor(block.cid()).stream());
     this.unsignedBlocks = unsignedBlocks;
   }
 
@@ -37,21 +38,21 @@ public final class BufferedSignatures {
    * or is stored as a signed descendant block.
    */
   public boolean isAuthenticated(Block block) {
-    return isStoredDescendant.test(block.cid()) || orphanDescendants.isPointedAt(block);
+    return isStoredDescendant.test(block.cid()) || orphanDescendants.hasSuccessor(block);
   }
 
   /**
    * Returns a search for signed descendant blocks among the given blocks and all buffered blocks.
    */
-  public Vouchers descendantSearch(
+  public SignatureChainFinder descendantSearch(
       PeerId from, DocumentId document, Collection<SignedBlock> received, Set<Cid> authentic) {
-    Vouchers amongReceived =
-        Vouchers.among(
+    SignatureChainFinder amongReceived =
+        SignatureChainFinder.among(
             received.stream().filter(one -> authentic.contains(one.block().cid())).toList());
     return amongReceived
         .and(orphanDescendants)
         .and(
-            new Vouchers(
+            new SignatureChainFinder(
                 block -> unsignedBlocks.authenticSuccessors(from, document, block.cid()).stream()));
   }
 }

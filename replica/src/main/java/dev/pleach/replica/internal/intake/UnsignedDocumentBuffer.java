@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.intake;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.SignedBlock;
-import dev.pleach.replica.internal.store.Vouchers;
+import dev.pleach.replica.internal.store.SignatureChainFinder;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class UnsignedDocumentBuffer {
    * The maximum number of bytes of a chain that one signature releases. The released blocks are
    * passed on together and need buffer capacity in the next stage.
    */
-  static final long MAX_RELEASED_CHAIN_BYTES = Vouchers.BYTES_MAX;
+  static final long MAX_RELEASED_CHAIN_BYTES = SignatureChainFinder.BYTES_MAX;
 
   private final Predicate<Cid> isStored;
   private final Map<Cid, SignedBlock> waiting = new LinkedHashMap<>();

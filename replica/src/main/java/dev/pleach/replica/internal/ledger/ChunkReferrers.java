@@ -16,10 +16,10 @@ import dev.pleach.replica.internal.access.ScopeAccess;
 import dev.pleach.replica.internal.chunk.ChunkTable;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.StoreSchema;
-import dev.pleach.replica.internal.store.StoreTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -45,8 +45,8 @@ import java.util.stream.Collectors;
  *   <li>{@code chunk-named}: document (32) id of a set (32) → 1 if the reference is current, else 0
  *       (1)
  *   <li>{@code chunk-unread}: document (32) → empty value; the document's blocks could not be read
- *   <li>state record {@link ChunkTable#REFERENCE_SCAN_RECORD}: the {@link StoreTime} up to which
- *       all references are known (8)
+ *   <li>state record {@link ChunkTable#REFERENCE_SCAN_RECORD}: the {@link CommitSequence} up to
+ *       which all references are known (8)
  * </ul>
  */
 final class ChunkReferrers {
@@ -109,7 +109,7 @@ final class ChunkReferrers {
   }
 
   private long commitSequence() {
-    return StoreTime.read(local.store().indexes()).now();
+    return CommitSequence.read(local.store().indexes()).current();
   }
 
   /**
@@ -208,7 +208,7 @@ final class ChunkReferrers {
         .forEachEntry(
             from,
             (document, entry) -> {
-              if (entry.moved() > scannedUpTo) {
+              if (entry.lastChange() > scannedUpTo) {
                 rescan(document);
               }
               return page.add(document) && page.size() < ENTRIES_PER_STEP;
@@ -333,7 +333,7 @@ final class ChunkReferrers {
     DocumentId document = name.documentId();
     if (name.rootType() != ContainerType.MAP.number()
         || !isJoined(name)
-        || local.damage().isDamaged(document)) {
+        || local.corruption().isCorrupt(document)) {
       return Optional.empty();
     }
     try {

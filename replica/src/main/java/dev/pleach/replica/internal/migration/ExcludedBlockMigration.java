@@ -15,8 +15,8 @@ import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.commit.WriteBatch;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.KeptVouchers;
 import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -127,7 +127,7 @@ public final class ExcludedBlockMigration {
     long before = blocks;
     int next = 0;
     while (next < excluded.size()) {
-      WriteBatch batch = new WriteBatch(store, rows, new KeptVouchers(rows));
+      WriteBatch batch = new WriteBatch(store, rows, new StoredSignatureBlocks(rows));
       long bytes = 0;
       while (next < excluded.size()
           && batch.blockCount() < BLOCKS_PER_BATCH

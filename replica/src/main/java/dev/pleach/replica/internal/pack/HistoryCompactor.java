@@ -170,9 +170,9 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
    */
   private boolean pack(DocumentId document) {
     try {
-      return !local.damage().isDamaged(document) && packer.packNext(document);
+      return !local.corruption().isCorrupt(document) && packer.packNext(document);
     } catch (CorruptDataException e) {
-      local.damage().suspect(document, e);
+      local.corruption().reportSuspect(document, e);
     } catch (StoreException e) {
       LOG.debug("the blocks of {} are left unpacked", document, e);
     } catch (RuntimeException e) { // a bug must not affect other documents
@@ -193,7 +193,7 @@ public final class HistoryCompactor implements ReplicaEvents.Listener {
     }
     changed.remove(document);
     try {
-      if (!local.damage().isDamaged(document) && shouldCacheState(document)) {
+      if (!local.corruption().isCorrupt(document) && shouldCacheState(document)) {
         documents.cachedState(document).ifPresent(state -> snapshots.put(document, state));
       }
     } catch (StoreException e) {

@@ -10,8 +10,8 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.DocumentRows.Placed;
-import dev.pleach.replica.internal.store.Packs;
+import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
+import dev.pleach.replica.internal.store.PackStore;
 import dev.pleach.replica.internal.store.StoreFormat;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import java.util.ArrayDeque;
@@ -23,10 +23,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Moves the blocks of a document from individual records into {@link Packs}, one pack at a time.
- * Small packs are merged with the next pack, so that each pack is at least twice as large as its
- * successor and a block is rewritten only a few times. A pack is built in steps, each of which fits
- * into one time slice. Must be used only on the engine thread.
+ * Moves the blocks of a document from individual records into {@link PackStore}, one pack at a
+ * time. Small packs are merged with the next pack, so that each pack is at least twice as large as
+ * its successor and a block is rewritten only a few times. A pack is built in steps, each of which
+ * fits into one time slice. Must be used only on the engine thread.
  */
 final class Packer {
   /**
@@ -71,7 +71,7 @@ final class Packer {
   private boolean isBuilding;
 
   /** The remaining blocks of the current document that are not in a pack. */
-  private List<Placed> unpacked = List.of();
+  private List<BlockPosition> unpacked = List.of();
 
   Packer(Store store, DocumentRows rows, EngineExecutor executor) {
     this.store = store;
@@ -102,7 +102,7 @@ final class Packer {
    * The pack that replaces a run, and the deletions of the preceding packs that were merged into
    * it.
    */
-  private record MergedPack(Run run, Run merged, List<IndexRow> preceding, Packs.Row pack) {}
+  private record MergedPack(Run run, Run merged, List<IndexRow> preceding, PackStore.Row pack) {}
 
   /**
    * Performs the next step of packing a document's unpacked blocks, if there are enough of them for
@@ -142,7 +142,8 @@ final class Packer {
   private void listUnpacked(DocumentId document) {
     // The list is built once, however many packs result from it. Blocks that a peer has resent for
     // a corrupt pack have the ordinal 0, and therefore no position among the other blocks.
-    unpacked = rows.loose(document).stream().filter(placed -> placed.ord() > 0).toList();
+    unpacked =
+        rows.unpackedBlocks(document).stream().filter(placed -> placed.ordinal() > 0).toList();
     if (unpacked.size() >= BLOCKS_MIN || areLargeEnough()) {
       enqueueStep(() -> readRun(document, new ArrayList<>(), 0));
     }
@@ -172,7 +173,7 @@ final class Packer {
     if (next.isPresent()) {
       enqueueStep(() -> readRun(document, blocks, bytesRead));
     } else if (!blocks.isEmpty()) {
-      Run run = new Run(unpacked.get(0).ord(), blocks);
+      Run run = new Run(unpacked.get(0).ordinal(), blocks);
       enqueueStep(() -> buildPack(document, run));
     }
   }
@@ -183,7 +184,7 @@ final class Packer {
    */
   private Optional<SignedBlock> nextBlock(int count, int bytes) {
     return count < Math.min(unpacked.size(), BLOCKS_MAX)
-            && unpacked.get(count).ord() == unpacked.get(0).ord() + count
+            && unpacked.get(count).ordinal() == unpacked.get(0).ordinal() + count
         ? store
             .blocks()
             .get(unpacked.get(count).tip().cid())
@@ -202,7 +203,8 @@ final class Packer {
     Run merged = new Run(joined.first(), removeRedundantSignatures(joined.blocks()));
     enqueueStep(
         () -> {
-          Packs.Row pack = new Packs.Row(merged.first(), BlockColumns.write(merged.blocks()));
+          PackStore.Row pack =
+              new PackStore.Row(merged.first(), BlockColumns.write(merged.blocks()));
           enqueueStep(() -> verify(document, new MergedPack(run, merged, preceding, pack)));
         });
   }
@@ -212,15 +214,15 @@ final class Packer {
    * of their rows.
    */
   private Run mergeWithPreceding(DocumentId document, Run run, List<IndexRow> changes) {
-    List<Packs.Row> preceding =
+    List<PackStore.Row> preceding =
         rows.packs().rows(document, Math.max(0, run.first() - BLOCKS_MAX), run.first());
     Run joined = run;
     for (int i = preceding.size() - 1; i >= 0 && joined.fullness() < 1; i--) {
-      Packs.Row row = preceding.get(i);
+      PackStore.Row row = preceding.get(i);
       if (row.columns().length >= 2 * joined.fullness() * BYTES_MAX) {
         return joined; // its compressed size already shows that it is much larger
       }
-      Run last = new Run(row.first(), readIfIntact(document, row));
+      Run last = new Run(row.firstOrdinal(), readIfIntact(document, row));
       List<SignedBlock> blocks = new ArrayList<>(last.blocks());
       blocks.addAll(joined.blocks());
       Run both = new Run(last.first(), blocks);
@@ -229,7 +231,7 @@ final class Packer {
           || both.fullness() > 1) {
         return joined;
       }
-      changes.addAll(Packs.delete(document, row));
+      changes.addAll(PackStore.delete(document, row));
       joined = both;
     }
     return joined;
@@ -239,7 +241,7 @@ final class Packer {
    * Returns the blocks of a pack, or an empty list if the pack is corrupt. A corrupt pack is left
    * unchanged, and a later read reports it.
    */
-  private static List<SignedBlock> readIfIntact(DocumentId document, Packs.Row row) {
+  private static List<SignedBlock> readIfIntact(DocumentId document, PackStore.Row row) {
     try {
       return BlockColumns.read(document, row.columns());
     } catch (MalformedException e) {
@@ -256,11 +258,11 @@ final class Packer {
   }
 
   private void write(DocumentId document, MergedPack built) {
-    if (rows.entry(document).filter(entry -> entry.ord() >= built.run().end() - 1).isEmpty()) {
+    if (rows.entry(document).filter(entry -> entry.ordinal() >= built.run().end() - 1).isEmpty()) {
       return; // the document was removed in the meantime
     }
     List<IndexRow> changes = new ArrayList<>(built.preceding());
-    changes.addAll(Packs.put(document, built.pack()));
+    changes.addAll(PackStore.put(document, built.pack()));
     List<Cid> dropped = new ArrayList<>();
     for (SignedBlock signed : built.run().blocks()) {
       changes.add(DocumentRows.deleteSeq(document, signed.block().tip()));
@@ -270,7 +272,7 @@ final class Packer {
       store.commit(
           new Batch(List.of(), List.of(), changes, List.of(StoreFormat.record()), dropped));
     } finally {
-      rows.packs().changed(document); // a database server may have committed before it failed
+      rows.packs().invalidate(document); // a database server may have committed before it failed
     }
     unpacked = unpacked.subList(built.run().blocks().size(), unpacked.size());
     enqueueStep(() -> readRun(document, new ArrayList<>(), 0));

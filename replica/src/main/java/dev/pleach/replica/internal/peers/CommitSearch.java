@@ -3,7 +3,7 @@ package dev.pleach.replica.internal.peers;
 import dev.pleach.dag.Cid;
 import dev.pleach.dag.DocumentId;
 import dev.pleach.port.BlockStore;
-import dev.pleach.replica.internal.store.Packs;
+import dev.pleach.replica.internal.store.PackStore;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -19,13 +19,13 @@ import java.util.Set;
  */
 final class CommitSearch implements BackgroundJob {
   private final BlockStore blocks;
-  private final Packs packs;
+  private final PackStore packs;
   private final Iterator<Cid> commits;
   private final Set<Cid> packed = new HashSet<>();
   private final Set<DocumentId> found = new LinkedHashSet<>();
   private Optional<DocumentId> last = Optional.empty();
 
-  CommitSearch(BlockStore blocks, Packs packs, List<Cid> commits) {
+  CommitSearch(BlockStore blocks, PackStore packs, List<Cid> commits) {
     this.blocks = blocks;
     this.packs = packs;
     this.commits = commits.iterator();
@@ -42,7 +42,8 @@ final class CommitSearch implements BackgroundJob {
       return true;
     }
     last = packed.isEmpty() ? Optional.empty() : packs.documentAfter(last);
-    last.filter(document -> packed.removeIf(packs.of(document)::has)).ifPresent(found::add);
+    last.filter(document -> packed.removeIf(packs.indexOf(document)::contains))
+        .ifPresent(found::add);
     return last.isPresent();
   }
 

@@ -101,7 +101,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   /** Starts to listen on every transport. */
   public void start() {
     syncStates.resume();
-    replica.events().listen(acks);
+    replica.events().addListener(acks);
     for (Transport transport : ports.transports()) {
       transport.start(new TransportEvents());
     }
@@ -225,13 +225,13 @@ public final class PeerLinks implements ReplicaEvents.Listener {
       throw new UnknownScopeException(scope);
     }
     CompletableFuture<Void> result = awaitScopes.add(scope, ports.ticker().nanos());
-    agreed(scope);
+    scopeInSync(scope);
     checkSync();
     return result;
   }
 
   @Override
-  public void agreed(ScopeId scope) {
+  public void scopeInSync(ScopeId scope) {
     if (awaitScopes.isAwaited(scope)
         && linksSharing(scope).stream()
             .anyMatch(link -> link.isInSync(scope) && link.flow(scope).takes())) {

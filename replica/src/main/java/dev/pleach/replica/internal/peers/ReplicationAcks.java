@@ -9,9 +9,9 @@ import dev.pleach.port.Store;
 import dev.pleach.replica.ReplicaClosedException;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.DocumentRows;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import dev.pleach.replica.internal.store.StoreTime;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.JobRunner;
@@ -191,9 +191,9 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
     wait.requirements.add(requirement);
     byDocument.computeIfAbsent(document, any -> new LinkedHashSet<>()).add(requirement);
     byScope.computeIfAbsent(requirement.scope, any -> new LinkedHashSet<>()).add(requirement);
-    long changedAt = entry.get().moved();
+    long changedAt = entry.get().lastChange();
     // A document without a recorded change was written before changes were recorded.
-    long time = changedAt > 0 ? changedAt : StoreTime.read(store.indexes()).since();
+    long time = changedAt > 0 ? changedAt : CommitSequence.read(store.indexes()).changeLogStart();
     replica.agreedSince(requirement.scope, time).forEach(peer -> agreed(requirement, peer));
     return true;
   }
@@ -264,7 +264,7 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
   }
 
   @Override
-  public void held(PeerId peer, ScopeId scope) {
+  public void peerAcknowledged(PeerId peer, ScopeId scope) {
     byScope.getOrDefault(scope, Set.of()).forEach(requirement -> agreed(requirement, peer));
   }
 
@@ -273,13 +273,13 @@ public final class ReplicationAcks implements ReplicaEvents.Listener {
    * not cover corrupt documents.
    */
   private void agreed(Requirement requirement, PeerId peer) {
-    if (!replica.corruption().isDamaged(requirement.document)) {
+    if (!replica.corruption().isCorrupt(requirement.document)) {
       acknowledge(requirement, peer);
     }
   }
 
   @Override
-  public void held(PeerId peer, DocumentId document, long blocks) {
+  public void peerAcknowledged(PeerId peer, DocumentId document, long blocks) {
     for (Requirement requirement : byDocument.getOrDefault(document, Set.of())) {
       if (requirement.blocks <= blocks) {
         acknowledge(requirement, peer);

@@ -368,7 +368,7 @@ public final class Replicators {
       if (!stopped && running) {
         onDialResult(found, failure);
       }
-      events.tell(ReplicaEvents.Listener::replicatorDialEnded);
+      events.notifyListeners(ReplicaEvents.Listener::replicatorDialEnded);
     }
 
     private void onDialResult(@Nullable PeerId found, @Nullable Throwable failure) {

@@ -75,7 +75,7 @@ public final class SyncStateCache {
 
       @Override
       public void holds(DocumentId document, long blocks) {
-        events.tell(any -> any.held(peer, document, blocks));
+        events.notifyListeners(any -> any.peerAcknowledged(peer, document, blocks));
       }
 
       @Override

@@ -8,7 +8,7 @@ import dev.pleach.port.RemoteStorage;
 import dev.pleach.replica.internal.remote.StorageSyncState.AbandonedLog;
 import dev.pleach.replica.internal.remote.StorageSyncState.ReadProgress;
 import dev.pleach.replica.internal.remote.StorageSyncState.SweepMark;
-import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -45,7 +45,7 @@ final class ErasureSweep {
   private final StorageSyncState syncState;
   private final LogCipher cipher;
   private final BlockingEngineCalls engineCalls;
-  private final Erased tombstones;
+  private final Tombstones tombstones;
   private final ContentFetcher fetcher;
 
   /**
@@ -74,7 +74,7 @@ final class ErasureSweep {
   /** The erasure and discard counts that the running sweep covers. */
   private Optional<SweepMark> running = Optional.empty();
 
-  ErasureSweep(ScopeFolder scopeFolder, Erased tombstones, ContentFetcher fetcher) {
+  ErasureSweep(ScopeFolder scopeFolder, Tombstones tombstones, ContentFetcher fetcher) {
     this.scope = scopeFolder.scope();
     this.folder = scopeFolder.name();
     this.storage = scopeFolder.storage();
@@ -87,8 +87,8 @@ final class ErasureSweep {
 
   /** Returns true if documents were removed from the scope since the last sweep of the storage. */
   boolean isDue() {
-    Erased.Losses losses = tombstones.losses(scope);
-    return !losses.equals(Erased.Losses.NONE)
+    Tombstones.Removals losses = tombstones.removals(scope);
+    return !losses.equals(Tombstones.Removals.NONE)
         && !SweepMark.of(losses).equals(engineCalls.call(syncState::swept));
   }
 
@@ -106,7 +106,7 @@ final class ErasureSweep {
    * @param startNewLog discards the local state about the storage, and starts a new log
    */
   void begin(SortedMap<String, String> names, Runnable startNewLog) {
-    SweepMark now = SweepMark.of(tombstones.losses(scope));
+    SweepMark now = SweepMark.of(tombstones.removals(scope));
     if (!isDue()) {
       return;
     }
@@ -174,7 +174,7 @@ final class ErasureSweep {
       page.ifPresent(found -> entries.addAll(found.entries()));
       older = page.flatMap(LogPage::older);
     }
-    boolean containsErased = tombstones.isWhole(scope);
+    boolean containsErased = tombstones.isScopeErased(scope);
     for (LogEntry entry : entries) {
       entry.address().ifPresent(contents::add);
       containsErased =
@@ -223,7 +223,7 @@ final class ErasureSweep {
 
   private boolean containsErasedDocument(byte[] message) {
     return LogMessage.read(scope, message).parts().stream()
-        .anyMatch(part -> tombstones.isGone(scope, part.name().documentId()));
+        .anyMatch(part -> tombstones.isErased(scope, part.name().documentId()));
   }
 
   /**
@@ -239,7 +239,7 @@ final class ErasureSweep {
     }
     Set<String> deleted = new HashSet<>(unfinished.keySet());
     List<AbandonedLog> abandoned = engineCalls.call(syncState::abandoned);
-    if (tombstones.losses(scope).erasures() > 0 && (isDeleting() || !abandoned.isEmpty())) {
+    if (tombstones.removals(scope).erasures() > 0 && (isDeleting() || !abandoned.isEmpty())) {
       deleteRead(read, abandoned);
     }
     deleted.removeAll(unfinished.keySet());
@@ -266,7 +266,7 @@ final class ErasureSweep {
    * they are deleted together.
    */
   private void deleteRead(Map<String, ReadProgress> read, List<AbandonedLog> abandoned) {
-    long discards = tombstones.losses(scope).discards();
+    long discards = tombstones.removals(scope).discards();
     List<ScannedRecord> own =
         abandoned.stream().filter(one -> one.discards() == discards).map(this::scan).toList();
     Set<String> deletable = new HashSet<>(logsToDelete);
@@ -329,8 +329,9 @@ final class ErasureSweep {
    */
   void deleteStateIfDiscarded() {
     boolean isStale =
-        tombstones.isWhole(scope)
-            || tombstones.losses(scope).discards() != engineCalls.call(syncState::swept).discards();
+        tombstones.isScopeErased(scope)
+            || tombstones.removals(scope).discards()
+                != engineCalls.call(syncState::swept).discards();
     while (isStale) {
       isStale = engineCalls.call(syncState::deleteSome);
     }

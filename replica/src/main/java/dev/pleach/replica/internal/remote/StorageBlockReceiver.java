@@ -10,7 +10,7 @@ import dev.pleach.dag.sync.PackRecord;
 import dev.pleach.port.PeerId;
 import dev.pleach.replica.internal.intake.BlockReceiver;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +25,7 @@ final class StorageBlockReceiver {
   private final ScopeId scope;
   private final BlockReceiver receiver;
   private final DocumentRows rows;
-  private final Erased tombstones;
+  private final Tombstones tombstones;
   private final Consumer<Boolean> setIngesting;
 
   /**
@@ -37,7 +37,7 @@ final class StorageBlockReceiver {
       ScopeId scope,
       BlockReceiver receiver,
       DocumentRows rows,
-      Erased tombstones,
+      Tombstones tombstones,
       Consumer<Boolean> setIngesting) {
     this.tombstones = tombstones;
     this.setIngesting = setIngesting;
@@ -103,7 +103,7 @@ final class StorageBlockReceiver {
   }
 
   private long ord(DocumentId document) {
-    return rows.entry(document).map(DocumentRows.Entry::ord).orElse(0L);
+    return rows.entry(document).map(DocumentRows.Entry::ordinal).orElse(0L);
   }
 
   private static List<Block> blocks(DocumentPacks.Part part) {
@@ -120,13 +120,13 @@ final class StorageBlockReceiver {
   List<Block> recordStored(List<Block> blocks, Function<DocumentId, RangeSet> stored) {
     List<Block> absent = new ArrayList<>();
     for (Block block : blocks) {
-      if (tombstones.isGone(scope, block.document())) {
+      if (tombstones.isErased(scope, block.document())) {
         continue;
       }
       Optional<Long> ord =
-          rows.placedAt(block.document(), block.author(), block.seq()).stream()
+          rows.positionsAt(block.document(), block.author(), block.seq()).stream()
               .filter(placed -> placed.tip().cid().equals(block.cid()))
-              .map(DocumentRows.Placed::ord)
+              .map(DocumentRows.BlockPosition::ordinal)
               .findFirst();
       ord.ifPresentOrElse(
           at -> stored.apply(block.document()).add(at, at), () -> absent.add(block));

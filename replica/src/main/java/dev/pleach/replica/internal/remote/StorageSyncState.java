@@ -9,8 +9,8 @@ import dev.pleach.port.Batch;
 import dev.pleach.port.IndexRow;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Position;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.StoreSchema;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -140,9 +140,9 @@ final class StorageSyncState {
     }
   }
 
-  /** The {@link Erased.Losses} of the scope at the time of the last sweep of the storage. */
+  /** The {@link Tombstones.Removals} of the scope at the time of the last sweep of the storage. */
   record SweepMark(long erasures, long discards) {
-    static SweepMark of(Erased.Losses losses) {
+    static SweepMark of(Tombstones.Removals losses) {
       return new SweepMark(losses.erasures(), losses.discards());
     }
   }

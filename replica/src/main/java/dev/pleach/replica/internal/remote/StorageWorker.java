@@ -24,9 +24,9 @@ import dev.pleach.replica.internal.intake.BlockReceiver;
 import dev.pleach.replica.internal.peers.PeerLinks;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
-import dev.pleach.replica.internal.store.Erased;
 import dev.pleach.replica.internal.store.LocalStore;
 import dev.pleach.replica.internal.store.ReplicaEvents;
+import dev.pleach.replica.internal.store.Tombstones;
 import dev.pleach.replica.internal.turns.EngineExecutor;
 import dev.pleach.replica.internal.turns.Workers;
 import java.time.Duration;
@@ -178,7 +178,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Starts the worker. Must be called on the engine thread. */
   public void start() {
-    events.listen(this);
+    events.addListener(this);
     thread.run(this::syncAll);
   }
 
@@ -267,14 +267,14 @@ public final class StorageWorker implements ReplicaEvents.Listener {
     uploadTimer.ifPresent(Scheduler.Cancellation::cancel);
     fullSyncTimer.ifPresent(Scheduler.Cancellation::cancel);
     try {
-      engineThread.run(() -> events.ignore(this));
+      engineThread.run(() -> events.removeListener(this));
     } catch (ReplicaClosedException e) {
       LOG.debug("the replica is closed and sends no more events");
     }
   }
 
   @Override
-  public void joined(ScopeId scope) {
+  public void scopeJoined(ScopeId scope) {
     thread.run(() -> scheduleFullSync(JOIN_DELAY));
   }
 
@@ -500,8 +500,8 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   /** Deletes the logs of erased scopes, and the local sync state of discarded scopes. */
   private void cleanUpRemovedScopes() {
-    Erased tombstones = local.erased();
-    for (Map.Entry<ScopeId, ScopeSecret> scope : tombstones.wholeScopes().entrySet()) {
+    Tombstones tombstones = local.tombstones();
+    for (Map.Entry<ScopeId, ScopeSecret> scope : tombstones.erasedScopes().entrySet()) {
       if (!wiped.contains(scope.getKey())) {
         new ErasureSweep(folder(scope.getKey(), scope.getValue()), tombstones, fetcher)
             .deleteAllLogs();
@@ -546,7 +546,7 @@ public final class StorageWorker implements ReplicaEvents.Listener {
 
   private ScopeSync createScopeSync(ScopeMembership membership) {
     ScopeId scope = membership.scopeId();
-    Erased tombstones = local.erased();
+    Tombstones tombstones = local.tombstones();
     ScopeFolder folder = folder(scope, membership.secret());
     LocalLogPublisher log =
         new LocalLogPublisher(

@@ -9,9 +9,9 @@ import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Store;
 import dev.pleach.replica.Changes;
 import dev.pleach.replica.Position;
-import dev.pleach.replica.internal.store.Arrivals;
+import dev.pleach.replica.internal.store.ArrivalOrderReader;
+import dev.pleach.replica.internal.store.ChangeLog;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.MovedDocuments;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -44,8 +44,8 @@ final class UploadScanner {
   private final ScopeId scope;
   private final StorageSyncState syncState;
   private final DocumentRows rows;
-  private final Arrivals arrivals;
-  private final MovedDocuments changeLog;
+  private final ArrivalOrderReader arrivals;
+  private final ChangeLog changeLog;
 
   /** The authors whose blocks are selected. An empty set selects all authors. */
   private final Set<AuthorId> authors;
@@ -65,8 +65,8 @@ final class UploadScanner {
     this.scope = scope;
     this.syncState = syncState;
     this.rows = rows;
-    this.arrivals = new Arrivals(store.blocks(), rows);
-    this.changeLog = new MovedDocuments(store.indexes());
+    this.arrivals = new ArrivalOrderReader(store.blocks(), rows);
+    this.changeLog = new ChangeLog(store.indexes());
     this.authors = authors;
     this.documents.addAll(documents);
     this.position = position;
@@ -154,7 +154,7 @@ final class UploadScanner {
 
   private List<SignedBlock> collectMissing(DocumentId document, RangeSet uploaded, int max) {
     try {
-      List<Arrivals.Arrived> found =
+      List<ArrivalOrderReader.OrderedBlock> found =
           arrivals.next(
               document,
               uploaded.firstMissing(),
@@ -162,11 +162,11 @@ final class UploadScanner {
                   !uploaded.contains(ord) && (authors.isEmpty() || authors.contains(author)),
               max,
               BYTES_MAX - bytes);
-      for (Arrivals.Arrived one : found) {
-        uploaded.add(one.ord(), one.ord());
+      for (ArrivalOrderReader.OrderedBlock one : found) {
+        uploaded.add(one.ordinal(), one.ordinal());
         bytes += one.block().block().length();
       }
-      return found.stream().map(Arrivals.Arrived::block).toList();
+      return found.stream().map(ArrivalOrderReader.OrderedBlock::block).toList();
     } catch (CorruptDataException e) {
       LOG.warn("document {} is not written to the storage: {}", document, e.getMessage());
       return List.of(); // its repair will count as a change

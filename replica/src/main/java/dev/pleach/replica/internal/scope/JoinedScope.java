@@ -14,10 +14,10 @@ import dev.pleach.dag.sync.ScopeView;
 import dev.pleach.dag.sync.StateKey;
 import dev.pleach.dag.sync.Sum128;
 import dev.pleach.port.Store;
-import dev.pleach.replica.internal.store.Damage;
+import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.Erased;
-import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -31,9 +31,9 @@ import java.util.Optional;
 final class JoinedScope implements ScopeView {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers signedDescendants;
-  private final Damage corruption;
-  private final Erased tombstones;
+  private final StoredSignatureBlocks signedDescendants;
+  private final CorruptionTracker corruption;
+  private final Tombstones tombstones;
   private final SketchCache sketches;
   private final ScopeId id;
   private final ScopeSecret secret;
@@ -44,9 +44,9 @@ final class JoinedScope implements ScopeView {
   JoinedScope(
       Store store,
       DocumentRows rows,
-      KeptVouchers signedDescendants,
-      Damage corruption,
-      Erased tombstones,
+      StoredSignatureBlocks signedDescendants,
+      CorruptionTracker corruption,
+      Tombstones tombstones,
       SketchCache sketches,
       ScopeId id,
       ScopeSecret secret,
@@ -83,7 +83,7 @@ final class JoinedScope implements ScopeView {
         id,
         new byte[0],
         (document, value) -> {
-          if (!corruption.isDamaged(document)) {
+          if (!corruption.isCorrupt(document)) {
             counted.onHeadsChanged(document, Frontier.EMPTY, store.heads().heads(document));
           }
           return true;
@@ -93,7 +93,7 @@ final class JoinedScope implements ScopeView {
 
   void onHeadsChanged(DocumentId document, Frontier before, Frontier after) {
     ids.invalidate();
-    if (!corruption.isDamaged(document)) {
+    if (!corruption.isCorrupt(document)) {
       summary.onHeadsChanged(document, before, after);
     }
   }
@@ -126,12 +126,12 @@ final class JoinedScope implements ScopeView {
 
   @Override
   public boolean isUnreadable(long doc8) {
-    return corruption.hasDoc8(doc8);
+    return corruption.hasIdPrefix(doc8);
   }
 
   @Override
   public boolean isErased(long doc8) {
-    return tombstones.hasDoc8(id, doc8);
+    return tombstones.hasIdPrefix(id, doc8);
   }
 
   @Override
@@ -198,7 +198,7 @@ final class JoinedScope implements ScopeView {
         id,
         from,
         (document, value) -> {
-          if (!corruption.isDamaged(document)) {
+          if (!corruption.isCorrupt(document)) {
             page.add(document);
           }
           return page.size() < size;
@@ -209,7 +209,7 @@ final class JoinedScope implements ScopeView {
   @Override
   public Optional<DocumentView> document(DocumentId document) {
     return rows.entry(document)
-        .filter(entry -> entry.name().scope().equals(id) && !corruption.isDamaged(document))
+        .filter(entry -> entry.name().scope().equals(id) && !corruption.isCorrupt(document))
         .map(
             entry ->
                 new StoredDocument(
@@ -218,6 +218,6 @@ final class JoinedScope implements ScopeView {
                     signedDescendants,
                     document,
                     entry,
-                    e -> corruption.unreadable(document, e)));
+                    e -> corruption.reportUnreadable(document, e)));
   }
 }

@@ -5,8 +5,8 @@ import dev.pleach.dag.PublicKey;
 import dev.pleach.dag.ScopeId;
 import dev.pleach.port.StateRecord;
 import dev.pleach.port.Store;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.StoreSchema;
-import dev.pleach.replica.internal.store.StoreTime;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ import java.util.Set;
 
 /**
  * Records when this replica and a peer last had the same data in a scope. The time is a {@link
- * StoreTime} value, so one number identifies the state of every document at that moment.
+ * CommitSequence} value, so one number identifies the state of every document at that moment.
  *
  * <p>Each state record is named {@code agreed/}, the peer's key and the scope id in hexadecimal,
  * and contains the number (8 bytes). The records are written together with other batches. Losing a

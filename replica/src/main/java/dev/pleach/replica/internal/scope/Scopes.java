@@ -61,7 +61,7 @@ public final class Scopes {
         .forEach(
             RECORD,
             (name, value) -> {
-              if (StoreFormat.isNamedBy(name)) {
+              if (StoreFormat.isFormatRecord(name)) {
                 return;
               }
               StoredMembership stored = read(name, value);

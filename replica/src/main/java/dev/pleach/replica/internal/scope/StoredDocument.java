@@ -12,7 +12,7 @@ import dev.pleach.dag.sync.DocumentView;
 import dev.pleach.port.CorruptDataException;
 import dev.pleach.port.Store;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.KeptVouchers;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -21,7 +21,7 @@ import java.util.function.Function;
 public final class StoredDocument implements DocumentView {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers signedDescendants;
+  private final StoredSignatureBlocks signedDescendants;
   private final DocumentId id;
   private final DocumentRows.Entry entry;
   private final Function<CorruptDataException, RuntimeException> onCorruption;
@@ -36,7 +36,7 @@ public final class StoredDocument implements DocumentView {
   public StoredDocument(
       Store store,
       DocumentRows rows,
-      KeptVouchers signedDescendants,
+      StoredSignatureBlocks signedDescendants,
       DocumentId id,
       DocumentRows.Entry entry) {
     this(store, rows, signedDescendants, id, entry, e -> e);
@@ -50,7 +50,7 @@ public final class StoredDocument implements DocumentView {
   StoredDocument(
       Store store,
       DocumentRows rows,
-      KeptVouchers signedDescendants,
+      StoredSignatureBlocks signedDescendants,
       DocumentId id,
       DocumentRows.Entry entry,
       Function<CorruptDataException, RuntimeException> onCorruption) {
@@ -101,12 +101,12 @@ public final class StoredDocument implements DocumentView {
 
   @Override
   public List<Cid> at(AuthorId author, long seq) {
-    return rows.at(id, author, seq);
+    return rows.blocksAt(id, author, seq);
   }
 
   @Override
   public List<Cid> vouchers(Cid cid) {
-    if (!signedDescendants.mayBeAny()) {
+    if (!signedDescendants.mayExist()) {
       return List.of();
     }
     Optional<SignedBlock> end = block(cid).filter(signed -> signed.signature().isEmpty());
@@ -120,7 +120,7 @@ public final class StoredDocument implements DocumentView {
             .anyMatch(next -> next.block().back().equals(Optional.of(cid)));
     return hasSuccessor
         ? List.of()
-        : signedDescendants.search(this::block).of(block).stream()
+        : signedDescendants.finder(this::block).findChain(block).stream()
             .map(one -> one.block().cid())
             .toList();
   }

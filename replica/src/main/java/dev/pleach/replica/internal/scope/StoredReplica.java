@@ -15,14 +15,14 @@ import dev.pleach.replica.Position;
 import dev.pleach.replica.Replicator;
 import dev.pleach.replica.ScopeMembership;
 import dev.pleach.replica.internal.store.ChangeEvent;
-import dev.pleach.replica.internal.store.Damage;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitSequence;
+import dev.pleach.replica.internal.store.CorruptionTracker;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.Erased;
-import dev.pleach.replica.internal.store.KeptVouchers;
 import dev.pleach.replica.internal.store.LocalStore;
-import dev.pleach.replica.internal.store.MovedDocuments;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import dev.pleach.replica.internal.store.StoreTime;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
@@ -40,11 +40,11 @@ import java.util.function.BooleanSupplier;
 public final class StoredReplica implements ReplicaView {
   private final Store store;
   private final DocumentRows rows;
-  private final MovedDocuments changeLog;
+  private final ChangeLog changeLog;
   private final LastAgreements agreements = new LastAgreements();
-  private final KeptVouchers signedDescendants;
-  private final Damage corruption;
-  private final Erased tombstones;
+  private final StoredSignatureBlocks signedDescendants;
+  private final CorruptionTracker corruption;
+  private final Tombstones tombstones;
 
   private final SketchCache sketches = new SketchCache();
   private final ScopeSummaryStore summaries = new ScopeSummaryStore();
@@ -65,20 +65,20 @@ public final class StoredReplica implements ReplicaView {
       LocalStore local, Scopes memberships, ReplicaEvents events, BooleanSupplier isInDoubt) {
     this.store = local.store();
     this.rows = local.rows();
-    this.changeLog = new MovedDocuments(store.indexes());
-    this.signedDescendants = local.vouchers();
-    this.corruption = local.damage();
-    this.tombstones = local.erased();
+    this.changeLog = new ChangeLog(store.indexes());
+    this.signedDescendants = local.signatureBlocks();
+    this.corruption = local.corruption();
+    this.tombstones = local.tombstones();
     this.memberships = memberships;
     this.events = events;
     this.isInDoubt = isInDoubt;
-    events.listen(new CorruptDocumentFilter());
+    events.addListener(new CorruptDocumentFilter());
   }
 
   /** Excludes corrupt documents from their scopes until they are repaired. */
   private final class CorruptDocumentFilter implements ReplicaEvents.Listener {
     @Override
-    public void damaged(ScopeId id, DocumentId document) {
+    public void documentCorrupted(ScopeId id, DocumentId document) {
       Optional.ofNullable(joined.get(id)).ifPresent(scope -> scope.exclude(document));
     }
 
@@ -98,7 +98,7 @@ public final class StoredReplica implements ReplicaView {
   }
 
   private long commitSequence() {
-    return StoreTime.read(store.indexes()).now();
+    return CommitSequence.read(store.indexes()).current();
   }
 
   /** Returns true if some scope is not visible to every peer. */
@@ -123,7 +123,7 @@ public final class StoredReplica implements ReplicaView {
    */
   public List<StateRecord> summaryRecords() {
     long now = commitSequence();
-    return corruption.isAny()
+    return corruption.hasCorruption()
         ? List.of()
         : joined.values().stream()
             .map(scope -> ScopeSummaryStore.record(scope.id(), now, scope.savedSummary()))
@@ -134,11 +134,11 @@ public final class StoredReplica implements ReplicaView {
     return rows;
   }
 
-  public Damage corruption() {
+  public CorruptionTracker corruption() {
     return corruption;
   }
 
-  public Erased tombstones() {
+  public Tombstones tombstones() {
     return tombstones;
   }
 
@@ -166,9 +166,9 @@ public final class StoredReplica implements ReplicaView {
   public void recordAgreement(PeerId peer, ScopeId scope, boolean isSent) {
     if (isSent && !isInDoubt.getAsBoolean()) {
       agreements.recordAgreement(peer.key(), scope, commitSequence());
-      events.tell(any -> any.held(peer, scope));
+      events.notifyListeners(any -> any.peerAcknowledged(peer, scope));
     }
-    events.tell(any -> any.agreed(scope));
+    events.notifyListeners(any -> any.scopeInSync(scope));
   }
 
   /**
@@ -181,7 +181,7 @@ public final class StoredReplica implements ReplicaView {
       int left = Replicator.BEHIND_MAX - count;
       if (selection.covers(scope) && selection.direction() != Direction.PULL && left > 0) {
         Position agreed =
-            agreements.find(peer, scope).map(MovedDocuments::after).orElse(Position.START);
+            agreements.find(peer, scope).map(ChangeLog::positionAfter).orElse(Position.START);
         count += changeLog.changes(scope, agreed, left).documents().size();
       }
     }

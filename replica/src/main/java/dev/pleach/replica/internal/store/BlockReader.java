@@ -22,14 +22,18 @@ import java.util.function.Consumer;
 public final class BlockReader {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
-  private final Damage damage;
+  private final StoredSignatureBlocks signatureBlocks;
+  private final CorruptionTracker corruption;
 
-  public BlockReader(Store store, DocumentRows rows, KeptVouchers vouchers, Damage damage) {
+  public BlockReader(
+      Store store,
+      DocumentRows rows,
+      StoredSignatureBlocks signatureBlocks,
+      CorruptionTracker corruption) {
     this.store = store;
     this.rows = rows;
-    this.vouchers = vouchers;
-    this.damage = damage;
+    this.signatureBlocks = signatureBlocks;
+    this.corruption = corruption;
   }
 
   /**
@@ -47,33 +51,35 @@ public final class BlockReader {
    *     marked as corrupt yet
    */
   public boolean contains(DocumentId document, Cid cid) {
-    return contains(document, cid, unsure -> {});
+    return contains(document, cid, onFailedLookup -> {});
   }
 
   /**
    * Returns true if a block is stored and readable, and reports a failed lookup.
    *
-   * @param unsure receives the CID if corruption prevents the store from determining whether it has
-   *     the block
+   * @param onFailedLookup receives the CID if corruption prevents the store from determining
+   *     whether it has the block
    */
-  public boolean contains(DocumentId document, Cid cid, Consumer<Cid> unsure) {
-    return isStored(document, cid, unsure) && !vouchers.contains(cid);
+  public boolean contains(DocumentId document, Cid cid, Consumer<Cid> onFailedLookup) {
+    return isStored(document, cid, onFailedLookup) && !signatureBlocks.contains(cid);
   }
 
-  private boolean isStored(DocumentId document, Cid cid, Consumer<Cid> unsure) {
+  private boolean isStored(DocumentId document, Cid cid, Consumer<Cid> onFailedLookup) {
     try {
-      if (damage.isUnreadable(cid)) {
+      if (corruption.isUnreadable(cid)) {
         return false;
       }
       if (store.blocks().contains(cid)) {
         return true;
       }
     } catch (CorruptDataException e) {
-      unsure.accept(cid);
+      onFailedLookup.accept(cid);
       return false;
     }
-    Packed packed = rows.packs().of(document);
-    return damage.lacksPack(document) ? packed.has(cid) : packed.get(cid).isPresent();
+    PackIndex packIndex = rows.packs().indexOf(document);
+    return corruption.hasUnreadablePack(document)
+        ? packIndex.contains(cid)
+        : packIndex.get(cid).isPresent();
   }
 
   /**
@@ -86,16 +92,16 @@ public final class BlockReader {
     Map<Cid, Block> read = new HashMap<>();
     try {
       List<Cid> heads = store.heads().heads(document).heads();
-      Optional<Block> only = heads.size() == 1 ? first(heads.get(0)) : Optional.empty();
+      Optional<Block> only = heads.size() == 1 ? findIfOnlyBlock(heads.get(0)) : Optional.empty();
       if (heads.isEmpty() || only.isPresent()) {
         return only.map(List::of).orElse(List.of());
       }
-      Packed packed = rows.packs().of(document);
-      packed.forEach(signed -> read.put(signed.block().cid(), signed.block()));
+      PackIndex packIndex = rows.packs().indexOf(document);
+      packIndex.forEach(signed -> read.put(signed.block().cid(), signed.block()));
       return Walk.missing(
           blocks(heads, read), List.of(), Block.TOPOLOGICAL, block -> blocks(block.links(), read));
     } catch (CorruptDataException e) {
-      damage.suspect(document, e);
+      corruption.reportSuspect(document, e);
       throw new CorruptDataException("document " + document + ": " + e.getMessage(), e);
     }
   }
@@ -104,7 +110,7 @@ public final class BlockReader {
    * Returns the head block if it has no links. Most documents consist of one block, and therefore
    * have no packs.
    */
-  private Optional<Block> first(Cid head) {
+  private Optional<Block> findIfOnlyBlock(Cid head) {
     return store.blocks().get(head).map(SignedBlock::block).filter(one -> one.links().isEmpty());
   }
 

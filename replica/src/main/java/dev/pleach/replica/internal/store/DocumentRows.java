@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  *       is absent if the document has not changed since the change log was introduced.
  *   <li>{@code scope}: scope(32) d(32) → empty
  *   <li>{@code seq}: d(32) author(32) s(4) digest(32) → ordinal(8), one row per block that is not
- *       in a pack ({@link Packs})
+ *       in a pack ({@link PackStore})
  *   <li>{@code tip}: d(32) author(32) s(4) digest(32) → ordinal(8), one row per tip
  *   <li>{@code out}: digest(32) → d(32), one row per signature block, which is stored only to
  *       authenticate earlier blocks
@@ -49,23 +49,23 @@ public final class DocumentRows {
   static final String SCOPE = StoreSchema.Tables.SCOPE_DOCUMENTS;
   static final String SEQ = StoreSchema.Tables.BLOCK_ORDER;
   static final String TIP = StoreSchema.Tables.TIPS;
-  public static final String OUT = StoreSchema.Tables.SIGNATURE_BLOCKS;
-  static final String OUT_BACK = StoreSchema.Tables.SIGNATURE_BLOCKS_BY_BACK;
-  static final String CONVICTED = StoreSchema.Tables.FORKS;
+  public static final String SIGNATURE_BLOCKS = StoreSchema.Tables.SIGNATURE_BLOCKS;
+  static final String SIGNATURE_BLOCKS_BY_BACK = StoreSchema.Tables.SIGNATURE_BLOCKS_BY_BACK;
+  static final String FORKS = StoreSchema.Tables.FORKS;
 
-  private static final byte[] NOTHING = {};
-  private static final int ID = 32;
+  private static final byte[] EMPTY = {};
+  private static final int ID_BYTES = 32;
 
   private final IndexStore index;
-  private final Packs packs;
+  private final PackStore packs;
 
   public DocumentRows(IndexStore index) {
     this.index = index;
-    this.packs = new Packs(index);
+    this.packs = new PackStore(index);
   }
 
   /** Returns the packs, which contain the blocks that have no rows of their own. */
-  public Packs packs() {
+  public PackStore packs() {
     return packs;
   }
 
@@ -73,14 +73,14 @@ public final class DocumentRows {
    * The stored record of a document.
    *
    * @param blockCount the number of blocks
-   * @param ord the ordinal of the block that arrived last
-   * @param moved the {@link StoreTime} number of the document's last change; 0 if it is not
-   *     recorded
+   * @param ordinal the ordinal of the block that arrived last
+   * @param lastChange the {@link CommitSequence} number of the document's last change; 0 if it is
+   *     not recorded
    */
-  public record Entry(DocumentName name, long blockCount, long ord, long moved) {}
+  public record Entry(DocumentName name, long blockCount, long ordinal, long lastChange) {}
 
   /** The author, sequence number and CID of a block, together with the block's ordinal. */
-  public record Placed(Tip tip, long ord) {}
+  public record BlockPosition(Tip tip, long ordinal) {}
 
   public Optional<Entry> entry(DocumentId document) {
     return index.get(DOC, document.bytes()).map(DocumentRows::readEntry);
@@ -88,38 +88,38 @@ public final class DocumentRows {
 
   public static IndexRow putEntry(DocumentId document, Entry entry) {
     byte[] value =
-        ByteBuffer.allocate(ID + 1 + ID + 4 * Long.BYTES)
+        ByteBuffer.allocate(ID_BYTES + 1 + ID_BYTES + 4 * Long.BYTES)
             .put(entry.name().scope().bytes())
             .put((byte) entry.name().rootType())
             .put(entry.name().idHash().bytes())
             .putLong(entry.blockCount())
-            .putLong(entry.ord())
+            .putLong(entry.ordinal())
             .putLong(0) // The number of states, used by earlier releases.
-            .putLong(entry.moved())
+            .putLong(entry.lastChange())
             .array();
     return IndexRow.put(DOC, document.bytes(), value);
   }
 
   private static Entry readEntry(byte[] value) {
     ByteBuffer in = ByteBuffer.wrap(value);
-    ScopeId scope = ScopeId.of(take(in, ID));
+    ScopeId scope = ScopeId.of(readBytes(in, ID_BYTES));
     int rootType = in.get() & 0xff;
-    DocumentName name = new DocumentName(scope, rootType, Digest.of(take(in, ID)));
+    DocumentName name = new DocumentName(scope, rootType, Digest.of(readBytes(in, ID_BYTES)));
     long blockCount = in.getLong();
-    long ord = in.getLong();
+    long ordinal = in.getLong();
     in.getLong();
-    return new Entry(name, blockCount, ord, in.hasRemaining() ? in.getLong() : 0);
+    return new Entry(name, blockCount, ordinal, in.hasRemaining() ? in.getLong() : 0);
   }
 
-  public static IndexRow putScopeMember(ScopeId scope, DocumentId document) {
-    return IndexRow.put(SCOPE, join(scope.bytes(), document.bytes()), NOTHING);
+  public static IndexRow putScopeDocument(ScopeId scope, DocumentId document) {
+    return IndexRow.put(SCOPE, concat(scope.bytes(), document.bytes()), EMPTY);
   }
 
   /** Returns the deletions of a document's record and scope row. The blocks are not affected. */
   public static List<IndexRow> deleteEntry(DocumentId document, ScopeId scope) {
     return List.of(
         IndexRow.delete(DOC, document.bytes()),
-        IndexRow.delete(SCOPE, join(scope.bytes(), document.bytes())));
+        IndexRow.delete(SCOPE, concat(scope.bytes(), document.bytes())));
   }
 
   /** Visits the documents of a scope in id order, starting at {@code from}. */
@@ -127,8 +127,8 @@ public final class DocumentRows {
     index.scan(
         SCOPE,
         scope.bytes(),
-        join(scope.bytes(), from),
-        (key, value) -> visitor.test(DocumentId.of(tail(key, ID, ID)), value));
+        concat(scope.bytes(), from),
+        (key, value) -> visitor.test(DocumentId.of(slice(key, ID_BYTES, ID_BYTES)), value));
   }
 
   /** Returns at most {@code limit} documents of a scope, starting at {@code from}. */
@@ -144,13 +144,13 @@ public final class DocumentRows {
     return page;
   }
 
-  public boolean isMember(ScopeId scope, DocumentId document) {
-    return index.get(SCOPE, join(scope.bytes(), document.bytes())).isPresent();
+  public boolean isInScope(ScopeId scope, DocumentId document) {
+    return index.get(SCOPE, concat(scope.bytes(), document.bytes())).isPresent();
   }
 
   public void forEachEntry(BiConsumer<DocumentId, Entry> visitor) {
     forEachEntry(
-        NOTHING,
+        EMPTY,
         (document, entry) -> {
           visitor.accept(document, entry);
           return true;
@@ -160,69 +160,77 @@ public final class DocumentRows {
   /** Visits documents in id order, starting at {@code from}, until the visitor returns false. */
   public void forEachEntry(byte[] from, BiPredicate<DocumentId, Entry> visitor) {
     index.scan(
-        DOC, NOTHING, from, (key, value) -> visitor.test(DocumentId.of(key), readEntry(value)));
+        DOC, EMPTY, from, (key, value) -> visitor.test(DocumentId.of(key), readEntry(value)));
   }
 
   /** Visits the listed documents of all scopes. */
-  public void forEachMember(BiConsumer<ScopeId, DocumentId> visitor) {
+  public void forEachScopeDocument(BiConsumer<ScopeId, DocumentId> visitor) {
     index.scan(
         SCOPE,
-        NOTHING,
-        NOTHING,
+        EMPTY,
+        EMPTY,
         (key, value) -> {
-          visitor.accept(ScopeId.of(tail(key, 0, ID)), DocumentId.of(tail(key, ID, ID)));
+          visitor.accept(
+              ScopeId.of(slice(key, 0, ID_BYTES)), DocumentId.of(slice(key, ID_BYTES, ID_BYTES)));
           return true;
         });
   }
 
-  public static IndexRow putSeq(Block block, long ord) {
-    return IndexRow.put(SEQ, blockKey(block.tip(), block.document()), ordValue(ord));
+  public static IndexRow putSeq(Block block, long ordinal) {
+    return IndexRow.put(SEQ, blockKey(block.tip(), block.document()), encodeOrdinal(ordinal));
   }
 
-  public static IndexRow putTip(DocumentId document, Tip tip, long ord) {
-    return IndexRow.put(TIP, blockKey(tip, document), ordValue(ord));
+  public static IndexRow putTip(DocumentId document, Tip tip, long ordinal) {
+    return IndexRow.put(TIP, blockKey(tip, document), encodeOrdinal(ordinal));
   }
 
-  public static List<IndexRow> putVoucher(Block block) {
+  public static List<IndexRow> putSignatureBlock(Block block) {
     List<IndexRow> rows = new ArrayList<>();
-    rows.add(IndexRow.put(OUT, block.cid().digest().bytes(), block.document().bytes()));
-    block.back().ifPresent(back -> rows.add(IndexRow.put(OUT_BACK, backKey(block, back), NOTHING)));
+    rows.add(
+        IndexRow.put(SIGNATURE_BLOCKS, block.cid().digest().bytes(), block.document().bytes()));
+    block
+        .back()
+        .ifPresent(
+            back -> rows.add(IndexRow.put(SIGNATURE_BLOCKS_BY_BACK, backKey(block, back), EMPTY)));
     return rows;
   }
 
-  public static List<IndexRow> deleteVoucher(Block block) {
+  public static List<IndexRow> deleteSignatureBlock(Block block) {
     List<IndexRow> rows = new ArrayList<>();
-    rows.add(IndexRow.delete(OUT, block.cid().digest().bytes()));
-    block.back().ifPresent(back -> rows.add(IndexRow.delete(OUT_BACK, backKey(block, back))));
+    rows.add(IndexRow.delete(SIGNATURE_BLOCKS, block.cid().digest().bytes()));
+    block
+        .back()
+        .ifPresent(
+            back -> rows.add(IndexRow.delete(SIGNATURE_BLOCKS_BY_BACK, backKey(block, back))));
     return rows;
   }
 
   private static byte[] backKey(Block block, Cid back) {
-    return join(back.digest().bytes(), block.cid().digest().bytes());
+    return concat(back.digest().bytes(), block.cid().digest().bytes());
   }
 
   /** Returns true if a block is stored only as a signature block. */
-  boolean isVoucher(Cid cid) {
-    return index.get(OUT, cid.digest().bytes()).isPresent();
+  boolean isSignatureBlock(Cid cid) {
+    return index.get(SIGNATURE_BLOCKS, cid.digest().bytes()).isPresent();
   }
 
   /** Visits all signature blocks, each with its document. */
-  public void forEachVoucher(BiConsumer<DocumentId, Cid> visitor) {
+  public void forEachSignatureBlock(BiConsumer<DocumentId, Cid> visitor) {
     index.scan(
-        OUT,
-        NOTHING,
-        NOTHING,
+        SIGNATURE_BLOCKS,
+        EMPTY,
+        EMPTY,
         (key, value) -> {
           visitor.accept(DocumentId.of(value), Cid.ofBlock(Digest.of(key)));
           return true;
         });
   }
 
-  boolean hasVouchers() {
-    return isAny(OUT, NOTHING);
+  boolean hasSignatureBlocks() {
+    return hasRow(SIGNATURE_BLOCKS, EMPTY);
   }
 
-  private boolean isAny(String table, byte[] prefix) {
+  private boolean hasRow(String table, byte[] prefix) {
     List<byte[]> first = new ArrayList<>();
     index.scan(
         table,
@@ -240,41 +248,41 @@ public final class DocumentRows {
    * may have any number of forks.
    */
   public boolean hasTip(DocumentId document, AuthorId author) {
-    return isAny(TIP, join(document.bytes(), author.bytes()));
+    return hasRow(TIP, concat(document.bytes(), author.bytes()));
   }
 
   public static IndexRow putForked(Conviction fork) {
-    byte[] key = join(fork.document().bytes(), fork.author().bytes());
-    return IndexRow.put(CONVICTED, key, NOTHING);
+    byte[] key = concat(fork.document().bytes(), fork.author().bytes());
+    return IndexRow.put(FORKS, key, EMPTY);
   }
 
   public boolean isForked(DocumentId document, AuthorId author) {
-    return index.get(CONVICTED, join(document.bytes(), author.bytes())).isPresent();
+    return index.get(FORKS, concat(document.bytes(), author.bytes())).isPresent();
   }
 
   /** Returns the deletions of a document's fork rows. */
   public List<IndexRow> deleteForked(DocumentId document) {
     List<IndexRow> found = new ArrayList<>();
-    byte[] own = document.bytes();
-    index.scan(CONVICTED, own, own, (key, value) -> found.add(IndexRow.delete(CONVICTED, key)));
+    byte[] prefix = document.bytes();
+    index.scan(FORKS, prefix, prefix, (key, value) -> found.add(IndexRow.delete(FORKS, key)));
     return found;
   }
 
   /** Visits the authors who have forked their chains, with one entry per document and author. */
   public void forEachForked(Consumer<Conviction> visitor) {
     index.scan(
-        CONVICTED,
-        NOTHING,
-        NOTHING,
+        FORKS,
+        EMPTY,
+        EMPTY,
         (key, value) -> {
-          DocumentId document = DocumentId.of(tail(key, 0, ID));
-          visitor.accept(new Conviction(document, AuthorId.of(tail(key, ID, ID))));
+          DocumentId document = DocumentId.of(slice(key, 0, ID_BYTES));
+          visitor.accept(new Conviction(document, AuthorId.of(slice(key, ID_BYTES, ID_BYTES))));
           return true;
         });
   }
 
-  private static byte[] ordValue(long ord) {
-    return ByteBuffer.allocate(Long.BYTES).putLong(ord).array();
+  private static byte[] encodeOrdinal(long ordinal) {
+    return ByteBuffer.allocate(Long.BYTES).putLong(ordinal).array();
   }
 
   public static IndexRow deleteTip(DocumentId document, Tip tip) {
@@ -282,14 +290,14 @@ public final class DocumentRows {
   }
 
   /** Returns the signature blocks whose {@code back} is the given block. */
-  List<Cid> vouchersAbove(Cid back) {
+  List<Cid> signatureBlocksAfter(Cid back) {
     List<Cid> found = new ArrayList<>();
     byte[] prefix = back.digest().bytes();
     index.scan(
-        OUT_BACK,
+        SIGNATURE_BLOCKS_BY_BACK,
         prefix,
         prefix,
-        (key, value) -> found.add(Cid.ofBlock(Digest.of(tail(key, ID, ID)))));
+        (key, value) -> found.add(Cid.ofBlock(Digest.of(slice(key, ID_BYTES, ID_BYTES)))));
     return found;
   }
 
@@ -297,19 +305,21 @@ public final class DocumentRows {
    * Returns an author's blocks with a sequence number. There is more than one block if the author
    * has forked its chain.
    */
-  public List<Cid> at(DocumentId document, AuthorId author, long seq) {
-    return placedAt(document, author, seq).stream().map(placed -> placed.tip().cid()).toList();
+  public List<Cid> blocksAt(DocumentId document, AuthorId author, long seq) {
+    return positionsAt(document, author, seq).stream()
+        .map(position -> position.tip().cid())
+        .toList();
   }
 
-  /** Returns the blocks of {@link #at} with their ordinals. */
-  public List<Placed> placedAt(DocumentId document, AuthorId author, long seq) {
-    List<Placed> found = collectPlaced(SEQ, numberKey(document, author, seq));
-    found.addAll(packs.of(document).of(author, seq, seq + 1));
+  /** Returns the blocks of {@link #blocksAt} with their ordinals. */
+  public List<BlockPosition> positionsAt(DocumentId document, AuthorId author, long seq) {
+    List<BlockPosition> found = scanPositions(SEQ, seqKey(document, author, seq));
+    found.addAll(packs.indexOf(document).positionsOf(author, seq, seq + 1));
     return found;
   }
 
-  private static byte[] numberKey(DocumentId document, AuthorId author, long seq) {
-    return ByteBuffer.allocate(2 * ID + 4)
+  private static byte[] seqKey(DocumentId document, AuthorId author, long seq) {
+    return ByteBuffer.allocate(2 * ID_BYTES + 4)
         .put(document.bytes())
         .put(author.bytes())
         .putInt((int) seq)
@@ -317,15 +327,15 @@ public final class DocumentRows {
   }
 
   /** Returns all blocks of an author with their ordinals. */
-  public List<Placed> placedOf(DocumentId document, AuthorId author) {
-    List<Placed> found = collectPlaced(SEQ, join(document.bytes(), author.bytes()));
-    found.addAll(packs.of(document).of(author, 0, Block.SEQ_MAX + 1));
+  public List<BlockPosition> positionsOf(DocumentId document, AuthorId author) {
+    List<BlockPosition> found = scanPositions(SEQ, concat(document.bytes(), author.bytes()));
+    found.addAll(packs.indexOf(document).positionsOf(author, 0, Block.SEQ_MAX + 1));
     return found;
   }
 
   /** Returns all tips with their ordinals. */
-  public List<Placed> placedTips(DocumentId document) {
-    return collectPlaced(TIP, document.bytes());
+  public List<BlockPosition> tipPositions(DocumentId document) {
+    return scanPositions(TIP, document.bytes());
   }
 
   public boolean isTip(DocumentId document, Tip tip) {
@@ -333,25 +343,25 @@ public final class DocumentRows {
   }
 
   public List<Tip> tips(DocumentId document) {
-    return collect(TIP, document.bytes());
+    return scanBlocks(TIP, document.bytes());
   }
 
   /** Returns the author, sequence number and CID of every block of a document. */
   public List<Tip> allBlocks(DocumentId document) {
-    List<Tip> found = collect(SEQ, document.bytes());
-    packs.of(document).places().forEach(placed -> found.add(placed.tip()));
+    List<Tip> found = scanBlocks(SEQ, document.bytes());
+    packs.indexOf(document).positions().forEach(position -> found.add(position.tip()));
     return found;
   }
 
   /** Returns the blocks of a document that are not in a pack, in the order of their arrival. */
-  public List<Placed> loose(DocumentId document) {
-    List<Placed> found = collectPlaced(SEQ, document.bytes());
-    found.sort(Comparator.comparingLong(Placed::ord));
+  public List<BlockPosition> unpackedBlocks(DocumentId document) {
+    List<BlockPosition> found = scanPositions(SEQ, document.bytes());
+    found.sort(Comparator.comparingLong(BlockPosition::ordinal));
     return found;
   }
 
   /** Returns true if a block is part of its document and is not in a pack. */
-  public boolean isLoose(DocumentId document, Tip tip) {
+  public boolean isUnpacked(DocumentId document, Tip tip) {
     return index.get(SEQ, blockKey(tip, document)).isPresent();
   }
 
@@ -359,24 +369,25 @@ public final class DocumentRows {
     return IndexRow.delete(SEQ, blockKey(tip, document));
   }
 
-  private List<Tip> collect(String table, byte[] prefix) {
+  private List<Tip> scanBlocks(String table, byte[] prefix) {
     List<Tip> found = new ArrayList<>();
     index.scan(table, prefix, prefix, (key, value) -> found.add(readBlockKey(key)));
     return found;
   }
 
-  private List<Placed> collectPlaced(String table, byte[] prefix) {
-    List<Placed> found = new ArrayList<>();
+  private List<BlockPosition> scanPositions(String table, byte[] prefix) {
+    List<BlockPosition> found = new ArrayList<>();
     index.scan(
         table,
         prefix,
         prefix,
-        (key, value) -> found.add(new Placed(readBlockKey(key), ByteBuffer.wrap(value).getLong())));
+        (key, value) ->
+            found.add(new BlockPosition(readBlockKey(key), ByteBuffer.wrap(value).getLong())));
     return found;
   }
 
   private static byte[] blockKey(Tip tip, DocumentId document) {
-    return ByteBuffer.allocate(3 * ID + 4)
+    return ByteBuffer.allocate(3 * ID_BYTES + 4)
         .put(document.bytes())
         .put(tip.author().bytes())
         .putInt((int) tip.seq())
@@ -392,25 +403,25 @@ public final class DocumentRows {
   }
 
   private static Tip readBlockKey(byte[] key) {
-    ByteBuffer in = ByteBuffer.wrap(key).position(ID);
-    AuthorId author = AuthorId.of(take(in, ID));
+    ByteBuffer in = ByteBuffer.wrap(key).position(ID_BYTES);
+    AuthorId author = AuthorId.of(readBytes(in, ID_BYTES));
     long seq = in.getInt() & 0xffff_ffffL;
-    return new Tip(author, seq, Cid.ofBlock(Digest.of(take(in, ID))));
+    return new Tip(author, seq, Cid.ofBlock(Digest.of(readBytes(in, ID_BYTES))));
   }
 
-  private static byte[] take(ByteBuffer in, int length) {
+  private static byte[] readBytes(ByteBuffer in, int length) {
     byte[] bytes = new byte[length];
     in.get(bytes);
     return bytes;
   }
 
-  private static byte[] tail(byte[] bytes, int from, int length) {
+  private static byte[] slice(byte[] bytes, int from, int length) {
     byte[] part = new byte[length];
     System.arraycopy(bytes, from, part, 0, length);
     return part;
   }
 
-  private static byte[] join(byte[] first, byte[] second) {
+  private static byte[] concat(byte[] first, byte[] second) {
     byte[] joined = new byte[first.length + second.length];
     System.arraycopy(first, 0, joined, 0, first.length);
     System.arraycopy(second, 0, joined, first.length, second.length);

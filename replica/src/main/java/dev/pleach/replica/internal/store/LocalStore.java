@@ -16,19 +16,19 @@ import java.util.Optional;
 public final class LocalStore {
   private final Store store;
   private final DocumentRows rows;
-  private final KeptVouchers vouchers;
-  private final Damage damage;
-  private final Erased erased;
+  private final StoredSignatureBlocks signatureBlocks;
+  private final CorruptionTracker corruption;
+  private final Tombstones tombstones;
   private final BlockReader blocks;
 
   /** Opens the documents of a store. Corruption and repairs are reported to {@code events}. */
   public LocalStore(Store store, ReplicaEvents events) {
     this.store = store;
     this.rows = new DocumentRows(store.indexes());
-    this.vouchers = new KeptVouchers(rows);
-    this.damage = new Damage(store, rows, events);
-    this.erased = new Erased(store);
-    this.blocks = new BlockReader(store, rows, vouchers, damage);
+    this.signatureBlocks = new StoredSignatureBlocks(rows);
+    this.corruption = new CorruptionTracker(store, rows, events);
+    this.tombstones = new Tombstones(store);
+    this.blocks = new BlockReader(store, rows, signatureBlocks, corruption);
   }
 
   public Store store() {
@@ -39,16 +39,16 @@ public final class LocalStore {
     return rows;
   }
 
-  public KeptVouchers vouchers() {
-    return vouchers;
+  public StoredSignatureBlocks signatureBlocks() {
+    return signatureBlocks;
   }
 
-  public Damage damage() {
-    return damage;
+  public CorruptionTracker corruption() {
+    return corruption;
   }
 
-  public Erased erased() {
-    return erased;
+  public Tombstones tombstones() {
+    return tombstones;
   }
 
   public BlockReader blocks() {

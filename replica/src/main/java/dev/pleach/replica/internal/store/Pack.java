@@ -5,7 +5,7 @@ import dev.pleach.dag.Cid;
 import dev.pleach.dag.Digest;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.dag.block.Tip;
-import dev.pleach.replica.internal.store.DocumentRows.Placed;
+import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -22,23 +22,23 @@ final class Pack {
   private static final int BLOCK_WEIGHT = 400;
 
   /** The lowest possible CID. */
-  private static final Cid FIRST = Cid.ofBlock(Digest.of(new byte[32]));
+  private static final Cid LOWEST_CID = Cid.ofBlock(Digest.of(new byte[32]));
 
-  private final long first;
+  private final long firstOrdinal;
   private final List<SignedBlock> blocks;
 
   /** The indexes by CID and by sequence number. Each index is built at its first use. */
-  private final Map<Cid, SignedBlock> byName = new HashMap<>();
+  private final Map<Cid, SignedBlock> byCid = new HashMap<>();
 
-  private final TreeMap<Tip, Placed> byNumber = new TreeMap<>();
+  private final TreeMap<Tip, BlockPosition> bySeq = new TreeMap<>();
 
   /**
    * Creates a pack.
    *
-   * @param first the ordinal of the first block
+   * @param firstOrdinal the ordinal of the first block
    */
-  Pack(long first, List<SignedBlock> blocks) {
-    this.first = first;
+  Pack(long firstOrdinal, List<SignedBlock> blocks) {
+    this.firstOrdinal = firstOrdinal;
     this.blocks = blocks;
   }
 
@@ -46,8 +46,8 @@ final class Pack {
     return blocks;
   }
 
-  Placed place(int index) {
-    return new Placed(blocks.get(index).block().tip(), first + index);
+  BlockPosition position(int index) {
+    return new BlockPosition(blocks.get(index).block().tip(), firstOrdinal + index);
   }
 
   /** Returns the estimated memory use in bytes. */
@@ -60,25 +60,25 @@ final class Pack {
   }
 
   Optional<SignedBlock> get(Cid cid) {
-    if (byName.isEmpty()) {
-      blocks.forEach(signed -> byName.put(signed.block().cid(), signed));
+    if (byCid.isEmpty()) {
+      blocks.forEach(signed -> byCid.put(signed.block().cid(), signed));
     }
-    return Optional.ofNullable(byName.get(cid));
+    return Optional.ofNullable(byCid.get(cid));
   }
 
   /**
    * Returns an author's blocks with sequence numbers from {@code from}, inclusive, to {@code to},
    * exclusive.
    */
-  Collection<Placed> of(AuthorId author, long from, long below) {
-    if (byNumber.isEmpty()) {
+  Collection<BlockPosition> positionsOf(AuthorId author, long from, long to) {
+    if (bySeq.isEmpty()) {
       for (int i = 0; i < blocks.size(); i++) {
-        Placed placed = place(i);
-        byNumber.put(placed.tip(), placed);
+        BlockPosition position = position(i);
+        bySeq.put(position.tip(), position);
       }
     }
-    return byNumber
-        .subMap(new Tip(author, from, FIRST), true, new Tip(author, below, FIRST), false)
+    return bySeq
+        .subMap(new Tip(author, from, LOWEST_CID), true, new Tip(author, to, LOWEST_CID), false)
         .values();
   }
 }

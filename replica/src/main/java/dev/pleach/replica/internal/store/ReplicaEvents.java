@@ -24,28 +24,28 @@ public final class ReplicaEvents {
     default void removing(DocumentName document) {}
 
     /** Called when a document is found to be corrupt and is excluded from its scope. */
-    default void damaged(ScopeId scope, DocumentId document) {}
+    default void documentCorrupted(ScopeId scope, DocumentId document) {}
 
     /** Called after chunks were imported that any document may refer to. */
     default void chunksRestored() {}
 
     /** Called when a peer is found to be in sync with this replica in a scope. */
-    default void agreed(ScopeId scope) {}
+    default void scopeInSync(ScopeId scope) {}
 
     /** Called when this replica has joined a scope. */
-    default void joined(ScopeId scope) {}
+    default void scopeJoined(ScopeId scope) {}
 
     /**
      * Called when a peer durably stores everything that this replica has in a scope, except for
      * corrupt documents.
      */
-    default void held(PeerId peer, ScopeId scope) {}
+    default void peerAcknowledged(PeerId peer, ScopeId scope) {}
 
     /**
      * Called when a peer durably stores the local version of a document that had the given number
      * of blocks.
      */
-    default void held(PeerId peer, DocumentId document, long blocks) {}
+    default void peerAcknowledged(PeerId peer, DocumentId document, long blocks) {}
 
     /** Called when a dial of a replicator has succeeded or failed. */
     default void replicatorDialEnded() {}
@@ -59,11 +59,11 @@ public final class ReplicaEvents {
 
   private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-  public void listen(Listener listener) {
+  public void addListener(Listener listener) {
     listeners.add(listener);
   }
 
-  public void ignore(Listener listener) {
+  public void removeListener(Listener listener) {
     listeners.remove(listener);
   }
 
@@ -74,10 +74,10 @@ public final class ReplicaEvents {
   }
 
   public void report(Problem problem) {
-    tell(any -> any.problem(problem));
+    notifyListeners(listener -> listener.problem(problem));
   }
 
-  public void tell(Consumer<Listener> event) {
+  public void notifyListeners(Consumer<Listener> event) {
     listeners.forEach(event);
   }
 }

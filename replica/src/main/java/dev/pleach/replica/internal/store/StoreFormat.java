@@ -11,13 +11,13 @@ import dev.pleach.port.StoreException;
  */
 public final class StoreFormat {
   private static final String PREFIX = StoreSchema.Records.FORMAT;
-  private static final String OWN = PREFIX + "4 (this store needs a later release)";
+  private static final String CURRENT = PREFIX + "4 (this store needs a later release)";
 
   private StoreFormat() {}
 
   /** Returns the record to include in every batch that releases of format 3 would misread. */
   public static StateRecord record() {
-    return StateRecord.put(OWN, new byte[] {4});
+    return StateRecord.put(CURRENT, new byte[] {4});
   }
 
   /**
@@ -25,13 +25,13 @@ public final class StoreFormat {
    *
    * @throws StoreException if the record specifies a later format
    */
-  public static boolean isNamedBy(String record) {
-    if (record.startsWith(PREFIX) && !record.equals(OWN)) {
+  public static boolean isFormatRecord(String record) {
+    if (record.startsWith(PREFIX) && !record.equals(CURRENT)) {
       throw new StoreException(
           "the store has the record '"
               + record
               + "', and this release reads formats up to 4: use the release that wrote it");
     }
-    return record.equals(OWN);
+    return record.equals(CURRENT);
   }
 }

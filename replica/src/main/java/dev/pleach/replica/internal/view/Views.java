@@ -23,9 +23,9 @@ import dev.pleach.replica.internal.commit.IndexMaintainer.PendingDocument;
 import dev.pleach.replica.internal.scope.HistoryReader;
 import dev.pleach.replica.internal.scope.Scopes;
 import dev.pleach.replica.internal.store.ChangeEvent;
-import dev.pleach.replica.internal.store.MovedDocuments;
+import dev.pleach.replica.internal.store.ChangeLog;
+import dev.pleach.replica.internal.store.CommitSequence;
 import dev.pleach.replica.internal.store.ReplicaEvents;
-import dev.pleach.replica.internal.store.StoreTime;
 import dev.pleach.replica.internal.turns.BackgroundJob;
 import dev.pleach.replica.internal.turns.JobRunner;
 import dev.pleach.replica.internal.view.ViewRecord.Stage;
@@ -77,7 +77,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
   private final HistoryReader histories;
   private final DocumentCache cache;
 
-  private final MovedDocuments moved;
+  private final ChangeLog moved;
   private final Function<DocumentId, Optional<DocumentSnapshot>> reader;
   private final TreeMap<String, OpenView> views = new TreeMap<>();
   private final Map<String, CompletableFuture<Void>> dropping = new HashMap<>();
@@ -108,7 +108,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
     this.cache = cache;
 
     this.reader = reader;
-    this.moved = new MovedDocuments(store.indexes());
+    this.moved = new ChangeLog(store.indexes());
   }
 
   // ---- opening and dropping
@@ -327,7 +327,7 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
 
   /** Starts to build an empty view, from the rows of its source view if that view is readable. */
   private Optional<Step> fill(OpenView open) {
-    Position now = MovedDocuments.after(StoreTime.read(store.indexes()).now());
+    Position now = ChangeLog.positionAfter(CommitSequence.read(store.indexes()).current());
     Optional<OpenView> source =
         open.source()
             .map(name -> views.get(ViewRecord.name(open.scope, name)))
@@ -467,7 +467,8 @@ public final class Views implements IndexMaintainer, ReplicaEvents.Listener {
 
   @Override
   public Batch update(List<PendingDocument> documents) {
-    Position position = MovedDocuments.after(StoreTime.read(store.indexes()).next().now());
+    Position position =
+        ChangeLog.positionAfter(CommitSequence.read(store.indexes()).next().current());
     List<IndexRow> rows = new ArrayList<>();
     List<StateRecord> records = new ArrayList<>();
     Map<ScopeId, List<PendingDocument>> byScope =

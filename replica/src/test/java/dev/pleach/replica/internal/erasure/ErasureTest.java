@@ -11,7 +11,7 @@ import dev.pleach.dag.ScopeSecret;
 import dev.pleach.dag.block.Block;
 import dev.pleach.dag.block.Tip;
 import dev.pleach.replica.ScopeMembership;
-import dev.pleach.replica.internal.store.Erased;
+import dev.pleach.replica.internal.store.Tombstones;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -82,9 +82,9 @@ class ErasureTest {
                 NAME.scope(),
                 17,
                 Digest.parse("497581f974c70bb59f52e8ab90eee64410898b4fc1ea4d0ce31ff3f925c5f2de")));
-    assertThat(Erased.nextEdition(NAME).idHash().hex())
+    assertThat(Tombstones.nextGeneration(NAME).idHash().hex())
         .isEqualTo("9764d3ee500fbf6c37f8237bdf18ad4a67134bf8568f446259826544951feb3f");
-    assertThat(Erased.nextLife(NAME).idHash().hex())
+    assertThat(Tombstones.nextIncarnation(NAME).idHash().hex())
         .isEqualTo("13f053b79834673671cfec66e52faee4015aa9b7e268c8a01f668ba7ef0ce3f7");
   }
 

@@ -341,7 +341,7 @@ class BlockValidatorTest {
     assertThat(parts.forks().all()).isEmpty();
     assertThat(deliver(HONEST, List.of(other)).added()).isEqualTo(1);
     assertThat(heads()).isEqualTo(Frontier.of(List.of(other.block().cid())));
-    assertThat(local.rows().at(Histories.NAME.documentId(), Histories.author(1), 1))
+    assertThat(local.rows().blocksAt(Histories.NAME.documentId(), Histories.author(1), 1))
         .containsExactlyInAnyOrder(one.block().cid(), other.block().cid());
     assertThat(StoreCheck.run(store, blocks -> {}).findings()).isEmpty();
     Conviction equivocation = new Conviction(Histories.NAME.documentId(), Histories.author(1));

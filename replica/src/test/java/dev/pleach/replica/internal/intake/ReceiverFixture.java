@@ -109,7 +109,7 @@ public final class ReceiverFixture {
     List<SignedBlock> sent = new ArrayList<>();
     DocumentRows.Entry entry = local.rows().entry(DOC).orElseThrow();
     DocumentBlocks.forEach(
-        new StoredDocument(store, local.rows(), local.vouchers(), DOC, entry), sent::add);
+        new StoredDocument(store, local.rows(), local.signatureBlocks(), DOC, entry), sent::add);
     return sent;
   }
 

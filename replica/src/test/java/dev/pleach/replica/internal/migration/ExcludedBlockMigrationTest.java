@@ -34,14 +34,14 @@ class ExcludedBlockMigrationTest {
     List<IndexRow> rows =
         List.of(
             DocumentRows.putEntry(document, new DocumentRows.Entry(name, 0, 0, 0)),
-            DocumentRows.putScopeMember(scope, document));
+            DocumentRows.putScopeDocument(scope, document));
     StateRecord proof = StateRecord.put("proof/" + document.hex() + "/00", new byte[] {1});
     store.commit(new Batch(List.of(), List.of(), rows, List.of(proof)));
 
     ExcludedBlockMigration.migrate(store);
     DocumentRows remaining = new DocumentRows(store.indexes());
     assertThat(remaining.entry(document)).isEmpty();
-    assertThat(remaining.isMember(scope, document)).isFalse();
+    assertThat(remaining.isInScope(scope, document)).isFalse();
     assertThat(store.states().get(proof.name())).isEmpty();
   }
 }

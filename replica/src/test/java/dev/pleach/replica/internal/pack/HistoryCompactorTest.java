@@ -31,8 +31,8 @@ import dev.pleach.replica.StoreImport;
 import dev.pleach.replica.StoreLoader;
 import dev.pleach.replica.internal.scope.StoredDocument;
 import dev.pleach.replica.internal.store.DocumentRows;
-import dev.pleach.replica.internal.store.KeptVouchers;
-import dev.pleach.replica.internal.store.Packs;
+import dev.pleach.replica.internal.store.PackStore;
+import dev.pleach.replica.internal.store.StoredSignatureBlocks;
 import dev.pleach.testkit.asserting.AssertingStore;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -206,7 +206,7 @@ class HistoryCompactorTest {
   private static StoredDocument view(Store store) {
     DocumentRows rows = new DocumentRows(store.indexes());
     DocumentRows.Entry entry = rows.entry(DOC).orElseThrow();
-    return new StoredDocument(store, rows, new KeptVouchers(rows), DOC, entry);
+    return new StoredDocument(store, rows, new StoredSignatureBlocks(rows), DOC, entry);
   }
 
   @Test
@@ -285,13 +285,13 @@ class HistoryCompactorTest {
       alice.replace(100_000, 2);
       scheduler.advance(LONG_IDLE);
     }
-    List<Packs.Row> packs =
+    List<PackStore.Row> packs =
         new DocumentRows(alice.store.indexes()).packs().rows(DOC, 0, Long.MAX_VALUE);
     assertThat(packs)
         .extracting(pack -> BlockColumns.read(DOC, pack.columns()).size())
         .hasSizeLessThan(6)
         .allMatch(blocks -> blocks <= Packer.BYTES_MAX / 100_000);
-    assertThat(packs(alice)).hasSize(packs.stream().mapToInt(Packs.Row::parts).sum());
+    assertThat(packs(alice)).hasSize(packs.stream().mapToInt(PackStore.Row::parts).sum());
     assertThat(alice.history()).hasSize(24);
     alice.assertIntact();
   }

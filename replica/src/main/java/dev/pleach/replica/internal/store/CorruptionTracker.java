@@ -45,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * that the heads and the readable blocks link to, and then the ancestors of each block that
  * arrives. No other block of the document is accepted in the meantime.
  */
-public final class Damage {
+public final class CorruptionTracker {
   static final String RECORD = StoreSchema.Records.CORRUPT_DOCUMENTS;
 
   /**
@@ -53,41 +53,41 @@ public final class Damage {
    */
   static final int LISTED_MAX = 1_000;
 
-  private static final Logger LOG = LoggerFactory.getLogger(Damage.class);
+  private static final Logger LOG = LoggerFactory.getLogger(CorruptionTracker.class);
 
   /**
    * The mark of a corrupt document.
    *
    * @param blocks the blocks that must be restored
-   * @param lacksPack whether some of the blocks were in an unreadable pack
+   * @param hasUnreadablePack whether some of the blocks were in an unreadable pack
    */
-  private record Mark(ScopeId scope, Set<Cid> blocks, boolean lacksPack) {}
+  private record Mark(ScopeId scope, Set<Cid> blocks, boolean hasUnreadablePack) {}
 
   private final Store store;
   private final DocumentRows rows;
-  private final MovedDocuments moves;
+  private final ChangeLog changeLog;
   private final Map<DocumentId, String> suspects = new LinkedHashMap<>();
   private final TreeMap<DocumentId, Mark> marks = new TreeMap<>();
   private final Map<Cid, DocumentId> unreadable = new HashMap<>();
-  private final Set<Long> doc8s = new HashSet<>();
+  private final Set<Long> idPrefixes = new HashSet<>();
   private final ReplicaEvents events;
 
   /**
    * Runs a task later. Empty before {@link #start} is called; no reported document is marked until
    * then.
    */
-  private Optional<Consumer<Runnable>> lane = Optional.empty();
+  private Optional<Consumer<Runnable>> executor = Optional.empty();
 
-  public Damage(Store store, DocumentRows rows) {
+  public CorruptionTracker(Store store, DocumentRows rows) {
     this(store, rows, new ReplicaEvents());
   }
 
   /** Creates a tracker that notifies {@code events} when a document is marked or repaired. */
-  public Damage(Store store, DocumentRows rows, ReplicaEvents events) {
+  public CorruptionTracker(Store store, DocumentRows rows, ReplicaEvents events) {
     this.events = events;
     this.store = store;
     this.rows = rows;
-    this.moves = new MovedDocuments(store.indexes());
+    this.changeLog = new ChangeLog(store.indexes());
   }
 
   /** Loads the stored marks, and removes the marks of documents that are readable again. */
@@ -97,32 +97,32 @@ public final class Damage {
         .states()
         .forEach(
             RECORD, (name, value) -> before.add(DocumentId.parse(name.substring(RECORD.length()))));
-    List<StateRecord> untrue = new ArrayList<>();
+    List<StateRecord> obsolete = new ArrayList<>();
     List<DocumentId> readable = new ArrayList<>();
     for (DocumentId document : before) {
-      if (survey(document).isPresent()) {
+      if (check(document).isPresent()) {
         LOG.warn("document {} is still corrupt", document.hex());
       } else {
-        untrue.add(StateRecord.delete(name(document)));
+        obsolete.add(StateRecord.delete(recordName(document)));
         readable.add(document);
       }
     }
-    write(untrue, readable);
+    write(obsolete, readable);
   }
 
-  private static String name(DocumentId document) {
+  private static String recordName(DocumentId document) {
     return RECORD + document.hex();
   }
 
   /** Starts checking and marking reported documents, in separate tasks. */
   public void start(Consumer<Runnable> runLater) {
-    lane = Optional.of(runLater);
-    suspectsAgain();
+    executor = Optional.of(runLater);
+    scheduleCheck();
   }
 
-  private void suspectsAgain() {
+  private void scheduleCheck() {
     if (!suspects.isEmpty()) {
-      lane.ifPresent(later -> later.accept(this::settle));
+      executor.ifPresent(later -> later.accept(this::checkSuspects));
     }
   }
 
@@ -131,31 +131,33 @@ public final class Damage {
   /**
    * Reports that a read of a document has failed. A later task checks all blocks of the document.
    */
-  public void suspect(DocumentId document, CorruptDataException cause) {
+  public void reportSuspect(DocumentId document, CorruptDataException cause) {
     boolean isFirst = suspects.isEmpty();
     if (!marks.containsKey(document)) {
       suspects.putIfAbsent(document, String.valueOf(cause.getMessage()));
     }
     if (isFirst) {
-      suspectsAgain();
+      scheduleCheck();
     }
   }
 
   /**
-   * Reports a document like {@link #suspect}, and returns the exception to throw to a sync session.
+   * Reports a document like {@link #reportSuspect}, and returns the exception to throw to a sync
+   * session.
    */
-  public UnreadableDocumentException unreadable(DocumentId document, CorruptDataException cause) {
-    suspect(document, cause);
+  public UnreadableDocumentException reportUnreadable(
+      DocumentId document, CorruptDataException cause) {
+    reportSuspect(document, cause);
     return new UnreadableDocumentException(document, cause);
   }
 
-  private void settle() {
+  private void checkSuspects() {
     Map<DocumentId, String> all = new LinkedHashMap<>(suspects);
     suspects.clear();
     List<StateRecord> records = new ArrayList<>();
     for (Map.Entry<DocumentId, String> suspect : all.entrySet()) {
       DocumentId document = suspect.getKey();
-      Optional<Mark> mark = survey(document);
+      Optional<Mark> mark = check(document);
       if (mark.isPresent()) {
         LOG.error(
             "document {} is corrupt and unavailable until a peer sends it again: {} of its"
@@ -163,8 +165,8 @@ public final class Damage {
             document.hex(),
             mark.get().blocks().size(),
             suspect.getValue());
-        records.add(StateRecord.put(name(document), new byte[] {1}));
-        events.tell(any -> any.damaged(mark.get().scope(), document));
+        records.add(StateRecord.put(recordName(document), new byte[] {1}));
+        events.notifyListeners(any -> any.documentCorrupted(mark.get().scope(), document));
       } else {
         LOG.warn(
             "a read of document {} failed, but no corrupt block was found: {}",
@@ -187,7 +189,7 @@ public final class Damage {
   private void write(List<StateRecord> records, List<DocumentId> readable) {
     try {
       if (!records.isEmpty()) {
-        store.commit(new Batch(List.of(), List.of(), moves.again(readable), records));
+        store.commit(new Batch(List.of(), List.of(), changeLog.listAgain(readable), records));
       }
     } catch (StoreException e) {
       LOG.warn("the marks of corrupt documents cannot be written: {}", e.getMessage());
@@ -197,27 +199,27 @@ public final class Damage {
   /**
    * Checks documents immediately, for a caller that has all their blocks available for a repair.
    */
-  public void survey(Collection<DocumentId> documents) {
-    documents.forEach(this::survey);
+  public void check(Collection<DocumentId> documents) {
+    documents.forEach(this::check);
   }
 
   /** Reads all blocks of a document, and marks the document in memory if a block is unreadable. */
-  private Optional<Mark> survey(DocumentId document) {
+  private Optional<Mark> check(DocumentId document) {
     Optional<Mark> mark = Optional.empty();
     try {
       Optional<DocumentRows.Entry> entry = rows.entry(document);
       if (entry.isPresent()) {
         Set<Cid> bad = new TreeSet<>();
-        for (DocumentRows.Placed placed : rows.loose(document)) {
-          if (!isSound(placed.tip().cid())) {
-            bad.add(placed.tip().cid());
+        for (DocumentRows.BlockPosition position : rows.unpackedBlocks(document)) {
+          if (!isReadable(position.tip().cid())) {
+            bad.add(position.tip().cid());
           }
         }
-        boolean lacksPack = !rows.packs().of(document).isWhole();
-        if (lacksPack) {
-          bad.addAll(notHere(document));
+        boolean hasUnreadablePack = !rows.packs().indexOf(document).isIntact();
+        if (hasUnreadablePack) {
+          bad.addAll(findMissingBlocks(document));
         }
-        mark = Optional.of(new Mark(entry.get().name().scope(), bad, lacksPack));
+        mark = Optional.of(new Mark(entry.get().name().scope(), bad, hasUnreadablePack));
       }
     } catch (CorruptDataException e) {
       LOG.error("the rows of document {} cannot be read: {}", document.hex(), e.getMessage());
@@ -226,27 +228,30 @@ public final class Damage {
     found.ifPresent(
         any -> {
           marks.put(document, any);
-          doc8s.add(document.prefix64());
+          idPrefixes.add(document.prefix64());
           any.blocks().forEach(cid -> unreadable.put(cid, document));
         });
     return found;
   }
 
   /** Returns the missing blocks that the heads and the readable blocks link to. */
-  private Set<Cid> notHere(DocumentId document) {
-    Set<Cid> named = new TreeSet<>(store.heads().heads(document).heads());
-    Packed packed = rows.packs().of(document);
-    packed.forEach(signed -> named.addAll(signed.block().links()));
-    for (DocumentRows.Placed placed : rows.loose(document)) {
-      if (isSound(placed.tip().cid())) {
-        store.blocks().get(placed.tip().cid()).ifPresent(own -> named.addAll(own.block().links()));
+  private Set<Cid> findMissingBlocks(DocumentId document) {
+    Set<Cid> linked = new TreeSet<>(store.heads().heads(document).heads());
+    PackIndex packIndex = rows.packs().indexOf(document);
+    packIndex.forEach(signed -> linked.addAll(signed.block().links()));
+    for (DocumentRows.BlockPosition position : rows.unpackedBlocks(document)) {
+      if (isReadable(position.tip().cid())) {
+        store
+            .blocks()
+            .get(position.tip().cid())
+            .ifPresent(own -> linked.addAll(own.block().links()));
       }
     }
-    named.removeIf(cid -> packed.readable(cid).isPresent() || isSound(cid));
-    return named;
+    linked.removeIf(cid -> packIndex.findReadable(cid).isPresent() || isReadable(cid));
+    return linked;
   }
 
-  private boolean isSound(Cid cid) {
+  private boolean isReadable(Cid cid) {
     try {
       return store.blocks().get(cid).isPresent();
     } catch (CorruptDataException e) {
@@ -257,11 +262,11 @@ public final class Damage {
   // ---- queries
 
   /** Returns true if any document is corrupt or is suspected to be corrupt. */
-  public boolean isAny() {
+  public boolean hasCorruption() {
     return !marks.isEmpty() || !suspects.isEmpty();
   }
 
-  public boolean isDamaged(DocumentId document) {
+  public boolean isCorrupt(DocumentId document) {
     return marks.containsKey(document);
   }
 
@@ -269,9 +274,9 @@ public final class Damage {
    * Returns true if a document has an unreadable pack. The set of its stored blocks is then
    * unknown, so no new block can be validated.
    */
-  public boolean lacksPack(DocumentId document) {
+  public boolean hasUnreadablePack(DocumentId document) {
     Mark mark = marks.get(document);
-    return mark != null && mark.lacksPack();
+    return mark != null && mark.hasUnreadablePack();
   }
 
   public boolean isUnreadable(Cid cid) {
@@ -279,8 +284,8 @@ public final class Damage {
   }
 
   /** Returns true if the id of a corrupt document in any scope starts with these 8 bytes. */
-  public boolean hasDoc8(long doc8) {
-    return doc8s.contains(doc8);
+  public boolean hasIdPrefix(long idPrefix) {
+    return idPrefixes.contains(idPrefix);
   }
 
   int count() {
@@ -308,86 +313,88 @@ public final class Damage {
    *     because peers would reject them when they are forwarded
    * @throws StoreException if the store fails; nothing is changed in that case
    */
-  public List<Cid> mend(DocumentId document, List<SignedBlock> received, Set<Cid> authentic) {
+  public List<Cid> repair(DocumentId document, List<SignedBlock> received, Set<Cid> authentic) {
     Mark mark = marks.get(document);
     if (mark == null) {
       return List.of();
     }
     Set<Cid> missing = new TreeSet<>(mark.blocks());
-    Map<Cid, SignedBlock> wanted = new LinkedHashMap<>();
+    Map<Cid, SignedBlock> restored = new LinkedHashMap<>();
     for (int i = received.size() - 1; i >= 0; i--) { // Descendants before ancestors.
       SignedBlock signed = received.get(i);
       Cid cid = signed.block().cid();
       if (authentic.contains(cid) && missing.remove(cid)) {
-        wanted.put(cid, signed);
-        if (mark.lacksPack()) {
+        restored.put(cid, signed);
+        if (mark.hasUnreadablePack()) {
           signed.block().links().stream()
-              .filter(link -> !wanted.containsKey(link) && !isHere(document, link))
+              .filter(link -> !restored.containsKey(link) && !isStored(document, link))
               .forEach(missing::add);
         }
       }
     }
-    if (wanted.isEmpty()) {
+    if (restored.isEmpty()) {
       return List.of();
     }
-    boolean isWhole = missing.isEmpty();
-    List<StateRecord> records = isWhole ? List.of(StateRecord.delete(name(document))) : List.of();
-    List<IndexRow> changed = new ArrayList<>(isWhole ? moves.again(List.of(document)) : List.of());
-    if (mark.lacksPack()) {
-      changed.addAll(unpacked(document, wanted.values(), isWhole));
+    boolean isRepaired = missing.isEmpty();
+    List<StateRecord> records =
+        isRepaired ? List.of(StateRecord.delete(recordName(document))) : List.of();
+    List<IndexRow> changed =
+        new ArrayList<>(isRepaired ? changeLog.listAgain(List.of(document)) : List.of());
+    if (mark.hasUnreadablePack()) {
+      changed.addAll(rowsForUnpackedBlocks(document, restored.values(), isRepaired));
     }
-    store.commit(new Batch(List.copyOf(wanted.values()), List.of(), changed, records));
+    store.commit(new Batch(List.copyOf(restored.values()), List.of(), changed, records));
     unreadable.keySet().removeAll(mark.blocks());
     mark.blocks().clear();
     mark.blocks().addAll(missing);
     missing.forEach(cid -> unreadable.put(cid, document));
-    if (isWhole) {
-      rows.packs().changed(document);
-      unmark(document, mark);
+    if (isRepaired) {
+      rows.packs().invalidate(document);
+      finishRepair(document, mark);
     }
-    return List.copyOf(wanted.keySet());
+    return List.copyOf(restored.keySet());
   }
 
-  private boolean isHere(DocumentId document, Cid cid) {
-    return rows.packs().of(document).readable(cid).isPresent() || isSound(cid);
+  private boolean isStored(DocumentId document, Cid cid) {
+    return rows.packs().indexOf(document).findReadable(cid).isPresent() || isReadable(cid);
   }
 
   /**
    * Returns the index rows for restored blocks that were in a pack. Their original ordinals are
    * lost.
    */
-  private List<IndexRow> unpacked(
-      DocumentId document, Collection<SignedBlock> blocks, boolean isWhole) {
+  private List<IndexRow> rowsForUnpackedBlocks(
+      DocumentId document, Collection<SignedBlock> blocks, boolean isRepaired) {
     List<IndexRow> changed = new ArrayList<>();
     for (SignedBlock signed : blocks) {
-      if (!rows.isLoose(document, signed.block().tip())) {
+      if (!rows.isUnpacked(document, signed.block().tip())) {
         changed.add(DocumentRows.putSeq(signed.block(), 0));
       }
     }
-    if (isWhole) {
+    if (isRepaired) {
       changed.addAll(rows.packs().deleteUnreadable(document));
     }
     return changed;
   }
 
   /** Returns the record that deletes the mark of a document that is removed from the store. */
-  public static StateRecord removal(DocumentId document) {
-    return StateRecord.delete(name(document));
+  public static StateRecord deleteMark(DocumentId document) {
+    return StateRecord.delete(recordName(document));
   }
 
   /** Clears the in-memory mark of a document that was removed or repaired. */
-  public void forget(DocumentId document) {
+  public void clearMark(DocumentId document) {
     suspects.remove(document);
     Mark mark = marks.remove(document);
     if (mark != null) {
       unreadable.keySet().removeAll(mark.blocks());
-      doc8s.clear();
-      marks.keySet().forEach(other -> doc8s.add(other.prefix64()));
+      idPrefixes.clear();
+      marks.keySet().forEach(other -> idPrefixes.add(other.prefix64()));
     }
   }
 
-  private void unmark(DocumentId document, Mark mark) {
-    forget(document);
+  private void finishRepair(DocumentId document, Mark mark) {
+    clearMark(document);
     LOG.warn("document {} is repaired: a peer has sent its corrupt blocks again", document.hex());
     events.publish(ChangeEvent.of(ChangeCause.REPAIRED, mark.scope(), List.of(document)));
   }

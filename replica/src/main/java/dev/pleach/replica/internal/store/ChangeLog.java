@@ -28,45 +28,51 @@ import java.util.List;
  * sequence number is the one at which the phase began. Phase 1 returns the documents that have
  * changed since.
  */
-public final class MovedDocuments {
-  static final String MOVED = StoreSchema.Tables.CHANGE_LOG;
+public final class ChangeLog {
+  static final String TABLE = StoreSchema.Tables.CHANGE_LOG;
 
-  private static final int ID = 32;
-  private static final byte ALL = 0;
-  private static final byte SINCE = 1;
+  private static final int ID_BYTES = 32;
+  private static final byte PHASE_ALL = 0;
+  private static final byte PHASE_CHANGES = 1;
 
   private final IndexStore index;
   private final DocumentRows rows;
 
-  public MovedDocuments(IndexStore index) {
+  public ChangeLog(IndexStore index) {
     this.index = index;
     this.rows = new DocumentRows(index);
   }
 
-  private record Place(byte round, long time, byte[] document) {
+  private record Cursor(byte phase, long sequence, byte[] document) {
     Position position() {
       return Position.of(
-          ByteBuffer.allocate(1 + Long.BYTES + ID).put(round).putLong(time).put(document).array());
+          ByteBuffer.allocate(1 + Long.BYTES + ID_BYTES)
+              .put(phase)
+              .putLong(sequence)
+              .put(document)
+              .array());
     }
 
-    Place at(long newTime, byte[] newDocument) {
-      return new Place(round, newTime, newDocument);
+    Cursor at(long newSequence, byte[] newDocument) {
+      return new Cursor(phase, newSequence, newDocument);
     }
   }
 
   /**
    * Returns the writes that record a change to a document, including the document's updated record.
    */
-  public static List<IndexRow> move(DocumentId document, DocumentRows.Entry entry, long time) {
+  public static List<IndexRow> recordChange(
+      DocumentId document, DocumentRows.Entry entry, long sequence) {
     ScopeId scope = entry.name().scope();
     List<IndexRow> changes = new ArrayList<>();
-    if (entry.moved() > 0) {
-      changes.add(IndexRow.delete(MOVED, key(scope, entry.moved(), document.bytes())));
+    if (entry.lastChange() > 0) {
+      changes.add(IndexRow.delete(TABLE, key(scope, entry.lastChange(), document.bytes())));
     }
-    changes.add(IndexRow.put(MOVED, key(scope, time, document.bytes()), new byte[0]));
+    changes.add(IndexRow.put(TABLE, key(scope, sequence, document.bytes()), new byte[0]));
     changes.add(
         DocumentRows.putEntry(
-            document, new DocumentRows.Entry(entry.name(), entry.blockCount(), entry.ord(), time)));
+            document,
+            new DocumentRows.Entry(entry.name(), entry.blockCount(), entry.ordinal(), sequence)));
     return changes;
   }
 
@@ -75,59 +81,60 @@ public final class MovedDocuments {
    * record has no such number.
    */
   public boolean isListed(DocumentId document, DocumentRows.Entry entry) {
-    byte[] key = key(entry.name().scope(), entry.moved(), document.bytes());
-    return entry.moved() == 0 || index.get(MOVED, key).isPresent();
+    byte[] key = key(entry.name().scope(), entry.lastChange(), document.bytes());
+    return entry.lastChange() == 0 || index.get(TABLE, key).isPresent();
   }
 
   /**
    * Returns the writes that list documents again although they have no new blocks, for example
    * after a repair.
    */
-  public List<IndexRow> again(Collection<DocumentId> documents) {
-    StoreTime time = StoreTime.read(index).next();
+  public List<IndexRow> listAgain(Collection<DocumentId> documents) {
+    CommitSequence sequence = CommitSequence.read(index).next();
     List<IndexRow> changes = new ArrayList<>();
     for (DocumentId document : documents) {
-      rows.entry(document).ifPresent(e -> changes.addAll(move(document, e, time.now())));
+      rows.entry(document)
+          .ifPresent(e -> changes.addAll(recordChange(document, e, sequence.current())));
     }
     if (!changes.isEmpty()) {
-      changes.add(time.row());
+      changes.add(sequence.row());
     }
     return changes;
   }
 
   /** Returns the deletions of all index rows of a document. */
-  public static List<IndexRow> forget(DocumentRows rows, DocumentId document) {
+  public static List<IndexRow> deleteDocumentRows(DocumentRows rows, DocumentId document) {
     List<IndexRow> changes = new ArrayList<>();
     rows.entry(document)
         .ifPresent(
             entry -> {
               ScopeId scope = entry.name().scope();
               changes.addAll(DocumentRows.deleteEntry(document, scope));
-              changes.add(IndexRow.delete(MOVED, key(scope, entry.moved(), document.bytes())));
+              changes.add(IndexRow.delete(TABLE, key(scope, entry.lastChange(), document.bytes())));
             });
-    rows.loose(document)
-        .forEach(placed -> changes.add(DocumentRows.deleteSeq(document, placed.tip())));
+    rows.unpackedBlocks(document)
+        .forEach(position -> changes.add(DocumentRows.deleteSeq(document, position.tip())));
     rows.tips(document).forEach(tip -> changes.add(DocumentRows.deleteTip(document, tip)));
     rows.packs()
         .rows(document, 0, Long.MAX_VALUE)
-        .forEach(pack -> changes.addAll(Packs.delete(document, pack)));
+        .forEach(pack -> changes.addAll(PackStore.delete(document, pack)));
     return changes;
   }
 
   /** Returns the row that reports an erased document to the readers of the change log. */
-  public static IndexRow gone(DocumentName name, long time) {
-    return IndexRow.put(MOVED, key(name.scope(), time, name.documentId().bytes()), new byte[0]);
+  public static IndexRow recordErasure(DocumentName name, long sequence) {
+    return IndexRow.put(TABLE, key(name.scope(), sequence, name.documentId().bytes()), new byte[0]);
   }
 
   /** Returns the position after all changes of the commit with the given sequence number. */
-  public static Position after(long time) {
-    return behind(time).position();
+  public static Position positionAfter(long sequence) {
+    return cursorAfter(sequence).position();
   }
 
-  private static Place behind(long time) {
-    byte[] last = new byte[ID];
+  private static Cursor cursorAfter(long sequence) {
+    byte[] last = new byte[ID_BYTES];
     Arrays.fill(last, (byte) 0xff);
-    return new Place(SINCE, time, last);
+    return new Cursor(PHASE_CHANGES, sequence, last);
   }
 
   /**
@@ -135,37 +142,37 @@ public final class MovedDocuments {
    * such document.
    */
   public Changes changes(ScopeId scope, Position after, int max) {
-    Place place = read(after);
-    if (place.round() == ALL) {
-      List<DocumentId> all = all(scope, place.document(), max);
+    Cursor cursor = decode(after);
+    if (cursor.phase() == PHASE_ALL) {
+      List<DocumentId> all = readAll(scope, cursor.document(), max);
       if (!all.isEmpty()) {
-        return new Changes(all, place.at(place.time(), last(all)).position());
+        return new Changes(all, cursor.at(cursor.sequence(), lastId(all)).position());
       }
-      place = behind(place.time());
+      cursor = cursorAfter(cursor.sequence());
     }
-    return since(scope, place, max);
+    return readChanges(scope, cursor, max);
   }
 
   /**
    * Decodes a position. A position that this store has not reached belongs to another store, so
    * reading restarts from the beginning.
    */
-  private Place read(Position position) {
-    StoreTime time = StoreTime.read(index);
+  private Cursor decode(Position position) {
+    CommitSequence sequence = CommitSequence.read(index);
     ByteBuffer in = ByteBuffer.wrap(position.bytes());
-    if (in.remaining() == 1 + Long.BYTES + ID) {
-      byte round = in.get();
-      long then = in.getLong();
-      if (then >= time.since() && then <= time.now()) {
-        byte[] document = new byte[ID];
+    if (in.remaining() == 1 + Long.BYTES + ID_BYTES) {
+      byte phase = in.get();
+      long savedSequence = in.getLong();
+      if (savedSequence >= sequence.changeLogStart() && savedSequence <= sequence.current()) {
+        byte[] document = new byte[ID_BYTES];
         in.get(document);
-        return new Place(round, then, document);
+        return new Cursor(phase, savedSequence, document);
       }
     }
-    return new Place(ALL, time.now(), new byte[0]);
+    return new Cursor(PHASE_ALL, sequence.current(), new byte[0]);
   }
 
-  private List<DocumentId> all(ScopeId scope, byte[] after, int max) {
+  private List<DocumentId> readAll(ScopeId scope, byte[] after, int max) {
     List<DocumentId> found = new ArrayList<>();
     rows.forEachOfScope(
         scope,
@@ -177,31 +184,31 @@ public final class MovedDocuments {
     return found;
   }
 
-  private Changes since(ScopeId scope, Place place, int max) {
+  private Changes readChanges(ScopeId scope, Cursor cursor, int max) {
     List<DocumentId> found = new ArrayList<>();
-    long[] time = {place.time()};
-    byte[] from = key(scope, place.time(), place.document());
+    long[] sequence = {cursor.sequence()};
+    byte[] from = key(scope, cursor.sequence(), cursor.document());
     index.scan(
-        MOVED,
+        TABLE,
         scope.bytes(),
         Arrays.copyOf(from, from.length + 1),
         (key, value) -> {
-          time[0] = ByteBuffer.wrap(key).getLong(ID);
-          found.add(DocumentId.of(Arrays.copyOfRange(key, ID + Long.BYTES, key.length)));
+          sequence[0] = ByteBuffer.wrap(key).getLong(ID_BYTES);
+          found.add(DocumentId.of(Arrays.copyOfRange(key, ID_BYTES + Long.BYTES, key.length)));
           return found.size() < max;
         });
-    Place next = found.isEmpty() ? place : place.at(time[0], last(found));
+    Cursor next = found.isEmpty() ? cursor : cursor.at(sequence[0], lastId(found));
     return new Changes(found, next.position());
   }
 
-  private static byte[] last(List<DocumentId> documents) {
+  private static byte[] lastId(List<DocumentId> documents) {
     return documents.get(documents.size() - 1).bytes();
   }
 
-  private static byte[] key(ScopeId scope, long time, byte[] document) {
-    return ByteBuffer.allocate(ID + Long.BYTES + ID)
+  private static byte[] key(ScopeId scope, long sequence, byte[] document) {
+    return ByteBuffer.allocate(ID_BYTES + Long.BYTES + ID_BYTES)
         .put(scope.bytes())
-        .putLong(time)
+        .putLong(sequence)
         .put(document)
         .array();
   }

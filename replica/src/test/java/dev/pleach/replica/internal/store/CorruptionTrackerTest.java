@@ -45,11 +45,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the detection and repair of corrupt blocks in the store of one of several replicas. */
-class DamageTest {
+class CorruptionTrackerTest {
   private static final ScopeMembership SCOPE = ScopeMembership.open(Histories.SECRET);
 
-  private final ManualScheduler lane = new ManualScheduler();
-  private final InMemNetwork network = InMemNetwork.on(lane::run);
+  private final ManualScheduler scheduler = new ManualScheduler();
+  private final InMemNetwork network = InMemNetwork.on(scheduler::run);
   private final Peer alice = new Peer(1);
   private final Peer bob = new Peer(2);
   private final Peer carol = new Peer(3);
@@ -67,48 +67,49 @@ class DamageTest {
       keys = InMemKeyStore.create(random::nextBytes);
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
       replica = open();
-      lane.await(replica.join(SCOPE));
+      scheduler.await(replica.join(SCOPE));
     }
 
     private Replica open() {
-      return Replica.open(lane.ports(store, keys, random, transport), ReplicaOptions.defaults());
+      return Replica.open(
+          scheduler.ports(store, keys, random, transport), ReplicaOptions.defaults());
     }
 
     /** Restarts the replica, which drops all state in memory. */
     void restart() {
-      lane.await(replica.closeAsync());
+      scheduler.await(replica.closeAsync());
       transport.close();
-      lane.runUntilIdle();
+      scheduler.runUntilIdle();
       transport = network.transport(new PeerId(keys.peerKey().publicKey()));
       replica = open();
-      lane.runUntilIdle();
+      scheduler.runUntilIdle();
     }
 
     void write(String document) {
-      lane.await(
+      scheduler.await(
           replica.edit(
               Histories.name(document), (editor, now) -> editor.addToCounter(Path.of("n"), 1)));
     }
 
     long count(String document) {
-      Value shown = lane.await(replica.read(id(document))).orElseThrow().toValue();
-      return Long.parseLong(shown.toString().replaceAll("(?s).*big=(\\d+).*", "$1"));
+      Value value = scheduler.await(replica.read(id(document))).orElseThrow().toValue();
+      return Long.parseLong(value.toString().replaceAll("(?s).*big=(\\d+).*", "$1"));
     }
 
     List<Cid> blocks(String document) {
-      return lane.await(replica.history(id(document))).stream().map(Block::cid).toList();
+      return scheduler.await(replica.history(id(document))).stream().map(Block::cid).toList();
     }
 
-    void damage(Cid cid) {
+    void corrupt(Cid cid) {
       store.corrupt(cid);
     }
 
-    List<DamagedDocument> marked() {
-      return lane.await(replica.status()).damaged();
+    List<DamagedDocument> corruptDocuments() {
+      return scheduler.await(replica.status()).damaged();
     }
 
     void watch() {
-      lane.await(replica.subscribe(SCOPE.scopeId(), (document, state) -> {}, changes::add));
+      scheduler.await(replica.subscribe(SCOPE.scopeId(), (document, state) -> {}, changes::add));
     }
   }
 
@@ -117,12 +118,12 @@ class DamageTest {
   }
 
   private void connect(Peer from, Peer to) {
-    lane.await(from.replica.addReplicator(to.replica.listenAddresses().get(0)));
-    lane.advance(Duration.ofSeconds(5));
+    scheduler.await(from.replica.addReplicator(to.replica.listenAddresses().get(0)));
+    scheduler.advance(Duration.ofSeconds(5));
   }
 
-  private void seconds(int seconds) {
-    lane.advance(Duration.ofSeconds(seconds));
+  private void advanceSeconds(int seconds) {
+    scheduler.advance(Duration.ofSeconds(seconds));
   }
 
   private static String document(int number) {
@@ -137,21 +138,21 @@ class DamageTest {
       alice.write(document(i));
     }
     connect(bob, alice);
-    seconds(20);
+    advanceSeconds(20);
     for (int i = 0; i < documents; i++) {
       assertThat(bob.count(document(i))).isEqualTo(1);
     }
-    assertThat(lane.await(bob.replica.disconnect(alice.replica.peerId()))).isTrue();
-    lane.await(bob.replica.removeReplicator(alice.replica.listenAddresses().get(0)));
+    assertThat(scheduler.await(bob.replica.disconnect(alice.replica.peerId()))).isTrue();
+    scheduler.await(bob.replica.removeReplicator(alice.replica.listenAddresses().get(0)));
     for (int i = 0; i < documents; i++) {
       alice.write(document(i));
       bob.write(document(i));
     }
   }
 
-  private void assertAllEqualBut(int documents, int other) {
+  private void assertConvergedExcept(int documents, int excluded) {
     for (int i = 0; i < documents; i++) {
-      if (i != other) {
+      if (i != excluded) {
         assertThat(alice.count(document(i))).as("alice %s", i).isEqualTo(3);
         assertThat(bob.count(document(i))).as("bob %s", i).isEqualTo(3);
       }
@@ -160,113 +161,114 @@ class DamageTest {
 
   @ParameterizedTest
   @ValueSource(ints = {5, 160})
-  void blockThatBothHave_isFetchedAgain_andNobodyElseIsHeldUp(int documents) {
+  void corruptBlock_peerHasIt_isRepairedWithoutBlockingOtherDocuments(int documents) {
     diverge(documents);
     Cid shared = alice.blocks(document(2)).get(0);
     alice.restart();
-    alice.damage(shared);
+    alice.corrupt(shared);
     connect(alice, bob);
-    seconds(20);
-    assertAllEqualBut(documents, -1);
-    assertThat(alice.marked()).isEmpty();
+    advanceSeconds(20);
+    assertConvergedExcept(documents, -1);
+    assertThat(alice.corruptDocuments()).isEmpty();
     assertThat(alice.store.corruptBlocks()).isEmpty();
     assertThat(StoreCheck.run(alice.store, blocks -> {}).findings()).isEmpty();
-    assertThat(lane.await(alice.replica.roots())).isEqualTo(lane.await(bob.replica.roots()));
-    assertThat(lane.await(alice.replica.status()).offenders()).isEmpty();
-    assertThat(lane.await(bob.replica.status()).offenders()).isEmpty();
+    assertThat(scheduler.await(alice.replica.roots()))
+        .isEqualTo(scheduler.await(bob.replica.roots()));
+    assertThat(scheduler.await(alice.replica.status()).offenders()).isEmpty();
+    assertThat(scheduler.await(bob.replica.status()).offenders()).isEmpty();
   }
 
   @ParameterizedTest
   @ValueSource(ints = {5, 160})
-  void blockThatNobodyElseHas_leavesItsDocumentOut_overOneConnection(int documents) {
+  void corruptBlock_noPeerHasIt_excludesTheDocumentAndKeepsTheConnection(int documents) {
     diverge(documents);
     List<Cid> own = alice.blocks(document(2));
     Cid lost = own.get(own.size() - 1);
     alice.restart();
-    alice.damage(lost);
+    alice.corrupt(lost);
     connect(alice, bob);
-    seconds(20);
-    assertAllEqualBut(documents, 2);
+    advanceSeconds(20);
+    assertConvergedExcept(documents, 2);
     assertThat(bob.count(document(2))).as("the corrupt block is not served").isEqualTo(2);
-    assertThat(alice.marked())
+    assertThat(alice.corruptDocuments())
         .singleElement()
         .satisfies(
-            marked -> {
-              assertThat(marked.document()).isEqualTo(id(document(2)));
-              assertThat(marked.first()).contains(lost);
+            corrupt -> {
+              assertThat(corrupt.document()).isEqualTo(id(document(2)));
+              assertThat(corrupt.first()).contains(lost);
             });
     assertThatThrownBy(() -> alice.count(document(2)))
         .isInstanceOf(CompletionException.class)
         .hasMessageContaining(id(document(2)).toString())
         .hasMessageContaining(lost.toString());
-    assertThat(lane.await(alice.replica.status()).peers())
+    assertThat(scheduler.await(alice.replica.status()).peers())
         .as("the original connection")
         .singleElement()
         .satisfies(peer -> assertThat(peer.faults()).isZero());
-    assertThat(lane.await(bob.replica.status()).offenders()).isEmpty();
+    assertThat(scheduler.await(bob.replica.status()).offenders()).isEmpty();
     bob.write(document(0));
-    seconds(1);
+    advanceSeconds(1);
     assertThat(alice.count(document(0))).as("live updates continue").isEqualTo(4);
     assertQuietForAnHour();
   }
 
   /** Asserts that two peers that cannot repair a document stop exchanging messages about it. */
   private void assertQuietForAnHour() {
-    seconds(3_600);
-    long readings = alice.store.corruptReads();
+    advanceSeconds(3_600);
+    long reads = alice.store.corruptReads();
     long bytes = bytesIn();
-    seconds(3_600);
-    assertThat(alice.store.corruptReads() - readings).as("reads in an hour").isLessThan(10);
+    advanceSeconds(3_600);
+    assertThat(alice.store.corruptReads() - reads).as("reads in an hour").isLessThan(10);
     assertThat(bytesIn() - bytes).as("bytes in an hour").isLessThan(200_000);
   }
 
   private long bytesIn() {
-    return lane.await(alice.replica.status()).peers().get(0).bytesIn();
+    return scheduler.await(alice.replica.status()).peers().get(0).bytesIn();
   }
 
   @Test
-  void restartInBetween_changesNothing_andAnybodyWhoHasItHelps() {
+  void corruptBlock_afterRestart_staysMarkedUntilAnyPeerSendsIt() {
     diverge(5);
     List<Cid> own = alice.blocks(document(2));
     connect(carol, alice);
-    seconds(5);
+    advanceSeconds(5);
     assertThat(carol.count(document(2))).isEqualTo(2);
     alice.restart();
     Cid lost = own.get(own.size() - 1);
-    alice.damage(lost);
+    alice.corrupt(lost);
     assertThatThrownBy(() -> alice.count(document(2))).isInstanceOf(CompletionException.class);
-    lane.runUntilIdle();
-    assertThat(alice.marked()).hasSize(1);
+    scheduler.runUntilIdle();
+    assertThat(alice.corruptDocuments()).hasSize(1);
     alice.restart();
-    assertThat(alice.marked()).as("marked before the first read").hasSize(1);
+    assertThat(alice.corruptDocuments()).as("marked before the first read").hasSize(1);
     connect(alice, bob);
-    seconds(20);
-    assertThat(alice.marked()).hasSize(1);
+    advanceSeconds(20);
+    assertThat(alice.corruptDocuments()).hasSize(1);
     connect(alice, carol);
-    seconds(20);
-    assertThat(alice.marked()).isEmpty();
-    assertAllEqualBut(5, -1);
+    advanceSeconds(20);
+    assertThat(alice.corruptDocuments()).isEmpty();
+    assertConvergedExcept(5, -1);
     alice.restart();
-    assertThat(alice.marked()).isEmpty();
+    assertThat(alice.corruptDocuments()).isEmpty();
     assertThat(StoreCheck.run(alice.store, blocks -> {}).findings()).isEmpty();
   }
 
   @Test
-  void severalBlocks_headsAmongThem_andNewOnesOnTop() {
+  void corruptBlocks_includingHeadsWithNewDescendants_areRepaired() {
     for (int i = 0; i < 40; i++) {
       alice.write("d");
     }
     connect(bob, alice);
-    seconds(5);
-    assertThat(lane.await(bob.replica.disconnect(alice.replica.peerId()))).isTrue();
+    advanceSeconds(5);
+    assertThat(scheduler.await(bob.replica.disconnect(alice.replica.peerId()))).isTrue();
     List<Cid> blocks = alice.blocks("d");
     alice.restart();
-    List.of(0, 7, 8, 20, 39).forEach(i -> alice.damage(blocks.get(i)));
+    List.of(0, 7, 8, 20, 39).forEach(i -> alice.corrupt(blocks.get(i)));
     bob.write("d");
     alice.watch();
     connect(alice, bob);
-    seconds(20);
-    assertThat(alice.marked()).isEmpty();
+    advanceSeconds(20);
+    assertThat(alice.corruptDocuments()).isEmpty();
     assertThat(alice.count("d")).isEqualTo(41);
     assertThat(alice.changes).as("subscribers are notified").isNotEmpty();
     assertThat(alice.changes.get(alice.changes.size() - 1).after().toValue().toString())
@@ -278,21 +280,21 @@ class DamageTest {
    * Local edits to the cached document and remote edits are retained while the document is corrupt.
    */
   @Test
-  void writesMeanwhile_areKept() {
+  void edit_whileDocumentIsCorrupt_isRetained() {
     alice.write("d");
     connect(bob, alice);
-    seconds(5);
+    advanceSeconds(5);
     Cid first = alice.blocks("d").get(0);
-    alice.damage(first);
+    alice.corrupt(first);
     alice.write("d");
     bob.write("d");
-    seconds(2);
+    advanceSeconds(2);
     assertThatThrownBy(() -> alice.blocks("d")).hasRootCauseInstanceOf(CorruptDataException.class);
-    lane.runUntilIdle();
+    scheduler.runUntilIdle();
     alice.write("d");
     bob.write("d");
-    seconds(60);
-    assertThat(alice.marked()).isEmpty();
+    advanceSeconds(60);
+    assertThat(alice.corruptDocuments()).isEmpty();
     assertThat(alice.count("d")).isEqualTo(5);
     assertThat(bob.count("d")).isEqualTo(5);
     assertThat(StoreCheck.run(alice.store, any -> {}).findings()).isEmpty();
@@ -300,23 +302,23 @@ class DamageTest {
 
   /** The author's own last block is corrupt, and a block of another author depends on it. */
   @Test
-  void writeAboveADamagedBlock_isKept() {
+  void edit_ownLastBlockIsCorrupt_isRetained() {
     alice.write("d");
     connect(bob, alice);
-    seconds(5);
+    advanceSeconds(5);
     bob.write("d");
-    seconds(2);
-    assertThat(lane.await(bob.replica.disconnect(alice.replica.peerId()))).isTrue();
-    lane.await(bob.replica.removeReplicator(alice.replica.listenAddresses().get(0)));
-    alice.damage(alice.blocks("d").get(0));
+    advanceSeconds(2);
+    assertThat(scheduler.await(bob.replica.disconnect(alice.replica.peerId()))).isTrue();
+    scheduler.await(bob.replica.removeReplicator(alice.replica.listenAddresses().get(0)));
+    alice.corrupt(alice.blocks("d").get(0));
     assertThatThrownBy(() -> alice.blocks("d")).hasRootCauseInstanceOf(CorruptDataException.class);
-    lane.runUntilIdle();
-    assertThat(alice.marked()).hasSize(1);
+    scheduler.runUntilIdle();
+    assertThat(alice.corruptDocuments()).hasSize(1);
 
     alice.write("d");
     connect(bob, alice);
-    seconds(60);
-    assertThat(alice.marked()).isEmpty();
+    advanceSeconds(60);
+    assertThat(alice.corruptDocuments()).isEmpty();
     assertThat(alice.count("d")).isEqualTo(3);
     assertThat(bob.count("d")).isEqualTo(3);
     assertThat(StoreCheck.run(alice.store, any -> {}).findings()).isEmpty();
@@ -324,13 +326,13 @@ class DamageTest {
 
   /** A temporary read failure fails only the edit that needs the rows at that time. */
   @Test
-  void writeWhileRowsCannotBeRead_failsAlone() {
+  void edit_whileRowsAreUnreadable_failsWithoutAffectingLaterEdits() {
     alice.write("d");
     alice.store.setRowReadsFail(true);
     CompletionStage<?> failing =
         alice.replica.edit(
             Histories.name("d"), (editor, now) -> editor.addToCounter(Path.of("n"), 1));
-    lane.runUntilIdle();
+    scheduler.runUntilIdle();
     alice.store.setRowReadsFail(false);
     assertThat(failing.toCompletableFuture()).isCompletedExceptionally();
     alice.write("d");
@@ -340,72 +342,74 @@ class DamageTest {
 
   /** Peers would reject a block that this replica forwards without its signature. */
   @Test
-  void damagedBlockThatComesWithoutItsSignature_isNotTakenForWhole() {
+  void corruptBlock_resentWithoutSignature_isNotRepaired() {
     CorruptibleStore store = new CorruptibleStore(InMemStore.create());
     ReceiverFixture side = new ReceiverFixture(store, ReplicaOptions.defaults());
     Histories histories = new Histories(Histories.NAME);
-    SignedBlock below = histories.next(1);
+    SignedBlock parent = histories.next(1);
     SignedBlock block = histories.next(1);
-    side.deliver(below, block);
-    store.corrupt(below.block().cid());
+    side.deliver(parent, block);
+    store.corrupt(parent.block().cid());
     store.corrupt(block.block().cid());
-    side.local.damage().start(Runnable::run);
-    side.local.damage().suspect(ReceiverFixture.DOC, new CorruptDataException("as planted"));
-    assertThat(side.local.damage().isDamaged(ReceiverFixture.DOC)).isTrue();
+    side.local.corruption().start(Runnable::run);
+    side.local
+        .corruption()
+        .reportSuspect(ReceiverFixture.DOC, new CorruptDataException("as planted"));
+    assertThat(side.local.corruption().isCorrupt(ReceiverFixture.DOC)).isTrue();
 
     side.deliver(
-        new SignedBlock(below.block(), Optional.empty()),
+        new SignedBlock(parent.block(), Optional.empty()),
         new SignedBlock(block.block(), Optional.empty()));
-    assertThat(side.local.damage().isDamaged(ReceiverFixture.DOC)).isTrue();
+    assertThat(side.local.corruption().isCorrupt(ReceiverFixture.DOC)).isTrue();
     side.deliver(block);
-    assertThat(side.local.damage().isDamaged(ReceiverFixture.DOC)).isFalse();
+    assertThat(side.local.corruption().isCorrupt(ReceiverFixture.DOC)).isFalse();
     assertThat(side.findings()).isEmpty();
   }
 
   /** An obsolete corruption mark is removed when the store is opened. */
   @Test
-  void documentThatCanBeReadAgain_isTakenInAtTheStart() {
+  void open_documentIsReadableAgain_removesTheMark() {
     alice.write("d");
     Cid only = alice.blocks("d").get(0);
     alice.restart();
-    alice.damage(only);
+    alice.corrupt(only);
     assertThatThrownBy(() -> alice.blocks("d")).isInstanceOf(CompletionException.class);
-    lane.runUntilIdle();
-    assertThat(alice.marked()).hasSize(1);
+    scheduler.runUntilIdle();
+    assertThat(alice.corruptDocuments()).hasSize(1);
     alice.store.repair(only);
     alice.restart();
-    assertThat(alice.marked()).isEmpty();
+    assertThat(alice.corruptDocuments()).isEmpty();
     assertThat(alice.count("d")).isEqualTo(1);
   }
 
-  private static byte[] shown(DocumentSnapshot state) {
+  private static byte[] encode(DocumentSnapshot state) {
     return state.toValue().toString().getBytes(StandardCharsets.UTF_8);
   }
 
   @Test
-  void documentThatIsWholeAgain_comesToViewsAndReaders() {
+  void repairedDocument_appearsInViewsAndTheChangeFeed() {
     diverge(5);
     Cid shared = alice.blocks(document(2)).get(0);
     alice.restart();
-    alice.damage(shared);
+    alice.corrupt(shared);
     View view =
-        lane.await(
+        scheduler.await(
             alice.replica.openView(
                 SCOPE.scopeId(),
                 "all",
                 1,
-                (id, state, rows) -> rows.put(shown(state), shown(state))));
-    Changes read = lane.await(alice.replica.changes(SCOPE.scopeId(), Position.START, 10));
+                (id, state, rows) -> rows.put(encode(state), encode(state))));
+    Changes read = scheduler.await(alice.replica.changes(SCOPE.scopeId(), Position.START, 10));
     assertThat(documentsOf(view)).hasSize(4).doesNotContain(id(document(2)));
     assertThat(read.documents()).hasSize(5);
 
     connect(alice, bob);
-    seconds(20);
+    advanceSeconds(20);
 
     assertThat(documentsOf(view)).hasSize(5);
-    byte[] now = shown(lane.await(alice.replica.read(id(document(2)))).orElseThrow());
+    byte[] now = encode(scheduler.await(alice.replica.read(id(document(2)))).orElseThrow());
     assertThat(view.get(now)).anyMatch(row -> row.document().equals(id(document(2))));
-    assertThat(lane.await(alice.replica.changes(SCOPE.scopeId(), read.next(), 10)).documents())
+    assertThat(scheduler.await(alice.replica.changes(SCOPE.scopeId(), read.next(), 10)).documents())
         .contains(id(document(2)));
   }
 

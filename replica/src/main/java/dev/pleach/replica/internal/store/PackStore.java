@@ -29,46 +29,47 @@ import java.util.function.Consumer;
  * part number(1) that starts at 1. The blocks of a pack have consecutive ordinals and are stored in
  * that order.
  */
-public final class Packs {
+public final class PackStore {
   static final String PACK = StoreSchema.Tables.PACKS;
 
   /** The cache size for recently read packs, in bytes. The cache is smaller on a small heap. */
-  private static final long PACKS_BYTES_MAX =
+  private static final long PACK_CACHE_BYTES_MAX =
       Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 16);
 
   /** The cache size for the pack indexes of documents, in bytes. */
-  private static final long DOCUMENTS_BYTES_MAX = PACKS_BYTES_MAX / 2;
+  private static final long INDEX_CACHE_BYTES_MAX = PACK_CACHE_BYTES_MAX / 2;
 
-  private static final int ID = 32;
-  private static final int KEY = ID + Long.BYTES;
+  private static final int ID_BYTES = 32;
+  private static final int KEY_BYTES = ID_BYTES + Long.BYTES;
 
   /** The cache key of a pack. */
-  private record Name(DocumentId document, long first) {}
+  private record PackKey(DocumentId document, long firstOrdinal) {}
 
   private final IndexStore index;
-  private final Cache<Name, Pack> packs =
+  private final Cache<PackKey, Pack> packs =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
-          .maximumWeight(PACKS_BYTES_MAX)
-          .weigher((Name name, Pack pack) -> pack.weight())
+          .maximumWeight(PACK_CACHE_BYTES_MAX)
+          .weigher((PackKey packKey, Pack pack) -> pack.weight())
           .build();
-  private final Cache<DocumentId, Packed> documents =
+  private final Cache<DocumentId, PackIndex> packIndexes =
       CacheBuilder.newBuilder()
           .concurrencyLevel(1)
-          .maximumWeight(DOCUMENTS_BYTES_MAX)
-          .weigher((DocumentId document, Packed packed) -> packed.weight())
+          .maximumWeight(INDEX_CACHE_BYTES_MAX)
+          .weigher((DocumentId document, PackIndex packIndex) -> packIndex.weight())
           .build();
-  private final Packed none = new Packed(first -> new Pack(first, List.of()));
-  private boolean mayBeAny;
+  private final PackIndex emptyIndex =
+      new PackIndex(firstOrdinal -> new Pack(firstOrdinal, List.of()));
+  private boolean mayHavePacks;
 
-  Packs(IndexStore index) {
+  PackStore(IndexStore index) {
     this.index = index;
     index.scan(
         PACK,
         new byte[0],
         new byte[0],
         (key, value) -> {
-          mayBeAny = true;
+          mayHavePacks = true;
           return false;
         });
   }
@@ -76,68 +77,68 @@ public final class Packs {
   /**
    * A pack in its stored form.
    *
-   * @param first the ordinal of the pack's first block
+   * @param firstOrdinal the ordinal of the pack's first block
    * @param columns the encoded blocks, which {@link BlockColumns} decodes
    * @param parts the number of rows that the pack occupies, at most 256
    */
   @SuppressWarnings("ArrayRecordComponent") // Never compared.
-  public record Row(long first, byte[] columns, int parts) {
+  public record Row(long firstOrdinal, byte[] columns, int parts) {
     /** Creates a pack to be written, and computes its number of rows. */
-    public Row(long first, byte[] columns) {
-      this(first, columns, 1 + (columns.length - 1) / IndexRow.VALUE_BYTES_MAX);
+    public Row(long firstOrdinal, byte[] columns) {
+      this(firstOrdinal, columns, 1 + (columns.length - 1) / IndexRow.VALUE_BYTES_MAX);
     }
   }
 
   /** Returns a block of a document, from the block's own record or from a pack. */
   public Optional<SignedBlock> find(BlockStore records, DocumentId document, Cid cid) {
-    Optional<SignedBlock> own = records.get(cid);
-    return own.isPresent() ? own : of(document).get(cid);
+    Optional<SignedBlock> unpacked = records.get(cid);
+    return unpacked.isPresent() ? unpacked : indexOf(document).get(cid);
   }
 
   /**
    * Returns the index of a document's packed blocks. The index is empty for almost all documents.
    */
-  public Packed of(DocumentId document) {
-    if (!mayBeAny) {
-      return none;
+  public PackIndex indexOf(DocumentId document) {
+    if (!mayHavePacks) {
+      return emptyIndex;
     }
-    Packed known = documents.getIfPresent(document);
-    return known != null ? known : survey(document);
+    PackIndex cached = packIndexes.getIfPresent(document);
+    return cached != null ? cached : buildIndex(document);
   }
 
-  private Packed survey(DocumentId document) {
-    Packed found = new Packed(first -> pack(document, first));
+  private PackIndex buildIndex(DocumentId document) {
+    PackIndex found = new PackIndex(firstOrdinal -> loadPack(document, firstOrdinal));
     forEachRow(
         document,
         0,
         Long.MAX_VALUE,
         row -> {
           try {
-            Pack pack = new Pack(row.first(), BlockColumns.read(document, row.columns()));
-            packs.put(new Name(document, row.first()), pack);
-            found.add(row.first(), pack);
+            Pack pack = new Pack(row.firstOrdinal(), BlockColumns.read(document, row.columns()));
+            packs.put(new PackKey(document, row.firstOrdinal()), pack);
+            found.add(row.firstOrdinal(), pack);
           } catch (MalformedException e) {
-            found.lacksSome();
+            found.markUnreadable();
           }
         });
-    documents.put(document, found);
+    packIndexes.put(document, found);
     return found;
   }
 
-  private Pack pack(DocumentId document, long first) {
-    Name name = new Name(document, first);
-    Pack known = packs.getIfPresent(name);
-    if (known != null) {
-      return known;
+  private Pack loadPack(DocumentId document, long firstOrdinal) {
+    PackKey packKey = new PackKey(document, firstOrdinal);
+    Pack cached = packs.getIfPresent(packKey);
+    if (cached != null) {
+      return cached;
     }
     try {
-      List<Row> rows = rows(document, first, first + 1);
+      List<Row> rows = rows(document, firstOrdinal, firstOrdinal + 1);
       byte[] columns = rows.isEmpty() ? new byte[0] : rows.get(0).columns();
-      Pack read = new Pack(first, BlockColumns.read(document, columns));
-      packs.put(name, read);
+      Pack read = new Pack(firstOrdinal, BlockColumns.read(document, columns));
+      packs.put(packKey, read);
       return read;
     } catch (MalformedException e) {
-      documents.invalidate(document); // The pack was readable when it was indexed.
+      packIndexes.invalidate(document); // The pack was readable when it was indexed.
       throw new CorruptDataException("a pack of document " + document + " is corrupt", e);
     }
   }
@@ -151,24 +152,24 @@ public final class Packs {
    * Returns the packs whose first ordinal is from {@code from}, inclusive, to {@code to},
    * exclusive.
    */
-  public List<Row> rows(DocumentId document, long from, long below) {
+  public List<Row> rows(DocumentId document, long from, long to) {
     List<Row> found = new ArrayList<>();
-    forEachRow(document, from, below, found::add);
+    forEachRow(document, from, to, found::add);
     return found;
   }
 
-  private void forEachRow(DocumentId document, long from, long below, Consumer<Row> visitor) {
-    Parts parts = new Parts(visitor);
+  private void forEachRow(DocumentId document, long from, long to, Consumer<Row> visitor) {
+    RowJoiner parts = new RowJoiner(visitor);
     index.scan(
         PACK,
         document.bytes(),
         key(document, from, 0),
         (key, value) -> {
-          long first = ByteBuffer.wrap(key).getLong(ID);
-          if (first < below) {
-            parts.add(first, key.length > KEY ? key[KEY] & 0xff : 0, value);
+          long firstOrdinal = ByteBuffer.wrap(key).getLong(ID_BYTES);
+          if (firstOrdinal < to) {
+            parts.add(firstOrdinal, key.length > KEY_BYTES ? key[KEY_BYTES] & 0xff : 0, value);
           }
-          return first < below;
+          return firstOrdinal < to;
         });
     parts.end();
   }
@@ -176,28 +177,28 @@ public final class Packs {
   /**
    * Joins the rows of each pack during a scan. A missing row is detected when the pack is decoded.
    */
-  private static final class Parts {
+  private static final class RowJoiner {
     private final Consumer<Row> visitor;
     private final ByteArrayOutputStream columns = new ByteArrayOutputStream();
-    private long first;
+    private long firstOrdinal;
     private int count;
 
-    Parts(Consumer<Row> visitor) {
+    RowJoiner(Consumer<Row> visitor) {
       this.visitor = visitor;
     }
 
-    void add(long of, int part, byte[] bytes) {
-      if (of != first) {
+    void add(long packOrdinal, int part, byte[] bytes) {
+      if (packOrdinal != firstOrdinal) {
         end();
       }
-      first = of;
+      firstOrdinal = packOrdinal;
       count = part + 1;
       columns.writeBytes(bytes);
     }
 
     void end() {
       if (count > 0) {
-        visitor.accept(new Row(first, columns.toByteArray(), count));
+        visitor.accept(new Row(firstOrdinal, columns.toByteArray(), count));
       }
       columns.reset();
       count = 0;
@@ -212,15 +213,18 @@ public final class Packs {
     List<DocumentId> found = new ArrayList<>();
     byte[] from = before.map(document -> key(document, -1, 0)).orElse(new byte[0]);
     index.scan(
-        PACK, new byte[0], from, (key, value) -> !found.add(DocumentId.of(Arrays.copyOf(key, ID))));
+        PACK,
+        new byte[0],
+        from,
+        (key, value) -> !found.add(DocumentId.of(Arrays.copyOf(key, ID_BYTES))));
     return found.stream().findFirst();
   }
 
   /** Invalidates the cached data of a document whose packs have changed. */
-  public void changed(DocumentId document) {
-    mayBeAny = true;
-    documents.invalidate(document);
-    packs.asMap().keySet().removeIf(name -> name.document().equals(document));
+  public void invalidate(DocumentId document) {
+    mayHavePacks = true;
+    packIndexes.invalidate(document);
+    packs.asMap().keySet().removeIf(packKey -> packKey.document().equals(document));
   }
 
   /** Returns the deletions of a document's unreadable packs. */
@@ -246,7 +250,7 @@ public final class Packs {
       int from = part * IndexRow.VALUE_BYTES_MAX;
       int to = Math.min(row.columns().length, from + IndexRow.VALUE_BYTES_MAX);
       byte[] bytes = Arrays.copyOfRange(row.columns(), from, to);
-      rows.add(IndexRow.put(PACK, key(document, row.first(), part), bytes));
+      rows.add(IndexRow.put(PACK, key(document, row.firstOrdinal(), part), bytes));
     }
     return rows;
   }
@@ -255,13 +259,13 @@ public final class Packs {
   public static List<IndexRow> delete(DocumentId document, Row row) {
     List<IndexRow> rows = new ArrayList<>();
     for (int part = 0; part < row.parts(); part++) {
-      rows.add(IndexRow.delete(PACK, key(document, row.first(), part)));
+      rows.add(IndexRow.delete(PACK, key(document, row.firstOrdinal(), part)));
     }
     return rows;
   }
 
-  private static byte[] key(DocumentId document, long first, int part) {
-    ByteBuffer key = ByteBuffer.allocate(KEY + 1).put(document.bytes()).putLong(first);
-    return Arrays.copyOf(key.put((byte) part).array(), part == 0 ? KEY : KEY + 1);
+  private static byte[] key(DocumentId document, long firstOrdinal, int part) {
+    ByteBuffer key = ByteBuffer.allocate(KEY_BYTES + 1).put(document.bytes()).putLong(firstOrdinal);
+    return Arrays.copyOf(key.put((byte) part).array(), part == 0 ? KEY_BYTES : KEY_BYTES + 1);
   }
 }

@@ -12,11 +12,11 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Tests the search for the blocks that authenticate an unsigned block. */
-class VouchersTest {
+class SignatureChainFinderTest {
   /** Returns a chain of blocks of author 1 after the given block. Only the last block is signed. */
-  private static List<SignedBlock> branch(Optional<Block> on, int length, int content) {
+  private static List<SignedBlock> branch(Optional<Block> predecessor, int length, int content) {
     List<SignedBlock> branch = new ArrayList<>();
-    Optional<Block> back = on;
+    Optional<Block> back = predecessor;
     for (int i = 1; i <= length; i++) {
       Block block =
           Block.append(
@@ -40,19 +40,19 @@ class VouchersTest {
    * number of times.
    */
   @Test
-  void whetherABlockIsPointedAt_isSeenFromTheNextOne() {
+  void hasSuccessor_longChain_readsOnlyTheNextBlock() {
     List<SignedBlock> chain = branch(Optional.empty(), 40, 0);
-    Vouchers all = Vouchers.among(chain);
-    List<Block> asked = new ArrayList<>();
-    Vouchers counted =
-        new Vouchers(
+    SignatureChainFinder finder = SignatureChainFinder.among(chain);
+    List<Block> queried = new ArrayList<>();
+    SignatureChainFinder countingFinder =
+        new SignatureChainFinder(
             block -> {
-              asked.add(block);
+              queried.add(block);
               return chain.stream()
-                  .filter(one -> one.block().back().equals(Optional.of(block.cid())));
+                  .filter(candidate -> candidate.block().back().equals(Optional.of(block.cid())));
             });
-    assertThat(counted.isPointedAt(chain.get(0).block())).isTrue();
-    assertThat(asked).hasSize(1);
-    assertThat(all.isPointedAt(chain.get(39).block())).isFalse();
+    assertThat(countingFinder.hasSuccessor(chain.get(0).block())).isTrue();
+    assertThat(queried).hasSize(1);
+    assertThat(finder.hasSuccessor(chain.get(39).block())).isFalse();
   }
 }

@@ -5,7 +5,7 @@ import dev.pleach.dag.DocumentId;
 import dev.pleach.dag.block.SignedBlock;
 import dev.pleach.port.BlockStore;
 import dev.pleach.port.CorruptDataException;
-import dev.pleach.replica.internal.store.DocumentRows.Placed;
+import dev.pleach.replica.internal.store.DocumentRows.BlockPosition;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,23 +13,23 @@ import java.util.List;
  * Reads the blocks of a document in the order in which they arrived in this store. A block's
  * position in that order is its <i>ordinal</i>. Must be used only on the engine thread.
  */
-public final class Arrivals {
+public final class ArrivalOrderReader {
   private final BlockStore records;
   private final DocumentRows rows;
 
-  public Arrivals(BlockStore records, DocumentRows rows) {
+  public ArrivalOrderReader(BlockStore records, DocumentRows rows) {
     this.records = records;
     this.rows = rows;
   }
 
   /** Selects the blocks to read. */
-  public interface Wanted {
+  public interface BlockFilter {
     /** Returns true if the block with this author and ordinal is to be read. */
-    boolean isWanted(AuthorId author, long ord);
+    boolean accepts(AuthorId author, long ordinal);
   }
 
   /** A block and its ordinal. */
-  public record Arrived(SignedBlock block, long ord) {}
+  public record OrderedBlock(SignedBlock block, long ordinal) {}
 
   /**
    * Returns the next page of selected blocks.
@@ -39,42 +39,44 @@ public final class Arrivals {
    * @param bytesMax the size limit; the page ends with the block that reaches the limit
    * @throws CorruptDataException if a block is unreadable
    */
-  public List<Arrived> next(DocumentId document, long from, Wanted wanted, int max, long bytesMax) {
-    Found found = new Found(max, bytesMax);
+  public List<OrderedBlock> next(
+      DocumentId document, long from, BlockFilter filter, int max, long bytesMax) {
+    Page page = new Page(max, bytesMax);
     rows.packs()
-        .of(document)
+        .indexOf(document)
         .forEachFrom(
             from,
-            (block, ord) -> {
-              if (wanted.isWanted(block.block().author(), ord)) {
-                found.add(block, ord);
+            (block, ordinal) -> {
+              if (filter.accepts(block.block().author(), ordinal)) {
+                page.add(block, ordinal);
               }
-              return !found.isFull();
+              return !page.isFull();
             });
-    for (Placed placed : rows.loose(document)) {
-      if (found.isFull()) {
+    for (BlockPosition position : rows.unpackedBlocks(document)) {
+      if (page.isFull()) {
         break;
       }
-      if (placed.ord() >= from && wanted.isWanted(placed.tip().author(), placed.ord())) {
-        found.add(block(document, placed), placed.ord());
+      if (position.ordinal() >= from
+          && filter.accepts(position.tip().author(), position.ordinal())) {
+        page.add(block(document, position), position.ordinal());
       }
     }
-    return found.blocks;
+    return page.blocks;
   }
 
-  private static final class Found {
-    private final List<Arrived> blocks = new ArrayList<>();
+  private static final class Page {
+    private final List<OrderedBlock> blocks = new ArrayList<>();
     private final int max;
     private final long bytesMax;
     private long bytes;
 
-    Found(int max, long bytesMax) {
+    Page(int max, long bytesMax) {
       this.max = max;
       this.bytesMax = bytesMax;
     }
 
-    void add(SignedBlock block, long ord) {
-      blocks.add(new Arrived(block, ord));
+    void add(SignedBlock block, long ordinal) {
+      blocks.add(new OrderedBlock(block, ordinal));
       bytes += block.block().length();
     }
 
@@ -83,12 +85,16 @@ public final class Arrivals {
     }
   }
 
-  private SignedBlock block(DocumentId document, Placed placed) {
+  private SignedBlock block(DocumentId document, BlockPosition position) {
     return records
-        .get(placed.tip().cid())
+        .get(position.tip().cid())
         .orElseThrow(
             () ->
                 new CorruptDataException(
-                    "block " + placed.tip().cid() + " of " + document + " is missing; run verify"));
+                    "block "
+                        + position.tip().cid()
+                        + " of "
+                        + document
+                        + " is missing; run verify"));
   }
 }

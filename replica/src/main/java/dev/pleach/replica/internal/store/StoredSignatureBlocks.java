@@ -9,39 +9,39 @@ import java.util.stream.Stream;
 /**
  * Looks up the signature blocks in a store. A signature block is not part of its document yet,
  * because one of its ancestors is missing. It is stored because it is the only way to authenticate
- * earlier blocks that are part of the document (see {@link Vouchers}). Almost no store has
- * signature blocks, and lookups in a store without any are skipped. Must be used only on the engine
- * thread.
+ * earlier blocks that are part of the document (see {@link SignatureChainFinder}). Almost no store
+ * has signature blocks, and lookups in a store without any are skipped. Must be used only on the
+ * engine thread.
  */
-public final class KeptVouchers {
+public final class StoredSignatureBlocks {
   private final DocumentRows rows;
-  private boolean mayBeAny;
+  private boolean mayExist;
 
-  public KeptVouchers(DocumentRows rows) {
+  public StoredSignatureBlocks(DocumentRows rows) {
     this.rows = rows;
-    this.mayBeAny = rows.hasVouchers();
+    this.mayExist = rows.hasSignatureBlocks();
   }
 
-  public boolean mayBeAny() {
-    return mayBeAny;
+  public boolean mayExist() {
+    return mayExist;
   }
 
   /** Returns true if a block is stored only as a signature block. */
   public boolean contains(Cid cid) {
-    return mayBeAny && rows.isVoucher(cid);
+    return mayExist && rows.isSignatureBlock(cid);
   }
 
   /** Enables the lookups, because signature blocks are about to be written. */
-  public void added() {
-    mayBeAny = true;
+  public void enableLookups() {
+    mayExist = true;
   }
 
   /** Returns a finder that searches the stored signature blocks. */
-  public Vouchers search(Function<Cid, Optional<SignedBlock>> blocks) {
-    return new Vouchers(
+  public SignatureChainFinder finder(Function<Cid, Optional<SignedBlock>> blocks) {
+    return new SignatureChainFinder(
         block ->
-            mayBeAny
-                ? rows.vouchersAbove(block.cid()).stream()
+            mayExist
+                ? rows.signatureBlocksAfter(block.cid()).stream()
                     .flatMap(cid -> blocks.apply(cid).stream())
                 : Stream.empty());
   }

@@ -24,40 +24,42 @@ import java.util.stream.Stream;
  * missing. Until the ancestors arrive, signature blocks are stored, sent and archived together with
  * the block that they authenticate.
  */
-public final class Vouchers {
+public final class SignatureChainFinder {
   /**
    * The maximum size in bytes of a chain that one signature authenticates. No peer accepts a longer
    * chain.
    */
   public static final long BYTES_MAX = 8 << 20;
 
-  private final Function<Block, Stream<SignedBlock>> above;
+  private final Function<Block, Stream<SignedBlock>> successors;
 
   /**
    * Creates a finder.
    *
-   * @param above returns the candidates for the next block of a chain, as a stream that reads each
-   *     block lazily
+   * @param successors returns the candidates for the next block of a chain, as a stream that reads
+   *     each block lazily
    */
-  public Vouchers(Function<Block, Stream<SignedBlock>> above) {
-    this.above = above;
+  public SignatureChainFinder(Function<Block, Stream<SignedBlock>> successors) {
+    this.successors = successors;
   }
 
   /** Returns a finder that searches the given blocks. */
-  public static Vouchers among(Collection<SignedBlock> blocks) {
-    Map<Cid, List<SignedBlock>> above = new HashMap<>();
+  public static SignatureChainFinder among(Collection<SignedBlock> blocks) {
+    Map<Cid, List<SignedBlock>> successors = new HashMap<>();
     for (SignedBlock signed : blocks) {
       signed
           .block()
           .back()
-          .ifPresent(back -> above.computeIfAbsent(back, a -> new ArrayList<>()).add(signed));
+          .ifPresent(back -> successors.computeIfAbsent(back, a -> new ArrayList<>()).add(signed));
     }
-    return new Vouchers(block -> above.getOrDefault(block.cid(), List.of()).stream());
+    return new SignatureChainFinder(
+        block -> successors.getOrDefault(block.cid(), List.of()).stream());
   }
 
   /** Returns a finder that searches the blocks of both this finder and the other one. */
-  public Vouchers and(Vouchers other) {
-    return new Vouchers(block -> Stream.concat(above.apply(block), other.above.apply(block)));
+  public SignatureChainFinder and(SignatureChainFinder other) {
+    return new SignatureChainFinder(
+        block -> Stream.concat(successors.apply(block), other.successors.apply(block)));
   }
 
   /**
@@ -65,10 +67,10 @@ public final class Vouchers {
    * empty list if there is no such chain. The search is depth-first, because almost every branch
    * leads to a signature, and an author may have forked more often than can be read.
    */
-  public List<SignedBlock> of(Block end) {
+  public List<SignedBlock> findChain(Block end) {
     Set<Cid> seen = new HashSet<>();
     Deque<SignedBlock> path = new ArrayDeque<>();
-    Deque<Iterator<SignedBlock>> branches = new ArrayDeque<>(List.of(above(end)));
+    Deque<Iterator<SignedBlock>> branches = new ArrayDeque<>(List.of(successorsOf(end)));
     long bytes = 0;
     while (!branches.isEmpty()) {
       if (bytes < BYTES_MAX && branches.getLast().hasNext()) {
@@ -80,7 +82,7 @@ public final class Vouchers {
         if (seen.add(next.block().cid())) {
           path.add(next);
           bytes += next.block().length();
-          branches.add(above(next.block()));
+          branches.add(successorsOf(next.block()));
         }
       } else {
         branches.removeLast();
@@ -94,12 +96,12 @@ public final class Vouchers {
    * Returns true if a block has a successor. Does not check whether the successor leads to a
    * signature.
    */
-  public boolean isPointedAt(Block block) {
-    return above(block).hasNext();
+  public boolean hasSuccessor(Block block) {
+    return successorsOf(block).hasNext();
   }
 
-  private Iterator<SignedBlock> above(Block block) {
-    return above
+  private Iterator<SignedBlock> successorsOf(Block block) {
+    return successors
         .apply(block)
         .filter(next -> next.block().back().equals(Optional.of(block.cid())))
         .filter(next -> next.block().author().equals(block.author()))
