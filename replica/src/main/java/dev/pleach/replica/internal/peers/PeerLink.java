@@ -23,7 +23,7 @@ import dev.pleach.replica.internal.chunk.ChunkFetcher;
 import dev.pleach.replica.internal.scope.SelectedReplica;
 import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.turns.EngineExecutor;
-import dev.pleach.replica.internal.turns.TurnResult;
+import dev.pleach.replica.internal.turns.TimeSliceResult;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
@@ -142,7 +142,7 @@ public final class PeerLink {
    */
   private int arrivedBytes;
 
-  private final TurnResult sliceResult = new TurnResult();
+  private final TimeSliceResult sliceResult = new TimeSliceResult();
   private final AgreedStates agreed = new AgreedStates();
   private final Listener listener;
   private final Consumer<Runnable> runAfterQueuedFrames;
@@ -244,7 +244,7 @@ public final class PeerLink {
     if (!ChunkExchange.isFrame(frame)) {
       session.frame(frame, now());
     } else if (chunks.receive(frame)) {
-      sliceResult.delivered(1, 1); // requested chunk bytes count like blocks
+      sliceResult.recordDelivery(1, 1); // requested chunk bytes count like blocks
     }
   }
 
@@ -313,7 +313,7 @@ public final class PeerLink {
       input.run();
       drain();
       boolean isFetching = sliceResult.bytesSent() >= FETCHED_BYTES_MIN;
-      if (isFetching || sliceResult.isGain() || sliceResult.isDelivery()) {
+      if (isFetching || sliceResult.madeProgress() || sliceResult.isDelivery()) {
         progressNanos = now();
       }
       listener.stepped(this);
@@ -439,7 +439,7 @@ public final class PeerLink {
       if (next.isPresent()) {
         perform(next.get());
         if (next.get() instanceof SessionOutput.Send && session.isSendingBlocks()) {
-          sliceResult.gave(now() - began);
+          sliceResult.recordServingTime(now() - began);
         }
       } else {
         Optional<byte[]> frame = isBlocked || isYielding ? Optional.empty() : chunks.nextFrame();
@@ -469,12 +469,12 @@ public final class PeerLink {
     } else if (output instanceof SessionOutput.ScopeInSync scope) {
       isSuspect = false;
       if (inSync.add(scope.scope())) {
-        sliceResult.agreed();
+        sliceResult.recordAgreement();
       }
       replica.recordAgreement(peer(), scope.scope(), flow(scope.scope()).sends());
     } else if (output instanceof SessionOutput.DocumentInSync same) {
       if (agreed.recordIfChanged(same.document(), same.heads())) {
-        sliceResult.agreed();
+        sliceResult.recordAgreement();
       }
     } else if (output instanceof SessionOutput.PeerScopes scopes) {
       isHandshakeDone = true;
@@ -497,7 +497,7 @@ public final class PeerLink {
 
   private void send(byte[] frame) {
     bytesOut += frame.length;
-    sliceResult.sent(frame.length);
+    sliceResult.recordSent(frame.length);
     if (!connection.send(frame)) {
       isBlocked = true;
       session.blocked();
@@ -506,7 +506,7 @@ public final class PeerLink {
 
   private void onStored(Delivery delivery, DeliveryResult result) {
     blocksIn += result.added();
-    sliceResult.delivered(delivery.records().size(), result.added());
+    sliceResult.recordDelivery(delivery.records().size(), result.added());
     if (result.added() > 0) {
       inSync.remove(delivery.scope());
       fetcher.recordProvider(chunks);
@@ -561,7 +561,7 @@ public final class PeerLink {
   private void recordFault(SessionOutput.Cause cause, String reason) {
     faults++;
     isSuspect = true;
-    sliceResult.fault();
+    sliceResult.recordViolation();
     lastFault = Optional.of(reason);
     faultLog.recordFault(peer(), cause, reason);
   }
@@ -571,7 +571,7 @@ public final class PeerLink {
   }
 
   /** Returns the accumulated outcome of this link's steps since the outcome was last cleared. */
-  TurnResult sliceResult() {
+  TimeSliceResult sliceResult() {
     return sliceResult;
   }
 

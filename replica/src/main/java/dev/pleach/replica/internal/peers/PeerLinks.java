@@ -24,11 +24,11 @@ import dev.pleach.replica.internal.scope.StoredReplica;
 import dev.pleach.replica.internal.store.ChangeEvent;
 import dev.pleach.replica.internal.store.ReplicaEvents;
 import dev.pleach.replica.internal.turns.EngineExecutor;
+import dev.pleach.replica.internal.turns.FairScheduler;
 import dev.pleach.replica.internal.turns.Inbox;
 import dev.pleach.replica.internal.turns.JobRunner;
-import dev.pleach.replica.internal.turns.PeerAccount;
-import dev.pleach.replica.internal.turns.TurnResult;
-import dev.pleach.replica.internal.turns.Turns;
+import dev.pleach.replica.internal.turns.PeerBudget;
+import dev.pleach.replica.internal.turns.TimeSliceResult;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -42,8 +42,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Manages the links to all connected peers. Transport events are moved to the engine thread and
- * scheduled by {@link Turns}. Blocks that become durable here are offered to every peer except the
- * one that sent them.
+ * scheduled by {@link FairScheduler}. Blocks that become durable here are offered to every peer
+ * except the one that sent them.
  *
  * <p>Must be used only on the engine thread, except for the transport listeners.
  */
@@ -63,7 +63,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private final Map<PeerId, PeerLink> links = new TreeMap<>();
   private final PeerFaultLog faultLog = new PeerFaultLog();
   private final PoolManager pools;
-  private final Turns fairScheduler;
+  private final FairScheduler fairScheduler;
   private final ReplicationAcks acks;
   private final ScopeAdvertiser advertiser;
   private final RequestExchange requests;
@@ -95,7 +95,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     this.syncStates = new SyncStateCache(ports.store(), clocks, replica.events());
     this.acks = new ReplicationAcks(executor, jobs, ports.store(), replica, advertiser::linksFor);
 
-    this.fairScheduler = new Turns(ports.scheduler(), ports.ticker());
+    this.fairScheduler = new FairScheduler(ports.scheduler(), ports.ticker());
   }
 
   /** Starts to listen on every transport. */
@@ -312,7 +312,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   private void committed(
       ScopeId scope, DocumentId document, List<SignedBlock> added, Optional<PeerId> from) {
     if (from.isEmpty()) {
-      fairScheduler.ownWork();
+      fairScheduler.recordLocalActivity();
       pools.onLocalWrite();
     }
     for (PeerLink link : linksSharing(scope)) {
@@ -357,30 +357,30 @@ public final class PeerLinks implements ReplicaEvents.Listener {
    * reconnects too soon.
    */
   private void connected(Connection connection, Inbox inbox) {
-    PeerAccount budget = inbox.begin();
+    PeerBudget budget = inbox.register();
     long now = ports.ticker().nanos();
     boolean isRefused = budget.isRefused(now);
     if (isRefused) {
       inbox.open(() -> refuse(connection));
       inbox.discard();
     } else {
-      budget.admitted(now);
+      budget.onSessionStarted(now);
       inbox.open(() -> admit(connection, inbox, budget));
     }
   }
 
   private static Inbox.Handler refuse(Connection connection) {
     connection.close("comes again too soon");
-    return new Inbox.Nobody(new TurnResult());
+    return new Inbox.IgnoringHandler(new TimeSliceResult());
   }
 
-  private Inbox.Handler admit(Connection connection, Inbox inbox, PeerAccount budget) {
+  private Inbox.Handler admit(Connection connection, Inbox inbox, PeerBudget budget) {
     Selection offers = replicators.initialSelectionFor(connection.remote(), connection.isDialler());
     PeerLink link =
         new PeerLink(
             ports,
             executor,
-            inbox::runBehind,
+            inbox::runAfterQueuedFrames,
             connection,
             replica,
             new SelectedReplica(replica, offers, connection.remote().key(), ports.wallClock()),
@@ -397,10 +397,10 @@ public final class PeerLinks implements ReplicaEvents.Listener {
   /** Forwards the events of one link. */
   private final class LinkEvents implements PeerLink.Listener {
     private final Inbox inbox;
-    private final PeerAccount budget;
+    private final PeerBudget budget;
     private boolean isHandshakeDone;
 
-    LinkEvents(Inbox inbox, PeerAccount budget) {
+    LinkEvents(Inbox inbox, PeerBudget budget) {
       this.inbox = inbox;
       this.budget = budget;
     }
@@ -426,7 +426,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
 
     @Override
     public void expelled() {
-      budget.thrownOut(ports.ticker().nanos());
+      budget.ban(ports.ticker().nanos());
     }
 
     @Override
@@ -527,12 +527,12 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
 
     @Override
-    public boolean isGathering() {
+    public boolean isBatching() {
       return link.isBatching();
     }
 
     @Override
-    public void turnEnds() {
+    public void endTimeSlice() {
       link.store();
     }
 
@@ -547,7 +547,7 @@ public final class PeerLinks implements ReplicaEvents.Listener {
     }
 
     @Override
-    public TurnResult turnResult() {
+    public TimeSliceResult sliceResult() {
       return link.sliceResult();
     }
   }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * consumed.
  *
  * <p>The {@link ConnectionListener} methods may be called from any thread. The other methods are
- * for {@link Turns}, and must be used only on the engine thread.
+ * for {@link FairScheduler}, and must be used only on the engine thread.
  */
 public final class Inbox implements ConnectionListener {
   /** Processes the events of a connection on the engine thread. */
@@ -24,12 +24,12 @@ public final class Inbox implements ConnectionListener {
     /**
      * Returns true if the handler has received data that it can batch with the following frames.
      */
-    default boolean isGathering() {
+    default boolean isBatching() {
       return false;
     }
 
     /** Called at the end of a time slice. The handler must not wait for more frames. */
-    default void turnEnds() {}
+    default void endTimeSlice() {}
 
     void writable();
 
@@ -39,26 +39,26 @@ public final class Inbox implements ConnectionListener {
      * Returns the outcome of the processed events. The scheduler clears the result after charging
      * the peer.
      */
-    TurnResult turnResult();
+    TimeSliceResult sliceResult();
   }
 
   /** A queued event. {@code frameBytes} is 0 if the event is not a frame. */
   record Event(int frameBytes, boolean isEnd, Runnable action) {}
 
-  private final Turns turns;
+  private final FairScheduler scheduler;
   private final Connection connection;
   private final ArrayDeque<Event> events = new ArrayDeque<>();
   private @Nullable Handler handler;
-  private @Nullable PeerAccount account;
+  private @Nullable PeerBudget budget;
   private boolean isOpen;
-  private boolean isListed;
-  private boolean isNew;
+  private boolean isQueued;
+  private boolean wasIdle;
   private boolean isEnding;
-  private boolean isDeaf;
-  private boolean hasLeft;
+  private boolean isDiscarded;
+  private boolean isUnregistered;
 
-  public Inbox(Turns turns, Connection connection) {
-    this.turns = turns;
+  public Inbox(FairScheduler scheduler, Connection connection) {
+    this.scheduler = scheduler;
     this.connection = connection;
   }
 
@@ -83,60 +83,60 @@ public final class Inbox implements ConnectionListener {
    * Queues a local task after the frames that were already received. The task's time is charged to
    * the peer.
    */
-  public void runBehind(Runnable task) {
+  public void runAfterQueuedFrames(Runnable task) {
     add(new Event(0, false, task));
   }
 
   private void end(String reason) {
-    leave();
+    unregister();
     handler().closed(reason);
   }
 
   private void add(Event event) {
-    synchronized (turns.lock()) {
-      if (isDeaf && !event.isEnd()) {
+    synchronized (scheduler.lock()) {
+      if (isDiscarded && !event.isEnd()) {
         return;
       }
       isEnding |= event.isEnd();
       events.add(event);
-      list();
+      markReady();
     }
-    turns.ask();
+    scheduler.requestSlice();
   }
 
-  private void list() {
-    if (isOpen && !isListed && !events.isEmpty()) {
-      isListed = true;
-      isNew = true;
-      turns.isReady(this);
+  private void markReady() {
+    if (isOpen && !isQueued && !events.isEmpty()) {
+      isQueued = true;
+      wasIdle = true;
+      scheduler.markReady(this);
     }
   }
 
   // ---- on the engine thread
 
   /** Registers the connection with the scheduler, and returns the peer's budget. */
-  public PeerAccount begin() {
-    PeerAccount found = turns.begin(connection.remote());
-    account = found;
+  public PeerBudget register() {
+    PeerBudget found = scheduler.register(connection.remote());
+    budget = found;
     return found;
   }
 
   /**
    * Creates the handler and charges the time to the peer. Queued events are processed from now on.
    */
-  public void open(Supplier<Handler> made) {
-    handler = new Nobody(new TurnResult());
+  public void open(Supplier<Handler> handlerFactory) {
+    handler = new IgnoringHandler(new TimeSliceResult());
     try {
-      turns.spend(this, new Event(0, false, () -> handler = made.get()));
+      scheduler.runAndCharge(this, new Event(0, false, () -> handler = handlerFactory.get()));
     } catch (RuntimeException e) {
       connection.close("failure here"); // No handler would process the frames.
       throw e;
     } finally {
-      synchronized (turns.lock()) {
+      synchronized (scheduler.lock()) {
         isOpen = true;
-        list();
+        markReady();
       }
-      turns.ask();
+      scheduler.requestSlice();
     }
   }
 
@@ -145,21 +145,21 @@ public final class Inbox implements ConnectionListener {
    * connection.
    */
   public void discard() {
-    synchronized (turns.lock()) {
-      isDeaf = true;
+    synchronized (scheduler.lock()) {
+      isDiscarded = true;
       dropFrames();
-      if (events.isEmpty() && isListed) {
-        isListed = false;
-        turns.isReadyNoMore(this);
+      if (events.isEmpty() && isQueued) {
+        isQueued = false;
+        scheduler.unmarkReady(this);
       }
     }
-    leave();
+    unregister();
   }
 
-  private void leave() {
-    if (!hasLeft && account != null) {
-      hasLeft = true;
-      turns.end(connection.remote());
+  private void unregister() {
+    if (!isUnregistered && budget != null) {
+      isUnregistered = true;
+      scheduler.unregister(connection.remote());
     }
   }
 
@@ -178,12 +178,12 @@ public final class Inbox implements ConnectionListener {
    * Returns the peer's budget when the inbox is considered for a time slice. A peer whose inbox was
    * empty gets no credit for the idle time.
    */
-  PeerAccount arrived(long had) {
-    if (isNew) {
-      isNew = false;
-      account().catchUp(had);
+  PeerBudget budgetForScheduling(long virtualTime) {
+    if (wasIdle) {
+      wasIdle = false;
+      budget().catchUp(virtualTime);
     }
-    return account();
+    return budget();
   }
 
   /**
@@ -191,7 +191,7 @@ public final class Inbox implements ConnectionListener {
    * connection has ended.
    */
   Event take() {
-    if (isEnding && account().isInDebt()) {
+    if (isEnding && budget().isPenalized()) {
       dropFrames();
     }
     return events.remove();
@@ -208,32 +208,32 @@ public final class Inbox implements ConnectionListener {
    * arrives.
    */
   boolean isEmpty() {
-    isListed = !events.isEmpty();
+    isQueued = !events.isEmpty();
     return events.isEmpty();
   }
 
-  PeerAccount account() {
-    return Objects.requireNonNull(account, "the inbox is not registered");
+  PeerBudget budget() {
+    return Objects.requireNonNull(budget, "the inbox is not registered");
   }
 
   private Handler handler() {
     return Objects.requireNonNull(handler, "the inbox is not open");
   }
 
-  TurnResult turnResult() {
-    return handler().turnResult();
+  TimeSliceResult sliceResult() {
+    return handler().sliceResult();
   }
 
-  boolean isGathering() {
-    return handler().isGathering();
+  boolean isBatching() {
+    return handler().isBatching();
   }
 
-  void turnEnds() {
-    handler().turnEnds();
+  void endTimeSlice() {
+    handler().endTimeSlice();
   }
 
   /** A handler that ignores the events of an unwanted connection. */
-  public record Nobody(TurnResult turnResult) implements Handler {
+  public record IgnoringHandler(TimeSliceResult sliceResult) implements Handler {
     @Override
     public void frame(byte[] frame) {}
 

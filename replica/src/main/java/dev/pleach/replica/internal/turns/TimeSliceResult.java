@@ -4,48 +4,48 @@ package dev.pleach.replica.internal.turns;
  * Collects the outcome of one peer's time slice, which determines what the peer is charged. Must be
  * used only on the engine thread.
  */
-public final class TurnResult {
-  private long blocksJudged;
+public final class TimeSliceResult {
+  private long blocksValidated;
   private long blocksAdded;
   private long agreements;
-  private long faults;
+  private long violations;
   private long bytesSent;
-  private long givingNanos;
+  private long servingNanos;
 
   /**
    * Counts the peer's blocks that were validated, and the blocks that became durable, including
    * blocks that were buffered earlier.
    */
-  public void delivered(int judged, int added) {
-    blocksJudged += judged;
+  public void recordDelivery(int validated, int added) {
+    blocksValidated += validated;
     blocksAdded += added;
   }
 
   /** Counts a state on which both sides newly agree. */
-  public void agreed() {
+  public void recordAgreement() {
     agreements++;
   }
 
   /** Counts a protocol violation. */
-  public void fault() {
-    faults++;
+  public void recordViolation() {
+    violations++;
   }
 
   /** Counts bytes sent to the peer, which use up the peer's flow control credit. */
-  public void sent(int bytes) {
+  public void recordSent(int bytes) {
     bytesSent += bytes;
   }
 
   /** Counts the nanoseconds spent on preparing blocks that the peer lacks. */
-  public void gave(long nanos) {
-    givingNanos += nanos;
+  public void recordServingTime(long nanos) {
+    servingNanos += nanos;
   }
 
-  long givingNanos() {
-    return givingNanos;
+  long servingNanos() {
+    return servingNanos;
   }
 
-  public boolean isGain() {
+  public boolean madeProgress() {
     return blocksAdded > 0 || agreements > 0;
   }
 
@@ -54,11 +54,11 @@ public final class TurnResult {
    * later deliveries.
    */
   public boolean isDelivery() {
-    return blocksJudged > 0;
+    return blocksValidated > 0;
   }
 
-  long faults() {
-    return faults;
+  long violations() {
+    return violations;
   }
 
   public long bytesSent() {
@@ -69,11 +69,11 @@ public final class TurnResult {
    * Returns the useful fraction of the time slice. The fraction is 1 if all blocks were new, more
    * than 1 if buffered blocks were stored too, and 0 if nothing was new.
    */
-  double share() {
+  double usefulFraction() {
     if (blocksAdded == 0) {
       return agreements > 0 ? 1 : 0;
     }
-    return (double) blocksAdded / Math.max(1, blocksJudged);
+    return (double) blocksAdded / Math.max(1, blocksValidated);
   }
 
   /** Starts a time slice. Bytes that were sent earlier are not counted. */
@@ -82,11 +82,11 @@ public final class TurnResult {
   }
 
   void clear() {
-    blocksJudged = 0;
+    blocksValidated = 0;
     blocksAdded = 0;
     agreements = 0;
-    faults = 0;
+    violations = 0;
     bytesSent = 0;
-    givingNanos = 0;
+    servingNanos = 0;
   }
 }

@@ -15,11 +15,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /**
- * Tests the order in which {@link Turns} gives peers time slices, on a manually driven scheduler.
+ * Tests the order in which {@link FairScheduler} gives peers time slices, on a manually driven
+ * scheduler.
  */
-class TurnsTest {
-  private final ManualScheduler lane = new ManualScheduler();
-  private final Turns turns = new Turns(lane, lane);
+class FairSchedulerTest {
+  private final ManualScheduler engineThread = new ManualScheduler();
+  private final FairScheduler scheduler = new FairScheduler(engineThread, engineThread);
   private final List<String> log = new ArrayList<>();
 
   /**
@@ -31,12 +32,12 @@ class TurnsTest {
     private final String name;
     private final Duration cost;
     private int added;
-    private final TurnResult turnResult = new TurnResult();
+    private final TimeSliceResult sliceResult = new TimeSliceResult();
     private final Inbox inbox;
-    private PeerAccount account;
+    private PeerBudget budget;
     private long nanos;
     private int frames;
-    private boolean gathers;
+    private boolean batches;
 
     Peer(String name, Duration cost, int added) {
       this.name = name;
@@ -45,11 +46,11 @@ class TurnsTest {
       byte[] seed = new byte[32];
       new Random(name.hashCode()).nextBytes(seed);
       id = new PeerId(SigningKey.ofSeed(seed).publicKey());
-      inbox = new Inbox(turns, new Wire(id));
+      inbox = new Inbox(scheduler, new FakeConnection(id));
     }
 
     Peer connect() {
-      account = inbox.begin();
+      budget = inbox.register();
       inbox.open(() -> this);
       return this;
     }
@@ -64,20 +65,20 @@ class TurnsTest {
     @Override
     public void frame(byte[] frame) {
       log.add(name);
-      lane.simulateWork(cost);
+      engineThread.simulateWork(cost);
       nanos += cost.toNanos();
       frames++;
-      turnResult.delivered(1, added);
+      sliceResult.recordDelivery(1, added);
     }
 
     @Override
-    public boolean isGathering() {
-      return gathers;
+    public boolean isBatching() {
+      return batches;
     }
 
     @Override
-    public void turnEnds() {
-      if (gathers) {
+    public void endTimeSlice() {
+      if (batches) {
         log.add(name + " stores");
       }
     }
@@ -93,12 +94,12 @@ class TurnsTest {
     }
 
     @Override
-    public TurnResult turnResult() {
-      return turnResult;
+    public TimeSliceResult sliceResult() {
+      return sliceResult;
     }
   }
 
-  private record Wire(PeerId remote) implements Connection {
+  private record FakeConnection(PeerId remote) implements Connection {
     @Override
     public boolean isDialler() {
       return true;
@@ -130,53 +131,53 @@ class TurnsTest {
   }
 
   @Test
-  void whatIsOurs_waitsForOneEventAtMost() {
+  void localTask_manyQueuedFrames_waitsForOneEventAtMost() {
     honest("a", 1).sends(5);
     honest("b", 1).sends(5);
-    lane.run(() -> log.add("ours"));
-    lane.runTasks(2);
+    engineThread.run(() -> log.add("ours"));
+    engineThread.runTasks(2);
     assertThat(log).containsExactly("a", "ours");
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).hasSize(11);
   }
 
   /** Returns a peer that has delivered blocks and whose handler batches frames. */
-  private Peer gatherer() {
+  private Peer batchingPeer() {
     Peer a = honest("a", 1).sends(1);
-    lane.runUntilIdle();
-    a.gathers = true;
+    engineThread.runUntilIdle();
+    a.batches = true;
     log.clear();
     return a;
   }
 
   /** A disk sync per frame would take longer than all other work for a frame with one block. */
   @Test
-  void framesThatBringBlocks_shareATurn_asFarAsTheyHaveCome() {
-    Peer a = gatherer();
+  void framesWithBlocks_queuedConsecutively_shareATimeSlice() {
+    Peer a = batchingPeer();
     a.sends(2).inbox.writable();
     a.sends(1);
-    lane.run(() -> log.add("ours"));
-    lane.runUntilIdle();
+    engineThread.run(() -> log.add("ours"));
+    engineThread.runUntilIdle();
     assertThat(log).containsExactly("a", "a", "a stores", "ours", "a writable", "a", "a stores");
   }
 
   @Test
-  void framesThatBringBlocks_keepOthersWaitingForSoManyAtMost() {
-    Peer a = gatherer().sends(2 * Turns.FRAMES_MAX);
-    lane.runTasks(1);
-    assertThat(a.frames).isEqualTo(1 + Turns.FRAMES_MAX);
+  void framesWithBlocks_manyQueued_timeSliceEndsAtTheFrameLimit() {
+    Peer a = batchingPeer().sends(2 * FairScheduler.FRAMES_MAX);
+    engineThread.runTasks(1);
+    assertThat(a.frames).isEqualTo(1 + FairScheduler.FRAMES_MAX);
   }
 
   @Test
-  void peerInDebt_hasOneFrameATurn_whateverItBrings() {
-    Peer bad = gatherer();
+  void penalizedPeer_batchingFrames_getsOneFramePerTimeSlice() {
+    Peer bad = batchingPeer();
     bad.added = 0;
     bad.sends(100);
-    lane.runUntilIdle();
-    assertThat(bad.account.isInDebt()).isTrue();
+    engineThread.runUntilIdle();
+    assertThat(bad.budget.isPenalized()).isTrue();
     int before = bad.frames;
     bad.sends(5);
-    lane.runTasks(1);
+    engineThread.runTasks(1);
     assertThat(bad.frames).isEqualTo(before + 1);
   }
 
@@ -185,219 +186,227 @@ class TurnsTest {
    * which caused more work for the peer.
    */
   @Test
-  void whatIsDueInTime_comesBehindWhatThePeerHasSaid() {
+  void runAfterQueuedFrames_framesAreQueued_runsAfterThem() {
     Peer a = honest("a", 1).sends(3);
-    a.inbox.runBehind(() -> log.add("due"));
+    a.inbox.runAfterQueuedFrames(() -> log.add("due"));
     a.sends(1);
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).containsExactly("a", "a", "a", "due", "a");
   }
 
   @Test
-  void peersThatCostTheSame_takeTurns_whoeverSentMoreBefore() {
+  void peersWithEqualCost_differentQueueLengths_alternate() {
     honest("a", 1).sends(6);
     honest("b", 1).sends(3);
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).startsWith("a", "b", "a", "b", "a", "b").hasSize(9);
   }
 
   @Test
-  void moreWhoWaitThanAreCompared_allHaveATurn_beforeAnyHasAThird() {
+  void morePeersThanAreCompared_allRunOnceBeforeAnyRunsThreeTimes() {
     List<Peer> many =
-        IntStream.range(0, 5 * Turns.COMPARED_MAX)
+        IntStream.range(0, 5 * FairScheduler.COMPARED_MAX)
             .mapToObj(i -> honest("a" + i, 1).sends(4))
             .toList();
 
-    lane.runTasks(2 * many.size());
+    engineThread.runTasks(2 * many.size());
 
     assertThat(many).allSatisfy(peer -> assertThat(peer.frames).isBetween(1, 2));
   }
 
   @Test
-  void manyInDebt_keepNobodyWaitingBehindThem() {
+  void manyPenalizedPeers_doNotDelayAnHonestPeer() {
     List<Peer> bad =
-        IntStream.range(0, 3 * Turns.COMPARED_MAX)
+        IntStream.range(0, 3 * FairScheduler.COMPARED_MAX)
             .mapToObj(i -> flooder("bad" + i, 100).sends(1))
             .toList();
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     bad.forEach(peer -> peer.sends(10));
     Peer good = honest("good", 1).sends(10);
 
-    lane.runTasks(12);
+    engineThread.runTasks(12);
 
     assertThat(good.frames).isEqualTo(10);
   }
 
   /** With many peers, the other peers are never all inactive. */
   @Test
-  void peerInDebt_inACrowd_hasTheTimeThatOthersLeave() {
-    List<Peer> crowd =
-        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 1)).toList();
+  void penalizedPeer_amongManyPeers_getsTheUnusedTime() {
+    List<Peer> others =
+        IntStream.rangeClosed(0, FairScheduler.MANY_PEERS_THRESHOLD)
+            .mapToObj(i -> honest("a" + i, 1))
+            .toList();
     Peer unlucky = flooder("unlucky", 50).sends(1);
-    lane.runUntilIdle();
-    assertThat(unlucky.account.isInDebt()).isTrue();
+    engineThread.runUntilIdle();
+    assertThat(unlucky.budget.isPenalized()).isTrue();
 
     unlucky.sends(5);
-    crowd.get(0).sends(5);
-    lane.runUntilIdle();
+    others.get(0).sends(5);
+    engineThread.runUntilIdle();
 
     assertThat(unlucky.frames).isEqualTo(6);
   }
 
   @Test
-  void manyInDebt_inABusyCrowd_haveHalfOfTheTime() {
-    List<Peer> crowd =
-        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 101)).toList();
+  void manyPenalizedPeers_amongManyBusyPeers_getHalfOfTheTime() {
+    List<Peer> others =
+        IntStream.rangeClosed(0, FairScheduler.MANY_PEERS_THRESHOLD)
+            .mapToObj(i -> honest("a" + i, 101))
+            .toList();
     List<Peer> unlucky =
         IntStream.range(0, 40).mapToObj(i -> flooder("unlucky" + i, 100).sends(1)).toList();
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     unlucky.forEach(peer -> peer.sends(10));
-    Peer busy = crowd.get(0).sends(100);
+    Peer busy = others.get(0).sends(100);
 
-    lane.runTasks(40);
+    engineThread.runTasks(40);
 
     assertThat(busy.frames).isBetween(19, 22);
   }
 
   @Test
-  void peerWithOneLongTurn_inABusyCrowd_soonHasTheNext() {
-    List<Peer> crowd =
-        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 1)).toList();
+  void peerWithOneLongSlice_amongManyBusyPeers_runsAgainSoon() {
+    List<Peer> others =
+        IntStream.rangeClosed(0, FairScheduler.MANY_PEERS_THRESHOLD)
+            .mapToObj(i -> honest("a" + i, 1))
+            .toList();
     Peer unlucky = honest("unlucky", 1_000).sends(2);
-    crowd.get(0).sends(1_000);
+    others.get(0).sends(1_000);
 
-    lane.runTasks(20);
+    engineThread.runTasks(20);
 
     assertThat(unlucky.frames).isEqualTo(2);
   }
 
   @Test
-  void peerInDebtWithLongTurns_inABusyCrowd_restsForAMoment() {
-    List<Peer> crowd =
-        IntStream.rangeClosed(0, Turns.FEW_MAX).mapToObj(i -> honest("a" + i, 10)).toList();
+  void penalizedPeerWithLongSlices_amongManyBusyPeers_pausesOnlyBriefly() {
+    List<Peer> others =
+        IntStream.rangeClosed(0, FairScheduler.MANY_PEERS_THRESHOLD)
+            .mapToObj(i -> honest("a" + i, 10))
+            .toList();
     Peer unlucky = flooder("unlucky", 1_000).sends(3);
-    crowd.get(0).sends(1_000);
+    others.get(0).sends(1_000);
 
-    lane.runTasks(2 * Turns.REST_TIMES);
+    engineThread.runTasks(2 * FairScheduler.PENALTY_PAUSE_FACTOR);
 
     assertThat(unlucky.frames).isEqualTo(3);
   }
 
   @Test
-  void peerWhoseFramesCostMore_hasFewerTurns() {
+  void peerWithExpensiveFrames_getsFewerTimeSlices() {
     Peer cheap = honest("cheap", 1).sends(100);
-    Peer dear = honest("dear", 10).sends(100);
-    lane.runTasks(50);
-    assertThat(dear.frames).isBetween(4, 6);
-    assertThat(cheap.frames).isEqualTo(50 - dear.frames);
+    Peer expensive = honest("dear", 10).sends(100);
+    engineThread.runTasks(50);
+    assertThat(expensive.frames).isBetween(4, 6);
+    assertThat(cheap.frames).isEqualTo(50 - expensive.frames);
   }
 
   @Test
-  void peerThatHadNothing_doesNotHaveItsTimeLater() {
+  void idlePeer_becomesActive_hasNotSavedUpTime() {
     Peer early = honest("early", 1).sends(1_000);
-    lane.runTasks(500);
+    engineThread.runTasks(500);
     Peer late = honest("late", 1).sends(1_000);
-    lane.runTasks(100);
+    engineThread.runTasks(100);
     assertThat(late.frames).isBetween(49, 51);
     assertThat(early.frames).isBetween(549, 551);
   }
 
   @Test
-  void peersWhoBringNothing_haveASmallPartOfTheTimeInAll() {
-    Random chance = new Random(7);
+  void peersWithoutProgress_togetherGetASmallShareOfTheTime() {
+    Random random = new Random(7);
     List<Peer> flooders = new ArrayList<>();
     for (int i = 0; i < 5; i++) {
-      flooders.add(flooder("f" + i, 1 + chance.nextInt(3)).sends(5_000));
+      flooders.add(flooder("f" + i, 1 + random.nextInt(3)).sends(5_000));
     }
     Peer good = honest("good", 2).sends(5_000);
-    lane.runTasks(4_000);
+    engineThread.runTasks(4_000);
     long wasted = flooders.stream().mapToLong(peer -> peer.nanos).sum();
-    long owedFreely = flooders.size() * PeerAccount.DEBT_FREE;
-    assertThat((double) (wasted - owedFreely)).isLessThan(0.06 * (good.nanos + wasted));
+    long tolerated = flooders.size() * PeerBudget.PENALTY_THRESHOLD;
+    assertThat((double) (wasted - tolerated)).isLessThan(0.06 * (good.nanos + wasted));
     assertThat(flooders).allMatch(peer -> peer.frames > 0);
   }
 
   @Test
-  void betweenTwoFramesOfAnHonestPeer_peersInDebtRest_butNotForEver() {
+  void penalizedPeer_betweenFramesOfAnHonestPeer_pausesButIsNotStarved() {
     Peer bad = flooder("bad", 8).sends(3);
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     bad.sends(100);
     Peer good = honest("good", 1);
     long before = bad.nanos;
     for (int i = 0; i < 200; i++) {
       good.sends(1);
-      lane.runUntilIdle();
-      lane.advance(Duration.ofMillis(5));
+      engineThread.runUntilIdle();
+      engineThread.advance(Duration.ofMillis(5));
     }
     assertThat(good.frames).isEqualTo(200);
-    assertThat(bad.nanos - before).isPositive().isLessThan(lane.nanos() / 20);
-    lane.advance(Duration.ofSeconds(2));
+    assertThat(bad.nanos - before).isPositive().isLessThan(engineThread.nanos() / 20);
+    engineThread.advance(Duration.ofSeconds(2));
     assertThat(bad.frames).isEqualTo(103);
   }
 
   @Test
-  void peerInDebtAlone_isServedWithoutRest() {
+  void penalizedPeer_noOtherPeers_runsWithoutPauses() {
     Peer bad = flooder("bad", 8).sends(100);
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(bad.frames).isEqualTo(100);
   }
 
   @Test
-  void peerThatComesIntoDebtAlone_doesNotWaitForItself() {
+  void onlyPeer_becomesPenalized_doesNotPause() {
     Peer bad = flooder("bad", 1).sends(100);
-    long before = lane.nanos();
-    lane.runUntilIdle();
+    long before = engineThread.nanos();
+    engineThread.runUntilIdle();
     assertThat(bad.frames).isEqualTo(100);
-    assertThat(lane.nanos() - before).isEqualTo(bad.nanos);
+    assertThat(engineThread.nanos() - before).isEqualTo(bad.nanos);
   }
 
   @Test
-  void peerInDebt_comesOutOfIt_byWhatItBrings() {
+  void penalizedPeer_deliversNewBlocks_penaltyEnds() {
     Peer peer = flooder("peer", 3).sends(20);
-    lane.runUntilIdle();
-    assertThat(peer.account.isInDebt()).isTrue();
-    TurnResult gain = new TurnResult();
-    gain.delivered(1, 1);
+    engineThread.runUntilIdle();
+    assertThat(peer.budget.isPenalized()).isTrue();
+    TimeSliceResult progress = new TimeSliceResult();
+    progress.recordDelivery(1, 1);
     for (int i = 0; i < 20; i++) {
-      peer.account.charge(1_000_000, gain);
+      peer.budget.charge(1_000_000, progress);
     }
-    assertThat(peer.account.isInDebt()).isFalse();
+    assertThat(peer.budget.isPenalized()).isFalse();
   }
 
   @Test
-  void peerThatComesOutOfDebt_doesNotHaveTheTimeThatItRested() {
+  void peerWhosePenaltyEnds_hasNotSavedUpThePausedTime() {
     Peer peer = flooder("peer", 8).sends(2);
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     peer.sends(1_000);
     Peer other = honest("other", 1).sends(1_000);
-    lane.runTasks(500);
-    TurnResult gain = new TurnResult();
-    gain.delivered(1, 1);
+    engineThread.runTasks(500);
+    TimeSliceResult progress = new TimeSliceResult();
+    progress.recordDelivery(1, 1);
     for (int i = 0; i < 100; i++) {
-      peer.account.charge(0, gain);
+      peer.budget.charge(0, progress);
     }
     peer.added = 1;
     int before = peer.frames;
     other.sends(1_000);
-    lane.runTasks(20);
+    engineThread.runTasks(20);
     assertThat(peer.frames - before).isLessThan(5);
   }
 
   @Test
-  void peerThatComesOutOfDebt_doesNotOweTheTimeThatItHadAlone() {
+  void peerWhosePenaltyEnds_isNotChargedForTheTimeItRanAlone() {
     Peer peer = flooder("peer", 8).sends(1_000);
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     Peer other = honest("other", 1).sends(20_000);
     peer.sends(1_000);
-    lane.runTasks(10);
-    TurnResult gain = new TurnResult();
-    gain.delivered(1, 1);
-    while (peer.account.isInDebt()) {
-      peer.account.charge(0, gain);
+    engineThread.runTasks(10);
+    TimeSliceResult progress = new TimeSliceResult();
+    progress.recordDelivery(1, 1);
+    while (peer.budget.isPenalized()) {
+      peer.budget.charge(0, progress);
     }
     peer.added = 1;
     int before = peer.frames;
-    lane.runTasks(900);
+    engineThread.runTasks(900);
     assertThat(peer.frames - before)
         .as("of 900 time slices, each eight times as long")
         .isBetween(80, 120);
@@ -405,57 +414,57 @@ class TurnsTest {
   }
 
   @Test
-  void eventsOfAConnection_keepTheirOrder_andWaitUntilItIsKnown() {
+  void events_beforeTheInboxIsOpen_waitAndKeepTheirOrder() {
     Peer peer = new Peer("p", Duration.ofMillis(1), 1);
     peer.inbox.frame(new byte[1]);
     peer.inbox.writable();
     peer.inbox.frame(new byte[1]);
     peer.inbox.closed("gone");
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).isEmpty();
     peer.connect();
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).containsExactly("p", "p writable", "p", "p closed");
   }
 
   @Test
-  void connectionThatWasEndedHere_isNotHeardAnyMore() {
+  void discard_queuedAndLaterFrames_deliversOnlyTheCloseEvent() {
     Peer peer = honest("p", 1).sends(3);
-    lane.runTasks(1);
+    engineThread.runTasks(1);
     peer.inbox.discard();
     peer.sends(3);
     peer.inbox.closed("closed here");
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).containsExactly("p", "p closed");
   }
 
   @Test
-  void whatAPeerInDebtLeavesBehind_isDropped_whileOthersAreServed() {
+  void penalizedPeer_disconnects_itsQueuedFramesAreDropped() {
     Peer bad = flooder("bad", 8).sends(3);
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     log.clear();
     honest("good", 1).sends(1);
     bad.sends(50);
     bad.inbox.closed("gone");
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).containsExactlyInAnyOrder("bad closed", "good");
   }
 
   @Test
-  void whoComesBack_owesWhatItOwed() {
+  void penalizedPeer_reconnects_keepsItsPenalty() {
     Peer bad = flooder("bad", 8).sends(3);
     bad.inbox.closed("gone");
-    lane.runUntilIdle();
-    Peer again = flooder("bad", 8);
-    assertThat(again.account).isSameAs(bad.account);
-    assertThat(again.account.isInDebt()).isTrue();
+    engineThread.runUntilIdle();
+    Peer reconnected = flooder("bad", 8);
+    assertThat(reconnected.budget).isSameAs(bad.budget);
+    assertThat(reconnected.budget.isPenalized()).isTrue();
   }
 
   @Test
-  void eventThatThrows_doesNotStopTheOthers() {
+  void event_throws_doesNotStopOtherEvents() {
     Peer peer = honest("p", 1);
-    Inbox broken = new Inbox(turns, new Wire(peer.id));
-    broken.begin();
+    Inbox broken = new Inbox(scheduler, new FakeConnection(peer.id));
+    broken.register();
     broken.open(
         () ->
             new Inbox.Handler() {
@@ -471,16 +480,16 @@ class TurnsTest {
               public void closed(String reason) {}
 
               @Override
-              public TurnResult turnResult() {
-                return new TurnResult();
+              public TimeSliceResult sliceResult() {
+                return new TimeSliceResult();
               }
             });
     broken.frame(new byte[1]);
     peer.sends(2);
-    assertThatThrownBy(lane::runUntilIdle)
+    assertThatThrownBy(engineThread::runUntilIdle)
         .isInstanceOf(IllegalStateException.class)
         .hasMessage("broken");
-    lane.runUntilIdle();
+    engineThread.runUntilIdle();
     assertThat(log).containsExactly("p", "p");
   }
 }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The next time slice goes to the peer that has used the least engine time (start-time fair
  * queueing: Goyal, Vin, Cheng 1996). While other peers are active, all penalized peers ({@link
- * PeerAccount}) together get only a small share of the time. This applies even if the other peers
+ * PeerBudget}) together get only a small share of the time. This applies even if the other peers
  * briefly have nothing queued, because an expensive peer would otherwise delay an honest peer
  * between any two of its frames.
  *
@@ -30,24 +30,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Must be used only on the engine thread, except for the listener methods of the inboxes.
  */
-public final class Turns {
+public final class FairScheduler {
   /**
    * After a penalized peer's time slice, all penalized peers pause for this multiple of the slice's
    * duration.
    */
-  static final int REST_TIMES = 31;
+  static final int PENALTY_PAUSE_FACTOR = 31;
 
   /**
    * Penalized peers run without pauses once no other peer has been active for this many
    * nanoseconds.
    */
-  static final long OTHERS_AWAITED = 10_000_000L;
+  static final long INACTIVITY_NANOS = 10_000_000L;
 
   /**
    * With more unpenalized peers than this, the others are never all inactive, so penalized peers do
    * not wait for that.
    */
-  static final int FEW_MAX = 64;
+  static final int MANY_PEERS_THRESHOLD = 64;
 
   /**
    * The maximum lead of a peer's virtual time when many peers are connected, in nanoseconds.
@@ -65,7 +65,7 @@ public final class Turns {
   /**
    * The maximum charge for one time slice, in nanoseconds. The machine may sleep during a slice.
    */
-  static final long TURN_MAX = 1_000_000_000L;
+  static final long SLICE_CHARGE_MAX = 1_000_000_000L;
 
   /** The maximum number of frames that share one time slice. */
   static final int FRAMES_MAX = 64;
@@ -74,14 +74,14 @@ public final class Turns {
    * The fixed charge per event, in nanoseconds. It is added to the measured time, which is zero in
    * a simulation.
    */
-  static final long EVENT_COSTS = 10_000L;
+  static final long COST_PER_EVENT = 10_000L;
 
   /** The charge per byte of a frame, in nanoseconds. */
-  static final long BYTE_COSTS = 2L;
+  static final long COST_PER_BYTE = 2L;
 
   private final Scheduler scheduler;
   private final Ticker ticker;
-  private final PeerAccounts accounts = new PeerAccounts();
+  private final PeerBudgets budgets = new PeerBudgets();
 
   /** Guards the contents of the inboxes and the next three fields. */
   private final Object lock = new Object();
@@ -89,25 +89,25 @@ public final class Turns {
   private final Set<Inbox> ready = new LinkedHashSet<>();
 
   /** The ready inboxes whose peers were found to be penalized. */
-  private final Set<Inbox> owing = new LinkedHashSet<>();
+  private final Set<Inbox> penalized = new LinkedHashSet<>();
 
-  private boolean isAsked;
+  private boolean isSliceRequested;
 
-  private boolean isWakeDue;
-  private long had;
-  private long hadInDebt;
-  private long othersSeen;
+  private boolean isWakeScheduled;
+  private long virtualTime;
+  private long penalizedVirtualTime;
+  private long lastActivityNanos;
 
   /** The peer whose time slice ran last; null after a local commit. */
-  private @Nullable PeerAccount lastSeen;
+  private @Nullable PeerBudget lastActive;
 
-  private long restUntil;
+  private long pauseEndNanos;
 
-  public Turns(Scheduler scheduler, Ticker ticker) {
+  public FairScheduler(Scheduler scheduler, Ticker ticker) {
     this.scheduler = scheduler;
     this.ticker = ticker;
-    othersSeen = ticker.nanos() - OTHERS_AWAITED;
-    restUntil = ticker.nanos();
+    lastActivityNanos = ticker.nanos() - INACTIVITY_NANOS;
+    pauseEndNanos = ticker.nanos();
   }
 
   Object lock() {
@@ -115,231 +115,237 @@ public final class Turns {
   }
 
   /** Records that an inbox has an event. May be called from any thread, with the lock held. */
-  void isReady(Inbox inbox) {
+  void markReady(Inbox inbox) {
     ready.add(inbox);
   }
 
-  void isReadyNoMore(Inbox inbox) {
+  void unmarkReady(Inbox inbox) {
     ready.remove(inbox);
-    owing.remove(inbox);
+    penalized.remove(inbox);
   }
 
   /**
    * Submits a task for the next time slice, unless one is already submitted. May be called from any
    * thread.
    */
-  void ask() {
+  void requestSlice() {
     synchronized (lock) {
-      if (isAsked || (ready.isEmpty() && owing.isEmpty())) {
+      if (isSliceRequested || (ready.isEmpty() && penalized.isEmpty())) {
         return;
       }
-      isAsked = true;
+      isSliceRequested = true;
     }
-    scheduler.run(this::turn);
+    scheduler.run(this::runNextSlice);
   }
 
   /** Records local activity, during which penalized peers pause. */
-  public void ownWork() {
-    seen(null);
+  public void recordLocalActivity() {
+    recordActivity(null);
   }
 
-  private void seen(@Nullable PeerAccount who) {
-    othersSeen = ticker.nanos();
-    lastSeen = who;
+  private void recordActivity(@Nullable PeerBudget peer) {
+    lastActivityNanos = ticker.nanos();
+    lastActive = peer;
   }
 
-  PeerAccount begin(PeerId peer) {
-    PeerAccount account = accounts.connected(peer, ticker.nanos());
-    account.catchUp(had);
-    return account;
+  PeerBudget register(PeerId peer) {
+    PeerBudget budget = budgets.connected(peer, ticker.nanos());
+    budget.catchUp(virtualTime);
+    return budget;
   }
 
-  void end(PeerId peer) {
-    accounts.disconnected(peer, ticker.nanos());
+  void unregister(PeerId peer) {
+    budgets.disconnected(peer, ticker.nanos());
   }
 
   // ---- time slices
 
-  private record Turn(Inbox inbox, Inbox.Event event, boolean isOfDebtor) {}
+  private record TimeSlice(Inbox inbox, Inbox.Event event, boolean isPenalized) {}
 
-  private void turn() {
-    Optional<Turn> next;
+  private void runNextSlice() {
+    Optional<TimeSlice> next;
     synchronized (lock) {
-      isAsked = false;
+      isSliceRequested = false;
       next = choose(ticker.nanos());
     }
     try {
-      next.ifPresent(this::perform);
+      next.ifPresent(this::runSlice);
     } finally {
       if (next.isPresent()) {
-        ask();
+        requestSlice();
       }
     }
   }
 
   /** Selects the next time slice. The caller must hold the lock. */
-  private Optional<Turn> choose(long now) {
-    if (isCrowded()) {
-      restUntil = Math.min(restUntil, now + REST_TIMES * LEAD_MAX);
+  private Optional<TimeSlice> choose(long now) {
+    if (hasManyPeers()) {
+      pauseEndNanos = Math.min(pauseEndNanos, now + PENALTY_PAUSE_FACTOR * LEAD_MAX);
     }
-    int debtors = owing.size();
-    lookAtOwing(now, debtors);
-    Inbox first = firstOfReady(now, debtors);
-    Inbox debtor = firstOfOwing();
-    if (debtor != null && ((first == null && isAlone(debtor, now)) || now >= restUntil)) {
-      return Optional.of(take(debtor, true));
+    int penalizedCount = penalized.size();
+    releaseExpiredPenalties(now, penalizedCount);
+    Inbox first = nextReady(now, penalizedCount);
+    Inbox penalizedInbox = nextPenalized();
+    if (penalizedInbox != null
+        && ((first == null && mayRunWithoutPause(penalizedInbox, now)) || now >= pauseEndNanos)) {
+      return Optional.of(take(penalizedInbox, true));
     }
     if (first != null) {
       return Optional.of(take(first, false));
     }
-    if (debtor != null) {
-      wakeAt(Math.min(restUntil, othersSeen + OTHERS_AWAITED), now);
+    if (penalizedInbox != null) {
+      wakeAt(Math.min(pauseEndNanos, lastActivityNanos + INACTIVITY_NANOS), now);
     }
     return Optional.empty();
   }
 
   /** Moves the inboxes whose penalty has ended back to the ready set. */
-  private void lookAtOwing(long now, int debtors) {
-    for (int i = Math.min(debtors, COMPARED_MAX); i > 0; i--) {
-      Inbox inbox = owing.iterator().next();
-      boolean stays = isOwing(inbox, now, debtors);
-      owing.remove(inbox);
-      (stays ? owing : ready).add(inbox);
+  private void releaseExpiredPenalties(long now, int penalizedCount) {
+    for (int i = Math.min(penalizedCount, COMPARED_MAX); i > 0; i--) {
+      Inbox inbox = penalized.iterator().next();
+      boolean stays = updatePenalty(inbox, now, penalizedCount);
+      penalized.remove(inbox);
+      (stays ? penalized : ready).add(inbox);
     }
   }
 
-  private @Nullable Inbox firstOfReady(long now, int debtors) {
+  private @Nullable Inbox nextReady(long now, int penalizedCount) {
     @Nullable Inbox first = null;
     int compared = 0;
     for (Iterator<Inbox> all = ready.iterator(); all.hasNext() && compared < COMPARED_MAX; ) {
       Inbox inbox = all.next();
-      if (isOwing(inbox, now, debtors)) {
+      if (updatePenalty(inbox, now, penalizedCount)) {
         all.remove();
-        owing.add(inbox);
+        penalized.add(inbox);
       } else {
-        first = earlier(first, inbox, PeerAccount::taken);
+        first = earlier(first, inbox, PeerBudget::virtualTime);
         compared++;
       }
     }
     return first;
   }
 
-  private @Nullable Inbox firstOfOwing() {
+  private @Nullable Inbox nextPenalized() {
     @Nullable Inbox first = null;
-    Iterator<Inbox> all = owing.iterator();
+    Iterator<Inbox> all = penalized.iterator();
     for (int i = 0; i < COMPARED_MAX && all.hasNext(); i++) {
       Inbox inbox = all.next();
-      inbox.account().catchUpInDebt(hadInDebt);
-      first = earlier(first, inbox, PeerAccount::takenInDebt);
+      inbox.budget().catchUpPenalized(penalizedVirtualTime);
+      first = earlier(first, inbox, PeerBudget::penalizedVirtualTime);
     }
     return first;
   }
 
-  private boolean isOwing(Inbox inbox, long now, int debtors) {
-    PeerAccount account = inbox.arrived(had);
-    account.forget(now, debtors);
-    if (isCrowded()) {
-      account.fallBack(had + LEAD_MAX, hadInDebt + LEAD_MAX);
+  private boolean updatePenalty(Inbox inbox, long now, int penalizedCount) {
+    PeerBudget budget = inbox.budgetForScheduling(virtualTime);
+    budget.decayPenalty(now, penalizedCount);
+    if (hasManyPeers()) {
+      budget.limitVirtualTime(virtualTime + LEAD_MAX, penalizedVirtualTime + LEAD_MAX);
     }
-    if (account.isInDebt() || owing.contains(inbox)) {
-      account.catchUp(had); // The peer cannot save up the paused time either.
+    if (budget.isPenalized() || penalized.contains(inbox)) {
+      budget.catchUp(virtualTime); // The peer cannot save up the paused time either.
     }
-    return account.isInDebt() && !inbox.isEnding();
+    return budget.isPenalized() && !inbox.isEnding();
   }
 
   /**
    * Returns true if no other peer was active recently, or if so many peers are connected that one
    * always is.
    */
-  private boolean isAlone(Inbox debtor, long now) {
-    return lastSeen == debtor.account() || now - othersSeen >= OTHERS_AWAITED || isCrowded();
+  private boolean mayRunWithoutPause(Inbox penalizedInbox, long now) {
+    return lastActive == penalizedInbox.budget()
+        || now - lastActivityNanos >= INACTIVITY_NANOS
+        || hasManyPeers();
   }
 
-  private boolean isCrowded() {
-    return accounts.connected() - owing.size() > FEW_MAX;
+  private boolean hasManyPeers() {
+    return budgets.connected() - penalized.size() > MANY_PEERS_THRESHOLD;
   }
 
   /**
    * Returns the pause factor. With many peers, each penalized peer gets the small share, and all
    * together get at most half of the time.
    */
-  private int restTimes() {
+  private int pauseFactor() {
     synchronized (lock) {
-      return isCrowded() ? Math.max(1, REST_TIMES / Math.max(1, owing.size())) : REST_TIMES;
+      return hasManyPeers()
+          ? Math.max(1, PENALTY_PAUSE_FACTOR / Math.max(1, penalized.size()))
+          : PENALTY_PAUSE_FACTOR;
     }
   }
 
   private static Inbox earlier(
-      @Nullable Inbox one, Inbox other, ToLongFunction<PeerAccount> taken) {
+      @Nullable Inbox one, Inbox other, ToLongFunction<PeerBudget> virtualTimeOf) {
     boolean isFirst =
-        one == null || taken.applyAsLong(other.account()) < taken.applyAsLong(one.account());
+        one == null
+            || virtualTimeOf.applyAsLong(other.budget()) < virtualTimeOf.applyAsLong(one.budget());
     return isFirst ? other : Objects.requireNonNull(one);
   }
 
-  private Turn take(Inbox inbox, boolean isOfDebtor) {
+  private TimeSlice take(Inbox inbox, boolean isPenalized) {
     Inbox.Event event = inbox.take();
     if (inbox.isEmpty()) {
-      isReadyNoMore(inbox);
+      unmarkReady(inbox);
     } else if (ready.size() > COMPARED_MAX && ready.remove(inbox)) {
       ready.add(inbox); // Move behind the inboxes that were not compared.
     }
-    return new Turn(inbox, event, isOfDebtor);
+    return new TimeSlice(inbox, event, isPenalized);
   }
 
   private void wakeAt(long when, long now) {
-    if (!isWakeDue) {
-      isWakeDue = true;
+    if (!isWakeScheduled) {
+      isWakeScheduled = true;
       var unused = scheduler.runAfter(Duration.ofNanos(Math.max(1, when - now)), this::wake);
     }
   }
 
   private void wake() {
-    isWakeDue = false;
-    ask();
+    isWakeScheduled = false;
+    requestSlice();
   }
 
-  private void perform(Turn turn) {
-    PeerAccount account = turn.inbox().account();
-    long spent = spend(turn.inbox(), turn.event());
-    if (turn.isOfDebtor()) {
-      restUntil = ticker.nanos() + restTimes() * spent;
-      hadInDebt = Math.max(hadInDebt, account.takenInDebt() - spent);
+  private void runSlice(TimeSlice slice) {
+    PeerBudget budget = slice.inbox().budget();
+    long spent = runAndCharge(slice.inbox(), slice.event());
+    if (slice.isPenalized()) {
+      pauseEndNanos = ticker.nanos() + pauseFactor() * spent;
+      penalizedVirtualTime = Math.max(penalizedVirtualTime, budget.penalizedVirtualTime() - spent);
     } else {
-      had = Math.max(had, account.taken() - spent);
-      if (!account.isInDebt()) {
-        seen(account);
+      virtualTime = Math.max(virtualTime, budget.virtualTime() - spent);
+      if (!budget.isPenalized()) {
+        recordActivity(budget);
       }
     }
   }
 
   /** Runs an event, charges the peer, and returns the charged nanoseconds. */
-  long spend(Inbox inbox, Inbox.Event event) {
-    long began = ticker.nanos();
+  long runAndCharge(Inbox inbox, Inbox.Event event) {
+    long startNanos = ticker.nanos();
     long spent = costOf(event);
-    inbox.turnResult().begin();
+    inbox.sliceResult().begin();
     try {
       event.action().run();
-      spent += gather(inbox);
-      inbox.turnEnds();
+      spent += runFollowingFrames(inbox);
+      inbox.endTimeSlice();
     } finally {
-      spent += Math.min(TURN_MAX, Math.max(0, ticker.nanos() - began));
-      inbox.account().charge(spent, inbox.turnResult());
-      inbox.turnResult().clear();
+      spent += Math.min(SLICE_CHARGE_MAX, Math.max(0, ticker.nanos() - startNanos));
+      inbox.budget().charge(spent, inbox.sliceResult());
+      inbox.sliceResult().clear();
     }
     return spent;
   }
 
   private static long costOf(Inbox.Event event) {
-    return EVENT_COSTS + BYTE_COSTS * event.frameBytes();
+    return COST_PER_EVENT + COST_PER_BYTE * event.frameBytes();
   }
 
   /**
    * Runs the frames that follow a frame with blocks, so that all their blocks share one disk sync.
    */
-  private long gather(Inbox inbox) {
+  private long runFollowingFrames(Inbox inbox) {
     long spent = 0;
-    int most = inbox.account().isInDebt() ? 1 : FRAMES_MAX;
-    for (int i = 1; i < most && inbox.isGathering(); i++) {
+    int maxFrames = inbox.budget().isPenalized() ? 1 : FRAMES_MAX;
+    for (int i = 1; i < maxFrames && inbox.isBatching(); i++) {
       Optional<Inbox.Event> next = nextFrame(inbox);
       if (next.isEmpty()) {
         break;
@@ -354,7 +360,7 @@ public final class Turns {
     synchronized (lock) {
       Optional<Inbox.Event> next = inbox.takeFrame();
       if (next.isPresent() && inbox.isEmpty()) {
-        isReadyNoMore(inbox);
+        unmarkReady(inbox);
       }
       return next;
     }

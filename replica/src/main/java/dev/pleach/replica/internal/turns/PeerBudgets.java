@@ -9,40 +9,40 @@ import java.util.LinkedHashMap;
  * the disconnected peers, only the most recent ones are retained. Must be used only on the engine
  * thread.
  */
-final class PeerAccounts {
+final class PeerBudgets {
   /**
    * The maximum number of retained budgets of disconnected peers. An untrusted peer can generate
    * keys cheaply.
    */
-  static final int AWAY_MAX = 1_024;
+  static final int DISCONNECTED_MAX = 1_024;
 
-  private final LinkedHashMap<PeerId, PeerAccount> byPeer = new LinkedHashMap<>();
-  private int connected;
+  private final LinkedHashMap<PeerId, PeerBudget> byPeer = new LinkedHashMap<>();
+  private int connectedCount;
 
   /** Records a new connection of a peer, and returns the peer's budget. */
-  PeerAccount connected(PeerId peer, long nowNanos) {
-    PeerAccount account = byPeer.remove(peer);
-    PeerAccount found = account == null ? new PeerAccount(nowNanos) : account;
+  PeerBudget connected(PeerId peer, long nowNanos) {
+    PeerBudget budget = byPeer.remove(peer);
+    PeerBudget found = budget == null ? new PeerBudget(nowNanos) : budget;
     byPeer.put(peer, found);
-    connected += found.isConnected() ? 0 : 1;
-    found.connected();
+    connectedCount += found.isConnected() ? 0 : 1;
+    found.onConnected();
     return found;
   }
 
   /** Records that one of a peer's connections has ended. */
   void disconnected(PeerId peer, long nowNanos) {
-    PeerAccount account = byPeer.remove(peer);
-    if (account == null) {
+    PeerBudget budget = byPeer.remove(peer);
+    if (budget == null) {
       return;
     }
-    byPeer.put(peer, account);
-    account.disconnected();
-    connected -= account.isConnected() ? 0 : 1;
-    if (account.isIdle(nowNanos)) {
+    byPeer.put(peer, budget);
+    budget.onDisconnected();
+    connectedCount -= budget.isConnected() ? 0 : 1;
+    if (budget.isIdle(nowNanos)) {
       byPeer.remove(peer);
     }
-    Iterator<PeerAccount> oldest = byPeer.values().iterator();
-    while (byPeer.size() - connected > AWAY_MAX && oldest.hasNext()) {
+    Iterator<PeerBudget> oldest = byPeer.values().iterator();
+    while (byPeer.size() - connectedCount > DISCONNECTED_MAX && oldest.hasNext()) {
       if (!oldest.next().isConnected()) {
         oldest.remove();
       }
@@ -51,7 +51,7 @@ final class PeerAccounts {
 
   /** Returns the number of connected peers. */
   int connected() {
-    return connected;
+    return connectedCount;
   }
 
   int size() {

@@ -11,51 +11,51 @@ package dev.pleach.replica.internal.turns;
  * The penalty decays slowly, so a peer is not penalized for long because of heavy message loss, or
  * because other peers always deliver its blocks first.
  */
-public final class PeerAccount {
+public final class PeerBudget {
   /** The penalty that has no consequences, in nanoseconds. A few useless messages are tolerated. */
-  static final long DEBT_FREE = 5_000_000L;
+  static final long PENALTY_THRESHOLD = 5_000_000L;
 
   /**
    * The maximum penalty, in nanoseconds. Without a limit, one time slice during which the machine
    * slept would penalize a peer indefinitely.
    */
-  static final long DEBT_MAX = 10_000_000_000L;
+  static final long PENALTY_MAX = 10_000_000_000L;
 
   /**
    * The penalty reduction for each time slice that makes progress, in nanoseconds. The slice's own
    * cost is waived in addition.
    */
-  static final long GAIN_PAYS = 1_000_000L;
+  static final long PROGRESS_CREDIT = 1_000_000L;
 
   /** Useful work reduces the penalty by this multiple of its duration. */
-  static final int USE_PAYS = 4;
+  static final int USEFUL_WORK_FACTOR = 4;
 
   /**
    * The penalty reduction per sent byte, in nanoseconds. This is about the cost of reading, packing
    * and sending the byte.
    */
-  static final long BYTE_SENT_PAYS = 100L;
+  static final long CREDIT_PER_SENT_BYTE = 100L;
 
   /** The penalty for a protocol violation, in nanoseconds. An honest peer commits none. */
-  static final long FAULT_COSTS = 50_000_000L;
+  static final long VIOLATION_PENALTY = 50_000_000L;
 
   /** The penalties of all peers together decay by the elapsed time divided by this number. */
-  static final long FORGOTTEN_PART = 128;
+  static final long DECAY_DIVISOR = 128;
 
-  private static final long REFUSED_FIRST = 1_000_000_000L;
-  private static final int REFUSED_DOUBLINGS = 6;
+  private static final long FIRST_BAN_NANOS = 1_000_000_000L;
+  private static final int BAN_DOUBLINGS_MAX = 6;
 
-  private long taken;
-  private long takenInDebt;
-  private long debt;
-  private long forgottenAt;
-  private boolean isFaulty;
-  private int thrownOut;
+  private long virtualTime;
+  private long penalizedVirtualTime;
+  private long penalty;
+  private long lastDecayNanos;
+  private boolean hasViolation;
+  private int banCount;
   private long refusedUntil;
   private int connections;
 
-  PeerAccount(long nowNanos) {
-    forgottenAt = nowNanos;
+  PeerBudget(long nowNanos) {
+    lastDecayNanos = nowNanos;
     refusedUntil = nowNanos;
   }
 
@@ -65,104 +65,107 @@ public final class PeerAccount {
    * Returns the peer's virtual time: the engine time that the peer has used or has left unused
    * while idle.
    */
-  long taken() {
-    return taken;
+  long virtualTime() {
+    return virtualTime;
   }
 
   /**
    * Advances the virtual time of a peer that was idle, so that the peer cannot save up unused time.
    */
-  void catchUp(long others) {
-    taken = Math.max(taken, others);
+  void catchUp(long minimum) {
+    virtualTime = Math.max(virtualTime, minimum);
   }
 
   /**
    * Returns the virtual time that the peer has used while penalized. Penalized peers compete only
    * with each other.
    */
-  long takenInDebt() {
-    return takenInDebt;
+  long penalizedVirtualTime() {
+    return penalizedVirtualTime;
   }
 
   /**
    * Advances the penalized virtual time, like {@link #catchUp} does for the regular virtual time.
    */
-  void catchUpInDebt(long others) {
-    takenInDebt = Math.max(takenInDebt, others);
+  void catchUpPenalized(long minimum) {
+    penalizedVirtualTime = Math.max(penalizedVirtualTime, minimum);
   }
 
   /**
    * Limits the regular and the penalized virtual time. Time that the peer has used beyond the
    * limits is not charged.
    */
-  void fallBack(long most, long mostInDebt) {
-    taken = Math.min(taken, most);
-    takenInDebt = Math.min(takenInDebt, mostInDebt);
+  void limitVirtualTime(long max, long penalizedMax) {
+    virtualTime = Math.min(virtualTime, max);
+    penalizedVirtualTime = Math.min(penalizedVirtualTime, penalizedMax);
   }
 
   // ---- penalty
 
   /** Charges the peer for a time slice with the given duration and outcome. */
-  void charge(long spent, TurnResult turnResult) {
-    if (isInDebt()) {
-      takenInDebt += spent; // Not charged after the penalty ends.
+  void charge(long spent, TimeSliceResult result) {
+    if (isPenalized()) {
+      penalizedVirtualTime += spent; // Not charged after the penalty ends.
     } else {
-      taken += spent;
+      virtualTime += spent;
     }
-    double share = turnResult.share();
-    long useful = isFaulty ? 0 : turnResult.givingNanos();
-    long owed = Math.round(Math.max(0, spent - useful) * (1 - Math.min(1, share)));
-    long pays = 0;
-    if (turnResult.isGain()) {
-      isFaulty = false;
-      thrownOut = 0;
-      pays += GAIN_PAYS + Math.round(Math.min(DEBT_MAX, USE_PAYS * share * spent));
+    double usefulFraction = result.usefulFraction();
+    long useful = hasViolation ? 0 : result.servingNanos();
+    long wasted = Math.round(Math.max(0, spent - useful) * (1 - Math.min(1, usefulFraction)));
+    long credit = 0;
+    if (result.madeProgress()) {
+      hasViolation = false;
+      banCount = 0;
+      credit +=
+          PROGRESS_CREDIT
+              + Math.round(Math.min(PENALTY_MAX, USEFUL_WORK_FACTOR * usefulFraction * spent));
     }
-    if (turnResult.faults() > 0) {
-      isFaulty = true;
-      owed += FAULT_COSTS * Math.min(turnResult.faults(), DEBT_MAX / FAULT_COSTS);
+    if (result.violations() > 0) {
+      hasViolation = true;
+      wasted += VIOLATION_PENALTY * Math.min(result.violations(), PENALTY_MAX / VIOLATION_PENALTY);
     }
-    if (!isFaulty) {
-      pays += BYTE_SENT_PAYS * Math.min(turnResult.bytesSent(), DEBT_MAX / BYTE_SENT_PAYS);
+    if (!hasViolation) {
+      credit +=
+          CREDIT_PER_SENT_BYTE * Math.min(result.bytesSent(), PENALTY_MAX / CREDIT_PER_SENT_BYTE);
     }
-    debt = Math.max(0, Math.min(DEBT_MAX, debt + owed - pays));
+    penalty = Math.max(0, Math.min(PENALTY_MAX, penalty + wasted - credit));
   }
 
   /**
    * Reduces the penalty for the time that has elapsed.
    *
-   * @param debtors the number of penalized peers, which share the decay
+   * @param penalizedCount the number of penalized peers, which share the decay
    */
-  void forget(long nowNanos, int debtors) {
-    long passed = Math.max(0, nowNanos - forgottenAt);
-    long forgotten = passed / FORGOTTEN_PART / Math.max(1, debtors);
-    if (forgotten > 0) { // Otherwise short intervals would round to zero.
-      forgottenAt = nowNanos;
-      debt = Math.max(0, debt - forgotten);
+  void decayPenalty(long nowNanos, int penalizedCount) {
+    long elapsed = Math.max(0, nowNanos - lastDecayNanos);
+    long decay = elapsed / DECAY_DIVISOR / Math.max(1, penalizedCount);
+    if (decay > 0) { // Otherwise short intervals would round to zero.
+      lastDecayNanos = nowNanos;
+      penalty = Math.max(0, penalty - decay);
     }
   }
 
-  boolean isInDebt() {
-    return debt > DEBT_FREE;
+  boolean isPenalized() {
+    return penalty > PENALTY_THRESHOLD;
   }
 
-  long debt() {
-    return debt;
+  long penalty() {
+    return penalty;
   }
 
   // ---- connections
 
-  void connected() {
+  void onConnected() {
     connections++;
   }
 
-  void disconnected() {
+  void onDisconnected() {
     connections--;
   }
 
   /** Returns true if the budget contains no information that must be retained. */
   boolean isIdle(long nowNanos) {
-    return connections == 0 && debt == 0 && thrownOut == 0 && refusedUntil <= nowNanos;
+    return connections == 0 && penalty == 0 && banCount == 0 && refusedUntil <= nowNanos;
   }
 
   boolean isConnected() {
@@ -174,9 +177,9 @@ public final class PeerAccount {
    * its next one. The wait is short for a peer without a protocol violation, whose penalty may
    * result from load on this machine, and which reconnects immediately after a broken connection.
    */
-  public void admitted(long nowNanos) {
-    if (isInDebt()) {
-      long pause = isFaulty ? REFUSED_FIRST : REFUSED_FIRST / 10;
+  public void onSessionStarted(long nowNanos) {
+    if (isPenalized()) {
+      long pause = hasViolation ? FIRST_BAN_NANOS : FIRST_BAN_NANOS / 10;
       refusedUntil = Math.max(refusedUntil, nowNanos + pause);
     }
   }
@@ -185,9 +188,9 @@ public final class PeerAccount {
    * Records that the peer was disconnected for a protocol violation, and refuses its connections
    * for a while.
    */
-  public void thrownOut(long nowNanos) {
-    refusedUntil = nowNanos + (REFUSED_FIRST << Math.min(thrownOut, REFUSED_DOUBLINGS));
-    thrownOut++;
+  public void ban(long nowNanos) {
+    refusedUntil = nowNanos + (FIRST_BAN_NANOS << Math.min(banCount, BAN_DOUBLINGS_MAX));
+    banCount++;
   }
 
   /** Returns true while the peer's connections are refused. */
